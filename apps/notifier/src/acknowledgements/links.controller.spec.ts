@@ -6,7 +6,8 @@ import type { StoredAlert } from '../alerts/alert-store';
 import { type AlertGraph, DatasourceClient } from '../evaluator/datasource.client';
 import type { AcknowledgedAlerts } from '../on-call/acknowledgements.service';
 import { receiverHash, signLink } from '../on-call/action-links';
-import { ButtonPressesService, LinkedActionsService } from '../on-call/linked-actions.service';
+import { ButtonPressesService } from '../on-call/button-presses.service';
+import { LinkedActionsService } from '../on-call/linked-actions.service';
 import { ServerUrls } from '../server-urls/server-urls';
 import { LinksController } from './links.controller';
 

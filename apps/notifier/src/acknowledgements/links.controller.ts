@@ -6,7 +6,8 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { StoredAlert } from '../alerts/alert-store';
 import { type AlertGraph, DatasourceClient } from '../evaluator/datasource.client';
 import type { ButtonChat } from '../on-call/chat-buttons.schema';
-import { ButtonPressesService, LinkedActionsService, type LinkState } from '../on-call/linked-actions.service';
+import { ButtonPressesService } from '../on-call/button-presses.service';
+import { LinkedActionsService, type LinkState } from '../on-call/linked-actions.service';
 import { ServerUrls } from '../server-urls/server-urls';
 import { answerText, linkPage } from './confirmation-screen';
 

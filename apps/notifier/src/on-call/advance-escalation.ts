@@ -187,7 +187,7 @@ function pageForNews(progress: Progress): Move | null {
   if (arrived.length === 0 && !hasNews) return null;
   if (coming === null) return { kind: 'restart' };
   if (arrived.length > 0) return { kind: 'page', names: arrived, reason: 'came on call' };
-  const names = currentStep!.names.filter((name) => progress.hasNews(name) || !progress.isReachable(name));
+  const names = (currentStep?.names ?? []).filter((name) => progress.hasNews(name) || !progress.isReachable(name));
   return { kind: 'page', names, reason: 'new alerts' };
 }
 

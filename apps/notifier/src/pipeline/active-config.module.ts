@@ -5,7 +5,7 @@ import { Clock } from '@tocsin/common/time/clock';
 import { AlertStore } from '../alerts/alert-store';
 import { ActiveGroups } from '../alerts/alerts.module';
 import { ConfigModule, InitialConfig } from '../config/config.module';
-import { ActiveRouting } from '../silences/validate-silence';
+import { ActiveRouting } from '../silences/silence-warnings';
 import { activateConfig, ActiveConfig } from './active-config';
 import { NotifierMetrics } from './notifier.metrics';
 

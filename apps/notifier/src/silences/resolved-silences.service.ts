@@ -6,7 +6,7 @@ import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { AlertStore } from '../alerts/alert-store';
 import { DowntimeRecoveryService } from '../alerts/downtime-recovery.service';
 import { silenceState } from './silence';
-import { UntilResolved } from './silence-lookup';
+import { UntilResolved } from './until-resolved';
 import { SilenceStore } from './silence-store';
 import { SilencesService } from './silences.service';
 

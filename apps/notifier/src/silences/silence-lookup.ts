@@ -1,10 +1,7 @@
-import { isUntilResolved } from '@tocsin/api/silences';
-import { isResolved } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
-import type { AlertView } from '../alerts/alert-store';
 import type { LabelledAlert } from '../notifications/suppression';
-import { hasSameMatchers, type Silence, silenceState, type StoredSilence } from './silence';
-import { type IndexedSet, isMatch, LazyMatcher, SilenceIndex } from './silence-index';
+import { hasSameMatchers, silenceState, type StoredSilence } from './silence';
+import { type IndexedSet, isMatch, SilenceIndex } from './silence-index';
 import type { SilenceChange } from './silence-store';
 
 /** If at most this many silences were added since an alert's last look-up, only those are tested. */
@@ -155,31 +152,4 @@ export class SilenceLookup {
 
 function byStart(a: StoredSilence, b: StoredSilence): number {
   return a.startsAtMs - b.startsAtMs || (a.id < b.id ? -1 : 1);
-}
-
-type MatcherSets = Silence['matcherSets'];
-
-/** Detects when an until-resolved silence has ended, because no alert that it matches is firing. */
-export class UntilResolved {
-  /** The firing alert that last matched each silence. While it keeps firing, no other alert needs to be checked. */
-  private readonly found = new WeakMap<MatcherSets, string>();
-
-  constructor(private readonly alerts: Pick<AlertView, 'get' | 'values'>) {}
-
-  /** Returns true for an until-resolved silence that matches no firing alert, and false for any other silence. */
-  hasEnded(silence: Pick<Silence, 'annotations' | 'matcherSets'>, nowMs: number): boolean {
-    return isUntilResolved(silence) && !this.isAnyFiring(silence.matcherSets, nowMs);
-  }
-
-  private isAnyFiring(matcherSets: MatcherSets, nowMs: number): boolean {
-    const known = this.alerts.get(this.found.get(matcherSets) ?? '');
-    if (known !== undefined && !isResolved(known, nowMs)) return true;
-    const sets = matcherSets.map((set) => ({ matchers: set.map((matcher) => new LazyMatcher(matcher)) }));
-    for (const alert of this.alerts.values()) {
-      if (isResolved(alert, nowMs) || !sets.some((set) => isMatch(set, alert.labels))) continue;
-      this.found.set(matcherSets, alert.fingerprint);
-      return true;
-    }
-    return false;
-  }
 }

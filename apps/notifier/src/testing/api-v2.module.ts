@@ -24,7 +24,7 @@ import { SilenceStore } from '../silences/silence-store';
 import { SilencesController } from '../silences/silences.controller';
 import { SilencesService } from '../silences/silences.service';
 import { aSilencesService } from '../silences/testing/a-silences-service';
-import { ActiveRouting } from '../silences/validate-silence';
+import { ActiveRouting } from '../silences/silence-warnings';
 import { StatusController, V1RemovedController } from '../status/status.controller';
 import { NO_SUPPRESSION } from './no-suppression';
 

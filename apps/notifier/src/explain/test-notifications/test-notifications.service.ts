@@ -6,7 +6,7 @@ import { excerpt } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import type { Integration, Notification, OnResponse, ReceiverResponse } from '../../notifications/integration';
 import type { ActiveConfig } from '../../pipeline/active-config';
-import { Attempts } from '../../pipeline/delivery/deliver-due.service';
+import { Attempts } from '../../pipeline/delivery/delivery-attempts';
 import type { Receiver } from '../../receivers/receiver.schema';
 import { oneLine } from '../../receivers/templates/field-rules';
 import type { Timeline } from '../../timeline/timeline-event';

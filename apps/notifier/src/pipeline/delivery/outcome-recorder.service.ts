@@ -1,13 +1,6 @@
 import { type Clock, sleep } from '@tocsin/common/time/clock';
-import {
-  type Claim,
-  type DueQueue,
-  LEASE_MS,
-  type MemberRevision,
-  type NextDue,
-} from '@tocsin/state/due-queue/due-queue';
-import type { AlertStore, AlertWrite } from '../../alerts/alert-store';
-import { MAX_BATCH_WRITES, settleWrite } from '../../alerts/plan-writes';
+import { type Claim, LEASE_MS, type NextDue } from '@tocsin/state/due-queue/due-queue';
+import type { AlertStore } from '../../alerts/alert-store';
 import { reopenAlerts } from '../../alerts/reopen-alerts';
 import type {
   LoadedRecords,
@@ -16,17 +9,12 @@ import type {
   RecordWriteResult,
 } from '../../notifications/notification-log';
 import {
-  earliestExpiryMs,
   isNotifiedAsFiring,
-  isStillDue,
-  latestRecordExpiryMs,
   NO_RECORD,
   type NotificationRecord,
   type PendingNotification,
-  recordExpiryMs,
 } from '../../notifications/notification-record';
-import { type ActiveConfig, integrationsFor } from '../active-config';
-import { alertsToSettle } from './record-transitions';
+import { MicroBatch } from './micro-batch';
 
 const MAX_BATCH = 128;
 
@@ -155,102 +143,5 @@ export class OutcomeRecorder {
     const firing = alerts.filter(isNotifiedAsFiring).map(({ fingerprint }) => fingerprint);
     const arm = { partition: group.partition, id: groupId, dueMs: nowMs, mode: 'earlier' as const };
     await reopenAlerts(this.alertStore, firing, nowMs, [arm]);
-  }
-}
-
-type Records = ReadonlyMap<string, NotificationRecord>;
-type Expiry = Parameters<NotificationLog['expire']>[0][number];
-
-/**
- * Settles resolved alerts, which removes them from their group, once all of the group's integrations have been
- * notified. Removes the group when it is empty.
- */
-export class SettleDeliveredService {
-  private readonly loads = new MicroBatch<string, Records>(async (groupIds) => {
-    const { records } = await this.records.load(groupIds);
-    return groupIds.map((groupId) => records.get(groupId) ?? new Map<string, NotificationRecord>());
-  }, MAX_BATCH);
-  private readonly writes = new MicroBatch<AlertWrite, void>(async (writes) => {
-    await this.alertStore.commit({ writes, arms: [] });
-  }, MAX_BATCH_WRITES);
-  private readonly expiries = new MicroBatch<Expiry, void>((groups) => this.records.expire(groups), MAX_BATCH);
-  private readonly removals = new MicroBatch<MemberRevision, void>(
-    (all) => this.flushQueue.removeUnchanged(all),
-    MAX_BATCH,
-  );
-
-  constructor(
-    private readonly active: Pick<ActiveConfig, 'config' | 'integrations' | 'groups'>,
-    private readonly alertStore: Pick<AlertStore, 'commit'>,
-    private readonly records: NotificationLog,
-    private readonly flushQueue: Pick<DueQueue, 'removeUnchanged'>,
-  ) {}
-
-  /** Removes the notification's resolved alerts from the group if possible. Call it after recording the delivery. */
-  async settle(groupId: string, delivered: PendingNotification, nowMs: number): Promise<void> {
-    const { alerts, isGroupEmpty } = alertsToSettle(delivered);
-    if (alerts.length === 0) return;
-    const records = await this.loads.add(groupId);
-    if (this.isAnyStillDue(records, delivered, alerts, nowMs)) return;
-    await Promise.all(alerts.map((alert) => this.writes.add(settleWrite(alert, groupId))));
-    if (!isGroupEmpty) return;
-
-    const { partition, revision } = delivered.group;
-    const { active } = this;
-    const route = active.groups.group(groupId)?.route;
-    // Redis may execute this late, when the group has new alerts. The records must outlive their next flush.
-    const usualMs = route
-      ? recordExpiryMs(nowMs, route)
-      : latestRecordExpiryMs(nowMs, active.config.routes.byId.values());
-    const expiresAtMs = Math.max(usualMs, earliestExpiryMs(nowMs, records.values()));
-    await this.expiries.add({ groupId, expiresAtMs });
-    // This comes last. As long as the group has a due time, the next flush repeats all of this after a crash.
-    await this.removals.add({ partition, id: groupId, revision });
-  }
-
-  private isAnyStillDue(
-    records: Records,
-    delivered: PendingNotification,
-    alerts: readonly { readonly fingerprint: string }[],
-    nowMs: number,
-  ): boolean {
-    const fingerprints = new Set(alerts.map(({ fingerprint }) => fingerprint));
-    const hasFiring = delivered.alerts.some(isNotifiedAsFiring);
-    return integrationsFor(this.active, delivered.group.receiver, records, nowMs).some(({ key, sendResolved }) => {
-      const record = records.get(key);
-      // While other alerts fire, an integration without `send_resolved` is never told about these, so there is nothing to wait for.
-      const awaited = hasFiring && !sendResolved ? new Set<string>() : fingerprints;
-      return record !== undefined && isStillDue(record, awaited);
-    });
-  }
-}
-
-/** Combines calls made in the same turn of the event loop into one. */
-export class MicroBatch<Item, Result> {
-  private waiting: { item: Item; resolve: (result: Result) => void; reject: (error: unknown) => void }[] = [];
-
-  /** `run` gets at most `max` items and returns a result for each, in the same order, or nothing. */
-  constructor(
-    private readonly run: (items: readonly Item[]) => Promise<readonly Result[] | void>,
-    private readonly max: number,
-  ) {}
-
-  add(item: Item): Promise<Result> {
-    return new Promise((resolve, reject) => {
-      this.waiting.push({ item, resolve, reject });
-      if (this.waiting.length === 1) setImmediate(() => this.flush());
-    });
-  }
-
-  private flush(): void {
-    const all = this.waiting;
-    this.waiting = [];
-    for (let start = 0; start < all.length; start += this.max) {
-      const batch = all.slice(start, start + this.max);
-      this.run(batch.map(({ item }) => item)).then(
-        (results) => batch.forEach(({ resolve }, index) => resolve(results?.[index] as Result)),
-        (error: unknown) => batch.forEach(({ reject }) => reject(error)),
-      );
-    }
   }
 }

@@ -55,7 +55,11 @@ export class EarlyFlushesService {
   private readonly attempt;
 
   constructor(private readonly parts: EarlyFlushesParts) {
-    this.attempt = createLoggedAttempt(parts.log, 'Early flushes could not be armed', 'Early flushes can be armed again');
+    this.attempt = createLoggedAttempt(
+      parts.log,
+      'Early flushes could not be armed',
+      'Early flushes can be armed again',
+    );
   }
 
   /** Records what suppresses a group's alerts. Call it after each flush. */

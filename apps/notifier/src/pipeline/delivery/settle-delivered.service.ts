@@ -1,0 +1,85 @@
+import type { DueQueue, MemberRevision } from '@tocsin/state/due-queue/due-queue';
+import type { AlertStore, AlertWrite } from '../../alerts/alert-store';
+import { MAX_BATCH_WRITES, settleWrite } from '../../alerts/plan-writes';
+import type { NotificationLog } from '../../notifications/notification-log';
+import {
+  earliestExpiryMs,
+  isNotifiedAsFiring,
+  isStillDue,
+  latestRecordExpiryMs,
+  type NotificationRecord,
+  type PendingNotification,
+  recordExpiryMs,
+} from '../../notifications/notification-record';
+import { type ActiveConfig, integrationsFor } from '../active-config';
+import { MicroBatch } from './micro-batch';
+import { alertsToSettle } from './record-transitions';
+
+const MAX_BATCH = 128;
+
+type Records = ReadonlyMap<string, NotificationRecord>;
+type Expiry = Parameters<NotificationLog['expire']>[0][number];
+
+/**
+ * Settles resolved alerts, which removes them from their group, once all of the group's integrations have been
+ * notified. Removes the group when it is empty.
+ */
+export class SettleDeliveredService {
+  private readonly loads = new MicroBatch<string, Records>(async (groupIds) => {
+    const { records } = await this.records.load(groupIds);
+    return groupIds.map((groupId) => records.get(groupId) ?? new Map<string, NotificationRecord>());
+  }, MAX_BATCH);
+  private readonly writes = new MicroBatch<AlertWrite, void>(async (writes) => {
+    await this.alertStore.commit({ writes, arms: [] });
+  }, MAX_BATCH_WRITES);
+  private readonly expiries = new MicroBatch<Expiry, void>((groups) => this.records.expire(groups), MAX_BATCH);
+  private readonly removals = new MicroBatch<MemberRevision, void>(
+    (all) => this.flushQueue.removeUnchanged(all),
+    MAX_BATCH,
+  );
+
+  constructor(
+    private readonly active: Pick<ActiveConfig, 'config' | 'integrations' | 'groups'>,
+    private readonly alertStore: Pick<AlertStore, 'commit'>,
+    private readonly records: NotificationLog,
+    private readonly flushQueue: Pick<DueQueue, 'removeUnchanged'>,
+  ) {}
+
+  /** Removes the notification's resolved alerts from the group if possible. Call it after recording the delivery. */
+  async settle(groupId: string, delivered: PendingNotification, nowMs: number): Promise<void> {
+    const { alerts, isGroupEmpty } = alertsToSettle(delivered);
+    if (alerts.length === 0) return;
+    const records = await this.loads.add(groupId);
+    if (this.isAnyStillDue(records, delivered, alerts, nowMs)) return;
+    await Promise.all(alerts.map((alert) => this.writes.add(settleWrite(alert, groupId))));
+    if (!isGroupEmpty) return;
+
+    const { partition, revision } = delivered.group;
+    const { active } = this;
+    const route = active.groups.group(groupId)?.route;
+    // Redis may execute this late, when the group has new alerts. The records must outlive their next flush.
+    const usualMs = route
+      ? recordExpiryMs(nowMs, route)
+      : latestRecordExpiryMs(nowMs, active.config.routes.byId.values());
+    const expiresAtMs = Math.max(usualMs, earliestExpiryMs(nowMs, records.values()));
+    await this.expiries.add({ groupId, expiresAtMs });
+    // This comes last. As long as the group has a due time, the next flush repeats all of this after a crash.
+    await this.removals.add({ partition, id: groupId, revision });
+  }
+
+  private isAnyStillDue(
+    records: Records,
+    delivered: PendingNotification,
+    alerts: readonly { readonly fingerprint: string }[],
+    nowMs: number,
+  ): boolean {
+    const fingerprints = new Set(alerts.map(({ fingerprint }) => fingerprint));
+    const hasFiring = delivered.alerts.some(isNotifiedAsFiring);
+    return integrationsFor(this.active, delivered.group.receiver, records, nowMs).some(({ key, sendResolved }) => {
+      const record = records.get(key);
+      // While other alerts fire, an integration without `send_resolved` is never told about these, so there is nothing to wait for.
+      const awaited = hasFiring && !sendResolved ? new Set<string>() : fingerprints;
+      return record !== undefined && isStillDue(record, awaited);
+    });
+  }
+}
