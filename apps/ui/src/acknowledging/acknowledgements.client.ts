@@ -5,19 +5,22 @@ import { inTurn, requestChange, RequestError } from '../api/request.client';
 import { rememberUserName, userName } from '../browser/local-storage.client';
 import type { Snapshot } from '../live/snapshot';
 
-/** Alerts, and the IDs of the notification groups in which they are acknowledged. */
+/** The alerts to acknowledge, and the IDs of the alert groups in which to acknowledge them. */
 export interface AcknowledgeTarget {
   readonly groups: readonly string[];
   readonly alerts: readonly Alert[];
 }
 
-/** Without the groups in which somebody else had acknowledged the alerts, or in which they have resolved. */
+/** The alerts that were acknowledged. Omits groups that someone else acknowledged first or whose alerts resolved. */
 export interface Acknowledged extends AcknowledgeTarget {
-  /** The name that others see: with the user of the request, if it has one. */
+  /** The name that others see. It includes the login name if the request was authenticated. */
   readonly by: string;
 }
 
-/** Fails if all alerts have resolved, or somebody else has acknowledged them and is not replaced. */
+/**
+ * Acknowledges the alerts, with one request for each group.
+ * Throws if all of them have resolved, or if someone else already acknowledged them and `body.replace` is false.
+ */
 export async function acknowledgeAlerts(
   target: AcknowledgeTarget,
   body: Omit<NewAcknowledgement, 'alerts'>,
@@ -37,7 +40,7 @@ export async function acknowledgeAlerts(
   return { by, groups: ids, alerts: target.alerts.filter(({ groups }) => groups.some((id) => ids.includes(id))) };
 }
 
-/** Ends the acknowledgement of these alerts by `of`, not that of others in their groups. `by`: who does it. */
+/** Removes the acknowledgements that the person `of` made on these alerts. `by` is the person who removes them. */
 export async function withdraw(target: AcknowledgeTarget, by: string, of: string): Promise<void> {
   const query = new URLSearchParams({ by, of }).toString();
   await inTurn(byGroup(target), ({ id, alerts }) => {
@@ -46,13 +49,16 @@ export async function withdraw(target: AcknowledgeTarget, by: string, of: string
   });
 }
 
-/** Withdraws what `by` has acknowledged. Fails if somebody else has taken over all alerts since. `current`: by fingerprint. */
+/**
+ * Undoes the acknowledgements that `by` made. `current` holds the latest alerts by fingerprint.
+ * Throws if someone else has since taken over all of the alerts.
+ */
 export async function withdrawOwn(
   target: AcknowledgeTarget,
   by: string,
   current: ReadonlyMap<string, Pick<Alert, 'acknowledgements'>>,
 ): Promise<void> {
-  // The page may not know the own acknowledgement yet.
+  // The live update with the user's own acknowledgement may not have arrived yet, so assume that it is theirs.
   const owners = byGroup(target).map(({ id, alerts }) => {
     return { id, people: alerts.map((one) => current.get(one)?.acknowledgements?.[id]?.by ?? by) };
   });
@@ -61,14 +67,14 @@ export async function withdrawOwn(
   await withdraw({ groups, alerts: target.alerts }, userName(), by);
 }
 
-/** Fingerprints of the alerts in each group, without groups that have none of them. */
+/** Lists the fingerprints of the alerts in each group, omitting groups that contain none of the alerts. */
 function byGroup({ groups, alerts }: AcknowledgeTarget): readonly { id: string; alerts: readonly string[] }[] {
   const fingerprintsIn = (id: string): readonly string[] =>
     alerts.filter((alert) => alert.groups.includes(id)).map(({ fingerprint }) => fingerprint);
   return groups.map((id) => ({ id, alerts: fingerprintsIn(id) })).filter((group) => group.alerts.length > 0);
 }
 
-/** Null: the group, or its acknowledgement, no longer exists, because its alerts have resolved. */
+/** Returns null for a 404, which means that the alerts resolved and the group or its acknowledgement is gone. */
 async function unlessGone<Answer>(answer: Promise<Answer>): Promise<Answer | null> {
   try {
     return await answer;
@@ -82,7 +88,10 @@ function pathOf(groupId: string): string {
   return `tocsin/v1/groups/${encodeURIComponent(groupId)}/acknowledgement`;
 }
 
-/** `DiskFull cluster="eu1"`: the name and the `group_by` labels that all alerts of these groups have. '' if they have none in common. */
+/**
+ * Describes groups by the alert name and `group_by` labels that all of their alerts share: `DiskFull cluster="eu1"`.
+ * Returns '' if they share none.
+ */
 export function nameOf(ids: readonly string[], { alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>): string {
   const [first, ...others] = alerts.filter((alert) => alert.groups.some((id) => ids.includes(id)));
   const names = new Set(['alertname', ...ids.flatMap((id) => Object.keys(groups.get(id)?.labels ?? {}))]);

@@ -23,27 +23,30 @@ import {
   withdrawOwn,
 } from './acknowledgements.client';
 
-/** Acknowledged rows move down. A second tap at the same place would acknowledge the next one. */
+/** Taps this close together are ignored: an acknowledged row moves down, so a double tap would hit the next row. */
 const DOUBLE_TAP_MS = 500;
 
 interface OpenDialog extends AcknowledgeTarget {
-  /** Who had the alerts when the dialog opened. Only that person is replaced: somebody else may be faster while it is open. Null:
-   *  nobody. */
+  /**
+   * The person who had acknowledged the alerts when the dialog opened, or null. Submitting replaces only that person's
+   * acknowledgement, because someone else may acknowledge the alerts while the dialog is open.
+   */
   readonly replaced: string | null;
 }
 
 const dialog = new SharedValue<OpenDialog | null>(null);
-/** Fingerprints of alerts whose requests are under way. */
+/** The fingerprints of alerts with an acknowledge request in flight. */
 const sending = new Set<string>();
 let lastTapMs = -Infinity;
 
-// "Back" in the browser closes the dialog with its page.
+// Close the dialog when the user navigates away, for example with the browser's Back button.
 addEventListener('hashchange', closeDialog);
 
 function closeDialog(): void {
   dialog.set(null);
 }
 
+/** Opens the dialog for the unacknowledged alerts among `shown`, or for all of them if all are acknowledged. */
 export function openAcknowledgeDialog(shown: AcknowledgeTarget): void {
   openDialog(withoutTaken(shown));
 }
@@ -52,12 +55,12 @@ function openDialog(target: AcknowledgeTarget): void {
   dialog.set({ ...target, replaced: currentOf(target.alerts, live.get())?.by ?? null });
 }
 
-/** The latest acknowledgement of any of the alerts. */
+/** Returns the most recent acknowledgement of any of the alerts, or null if there is none. */
 function currentOf(alerts: readonly Alert[], { groups }: Pick<LiveState, 'groups'>): Acknowledgement | null {
   return latestOf(alerts.map((alert) => acknowledgementOf(alert, groups)));
 }
 
-/** Acknowledges the alerts at once. Opens the dialog if the name is not known, or somebody has them already. */
+/** Acknowledges the alerts right away, or opens the dialog if the user's name is unknown or no alert is active. */
 export function acknowledge(shown: AcknowledgeTarget): void {
   const target = withoutTaken(shown);
   const { alerts } = target;
@@ -68,10 +71,10 @@ export function acknowledge(shown: AcknowledgeTarget): void {
   else void acknowledgeNow(target);
 }
 
-/** Only the alerts on which nobody works. If there are none, all: to change that. */
+/** Keeps only the unacknowledged alerts. If there are none, keeps all, so the user can edit the acknowledgement. */
 function withoutTaken({ groups: ids, alerts: shown }: AcknowledgeTarget): AcknowledgeTarget {
   const { groups, alertById } = live.get();
-  // The list may be paused.
+  // The shown alerts are out of date while live updates are paused, so look up their current versions.
   const alerts = shown.map((alert) => alertById.get(alert.fingerprint) ?? alert);
   const left = alerts.filter((alert) => acknowledgementOf(alert, groups) === null);
   return { groups: ids, alerts: left.length > 0 ? left : alerts };
@@ -98,7 +101,7 @@ async function acknowledgeNow(target: AcknowledgeTarget): Promise<void> {
   }
 }
 
-/** Calls `then` as soon as somebody works on all of the alerts that still fire. */
+/** Calls `then` once all of the alerts that are still firing are acknowledged. */
 function onceTaken({ alerts }: AcknowledgeTarget, then: () => void): void {
   const check = (): void => {
     const { groups, alertById } = live.get();
@@ -111,13 +114,13 @@ function onceTaken({ alerts }: AcknowledgeTarget, then: () => void): void {
   check();
 }
 
-/** Replaces the note about earlier ones. */
+/** Shows a confirmation with an Undo button, replacing the previous confirmation. */
 function showAcknowledged({ groups, alerts, by }: Acknowledged): void {
   const { length: count } = alerts;
   const text = `${withName(nameOfTarget({ groups, alerts }))}${count} ${plural(count, 'alert')} acknowledged as ${by}.`;
   const change = (): void => {
     close();
-    // The page may not know the own acknowledgement yet.
+    // The live update with the user's own acknowledgement may not have arrived yet.
     dialog.set({ groups, alerts, replaced: by });
   };
   const close = showNote(
@@ -144,7 +147,7 @@ function withName(name: string): string {
   return name === '' ? '' : `${name}: `;
 }
 
-/** The dialog, while it is open. */
+/** Renders the acknowledge dialog if it is open. */
 export function Acknowledging() {
   const opened = dialog.use();
   return (
@@ -152,16 +155,16 @@ export function Acknowledging() {
   );
 }
 
-/** Values of `until`. Without one, the acknowledgement ends with its alerts or after `acknowledge_timeout`. */
+/** Button labels and their `until` values. Without `until`, `acknowledge_timeout` or the end of the alerts applies. */
 const durations = [
   ['For 1 h', '1h'],
   ['For 4 h', '4h'],
 ] as const;
 
-/** Acknowledges alerts with a name, a note and an end, or withdraws their acknowledgement. */
+/** Lets the user acknowledge alerts with a name, a note, and a timeout, or unacknowledge them. */
 function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
   const state = useLive();
-  // Without those that have resolved.
+  // Drop the alerts that have resolved since the dialog opened.
   const alerts = opened.alerts.flatMap(({ fingerprint }) => state.alertById.get(fingerprint) ?? []);
   const target = { groups: opened.groups, alerts };
   const alertsName = nameOfTarget(target);
@@ -171,7 +174,8 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
   const [name, setName] = useState(userName);
   const [note, setNote] = useState(current?.by === name ? (current.note ?? '') : '');
   const { isSending, failure, setFailure, send: sendChange } = useSending();
-  /** The acknowledgement before a request without an answer. If it changes, the request has worked. Null: there was an answer. */
+  // After a request that got no response, this holds the acknowledgement from before the request. If the live
+  // acknowledgement then changes, the request succeeded after all, and the dialog hides the error.
   const [unanswered, setUnanswered] = useState<{ readonly before: Acknowledgement | null } | null>(null);
   const hasWorked = unanswered !== null && unanswered.before?.at !== current?.at;
 
@@ -196,9 +200,9 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
     };
     void send(async () => {
       const acknowledged = await acknowledgeAlerts(target, body);
-      // After "back", the dialog of other alerts may be open.
+      // The user may have navigated away and opened the dialog for other alerts in the meantime.
       if (dialog.get() === opened) closeDialog();
-      // Somebody who changes an acknowledgement sees that in its place.
+      // An edited acknowledgement needs no confirmation, because the user sees it change in place.
       if (current === null) showAcknowledged(acknowledged);
     }, 'Not acknowledged');
   };
@@ -254,13 +258,13 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
                 void send(() => withdraw(target, name.trim(), current.by).then(closeDialog), 'Still acknowledged')
               }
             >
-              Withdraw
+              Unacknowledge
             </Button>
           )}
         </div>
         <p className="small-print">
-          Without a time, it lasts until the alerts resolve, or as long as their escalation policy allows. Everybody who
-          was notified gets a message.
+          Unless you choose a duration, the acknowledgement lasts until the alerts resolve or their escalation policy
+          times it out. Everyone who was notified gets an update.
         </p>
       </form>
     </Dialog>
@@ -269,11 +273,11 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
 
 interface AcknowledgedTextProps {
   readonly acknowledgement: Acknowledgement;
-  /** Nobody has acknowledged the alert for others. Default: for all. */
+  /** Set if the alert is acknowledged only in the group of this receiver, and not in its other groups. */
   readonly receiver?: string;
 }
 
-/** `Acknowledged by bob, 12m ago, until 14:30: looking at it`. */
+/** Renders `Acknowledged by bob, 12m ago, until 14:30: looking at it`. */
 export function AcknowledgedText({ acknowledgement: { by, at, until, note }, receiver }: AcknowledgedTextProps) {
   return (
     <>

@@ -1,6 +1,6 @@
 import { type Query, type QueryCache, type QueryState, useQuery, type UseQueryOptions } from '@tanstack/react-query';
 
-/** `path` is below `api/`. The URL is relative to the page, so it is right behind any proxy and route prefix. */
+/** Resolves a path under `api/` relative to the document, so that it works behind any proxy and route prefix. */
 export function apiUrl(path: string): URL {
   return new URL(`api/${path}`, document.baseURI.replace(/[?#].*$/, ''));
 }
@@ -12,21 +12,23 @@ export interface ApiRequest {
   readonly signal?: AbortSignal;
 }
 
-/** Its message can be shown. */
+/** An HTTP error response. Its message is suitable for showing to the user. */
 export class RequestError extends Error {
   constructor(
     message: string,
-    /** HTTP status. */
     readonly status: number,
   ) {
     super(message);
   }
 }
 
-/** There is no answer: the request may have worked. */
+/** The error for a request that got no response. The server may still have processed the request. */
 export class NoResponseError extends Error {}
 
-/** Sends a request to the notifier. `path` is below `api/`, such as `v2/status`. Errors have a message that can be shown. */
+/**
+ * Sends a request to the notifier and returns the parsed JSON, or null for an empty body. `path` is relative to `api/`,
+ * such as `v2/status`. Throws a `RequestError` or a `NoResponseError` with a message for the user.
+ */
 export async function request<Answer>(
   path: string,
   { method = 'GET', body, signal }: ApiRequest = {},
@@ -37,7 +39,7 @@ export async function request<Answer>(
     response = await fetch(apiUrl(path), {
       method,
       redirect: 'manual',
-      // The notifier refuses changes from pages of other origins, which cannot send this header.
+      // The custom header protects against CSRF: other origins can't send it, so the notifier rejects their writes.
       headers: {
         accept: 'application/json',
         'x-tocsin-page': '1',
@@ -49,31 +51,31 @@ export async function request<Answer>(
     text = await response.text();
   } catch (error) {
     if (signal?.aborted) throw error;
-    throw new NoResponseError('Notifier unreachable.');
+    throw new NoResponseError('The notifier is unreachable.');
   }
   if (!response.ok) throw new RequestError(failureOf(response, text), response.status);
   return (text === '' ? null : JSON.parse(text)) as Answer;
 }
 
-/** The answer to a GET request, as a query. Its key is the path, unless the options have another one. */
+/** Fetches a path under `api/` with TanStack Query. The query key defaults to the path. */
 export function useApi<Answer>(path: string, options: Partial<UseQueryOptions<Answer>> = {}) {
   return useQuery({ queryKey: [path], queryFn: ({ signal }) => request<Answer>(path, { signal }), ...options });
 }
 
-/** On a bad connection, browsers may wait for minutes. */
+/** Write requests need their own timeout, because browsers can wait for minutes on a bad connection. */
 const CHANGE_TIMEOUT_MS = 20_000;
 
 let handleUnanswered: (sentAtMs: number) => void = () => undefined;
 
-/** The listener is called when a change got no answer, with the time when it was sent. */
+/** Sets the listener that is called, with the time the request was sent, whenever a write request times out. */
 export function onUnanswered(listener: typeof handleUnanswered): void {
   handleUnanswered = listener;
 }
 
-/** A request that changes something and is answered soon. */
+/** Sends a write request like `request`, but throws a `NoResponseError` after 20 seconds without a response. */
 export async function requestChange<Answer>(path: string, method: 'POST' | 'DELETE', body?: unknown): Promise<Answer> {
   const abort = new AbortController();
-  const reason = new NoResponseError('No answer within 20 s. It may have worked: check before you try again.');
+  const reason = new NoResponseError('No response within 20 s. It may have succeeded, so check before you retry.');
   const sentAtMs = Date.now();
   const timeout = setTimeout(() => {
     abort.abort(reason);
@@ -86,8 +88,10 @@ export async function requestChange<Answer>(path: string, method: 'POST' | 'DELE
   }
 }
 
-/** Like `Promise.all`, but with four requests at a time. Browsers send only a few at once, and the time limit of a request begins when it
- *  is made. */
+/**
+ * Sends a request for each item, four at a time, and returns the results in order. Without the limit, requests would
+ * time out while they wait in the browser's own queue.
+ */
 export async function inTurn<Item, Answer>(
   items: readonly Item[],
   send: (item: Item) => Promise<Answer>,
@@ -97,17 +101,18 @@ export async function inTurn<Item, Answer>(
   const work = async (): Promise<void> => {
     for (const [at, item] of left) answers[at] = await send(item);
   };
-  // After a failure, too, nothing is being sent any more when this returns.
+  // Wait for all workers even if one fails, so that no request is still in flight when this function throws.
   const ends = await Promise.allSettled([work(), work(), work(), work()]);
   for (const end of ends) if (end.status === 'rejected') throw end.reason;
   return answers;
 }
 
+/** Returns the message of an error, or any other thrown value as a string. */
 export function errorText(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** What a response says that is not OK. Proxies answer with a page, or redirect to their login. */
+/** Describes an error response for the user. A proxy may respond with HTML or with a redirect to its login form. */
 export function failureOf({ status, type }: Pick<Response, 'status' | 'type'>, text: string): string {
   if (status === 401 || type === 'opaqueredirect') return 'You are signed out. Reload the page to sign in.';
   const message = text.trimStart().startsWith('<') ? '' : messageOf(text);
@@ -124,15 +129,17 @@ function messageOf(text: string): string {
       if ('error' in value) return String(value.error);
     }
   } catch {
-    // Plain text.
+    // The body isn't JSON, so treat it as plain text.
   }
   return text.trim();
 }
 
 type Failure = Pick<QueryState, 'error' | 'errorUpdatedAt'>;
 
-/** TanStack Query forgets the error of a query without data whenever it tries again, so the page would alternate between the error and
- *  "Loading …". With this, the error stays until the next success, and `errorUpdatedAt` is the time of the first failure since the last. */
+/**
+ * Keeps the error of each query until the query next succeeds, and keeps `errorUpdatedAt` at the first failure.
+ * By default, TanStack Query clears the error on every refetch, so the UI would alternate between it and "Loading …".
+ */
 export function keepErrors(cache: QueryCache): void {
   const failures = new WeakMap<Query, Failure>();
   cache.subscribe((event) => {

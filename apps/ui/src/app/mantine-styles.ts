@@ -1,4 +1,5 @@
-// The styles of the components that this page uses, in the order of `@mantine/core/styles.css`. All of them would be three times as long.
+// Imports only the styles of the Mantine components that the web UI uses, because `@mantine/core/styles.css` is three
+// times as large. Keep the imports in the order of that file.
 import '@mantine/core/styles/baseline.layer.css';
 import '@mantine/core/styles/default-css-variables.layer.css';
 import '@mantine/core/styles/global.layer.css';

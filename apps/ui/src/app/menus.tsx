@@ -10,7 +10,7 @@ import { pages } from '../pages/pages';
 import { failingRuleCount } from '../pages/rules/rules';
 import classes from './shell.module.css';
 
-/** Shows the connection's state; pressing it pauses or resumes live updates. */
+/** Shows the state of the connection. Selecting the button pauses or resumes live updates. */
 export function LiveButton() {
   const isPaused = useIsPaused();
   const { phase } = useLive().connection;
@@ -35,13 +35,13 @@ export function LiveButton() {
 export function ThemeButton() {
   const { toggleColorScheme } = useMantineColorScheme();
   return (
-    <ActionIcon aria-label="Light or dark" size="lg" onClick={toggleColorScheme}>
+    <ActionIcon aria-label="Switch between light and dark" size="lg" onClick={toggleColorScheme}>
       <ThemeIcon />
     </ActionIcon>
   );
 }
 
-/** `current`: the path of the open page. */
+/** Renders the main navigation. `current` is the path of the open screen, such as `alerts`. */
 export function PageMenu({ current, onSettings }: { current: string; onSettings: () => void }) {
   const { alerts, groups, failedNotifications, evaluator } = useLive();
   const active = activeAlerts({ alerts, groups });
@@ -51,13 +51,13 @@ export function PageMenu({ current, onSettings }: { current: string; onSettings:
   const problems = failedNotifications + failingRules + targetsDown;
   const more = [
     ['routing', 'who gets which alert'],
-    ['receivers', 'Slack, mail, webhooks', <Count count={failedNotifications} word="failed" isRed />],
-    ['rules', 'what is checked, and errors', <Count count={failingRules} word="failing" isRed />],
-    ['targets', 'what is measured', <Count count={targetsDown} word="down" />],
+    ['receivers', 'Slack, email, webhooks', <Count count={failedNotifications} word="failed" isRed />],
+    ['rules', 'state and errors', <Count count={failingRules} word="failing" isRed />],
+    ['targets', 'what is scraped', <Count count={targetsDown} word="down" />],
     ['query', 'metrics as a graph'],
     ['status', 'version, configuration'],
   ] as const;
-  // Explain is not in the menu: History leads to it.
+  // Explain has no menu entry. Users get there from History, so History stays highlighted.
   const link = (path: string) =>
     ({ href: `#/${path}`, 'aria-current': path === current.replace(/^explain$/, 'history') && 'page' }) as const;
   return (
@@ -96,7 +96,7 @@ export function PageMenu({ current, onSettings }: { current: string; onSettings:
   );
 }
 
-/** In the menu bar, only screen readers get the word. */
+/** Renders a badge such as "3 failed". In the menu bar, CSS hides the word from everyone but screen readers. */
 function Count({ count, word, isRed }: { count: number; word: string; isRed?: true }) {
   if (count === 0) return null;
   const number = count === Infinity ? '10+' : String(count);
@@ -166,7 +166,7 @@ const alertShortcuts = [
   ['Esc', 'close alert, back to the list'],
 ] as const;
 
-/** Keys of a sequence are separated by two spaces. */
+/** Lists the keyboard shortcuts. In the tables above, two spaces separate keys that are rendered individually. */
 export function KeyboardHelp({ close }: { close: () => void }) {
   const pageShortcuts = pages.map(({ key, title }) => [`g  ${key}`, `go to ${title}`] as const);
   return (

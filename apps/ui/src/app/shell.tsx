@@ -24,7 +24,7 @@ import classes from './shell.module.css';
 
 const lazyPages = new Map<PageEntry, LazyExoticComponent<ComponentType>>(pages.map((page) => [page, lazy(page.load)]));
 
-/** The frame around every page: menu, connection state, settings, help. */
+/** Renders the frame around every screen: the menu, banners, settings, and help. */
 export function Shell() {
   const { path } = useAddress();
   const [name = 'alerts'] = path;
@@ -83,13 +83,13 @@ function PageNotFound() {
   );
 }
 
-/** Following the link to `#content` would change the address, and so leave the page. */
+/** Moves the focus by hand, because following the link to `#content` would change the hash route. */
 function skipToContent(event: { preventDefault(): void }): void {
   event.preventDefault();
   document.getElementById('content')?.focus();
 }
 
-/** Keeps the rest of the page working when `children` fail to load or render. */
+/** Keeps the menu and banners working when `children` fail to load or render. */
 class ErrorBoundary extends Component<{ children: ReactNode }, { error: Error | null }> {
   override state: { error: Error | null } = { error: null };
 
@@ -100,17 +100,17 @@ class ErrorBoundary extends Component<{ children: ReactNode }, { error: Error | 
   override render(): ReactNode {
     const { error } = this.state;
     if (error === null) return this.props.children;
-    const title = 'Could not load this page';
+    const title = 'Could not load this screen';
     if (isFailedImport(error)) {
-      // React never repeats a failed import, and an upgrade replaces the files it asks for. Both need a reload.
-      const reason = new Error('The server cannot be reached, or was upgraded.');
+      // Only a reload helps: React never retries a failed import, and an upgrade replaces the requested files.
+      const reason = new Error('The server is unreachable or was upgraded.');
       return <LoadError title={title} error={reason} retry={() => location.reload()} retryText="Reload page" />;
     }
     return <LoadError title={title} error={error} retry={() => this.setState({ error: null })} />;
   }
 }
 
-/** Chrome, Firefox, Safari and Vite each have their own message. */
+/** Detects a failed dynamic import by its message, which differs between Chrome, Firefox, Safari, and Vite. */
 function isFailedImport({ message }: Error): boolean {
   return /dynamically imported module|importing a module|unable to preload/i.test(message);
 }

@@ -1,6 +1,6 @@
 import { createTheme, type CSSVariablesResolver, type MantineColorsTuple } from '@mantine/core';
 
-/** Bluish greys, from text to the darkest background. */
+/** Bluish grays, ordered from the text color to the darkest background. */
 const dark: MantineColorsTuple = [
   '#dde4ec',
   '#b4bfcb',
@@ -27,7 +27,7 @@ const steel: MantineColorsTuple = [
   '#1d4680',
 ];
 
-/** Red, yellow and green are reserved for alerts. Everything else is grey; controls are blue. */
+/** The Mantine theme. Red, yellow, and green are reserved for alerts, controls are blue, and the rest is gray. */
 export const theme = createTheme({
   colors: { dark, steel },
   primaryColor: 'steel',

@@ -1,14 +1,14 @@
-/** What follows `#` in the browser's address: `#/alerts?filter=…`. */
+/** The parsed hash of the browser's URL, such as `#/alerts?filter=…`. The web UI uses it for routing. */
 export interface Address {
-  /** `['silences', 'new']`. */
+  /** The decoded path segments, such as `['silences', 'new']`. */
   readonly path: readonly string[];
   readonly params: Params;
 }
 
-/** In order; a name may repeat. */
+/** Query parameters in their original order. A name can appear more than once. */
 export type Params = readonly (readonly [name: string, value: string])[];
 
-/** A part of the path that cannot be decoded stays as it is. */
+/** Parses a URL hash. Never throws: a path segment with invalid percent-encoding is kept unchanged. */
 export function parseAddress(hash: string): Address {
   const [path = '', ...query] = hash.replace(/^#?\/?/, '').split('?');
   return {
@@ -20,24 +20,24 @@ export function parseAddress(hash: string): Address {
   };
 }
 
-/** Leaves out parameters without a value. */
+/** Formats a URL hash such as `#/alerts?sort=name`, omitting parameters whose value is empty. */
 export function formatAddress(path: readonly string[], params: Params = []): string {
   const query = new URLSearchParams(params.filter(([, value]) => value !== '').map(([name, value]) => [name, value]));
   const text = query.toString();
   return `#/${path.map(encodeURIComponent).join('/')}${text === '' ? '' : `?${text}`}`;
 }
 
-/** The page with the panel of this alert. */
+/** Returns the URL hash that opens the panel of this alert. */
 export function alertAddress(fingerprint: string): string {
   return formatAddress(['alerts'], [['alert', fingerprint]]);
 }
 
-/** The first value of a parameter, or ''. */
+/** Returns the first value of a parameter, or '' if it is missing. */
 export function param(params: Params, name: string): string {
   return params.find(([other]) => other === name)?.[1] ?? '';
 }
 
-/** The parameter if it is one of the keys of `choices`; otherwise undefined. */
+/** Returns the value of a parameter if it is a key of `choices`, and undefined otherwise. */
 export function choiceParam<Key extends string>(
   params: Params,
   name: string,
@@ -47,13 +47,13 @@ export function choiceParam<Key extends string>(
   return Object.hasOwn(choices, value) ? (value as Key) : undefined;
 }
 
-/** A parameter with a time in RFC 3339, as epoch ms. Null: there is none. */
+/** Parses an RFC 3339 parameter into epoch ms. Returns null if it is missing or invalid. */
 export function timeParam(params: Params, name: string): number | null {
   const ms = Date.parse(param(params, name));
   return Number.isNaN(ms) ? null : ms;
 }
 
-/** Replaces parameters; '' removes one. */
+/** Returns a copy of the parameters with the changes applied. An empty value removes a parameter. */
 export function withParams(params: Params, changes: Readonly<Record<string, string>>): Params {
   const unchanged = params.filter(([name]) => !Object.hasOwn(changes, name));
   return [...unchanged, ...Object.entries(changes).filter(([, value]) => value !== '')];

@@ -1,6 +1,6 @@
 import { SharedValue } from './shared-value';
 
-/** Null if this browser has no value for the key, or one that is not JSON. */
+/** Reads a JSON value from local storage. Returns null if the key is missing or its value is invalid. */
 export function readStored<Value>(key: string): Value | null {
   try {
     return JSON.parse(localStorage.getItem(key) ?? 'null') as Value | null;
@@ -9,17 +9,17 @@ export function readStored<Value>(key: string): Value | null {
   }
 }
 
-/** Null removes the key. */
+/** Writes a value to local storage as JSON, or removes the key if the value is null. Never throws. */
 export function writeStored(key: string, value: unknown): void {
   try {
     if (value === null) localStorage.removeItem(key);
     else localStorage.setItem(key, JSON.stringify(value));
   } catch {
-    // Storage may be full or disabled. The page works without it.
+    // Local storage may be full or disabled, and the web UI works without it.
   }
 }
 
-/** Stored in the browser under these names and values. */
+/** The user's display settings. Browsers have stored these names and values, so don't rename them. */
 export interface Settings {
   readonly zone: 'browser' | 'utc';
   readonly density: 'normal' | 'dense';
@@ -29,6 +29,7 @@ const SETTINGS_KEY = 'tocsin.settings';
 const defaults: Settings = { zone: 'browser', density: 'normal' };
 const current = new SharedValue<Settings>({ ...defaults, ...(readStored<Partial<Settings>>(SETTINGS_KEY) ?? {}) });
 
+/** Returns this browser's settings, and rerenders the component when they change. */
 export function useSettings(): Settings {
   return current.use();
 }
@@ -41,7 +42,7 @@ export function changeSettings(changes: Partial<Settings>): void {
 
 const USER_NAME_KEY = 'tocsin.author';
 
-/** The name under which somebody last created a silence or acknowledged alerts in this browser. '' if nobody has. */
+/** Returns the name last used in this browser to create a silence or acknowledge alerts, or '' if there is none. */
 export function userName(): string {
   return readStored<string>(USER_NAME_KEY) ?? '';
 }

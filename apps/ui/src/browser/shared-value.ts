@@ -1,6 +1,6 @@
 import { useSyncExternalStore } from 'react';
 
-/** A value that several components show. */
+/** A minimal observable store for state that several React components share. */
 export class SharedValue<T> {
   private readonly listeners = new Set<() => void>();
 
@@ -13,7 +13,7 @@ export class SharedValue<T> {
     for (const listener of this.listeners) listener();
   }
 
-  /** A hook: renders the component again after each change. */
+  /** Returns the value and rerenders the component when it changes. This is a React hook. */
   use(): T {
     return useSyncExternalStore(this.subscribe, this.get);
   }

@@ -4,32 +4,33 @@ import { withParams } from './address';
 
 const current = new SharedValue<Address>(parseAddress(location.hash));
 
-/** Parses the address again, so that everything derived from it is computed again. */
+/** Parses the URL hash again, which rerenders every component that uses it. */
 export function refreshAddress(): void {
   current.set(parseAddress(location.hash));
 }
 
 addEventListener('hashchange', refreshAddress);
 
+/** Returns the parsed URL hash, and rerenders the component when it changes. */
 export function useAddress(): Address {
   return current.use();
 }
 
-/** Opens a part that covers the page: the browser's "back" closes it. */
+/** Navigates to an overlay, such as the alert panel, in a way that lets the browser's Back button close it. */
 export function openOver(path: readonly string[], params: Params): void {
   const page = current.get();
   history.pushState({ below: formatAddress(page.path, page.params) }, '', formatAddress(path, params));
   refreshAddress();
 }
 
-/** Closes what `openOver` opened, or a link did. The address is that of the page without it. */
+/** Closes an overlay that `openOver` or a link opened. `path` and `params` are those of the screen beneath it. */
 export function closeOver(path: readonly string[], params: Params): void {
   const { below } = (history.state ?? {}) as { readonly below?: string };
   if (below !== undefined && below === formatAddress(path, params)) history.back();
   else navigate(path, params, { replace: true });
 }
 
-/** `replace`: add no entry to the browser's history, for addresses that change on every keystroke. */
+/** Changes the URL hash. Set `replace` to add no history entry, for example if the URL changes on every keystroke. */
 export function navigate(path: readonly string[], params: Params = [], { replace = false } = {}): void {
   const hash = formatAddress(path, params);
   if (!replace) {
@@ -40,7 +41,7 @@ export function navigate(path: readonly string[], params: Params = [], { replace
   refreshAddress();
 }
 
-/** Replaces parameters of the current page, without an entry in the browser's history; '' removes one. */
+/** Changes parameters of the current screen without adding a history entry. An empty value removes a parameter. */
 export function changeParams(changes: Readonly<Record<string, string>>): void {
   const { path, params } = current.get();
   navigate(path.slice(0, 1), withParams(params, changes), { replace: true });

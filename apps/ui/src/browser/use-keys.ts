@@ -1,9 +1,9 @@
 import { useEffect, useEffectEvent } from 'react';
 
-/** Handlers by key: `?`, `/`, `Escape`, or `g a` for two keys in a row. */
+/** Keyboard handlers by key, such as `?` or `Escape`, or by sequence, such as `g a`. */
 export type KeyBindings = Readonly<Record<string, (event: KeyboardEvent) => void>>;
 
-/** Longest pause between the two keys of a sequence. */
+/** The longest allowed pause between the two keys of a sequence. */
 const SEQUENCE_MS = 1_200;
 
 /** Handles keys while the component is mounted, except in inputs, dialogs and menus. */

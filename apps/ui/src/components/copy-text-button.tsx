@@ -5,13 +5,14 @@ import { useEffect, useState } from 'react';
 const CONFIRM_MS = 2_000;
 
 interface Props extends Pick<ButtonProps, 'size' | 'variant'> {
-  /** The menu stays open, to confirm it. */
+  /** Renders a menu item instead of a button. The menu stays open so that the user sees "Copied". */
   readonly isInMenu?: boolean;
-  /** Copied to the clipboard. */
+  /** The text to copy to the clipboard. */
   readonly text: string;
   readonly children: string;
 }
 
+/** Renders a button that copies a text and briefly shows whether that worked. */
 export function CopyTextButton({ text, children, isInMenu = false, ...look }: Props) {
   const [state, setState] = useState<'idle' | 'copied' | 'failed'>('idle');
   useEffect(() => {
@@ -26,7 +27,7 @@ export function CopyTextButton({ text, children, isInMenu = false, ...look }: Pr
   return <Button size="compact-xs" variant="default" {...look} onClick={copy} children={label} />;
 }
 
-/** Returns whether it succeeded. Over plain HTTP, browsers have no `navigator.clipboard`, but can copy what is selected. */
+/** Copies a text and returns whether that worked. Over plain HTTP, browsers don't offer `navigator.clipboard`. */
 async function copyText(text: string): Promise<boolean> {
   try {
     await navigator.clipboard.writeText(text);
@@ -42,11 +43,11 @@ function copySelected(text: string): boolean {
   field.value = text;
   field.style.position = 'fixed';
   field.style.opacity = '0';
-  // Dialogs and menus keep the focus inside, so the field must be there, too.
+  // Dialogs and menus trap the focus, so the field must be inside them to be selectable.
   (focused?.closest('[role="dialog"], [role="menu"]') ?? document.body).append(field);
   field.select();
   try {
-    // Deprecated, but there is no other way over plain HTTP.
+    // `execCommand` is deprecated, but it is the only way to copy over plain HTTP.
     return document.execCommand('copy');
   } finally {
     field.remove();

@@ -5,14 +5,16 @@ import { showFailure } from './note';
 
 interface DialogProps {
   readonly title: string;
-  /** Meanwhile it stays open: a failure would not be seen. */
+  /** While true, the dialog can't be closed, so that the user doesn't miss a failure. */
   readonly isSending: boolean;
   readonly onClose: () => void;
   readonly children: ReactNode;
 }
 
-/** Open while it is rendered. The element that had the focus before gets it back at the end: Mantine does so only for dialogs that
- *  are rendered before they open. */
+/**
+ * Renders a modal that is open for as long as it is mounted. It restores the previous focus on unmount, because Mantine
+ * does that only for modals that were mounted before they opened.
+ */
 export function Dialog({ title, isSending, onClose, children }: DialogProps) {
   const [before] = useState(() => document.activeElement);
   useEffect(
@@ -28,14 +30,14 @@ export function Dialog({ title, isSending, onClose, children }: DialogProps) {
   );
 }
 
-/** For the request of a dialog or form. After a success, `isSending` stays true: the dialog closes then. */
+/** Tracks the request of a dialog or form. `isSending` stays true after a success, because the dialog then closes. */
 export function useSending() {
   const [isSending, setSending] = useState(false);
   const [failure, setFailure] = useState('');
   const isShown = useRef(true);
   useEffect(() => () => void (isShown.current = false), []);
 
-  /** `textOf`: how to tell a failure. `isNote`: the user has left meanwhile, for example with "back", so it is shown on the page. */
+  // `textOf` formats the error. `isNote` is true if the user has left the dialog, so the error appears as a toast.
   const send = async (change: () => Promise<void>, textOf: (reason: string, isNote: boolean) => string) => {
     setSending(true);
     setFailure('');
@@ -51,9 +53,9 @@ export function useSending() {
   return { isSending, failure, setFailure, send };
 }
 
-export const NAME_MISSING = 'Enter your name, so that others know whom to ask.';
+export const NAME_MISSING = 'Enter your name so that others know who to ask.';
 
-/** Others use the same browser, so the user's name can always be changed. Has the focus if it is not known. */
+/** Renders the input for the user's name, focused if it is empty. It stays editable because people share browsers. */
 export function UserNameField({ value, onChange }: { value: string; onChange: (name: string) => void }) {
   const [isKnown] = useState(value !== '');
   return (

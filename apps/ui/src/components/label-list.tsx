@@ -3,12 +3,13 @@ import classes from './label-list.module.css';
 
 interface Props {
   readonly labels: Labels;
-  /** Names of labels to leave out. */
+  /** The names of labels to omit. */
   readonly without?: readonly string[];
-  /** Makes each label a button; `isAlt`: it was pressed with the Alt key. */
+  /** Makes each label a button. `isAlt` is true if the user held the Alt key. */
   readonly onPress?: (name: string, value: string, isAlt: boolean) => void;
 }
 
+/** Renders labels as chips, or nothing if there are none. */
 export function LabelList({ labels, without = [], onPress }: Props) {
   const names = Object.keys(labels).filter((name) => !without.includes(name));
   if (names.length === 0) return null;
@@ -44,7 +45,7 @@ export function LabelList({ labels, without = [], onPress }: Props) {
 
 const METRIC_NAME = '__name__';
 
-/** The name of a metric and its labels. `without`: names of labels to leave out. */
+/** Renders the metric name and labels of a series, except for the labels named in `without`. */
 export function SeriesLabels({ labels, without = [] }: { labels: Labels; without?: readonly string[] }) {
   const name = without.includes(METRIC_NAME) ? undefined : labels[METRIC_NAME];
   const hasLabels = Object.keys(labels).some((one) => !without.includes(one));

@@ -1,16 +1,16 @@
-/** The URL if it is http or https, else null. Labels and annotations may hold `javascript:` URLs. */
+/** Returns the URL if it is HTTP or HTTPS, and null otherwise. Labels and annotations may hold `javascript:` URLs. */
 export function safeUrl(text: string): string | null {
   if (!/^https?:\/\//i.test(text.trim()) || !URL.canParse(text.trim())) return null;
   return new URL(text.trim()).href;
 }
 
-/** Whether the reader's device may not find the host of a URL: the bare name of a pod or server, or a name inside Kubernetes. */
+/** Returns whether a URL probably works only inside the cluster: a bare host name, loopback, or a Kubernetes service. */
 export function isInternal(url: string): boolean {
   const { hostname } = new URL(url);
   return hostname !== location.hostname && /^[\w-]+$|^127\.|\.svc(?:\.|$)/.test(hostname);
 }
 
-/** The PromQL expression in an alert's `generatorURL`, or ''. Source: the links of Prometheus to its page `/graph`. */
+/** Returns the PromQL expression in an alert's `generatorURL`, or ''. Source: Prometheus's `/graph?g0.expr=` links. */
 export function expressionIn(generatorURL: string): string {
   const url = safeUrl(generatorURL);
   return url === null ? '' : (new URL(url).searchParams.get('g0.expr') ?? '');
@@ -18,11 +18,11 @@ export function expressionIn(generatorURL: string): string {
 
 export interface TextPart {
   readonly text: string;
-  /** Null: plain text. */
+  /** Null if the part is plain text. */
   readonly href: string | null;
 }
 
-/** Splits text into links and what is between them. */
+/** Splits a text into URLs and the plain text between them. */
 export function linkParts(text: string): TextPart[] {
   const parts: TextPart[] = [];
   let end = 0;
@@ -37,7 +37,7 @@ export function linkParts(text: string): TextPart[] {
   return parts;
 }
 
-/** Text with clickable URLs. */
+/** Renders a text with its URLs as links. */
 export function LinkedText({ children }: { children: string }) {
   return linkParts(children).map(({ text, href }, at) =>
     href === null ? (

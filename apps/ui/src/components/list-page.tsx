@@ -5,12 +5,13 @@ import classes from './list-page.module.css';
 
 interface ListPageProps {
   readonly title: string;
-  /** Filters and sorting, above the list. */
+  /** The filter and sort controls above the list. */
   readonly toolbar: ReactNode;
   /** The list, which scrolls. */
   readonly children: ReactNode;
 }
 
+/** Lays out a screen with a fixed title and toolbar above a scrolling list. */
 export function ListPage({ title, toolbar, children }: ListPageProps) {
   return (
     <div className={classes.listPage}>
@@ -30,7 +31,7 @@ interface SearchInputProps {
   readonly onChange: (text: string) => void;
 }
 
-/** For the toolbar of a `ListPage`, where it takes the remaining width. */
+/** Renders a search input that fills the remaining width of a `ListPage` toolbar. */
 export function SearchInput({ label, placeholder, value, onChange }: SearchInputProps) {
   return (
     <TextInput
@@ -45,15 +46,15 @@ export function SearchInput({ label, placeholder, value, onChange }: SearchInput
 }
 
 interface StateTabsProps<State extends string> {
-  /** Titles by state. */
+  /** The tab titles, keyed by state. */
   readonly states: Readonly<Record<State, string>>;
   readonly value: State;
-  /** Number of entries; null: not known. */
+  /** Returns the number of entries in a state, or null if it is unknown. */
   readonly countOf: (state: State) => number | null;
   readonly onChange: (state: string) => void;
 }
 
-/** For the toolbar of a `ListPage`: chooses the state of the entries that are listed. */
+/** Renders the tabs in a `ListPage` toolbar that filter the list by state. */
 export function StateTabs<State extends string>({ states, value, countOf, onChange }: StateTabsProps<State>) {
   const data = (Object.keys(states) as State[]).map((state) => {
     return { value: String(state), label: `${states[state]} ${countOf(state) ?? ''}`.trimEnd() };
@@ -64,15 +65,15 @@ export function StateTabs<State extends string>({ states, value, countOf, onChan
 interface LongListProps<Item> {
   readonly items: readonly Item[];
   readonly keyOf: (item: Item) => string;
-  /** Estimated height of a row, px, until it is rendered and measured. */
+  /** The estimated row height, used until a row has been rendered and measured. */
   readonly rowPx: number;
-  /** Index of the item to scroll to when it first appears; -1: none. */
+  /** The index of an item to scroll to once, or -1 for none. */
   readonly linkedIndex?: number;
   /** Renders an item. */
   readonly children: (item: Item) => ReactNode;
 }
 
-/** A scrolling list that only renders the visible rows, so that it can have any number of them. */
+/** Renders a virtualized list: only the visible rows are in the DOM, so the list can have any length. */
 export function LongList<Item>({ items, keyOf, rowPx, linkedIndex = -1, children }: LongListProps<Item>) {
   const scroller = useRef<HTMLDivElement>(null);
   const virtualizer = useVirtualizer({
@@ -81,13 +82,13 @@ export function LongList<Item>({ items, keyOf, rowPx, linkedIndex = -1, children
     estimateSize: () => rowPx,
     getItemKey: (at) => (items[at] === undefined ? at : keyOf(items[at])),
     overscan: 8,
-    // Rounded up, or the next row hides the line between them.
+    // Round up, or the next row covers the border between the two.
     measureElement: (row) => Math.ceil(row.getBoundingClientRect().height),
   });
   const hasLinked = linkedIndex >= 0;
   useEffect(() => {
     if (hasLinked) virtualizer.scrollToIndex(linkedIndex, { align: 'center' });
-    // Not again when its index changes: the reader may have scrolled away.
+    // `linkedIndex` is not a dependency, so that the list doesn't jump back after the user has scrolled away.
   }, [hasLinked]);
   return (
     <div className="scrolling" ref={scroller}>
@@ -115,17 +116,17 @@ export function LongList<Item>({ items, keyOf, rowPx, linkedIndex = -1, children
 
 interface ExpandableRowProps {
   readonly title: string;
-  /** A word beside the title if something is wrong; '' for none. */
+  /** A word beside the title that signals a problem, or '' if there is none. */
   readonly status: string;
-  /** Colour of the row's edge and of the status. */
+  /** Determines the color of the row's edge and of the status. */
   readonly level: 'critical' | 'warning' | 'normal';
-  /** Where the entry belongs, such as its group. */
+  /** Small text that says where the entry belongs, such as the name of its rule group. */
   readonly note: string;
   /** One line, shown while the row is closed. */
   readonly summary: string;
-  /** At the right edge. */
+  /** The text at the right edge of the row. */
   readonly aside: string;
-  /** What `aside` means. */
+  /** The tooltip for `aside`. */
   readonly asideTitle: string;
   readonly isOpen: boolean;
   readonly onToggle: () => void;
@@ -133,7 +134,7 @@ interface ExpandableRowProps {
   readonly children: ReactNode;
 }
 
-/** An entry of a long list. */
+/** Renders a list row that the user can expand to see details. */
 export function ExpandableRow(props: ExpandableRowProps) {
   const { title, status, level, note, summary, aside, asideTitle, isOpen, onToggle, children } = props;
   return (

@@ -9,14 +9,16 @@ const SHOWN_MS = 30_000;
 
 const notes = new SharedValue<ReadonlyMap<string, ReactNode>>(new Map());
 
-/** Shows a note on every page, so that the result of a request is seen wherever the user is by then. Replaces the note with the same
- *  key. Returns a function that closes this note, but not one that has replaced it. */
+/**
+ * Shows a toast that survives navigation, so that the user sees the result of a request on any screen. It replaces the
+ * toast with the same key. Returns a function that closes this toast, but not its replacement.
+ */
 export function showNote(key: string, note: ReactNode): () => void {
   notes.set(new Map([...notes.get(), [key, note]]));
   return () => notes.set(new Map([...notes.get()].filter(([, other]) => other !== note)));
 }
 
-/** At the bottom of the page, above each other. */
+/** Renders the open toasts, stacked at the bottom of the window. */
 export function Notes() {
   return (
     <div className={classes.notes}>
@@ -27,7 +29,7 @@ export function Notes() {
   );
 }
 
-/** Says what is being done. */
+/** Renders a toast with a status message, such as "Acknowledging …". */
 export function Note({ children }: { children: ReactNode }) {
   return (
     <div className={classes.note} role="status">
@@ -36,7 +38,7 @@ export function Note({ children }: { children: ReactNode }) {
   );
 }
 
-/** Says what failed, until the user closes it or tries again. Returns a function that closes it. */
+/** Shows an error toast until the user closes it or retries. Returns a function that closes it. */
 export function showFailure(key: string, text: string, tryAgain?: () => void): () => void {
   const close = showNote(
     key,
@@ -63,17 +65,17 @@ export function showFailure(key: string, text: string, tryAgain?: () => void): (
 }
 
 interface Props {
-  /** `3 alerts silenced for 1 h.` */
+  /** The confirmation, such as `3 alerts silenced for 1 h.` */
   readonly text: string;
   readonly undo: () => Promise<void>;
-  /** What remains true if `undo` fails: `Still silenced`. */
+  /** The prefix of the error message if `undo` fails, such as `Still silenced`. */
   readonly stillDone: string;
   readonly onClose: () => void;
-  /** Further buttons. */
+  /** Additional buttons. */
   readonly children: ReactNode;
 }
 
-/** Confirms what was done just now, and offers to undo it. Closes after a while, or with its page. */
+/** Confirms an action and offers to undo it. Closes after 30 seconds, or when the user opens another screen. */
 export function UndoNote({ text, undo, stillDone, onClose, children }: Props) {
   const [isSending, setSending] = useState(false);
   const [page = 'alerts'] = useAddress().path;
@@ -82,7 +84,7 @@ export function UndoNote({ text, undo, stillDone, onClose, children }: Props) {
     if (isSending) return;
     const timer = setTimeout(onClose, page === firstPage ? SHOWN_MS : 0);
     return () => clearTimeout(timer);
-    // `onClose` is a new function each time.
+    // `onClose` is not a dependency, because it is a new function on every render.
   }, [text, isSending, page]);
   const handleUndo = async (): Promise<void> => {
     setSending(true);
@@ -91,7 +93,7 @@ export function UndoNote({ text, undo, stillDone, onClose, children }: Props) {
       onClose();
     } catch (error) {
       setSending(false);
-      // Not in this note: another one may have replaced it.
+      // Show the error in a separate toast, because a newer confirmation may have replaced this one.
       showFailure(`undo ${text}`, `${stillDone}: ${errorText(error)}`);
     }
   };

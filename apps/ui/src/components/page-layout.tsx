@@ -3,7 +3,7 @@ import { type ReactNode, useEffect } from 'react';
 import { SharedValue } from '../browser/shared-value';
 import classes from './page-layout.module.css';
 
-/** A heading for screen readers only, on pages without a visible one. */
+/** Renders a heading for screen readers, for screens that have no visible one. */
 export function PageTitle({ children }: { children: string }) {
   return <VisuallyHidden component="h1">{children}</VisuallyHidden>;
 }
@@ -14,7 +14,7 @@ interface DocumentPageProps {
   readonly children: ReactNode;
 }
 
-/** A page that scrolls as a whole. */
+/** Lays out a screen that scrolls as a whole, unlike a `ListPage`. */
 export function DocumentPage({ title, intro, children }: DocumentPageProps) {
   return (
     <div className={classes.documentPage}>
@@ -25,7 +25,7 @@ export function DocumentPage({ title, intro, children }: DocumentPageProps) {
   );
 }
 
-/** `note`: beside the title. */
+/** Renders a section with a heading. `note` appears as small text beside the title. */
 export function PageSection({ title, note, children }: { title: ReactNode; note?: ReactNode; children: ReactNode }) {
   return (
     <section className={classes.section}>
@@ -38,7 +38,7 @@ export function PageSection({ title, note, children }: { title: ReactNode; note?
   );
 }
 
-/** An entry of a `dl`. */
+/** Renders a name and its value inside a `<dl>`. */
 export function Fact({ name, children }: { name: string; children: ReactNode }) {
   return (
     <div>
@@ -50,7 +50,7 @@ export function Fact({ name, children }: { name: string; children: ReactNode }) 
 
 const namedTitle = new SharedValue('');
 
-/** Names what a page shows, such as an alert, in the title of the browser tab. '': only the page is named. */
+/** Sets the title of the browser tab, for example to an alert's name. With '', the tab shows the screen's name. */
 export function usePageTitle(title: string): void {
   useEffect(() => {
     namedTitle.set(title);
@@ -58,7 +58,7 @@ export function usePageTitle(title: string): void {
   }, [title]);
 }
 
-/** What the page has named with `usePageTitle`. */
+/** Returns the title that was set with `usePageTitle`, or ''. */
 export function useNamedTitle(): string {
   return namedTitle.use();
 }

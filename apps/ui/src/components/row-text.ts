@@ -10,51 +10,51 @@ interface Alert {
 interface Group<One = Alert> {
   readonly labels: Labels;
   readonly alerts: readonly One[];
-  /** If `alerts` are only some of them. */
+  /** The total number of alerts, if `alerts` is only a sample. */
   readonly total?: number;
 }
 
-/** What a row says: `KubePodNotReady · web`, and below it `web-api-0  Pod is not ready.` */
+/** The text of a list row. Line 1 reads `KubePodNotReady · web`, and line 2 `web-api-0  Pod is not ready.` */
 export interface RowText {
-  /** '' for a group of alerts with different names. */
+  /** The alert name, or '' for a group whose alerts have different names. */
   readonly name: string;
   readonly places: readonly string[];
   readonly affected: readonly string[];
-  /** Without one: further labels. */
+  /** The summary annotation or, if the alert has none, its remaining labels. */
   readonly summary: string;
-  /** Of a group: whether all its alerts have this summary. */
+  /** For a group, whether all of its alerts have the same summary. */
   readonly isSummaryShared?: boolean;
 }
 
-/** Where an alert is: the first of these that it has. */
+/** The labels that say where an alert is. A row shows the first one that the alert has. */
 const PLACES = ['namespace', 'node', 'host', 'hostname', 'instance'];
 
-/** What an alert can be about, the most specific first. Their values need no label name. */
+/** The labels that name what an alert is about, most specific first. A row shows their values without the name. */
 const OBJECTS = [
   ...['alertname', 'persistentvolumeclaim', 'pod', 'job_name', 'cronjob', 'deployment', 'statefulset', 'daemonset'],
   ...['horizontalpodautoscaler', 'ingress', 'mountpoint', 'device', ...PLACES, 'cluster', 'service', 'job'],
 ];
 
-/** They say how an alert was measured or is routed. A row has them only if nothing else tells two alerts apart. */
+/** Labels about scraping and routing. A row shows them only if nothing else tells two alerts apart. */
 const BACKGROUND = new Set([
   ...['job', 'instance', 'container', 'endpoint', 'service', 'uid', 'id', 'image', 'metrics_path', 'alertgroup'],
   ...['prometheus', 'prometheus_replica', 'severity', 'team', 'env', 'environment'],
 ]);
 
-/** That many alerts show which labels differ. More would make long lists slow. */
+/** How many alerts are compared to find the labels that differ. A larger sample would slow down long lists. */
 const SAMPLE = 200;
 
-/** What Kubernetes appends to the name of a deployment, a daemon set or a stateful set. */
+/** The suffix that Kubernetes appends to name the pods of a Deployment, DaemonSet, or StatefulSet. */
 const POD_SUFFIX = /-(?:(?=[a-z]{0,9}\d)[a-z\d]{6,10}-[a-z\d]{5}|[b-df-hj-np-tv-z\d]{5}|\d{1,4})$/;
 
-/** The texts of rows for the alerts of one list. Each is worked out when its row is shown. */
+/** Chooses the labels that each row of an alert list shows. It computes a text only when its row is rendered. */
 export class RowTexts {
-  /** Labels that all alerts have. They stand above the list, and in no row. */
+  /** The labels that all alerts have in common. They appear once above the list instead of in each row. */
   readonly shared: Labels;
   private readonly telling = new Map<string, readonly string[]>();
   private readonly groups = new WeakMap<object, RowText>();
 
-  /** `common`: labels that rows need not have. */
+  /** `common` holds the labels to omit from the rows. It defaults to those that all alerts share. */
   constructor(
     private readonly alerts: readonly Alert[],
     common = commonLabels(alerts.map(({ labels }) => labels)),
@@ -63,19 +63,19 @@ export class RowTexts {
     this.shared = Object.fromEntries(ordered.filter(([name]) => name !== 'alertname'));
   }
 
-  /** `groupLabels`: those of the group that the row stands for. */
+  /** Returns the text for one alert. `groupLabels` are the labels of the group that it is listed in. */
   ofAlert(alert: Alert, groupLabels: Labels = {}): RowText {
     const labels = ownLabels(alert);
     const name = labelOf(labels, 'alertname');
-    // With `group_by: ['...']`, the group has all labels.
+    // Ignore a long list of group labels: with `group_by: ['...']`, it holds all labels and so names no place.
     const placeNames = this.placeNames(labels, Object.keys(groupLabels).length > 4 ? {} : groupLabels);
     const isLeft = (one: string): boolean =>
       one !== 'alertname' && labelOf(labels, one) !== '' && !placeNames.includes(one) && !this.isShared(one);
     const left = Object.keys(labels).filter(isLeft).sort(bySpecificity);
-    // Durations, such as `long="1h"`, are settings of the rule.
+    // Skip durations such as `long="1h"`, which are settings of the rule and don't say what is affected.
     const plain = left.filter((one) => !BACKGROUND.has(one) && !/^\d+[smhd]$/.test(labelOf(labels, one)));
     const telling = this.tellingAmong(name).filter(isLeft);
-    // If the rule has aggregated by job, or only a namespace is named, the job is what it is about.
+    // The alert is about its job if the rule aggregated the instances away, or if its only place is a namespace.
     const isOfJob =
       !labels['instance'] || (placeNames.at(-1) === 'namespace' && labels['job'] !== 'kube-state-metrics');
     const subject = plain[0] ?? left.find((one) => one === 'job' && isOfJob);
@@ -86,10 +86,11 @@ export class RowTexts {
     return { name, places: texts(placeNames), affected: texts(affected), summary };
   }
 
-  /** `isUrgent`: whether an alert gives the row its colour. Such alerts are named first. */
+  /** Returns the text for a group. Alerts for which `isUrgent` returns true are named first. */
   ofGroup<One extends Alert>(group: Group<One>, isUrgent: (alert: One) => boolean = () => true): RowText {
-    if (!this.groups.has(group)) this.groups.set(group, this.describe(group, group.alerts.map(isUrgent)));
-    return this.groups.get(group)!;
+    const text = this.groups.get(group) ?? this.describe(group, group.alerts.map(isUrgent));
+    this.groups.set(group, text);
+    return text;
   }
 
   private describe({ alerts, labels: groupLabels, total = alerts.length }: Group, isUrgent: boolean[]): RowText {
@@ -118,15 +119,16 @@ export class RowTexts {
   }
 
   private tellingAmong(name: string): readonly string[] {
-    if (!this.telling.has(name)) {
-      const alike = this.alerts.filter(({ labels }) => (labels['alertname'] ?? '') === name);
-      this.telling.set(name, tellingLabels(alike.slice(0, SAMPLE).map(ownLabels)));
-    }
-    return this.telling.get(name)!;
+    const cached = this.telling.get(name);
+    if (cached !== undefined) return cached;
+    const alike = this.alerts.filter(({ labels }) => (labels['alertname'] ?? '') === name);
+    const names = tellingLabels(alike.slice(0, SAMPLE).map(ownLabels));
+    this.telling.set(name, names);
+    return names;
   }
 }
 
-/** The fewest labels that tell these alerts apart, the one with the most different values first. */
+/** Returns a small set of label names that tells these alerts apart, starting with the one that varies most. */
 function tellingLabels(all: readonly Labels[]): string[] {
   const countOf = (names: readonly string[]): number =>
     new Set(all.map((labels) => names.map((name) => labelOf(labels, name)).join('\0'))).size;
@@ -148,19 +150,19 @@ function bySpecificity(a: string, b: string): number {
   return rank(a) - rank(b) || compareTexts(a, b);
 }
 
-/** Without the pod of the exporter, which the alert is not about. The namespace of a node's exporter says nothing either. */
+/** Blanks `pod` (and for a node exporter, `namespace`) if it names the exporter instead of the affected object. */
 function ownLabels({ labels }: Alert): Labels {
   const job = labelOf(labels, 'job');
   if (!/exporter|kube-state-metrics/.test(job) || !labelOf(labels, 'pod').includes(job)) return labels;
   return { ...labels, pod: '', ...(job.includes('node') && { namespace: '' }) };
 }
 
-/** `web-api-0`, but `queue orders` and `node 5`. */
+/** Formats a label as `web-api-0` if its value is self-explanatory, and otherwise as `queue orders` or `node 5`. */
 function labelText(name: string, value: string): string {
   return OBJECTS.includes(name) && /\D/.test(value) ? value : `${name} ${value}`;
 }
 
-/** `web-api (3), web-cache (2) and 4 more`; nothing without values. */
+/** Summarizes values as `['web-api (3), web-cache (2) and 4 more']`. Returns an empty list if there are none. */
 function listText(name: string, values: readonly string[], first: ReadonlySet<string>, total: number): string[] {
   const counts = new Map<string, number>();
   for (const value of values.filter(Boolean)) counts.set(value, (counts.get(value) ?? 0) + 1);
@@ -171,14 +173,14 @@ function listText(name: string, values: readonly string[], first: ReadonlySet<st
   return text === '' ? [] : [more > 0 ? `${text} and ${more} more` : text];
 }
 
-/** The annotations that say what is wrong, the shortest kind first. */
+/** The annotations that describe the problem, starting with the one that is usually shortest. */
 export const DESCRIBING = ['summary', 'message', 'title', 'description'];
 
 function summaryOf({ annotations = {} }: Alert): string {
   return DESCRIBING.map((name) => labelOf(annotations, name)).find(Boolean) ?? '';
 }
 
-/** For alerts without `alertname`: the first of their other texts takes its place. */
+/** Gives an alert without `alertname` a name, by promoting its first place or affected object. */
 export function withName(text: RowText): RowText {
   const { name, places, affected } = text;
   if (name !== '') return text;
@@ -186,7 +188,7 @@ export function withName(text: RowText): RowText {
   return { ...text, name: first, places: others, affected: [] };
 }
 
-/** The text of an alert without what the row of its group says. It begins with what is left. */
+/** Returns the text for an alert below its group's header row, without the parts that the header already shows. */
 export function withinGroup({ name, places, affected, summary }: RowText, group: RowText): RowText {
   const left = places.filter((place) => !group.places.includes(place));
   if (name !== group.name) return { name, places: left, affected, summary };
@@ -199,7 +201,7 @@ export function withinGroup({ name, places, affected, summary }: RowText, group:
   };
 }
 
-/** Breaks a name that is too long for a line before a capital letter or after a sign, or else anywhere. */
+/** Splits a name that doesn't fit into two lines, preferably before a capital letter or after punctuation. */
 export function breakName(name: string, fits: (text: string) => boolean): readonly [string, string] {
   if (fits(name)) return [name, ''];
   const ends = Array.from({ length: Math.min(name.length, 200) }, (_, at) => at).filter((at) =>

@@ -7,7 +7,7 @@ import { ClockTime, TimeFromNow, useNow } from '../time/times';
 import { PageTitle } from './page-layout';
 import classes from './page-layout.module.css';
 
-/** Whether the component has been there for this long. */
+/** Returns whether the component has been mounted for at least `ms`. */
 export function useIsAfter(ms: number): boolean {
   const [isAfter, setAfter] = useState(false);
   useEffect(() => {
@@ -17,7 +17,7 @@ export function useIsAfter(ms: number): boolean {
   return isAfter;
 }
 
-/** Appears after a moment, so that it does not flash when data arrives at once. */
+/** Renders a spinner after a short delay, so that it doesn't flash when the data arrives quickly. */
 export function Loading({ children = 'Loading …' }: { children?: ReactNode }) {
   const isShown = useIsAfter(250);
   if (!isShown) return null;
@@ -29,7 +29,7 @@ export function Loading({ children = 'Loading …' }: { children?: ReactNode }) 
   );
 }
 
-/** `children`: why there is nothing to show, or what to do about it. */
+/** Renders the placeholder for an empty list. `children` explain why it is empty or what to do about it. */
 export function EmptyState({ title, children }: { title: string; children?: ReactNode }) {
   return (
     <div className={classes.state}>
@@ -39,7 +39,10 @@ export function EmptyState({ title, children }: { title: string; children?: Reac
   );
 }
 
-/** `purpose`: what the page does with one, such as `show rules`. `title`: of the page, if this is all that it shows. */
+/**
+ * Tells the user to set `--evaluator.url`. `purpose` completes the sentence, as in `show rules`. Pass the screen's
+ * `title` if this message is all that the screen shows.
+ */
 export function NoEvaluator({ title, purpose }: { title?: string; purpose: string }) {
   return (
     <>
@@ -56,12 +59,13 @@ const DEFAULT_TITLE = 'Could not load data';
 interface LoadErrorProps {
   readonly title?: string;
   readonly error: Error;
-  /** When it first failed, epoch ms. Default: not shown. */
+  /** The time of the first failure, in epoch ms. If omitted, no time is shown. */
   readonly sinceMs?: number;
   readonly retry: () => unknown;
   readonly retryText?: string;
 }
 
+/** Renders the error of a failed request with a retry button. */
 export function LoadError({ title = DEFAULT_TITLE, error, sinceMs, retry, retryText = 'Retry' }: LoadErrorProps) {
   const [isRetrying, setRetrying] = useState(false);
   const press = async (): Promise<void> => {
@@ -75,7 +79,7 @@ export function LoadError({ title = DEFAULT_TITLE, error, sinceMs, retry, retryT
       <p>{error.message}</p>
       {sinceMs !== undefined && (
         <p>
-          Tried since <ClockTime ms={sinceMs} />
+          Failing since <ClockTime ms={sinceMs} />
         </p>
       )}
       <Button variant="default" size="xs" loading={isRetrying} onClick={() => void press()}>
@@ -87,15 +91,15 @@ export function LoadError({ title = DEFAULT_TITLE, error, sinceMs, retry, retryT
 
 interface NotLoadedProps {
   readonly query: Pick<UseQueryResult, 'error' | 'errorUpdatedAt' | 'isFetching' | 'refetch'>;
-  /** Of an error. */
+  /** The heading to show if the query failed. */
   readonly title?: string;
 }
 
-/** For a query without data: that it is loading, or why that failed. */
+/** Renders a spinner or the error for a query that has no data yet. */
 export function NotLoaded({ query, title = DEFAULT_TITLE }: NotLoadedProps) {
   const { error, errorUpdatedAt, isFetching, refetch } = query;
   if (error === null) return <Loading />;
-  // An invalid request, such as a misspelt query, never worked: then the time of the first failure says nothing.
+  // An invalid request, such as a misspelled query, never worked, so the time of its first failure is of no interest.
   const isMistake = error instanceof RequestError && error.status < 500;
   const sinceMs = errorUpdatedAt + live.get().clockOffsetMs;
   return (
@@ -110,12 +114,12 @@ export function NotLoaded({ query, title = DEFAULT_TITLE }: NotLoadedProps) {
   );
 }
 
-/** A refresh may be late by this time, ms. */
+/** How late a refresh may be before the data counts as stale. */
 const GRACE_MS = 10_000;
 
 interface StaleNoteProps {
   readonly query: Pick<UseQueryResult, 'error' | 'dataUpdatedAt' | 'isFetching' | 'refetch'>;
-  /** How often the page refreshes its data, ms. */
+  /** The refresh interval of the query. Defaults to 10 seconds. */
   readonly everyMs?: number;
 }
 
@@ -124,7 +128,7 @@ export function StaleNote({ query, everyMs = 10_000 }: StaleNoteProps) {
   const { error, dataUpdatedAt, isFetching, refetch } = query;
   const updatedMs = dataUpdatedAt + live.get().clockOffsetMs;
   const isFresh = useNow(5_000) - updatedMs < everyMs + GRACE_MS;
-  // 0: the data of another question is shown until the answer arrives.
+  // `dataUpdatedAt` is 0 while the previous query's data is shown as a placeholder.
   if (isFresh || dataUpdatedAt === 0) return null;
   const note = (
     <p className={classes.stale} role="status" data-failed={error !== null || undefined}>
@@ -139,7 +143,7 @@ export function StaleNote({ query, everyMs = 10_000 }: StaleNoteProps) {
   return isFetching && error === null ? <IfSlow>{note}</IfSlow> : note;
 }
 
-/** A tab that was hidden has old data, too, but usually it is refreshed at once. */
+/** Renders `children` after five seconds. A tab that was hidden has stale data too, but usually refreshes sooner. */
 function IfSlow({ children }: { children: ReactNode }) {
   return useIsAfter(5_000) ? children : null;
 }

@@ -1,4 +1,4 @@
-/** `alert` if there is one, else `alerts`. */
+/** Appends an "s" to the word unless `count` is 1. */
 export function plural(count: number, singular: string): string {
   return count === 1 ? singular : `${singular}s`;
 }

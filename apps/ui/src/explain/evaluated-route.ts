@@ -2,14 +2,14 @@ import type { ExplainedRoute } from '@tocsin/api/explanation';
 import type { Route } from '@tocsin/api/routes';
 import { plural } from '../components/texts';
 
-/** A route of the tree, and how it was evaluated for an alert. An `ExplainedRoute` is one. */
+/** A route and the result of matching an alert against it. The API's `ExplainedRoute` also satisfies this type. */
 export interface EvaluatedRoute extends Pick<ExplainedRoute, 'id' | 'receiver' | 'matchers' | 'notifies'> {
-  /** Null: there is no alert, or a parent route did not match. */
+  /** Null if no alert was given or a parent route didn't match. */
   readonly outcome: ExplainedRoute['outcome'] | null;
   readonly routes: readonly EvaluatedRoute[];
 }
 
-/** All routes of the configuration. `evaluated`: the same route in an explanation; null: without an alert. */
+/** Merges the results of an explanation into the full routing tree. `evaluated` is null if no alert was given. */
 export function withEvaluation(route: Route, evaluated: ExplainedRoute | null): EvaluatedRoute {
   const children = new Map(evaluated?.routes.map((child) => [child.id, child]));
   return {
@@ -22,12 +22,12 @@ export function withEvaluation(route: Route, evaluated: ExplainedRoute | null): 
   };
 }
 
-/** The route and all below it. */
+/** Counts a route and all of its descendants. */
 export function countRoutes({ routes }: Pick<EvaluatedRoute, 'routes'>): number {
   return routes.reduce((sum, route) => sum + countRoutes(route), 1);
 }
 
-/** Splits siblings where routes on the alert's path and others follow each other. */
+/** Splits sibling routes into consecutive runs that either all matched the alert or all didn't. */
 export function splitByPath(routes: readonly EvaluatedRoute[]): EvaluatedRoute[][] {
   const runs: EvaluatedRoute[][] = [];
   for (const route of routes) {
@@ -42,7 +42,7 @@ export function isOnPath(route: Pick<EvaluatedRoute, 'outcome'> | undefined): bo
   return route?.outcome === 'matched';
 }
 
-/** `2 routes do not match, 1 not evaluated`. Without an alert: `3 routes`, with those below them. */
+/** Summarizes collapsed routes as `2 routes do not match, 1 not evaluated`, or as `3 routes` if there is no alert. */
 export function routesText(routes: readonly EvaluatedRoute[]): string {
   const unmatched = routes.filter(({ outcome }) => outcome === 'not matched').length;
   const skipped = routes.filter(({ outcome }) => outcome === 'not asked').length;

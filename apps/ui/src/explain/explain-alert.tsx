@@ -18,13 +18,13 @@ import { RouteTree } from './route-tree';
 const REFRESH_MS = 5_000;
 
 interface Question {
-  /** The time to evaluate it at, epoch ms; null: now. */
+  /** The time at which to evaluate silences and time intervals, in epoch ms. Null means now. */
   readonly atMs?: number | null;
-  /** False: an alert with further labels can be meant, too. */
+  /** If false, the labels also match alerts that have additional labels. Defaults to true. */
   readonly isExact?: boolean;
 }
 
-/** Without labels, there is nothing to explain. */
+/** Polls the explanation for an alert with these labels. The query is disabled if `labels` is empty. */
 export function useExplanation(labels: Labels, { atMs = null, isExact = true }: Question = {}) {
   return useQuery({
     enabled: Object.keys(labels).length > 0,
@@ -37,7 +37,7 @@ export function useExplanation(labels: Labels, { atMs = null, isExact = true }: 
   });
 }
 
-/** Asks again as soon as the alert changes, so that the explanation does not contradict what the page shows of it. */
+/** Refetches the explanation whenever the alert changes, so that it never contradicts the live state. */
 export function useCurrentExplanation(alert: Alert | undefined): void {
   const queries = useQueryClient();
   useEffect(() => {
@@ -45,7 +45,7 @@ export function useCurrentExplanation(alert: Alert | undefined): void {
   }, [queries, alert]);
 }
 
-/** Why each receiver was or was not notified, then the details. */
+/** Explains why each receiver was or wasn't notified, followed by the matching routes. */
 export function AnswersAndRoute({ explanation }: { explanation: Explanation }) {
   return (
     <div className={classes.explanation}>
@@ -58,7 +58,7 @@ export function AnswersAndRoute({ explanation }: { explanation: Explanation }) {
   );
 }
 
-/** Whether the alert is firing, and whether and why each integration is notified. */
+/** Explains whether the alert is firing, and why each integration was or wasn't notified. */
 export function Answers({ explanation }: { explanation: Explanation }) {
   const isElsewhere = useAddress().path[0] !== 'explain';
   return (
@@ -70,7 +70,7 @@ export function Answers({ explanation }: { explanation: Explanation }) {
         <Receiver key={group.id} explanation={explanation} group={group} />
       ))}
       <Silences silences={explanation.silencedBy} />
-      {isElsewhere && <a href={addressWith('explain', explanation.labels)}>Open in Explain, to try other labels</a>}
+      {isElsewhere && <a href={addressWith('explain', explanation.labels)}>Try other labels in Explain</a>}
     </div>
   );
 }
@@ -102,13 +102,13 @@ function Receiver({ explanation, group }: { explanation: Explanation; group: Exp
   );
 }
 
-/** `webhook`, or `alice webhook` for a person whom the receiver escalates to. */
+/** Returns `webhook` for the receiver's own integration, or `alice webhook` for a person that it escalates to. */
 function nameIn(groupReceiver: string, integration: string): string {
   const { receiver, name } = toIntegrationName(integration);
   return receiver === groupReceiver ? name : `${receiver} ${name}`;
 }
 
-/** The answers name the silence that ends last. */
+/** Lists the matching silences if there are several. The explanation itself names only the one that expires last. */
 function Silences({ silences }: { silences: Explanation['silencedBy'] }) {
   if (silences.length < 2) return null;
   return (
@@ -129,7 +129,7 @@ function Silences({ silences }: { silences: Explanation['silencedBy'] }) {
   );
 }
 
-/** A sentence of the notifier, with its times in the chosen time zone and links to the silences and alerts it names. Raw errors stand below it. */
+/** Renders a sentence from the notifier with local times and links to silences and alerts, then any raw errors. */
 function Sentence({ parts, errors = [] }: ExplanationSentence) {
   const sentence = parts.map((part, index) => {
     if (typeof part === 'string') return <LinkedText key={index}>{part}</LinkedText>;

@@ -4,13 +4,13 @@ import { isOnPath, routesText, splitByPath, type EvaluatedRoute } from './evalua
 
 interface Props {
   readonly root: EvaluatedRoute;
-  /** Collapse what is not on the path of the alert. */
+  /** Whether to collapse the routes that the alert didn't match. */
   readonly isCollapsed: boolean;
-  /** What to show of a route besides its matchers and receiver. */
+  /** Renders additional content for the route with this ID. */
   readonly details?: ((id: string) => ReactNode) | undefined;
 }
 
-/** The routing tree. The path of an alert is highlighted, and the matchers that failed are marked. */
+/** Renders the routing tree, highlighting the routes that an alert matched and the matchers that failed. */
 export function RouteTree({ root, ...props }: Props) {
   return (
     <ul className={classes.tree} data-evaluated={isOnPath(root) || undefined}>
@@ -62,7 +62,7 @@ function Branch({ route, isRoot = false, ...props }: BranchProps) {
   );
 }
 
-/** The children of a route. */
+/** Renders the children of a route. */
 function Branches({ routes, ...props }: Omit<Props, 'root'> & Pick<EvaluatedRoute, 'routes'>) {
   const branches = (shown: readonly EvaluatedRoute[]) =>
     shown.map((route) => <Branch key={route.id} route={route} {...props} />);

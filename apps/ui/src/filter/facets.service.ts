@@ -5,17 +5,17 @@ import { type Facet, facetsOf, indexLabels, selectedValues, withoutValues } from
 import { alertFilter, type Term } from './term';
 
 const MAX_FACETS = 9;
-/** Counting their labels takes about 10 ms. */
+/** The batch size for counting labels. One batch blocks the main thread for about 10 ms. */
 const ALERTS_PER_STEP = 2_000;
 
 interface Listed extends Pick<LiveState, 'alerts' | 'groups'> {
-  /** `alerts` are those of them that pass the filter `terms`. */
+  /** All alerts, before filtering. `alerts` holds those that match `terms`. */
   readonly all: readonly Alert[];
   readonly terms: readonly Term[];
   readonly nowMs: number;
 }
 
-/** Counting labels takes longer than everything else, so it happens after the list is rendered, in steps. */
+/** Returns the sidebar's label counts. Counting is slow, so it runs in batches after the list has rendered. */
 export function useFacets(listed: Listed): readonly Facet[] {
   const [counted, setCounted] = useState({ listed: null as Listed | null, facets: [] as readonly Facet[] });
   const isStale = counted.listed !== listed;
@@ -24,12 +24,12 @@ export function useFacets(listed: Listed): readonly Facet[] {
     const abort = new AbortController();
     void countFacets(listed, abort.signal).then((facets) => abort.signal.aborted || setCounted({ listed, facets }));
     return () => abort.abort();
-    // Only another filter ends a count. In a storm, alerts change faster than they are counted.
+    // Only a new filter cancels a running count, because in an alert storm the alerts change faster than it finishes.
   }, [listed.terms, isStale, counted]);
   return counted.facets;
 }
 
-/** A label with selected values also has its other values, so that they can be selected, too. */
+/** Counts label values. A label that the filter selects is counted without that filter, so its other values stay listed. */
 async function countFacets({ alerts, all, terms, groups, nowMs }: Listed, signal: AbortSignal): Promise<Facet[]> {
   const indexOf = async (some: readonly Alert[]) => {
     const counts = new Map<string, Map<string, number>>();

@@ -5,11 +5,13 @@ import { compareTexts } from '../components/texts';
 import { isActive, urgencyOf } from '../live/alert-properties';
 import { alertFields, type Term } from './term';
 
-/** Number of active alerts by label name and value; 0 if no alert with the value is active. */
+/** The number of active alerts by label name and then value. It is 0 if only inactive alerts have the value. */
 export type LabelIndex = ReadonlyMap<string, ReadonlyMap<string, number>>;
 
-/** Counts labels and some fields. Only `@state` and `@acknowledged` also count alerts that are not active. `index`: the counts
- *  to add to. */
+/**
+ * Counts the active alerts for each value of each label and of fields such as `@receiver`, adding to `index` if given.
+ * For `@state` and `@acknowledged`, inactive alerts count too.
+ */
 export function indexLabels(
   alerts: readonly Alert[],
   groups: ReadonlyMap<string, Group>,
@@ -27,7 +29,7 @@ export function indexLabels(
     for (const name of ['@state', '@acknowledged', '@notification', '@receiver'] as const) {
       const values = alertFields[name]?.(alert, groups) ?? [];
       for (const value of values.length > 1 ? new Set(values) : values) {
-        // Every suppressed alert is also counted as silenced, inhibited or muted.
+        // Skip `suppressed`, because each such alert is already counted as silenced, inhibited, or muted.
         if (value !== 'suppressed') count(name, value, name === '@state' || name === '@acknowledged' ? 1 : active);
       }
     }
@@ -35,13 +37,13 @@ export function indexLabels(
   return index;
 }
 
-/** A label with its values, most frequent first. Severities are in their own order. */
+/** A label in the filter sidebar, with its values. They are sorted by frequency, or for `severity` by urgency. */
 export interface Facet {
   readonly name: string;
   readonly values: readonly (readonly [value: string, count: number])[];
 }
 
-/** Common labels, which come first, in this order. */
+/** The labels that the sidebar lists first, in this order. */
 const preferred = [
   '@state',
   '@notification',
@@ -56,8 +58,10 @@ const preferred = [
   'job',
 ];
 
-/** Labels worth filtering by. Leaves out those that are the same, or different, for nearly every alert, unless they are in
- *  `filtered`. */
+/**
+ * Selects up to `limit` labels that are useful as filters. It skips labels with a single value or with a different
+ * value on nearly every alert, unless they are named in `filtered`.
+ */
 export function facetsOf(
   index: LabelIndex,
   alertCount: number,
@@ -74,7 +78,7 @@ export function facetsOf(
     .sort(([a, aValues], [b, bValues]) => rank(a) - rank(b) || aValues.size - bValues.size || (a < b ? -1 : 1))
     .slice(0, limit)
     .map(([name, values]) => {
-      // Comparing thousands of texts takes long, and the page lists only the first ones.
+      // Skip the slow alphabetical tiebreak for labels with many values, since the sidebar lists only the first few.
       const byText = values.size > 500 ? () => 0 : compareTexts;
       const sorted = [...values].sort(
         (a, b) => urgencyOf(name, a[0]) - urgencyOf(name, b[0]) || b[1] - a[1] || byText(a[0], b[0]),
@@ -83,36 +87,36 @@ export function facetsOf(
     });
 }
 
-/** Whether the values are the only ones shown, or are left out. */
+/** Whether a filter includes only the selected values or excludes them. */
 type Choice = 'only' | 'without';
 
 const operators = { only: ['=', '=~'], without: ['!=', '!~'] } as const;
 
-/** The values of a label that the filter selects one by one: `a="x"`, or `a=~"x|y"`. */
+/** Returns the literal values that the filter selects for a label, from matchers such as `a="x"` or `a=~"x|y"`. */
 export function selectedValues(terms: readonly Term[], name: string, choice: Choice = 'only'): readonly string[] {
   return terms.flatMap((term) => valuesIn(term, name, choice) ?? []);
 }
 
-/** Selects a value besides those that are selected, or no longer. */
+/** Adds a value to the filter's selection for a label, or removes it if it is already selected. */
 export function withValueToggled(terms: readonly Term[], name: string, value: string, choice: Choice): readonly Term[] {
   const before = selectedValues(terms, name, choice);
   const values = before.includes(value) ? before.filter((other) => other !== value) : [...before, value];
   return [...withoutValues(terms, name, choice), ...termOf(name, values, choice)];
 }
 
-/** The filter without the terms that select values of a label one by one. */
+/** Returns the filter without the terms that select literal values of this label. */
 export function withoutValues(terms: readonly Term[], name: string, choice: Choice = 'only'): readonly Term[] {
   return terms.filter((term) => valuesIn(term, name, choice) === null);
 }
 
-/** Null: the term is about something else. */
+/** Returns the literal values of the label that a term selects, or null if it is another kind of term. */
 function valuesIn(term: Term, name: string, choice: Choice): readonly string[] | null {
   if (term.kind !== 'matcher' || term.matcher.name !== name) return null;
   const [equal, regex] = operators[choice];
   const { op, value } = term.matcher;
   if (op === equal) return [value];
   if (op !== regex) return null;
-  // An empty value comes first.
+  // `termOf` puts the empty value first, as in `|a|b`.
   return value.startsWith('|') ? ['', ...(parseAlternatives(value.slice(1)) ?? [])] : parseAlternatives(value);
 }
 
@@ -127,14 +131,14 @@ function termOf(name: string, values: readonly string[], choice: Choice): Term[]
   return created.ok ? [{ kind: 'matcher', matcher: created.matcher }] : [];
 }
 
-/** `['a', 'b.c']` for `a|b\\.c`. Null for any other regex, also one that `alternativesRegex` would write differently. */
+/** Parses `a|b\\.c` into `['a', 'b.c']`. Returns null for any regex that `alternativesRegex` wouldn't produce. */
 export function parseAlternatives(regex: string): readonly string[] | null {
   const parts = regex.match(/(?:\\[^]|[^\\|])+/g) ?? [];
   const values = parts.map((part) => part.replace(/\\([^])/g, '$1'));
   return alternativesRegex(values) === regex ? values : null;
 }
 
-/** A regex that matches exactly these values. */
+/** Builds a regex that matches exactly these values. */
 export function alternativesRegex(values: readonly string[]): string {
   return values.map(quoteMeta).join('|');
 }

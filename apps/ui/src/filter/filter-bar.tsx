@@ -19,7 +19,7 @@ interface Props {
   readonly inputRef?: RefObject<HTMLInputElement | null>;
   readonly label: string;
   readonly placeholder?: string;
-  /** What is wrong with the filter in the address. */
+  /** Errors from parsing the filter in the URL. */
   readonly errors?: readonly string[];
 }
 
@@ -156,7 +156,7 @@ function addToHistory(text: string): void {
 
 const EMPTY: LabelIndex = new Map();
 
-/** Labels to suggest. Counted every 30 s only, since that takes 100 ms with 20 000 alerts. */
+/** Returns the labels to suggest. It recounts only every 30 seconds, because 20,000 alerts take 100 ms. */
 export function useLabelIndex({ alerts, groups }: Pick<LiveState, 'alerts' | 'groups'>, isNeeded = true): LabelIndex {
   const nowMs = useNow(30_000);
   const hasAlerts = alerts.length > 0;

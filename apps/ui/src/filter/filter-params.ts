@@ -2,13 +2,14 @@ import { createMatcher, formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { formatAddress, param, type Params, withParams } from '../browser/address';
 import { equalTerm, parseTerms, type Term, termText } from './term';
 
+/** The alert filter that a URL specifies. */
 export interface AddressFilter {
   readonly terms: readonly Term[];
-  /** What is wrong with parameters that could not be parsed. */
+  /** One message for each parameter that could not be parsed. */
   readonly errors: readonly string[];
 }
 
-/** Parses the page's own parameter `filter`, and `receiver`, `silenced`, `inhibited` and `active` as in Alertmanager's links. */
+/** Parses `filter`, and the `receiver`, `silenced`, `inhibited`, and `active` parameters of Alertmanager's links. */
 export function parseFilterParams(params: Params): AddressFilter {
   const terms: Term[] = [];
   const errors: string[] = [];
@@ -28,7 +29,7 @@ export function parseFilterParams(params: Params): AddressFilter {
   for (const state of ['silenced', 'inhibited']) {
     if (param(params, state) === 'false') terms.push(equalTerm('@state', state, '!='));
   }
-  // To Alertmanager, acknowledged alerts are active.
+  // Alertmanager counts acknowledged alerts as active, so `active=false` leaves only the suppressed ones.
   if (param(params, 'active') === 'false') terms.push(equalTerm('@state', 'suppressed'));
   return { terms, errors };
 }
@@ -39,13 +40,13 @@ export function withTerms(params: Params, terms: readonly Term[]): Params {
   return [...filterValues(terms).map((value) => ['filter', value] as const), ...others];
 }
 
-/** The address of a page with a filter for these labels or fields. */
+/** Returns the URL hash of a screen, filtered by these labels or `@` fields. */
 export function addressWith(page: 'alerts' | 'explain' | 'history', values: Readonly<Record<string, string>>): string {
   const terms = Object.entries(values).map(([name, value]) => equalTerm(name, value));
   return formatAddress([page], withTerms([], terms));
 }
 
-/** All matchers are one value, `{a="b",c="d"}`, as in Alertmanager's links. */
+/** Returns the values for `filter`. All matchers share one value, `{a="b",c="d"}`, as in Alertmanager's links. */
 function filterValues(terms: readonly Term[]): readonly string[] {
   const matchers = terms.flatMap((term) => (term.kind === 'matcher' ? [term.matcher] : []));
   const others = terms.flatMap((term) => (term.kind === 'matcher' ? [] : [termText(term)]));

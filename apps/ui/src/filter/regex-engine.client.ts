@@ -17,8 +17,8 @@ const placeholder: unknown = {
 };
 
 /**
- * Replaces the package `re2js` in the page (`vite.config.ts`). It is a fifth of all code and needed by few regexes, so it is
- * loaded on demand: until then `compile` fails, and the first failure starts loading it.
+ * Stands in for the `re2js` package, through an alias in `vite.config.ts`. The package would be a fifth of the bundle
+ * and few regexes need it, so it loads on demand: `compile` throws until then, and the first call starts the download.
  */
 export let { RE2JS, RE2Set, RE2JSException, RE2JSSyntaxException } = placeholder as typeof Engine;
 
@@ -26,10 +26,10 @@ let loading: Promise<boolean> | null = null;
 let isLoaded = false;
 let resolveLoaded = (): void => undefined;
 
-/** Resolves when RE2 was loaded after a regex could not be compiled without it. */
+/** Resolves once RE2 has loaded, but only if a regex failed to compile because RE2 was missing. */
 export const regexEngineLoaded = new Promise<void>((resolve) => (resolveLoaded = resolve));
 
-/** False: the server is unreachable. The next call tries again. */
+/** Loads RE2. Resolves to false if the download fails, in which case the next call retries. */
 export function loadRegexEngine(): Promise<boolean> {
   loading ??= import('re2js?whole').then(
     (engine) => {
@@ -45,7 +45,7 @@ export function loadRegexEngine(): Promise<boolean> {
   return loading;
 }
 
-/** While true, a valid regex may fail to compile. */
+/** Returns whether RE2 is still downloading. Until it has loaded, a valid regex may fail to compile. */
 export function isRegexEngineLoading(): boolean {
   return loading !== null && !isLoaded;
 }

@@ -3,17 +3,17 @@ import type { LabelIndex } from './facets';
 import { alertFields } from './term';
 
 export interface Suggestion {
-  /** Replaces what was typed. */
+  /** The text that replaces the user's input. */
   readonly text: string;
-  /** False: a value must follow, as after `severity=`. */
+  /** False if the user still has to type a value, as after `severity=`. */
   readonly isComplete: boolean;
-  /** Alerts that match; null: not known. */
+  /** The number of matching alerts, or null if it is unknown. */
   readonly count: number | null;
 }
 
 const MAX_SUGGESTIONS = 12;
 
-/** Suggests values after `name=`, else earlier filters, values and label names. `history`: the latest filter comes first. */
+/** Suggests values after `name=`, and otherwise recent filters (`history`, newest first), values, and label names. */
 export function suggest(typed: string, index: LabelIndex, history: readonly string[]): Suggestion[] {
   const text = typed.trimStart();
   const matcher = /^("?)([^"=!<>~{},]+)\1\s*(=~|!~|!=|=)\s*"?(.*?)"?$/s.exec(text);
@@ -47,7 +47,7 @@ function valuesOfAnyLabel(wanted: string, index: LabelIndex): Suggestion[] {
   const top: { name: string; value: string; count: number }[] = [];
   for (const [name, values] of index) {
     for (const [value, count] of values) {
-      // There may be tens of thousands, so only the most frequent ones are kept, sorted.
+      // There can be tens of thousands of values, so keep a sorted list of only the most frequent ones.
       if (count <= (top[MAX_SUGGESTIONS - 1]?.count ?? -1) || !value.toLowerCase().includes(wanted)) continue;
       const at = top.findIndex((other) => other.count < count);
       top.splice(at === -1 ? top.length : at, 0, { name, value, count });

@@ -15,18 +15,18 @@ import {
 
 /** One condition of a filter. An alert must meet all of them. */
 export type Term =
-  /** On a label, or on one of `alertFields`. */
+  /** A matcher on a label or on one of the `alertFields`. */
   | { readonly kind: 'matcher'; readonly matcher: Matcher }
-  /** `text`: the duration as typed. */
+  /** A condition such as `@age>1h`. `text` is the duration as the user typed it. */
   | { readonly kind: 'age'; readonly isOver: boolean; readonly ms: number; readonly text: string }
-  /** Anywhere in labels or annotations, ignoring case. */
+  /** A case-insensitive search in all label and annotation values. */
   | { readonly kind: 'text'; readonly text: string };
 
 export type ParsedTerms = { ok: true; terms: readonly Term[] } | { ok: false; error: string };
 
 type Groups = ReadonlyMap<string, Group>;
 
-/** Names that matchers can use besides labels, and how to read their values. */
+/** The pseudo-labels that a filter can match on, each with a function that returns an alert's values for it. */
 export const alertFields: Readonly<Record<string, (alert: Alert, groups: Groups) => readonly string[]>> = {
   '@state': (alert, groups) => {
     const states = statesOf(alert, groups);
@@ -41,13 +41,13 @@ export const alertFields: Readonly<Record<string, (alert: Alert, groups: Groups)
   '@fingerprint': ({ fingerprint }) => [fingerprint],
 };
 
-/** The values of fields that have only these. '': none. */
+/** The allowed values of fields that have a fixed set. '' matches alerts that have no value. */
 const fieldValues: Readonly<Record<string, readonly string[]>> = {
   '@state': ['active', 'acknowledged', 'suppressed', 'silenced', 'inhibited', 'muted', 'no-data'],
   '@notification': ['failed', 'undelivered', ''],
 };
 
-/** Parses matchers in Alertmanager's syntax, `@age>1h`, `@acknowledged` (by anybody), or text to search for. */
+/** Parses matchers in Alertmanager's syntax, `@age>1h`, `@acknowledged` (by anyone), or text to search for. */
 export function parseTerms(text: string): ParsedTerms {
   const typed = text.trim();
   if (typed === '') return { ok: true, terms: [] };
@@ -83,12 +83,12 @@ function withCommas(text: string): string {
   });
 }
 
-/** Also if its operator is wrong or missing: searching for that text would find nothing, without saying why. */
+/** Also accepts a wrong or missing operator, so that the user gets a syntax error instead of an empty text search. */
 function looksLikeMatcher(text: string): boolean {
   return /=|!~|^[@{]|^[\w.]+\s*(?:~|!\s*")/.test(text);
 }
 
-/** `parseTerms` parses it to the same term. */
+/** Formats a term so that `parseTerms` parses it back to the same term. */
 export function termText(term: Term): string {
   switch (term.kind) {
     case 'matcher': {
@@ -102,13 +102,14 @@ export function termText(term: Term): string {
   }
 }
 
+/** Creates a term for `name="value"` or `name!="value"`. Throws if the matcher is invalid. */
 export function equalTerm(name: string, value: string, op: '=' | '!=' = '='): Term {
   const created = createMatcher(name, op, value);
   if (!created.ok) throw new Error(created.error);
   return { kind: 'matcher', matcher: created.matcher };
 }
 
-/** Whether it is a matcher on a label, not on one of `alertFields`. */
+/** Returns whether a term is a matcher on a real label, as opposed to one of the `alertFields`. */
 export function isOnLabel(term: Term): term is Extract<Term, { kind: 'matcher' }> {
   return term.kind === 'matcher' && !term.matcher.name.startsWith('@');
 }
@@ -117,18 +118,18 @@ export function isOnReceiver(term: Term): term is Extract<Term, { kind: 'matcher
   return term.kind === 'matcher' && term.matcher.name === '@receiver';
 }
 
-/** Whether it is a label that an alert can have: a matcher with `=`. */
+/** Returns whether a term has the form `label="value"`. */
 export function isLabel(term: Term): term is Extract<Term, { kind: 'matcher' }> {
   return isOnLabel(term) && term.matcher.op === '=';
 }
 
-/** The labels that the terms require by `=`: those of the alert that the user has in mind. */
+/** Converts the `label="value"` terms to a label set, ignoring other terms and empty values. */
 export function labelsOf(terms: readonly Term[]): Readonly<Record<string, string>> {
   const pairs = terms.filter(isLabel).map(({ matcher: { name, value } }) => [name, value] as const);
   return Object.fromEntries(pairs.filter(([, value]) => value !== ''));
 }
 
-/** Whether the result of the filter changes as time passes. */
+/** Returns whether the filter uses `@age`, so that its result changes as time passes. */
 export function hasAge(terms: readonly Term[]): boolean {
   return terms.some(({ kind }) => kind === 'age');
 }
@@ -151,7 +152,7 @@ function termFilter(term: Term, groups: Groups, nowMs: number): (alert: Alert) =
       const { name, op, matches } = term.matcher;
       const field = Object.hasOwn(alertFields, name) ? alertFields[name] : undefined;
       if (field === undefined) return ({ labels }) => matches(labelOf(labels, name));
-      // A field has several values: `@receiver!=pager` means that no receiver is `pager`.
+      // A field can have several values, so `@receiver!=pager` means that none of the receivers is `pager`.
       const isNegative = op.startsWith('!');
       return (alert) => {
         const values = field(alert, groups);
@@ -193,13 +194,13 @@ function statesOf(alert: Alert, groups: Groups): readonly string[] {
   return states;
 }
 
-/** The labels of the alert that the user asks about. Text is its alertname, as in `tocsin explain DiskFull`. */
+/** Returns the labels of the alert to explain. Plain text counts as the alert name, as in `tocsin explain DiskFull`. */
 export function questionLabels(terms: readonly Term[]): Labels {
   const text = terms.find(({ kind }) => kind === 'text');
   return { ...(text?.kind === 'text' && { alertname: text.text }), ...labelsOf(terms) };
 }
 
-/** Whether the terms can find alerts that the labels do not. */
+/** Returns whether the filter has any term other than `label="value"`, such as a regex or a text search. */
 export function isSearch(terms: readonly Term[]): boolean {
   return terms.some((term) => !isLabel(term));
 }

@@ -1,17 +1,17 @@
 import type { MatrixSeries } from '@tocsin/api/queries';
 
-/** Epoch ms. */
+/** A period between two times in epoch ms. */
 export interface Period {
   readonly startMs: number;
   readonly endMs: number;
 }
 
-/** The time range of a graph. Epoch ms, multiples of `stepMs`. */
+/** The time range of a graph. Its start and end are multiples of `stepMs`. */
 export interface TimeRange extends Period {
   readonly stepMs: number;
 }
 
-/** Ranges to choose from, ms by their name in the address. */
+/** The selectable time ranges in ms, keyed by their name in the URL. */
 export const RANGES: ReadonlyMap<string, number> = new Map([
   ['5m', 300_000],
   ['15m', 900_000],
@@ -22,29 +22,31 @@ export const RANGES: ReadonlyMap<string, number> = new Map([
 ]);
 export const DEFAULT_RANGE = '1h';
 
-/** Enough for a wide screen. */
+/** The approximate number of points per series, which is enough for a wide screen. */
 const POINTS = 300;
 
-/** The range that ends at a time. Steps are whole seconds. Aligned, so that a graph that is refreshed does not flicker. */
+/** Returns a range that ends at `endMs`, aligned to a step of whole seconds so that a refresh doesn't make it flicker. */
 export function timeRange(rangeMs: number, endMs: number): TimeRange {
   const stepMs = Math.max(1, Math.round(rangeMs / POINTS / 1_000)) * 1_000;
   const end = Math.floor(endMs / stepMs) * stepMs;
   return { startMs: end - Math.ceil(rangeMs / stepMs) * stepMs, endMs: end, stepMs };
 }
 
-/** The range in the address: one of `RANGES`, or seconds after the reader zoomed in. */
+/** Parses the URL's `range` into ms. It is a key of `RANGES`, or a number of seconds after the user has zoomed in. */
 export function rangeMsOf(text: string): number {
   const seconds = Number(text);
   return RANGES.get(text) ?? (seconds > 0 ? seconds * 1_000 : RANGES.get(DEFAULT_RANGE)!);
 }
 
-/** Shows how a new alert began, and the samples since. */
+/** The shortest range of an alert's graph, which still shows the lead-up to a new alert. */
 const MIN_RANGE_MS = 15 * 60_000;
 const USUAL_RANGE_MS = 3 * 3_600_000;
 const MAX_RANGE_MS = 7 * 86_400_000;
 
-/** The range that shows when an alert was firing: a third of it while that is short, later most of it. Without periods: the last
- *  hours. */
+/**
+ * Chooses a graph range around the periods when an alert was firing. A short alert takes up a third of the range, and
+ * a long one most of it. With no periods, the range is the last three hours.
+ */
 export function rangeAround(periods: readonly Period[], nowMs: number): TimeRange {
   if (periods.length === 0) return timeRange(USUAL_RANGE_MS, nowMs);
   const startMs = Math.min(...periods.map((period) => period.startMs));
@@ -59,10 +61,11 @@ export function rangeAround(periods: readonly Period[], nowMs: number): TimeRang
 export interface ChartData {
   /** Unix seconds. */
   readonly times: readonly number[];
-  /** A column for each series. Null: no value, or one that cannot be drawn. */
+  /** One column per series. A value is null if the sample is missing, NaN, or infinite. */
   readonly columns: readonly (readonly (number | null)[])[];
 }
 
+/** Converts the result of a range query to uPlot's format, with one entry for each step of the range. */
 export function chartData(series: readonly MatrixSeries[], { startMs, endMs, stepMs }: TimeRange): ChartData {
   const length = Math.round((endMs - startMs) / stepMs) + 1;
   const columns = series.map(({ values = [] }) => {
@@ -76,7 +79,7 @@ export function chartData(series: readonly MatrixSeries[], { startMs, endMs, ste
   return { times: Array.from({ length }, (_, at) => (startMs + at * stepMs) / 1_000), columns };
 }
 
-/** Four significant digits, with a unit if the number is large: `0.125`, `12.5 k`, `3.1 G`. */
+/** Formats a number with four significant digits and an SI prefix: `0.125`, `12.5 k`, `3.1 G`. */
 export function shortNumber(value: number): string {
   const size = Math.abs(value);
   if (size === 0) return '0';

@@ -14,19 +14,19 @@ import { numberAt, queryAt, queryRange } from './metrics.client';
 const REFRESH_MS = 30_000;
 const HEIGHT = 170;
 
-/** With more series than this, only those are drawn for which the condition is true. */
+/** If a rule has more series than this, the graph shows only those that meet the rule's condition. */
 const MAX_SERIES = 50;
 
 export interface ConditionGraphProps {
   /** The expression of an alerting rule. */
   readonly expr: string;
-  /** Labels of the alert whose series to draw. Null: all series of the rule. */
+  /** The labels of the alert whose series to draw, or null to draw all series of the rule. */
   readonly alert: Labels | null;
-  /** When it was firing; `endMs` is null while it still is. */
+  /** The periods when the alert was firing. `endMs` is null if it is still firing. */
   readonly firing: readonly { readonly startMs: number; readonly endMs: number | null }[];
 }
 
-/** The values that an alerting rule looks at, its threshold, and when it was firing. */
+/** Graphs the values that an alerting rule compares, with its threshold and the periods when it was firing. */
 export default function ConditionGraph({ expr, alert, firing }: ConditionGraphProps) {
   const nowMs = useNow(REFRESH_MS);
   const condition = useMemo(() => parseCondition(expr), [expr]);
@@ -34,10 +34,10 @@ export default function ConditionGraph({ expr, alert, firing }: ConditionGraphPr
   const periodsAt = (ms: number): Period[] => firing.map(({ startMs, endMs }) => ({ startMs, endMs: endMs ?? ms }));
   const periods = periodsAt(nowMs);
   const range = rangeAround(periods, nowMs);
-  // After an alert has resolved, its graph still shows what follows, until a tenth of the range is after the end.
+  // The graph of a resolved alert keeps refreshing until the last tenth of its range lies after the alert's end.
   const isFixed = isOver && range.endMs === rangeAround(periods, Infinity).endMs;
   const { data, error } = useQuery({
-    // Without the current time: another key would cancel the request, so that a slow query never finishes.
+    // Keep the current time out of the key. A new key cancels the request, so a slow query would never finish.
     queryKey: ['condition', expr, alert, isFixed ? range : 'now'],
     refetchInterval: !isFixed && REFRESH_MS,
     queryFn: async ({ signal }) => {
@@ -58,7 +58,7 @@ export default function ConditionGraph({ expr, alert, firing }: ConditionGraphPr
   const zoom = (start: number, end: number): void =>
     navigate(['query'], queryParams(condition.measured, Math.round(end - start), Math.round(end)));
   const hasData = data !== undefined && data.series.length > 0;
-  // The page of an alert has its labels, so its series needs no legend.
+  // A single series needs no legend, because the alert panel already shows its labels. Show its last value instead.
   const [seconds = 0, value] = (alert !== null && data?.series.length === 1 && data.series[0]?.values?.at(-1)) || [];
   const isOld =
     value !== undefined && hasData && (isOver || seconds * 1_000 < data.range.endMs - 2 * data.range.stepMs);
@@ -92,7 +92,7 @@ export default function ConditionGraph({ expr, alert, firing }: ConditionGraphPr
   );
 }
 
-/** Which series to draw. Null: no evaluator is configured. */
+/** Returns the PromQL query for the series to draw, or null if no evaluator is configured. */
 async function queryFor(
   expr: string,
   { measured, thresholds }: Condition,

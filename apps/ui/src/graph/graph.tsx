@@ -12,24 +12,26 @@ import { type ChartData, chartData, type Period, shortNumber, type TimeRange } f
 import classes from './graph.module.css';
 import 'uplot/dist/uPlot.min.css';
 
-/** More lines look alike. */
+/** The maximum number of series to draw. With more, the lines can't be told apart. */
 const MAX_LINES = 100;
 
 interface Props {
   readonly series: readonly MatrixSeries[];
   readonly range: TimeRange;
   readonly marks?: Marks;
-  /** px. */
+  /** The height in pixels. Defaults to 340. */
   readonly height?: number;
   readonly hasLegend?: boolean;
-  /** Unix seconds. */
+  /** Called with the range that the user dragged over, in Unix seconds. */
   readonly onZoom: (start: number, end: number) => void;
 }
 
-/** Series as lines, with a legend. Press an entry of the legend to see only that series. Import it as `LazyGraph`, which loads
- *  uPlot only when a graph is shown. */
+/**
+ * Draws series as lines, with a legend in which the user can isolate one series. Import `LazyGraph` instead, which
+ * loads uPlot only when a graph is shown.
+ */
 export default function Graph({ series, range, marks = NO_MARKS, height = 340, hasLegend = true, onZoom }: Props) {
-  /** Labels of the only series to show. Its position changes when others appear or end. '': all. */
+  // The labels of the isolated series, or '' to show all. An index would shift when other series appear or end.
   const [only, setOnly] = useState('');
   const [pointed, setPointed] = useState<Pointed | null>(null);
   const shown = useMemo(() => series.slice(0, MAX_LINES), [series]);
@@ -47,8 +49,8 @@ export default function Graph({ series, range, marks = NO_MARKS, height = 340, h
       </div>
       {series.length > MAX_LINES && (
         <p className={classes.note}>
-          The first {MAX_LINES} of {series.length.toLocaleString('en-US')} series. To see all in few lines, aggregate
-          them, for example with <code>sum by (job) (…)</code>.
+          Showing the first {MAX_LINES} of {series.length.toLocaleString('en-US')} series. To include all of them,
+          aggregate them, for example with <code>sum by (job) (…)</code>.
         </p>
       )}
       {hasLegend && Object.keys(common).length > 0 && (
@@ -105,28 +107,28 @@ function PointedValue({ pointed: { series: at, at: step, left, top }, series, da
   );
 }
 
-/** Readable on light and dark ground. Repeats after the last one. */
+/** The line colors, which are readable on both light and dark backgrounds. */
 const COLOURS = ['#4a82d4', '#c97718', '#2f9e62', '#d3504a', '#8f6bc9', '#1f93a6', '#a88522', '#c4599a'];
 
 export function colourOf(series: number): string {
   return COLOURS[series % COLOURS.length]!;
 }
 
-/** The value next to the mouse pointer. */
+/** The data point closest to the mouse pointer. */
 export interface Pointed {
   readonly series: number;
-  /** Index in the times of the chart. */
+  /** The index into `ChartData.times`. */
   readonly at: number;
-  /** Place in the chart, px. */
+  /** The position within the chart, in pixels. */
   readonly left: number;
   readonly top: number;
 }
 
-/** What to mark besides the series. */
+/** The overlays that a graph draws in addition to its series. */
 export interface Marks {
-  /** Values with a horizontal line. */
+  /** The values at which to draw a dashed horizontal line. */
   readonly thresholds: readonly number[];
-  /** Periods with a coloured ground. */
+  /** The periods to highlight with a colored background. */
   readonly firing: readonly Period[];
 }
 
@@ -135,16 +137,16 @@ export const NO_MARKS: Marks = { thresholds: [], firing: [] };
 interface PlotProps {
   readonly data: ChartData;
   readonly marks: Marks;
-  /** px. */
+  /** The height in pixels. */
   readonly height: number;
-  /** The only series to draw; null: all. */
+  /** The index of the only series to draw, or null to draw all. */
   readonly only: number | null;
-  /** The reader selected a time range, unix seconds. */
+  /** Called with the range that the user dragged over, in Unix seconds. */
   readonly onZoom: (start: number, end: number) => void;
   readonly onPoint: (pointed: Pointed | null) => void;
 }
 
-/** Lines over time, drawn by uPlot. */
+/** Wraps uPlot in a React component. The plot is recreated whenever its data or size changes. */
 export function Plot({ data, marks, height, only, onZoom, onPoint }: PlotProps) {
   const place = useRef<HTMLDivElement>(null);
   const size = useElementSize();
@@ -156,7 +158,7 @@ export function Plot({ data, marks, height, only, onZoom, onPoint }: PlotProps) 
   const handlePoint = useEffectEvent(onPoint);
   useEffect(() => {
     if (width === 0) return undefined;
-    // 0: no line is close to the pointer.
+    // uPlot's index of the series closest to the pointer. Series 0 is the time axis, so 0 means none.
     let nearest = 0;
     const style = getComputedStyle(place.current!);
     const colourNamed = (name: string): string => style.getPropertyValue(name);
@@ -164,7 +166,7 @@ export function Plot({ data, marks, height, only, onZoom, onPoint }: PlotProps) 
       {
         width,
         height,
-        // Room for half of the last time.
+        // Leave room on the right for the last time label, which is centered on its tick.
         padding: [null, 32, null, null],
         legend: { show: false },
         focus: { alpha: 0.25 },
@@ -190,7 +192,7 @@ export function Plot({ data, marks, height, only, onZoom, onPoint }: PlotProps) 
       place.current!,
     );
     return () => plot.destroy();
-    // The colours of the axes depend on the scheme.
+    // `scheme` is a dependency because the colors of the axes change with it.
   }, [data, marks, height, only, width, zone, scheme]);
   return <div ref={ref} style={{ minHeight: height }} />;
 }
@@ -211,7 +213,8 @@ function drawPeriods(plot: uPlot, periods: readonly Period[], colour: string): v
 }
 
 function axesOf(colourNamed: (name: string) => string, zone: Zone): uPlot.Axis[] {
-  const [stroke, line] = [colourNamed('--ink-2'), colourNamed('--line')];
+  const stroke = colourNamed('--ink-2');
+  const line = colourNamed('--line');
   const shared = { stroke, grid: { stroke: line, width: 1 }, ticks: { stroke: line, width: 1 } };
   return [
     { ...shared, size: 34, values: (_, times, __, ___, step) => times.map((time) => axisTime(time, step, zone)) },

@@ -1,10 +1,10 @@
 import { type ComponentProps, lazy, Suspense } from 'react';
 import type Graph from './graph';
 
-// uPlot loads only when a graph is shown. Nothing else must import `graph.tsx`, or the bundler
-// puts uPlot into the file that every page loads.
+// Load uPlot only when a graph is shown. Don't import `graph.tsx` anywhere else, or uPlot ends up in the main bundle.
 const LoadedGraph = lazy(() => import('./graph'));
 
+/** Loads `Graph` on demand and reserves its height in the meantime. */
 export function LazyGraph(props: ComponentProps<typeof Graph>) {
   return (
     <Suspense fallback={<div style={{ minHeight: props.height }} />}>

@@ -7,29 +7,37 @@ import { request, useApi } from '../api/request.client';
 import { useNow } from '../time/times';
 import type { TimeRange } from './chart-data';
 
-/** The result of a query with remarks on it. Null: no evaluator is configured. */
+/** The result of a PromQL query, or null if no evaluator is configured. */
 export type QueryAnswer<Data> = {
   readonly data: Data;
-  /** Warnings, then remarks that do not affect the result. */
+  /** The `warnings` of the response, followed by its `infos`. */
   readonly notes: readonly string[];
 } | null;
 
+/** Runs an instant query through the notifier. */
 export function queryAt(expr: string, atMs: number, signal: AbortSignal): Promise<QueryAnswer<InstantQueryData>> {
   return query('query', { query: expr, time: String(atMs / 1_000) }, signal);
 }
 
+/** Runs a range query through the notifier. */
 export function queryRange(expr: string, range: TimeRange, signal: AbortSignal): Promise<QueryAnswer<RangeQueryData>> {
-  const [start, end, step] = [range.startMs, range.endMs, range.stepMs].map((ms) => String(ms / 1_000));
-  return query('query_range', { query: expr, start: start!, end: end!, step: step! }, signal);
+  const toSeconds = (ms: number): string => String(ms / 1_000);
+  const params = {
+    query: expr,
+    start: toSeconds(range.startMs),
+    end: toSeconds(range.endMs),
+    step: toSeconds(range.stepMs),
+  };
+  return query('query_range', params, signal);
 }
 
-/** The value of an expression with one series. Null: it has none. */
+/** Runs an instant query and returns the value of its first series, or null if the result is empty. */
 export async function numberAt(expr: string, atMs: number, signal: AbortSignal): Promise<number | null> {
   const data = (await queryAt(expr, atMs, signal))?.data;
   return data?.resultType === 'vector' && data.result.length > 0 ? Number(data.result[0]?.value?.[1]) : null;
 }
 
-/** When an expression last had a result, epoch ms. The longer ago, the less exact. Null: not in 15 days. */
+/** Finds when an expression last had a result, in epoch ms and to within five minutes. Null if not in the past 15 days. */
 export async function lastSeenMs(expr: string, atMs: number, signal: AbortSignal): Promise<number | null> {
   for (const steps of ['10m:1s', '6h:30s', '15d:5m']) {
     const seconds = await numberAt(`max(last_over_time(timestamp(${expr})[${steps}]))`, atMs, signal);
@@ -52,13 +60,13 @@ async function query<Data>(name: string, params: Record<string, string>, signal:
 const PUSHES_REFRESH_MS = 30_000;
 const NONE: readonly LastPush[] = [];
 
-/** The pushed groups of jobs with a group whose last push is older than usual. */
+/** Polls the last push times of all groups in jobs where at least one group's push is overdue. */
 export function useLastPushes(isEnabled = true): readonly LastPush[] {
   const options = { enabled: isEnabled, refetchInterval: PUSHES_REFRESH_MS, staleTime: PUSHES_REFRESH_MS };
   return useApi<readonly LastPush[]>('tocsin/v1/pushes', options).data ?? NONE;
 }
 
-/** "last pushed 3 days ago" for an alert. Null: its series are not pushed, or as often as usual. */
+/** Returns a text such as "last pushed 3 days ago" if the alert's metrics are pushed and overdue, and null otherwise. */
 export function useLastPushed(labels: Labels): string | null {
   const pushes = useLastPushes(labels['job'] !== undefined);
   const late = useMemo(() => findLatePush(labels, pushes), [labels, pushes]);

@@ -4,12 +4,12 @@ import classes from './history-list.module.css';
 
 interface Props<Alert> {
   readonly alerts: readonly Alert[];
-  /** With those that are not listed. */
+  /** The total number of alerts, including those that are not listed. */
   readonly total: number;
   readonly addressOf: (alert: Alert) => string;
 }
 
-/** Links to alerts, with only the labels that differ. */
+/** Renders a link for each alert, showing only the labels that differ between them. */
 export function AlertChoices<Alert extends { labels: Labels; hasEnded?: boolean; state?: string }>(
   props: Props<Alert>,
 ) {

@@ -19,17 +19,18 @@ interface Props {
   /** Parameters of `GET /api/tocsin/v1/timeline/history`. */
   readonly query: Readonly<Record<string, string>>;
   readonly matchers?: readonly Matcher[];
-  /** Leaves out alerts that still fire. */
+  /** Whether to omit alerts that are still firing. */
   readonly isOverOnly?: boolean;
 }
 
+/** Polls the alert history for a query, up to 300 rows. */
 export function useHistory({ query, matchers = [] }: Props) {
   const params = { limit: '300', ...query, filter: matchers.length === 0 ? '' : formatMatchers(matchers) };
   const search = new URLSearchParams(Object.entries(params).filter(([, value]) => value !== ''));
   return useApi<History>(`tocsin/v1/timeline/history?${search}`, { refetchInterval: REFRESH_MS });
 }
 
-/** When each alert fired, what became of it, and who was notified. */
+/** Lists when each alert fired, how it ended, and who was notified. */
 export function HistoryList(props: Props) {
   const found = useHistory(props);
   if (found.data === undefined) return <NotLoaded query={found} />;
@@ -49,21 +50,22 @@ export function HistoryList(props: Props) {
 
 function textsOf(rows: readonly HistoryRow[]): RowText[] {
   const all = rows.flatMap(({ alerts }) => alerts);
-  // No labels stand above this list, so rows keep all but the name of the only cluster.
+  // This list has no header with shared labels, so rows keep them. Only a `cluster` that all rows share is omitted.
   const texts = new RowTexts(all, pickLabels(commonLabels(all.map(({ labels }) => labels)), ['cluster']));
   return rows.map((row) => (row.total === 1 ? texts.ofAlert(row.alerts[0]!) : texts.ofGroup({ ...row, labels: {} })));
 }
 
-/** A link to its alert. If it has several, it opens a list of them. */
+/** Renders a row that links to its alert or, if it stands for several alerts, expands to list them. */
 function Row({ row, text }: { row: HistoryRow; text: RowText }) {
   const { alerts, total, summary, times, startsAtMs, endsAtMs, state, outcome, receivers } = row;
   const { fingerprint, labels } = alerts[0]!;
-  const [place, affected] = [text.places.join(' · '), text.affected.join(' · ')];
+  const place = text.places.join(' · ');
+  const affected = text.affected.join(' · ');
   const [isOpen, setOpen] = useState(false);
   const duration = endsAtMs === null ? <TimeFromNow ms={startsAtMs} /> : durationText(endsAtMs - startsAtMs);
-  // If people were called, the chat of their team is of no interest.
+  // If people were paged, list only them and the receivers that had a problem, and omit the team's chat channels.
   const named = receivers.filter(({ calls, problem }) => calls > 0 || problem || receivers.every((one) => !one.calls));
-  // In the order in which they were called. Failures come last, or they would seem to be about the names around them.
+  // List people in the order they were paged. Failures go last, so they don't seem to apply to neighboring names.
   named.reverse().sort((a, b) => Number(a.sent === 0) - Number(b.sent === 0));
   const Head = total === 1 ? 'a' : 'button';
   const action = { onClick: () => setOpen(!isOpen), 'aria-expanded': isOpen };
@@ -81,7 +83,7 @@ function Row({ row, text }: { row: HistoryRow; text: RowText }) {
           <span className={classes.outcome}>
             {state === 'acknowledged' && <AcknowledgeIcon />} {outcome}
           </span>{' '}
-          <span className={classes.who}>{named.length === 0 ? 'nobody notified' : named.map(receiverText)}</span>
+          <span className={classes.who}>{named.length === 0 ? 'no one notified' : named.map(receiverText)}</span>
         </span>
         <span className={classes.duration}>{times > 1 ? `${times} times` : duration}</span>
       </Head>
@@ -95,7 +97,7 @@ function receiverText({ name, sent, calls, problem }: HistoryRow['receivers'][nu
   return (
     <span key={name} title={problem?.message}>
       {index > 0 && (sent === 0 ? ' · ' : ', ')}
-      {sent === 0 ? <b className="error">{name} not reached</b> : <Name>{name}</Name>}
+      {sent === 0 ? <b className="error">{name} not notified</b> : <Name>{name}</Name>}
       {(calls > 0 ? calls > 1 : sent > 5) && ` (${calls || sent}×)`}
       {sent > 0 && problem && <span className="error"> ({problem.kind})</span>}
     </span>

@@ -4,60 +4,64 @@ import { NO_DATA } from '@tocsin/labels/alert';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { Snapshot } from './snapshot';
 
-/** Whether time intervals mute all groups of the alert. */
+/** Returns whether every group of the alert is muted by a time interval. */
 export function isMuted({ groups: ids }: Alert, groups: ReadonlyMap<string, Group>): boolean {
   return ids.length > 0 && ids.every((id) => groups.get(id)?.mutedBy !== undefined);
 }
 
-/** IDs of the routes in whose groups the alert is. */
+/** Returns the IDs of the routes that the alert's groups belong to. */
 export function routesOf({ groups: ids }: Alert, groups: ReadonlyMap<string, Group>): readonly string[] {
   return ids.flatMap((id) => groups.get(id)?.route ?? []);
 }
 
-/** Whether a notification of the group failed, or is not delivered yet after a failed attempt. */
+/** Returns whether a notification for the group has failed, is being retried, or found no one to page. */
 export function hasFailure(group: Group | undefined): group is Group {
   return group?.failed !== undefined || group?.retrying !== undefined || group?.unreached !== undefined;
 }
 
-/** Why the data of the alert is missing. A firing alert with such a reason is in doubt. Undefined: its data is there. */
+/** Returns why an alert has no data, such as "target db1:9100 is down", or undefined if its data is arriving. */
 export function getNoDataReason({ annotations }: Pick<Alert, 'annotations'>): string | undefined {
   return labelValue(annotations, NO_DATA);
 }
 
 export type SuppressedBy = 'silenced' | 'inhibited' | 'muted';
 
-/** Why the alert causes no notification; null: it is not suppressed. */
+/** Returns whether the alert is silenced, inhibited, or muted, in that order of precedence, or null if it is none. */
 export function suppressionOf(alert: Alert, groups: ReadonlyMap<string, Group>): SuppressedBy | null {
   if (alert.silencedBy !== undefined) return 'silenced';
   if (alert.inhibitedBy !== undefined) return 'inhibited';
   return isMuted(alert, groups) ? 'muted' : null;
 }
 
-/** Who acknowledged the alert, or why it is suppressed; null: it is active. Everything that is counted or coloured follows from
- *  this. `within`: see `acknowledgementOf`. */
+/**
+ * Returns the alert's acknowledgement or how it is suppressed, or null if the alert is active. All counts and colors
+ * in the web UI derive from this. For `within`, see `acknowledgementOf`.
+ */
 export function inactivityOf(
   alert: Alert,
   groups: ReadonlyMap<string, Group>,
   within?: readonly string[],
 ): Acknowledgement | SuppressedBy | null {
-  // karma acknowledges with silences. Who works on the alert says more than that it is silenced.
+  // The acknowledgement takes precedence, because the karma dashboard acknowledges alerts by silencing them.
   return acknowledgementOf(alert, groups, within) ?? suppressionOf(alert, groups);
 }
 
+/** Returns whether an alert is neither acknowledged nor suppressed. */
 export function isActive(alert: Alert, groups: ReadonlyMap<string, Group>): boolean {
   return inactivityOf(alert, groups) === null;
 }
 
-/** The latest answer of `activeAlerts`: menu, icon and list all ask after each change. */
+/** Caches the last result of `activeAlerts`, because the menu, the favicon, and the list all call it on each update. */
 let remembered: (Pick<Snapshot, 'alerts' | 'groups'> & { readonly active: readonly Alert[] }) | undefined;
 
+/** Returns the alerts that are neither acknowledged nor suppressed. The same snapshot yields the same array. */
 export function activeAlerts({ alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>): readonly Alert[] {
   if (remembered?.alerts !== alerts || remembered.groups !== groups)
     remembered = { alerts, groups, active: alerts.filter((alert) => isActive(alert, groups)) };
   return remembered.active;
 }
 
-/** Number of alerts that have become active between two snapshots. */
+/** Counts the alerts that became active between two snapshots. */
 export function newActiveCount(
   before: Pick<Snapshot, 'alertById' | 'groups'>,
   { alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>,
@@ -68,8 +72,10 @@ export function newActiveCount(
   }).length;
 }
 
-/** Who works on the alert: its latest acknowledgement. Null: in one of its groups nobody has acknowledged it, so people are still
- *  notified. `within`: only these groups count. Default: all. */
+/**
+ * Returns the alert's most recent acknowledgement, or null if it is unacknowledged in any group that isn't muted.
+ * `within` limits the check to these group IDs, and defaults to all groups of the alert.
+ */
 export function acknowledgementOf(
   { groups: ids, acknowledgements }: Pick<Alert, 'groups' | 'acknowledgements'>,
   groups: ReadonlyMap<string, Group>,
@@ -81,25 +87,25 @@ export function acknowledgementOf(
   return latestOf(within.map((id) => acknowledgements[id] ?? null));
 }
 
-/** Null: there is none. */
+/** Returns the most recent of the acknowledgements, or null if there is none. */
 export function latestOf(acknowledgements: readonly (Acknowledgement | null)[]): Acknowledgement | null {
   let latest: Acknowledgement | null = null;
   for (const one of acknowledgements) if (one !== null && one.at >= (latest?.at ?? 0)) latest = one;
   return latest;
 }
 
-/** The label's value, or '' without the label: matchers treat both alike. */
+/** Returns the value of a label, or '' if it is missing. Matchers treat the two cases alike. */
 export function labelOf(labels: Labels, name: string): string {
   return labelValue(labels, name) ?? '';
 }
 
-/** Labels that all have with the same value. Of a single set: none. */
+/** Returns the labels that have the same value in every label set. The result is empty for fewer than two sets. */
 export function commonLabels(all: readonly Labels[]): Labels {
   const common = Object.entries(all[1] ?? {}).filter(([name, value]) => all.every((labels) => labels[name] === value));
   return Object.fromEntries(common);
 }
 
-/** Severities that have a colour. */
+/** The severity levels that the web UI distinguishes by color. */
 export type Severity = 'critical' | 'warning' | 'info' | 'none';
 
 const severities: ReadonlyMap<string, Severity> = new Map([
@@ -118,13 +124,13 @@ const severities: ReadonlyMap<string, Severity> = new Map([
   ['low', 'info'],
 ]);
 
-/** The meaning of the `severity` label, ignoring case; `none` for values without one. */
+/** Maps the `severity` label to a level, ignoring case. Returns `none` if the label is missing or unrecognized. */
 export function severityOf(labels: Labels): Severity {
   const value = labelOf(labels, 'severity');
   return severities.get(value) ?? severities.get(value.toLowerCase()) ?? 'none';
 }
 
-/** What is counted together, in one colour: active alerts by severity, and the others. */
+/** The category that determines an alert's color and sort order: its severity if it is active, or why it is not. */
 export type AlertClass = Severity | 'acknowledged' | 'suppressed';
 
 export function classOf({ labels }: Alert, inactivity: ReturnType<typeof inactivityOf>): AlertClass {
@@ -132,13 +138,13 @@ export function classOf({ labels }: Alert, inactivity: ReturnType<typeof inactiv
   return typeof inactivity === 'string' ? 'suppressed' : 'acknowledged';
 }
 
-/** Orders the values of a label: for `severity`, the most urgent one first and `none` last. Those of other labels are equal. */
+/** Returns a sort rank for a label value. Severities rank from most urgent to `none`, and all other labels rank 0. */
 export function urgencyOf(name: string, value: string): number {
   if (name !== 'severity') return 0;
   return value === 'none' ? byUrgency.length : byUrgency.indexOf(severityOf({ severity: value }));
 }
 
-/** The most urgent one first. */
+/** The alert categories, most urgent first. */
 export const byUrgency = [
   'critical',
   'warning',

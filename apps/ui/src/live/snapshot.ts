@@ -1,15 +1,15 @@
 import { type Alert, ALL_EVALUATED, type Changes, type EvaluatorStatus, type Group } from '@tocsin/api/live-events';
 import type { Silence } from '@tocsin/api/silences';
 
-/** The notifier's current alerts, groups and silences, and what failed. Immutable. */
+/** An immutable view of the notifier's current alerts, groups, silences, and health. */
 export interface Snapshot {
   readonly alerts: readonly Alert[];
   readonly alertById: ReadonlyMap<string, Alert>;
   readonly groups: ReadonlyMap<string, Group>;
   readonly silences: ReadonlyMap<string, Silence>;
-  /** Number of failed notifications of groups with firing alerts. */
+  /** The number of failed notifications whose groups still have firing alerts. */
   readonly failedNotifications: number;
-  /** Since when Redis has been unavailable, epoch ms; null: it is available, or not used. */
+  /** When Redis became unavailable, in epoch ms. Null if Redis is available or not used. */
   readonly redisUnavailableSince: number | null;
   readonly scheduleGaps: NonNullable<Changes['scheduleGaps']>;
   readonly evaluator: EvaluatorStatus;
@@ -26,14 +26,14 @@ export const EMPTY_SNAPSHOT: Snapshot = {
   evaluator: ALL_EVALUATED,
 };
 
-/** Applies `changes` events and makes snapshots of the result. */
+/** Accumulates `changes` events from the stream and produces immutable snapshots. */
 export class SnapshotBuilder {
   private readonly alerts = new Map<string, Alert>();
   private readonly groups = new Map<string, Group>();
   private readonly silences = new Map<string, Silence>();
-  /** The latest snapshot, but with the current status. */
+  /** The previous snapshot. `apply` updates its status fields, and `snapshot` its collections. */
   private latest = EMPTY_SNAPSHOT;
-  /** What has changed since the latest snapshot. */
+  /** Which collections have changed since the previous snapshot. */
   private readonly changed = { alerts: false, groups: false, silences: false };
 
   get alertCount(): number {
@@ -53,7 +53,7 @@ export class SnapshotBuilder {
     this.changed.silences ||= silences.length + (gone?.silences.length ?? 0) > 0;
   }
 
-  /** Copies only what has changed and shares the rest with the snapshot before. */
+  /** Returns a snapshot that shares unchanged collections with the previous one, so that React can skip them. */
   snapshot(): Snapshot {
     const { alerts, groups, silences, changed, latest } = this;
     this.latest = {

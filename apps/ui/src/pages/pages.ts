@@ -2,21 +2,21 @@ import type { ComponentType } from 'react';
 import { BellIcon, ClockIcon, PhoneIcon, SuppressedIcon } from '../components/icons';
 import * as alertsPage from './alerts/alerts-page';
 
-/** To add a page: a folder beside this file, and an entry below. */
+/** A screen of the web UI. To add one, create a directory beside this file and add an entry below. */
 export interface PageEntry {
-  /** `alerts` in `#/alerts`. */
+  /** The first segment of the URL hash, such as `alerts` in `#/alerts`. */
   readonly path: string;
   readonly title: string;
-  /** `g` and this key open the page. */
+  /** The shortcut key. Pressing `g` and then this key opens the screen. */
   readonly key: string;
-  /** Pages with an icon are in the menu bar. `MoreMenu` lists those that are below *More*. */
+  /** Screens with an icon appear in the menu bar. `PageMenu` has the list of those under **More**. */
   readonly Icon?: ComponentType;
-  /** Called when the page is first opened. */
+  /** Loads the screen's code when it is first opened. */
   readonly load: () => Promise<{ readonly default: ComponentType }>;
 }
 
 export const pages: readonly PageEntry[] = [
-  // Most visits start here, so this page is part of the main bundle.
+  // Most visits start here, so this screen is part of the main bundle.
   { path: 'alerts', title: 'Alerts', key: 'a', Icon: BellIcon, load: async () => alertsPage },
   {
     path: 'silences',

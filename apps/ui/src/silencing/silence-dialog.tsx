@@ -19,7 +19,7 @@ import { expireSilence, type QuickSilence, silenceNow } from './silences.client'
 const HOUR_MS = 3_600_000;
 const MORNING = '09:00';
 
-/** The buttons, each with how long it silences and how to say that. */
+/** Returns the duration buttons, each as its label, its duration, and the wording for the confirmation. */
 function durationsAt(nowMs: number, zone: Zone): (readonly [string, QuickSilence['lasts'], string])[] {
   return [
     ['1 h', { ms: HOUR_MS }, 'for 1 h'],
@@ -29,7 +29,7 @@ function durationsAt(nowMs: number, zone: Zone): (readonly [string, QuickSilence
   ];
 }
 
-/** Creates a silence with one more click. `More options` opens the complete form. */
+/** Renders the quick silence dialog, where choosing a duration creates the silence. **More options** opens the form. */
 export function SilenceDialog({ request, onClose }: { request: SilenceProposal; onClose: () => void }) {
   const { matchers, selected: preselected, ignored = [] } = request;
   const [selected, setSelected] = useState(preselected);
@@ -72,7 +72,7 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
         ))}
       </div>
       {matchers.length === 0 && (
-        <p className={classes.note}>These alerts have no label in common. Silence each one by itself.</p>
+        <p className={classes.note}>These alerts have no label in common. Silence each one separately.</p>
       )}
       {isSilenced && !isSending && <Silences ids={matching[0]?.silencedBy} />}
       {ignored.length > 0 && (
@@ -119,7 +119,7 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
   );
 }
 
-/** Of these silences, the one that ends last: `Silenced until 09:00 by dave: moving the warehouse`. */
+/** Describes the silence that expires last among `ids`: `Silenced until 09:00 by dave: moving the warehouse`. */
 export function Silences({ ids = [] }: { ids: readonly string[] | undefined }) {
   const { silences } = useLive();
   const [last] = ids.flatMap((id) => silences.get(id) ?? []).sort((a, b) => b.endsAt.localeCompare(a.endsAt));
@@ -160,7 +160,7 @@ function formParams(matchers: readonly PlainMatcher[], comment: string, author: 
   ] as const;
 }
 
-/** The firing alerts that have the selected labels. */
+/** Returns the firing alerts that the selected matchers match. */
 function useMatching(selected: readonly PlainMatcher[]): readonly Alert[] {
   const { alerts } = useLive();
   return useMemo(() => {

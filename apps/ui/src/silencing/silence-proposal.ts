@@ -2,23 +2,26 @@ import type { Labels } from '@tocsin/api/labels';
 import type { PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
 import { isOnLabel, type Term, termText } from '../filter/term';
 
-/** What the dialog for a new silence offers at first. */
+/** The matchers that the quick silence dialog starts with. */
 export interface SilenceProposal {
-  /** Matchers to choose from. */
+  /** All matchers that the user can choose from. */
   readonly matchers: readonly PlainMatcher[];
-  /** Those that are selected at first. */
+  /** The matchers that are preselected. */
   readonly selected: readonly PlainMatcher[];
-  /** Conditions of the filter that a silence cannot have. Absent: none. */
+  /** The filter terms that a silence can't express, such as `@age>1h`. */
   readonly ignored?: readonly string[];
 }
 
+/** Proposes a silence for one alert, with its identifying labels preselected. */
 export function proposalForAlert(labels: Labels): SilenceProposal {
   const identifying = identifyingLabels(labels);
   return proposalOf(labels, (name) => identifying.includes(name));
 }
 
-/** `labels`: the group's own, from `group_by`. `common`: others that all its shown alerts have. `terms`: the filter. It may hide other
- *  alerts of the group, which are not to be silenced, too. */
+/**
+ * Proposes a silence for a group. `labels` are its `group_by` labels, and `common` are those that its shown alerts
+ * share. The label matchers of the filter `terms` are added, so that alerts hidden by the filter aren't silenced.
+ */
 export function proposalForGroup(labels: Labels, common: Labels, terms: readonly Term[] = []): SilenceProposal {
   const filter = terms.filter(isOnLabel).map(({ matcher }) => matcher);
   const added = filter.filter(({ name }) => !Object.hasOwn(labels, name));
@@ -31,38 +34,38 @@ export function proposalForGroup(labels: Labels, common: Labels, terms: readonly
   return { matchers: [...added, ...matchers], selected: [...selected, ...added] };
 }
 
-/** Null: no condition of the filter is about a label. */
+/** Proposes a silence for the alerts that match a filter. Returns null if the filter has no label matcher. */
 export function proposalForFilter(terms: readonly Term[]): SilenceProposal | null {
   const matchers = terms.filter(isOnLabel).map(({ matcher }) => matcher);
   const ignored = terms.filter((term) => !isOnLabel(term)).map(termText);
   return matchers.length === 0 ? null : { matchers, selected: matchers, ignored };
 }
 
-/** Selected ones first. */
+/** Turns labels into matchers, listing the selected ones first. */
 function proposalOf(labels: Labels, isSelected: (name: string) => boolean): SilenceProposal {
   const all = Object.entries(labels).map(([name, value]) => ({ name, op: '=' as const, value }));
   const selected = all.filter(({ name }) => isSelected(name));
   return { matchers: [...selected, ...all.filter(({ name }) => !isSelected(name))], selected };
 }
 
-/** kube-state-metrics has metrics about these objects, and names the object in the label. */
+/** The labels in which kube-state-metrics names the Kubernetes object that a metric is about. */
 const KUBERNETES_OBJECTS =
   'pod node deployment statefulset daemonset job_name persistentvolumeclaim horizontalpodautoscaler'.split(' ');
 
-/** Its own address, and IDs and addresses of the object, which change if a pod is replaced by one of the same name. */
+/** The kube-state-metrics labels that change when the exporter restarts or a pod is replaced under the same name. */
 const CHANGING = new Set('instance uid pod_ip host_ip container_id'.split(' '));
 
 /**
- * Names of the labels that a silence of the alert needs.
+ * Returns the names of the labels that a silence needs in order to match only this alert.
  *
- * A silence with too few labels also hides other alerts, and nobody notices. So `severity` is needed, because a warning and a
- * critical alert often have the same name. So is `instance` beside a `pod`, which may be that of an exporter for many databases
- * or websites.
+ * A silence with too few labels hides other alerts without anyone noticing. It needs `severity`, because a warning and
+ * a critical alert often share a name. It needs `instance` even if there is a `pod`, because that pod may be an
+ * exporter for many databases or websites.
  */
 export function identifyingLabels(labels: Labels): readonly string[] {
   const isAboutObject = labels['job'] === 'kube-state-metrics' && KUBERNETES_OBJECTS.some((name) => labels[name]);
   return Object.keys(labels).filter(
-    // Replicas of a Prometheus send the same alert.
+    // Skip `prometheus_replica`, because the replicas of a Prometheus send the same alert.
     (name) => labels[name] !== '' && name !== 'prometheus_replica' && !(isAboutObject && CHANGING.has(name)),
   );
 }

@@ -9,12 +9,13 @@ import { matcherToApi, type PlainMatcher } from '@tocsin/labels/matchers/api-mat
 import { errorText, inTurn, requestChange } from '../api/request.client';
 import { rememberUserName, userName } from '../browser/local-storage.client';
 
-/** Says who changes a silence, which need not be its creator. '' if this browser does not know. */
+/** Returns the query string that names who is changing a silence, or '' if this browser has no user name. */
 function changedBy(): string {
   const name = userName();
   return name === '' ? '' : `?${new URLSearchParams({ changedBy: name })}`;
 }
 
+/** The input from the quick silence dialog. */
 export interface QuickSilence {
   readonly matchers: readonly PlainMatcher[];
   readonly lasts: { readonly ms: number } | 'until resolved';
@@ -37,7 +38,7 @@ export async function silenceNow({ matchers, lasts, createdBy, comment, nowMs }:
   });
 }
 
-/** Returns the silence's ID. Changing more than the end of an active silence expires it and creates another one. */
+/** Creates or updates a silence and returns its ID, which is new if an active silence's matchers or start changed. */
 export async function saveSilence(body: PostableSilence): Promise<string> {
   const { silenceID } = await requestChange<SavedSilence>(`v2/silences${changedBy()}`, 'POST', body);
   return silenceID;
@@ -47,6 +48,7 @@ export async function expireSilence({ id }: Pick<Silence, 'id'>): Promise<void> 
   await requestChange(`v2/silence/${id}${changedBy()}`, 'DELETE');
 }
 
+/** Moves the end of a silence later by `byMs`. */
 export async function extendSilence(silence: Silence, byMs: number): Promise<void> {
   const { id, matchers, startsAt, endsAt, createdBy, comment, annotations } = silence;
   const end = new Date(Date.parse(endsAt) + byMs).toISOString();
@@ -54,12 +56,12 @@ export async function extendSilence(silence: Silence, byMs: number): Promise<voi
 }
 
 export interface UpdateResult {
-  /** Number of silences. */
+  /** The number of silences that were updated. */
   readonly updated: number;
   readonly failures: readonly { readonly silence: Silence; readonly message: string }[];
 }
 
-/** Updates all silences, also after failures. */
+/** Applies `update` to every silence, and collects the failures instead of stopping at the first. */
 export async function updateSilences(
   silences: readonly Silence[],
   update: (silence: Silence) => Promise<void>,

@@ -5,21 +5,21 @@ import { useNow } from './times';
 
 export interface CalendarRow {
   readonly name: string;
-  /** Below the name. */
+  /** Small text below the name. */
   readonly note?: string;
   readonly spans: readonly {
     readonly fromMs: number;
-    /** Infinity: it goes on. */
+    /** Infinity if the span has no known end. */
     readonly toMs: number;
     readonly text: string;
     readonly kind: 'plain' | 'mine' | 'gap' | 'muted';
   }[];
 }
 
-/** A narrower bar has no room for a name. Its tooltip has it. */
+/** The minimum width of a bar that shows its text. A narrower bar shows it only in the tooltip. */
 const MIN_PERCENT = 2.5;
 
-/** Periods as bars over some days from today on, in the chosen time zone. */
+/** Renders periods as horizontal bars over `days` days, starting today in the user's time zone. */
 export function Calendar({ days, rows }: { days: number; rows: readonly CalendarRow[] }) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);

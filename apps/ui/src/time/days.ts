@@ -1,6 +1,6 @@
 import { clockText, inputMs, inputText, type Zone } from './format-time';
 
-/** The midnights around `days` days, starting with the day of `ms`. A day with a clock change has 23 or 25 hours. */
+/** Returns `days + 1` midnights, starting with the day of `ms`. A daylight saving change makes a day 23 or 25 hours. */
 export function midnights(ms: number, zone: Zone, days: number): number[] {
   const date = new Date(ms);
   return Array.from({ length: days + 1 }, (_, day) =>
@@ -10,15 +10,16 @@ export function midnights(ms: number, zone: Zone, days: number): number[] {
   );
 }
 
-/** Position in days from the first midnight: 1.5 is noon of the second day. Clamped to the first and last midnight. */
+/** Returns the position of a time in days, where 1.5 is noon of the second day, clamped to the given midnights. */
 export function dayPosition(midnightsMs: readonly number[], ms: number): number {
   const day = midnightsMs.findLastIndex((startMs) => startMs <= ms);
-  const [startMs, endMs] = [midnightsMs[day], midnightsMs[day + 1]];
+  const startMs = midnightsMs[day];
+  const endMs = midnightsMs[day + 1];
   if (startMs === undefined) return 0;
   return endMs === undefined ? midnightsMs.length - 1 : day + (ms - startMs) / (endMs - startMs);
 }
 
-/** `Mon 28 Dec`, or other parts of the date. */
+/** Formats a date as `Mon 28 Dec`, or with only the given `parts`. */
 export function dayText(ms: number, zone: Zone, parts: Intl.DateTimeFormatOptions = WHOLE_DAY): string {
   return new Date(ms)
     .toLocaleDateString(undefined, { ...parts, ...(zone === 'utc' && { timeZone: 'UTC' }) })
@@ -27,14 +28,14 @@ export function dayText(ms: number, zone: Zone, parts: Intl.DateTimeFormatOption
 
 const WHOLE_DAY = { weekday: 'short', day: 'numeric', month: 'short' } as const;
 
-/** `09:00` today, then `Mon 09:00`, and from next week on `Mon 4 Jan 09:00`. At night, "tomorrow" could mean this morning. */
+/** Formats a time as `09:00` today, `Mon 09:00` within a week, or `Mon 4 Jan 09:00`. "Tomorrow" is ambiguous at night. */
 export function dayTimeText(ms: number, nowMs: number, zone: Zone): string {
   const day = Math.floor(dayPosition(midnights(nowMs, zone, 7), ms));
   const date = day === 0 ? '' : dayText(ms, zone, day < 7 ? { weekday: 'short' } : WHOLE_DAY);
   return `${date} ${clockText(ms, ms, zone)}`.trim();
 }
 
-/** From 18:00 yesterday until 08:00 today. */
+/** Returns the period from 18:00 yesterday to 08:00 today. */
 export function lastNight(nowMs: number, zone: Zone): { fromMs: number; toMs: number } {
   const today = inputText(nowMs, zone).slice(0, 10);
   const yesterday = inputText(Date.parse(today) - 86_400_000, 'utc').slice(0, 10);

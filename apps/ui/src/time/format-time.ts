@@ -1,3 +1,4 @@
+/** The time zone in which the web UI shows times: the browser's own, or UTC. */
 export type Zone = 'browser' | 'utc';
 
 const formats = new Map<string, Intl.DateTimeFormat>();
@@ -23,14 +24,15 @@ function format(zone: Zone, date: DateParts, withSeconds: boolean): Intl.DateTim
   return cached;
 }
 
-/** `14:03`; with the date unless it is today, and with the year unless it is this year. */
+/** Formats a time as `14:03`, adding the date unless it is today and the year unless it is this year. */
 export function clockText(ms: number, nowMs: number, zone: Zone, withSeconds = false): string {
-  const [day, today] = [dayOf(ms, zone), dayOf(nowMs, zone)];
+  const day = dayOf(ms, zone);
+  const today = dayOf(nowMs, zone);
   const date = day === today ? 'none' : day.slice(0, 4) === today.slice(0, 4) ? 'day' : 'year';
   return format(zone, date, withSeconds).format(ms);
 }
 
-/** `2026-01-31 14:03:05 UTC`. */
+/** Formats a time as `2026-01-31 14:03:05 UTC`. */
 export function utcText(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 }
@@ -50,7 +52,7 @@ const units = [
   ['s', 1_000],
 ] as const;
 
-/** The two largest units of a duration, but no seconds after minutes: `2h 5m`, `1m`, `12s`. */
+/** Formats a duration with its two largest units, omitting seconds from one minute on: `2h 5m`, `1m`, `12s`. */
 export function durationText(ms: number): string {
   const rest = Math.max(0, ms);
   const at = units.findIndex(([, size]) => rest >= size);
@@ -63,19 +65,19 @@ export function durationText(ms: number): string {
   return second === 0 || next === undefined ? first : `${first} ${second}${next[0]}`;
 }
 
-/** The value of an `<input type="datetime-local">`. */
+/** Formats a time as the value of an `<input type="datetime-local">`. */
 export function inputText(ms: number, zone: Zone): string {
   const shiftMs = zone === 'utc' ? 0 : new Date(ms).getTimezoneOffset() * 60_000;
   return new Date(ms - shiftMs).toISOString().slice(0, 16);
 }
 
-/** Parses the value of an `<input type="datetime-local">`; null while it is incomplete. */
+/** Parses the value of an `<input type="datetime-local">` into epoch ms. Returns null if it is incomplete. */
 export function inputMs(text: string, zone: Zone): number | null {
   const ms = Date.parse(zone === 'utc' ? `${text}Z` : text);
   return Number.isNaN(ms) ? null : ms;
 }
 
-/** The next time at which clocks show `09:00`. A day can have 23 or 25 hours. */
+/** Returns the next occurrence of a time of day such as `09:00`, allowing for daylight saving changes. */
 export function nextClockMs(clock: string, nowMs: number, zone: Zone): number {
   const days = [0, 22, 44].map((hours) => inputText(nowMs + hours * 3_600_000, zone).slice(0, 10));
   return days.map((day) => inputMs(`${day}T${clock}`, zone)!).find((ms) => ms > nowMs)!;
@@ -83,8 +85,10 @@ export function nextClockMs(clock: string, nowMs: number, zone: Zone): number {
 
 const DAY_S = 86_400;
 
-/** Label of a time (unix seconds) on the axis: `14:03`, or the date where a day begins. `stepSeconds`: distance of the
- *  labels. */
+/**
+ * Formats an axis label as `14:03`, or as a date at midnight. `time` is in Unix seconds, and `stepSeconds` is the
+ * distance between labels.
+ */
 export function axisTime(time: number, stepSeconds: number, zone: Zone): string {
   const clock = clockText(time * 1_000, time * 1_000, zone, stepSeconds < 60);
   if (stepSeconds < DAY_S && !/^00:00(:00)?$/.test(clock)) return clock;

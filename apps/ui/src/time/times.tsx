@@ -8,7 +8,7 @@ import { clockText, durationText, inputMs, inputText, utcText } from './format-t
 const browserMs = new SharedValue(Date.now());
 setInterval(() => document.hidden || browserMs.set(Date.now()), 1_000);
 
-/** Server time, epoch ms, rounded down to a multiple of `everyMs`: the component renders that often. */
+/** Returns the server's time in epoch ms, rounded down to a multiple of `everyMs`, and rerenders at that interval. */
 export function useNow(everyMs = 1_000): number {
   return useSyncExternalStore(browserMs.subscribe, () => serverMs(everyMs));
 }
@@ -17,12 +17,12 @@ function serverMs(everyMs: number): number {
   return Math.floor((browserMs.get() + live.get().clockOffsetMs) / everyMs) * everyMs;
 }
 
-/** Server time, epoch ms, for requests. That of `useNow` is old when a hidden page is shown again. */
+/** Returns the server's time in epoch ms. Use it for requests, because `useNow` stops while the tab is hidden. */
 export function currentMs(): number {
   return Date.now() + live.get().clockOffsetMs;
 }
 
-/** `14:03` in the chosen time zone. The tooltip has the time in UTC. */
+/** Renders a time such as `14:03` in the user's time zone, with UTC in the tooltip. */
 export function ClockTime({ ms, seconds = false }: { ms: number; seconds?: boolean }) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
@@ -33,10 +33,10 @@ export function ClockTime({ ms, seconds = false }: { ms: number; seconds?: boole
   );
 }
 
-/** `2h 5m`: how long ago, or how long until. `isShort`: `2h`. The tooltip has the time itself. */
+/** Renders the distance from now to a past or future time as `2h 5m`, or as `2h` with `isShort`. */
 export function TimeFromNow({ ms, isShort = false }: { ms: number; isShort?: boolean }) {
   const { zone } = useSettings();
-  // The text, so that it renders only when that changes: a list has many of them.
+  // Subscribe to the text instead of the time, so that the many instances in a list rerender only when it changes.
   const text = useSyncExternalStore(browserMs.subscribe, () => durationText(Math.abs(serverMs(1_000) - ms)));
   return (
     <time
@@ -52,18 +52,18 @@ export function TimeFromNow({ ms, isShort = false }: { ms: number; isShort?: boo
 
 interface TimeInputProps {
   readonly label: string;
-  /** A word inside of the input. The label is then only read aloud. Default: none. */
+  /** A word to show inside the input. If it is set, the label is visible only to screen readers. */
   readonly prefix?: string;
-  /** Epoch ms; null: empty. */
+  /** The time in epoch ms, or null for an empty input. */
   readonly ms: number | null;
-  /** Null: the input is empty. Not called while it is incomplete. */
+  /** Called with null if the user clears the input. It isn't called while the time is incomplete. */
   readonly onChange: (ms: number | null) => void;
 }
 
-/** Date and time, in the time zone of the settings. */
+/** Renders a date and time input in the user's time zone. */
 export function TimeInput({ label, prefix, ms, onChange }: TimeInputProps) {
   const { zone } = useSettings();
-  // Kept as typed until the focus leaves: browsers report an incomplete time as '', and setting it would undo the typing.
+  // Keep the raw input until blur. Browsers report an incomplete time as '', and writing that back would erase it.
   const [typed, setTyped] = useState<string | null>(null);
   const text = zone === 'utc' ? `${label} (UTC)` : label;
   return (
@@ -76,7 +76,7 @@ export function TimeInput({ label, prefix, ms, onChange }: TimeInputProps) {
       onChange={(event) => {
         const { value, validity } = event.currentTarget;
         setTyped(value);
-        // Without one of its parts, a time is not the same as no time.
+        // An incomplete time also has an empty value, but must not be reported as a cleared input.
         if (!validity.badInput) onChange(inputMs(value, zone));
       }}
       onBlur={() => setTyped(null)}

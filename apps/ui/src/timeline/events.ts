@@ -1,13 +1,13 @@
 import { getEventTimeMs, type TimelinePage } from '@tocsin/api/timeline';
 
-/** New events that a page collects before its oldest ones are dropped. */
+/** How many new events the first page can accumulate before its oldest ones are dropped. */
 const MAX_NEW = 100;
 
-/** The first page of a timeline with what was recorded since. `limit`: maximum number of events in an answer. */
+/** Merges newly fetched events into the first page of a timeline. `limit` is the page size. */
 export function withNewer(known: TimelinePage, newer: TimelinePage, limit: number): TimelinePage {
-  // The answer is full, so events between it and the known ones may be missing.
+  // If the response is a full page, there may be a gap between it and the known events, so drop those.
   if (newer.next !== null) return newer;
-  // A notifier that no longer knows the earlier answer returns all events.
+  // Deduplicate, because a notifier that doesn't recognize the cursor returns all events again.
   const ids = new Set(newer.events.map(({ id }) => id));
   const events = [...newer.events, ...known.events.filter(({ id }) => !ids.has(id))];
   const { latest } = newer;
@@ -15,7 +15,7 @@ export function withNewer(known: TimelinePage, newer: TimelinePage, limit: numbe
   return { events: events.slice(0, limit), next: events[limit - 1]?.id ?? null, latest };
 }
 
-/** The events with the times at which they happened, newest first. */
+/** Sorts events newest first by when they happened, which can be earlier than when they were recorded. */
 export function inOrder(events: TimelinePage['events']): TimelinePage['events'] {
   const dated = events.map((event) => ({ ...event, at: new Date(getEventTimeMs(event)).toISOString() }));
   return dated.sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
@@ -25,14 +25,14 @@ export function inOrder(events: TimelinePage['events']): TimelinePage['events'] 
 interface FoldedEvent<Event> {
   readonly latest: Event;
   readonly count: number;
-  /** Time of the earliest one. */
+  /** The time of the earliest event. */
   readonly since: string;
 }
 
-/** Events that alternate count as consecutive: a failing receiver causes a failed attempt and a failed notification in turn. */
+/** How many distinct messages can alternate and still be folded. A failing receiver alternates between two. */
 const MAX_ALTERNATING = 3;
 
-/** Folds repeated messages, so that those of a failing receiver do not hide everything else. Newest first, as the result. */
+/** Collapses repeated messages, so that a failing receiver doesn't drown out other events. Both lists are newest first. */
 export function foldRepeated<Event extends { readonly at: string; readonly message: string }>(
   events: readonly Event[],
 ): FoldedEvent<Event>[] {

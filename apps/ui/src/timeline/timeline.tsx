@@ -6,7 +6,7 @@ import { foldRepeated, inOrder } from './events';
 import classes from './timeline.module.css';
 import { type TimelineQuery, useTimeline } from './use-timeline';
 
-/** Timeline events, newest first. */
+/** Lists the timeline events that match a query, newest first, with a button to load older ones. */
 export function Timeline({ query, limit }: { query: TimelineQuery; limit?: number }) {
   const found = useTimeline(query, limit);
   const { data, hasNextPage, fetchNextPage, isFetchingNextPage } = found;

@@ -6,7 +6,7 @@ import { withNewer } from './events';
 /** Parameters of `GET /api/tocsin/v1/timeline`, such as `fingerprint`. */
 export type TimelineQuery = Readonly<Record<string, string>>;
 
-/** Pages of timeline events, newest first. */
+/** Polls the timeline with pagination, newest events first. `limit` is the page size. */
 export function useTimeline(query: TimelineQuery, limit = 25, refreshMs = 5_000) {
   return useInfiniteQuery({ ...timelineOptions(query, limit), refetchInterval: refreshMs });
 }
@@ -18,7 +18,7 @@ export function timelineOptions(query: TimelineQuery, limit: number) {
       const known = client.getQueryData<InfiniteData<TimelinePage, string>>(queryKey);
       const page = known?.pages[known.pageParams.indexOf(before)];
       if (before === '') return requestNewest(query, limit, page, signal);
-      // A refresh asks for all pages, but only the first one changes.
+      // A refetch requests all pages, but only the first one can change, so reuse the others.
       return page ?? requestPage({ ...query, before }, limit, signal);
     },
     initialPageParam: '',
@@ -28,11 +28,11 @@ export function timelineOptions(query: TimelineQuery, limit: number) {
 
 interface Refresh {
   readonly isEnabled?: boolean;
-  /** Ms; null: no more. */
+  /** Returns the time until the next poll, or null to stop polling. */
   readonly intervalMs: (pages: readonly TimelinePage[] | undefined) => number | null;
 }
 
-/** The newest events for each of the queries. */
+/** Polls the newest events for several queries. The data has one page per query. */
 export function useNewestEvents(
   queries: readonly TimelineQuery[],
   limit: number,
@@ -50,8 +50,10 @@ export function useNewestEvents(
   });
 }
 
-/** Without an index, the notifier reads the whole timeline to find a few events. So this requests only what was recorded since the
- *  page was `known`. */
+/**
+ * Fetches only the events recorded since the `known` page and merges them into it. The timeline has no index, so a full
+ * request would make the notifier scan all of it.
+ */
 async function requestNewest(
   query: TimelineQuery,
   limit: number,

@@ -16,7 +16,7 @@ import { useAlertEnd, useAlertingRule, useEndReason, useFiringPeriods } from './
 const REFRESH_MS = 5_000;
 const MAX_TICKS = 5;
 
-/** The alert's history on a time axis: when it was pending, firing, acknowledged and suppressed, and its notifications. */
+/** Charts when an alert was pending, firing, acknowledged, and suppressed, and when notifications were sent. */
 export function AlertChart({ alert, isResolved }: { alert: Alert; isResolved: boolean }) {
   const { fingerprint, labels, startsAt } = alert;
   const nowMs = useNow(REFRESH_MS);
@@ -116,8 +116,10 @@ const EVENT_KINDS = [
   'acknowledgement',
 ] as const satisfies readonly TimelineKind[];
 
-/** Timeline events of the alert, newest first: those that the panel lists, and the older ones that the chart shows. Each kind is
- *  loaded by itself, because the many events of a failing receiver would leave no room for the others. */
+/**
+ * Returns the alert's timeline events, newest first, including older ones that only the chart shows. Each kind is
+ * fetched separately, so that the many events of a failing receiver don't crowd out the others.
+ */
 function useEvents(fingerprint: string): readonly TimelineEvent[] {
   const { data: latest } = useTimeline({ fingerprint });
   const queries = EVENT_KINDS.map((kind) => ({ fingerprint, kind }));

@@ -12,22 +12,22 @@ import {
 import type { Period } from '../../graph/chart-data';
 import type { FiringPeriod } from './firing-periods';
 
-/** What is known of an alert. Times are epoch ms. */
+/** The input for an alert's timeline chart. Times are in epoch ms. */
 export interface AlertHistory {
   readonly startsAtMs: number;
-  /** Null: it is firing. */
+  /** Null if the alert is still firing. */
   readonly endsAtMs: number | null;
-  /** Whether it ended without data. */
+  /** Whether the alert timed out with no data instead of resolving. */
   readonly isEndUnknown?: boolean;
-  /** `for` of its rule; 0: none, or unknown. */
+  /** The `for` duration of the alert's rule, or 0 if it has none or is unknown. */
   readonly pendingMs: number;
-  /** When it was firing before. */
+  /** The earlier periods when the alert was firing. */
   readonly earlier: readonly FiringPeriod[];
-  /** Timeline events as far as they are about this alert, newest first. */
+  /** The timeline events about this alert, newest first. */
   readonly events: readonly TimelineEvent[];
-  /** When a silence matched it. */
+  /** The periods when a silence matched the alert. */
   readonly silenced: readonly Period[];
-  /** Undefined: not loaded yet. */
+  /** Undefined while the explanation is loading. */
   readonly explanation: Explanation | undefined;
   readonly nowMs: number;
 }
@@ -50,10 +50,10 @@ export interface AlertChart extends Period {
 }
 
 const MIN_LENGTH_MS = 10 * 60_000;
-/** Space before the alert and after the current time, as a part of the whole. */
+/** The padding at each end of the chart, as a fraction of the charted period. */
 const MARGIN = 0.08;
 
-/** The states of an alert, when somebody had acknowledged it, why it was suppressed, and its notifications, a row for each receiver. */
+/** Builds the chart's rows: the alert's state, its acknowledgements and suppressions, and one for each integration. */
 export function alertChart(history: AlertHistory): AlertChart {
   const { startsAtMs, endsAtMs, pendingMs, nowMs, silenced } = history;
   const lastMs = Math.min(nowMs, endsAtMs === null ? nowMs : lastEventMs(history, endsAtMs));
@@ -82,7 +82,7 @@ export function alertChart(history: AlertHistory): AlertChart {
   return { ...range, rows: rows.filter(({ spans, notifications }) => spans.length + notifications.length > 0) };
 }
 
-/** Of a resolved alert: its resolved notifications may be sent a while after its end. */
+/** Returns the time of a resolved alert's last event. Resolved notifications can go out a while after its end. */
 function lastEventMs({ events }: AlertHistory, endsAtMs: number): number {
   return Math.max(endsAtMs, ...events.slice(0, 1).map(({ at }) => Date.parse(at)));
 }
@@ -104,14 +104,14 @@ function stateSpans(history: AlertHistory, shown: Period): ChartRow['spans'] {
   );
 }
 
-/** Cuts off what is outside of a period. */
+/** Clips spans to a period and drops those that lie outside it. */
 function within<Part extends Period>(spans: readonly Part[], { startMs, endMs }: Period): Part[] {
   return spans
     .map((span) => ({ ...span, startMs: Math.max(span.startMs, startMs), endMs: Math.min(span.endMs, endMs) }))
     .filter((span) => span.startMs < span.endMs);
 }
 
-/** Joins spans that overlap. */
+/** Merges overlapping spans. */
 function joined(spans: readonly Period[]): Period[] {
   const result: Period[] = [];
   for (const span of spans.toSorted((a, b) => a.startMs - b.startMs)) {
@@ -122,7 +122,7 @@ function joined(spans: readonly Period[]): Period[] {
   return result;
 }
 
-/** When silences matched the alert. `recorded`: silences from the timeline; `current` has their latest times. */
+/** Returns the periods when silences matched the alert. Times in `current` override those `recorded` in the timeline. */
 export function silencedSpans(
   recorded: readonly SilenceDetail[],
   { silencedBy }: Pick<Explanation, 'silencedBy'>,
@@ -137,11 +137,11 @@ export function silencedSpans(
   return [...spans.values()];
 }
 
-/** From each acknowledgement to the next event of its group, its own end, or the end of the alert. */
+/** Returns the acknowledged periods. Each lasts until it is replaced or removed, it times out, or the alert ends. */
 function acknowledgedSpans({ events, earlier, endsAtMs, nowMs }: AlertHistory): Period[] {
   const alertEnds = [...earlier.flatMap(({ endMs }) => endMs ?? []), endsAtMs ?? nowMs];
   const spans: Period[] = [];
-  /** Start of the next event by group ID. */
+  // The time of the following acknowledgement event, by group ID. The loop goes from newest to oldest.
   const nextMs = new Map<string, number>();
   for (const { at, kind, group = '', detail = {} } of events) {
     if (kind !== 'acknowledgement') continue;
@@ -154,17 +154,17 @@ function acknowledgedSpans({ events, earlier, endsAtMs, nowMs }: AlertHistory): 
   return spans;
 }
 
-/** From the events of the alert's groups, which say when the reasons changed. */
+/** Returns the periods when the alert was suppressed for one of these reasons, based on the events of its groups. */
 function suppressedSpans(history: AlertHistory, kinds: readonly SuppressionKind[]): Period[] {
   const { events, startsAtMs, endsAtMs, nowMs } = history;
   const spans: Period[] = [];
-  /** Start by group ID. */
+  // The start of each suppression that hasn't ended yet, by group ID.
   const open = new Map<string, number>();
   for (const { at, kind, group = '', detail = {} } of events.toReversed()) {
     const startMs = open.get(group);
     const { suppressedBy } = (kind === 'verdict' ? detail : {}) as Partial<SuppressionDetail>;
     const isSuppressed = suppressedBy?.some((by) => kinds.includes(by));
-    // Groups with a notification were not suppressed, even if there is no event for the end.
+    // A delivered notification proves that the suppression is over, even if no event recorded its end.
     const isEnd = isSuppressed === false || kind === 'delivered';
     if (isSuppressed && startMs === undefined) open.set(group, Date.parse(at));
     if (isEnd && startMs !== undefined) {
@@ -182,7 +182,7 @@ function isSuppressedNow({ explanation }: AlertHistory, kinds: readonly Suppress
   return explanation?.groups.some(({ mutedByTime }) => mutedByTime !== null) ?? false;
 }
 
-/** A row for each integration, in the order of the routes. */
+/** Returns a chart row for each integration, in route order. */
 function notificationRows(history: AlertHistory, { startMs, endMs }: Period): ChartRow[] {
   const scheduled = scheduledNotifications(history);
   const past = pastNotifications(history.events);
@@ -195,14 +195,14 @@ function notificationRows(history: AlertHistory, { startMs, endMs }: Period): Ch
     const next = scheduled.get(integration) ?? null;
     const notifications = [
       ...(past.get(integration) ?? []).filter(({ atMs }) => atMs >= startMs),
-      // The next repetition may be hours away: it is shown at the edge.
+      // The next repeat notification may be hours away, so clamp it to the edge of the chart.
       ...(next === null ? [] : [{ atMs: Math.min(next, endMs), outcome: 'scheduled' as const }]),
     ];
     return { name: isOnlyOne ? receiver : `${receiver} ${name}`, spans: [], notifications };
   });
 }
 
-/** By integration. A notification that several attempts were made for counts once, with its last outcome. */
+/** Returns past notifications by integration. A notification that was retried counts once, with its last outcome. */
 function pastNotifications(events: readonly TimelineEvent[]): Map<string, ChartNotification[]> {
   const seen = new Set<string>();
   const byIntegration = new Map<string, ChartNotification[]>();
@@ -220,7 +220,7 @@ function pastNotifications(events: readonly TimelineEvent[]): Map<string, ChartN
   return byIntegration;
 }
 
-/** Times of the next notifications by integration; null: none is due. */
+/** Returns the time of each integration's next notification, or null for integrations with none scheduled. */
 function scheduledNotifications({ explanation, endsAtMs }: AlertHistory): Map<string, number | null> {
   const scheduled = new Map<string, number | null>();
   for (const { integrations, nextFlush } of explanation?.groups ?? []) {
@@ -241,11 +241,14 @@ const TICK_STEPS_MS = [
   ...[1, 2, 3, 6, 12, 24, 48, 168].map((hours) => hours * HOUR_MS),
 ];
 
-/** Round times on the axis, at most `max`, and none at its ends, where a label has no room. `offsetMs`: of the time zone from
- *  UTC. */
+/**
+ * Returns up to about `max` round times for the axis, avoiding its ends, where a label wouldn't fit.
+ * `offsetMs` is the offset of the displayed time zone from UTC.
+ */
 export function axisTicks(axis: Period, max: number, offsetMs: number) {
   const roomMs = (axis.endMs - axis.startMs) / 25;
-  const [startMs, endMs] = [axis.startMs + roomMs, axis.endMs - roomMs];
+  const startMs = axis.startMs + roomMs;
+  const endMs = axis.endMs - roomMs;
   const stepMs = TICK_STEPS_MS.find((step) => (endMs - startMs) / step <= max) ?? (endMs - startMs) / max;
   const firstMs = Math.ceil((startMs + offsetMs) / stepMs) * stepMs - offsetMs;
   const length = Math.max(0, Math.floor((endMs - firstMs) / stepMs) + 1);

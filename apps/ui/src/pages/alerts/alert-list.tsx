@@ -11,9 +11,10 @@ import { ListRow, type RowActions, WIDE } from './alert-rows';
 import type { Sorting } from './alerts-view';
 import { groupIntoSections, listRows, type Row, type Section } from './sections';
 
+/** The props that the list view and the column view both pass to their rows. */
 export interface ListParts extends RowActions {
   readonly texts: RowTexts;
-  /** Fingerprint of the alert in the panel. */
+  /** The fingerprint of the alert that is open in the panel, or ''. */
   readonly openAlert: string;
 }
 
@@ -24,10 +25,10 @@ interface Props extends ListParts {
   readonly hasShortcuts?: boolean;
 }
 
-/** Row heights, px. */
+/** The row height in pixels for each layout. */
 const heights = { normal: 48, dense: 28, narrow: 60 };
 
-/** A scrolling list of headers and alerts that only renders the visible rows. */
+/** Renders a virtualized list of group headers and alerts, with keyboard navigation. */
 export function AlertList({ label, rows, openAlert, hasShortcuts = true, ...parts }: Props) {
   const { density } = useSettings();
   const scroller = useRef<HTMLDivElement>(null);
@@ -35,7 +36,7 @@ export function AlertList({ label, rows, openAlert, hasShortcuts = true, ...part
   const width = size.width || innerWidth;
   const layout = width < WIDE ? 'narrow' : density;
   const height = heights[layout];
-  // The focused row. Not state, because a second key can follow before the next render.
+  // This is a ref instead of state, because a second key press can arrive before the next render.
   const focused = useRef<{ readonly key: string; readonly index: number }>({ key: '', index: -1 });
   const virtualizer = useVirtualizer({
     count: rows.length,
@@ -56,7 +57,7 @@ export function AlertList({ label, rows, openAlert, hasShortcuts = true, ...part
   };
   const moveFocus = (step: 1 | -1): void => {
     const { key, index } = focused.current;
-    // Live updates move rows. If the row has gone, the next one is in its place.
+    // Live updates move rows, so find the row by key. If it is gone, the following row has taken its index.
     const found = rows.findIndex((row) => row.key === key);
     focusRow(found >= 0 ? found + step : step > 0 ? index : index - 1);
   };
@@ -111,7 +112,7 @@ export function AlertList({ label, rows, openAlert, hasShortcuts = true, ...part
   );
 }
 
-/** The row that has the keyboard focus; null: none. */
+/** Returns the section key and alert fingerprint of the row with the keyboard focus, or null if no row has it. */
 export function focusedRow(): { readonly section: string; readonly alert: string | null } | null {
   const row = document.activeElement?.closest<HTMLElement>('[data-row]');
   return row ? { section: row.dataset['section'] ?? '', alert: row.dataset['alert'] ?? null } : null;
@@ -128,15 +129,15 @@ interface AlertColumnsProps extends ListParts {
   readonly sorting: Sorting;
 }
 
-/** If there are more values, those with the fewest active alerts share the last column. */
+/** If a label has more values than this, those with the fewest active alerts share the last column. */
 const MAX_COLUMNS = 24;
 
-/** A column of alerts for each value of a label. */
+/** Renders one column of alerts for each value of a label. */
 export function AlertColumns({ label, alerts, groups, sorting, ...parts }: AlertColumnsProps) {
   const columns = useMemo(() => {
     const valueOf = ({ labels }: Section): string => labelOf(labels, label);
     const activeIn = (section: Section): number => section.alerts.length - section.inactive.size;
-    // By severity or name, so that columns keep their place.
+    // Sort by severity or name instead of size, so that columns don't move as alerts change.
     const all = groupIntoSections(alerts, groups, { kind: 'labels', names: [label] }, 'name');
     all.sort((a, b) => urgencyOf(label, valueOf(a)) - urgencyOf(label, valueOf(b)));
     const smallest =
@@ -151,7 +152,7 @@ export function AlertColumns({ label, alerts, groups, sorting, ...parts }: Alert
     return [...all.filter((section) => !joined.has(section)), ...others].map((section) => ({
       title: others.includes(section) ? 'Other' : valueOf(section) || '(empty)',
       active: activeIn(section),
-      // Without the label: the title of the column has it.
+      // Omit the label from the rows, because the column title already shows it.
       rows: listRows([{ ...section, labels: {} }], sorting, null),
     }));
   }, [label, alerts, groups, sorting]);

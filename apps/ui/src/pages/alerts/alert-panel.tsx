@@ -28,17 +28,17 @@ const NOTIFICATIONS = 'notifications';
 
 interface Props {
   readonly fingerprint: string;
-  /** Undefined: the alert is not firing. */
+  /** Undefined if the alert is not firing. */
   readonly alert: Alert | undefined;
   readonly onClose: () => void;
   readonly onSilence: (request: SilenceProposal) => void;
-  /** `isAlt`: the label was pressed with the Alt key. */
+  /** `isAlt` is true if the user held the Alt key. */
   readonly onPressLabel: (name: string, value: string, isAlt: boolean) => void;
-  /** Whether to scroll to the notifications at first. */
+  /** Whether to scroll to the notifications when the panel opens. */
   readonly showNotifications: boolean;
 }
 
-/** Everything about one alert, beside the list. */
+/** Renders the details of one alert in a panel beside the list. */
 export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilence, showNotifications }: Props) {
   // An alert that resolves while the panel is open stays visible.
   const [lastKnown, setLastKnown] = useState(alert);
@@ -47,13 +47,13 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
   useCurrentExplanation(alert ?? lastKnown);
   const ended = useEndedAlert(fingerprint, isResolved);
   const shown = alert ?? lastKnown ?? (ended ? alertOf(ended) : undefined);
-  // So that the keyboard continues in the panel.
+  // Move the focus into the panel, so that keyboard navigation continues there.
   const panel = useRef<HTMLElement>(null);
   useEffect(() => panel.current?.focus({ preventScroll: true }), []);
   const title = shown === undefined ? fingerprint : labelOf(shown.labels, 'alertname') || 'Alert';
   usePageTitle(title);
   const { isLoading, isFetched } = useExplanation(shown?.labels ?? {});
-  // What stands below the calls would move when they arrive.
+  // Render the lower sections only once the explanation has loaded, or "Who was paged" would push them down.
   const isComplete = isFetched || !isLoading;
   useEffect(() => {
     if (showNotifications) scrollToNotifications('instant');
@@ -122,7 +122,7 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
           </>
         )}
         {isComplete && (
-          <Folded title="Timeline" gist="what happened, and when">
+          <Folded title="Timeline" gist="what happened and when">
             {shown !== undefined && <AlertChart alert={shown} isResolved={isResolved} />}
             <Timeline query={{ fingerprint }} />
           </Folded>
@@ -141,7 +141,7 @@ function alertOf({ fingerprint, labels, annotations, startsAtMs, generatorURL }:
   return generatorURL === undefined ? alert : { ...alert, generatorURL };
 }
 
-/** `gist`: beside the title. The content loads when it is opened. */
+/** Renders a collapsed section with `gist` beside its title. The content is mounted only while it is open. */
 function Folded({ title, gist, children }: { title: string; gist: ReactNode; children: ReactNode }) {
   const [isOpen, setOpen] = useState(false);
   return (
@@ -156,9 +156,9 @@ function Folded({ title, gist, children }: { title: string; gist: ReactNode; chi
   );
 }
 
-const CALL_TEXTS = { called: 'Called', 'not reached': 'Not reached', next: 'Next, if nobody reacts' };
+const CALL_TEXTS = { called: 'Paged', 'not reached': 'Unreachable', next: 'Next, if no one acknowledges' };
 
-/** Nothing without an escalation policy, or if people are only called for other alerts of the group. */
+/** Lists who was paged and who is next. Renders nothing if there is no escalation or this alert is suppressed. */
 function Calls({ alert }: { alert: Alert }) {
   const { groups = [], answers = [] } = useExplanation(alert.labels).data ?? {};
   const own = groups.filter(({ id }) => answers.some(({ group, state }) => group === id && state !== 'suppressed'));
@@ -166,7 +166,7 @@ function Calls({ alert }: { alert: Alert }) {
   if (calls.length === 0) return null;
   return (
     <section className={classes.calls}>
-      <h3>Who was called</h3>
+      <h3>Who was paged</h3>
       {calls.map(({ name, at, state }, index) => (
         <div key={index} data-state={state}>
           <b>{name}</b> <ClockTime ms={Date.parse(at)} /> <span>{CALL_TEXTS[state]}</span>
@@ -176,7 +176,7 @@ function Calls({ alert }: { alert: Alert }) {
   );
 }
 
-/** Who was notified and why. When the notifier has forgotten a resolved alert, only the timeline knows that. */
+/** Shows who was notified and why. For a resolved alert that the notifier has dropped, it shows the timeline instead. */
 function Notifications({ alert: { fingerprint, labels }, isResolved }: { alert: Alert; isResolved: boolean }) {
   const query = useExplanation(labels);
   const { data, error } = query;
@@ -194,7 +194,7 @@ function Routing({ alert }: { alert: Alert }) {
   );
 }
 
-/** The series that the alert is about. Nothing if another Prometheus evaluates its rule, because our metrics may be different ones. */
+/** Graphs the alert's series. Renders nothing for an alert from another Prometheus, whose metrics may differ from ours. */
 function AlertGraph({ alert, isResolved }: { alert: Alert; isResolved: boolean }) {
   const { labels, startsAt } = alert;
   const endMs = useAlertEnd(alert, isResolved);
@@ -205,16 +205,17 @@ function AlertGraph({ alert, isResolved }: { alert: Alert; isResolved: boolean }
 
 const MAX_PERIODS = 5;
 
-/** When the alert was firing before, and who silenced it then. Nothing if it never was. */
+/** Lists the alert's earlier firing periods and their silences. Renders nothing if there are none. */
 function PreviouslyFiring({ alert, isResolved }: { alert: Alert; isResolved: boolean }) {
   const { fingerprint, labels } = alert;
   const { data } = useFiringPeriods(fingerprint, isResolved);
   if (data === undefined) return null;
-  // The latest period is the one that the panel is about.
+  // Skip the most recent period, which the rest of the panel describes.
   const periods = data.periods.slice(1);
-  if (periods.length === 0) return null;
+  const [previous] = periods;
+  if (previous === undefined) return null;
   return (
-    <Folded title={`Previously firing (${periods.length})`} gist={<PeriodText period={periods[0]!} />}>
+    <Folded title={`Previously firing (${periods.length})`} gist={<PeriodText period={previous} />}>
       <ul>
         {periods.slice(0, MAX_PERIODS).map((period) => (
           <li key={period.startMs ?? period.endMs}>

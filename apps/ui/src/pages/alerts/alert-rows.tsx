@@ -13,7 +13,7 @@ import classes from './alert-rows.module.css';
 import { isWatchdog, type Row, type Section, targetOf } from './sections';
 import { useSwipe } from './use-swipe';
 
-/** A narrower list has no room for the columns of states and buttons, px. */
+/** The minimum list width, in pixels, that has room for the state and button columns. */
 export const WIDE = 704;
 
 export interface RowActions {
@@ -24,13 +24,13 @@ export interface RowActions {
 interface Props extends RowActions {
   readonly row: Row;
   readonly texts: RowTexts;
-  /** Of the list, px. */
+  /** The width of the list in pixels. */
   readonly width: number;
-  /** Whether its alert is in the panel. */
+  /** Whether the row's alert is open in the panel. */
   readonly isOpen: boolean;
 }
 
-/** An alert or a group, in two lines. Of plain elements: each filter renders a screen of rows, and Mantine's take much longer. */
+/** Renders an alert or group in two lines. It uses plain elements because Mantine's make filtering noticeably slow. */
 export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPress, onSilence }: Props) {
   const { section, alert, isExpanded, isInside } = row;
   const isNarrow = width < WIDE;
@@ -40,7 +40,7 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
   const isTaken = inactivity !== null && typeof inactivity !== 'string';
   const { text, label } = useMemo(() => textsOf(row, texts), [row, texts]);
   const { offset, handlers } = useSwipe(() => target.groups.length > 0 && acknowledge(target));
-  // On a phone, only an open group has buttons: an alert has them in its panel.
+  // On a phone, only an expanded group has buttons. Those for a single alert are in its panel.
   const hasButtons = !isNarrow || isExpanded;
   const room = width - (isNarrow ? (hasButtons ? 166 : 70) : 400);
   const place = text.places.join(' · ');
@@ -113,7 +113,7 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
   );
 });
 
-/** `label` names the row in its buttons, so that screen readers can tell them apart. */
+/** Returns the row's text, and a `label` that lets screen readers tell the buttons of different rows apart. */
 function textsOf({ section, alert, isInside }: Row, texts: RowTexts): { text: RowText; label: string } {
   const isUrgent = (one: Alert) => classOf(one, section.inactive.get(one.fingerprint) ?? null) === section.class;
   const full = alert ? texts.ofAlert(alert, section.labels) : texts.ofGroup(section, isUrgent);
@@ -121,7 +121,7 @@ function textsOf({ section, alert, isInside }: Row, texts: RowTexts): { text: Ro
   const details = alert ? full.affected : [section.labels['severity']];
   const label = [full.name, ...full.places, ...details].filter(Boolean).join(', ') || 'all alerts';
   if (text.name !== '' || alert) return { text: withName(text), label };
-  // The labels of the group may be empty, or those that all alerts share.
+  // Find a fallback name for a group whose labels are empty or are shown above the list.
   const own = Object.entries(section.labels).map(([name, value]) => value || `No ${name}`);
   const isNamed = section.alerts.some(({ labels }) => labels['alertname']);
   const [name = own[0] ?? (isNamed ? 'All alerts' : 'No alertname'), ...places] = text.places;
@@ -129,11 +129,11 @@ function textsOf({ section, alert, isInside }: Row, texts: RowTexts): { text: Ro
 }
 
 const ruler = document.createElement('canvas').getContext('2d')!;
-/** Read when the first row is shown: before that, the theme's font is not set. */
+/** Read lazily on the first render, because the theme's font isn't applied before then. */
 let fontFamily: string | undefined;
 const NAME_SIZE = 0.9375 * parseFloat(getComputedStyle(document.documentElement).fontSize);
 
-/** Of a text in the first line, px. Asking the page itself would lay it out again for each row. */
+/** Measures a first-line text in pixels. It uses a canvas, because measuring the DOM would force a reflow per row. */
 function widthOf(text: string, weight: number): number {
   fontFamily ??= getComputedStyle(document.body).fontFamily;
   ruler.font = `${weight} ${NAME_SIZE}px ${fontFamily}`;
@@ -144,7 +144,7 @@ interface StatesProps extends Pick<Section, 'alerts' | 'inactivity'> {
   readonly section: Section;
 }
 
-/** Only what is not usual: a failed notification, missing data, who has the alerts, or why nobody is notified. */
+/** Renders badges for unusual states: a failed notification, no data, an acknowledgement, or a suppression. */
 function States({ section, alerts, inactivity }: StatesProps) {
   const [first] = alerts as [Alert];
   const { groups: all } = useShown();
@@ -153,7 +153,7 @@ function States({ section, alerts, inactivity }: StatesProps) {
   const groups = own.filter(hasFailure);
   const failed = groups.flatMap((group) => group.failed ?? []);
   const unreached = new Set(failed.map((key) => toIntegrationName(key).receiver));
-  const failure = failed.length > 0 ? `${[...unreached].join(', ')} not reached` : 'not delivered yet';
+  const failure = failed.length > 0 ? `${[...unreached].join(', ')} not notified` : 'not delivered yet';
   const isInGap = groups.some((group) => group.unreached === NOBODY_ON_CALL);
   const doubts = alerts.flatMap((alert) => getNoDataReason(alert) ?? []);
   const lastPushed = useLastPushed(first.labels);
@@ -162,15 +162,15 @@ function States({ section, alerts, inactivity }: StatesProps) {
     <>
       {groups.length > 0 && (
         <State kind="failed" title={[...failed, ...groups.flatMap((group) => group.retrying ?? [])].join(', ')}>
-          {isInGap ? NOBODY_ON_CALL : alerts.every(({ undelivered }) => undelivered) ? 'nobody notified' : failure}
+          {isInGap ? 'no one is on call' : alerts.every(({ undelivered }) => undelivered) ? 'no one notified' : failure}
         </State>
       )}
       {doubts.length > 0 && (
-        <State kind="doubt" title={`In doubt: ${doubts[0]}`}>
+        <State kind="noData" title={`No data: ${doubts[0]}`}>
           {doubts.length < alerts.length ? `no data for ${doubts.length}` : 'no data'}
         </State>
       )}
-      {doubts.length === 0 && alerts.length === 1 && lastPushed !== null && <State kind="doubt">{lastPushed}</State>}
+      {doubts.length === 0 && alerts.length === 1 && lastPushed !== null && <State kind="noData">{lastPushed}</State>}
       {inactivity === null && taken > 0 && <span className="dimmed">{alerts.length - taken} active</span>}
       {typeof inactivity === 'string' && (
         <State kind="suppressed" title={own[0]?.mutedBy?.join(', ')}>
@@ -187,7 +187,7 @@ function States({ section, alerts, inactivity }: StatesProps) {
   );
 }
 
-const icons = { failed: WarningIcon, doubt: NoDataIcon, suppressed: SuppressedIcon, acknowledged: AcknowledgeIcon };
+const icons = { failed: WarningIcon, noData: NoDataIcon, suppressed: SuppressedIcon, acknowledged: AcknowledgeIcon };
 
 function State({ kind, ...props }: ComponentProps<'span'> & { kind: keyof typeof icons }) {
   const Icon = icons[kind];

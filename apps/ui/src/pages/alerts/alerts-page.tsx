@@ -30,7 +30,7 @@ import { type Expansion, listRows, type Section, sortAlerts, withNewSections, wi
 import { Arrangement, Counts, CriticalCount, Facets, SavedViews } from './toolbar';
 import { useFilteredAlerts } from './use-filtered-alerts';
 
-/** `#/alerts`: all firing alerts, and a panel with one of them. */
+/** Renders `#/alerts`: all firing alerts, and a panel with the details of one. */
 export default function AlertsPage() {
   const { params } = useAddress();
   const view = useMemo(() => parseView(params), [params]);
@@ -68,11 +68,11 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   const setTerms = (next: readonly Term[]): void => setParams(withTerms(params, next));
   const setOpenAlert = (fingerprint: string, why = ''): void => {
     const next = withParams(params, { alert: fingerprint, why });
-    // So that "back" closes the panel, which covers the page on phones.
+    // Add a history entry so that Back closes the panel, which fills the screen on phones.
     if (openAlert === '') openOver(['alerts'], next);
     else setParams(next);
   };
-  /** The focus returns to the row that the panel was opened from. */
+  /** Closes the panel and returns the focus to the alert's row. */
   const closePanel = (): void => {
     if (openAlert === '') return;
     closeOver(['alerts'], withParams(params, { alert: '', why: '' }));
@@ -80,7 +80,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   };
   const filterBy = (term: Term): void => {
     const isNew = terms.every((other) => termText(other) !== termText(term));
-    // On phones the panel covers the list, so nothing would seem to happen.
+    // On phones, close the panel too. Otherwise it would hide the filtered list, and the tap would seem to do nothing.
     const rest = isSmall ? withParams(params, { alert: '', why: '' }) : params;
     setParams(withTerms(rest, isNew ? [...terms, term] : terms));
   };
@@ -106,7 +106,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
       (alert) => openAcknowledgeDialog({ groups: alert.groups, alerts: [alert] }),
     ),
     s: onFocused(silenceGroup, silenceAlert),
-    // A group is answered for by its most urgent alert.
+    // For a group, explain its first alert in the current sort order.
     w: onFocused((section) => explain(sortAlerts(section, sorting)[0]!), explain),
     Escape: closePanel,
   });
@@ -124,7 +124,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   const filtered = proposalForFilter(terms);
   const acknowledgeAll = (): void => {
     setFiltersOpen(false);
-    // The dialog says how many groups that are.
+    // Always confirm in the dialog, which shows how many groups are affected.
     openAcknowledgeDialog({ groups: [...new Set(alerts.flatMap(({ groups }) => groups))], alerts });
   };
   const silenceAll = (): void => {
@@ -217,7 +217,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
       {silencing !== null && (
         <SilenceDialog
           request={silencing}
-          // When its request is answered, another dialog may be open.
+          // By the time this dialog's request finishes, the user may have opened another one, which must stay open.
           onClose={() => setSilencing((current) => (current === silencing ? null : current))}
         />
       )}
@@ -225,14 +225,14 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   );
 }
 
-/** Also shows past alerts that match, because links in notifications lead here when all alerts have resolved. */
+/** Renders the empty list. It also shows matching past alerts, because users follow links after the alerts resolve. */
 function NoAlerts({ terms, onClearFilter }: { terms: readonly Term[]; onClearFilter: () => void }) {
   const isEvaluated = useLive().evaluator.unavailableSince === undefined;
   if (terms.length === 0) {
     return isEvaluated ? (
       <EmptyState title="No alerts firing">New alerts appear automatically.</EmptyState>
     ) : (
-      <EmptyState title="Alerts are unknown">Rules are not evaluated while the evaluator is unavailable.</EmptyState>
+      <EmptyState title="Alert status unknown">Rules are not evaluated while the evaluator is unavailable.</EmptyState>
     );
   }
   return (
@@ -247,7 +247,7 @@ function NoAlerts({ terms, onClearFilter }: { terms: readonly Term[]; onClearFil
   );
 }
 
-/** Those with the labels in the filter. With `@receiver`, those that the receiver was notified of. */
+/** Lists past alerts that match the filter's labels and, with `@receiver`, that were sent to that receiver. */
 function PastAlerts({ terms }: { terms: readonly Term[] }) {
   const matchers = terms.flatMap((term) => (isOnLabel(term) || isOnReceiver(term) ? [term.matcher] : []));
   if (matchers.length === 0) return null;

@@ -1,16 +1,16 @@
 import { choiceParam, param, type Params } from '../../browser/address';
 import { type AddressFilter, parseFilterParams } from '../../filter/filter-params';
 
-/** What a section of the list contains. */
+/** How the list divides alerts into sections. */
 export type Grouping =
-  /** The alerts of one notification group. */
+  /** One section for each alert group, as `group_by` defines it. */
   | { readonly kind: 'notification group' }
-  /** Alerts with the same values of these labels. */
+  /** One section for each combination of values of these labels. */
   | { readonly kind: 'labels'; readonly names: readonly string[] }
-  /** All alerts. */
+  /** A single section with all alerts. */
   | { readonly kind: 'none' };
 
-/** Keys are values of the address parameter `sort`. */
+/** The titles of the sort orders, keyed by the value of the URL parameter `sort`. */
 export const sortings = {
   urgent: 'Severity',
   newest: 'Newest first',
@@ -20,13 +20,13 @@ export const sortings = {
 } as const;
 export type Sorting = keyof typeof sortings;
 
-/** How the alerts page is filtered and arranged. The address holds all of it. */
+/** The filter, grouping, and sort order of the Alerts screen, all of which are stored in the URL. */
 export interface AlertsView extends AddressFilter {
   readonly grouping: Grouping;
   readonly sorting: Sorting;
-  /** A column for each value of this label; '': one list. The address parameter is `lanes`. */
+  /** The label whose values each get a column, or '' for a single list. Its URL parameter is `lanes`. */
   readonly columnLabel: string;
-  /** Fingerprint of the alert in the panel; '': the panel is closed. */
+  /** The fingerprint of the alert that is open in the panel, or '' if the panel is closed. */
   readonly openAlert: string;
 }
 

@@ -13,16 +13,16 @@ export interface SilenceEvent {
 
 /** A period during which an alert was firing. */
 export interface FiringPeriod {
-  /** Null: before the first event. */
+  /** Null if the alert started before the oldest event in the timeline. */
   readonly startMs: number | null;
-  /** Null: it is still firing, or timed out before version 0.3.0, which did not record it. */
+  /** Null if the alert is still firing, or if it timed out under a version before 0.3.0, which didn't record that. */
   readonly endMs: number | null;
 }
 
-/** When an alert was firing. Events and periods are newest first. */
+/** Derives the periods when an alert was firing from its events. Both lists are ordered newest first. */
 export function firingPeriods(events: readonly ReceivedEvent[]): FiringPeriod[] {
   const periods: FiringPeriod[] = [];
-  /** The period whose start comes next. */
+  // The period whose end was just seen. Its start comes next, because the loop goes back in time.
   let ended: FiringPeriod | null = null;
   for (const event of events) {
     const { change, alerts: [alert] = [] } = event.detail;
@@ -39,7 +39,7 @@ export function firingPeriods(events: readonly ReceivedEvent[]): FiringPeriod[] 
   return periods;
 }
 
-/** Silences that matched the alert during a period, in their last version. Events are newest first. */
+/** Returns the latest version of each silence that matched the alert during a period. `events` are newest first. */
 export function silencesDuring(
   { startMs, endMs }: FiringPeriod,
   labels: Labels,

@@ -17,23 +17,24 @@ import type { Grouping, Sorting } from './alerts-view';
 /** Alerts that the list shows below one header. */
 export interface Section {
   readonly key: string;
-  /** The labels it is grouped by. */
+  /** The labels that the section is grouped by. */
   readonly labels: Labels;
-  /** IDs of its notification groups. Empty unless sections are notification groups. */
+  /** The IDs of the section's alert groups. Empty if the user chose another grouping than `group_by`. */
   readonly groups: readonly string[];
-  /** Not sorted, since most sections are collapsed: see `sortAlerts`. */
+  /** The alerts, unsorted because most sections stay collapsed. Use `sortAlerts` to display them. */
   readonly alerts: readonly Alert[];
-  /** The most urgent one of its alerts. */
+  /** The category of the section's most urgent alert. */
   readonly class: AlertClass;
-  /** The alerts that are not active, by fingerprint. */
+  /** The acknowledgement or suppression of each inactive alert, by fingerprint. */
   readonly inactive: ReadonlyMap<string, Acknowledgement | SuppressedBy>;
-  /** The latest acknowledgement, or why the first alert is suppressed. Null while an alert is active. */
+  /** The latest acknowledgement, or else how the first alert is suppressed. Null if any alert is active. */
   readonly inactivity: Acknowledgement | SuppressedBy | null;
-  /** Starts of its newest and its oldest alert. */
+  /** The start times of the section's newest and oldest alerts. */
   readonly newestMs: number;
   readonly oldestMs: number;
 }
 
+/** Divides alerts into sections and sorts the sections. An alert in several groups can appear in several sections. */
 export function groupIntoSections(
   alerts: readonly Alert[],
   groups: ReadonlyMap<string, Group>,
@@ -54,17 +55,18 @@ interface SectionDraft extends Pick<Section, 'key' | 'labels'> {
 
 const keys = new WeakMap<Labels, string>();
 
-/** Keys sort by name, then by labels, `node 9` before `node 10`. A collator would take too long for thousands of sections. */
+/** Returns a key that sorts by name, then labels, with `node 9` before `node 10`. `Intl.Collator` would be too slow. */
 function keyOf(labels: Labels): string {
-  if (!keys.has(labels)) {
-    const text = JSON.stringify(Object.entries(labels).sort());
-    const order = `${titleOf({ labels })} ${text}`.toLowerCase().replace(/\d+/g, (digits) => digits.padStart(12, '0'));
-    keys.set(labels, order + text);
-  }
-  return keys.get(labels)!;
+  const cached = keys.get(labels);
+  if (cached !== undefined) return cached;
+  const text = JSON.stringify(Object.entries(labels).sort());
+  const order = `${titleOf({ labels })} ${text}`.toLowerCase().replace(/\d+/g, (digits) => digits.padStart(12, '0'));
+  const key = order + text;
+  keys.set(labels, key);
+  return key;
 }
 
-/** Merges groups with the same labels, or the same alerts, which differ only in their receivers. */
+/** Returns a section for each alert group, merging groups that have the same labels or the same alerts. */
 function groupByNotification(alerts: readonly Alert[], groups: ReadonlyMap<string, Group>): SectionDraft[] {
   const byLabels = new Map<string, SectionDraft>();
   const byGroup = new Map<string, SectionDraft>();
@@ -82,14 +84,14 @@ function groupByNotification(alerts: readonly Alert[], groups: ReadonlyMap<strin
   for (const alert of alerts) {
     for (const id of alert.groups) {
       const draft = draftOf(id);
-      // Several groups of an alert can have the same draft. Then the alert is its last one.
+      // Several groups of an alert can share a section, so check that the alert wasn't just added.
       if (draft.alerts.at(-1) !== alert) draft.alerts.push(alert);
     }
   }
   return mergeSameAlerts([...byLabels.values()]);
 }
 
-/** All drafts have their alerts in the same order, so equal ones can be compared one by one. */
+/** Merges sections that have the same alerts. All sections list alerts in the same order, so it compares by index. */
 function mergeSameAlerts(drafts: readonly SectionDraft[]): SectionDraft[] {
   const merged = new Map<string, SectionDraft[]>();
   for (const draft of drafts) {
@@ -107,11 +109,13 @@ function groupByLabels(alerts: readonly Alert[], names: readonly string[]): Sect
   for (const alert of alerts) {
     const pairs = names.map((name) => [name, labelOf(alert.labels, name)] as const);
     const id = JSON.stringify(pairs);
-    if (!drafts.has(id)) {
+    let draft = drafts.get(id);
+    if (draft === undefined) {
       const labels = Object.fromEntries(pairs);
-      drafts.set(id, { key: keyOf(labels), labels, groups: [], alerts: [] });
+      draft = { key: keyOf(labels), labels, groups: [], alerts: [] };
+      drafts.set(id, draft);
     }
-    drafts.get(id)!.alerts.push(alert);
+    draft.alerts.push(alert);
   }
   return [...drafts.values()];
 }
@@ -119,7 +123,8 @@ function groupByLabels(alerts: readonly Alert[], names: readonly string[]): Sect
 function completeSection(draft: SectionDraft, groups: ReadonlyMap<string, Group>): Section {
   const classes = new Set<AlertClass>();
   const inactive = new Map<string, Acknowledgement | SuppressedBy>();
-  let [newestMs, oldestMs] = [0, Infinity];
+  let newestMs = 0;
+  let oldestMs = Infinity;
   for (const alert of draft.alerts) {
     const inactivity = inactivityOf(alert, groups, draft.groups.length > 0 ? draft.groups : alert.groups);
     classes.add(classOf(alert, inactivity));
@@ -139,7 +144,7 @@ function completeSection(draft: SectionDraft, groups: ReadonlyMap<string, Group>
   };
 }
 
-/** The alerts of a section, sorted. */
+/** Returns a sorted copy of a section's alerts. */
 export function sortAlerts({ alerts, inactive }: Section, sorting: Sorting): Alert[] {
   return [...alerts].sort(alertOrder(sorting, inactive));
 }
@@ -157,7 +162,7 @@ function alertOrder(sorting: Sorting, inactive: Section['inactive']): (a: Alert,
   return (a, b) => classRank(a) - classRank(b) || severityRank(a) - severityRank(b) || byTime(a, b);
 }
 
-/** By the first label with another value. */
+/** Compares two label sets by the first label whose values differ. */
 function compareLabels(a: Labels, b: Labels): number {
   for (const name in a) {
     const order = a[name] === b[name] ? 0 : compareTexts(labelOf(a, name), labelOf(b, name));
@@ -180,17 +185,17 @@ function sectionOrder(sorting: Sorting): (a: Section, b: Section) => number {
     case 'name':
       return byName;
     case 'urgent':
-      // By their oldest alerts, so that sections keep their place when alerts join them.
+      // Break ties by the oldest alert, so that a section doesn't move when new alerts join it.
       return (a, b) => rank(a) - rank(b) || b.oldestMs - a.oldestMs || byName(a, b);
   }
 }
 
-/** The `alertname`; '' for sections that are not grouped by it. */
+/** Returns the `alertname`, or '' for a section that isn't grouped by it. */
 function titleOf({ labels }: { readonly labels: Labels }): string {
   return labelOf(labels, 'alertname');
 }
 
-/** The alert that always fires, to show that alerting works. */
+/** Returns whether a section holds only the Watchdog alert, which always fires to prove that alerting works. */
 export function isWatchdog({ alerts }: Section): boolean {
   return alerts.length === 1 && titleOf(alerts[0]!) === 'Watchdog';
 }
@@ -199,31 +204,33 @@ export function isWatchdog({ alerts }: Section): boolean {
 export interface Row {
   readonly key: string;
   readonly section: Section;
-  /** Null: the row is the header of its section. A section of one alert has none. */
+  /** Null if the row is a section header. A section with only one alert has no header. */
   readonly alert: Alert | null;
   readonly isExpanded: boolean;
-  /** Whether it is below a header. */
+  /** Whether the row is indented below a header. */
   readonly isInside: boolean;
 }
 
-/** The alerts of a row, and the IDs of the notification groups in which they are acknowledged. Alerts with a common label can be in
- *  many groups, with other alerts, so such a section has none. */
+/**
+ * Returns the alerts and group IDs that a row's Acknowledge button acts on. A header of a section grouped by label has
+ * no group IDs, and so no button, because its alerts can be spread over many groups.
+ */
 export function targetOf({ section: { groups, alerts }, alert }: Row) {
   return alert === null ? { groups, alerts } : { groups: groups.length > 0 ? groups : alert.groups, alerts: [alert] };
 }
 
-/** Sections are collapsed at first, unless there is only one, or all rows fit on the screen of a phone. */
+/** New sections start expanded if there is only one, or if the list has at most this many rows and so fits a phone. */
 const MAX_EXPANDED_ROWS = 10;
 
 /** Which sections are expanded. */
 export interface Expansion {
-  /** Filter and grouping that this is for. */
+  /** The filter and grouping that this state belongs to. The state is reset when they change. */
   readonly filter: string;
-  /** By section key. */
+  /** Whether each section is expanded, by section key. */
   readonly isExpanded: ReadonlyMap<string, boolean>;
 }
 
-/** Adds sections that have appeared, expanded or collapsed. Later, only the user changes that. */
+/** Chooses whether each new section starts expanded. Known sections keep their state until the user toggles them. */
 export function withNewSections(before: Expansion, filter: string, sections: readonly Section[]): Expansion {
   const known = before.filter === filter ? before.isExpanded : new Map<string, boolean>();
   const added = sections.filter(({ key }) => !known.has(key));
@@ -237,7 +244,7 @@ export function withToggled({ filter, isExpanded }: Expansion, key: string): Exp
   return { filter, isExpanded: new Map([...isExpanded, [key, isExpanded.get(key) !== true]]) };
 }
 
-/** Without `expansion`, the list has no headers. */
+/** Flattens sections into the rows to display. If `expansion` is null, the list has no headers. */
 export function listRows(sections: readonly Section[], sorting: Sorting, expansion: Expansion | null): Row[] {
   const rows: Row[] = [];
   for (const section of sections) {

@@ -19,7 +19,7 @@ interface Props {
   readonly onChange: (params: Params) => void;
 }
 
-/** Leads to the critical alerts. Nothing if there are none. */
+/** Renders the number of active critical alerts as a link to them, or nothing if there are none. */
 export function CriticalCount({ found: { critical } }: Pick<Props, 'found'>) {
   if (critical.length === 0) return null;
   const values = [...new Set(critical.map(({ labels }) => labelOf(labels, 'severity')))];
@@ -31,7 +31,7 @@ export function CriticalCount({ found: { critical } }: Pick<Props, 'found'>) {
   );
 }
 
-/** Numbers of alerts, and the labels that all of them have. */
+/** Renders the number of alerts in each state, and the labels that all listed alerts share. */
 export function Counts({ params, view, found }: Omit<Props, 'onChange'>) {
   const { active, inactive, total, texts } = found;
   const others = view.terms.filter((term) => term.kind !== 'matcher' || term.matcher.name !== '@state');
@@ -39,7 +39,7 @@ export function Counts({ params, view, found }: Omit<Props, 'onChange'>) {
     formatAddress(['alerts'], withTerms(params, [...others, equalTerm('@state', state)]));
   return (
     <>
-      {/* In a storm, screen readers would read the numbers without end. */}
+      {/* Turn off announcements, or screen readers would read the counts nonstop during an alert storm. */}
       <span role="status" aria-live="off">
         <strong>{active}</strong>
         {active === total ? '' : ` of ${total}`} active
@@ -59,13 +59,13 @@ export function Counts({ params, view, found }: Omit<Props, 'onChange'>) {
   );
 }
 
-/** Grouping, sorting and columns. */
+/** Renders the "Group and sort" menu. */
 export function Arrangement({ params, view, found, onChange }: Props) {
   const grouping = param(params, 'group');
   const labelNames = found.facets.map(({ name }) => name).filter((name) => !name.startsWith('@'));
   const byLabel = (text: string, current: string): string[][] =>
     [...new Set([...labelNames, current])].filter(Boolean).map((name) => [name, `${text} ${name}`]);
-  /** `options`: values with their texts. `reset`: other parameters. */
+  // `options` are `[value, text]` pairs, and `reset` holds other URL parameters to change at the same time.
   const select = (label: string, name: string, value: string, options: string[][], reset = {}) => (
     <NativeSelect
       label={label}
@@ -99,7 +99,7 @@ interface SavedView {
 
 const VIEWS_KEY = 'tocsin.views';
 
-/** A menu of named filters with their grouping and sorting, stored in this browser. */
+/** Renders a menu of named filters with their grouping and sort order, which are stored in this browser. */
 export function SavedViews({ params, onChange }: { params: Params; onChange: (params: Params) => void }) {
   const [views, setViews] = useState(() => readStored<SavedView[]>(VIEWS_KEY) ?? []);
   const [name, setName] = useState('');
@@ -164,11 +164,11 @@ interface FacetsProps {
   readonly onChange: (terms: readonly Term[]) => void;
 }
 
-/** Number of values without and with "more". */
+/** How many values of a label are listed before and after the user selects "more". */
 const COLLAPSED_COUNT = 6;
 const EXPANDED_COUNT = 60;
 
-/** Labels of the listed alerts with the number of active alerts for each value. Several values of a label can be selected. */
+/** Renders the filter sidebar: labels with the number of active alerts per value. Users can select several values. */
 export function Facets({ facets, terms, onChange }: FacetsProps) {
   return facets.map((facet) => <FacetValues key={facet.name} facet={facet} terms={terms} onChange={onChange} />);
 }

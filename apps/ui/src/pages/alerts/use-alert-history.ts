@@ -11,7 +11,7 @@ import { firingPeriods, type ReceivedEvent, type SilenceEvent } from './firing-p
 
 const RETRY_MS = 3_000;
 
-/** How a resolved alert was when it last ended, from the timeline. Null: not known. Undefined: not loaded yet. */
+/** Fetches a resolved alert's last state from the timeline. Returns null if there is none, and undefined while loading. */
 export function useEndedAlert(fingerprint: string, isResolved = true): EndedAlert | null | undefined {
   const endIn = (pages: readonly TimelinePage[]): EndedAlert | null => {
     const details = pages.flatMap(({ events }) =>
@@ -21,22 +21,25 @@ export function useEndedAlert(fingerprint: string, isResolved = true): EndedAler
   };
   const { data } = useNewestEvents([{ kind: 'received', fingerprint }], 20, {
     isEnabled: isResolved,
-    // The end of an alert that timed out is recorded a while later. Without pages, the request has failed.
+    // Keep polling until the end shows up, because a timeout is recorded with a delay and requests can fail.
     intervalMs: (pages) => (pages && endIn(pages) ? null : RETRY_MS),
   });
   return data && endIn(data);
 }
 
-/** When the alert resolved, epoch ms. Null: it is firing, or its end is not known. */
+/** Returns when the alert ended, in epoch ms, or null if it is firing or its end is unknown. */
 export function useAlertEnd({ fingerprint, labels }: Alert, isResolved: boolean): number | null {
   const known = useExplanation(labels).data?.alert;
   const ended = useEndedAlert(fingerprint, isResolved);
   if (!isResolved) return null;
-  // The notifier forgets resolved alerts after a minute. The timeline has them, but those that timed out only since the next flush.
+  // Use both sources: the notifier drops a resolved alert after a minute, and the timeline records a timeout late.
   return known?.status === 'resolved' ? Date.parse(known.endsAt) : (ended?.endsAtMs ?? null);
 }
 
-/** Why the alert ended, from the same sources. `no data`: `text` is its annotation. Null: it is firing, or its sender gave no reason. */
+/**
+ * Returns why the alert ended, or null if it is firing or its sender gave no reason. For the kind `no data`, `text` is
+ * the alert's `tocsin_no_data` annotation.
+ */
 export function useEndReason(
   alert: Alert,
   isResolved: boolean,
@@ -45,13 +48,13 @@ export function useEndReason(
   const ended = useEndedAlert(alert.fingerprint, isResolved);
   if (!isResolved || known?.because === 'sender') return null;
   if (known !== undefined) return { kind: known.because === 'no-data' ? 'no data' : 'resolved', text: known.text };
-  // Until one of them has the end, an alert that was in doubt must not look resolved.
+  // An alert that had no data must not look resolved while its end is still loading.
   const noData = getNoDataReason(ended ?? alert);
   if (noData !== undefined) return { kind: 'no data', text: noData };
   return ended?.reason === undefined ? null : { kind: 'resolved', text: ended.reason };
 }
 
-/** When the alert was firing, and all silences, from the timeline. */
+/** Fetches the alert's firing periods and all silence events from the timeline. */
 export function useFiringPeriods(fingerprint: string, isResolved: boolean) {
   return useQuery({
     queryKey: ['previously-firing', fingerprint, isResolved],
@@ -69,13 +72,15 @@ export function useFiringPeriods(fingerprint: string, isResolved: boolean) {
   });
 }
 
-/** The rule of our evaluator that the alert comes from. Null: there is none, for example because another Prometheus sent the
- *  alert. Undefined: not loaded yet. */
+/**
+ * Returns the evaluator's rule that produced the alert, or undefined while loading. Returns null if there is no such
+ * rule, for example because another Prometheus sent the alert.
+ */
 export function useAlertingRule({ labels, generatorURL = '' }: Alert): AlertingRule | null | undefined {
   const name = labelOf(labels, 'alertname');
   const expr = expressionIn(generatorURL);
   const { data, isLoading } = useQuery({
-    // With the expression, because the rule may have changed since an earlier alert.
+    // The key includes the expression, because the rule may have changed since it was cached for an earlier alert.
     queryKey: ['rules', 'named', name, expr],
     queryFn: async ({ signal }) => {
       const params = new URLSearchParams({ type: 'alert', exclude_alerts: 'true', 'rule_name[]': name });

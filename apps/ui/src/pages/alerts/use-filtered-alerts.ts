@@ -11,23 +11,24 @@ import { useNow } from '../../time/times';
 import type { AlertsView } from './alerts-view';
 import { groupIntoSections, type Section } from './sections';
 
+/** The alerts that match the filter, with everything that the Alerts screen derives from them. */
 export interface FilteredAlerts {
   readonly alerts: readonly Alert[];
-  /** Their filter and grouping, as a text. */
+  /** A key that identifies the filter and grouping that produced this result. */
   readonly filter: string;
   /** The same alerts, grouped and sorted. */
   readonly sections: readonly Section[];
-  /** All notification groups by ID, as of the same moment. */
+  /** All alert groups by ID, from the same snapshot as `alerts`. */
   readonly groups: LiveState['groups'];
-  /** Labels of these alerts. */
+  /** The label counts for the filter sidebar. */
   readonly facets: readonly Facet[];
-  /** Number of these alerts that are active. */
+  /** The number of matching alerts that are active. */
   readonly active: number;
-  /** Numbers of the others, by `@state`. */
+  /** The number of matching alerts that are not active, by `@state`. */
   readonly inactive: readonly (readonly [state: string, count: number])[];
-  /** Number of active alerts without the filter. */
+  /** The number of active alerts before filtering. */
   readonly total: number;
-  /** The active critical alerts, also those that the filter hides. */
+  /** The active critical alerts, including those that the filter hides. */
   readonly critical: readonly Alert[];
   readonly texts: RowTexts;
 }
@@ -35,10 +36,10 @@ export interface FilteredAlerts {
 type Arranged = Pick<FilteredAlerts, 'sections' | 'texts' | 'active' | 'inactive'>;
 
 export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
-  // Kept while other parts of the address change, or opening an alert would filter and sort everything again.
+  // Memoize on the relevant parts of the URL only, or opening an alert would filter and sort everything again.
   const key = JSON.stringify([view.grouping, view.terms.map(termText)]);
   const wanted = useMemo(() => ({ ...view, key }), [key, view.sorting]);
-  // Deferred, so that a long list does not delay typing.
+  // Defer the values, so that a long list doesn't delay typing.
   const { terms, grouping, sorting, key: filter } = useDeferredValue(wanted);
   const { alerts: all, groups } = useDeferredValue(useShown());
   const nowMs = useNow(hasAge(terms) ? 10_000 : 86_400_000);
@@ -46,18 +47,20 @@ export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
     () => (terms.length === 0 ? all : all.filter(alertFilter(terms, groups, nowMs))),
     [all, groups, terms, nowMs],
   );
-  // By list, so that removing the filter finds the result for all alerts again, unless they have changed.
+  // Cache by array identity, so that clearing the filter reuses the result for all alerts if they haven't changed.
   const known = useMemo(() => new WeakMap<object, Arranged>(), [groups, JSON.stringify(grouping), sorting]);
-  if (!known.has(alerts)) {
+  let arranged = known.get(alerts);
+  if (arranged === undefined) {
     const sections = groupIntoSections(alerts, groups, grouping, sorting);
-    known.set(alerts, { sections, texts: new RowTexts(alerts), ...countStates(alerts, groups) });
+    arranged = { sections, texts: new RowTexts(alerts), ...countStates(alerts, groups) };
+    known.set(alerts, arranged);
   }
   const allActive = useMemo(() => activeAlerts({ alerts: all, groups }), [all, groups]);
   const critical = useMemo(() => allActive.filter(({ labels }) => severityOf(labels) === 'critical'), [allActive]);
 
   const facets = useFacets(useMemo(() => ({ alerts, all, terms, groups, nowMs }), [alerts, all, terms, groups, nowMs]));
 
-  return { alerts, filter, groups, facets, total: allActive.length, critical, ...known.get(alerts)! };
+  return { alerts, filter, groups, facets, total: allActive.length, critical, ...arranged };
 }
 
 function countStates(alerts: readonly Alert[], groups: LiveState['groups']) {

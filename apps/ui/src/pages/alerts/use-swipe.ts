@@ -1,15 +1,15 @@
 import { type DOMAttributes, useRef, useState } from 'react';
 
-/** px. A finger that moves less rests. */
+/** A finger that moves less than this counts as holding still. */
 const RESTING = 10;
 const FAR_ENOUGH = 96;
 const LONG_PRESS_MS = 600;
 
-/** Calls `act` when a finger swipes sideways over an element, or rests on it. `offset`: how far it has moved the element, px. */
+/** Calls `act` on a horizontal swipe or a long press. The returned `offset` is the current drag distance in pixels. */
 export function useSwipe(act: () => void): { offset: number; handlers: DOMAttributes<HTMLElement> } {
   const [offset, setOffset] = useState(0);
   const touch = useRef<{ readonly x: number; readonly y: number; readonly timer: number } | null>(null);
-  /** The touch was not a tap, so the click that follows it must not count. */
+  // Set after a swipe or long press, to suppress the click that the browser fires next.
   const wasGesture = useRef(false);
   const end = (isDone: boolean): void => {
     clearTimeout(touch.current?.timer);
@@ -31,7 +31,7 @@ export function useSwipe(act: () => void): { offset: number; handlers: DOMAttrib
       setOffset(clientX - start.x);
     },
     onPointerUp: ({ clientX }) => end(touch.current !== null && Math.abs(clientX - touch.current.x) >= FAR_ENOUGH),
-    // The list scrolls.
+    // The browser cancels the pointer when the list starts to scroll.
     onPointerCancel: () => end(false),
     onTouchEnd: (event) => wasGesture.current && event.cancelable && event.preventDefault(),
     onContextMenu: (event) => (touch.current !== null || wasGesture.current) && event.preventDefault(),

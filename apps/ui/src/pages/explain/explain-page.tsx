@@ -16,7 +16,7 @@ import { useNow } from '../../time/times';
 
 const MAX_CHOICES = 20;
 
-/** `#/explain?filter={…}`: why was I (not) notified of an alert with these labels? Notifications link to this page. */
+/** Renders `#/explain?filter={…}`, which explains why an alert did or didn't notify anyone. Notifications link here. */
 export default function ExplainPage() {
   const { params } = useAddress();
   const { terms, errors } = useMemo(() => parseFilterParams(params), [params]);
@@ -25,7 +25,10 @@ export default function ExplainPage() {
   const { data } = query;
   const hasLabels = Object.keys(labels).length > 0;
   return (
-    <DocumentPage title="Why was I (not) notified?" intro="Choose an alert, or enter the labels of one, firing or not.">
+    <DocumentPage
+      title="Why was I (not) notified?"
+      intro="Choose an alert or enter its labels. It doesn't have to be firing."
+    >
       <FilterBar
         terms={terms}
         onChange={(next) => navigate(['explain'], withTerms(params, next), { replace: true })}
@@ -46,7 +49,7 @@ export default function ExplainPage() {
   );
 }
 
-/** The answer for the alert that is meant, under its name, or the alerts to choose from. */
+/** Renders the explanation or, if several alerts have the labels, a list to choose from. */
 function Explained({ explanation }: { explanation: Explanation }) {
   const { labels, matching } = explanation;
   if (matching.length > 0) return <Choices title="Several alerts have these labels. Choose one:" alerts={matching} />;
@@ -63,12 +66,12 @@ const OFFERS = [
   ['Silenced, inhibited or muted', '@state', 'suppressed'],
 ] as const;
 
-/** The latest firing alerts that the terms find. */
+/** Lists the newest firing alerts that match the terms. */
 function FoundAlerts({ title, terms, limit }: { title: string; terms: readonly Term[]; limit?: number }) {
   const { alerts, groups } = useShown();
   const nowMs = useNow(hasAge(terms) ? 10_000 : 86_400_000);
   const found = alerts.filter(alertFilter(terms, groups, nowMs)).sort((a, b) => b.startsAt - a.startsAt);
-  // An offer of five should not be five pods with the same problem.
+  // List one alert of each name first, so that five suggestions aren't five pods with the same problem.
   const names = new Set<string | undefined>();
   const firsts = found.filter(({ labels: { alertname } }) => !names.has(alertname) && names.add(alertname));
   return found.length > 0 && <Choices title={title} alerts={[...new Set([...firsts, ...found])]} limit={limit} />;

@@ -22,13 +22,14 @@ const HOUR_MS = 3_600_000;
 
 const timeText = (ms: number | null): string => (ms === null ? '' : new Date(ms).toISOString());
 
-/** `#/history`: the alerts of a day or of last night, and who was called for them. */
+/** Renders `#/history`: the alerts of one day or of last night, and who was paged for them. */
 export default function HistoryPage() {
   const { params } = useAddress();
   const [isOpen, setOpen] = useState(false);
-  const [people, night] = [param(params, 'people'), param(params, 'night')];
+  const people = param(params, 'people');
+  const night = param(params, 'night');
   const untilMs = timeParam(params, 'until');
-  // The period stays for an hour: with each new one, the list is loaded again.
+  // Advance the period only once an hour, because each change reloads the list.
   const nowMs = useNow(HOUR_MS);
   const nightPeriod = lastNight(useNow(60_000), useSettings().zone);
   const day = { fromMs: (untilMs ?? nowMs) - 24 * HOUR_MS, toMs: untilMs };
@@ -55,7 +56,9 @@ export default function HistoryPage() {
             placeholder="Name, label, person or text"
             errors={[
               ...errors,
-              isUnused ? 'Only labels, @receiver, @notification="failed" and one text count here' : '',
+              isUnused
+                ? 'History can filter only by labels, @receiver, @notification="failed", and one search text'
+                : '',
             ]}
           />
         </Box>
@@ -119,7 +122,7 @@ function RejectedAlerts({ query }: { query: TimelineQuery }) {
   );
 }
 
-/** A line for each person, a dot for each call. */
+/** Charts the pages in the period, with a line for each person and a dot for each page. */
 function Calls({ calls, fromMs, toMs }: Pick<History, 'calls'> & { fromMs: number; toMs: number }) {
   const { zone } = useSettings();
   if (calls.length === 0) return null;
@@ -127,7 +130,7 @@ function Calls({ calls, fromMs, toMs }: Pick<History, 'calls'> & { fromMs: numbe
   const stepMs = Math.round((toMs - fromMs) / 7 / HOUR_MS) * HOUR_MS;
   const hours = [1, 2, 3, 4, 5, 6].map((step) => fromMs + step * stepMs);
   return (
-    <section className={classes.calls} aria-label="Calls">
+    <section className={classes.calls} aria-label="Pages by person">
       {Array.from(new Set(calls.map(({ receiver }) => receiver)), (name) => {
         const own = calls.filter(({ receiver }) => receiver === name);
         const count = own.filter(({ isReached }) => isReached).length;
@@ -146,7 +149,7 @@ function Calls({ calls, fromMs, toMs }: Pick<History, 'calls'> & { fromMs: numbe
                 </b>
               ))}
             </span>
-            {count === 0 ? <b className="error">not reached</b> : <span>{`${count} ${plural(count, 'call')}`}</span>}
+            {count === 0 ? <b className="error">unreachable</b> : <span>{`${count} ${plural(count, 'page')}`}</span>}
           </Fragment>
         );
       })}

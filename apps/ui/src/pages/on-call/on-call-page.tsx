@@ -17,15 +17,15 @@ import classes from './on-call.module.css';
 
 const WEEKS = 5;
 const REFRESH_MS = 10_000;
-/** Of each schedule: one for office hours has a gap each night. */
+/** The maximum number of gaps or shifts to list per schedule. An office-hours schedule has a gap every night. */
 const MAX_LISTED = 3;
 
-/** `#/on-call`: who is on call when, when nobody is, and for what people are being called. */
+/** Renders `#/on-call`: the shifts, the gaps between them, and the active escalations. */
 export default function OnCallPage() {
   const query = useApi<Schedules>(`tocsin/v1/schedules?weeks=${WEEKS}`, { refetchInterval: REFRESH_MS });
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
-  // Incidents that arrive later would push the gaps down.
+  // Wait for the escalations before rendering, or their late arrival would push the gaps down.
   const isWaiting = useLive().connection.phase === 'loading';
   if (!useIncidents().isFetched || isWaiting || query.data === undefined) return <NotLoaded query={query} />;
   const schedules = query.data.schedules.map((schedule) => shiftsOf(schedule, nowMs));
@@ -69,7 +69,7 @@ export default function OnCallPage() {
           <OpenIncidents />
         </div>
         <div>
-          {section(<div className="error">Gaps: nobody is on call</div>, all.filter(isGap))}
+          {section(<div className="error">Gaps: no one is on call</div>, all.filter(isGap))}
           {section('Your next shifts', all.filter(isMine))}
           <PageSection title="All shifts" note={!all.some(isGap) && 'No gaps in the next five weeks'}>
             <div className="card entries">
@@ -87,16 +87,16 @@ export default function OnCallPage() {
   );
 }
 
-const NO_SCHEDULES = 'There are no schedules. Add them to the file that --oncall.file names.';
+const NO_SCHEDULES = 'There are no schedules. Add them to your on-call file (--oncall.file).';
 
 const isGap = ({ person }: Shift): boolean => person === null;
 const isMine = ({ person }: Shift): boolean => person?.toLowerCase() === userName().toLowerCase();
-const nameOf = ({ person }: Shift): ReactNode => person ?? <span className="error">nobody</span>;
+const nameOf = ({ person }: Shift): ReactNode => person ?? <span className="error">no one</span>;
 
 function calendarRow(shifts: readonly Shift[]): CalendarRow {
   const spans = shifts.map((shift) => {
     const kind = isGap(shift) ? 'gap' : isMine(shift) ? 'mine' : 'plain';
-    return { ...shift, text: shift.person ?? 'nobody', kind } as const;
+    return { ...shift, text: shift.person ?? 'no one', kind } as const;
   });
   return { name: shifts[0]!.schedule, spans };
 }
@@ -150,13 +150,13 @@ function OpenIncidents() {
   const { alerts, groups, isLoaded } = useLive();
   const { data } = query;
   const open = useMemo(() => data && listActiveEscalations(data, { alerts, groups }), [data, alerts, groups]);
-  if (open === undefined || !isLoaded) return <NotLoaded query={query} title="Could not load incidents" />;
+  if (open === undefined || !isLoaded) return <NotLoaded query={query} title="Could not load escalations" />;
   return (
-    <PageSection title="Open incidents" note={data?.more ? `${data.more} more groups are not shown` : undefined}>
+    <PageSection title="Active escalations" note={data?.more ? `${data.more} more groups are not shown` : undefined}>
       <ul className="card entries">
-        {open.length === 0 && <li className="dimmed">None: nobody is being called.</li>}
-        {open.map((incident) => (
-          <IncidentRow key={incident.group.id} {...incident} />
+        {open.length === 0 && <li className="dimmed">No one is being paged.</li>}
+        {open.map((escalation) => (
+          <IncidentRow key={escalation.group.id} {...escalation} />
         ))}
       </ul>
     </PageSection>
@@ -169,7 +169,7 @@ function IncidentRow({ group: { labels, receiver }, called, alerts, people }: Ac
   const all = addressWith('alerts', { ...labels, '@receiver': receiver });
   return (
     <li>
-      <a className={classes.incident} href={alerts.length === 1 ? alertAddress(alerts[0]!.fingerprint) : all}>
+      <a className={classes.escalation} href={alerts.length === 1 ? alertAddress(alerts[0]!.fingerprint) : all}>
         <b>{[...names].slice(0, 3).join(', ') || receiver}</b> {places.map((place) => `· ${place} `)}
         {alerts.length > 1 && `(${alerts.length})`}
         <div className="small-print">

@@ -7,30 +7,31 @@ import { clockText, type Zone } from '../../time/format-time';
 
 export interface Shift {
   readonly schedule: string;
-  /** Null: nobody is on call. */
+  /** Null for a gap, when no one is on call. */
   readonly person: string | null;
   readonly fromMs: number;
-  /** Infinity: it does not end within the weeks that were loaded. */
+  /** Infinity if the shift doesn't end within the weeks that were loaded. */
   readonly toMs: number;
 }
 
-/** From the current one on: a shift may have ended since they were loaded. */
+/** Returns the current and future shifts of a schedule, dropping any that have ended since it was fetched. */
 export function shiftsOf({ name: schedule, shifts }: Schedule, nowMs: number): Shift[] {
   return shifts
     .map(({ person, from, until }, at) => {
-      const [fromMs, toMs] = [at === 0 ? nowMs : Date.parse(from), until === null ? Infinity : Date.parse(until)];
+      const fromMs = at === 0 ? nowMs : Date.parse(from);
+      const toMs = until === null ? Infinity : Date.parse(until);
       return { schedule, person, fromMs, toMs };
     })
     .filter(({ toMs }) => toMs > nowMs);
 }
 
-/** `now – Wed 09:00`, or `Mon 28 Dec 09:00 – Mon 4 Jan 09:00`. */
+/** Formats the period of a shift as `now – Wed 09:00` or `Mon 28 Dec 09:00 – Mon 4 Jan 09:00`. */
 export function periodText({ fromMs, toMs }: Shift, nowMs: number, zone: Zone): string {
   const from = fromMs <= nowMs ? 'now' : dayTimeText(fromMs, nowMs, zone);
   return toMs === Infinity ? `from ${from} on` : `${from} – ${dayTimeText(toMs, nowMs, zone)}`;
 }
 
-/** Who is on call tomorrow, and when: `all day`, `until 09:00`, `from 09:00` or `09:00 – 18:00`. */
+/** Returns tomorrow's shifts, each with its `hours`: `all day`, `until 09:00`, `from 09:00`, or `09:00 – 18:00`. */
 export function tomorrowOf(shifts: readonly Shift[], nowMs: number, zone: Zone): (Shift & { hours: string })[] {
   const [, startMs = 0, endMs = 0] = midnights(nowMs, zone, 2);
   return shifts
@@ -44,16 +45,17 @@ export function tomorrowOf(shifts: readonly Shift[], nowMs: number, zone: Zone):
     });
 }
 
+/** An alert group for which an escalation policy is paging people, or which someone has acknowledged. */
 export interface ActiveEscalation {
   readonly group: Group;
   readonly called: Incidents['incidents'][number]['called'];
-  /** Those that are not suppressed; at least one. */
+  /** The group's alerts that are not suppressed. There is at least one. */
   readonly alerts: readonly Alert[];
-  /** Who works on them. Empty: nobody, or not on all. */
+  /** The people who acknowledged the alerts. Empty unless all of the alerts are acknowledged. */
   readonly people: readonly string[];
 }
 
-/** Those on which nobody works come first. */
+/** Joins the API's escalations with the live alerts, and lists the unacknowledged ones first. */
 export function listActiveEscalations(
   { incidents }: Incidents,
   live: Pick<Snapshot, 'alerts' | 'groups'>,

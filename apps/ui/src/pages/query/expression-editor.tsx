@@ -11,12 +11,12 @@ import { apiUrl } from '../../api/request.client';
 import classes from './query.module.css';
 
 interface Props {
-  /** A change from outside replaces the text. */
+  /** The expression to show. When this prop changes, it replaces the editor's text. */
   readonly expr: string;
   readonly onRun: (expr: string) => void;
 }
 
-/** Input for PromQL with completion and error marks. Enter runs the expression, Shift+Enter starts a new line. */
+/** Renders a PromQL editor with completion and linting. Enter runs the expression, and Shift+Enter adds a line. */
 export function ExpressionEditor({ expr, onRun }: Props) {
   const place = useRef<HTMLDivElement>(null);
   const editor = useRef<EditorView>(null);
@@ -55,7 +55,7 @@ function openEditor(parent: HTMLElement, text: string, onRun: (expr: string) => 
     closeBrackets(),
     bracketMatching(),
     autocompletion({ icons: false }),
-    // After the keys of the open list of completions.
+    // High precedence, but below that of the completion list, where Enter accepts a suggestion.
     Prec.high(keymap.of([{ key: 'Enter', run }])),
     keymap.of([...defaultKeymap, ...historyKeymap]),
     promql.asExtension(),

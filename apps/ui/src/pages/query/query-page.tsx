@@ -22,7 +22,7 @@ const REFRESH_MS = 15_000;
 
 const EXAMPLES = ['up', 'ALERTS{alertstate="firing"}', 'topk(10, scrape_duration_seconds)'];
 
-/** `#/query?expr=…`: a PromQL expression as a graph or table. */
+/** Renders `#/query?expr=…`: the result of a PromQL expression as a graph or table. */
 export default function QueryPage() {
   const { params } = useAddress();
   const queries = useQueryClient();
@@ -69,14 +69,14 @@ function Examples() {
   );
 }
 
-/** End of the graph, or time of the table: from the address, else the current time. */
+/** Returns the end of the graph or the evaluation time of the table. It comes from the URL and defaults to now. */
 function useEndMs(): { readonly endMs: number; readonly isNow: boolean } {
   const end = Number(param(useAddress().params, 'end'));
   const nowMs = useNow(REFRESH_MS);
   return end > 0 ? { endMs: end * 1_000, isNow: false } : { endMs: nowMs, isNow: true };
 }
 
-/** Length and end of the time range. */
+/** Renders the controls for the length and end of the time range. */
 function TimeControls() {
   const { params } = useAddress();
   const { endMs, isNow } = useEndMs();
@@ -125,7 +125,7 @@ function GraphView({ expr }: { expr: string }) {
   const { endMs, isNow } = useEndMs();
   const rangeName = param(params, 'range');
   const query = useQuery({
-    // Without the current time: another key would cancel the request, so that a slow query never finishes.
+    // Keep the current time out of the key. A new key cancels the request, so a slow query would never finish.
     queryKey: ['metrics', 'graph', expr, rangeName, isNow ? 'now' : endMs],
     refetchInterval: isNow && REFRESH_MS,
     queryFn: async ({ signal }) => {
@@ -140,7 +140,7 @@ function GraphView({ expr }: { expr: string }) {
     navigate(['query'], withParams(params, changes));
   };
   return (
-    <Answer query={query} isNow={isNow}>
+    <QueryResult query={query} isNow={isNow}>
       {({ data, range: shownRange }) =>
         data.result.length > 0 && (
           <div className={classes.result}>
@@ -148,7 +148,7 @@ function GraphView({ expr }: { expr: string }) {
           </div>
         )
       }
-    </Answer>
+    </QueryResult>
   );
 }
 
@@ -160,22 +160,22 @@ function TableView({ expr }: { expr: string }) {
     queryFn: ({ signal }) => queryAt(expr, isNow ? currentMs() : endMs, signal),
   });
   return (
-    <Answer query={query} isNow={isNow}>
+    <QueryResult query={query} isNow={isNow}>
       {({ data }) => data.result.length > 0 && <ResultTable data={data} />}
-    </Answer>
+    </QueryResult>
   );
 }
 
 interface AnswerProps<Data> {
   readonly query: UseQueryResult<Data | null>;
-  /** Whether it is refreshed. */
+  /** Whether the query is for the current time, and so refreshes automatically. */
   readonly isNow: boolean;
-  /** Renders the result; false: it is empty. */
+  /** Renders the result, or returns false if it is empty. */
   readonly children: (answer: Data) => ReactNode;
 }
 
-/** The states that a query can be in. */
-function Answer<Data extends NonNullable<QueryAnswer<InstantQueryData>>>({
+/** Renders a query's result with its warnings, or its loading, error, or empty state. */
+function QueryResult<Data extends NonNullable<QueryAnswer<InstantQueryData>>>({
   query,
   isNow,
   children,
@@ -218,7 +218,7 @@ function NoData() {
 
 const MAX_LATE_GROUPS = 3;
 
-/** Pushed values look current, however old they are. */
+/** Warns about overdue pushes, because pushed values look current no matter how old they are. */
 function LatePushes({ data }: { data: InstantQueryData }) {
   const pushes = useLastPushes();
   const nowMs = useNow(REFRESH_MS);
@@ -241,13 +241,13 @@ function LatePushes({ data }: { data: InstantQueryData }) {
 
 interface Row {
   readonly labels: Labels;
-  /** One, or all of a range vector. */
+  /** One sample for an instant vector, or all samples of a range vector. */
   readonly samples: readonly SampleText[];
 }
 
 const ROW_PX = 32;
 
-/** The result of an instant query. */
+/** Renders the result of an instant query. */
 export function ResultTable({ data }: { data: InstantQueryData }) {
   const rows = rowsOf(data).map((row, at) => ({ ...row, key: String(at) }));
   return (

@@ -10,7 +10,7 @@ import { durationText } from '../../time/format-time';
 
 const MAX_SHOWN = 5;
 
-/** Why an expression has no result at a time: a misspelt name, a label value that no series has, or series that have ended. */
+/** Explains why an expression has no result: a misspelled name, an unknown label value, or series that have ended. */
 export async function whyEmpty(expr: string, atMs: number, signal: AbortSignal): Promise<string> {
   const parsed = parseExpression(expr, ALL_FEATURES);
   const inputs = parsed.ok ? listInputs(parsed.expression).slice(0, MAX_SHOWN) : [];
@@ -26,13 +26,13 @@ export async function whyEmpty(expr: string, atMs: number, signal: AbortSignal):
     return `Last value of ${text} ${durationText(atMs - lastMs)} ago${why}.`;
   }
   if (inputs.length === 0) return 'The expression returns nothing at this time.';
-  return 'Its series exist, but the expression leaves none: a comparison is false, labels do not match, or a range is too short.';
+  return 'The series exist, but the expression filters all of them out: a comparison is false, labels do not match, or a range is too short.';
 }
 
-/** The first part of a selector that no series of any time has. Null: there is none. */
+/** Describes the first part of a selector that no stored series matches. Returns null if every part has a match. */
 async function mistakeIn(selector: VectorSelector, atMs: number, signal: AbortSignal): Promise<string | null> {
   const { name, matchers } = selector;
-  // Parts of other selectors without a name may be invalid by themselves.
+  // The checks below query prefixes of the selector, which are valid only if it starts with a name or `label="value"`.
   if (!name && !(matchers[0]?.operator === '=' && matchers[0].value)) return null;
   const first = (count: number): string => printExpression({ ...selector, matchers: matchers.slice(0, count) });
   const valuesOf = async (label: string, match?: string): Promise<string[]> => {
@@ -56,7 +56,7 @@ async function mistakeIn(selector: VectorSelector, atMs: number, signal: AbortSi
   return null;
 }
 
-/** `there are payments-api and payments-db`: the values that are like the wanted one, or else any. */
+/** Suggests values, as in `there are payments-api and payments-db`, preferring those similar to the wanted one. */
 function othersText(label: string, wanted: string, values: readonly string[]): string {
   if (values.length === 0) return `there is no label ${label}`;
   const similar = values.filter((one) => one.includes(wanted) || findSimilarName(wanted, [one]) !== null);

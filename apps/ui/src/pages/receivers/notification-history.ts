@@ -5,10 +5,10 @@ const HOUR_MS = 3_600_000;
 export const CHART_HOURS = 24;
 export const CHART_HEIGHT = 20;
 
-/** Minimum height of a part of a bar, px, so that a single failure can be seen. */
+/** The minimum height of a bar segment in pixels, so that a single failure stays visible. */
 const MIN_HEIGHT = 2.5;
 
-/** A part of a bar of the chart. */
+/** One segment of a stacked bar. */
 export interface BarPart {
   readonly kind: 'sent' | 'retried' | 'failed';
   readonly y: number;
@@ -16,16 +16,16 @@ export interface BarPart {
 }
 
 export interface Bar {
-  /** 0 for the oldest hour of the chart. */
+  /** The position of the bar, where 0 is the oldest hour of the chart. */
   readonly index: number;
   readonly atMs: number;
-  /** `3 sent, 1 failed` */
+  /** The tooltip, such as `3 sent, 1 failed`. */
   readonly text: string;
-  /** From bottom to top. */
+  /** The segments, from bottom to top. */
   readonly parts: readonly BarPart[];
 }
 
-/** One bar for each hour with notifications, in the 24 hours up to `nowMs`. The highest bar has the height of the chart. */
+/** Returns a bar for each of the last 24 hours that had notifications, scaled so that the tallest fills the chart. */
 export function hourBars(hours: readonly NotificationHour[], nowMs: number): Bar[] {
   const firstMs = (Math.floor(nowMs / HOUR_MS) + 1 - CHART_HOURS) * HOUR_MS;
   const highest = Math.max(...hours.map(({ sent, failed }) => sent + failed));
@@ -38,7 +38,7 @@ export function hourBars(hours: readonly NotificationHour[], nowMs: number): Bar
 
 function partsOf({ sent, retried, failed }: NotificationHour, highest: number): BarPart[] {
   let top = CHART_HEIGHT;
-  // The most serious come first, so that one failure among many notifications can be seen.
+  // Give failures their space first, so that one failure among many notifications stays visible.
   const parts = [
     { kind: 'failed', count: failed },
     { kind: 'retried', count: retried },
@@ -52,25 +52,27 @@ function partsOf({ sent, retried, failed }: NotificationHour, highest: number): 
   });
 }
 
-/** `12 sent (3 retried), 1 failed` */
+/** Sums up the hours as `12 sent (3 retried), 1 failed`. */
 export function countsText(hours: readonly NotificationHour[]): string {
   const sum = (count: 'sent' | 'retried' | 'failed') => hours.reduce((total, hour) => total + hour[count], 0);
-  const [sent, retried, failed] = [sum('sent'), sum('retried'), sum('failed')];
+  const sent = sum('sent');
+  const retried = sum('retried');
+  const failed = sum('failed');
   const sentText = retried === 0 ? `${sent} sent` : `${sent} sent (${retried} retried)`;
   return failed === 0 ? sentText : sent === 0 ? `${failed} failed` : `${sentText}, ${failed} failed`;
 }
 
-/** `2 fallback messages, because a template failed` */
+/** Returns a text such as `2 fallback messages, because a template failed`. */
 export function fallbackText({ sent }: NonNullable<IntegrationHistory['fallback']>): string {
   return `${sent === 1 ? 'One fallback message' : `${sent} fallback messages`}, because a template failed`;
 }
 
-/** Without a pause that is over: it stays in the answer until the next notification is tried. */
+/** Clears `pausedUntil` if it has passed. The API keeps reporting it until the next delivery attempt. */
 export function asOf(integration: Integration, nowMs: number): Integration {
   return Date.parse(integration.pausedUntil ?? '') > nowMs ? integration : { ...integration, pausedUntil: null };
 }
 
-/** `failing`: someone should look at it. `paused`: rate limited. `idle`: no notifications since the start. */
+/** An integration is `failing` if its last attempt failed, `paused` if rate limited, and `idle` before any attempt. */
 type Health = 'failing' | 'paused' | 'good' | 'idle';
 
 export function integrationHealth({ pausedUntil, lastAttempt }: Integration): Health {

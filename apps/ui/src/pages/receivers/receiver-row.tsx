@@ -28,11 +28,11 @@ import classes from './receivers.module.css';
 
 interface Props {
   readonly receiver: Receiver;
-  /** Of all integrations. Undefined: not loaded. */
+  /** The notification history of all receivers' integrations. Undefined while loading. */
   readonly history: readonly IntegrationHistory[] | undefined;
 }
 
-/** Delivery status and notifications of a receiver's integrations, a button to test them, and the timeline. */
+/** Renders a receiver with the delivery status of each integration, a test button, and its timeline. */
 export function ReceiverRow({ receiver: { name, integrations, escalation }, history }: Props) {
   const [isTimelineOpen, setTimelineOpen] = useState(false);
   const testPath = `tocsin/v1/receivers/${encodeURIComponent(name)}/test`;
@@ -99,7 +99,7 @@ export function ReceiverRow({ receiver: { name, integrations, escalation }, hist
   );
 }
 
-/** `escalates to alice, after 10m bob and db-slack`. */
+/** Describes the steps of a policy: `escalates to alice, after 10m bob and db-slack`. */
 function escalationText(steps: NonNullable<Receiver['escalation']>): string {
   const texts = steps.map(({ after, notify }) => `${after === '0s' ? '' : `after ${after} `}${notify.join(' and ')}`);
   return `escalates to ${texts.join(', ')}`;
@@ -109,7 +109,7 @@ interface IntegrationRowProps {
   readonly receiver: string;
   readonly name: string;
   readonly integration: Integration;
-  /** Undefined: no notifications, or not loaded. */
+  /** Undefined while loading, or if the integration had no notifications. */
   readonly history: IntegrationHistory | undefined;
 }
 
@@ -167,7 +167,7 @@ function testResultText({ integration, outcome, degraded, error, durationMs }: I
     : `Delivered with the fallback message (${details}): ${degraded}`;
 }
 
-/** Width of an hour, px. */
+/** The width of one hour's bar in pixels. */
 const HOUR_WIDTH = 5;
 
 interface NotificationChartProps {
@@ -175,7 +175,7 @@ interface NotificationChartProps {
   readonly history: IntegrationHistory;
 }
 
-/** The notifications to one integration by hour, and their numbers. */
+/** Charts an integration's notifications per hour, with the totals beside the chart. */
 function NotificationChart({ receiver, history: { hours } }: NotificationChartProps) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
@@ -197,7 +197,7 @@ function NotificationChart({ receiver, history: { hours } }: NotificationChartPr
   );
 }
 
-/** Why fallback messages were sent. */
+/** Shows the template error that caused fallback messages. */
 function FallbackNote({ fallback }: { fallback: NonNullable<IntegrationHistory['fallback']> }) {
   return (
     <p className={classes.fallback}>

@@ -14,30 +14,30 @@ import { ReceiverRow } from './receiver-row';
 import classes from './receivers.module.css';
 
 const REFRESH_MS = 5_000;
-/** The notifier reads a day of the timeline for it. */
+/** The history refreshes rarely, because each request makes the notifier read a day of the timeline. */
 const HISTORY_REFRESH_MS = 60_000;
 
 const MAX_FAILED = 200;
 const FAILED_PATH = `tocsin/v1/dead-letters?limit=${MAX_FAILED}`;
 
-/** `#/receivers` */
+/** Renders `#/receivers`: the failed notifications, and the delivery status of every receiver. */
 export default function ReceiversPage() {
   const receivers = useApi<Receivers>('tocsin/v1/receivers', { refetchInterval: REFRESH_MS });
-  const deadLetters = useApi<FailedNotifications>(FAILED_PATH, { refetchInterval: REFRESH_MS });
+  const failedQuery = useApi<FailedNotifications>(FAILED_PATH, { refetchInterval: REFRESH_MS });
   const history = useApi<NotificationHistory>('tocsin/v1/timeline/notifications', {
     refetchInterval: HISTORY_REFRESH_MS,
   }).data;
   const { alerts, isLoaded } = useLive();
   const firing = useMemo(() => new Set(alerts.flatMap(({ groups }) => groups)), [alerts]);
   const { data } = receivers;
-  // Failed notifications stand at the top: if they came later, everything would jump.
-  if (data === undefined || deadLetters.isPending) return <NotLoaded query={receivers} />;
-  const failed = deadLetters.data?.deadLetters ?? [];
+  // Wait for the failed notifications, which appear at the top and would otherwise push everything down.
+  if (data === undefined || failedQuery.isPending) return <NotLoaded query={receivers} />;
+  const failed = failedQuery.data?.deadLetters ?? [];
   return (
     <DocumentPage title="Receivers" intro="Delivery status of all receivers.">
       <StaleNote query={receivers} />
-      {deadLetters.data === undefined && deadLetters.error && (
-        <NotLoaded query={deadLetters} title="Could not load failed notifications" />
+      {failedQuery.data === undefined && failedQuery.error && (
+        <NotLoaded query={failedQuery} title="Could not load failed notifications" />
       )}
       {failed.length > 0 && (
         <PageSection title="Failed notifications" note="The latest for each group">
@@ -50,7 +50,7 @@ export default function ReceiversPage() {
               />
             ))}
           </ul>
-          {deadLetters.data?.next !== null && <p className="dimmed">Showing the first {MAX_FAILED}.</p>}
+          {failedQuery.data?.next !== null && <p className="dimmed">Showing the first {MAX_FAILED}.</p>}
         </PageSection>
       )}
       <PageSection title="All receivers">
@@ -69,7 +69,7 @@ export default function ReceiversPage() {
   );
 }
 
-/** `isOver`: no alert of its group fires, so there is nothing to retry. */
+/** Renders a failed notification. `isOver` means that its group has no firing alerts, so there is nothing to retry. */
 function FailedRow({ notification, isOver }: { notification: FailedNotification; isOver: boolean }) {
   const { id, integration, groupLabels, attempts, error, givenUpAt } = notification;
   const queryClient = useQueryClient();
@@ -90,7 +90,7 @@ function FailedRow({ notification, isOver }: { notification: FailedNotification;
         <LabelList labels={groupLabels} />
         <span className={classes.actions}>
           {isOver ? (
-            <span className="dimmed">Its alerts are over</span>
+            <span className="dimmed">No longer firing</span>
           ) : (
             <Button
               size="compact-xs"
@@ -115,7 +115,7 @@ function FailedRow({ notification, isOver }: { notification: FailedNotification;
       </div>
       <p className={classes.reason}>
         Failed at <ClockTime ms={Date.parse(givenUpAt)} />
-        {/* An escalation policy that reaches nobody is listed, too. It is no integration, and makes no attempts. */}
+        {/* An escalation that could page no one is listed too. It isn't an integration, so it has no attempts. */}
         {toIntegrationName(integration).receiver === '' ? '' : ` ${how}`}: {error}
       </p>
       {mutation.error && (

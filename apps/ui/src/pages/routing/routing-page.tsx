@@ -20,10 +20,10 @@ import classes from './routing.module.css';
 
 const REFRESH_MS = 10_000;
 
-/** In a tree with more routes, only the path of the alert is shown until the others are opened. */
+/** In a tree with more routes than this, the routes that the alert didn't match start collapsed. */
 const MAX_OPEN_ROUTES = 40;
 
-/** `#/routing?filter={…}&at=…`: the routes, and the path of an alert with these labels through them. */
+/** Renders `#/routing?filter={…}&at=…`: the routing tree, and the routes that an alert with these labels matches. */
 export default function RoutingPage() {
   const query = useApi<Routes>('tocsin/v1/routes', { refetchInterval: REFRESH_MS });
   const { data } = query;
@@ -48,7 +48,7 @@ function TestedRoutes({ route }: Pick<Routes, 'route'>) {
   const explanation = explained.data ?? null;
   const tree = useMemo(() => withEvaluation(route, explanation?.route ?? null), [route, explanation]);
   const { alerts, groups } = useDeferredValue(useShown());
-  // Not those of the routes' own request: the list of alerts, to which they lead, has newer ones and none that have resolved.
+  // Count from the live alerts instead of using the API's counts, so that each number matches the list it links to.
   const counts = useMemo(() => countByRoute({ alerts, groups }), [alerts, groups]);
   const details = useMemo(() => routeDetails(route, counts), [route, counts]);
   const count = countRoutes(tree);
@@ -72,7 +72,7 @@ function TestedRoutes({ route }: Pick<Routes, 'route'>) {
   );
 }
 
-/** Inputs for the labels of an alert, and the time to evaluate it at. The address keeps both. */
+/** Renders the inputs for an alert's labels and the evaluation time, both of which are stored in the URL. */
 export function AlertInput() {
   const { params } = useAddress();
   const { terms, errors } = useMemo(() => parseFilterParams(params), [params]);
@@ -84,7 +84,7 @@ export function AlertInput() {
         onChange={(next) => navigate(['routing'], withTerms(params, next), { replace: true })}
         label="Labels of the alert"
         placeholder={'alertname="DiskFull", severity="critical"'}
-        errors={[...errors, ...unused.map((text) => `${text} is not a label of an alert, such as team="storage"`)]}
+        errors={[...errors, ...unused.map((text) => `${text} is not a label; use the form team="storage"`)]}
       />
       <TimeInput
         label="Evaluate at"
@@ -96,7 +96,7 @@ export function AlertInput() {
   );
 }
 
-/** For each route of the tree, by its ID: the settings that it changes, and the number of its alerts. `counts`: by ID of the route. */
+/** Returns a function that renders a route's own settings and number of alerts. `counts` is keyed by route ID. */
 export function routeDetails(root: Route, counts: ReadonlyMap<string, number>): (id: string) => ReactNode {
   const details = new Map<string, ReactNode>();
   const add = (route: Route, parent: Route | null): void => {
@@ -110,7 +110,7 @@ export function routeDetails(root: Route, counts: ReadonlyMap<string, number>): 
 interface DetailsProps {
   readonly route: Route;
   readonly parent: Route | null;
-  /** Number of its firing alerts. */
+  /** The number of firing alerts on this route. */
   readonly alerts: number;
 }
 

@@ -2,7 +2,7 @@ import type { Route } from '@tocsin/api/routes';
 import { routesOf } from '../../live/alert-properties';
 import type { Snapshot } from '../../live/snapshot';
 
-/** The settings in which a route differs from its parent; all settings of the root. */
+/** Lists the settings in which a route differs from its parent. For the root route, it lists all of them. */
 export function routeSettings(route: Route, parent: Route | null): string[] {
   const settings: string[] = [];
   if (parent === null || route.groupBy.join() !== parent.groupBy.join()) settings.push(groupByText(route.groupBy));
@@ -20,7 +20,7 @@ function groupByText(groupBy: readonly string[]): string {
   return groupBy[0] === '...' ? "group_by: ['...']" : `group_by: ${groupBy.join(', ')}`;
 }
 
-/** Number of firing alerts by ID of their route: those that the filter `@route` finds. */
+/** Counts the firing alerts by route ID, in the same way as the `@route` filter. */
 export function countByRoute({ alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const alert of alerts) {

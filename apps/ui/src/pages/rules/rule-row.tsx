@@ -30,7 +30,7 @@ interface Props {
   readonly onToggle: () => void;
 }
 
-/** One rule; opened, also its expression, error, labels and last evaluations. */
+/** Renders a rule, which expands to show its expression, error, labels, and recent evaluations. */
 export function RuleRow({ entry, isOpen, onToggle }: Props) {
   const { rule, group, status } = entry;
   const isEvaluated = status !== 'unknown';
@@ -52,11 +52,11 @@ export function RuleRow({ entry, isOpen, onToggle }: Props) {
   );
 }
 
-/** '' if no alert of the rule is in doubt. */
+/** Says how many of the rule's alerts have no data and why, or returns '' if there are none. */
 function doubtText(rule: Rule): string {
   if (rule.type !== 'alerting' || rule.inDoubt === undefined) return '';
   const { alerts, reason } = rule.inDoubt;
-  return `${alerts} ${plural(alerts, 'alert')} in doubt${alerts > 1 ? ', for example' : ''}: ${reason}`;
+  return `No data for ${alerts} ${plural(alerts, 'alert')}${alerts > 1 ? ', for example' : ''}: ${reason}`;
 }
 
 function RuleDetails({ entry: { rule, group, status } }: { entry: RuleEntry }) {
@@ -93,7 +93,7 @@ function RuleDetails({ entry: { rule, group, status } }: { entry: RuleEntry }) {
   );
 }
 
-/** What the rule looks at, and since when its alerts have been firing. */
+/** Graphs the rule's series, and highlights the time since its oldest alert started firing. */
 function RuleGraph({ rule: { name, query } }: { rule: AlertingRule }) {
   const alerts = useShown().alerts.filter(
     ({ labels, generatorURL = '' }) => labelOf(labels, 'alertname') === name && expressionIn(generatorURL) === query,
@@ -106,7 +106,7 @@ function RuleGraph({ rule: { name, query } }: { rule: AlertingRule }) {
 
 const REFRESH_MS = 5_000;
 
-/** Charts of the last evaluations of a rule, oldest first. */
+/** Charts the result size and duration of a rule's recent evaluations, oldest first. */
 function Evaluations({ groupId, ruleId }: { groupId: string; ruleId: string }) {
   const path = `tocsin/v1/rules/${encodeURIComponent(groupId)}/${encodeURIComponent(ruleId)}/evaluations`;
   const { data: answer, error } = useApi<{ data: RuleEvaluations }>(path, { refetchInterval: REFRESH_MS });
@@ -121,7 +121,7 @@ function Evaluations({ groupId, ruleId }: { groupId: string; ruleId: string }) {
   );
 }
 
-/** Width of a bar with its gap, and height of the chart, px. */
+/** The width of a bar including its gap, and the height of the chart, in pixels. */
 const BAR_WIDTH = 12;
 const CHART_HEIGHT = 44;
 

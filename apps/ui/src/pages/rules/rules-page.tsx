@@ -11,7 +11,7 @@ import { rulesQuery, rulesRefreshMs } from './rules.client';
 
 const ROW_PX = 56;
 
-/** `#/rules`: the rules of the evaluator that the notifier is configured with. */
+/** Renders `#/rules`: the rules of the evaluator that the notifier is connected to. */
 export default function RulesPage() {
   const { params } = useAddress();
   const query = useQuery(rulesQuery);

@@ -4,15 +4,15 @@ import { request } from '../../api/request.client';
 import { ruleEntries } from './rules';
 
 const MIN_REFRESH_MS = 10_000;
-/** Ten thousand rules are several megabytes, so they are loaded once a minute. */
+/** Slows down polling for large rule sets. Ten thousand rules are several megabytes, and load once a minute. */
 const REFRESH_MS_PER_RULE = 6;
 
-/** Time between two refreshes, ms. */
+/** Returns the polling interval for this number of rules. */
 export function rulesRefreshMs(rules: number): number {
   return Math.max(MIN_REFRESH_MS, rules * REFRESH_MS_PER_RULE);
 }
 
-/** All rules; null: no evaluator is configured. */
+/** The query for all rules. Its data is null if no evaluator is configured. */
 export const rulesQuery = queryOptions({
   queryKey: ['rules'],
   queryFn: async ({ signal }) => {

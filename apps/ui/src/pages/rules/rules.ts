@@ -11,7 +11,7 @@ export interface RuleEntry {
   readonly status: RuleStatus;
 }
 
-/** Health and state in one word. */
+/** A rule's health and alert state combined. `unknown` means that it hasn't been evaluated yet. */
 export type RuleStatus = 'failing' | 'firing' | 'pending' | 'ok' | 'unknown';
 
 export const statusFilters = {
@@ -22,7 +22,7 @@ export const statusFilters = {
 } as const;
 export type StatusFilter = keyof typeof statusFilters;
 
-/** Keys are values of the address parameter `sort`. */
+/** The titles of the sort orders, keyed by the value of the URL parameter `sort`. */
 export const sortings = { urgent: 'State', slowest: 'Slowest first', file: 'File order' } as const;
 export type Sorting = keyof typeof sortings;
 
@@ -39,12 +39,12 @@ export function ruleEntries(groups: readonly RuleGroup[]): RuleEntry[] {
   );
 }
 
-/** `group`: as in the label `rule_group`. */
+/** Builds the key of a rule. `group` has the form `file;name`, like the `rule_group` label. */
 function ruleKey(group: string, ruleId: string): string {
   return `${group} ${ruleId}`;
 }
 
-/** Where the page shows the rule that an alert of the evaluator, such as `TocsinRuleFailing`, is about. Null: it is about no rule. */
+/** Returns a link to the rule that an alert such as `TocsinRuleFailing` is about, or null if it isn't about a rule. */
 export function addressOfRule(labels: Labels): string | null {
   const [group, name, id] = ['rule_group', 'rule', 'rule_id'].map((label) => labelOf(labels, label));
   if (group && name && id) {
@@ -59,8 +59,10 @@ export function addressOfRule(labels: Labels): string | null {
   return isAboutFailingRule(labels) ? formatAddress(['rules'], [['state', 'failing']]) : null;
 }
 
-/** How many rules have been failing for a while, according to alerts of the evaluator. Infinity: more than ten for the same reason,
- *  which have one alert together. */
+/**
+ * Counts the failing rules from their `TocsinRuleFailing` alerts. Returns Infinity if the evaluator has combined more
+ * than ten rules with the same error into one alert, so that the exact number is unknown.
+ */
 export function failingRuleCount(alerts: readonly { readonly labels: Labels }[]): number {
   const failing = alerts.filter(({ labels }) => isAboutFailingRule(labels));
   return failing.every(({ labels }) => labelOf(labels, 'rule') !== '') ? failing.length : Infinity;
@@ -76,7 +78,7 @@ export function ruleStatus(rule: Rule): RuleStatus {
   return rule.health;
 }
 
-/** `text`: to search for in the rule's name, group, file and expression. */
+/** Filters and sorts rules. It searches for `text` in each rule's name, group, file, and expression. */
 export function filterRules(
   entries: readonly RuleEntry[],
   filter: StatusFilter,
@@ -94,7 +96,7 @@ export function filterRules(
   return found;
 }
 
-/** `4 ms`, `1.3 s`. */
+/** Formats a short duration as `4 ms` or `1.3 s`. */
 export function secondsText(seconds: number): string {
   if (seconds >= 1) return `${seconds.toFixed(1)} s`;
   return seconds >= 0.001 ? `${Math.round(seconds * 1_000)} ms` : '< 1 ms';

@@ -3,14 +3,14 @@ import { silenceText } from './silence-draft';
 
 export type SilenceState = 'active' | 'pending' | 'expired';
 
-/** `nowMs` may be some seconds old. It is at least the time of the last update, so a silence created just now is active. */
+/** Returns a silence's state. `nowMs` can lag, so `updatedAt` is a lower bound, or a new silence would look pending. */
 export function silenceState({ startsAt, endsAt, updatedAt }: Silence, nowMs: number): SilenceState {
   const atMs = Math.max(nowMs, Date.parse(updatedAt));
   if (Date.parse(endsAt) <= atMs) return 'expired';
   return Date.parse(startsAt) > atMs ? 'pending' : 'active';
 }
 
-/** Silences in this state whose matchers, author, comment or ID contain every word of the text. */
+/** Returns the silences in this state whose matchers, author, comment, or ID contain every word of `text`. */
 export function filterSilences(
   silences: readonly Silence[],
   state: SilenceState,
@@ -27,7 +27,7 @@ export function filterSilences(
   });
 }
 
-/** Active ones by end, pending ones by start, expired ones with the latest first. */
+/** Sorts active silences by end, pending ones by start, and expired ones with the most recent first. */
 export function sortSilences(silences: readonly Silence[], state: SilenceState): Silence[] {
   const sortKey = ({ startsAt, endsAt }: Silence): number => {
     if (state === 'pending') return Date.parse(startsAt);

@@ -1,15 +1,19 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
 import { labelValue } from '@tocsin/labels/label-set';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
-import { type IneffectiveReason, type LabelsInUse, findIneffectiveReasons } from '@tocsin/labels/matchers/ineffective-reasons';
+import {
+  type IneffectiveReason,
+  type LabelsInUse,
+  findIneffectiveReasons,
+} from '@tocsin/labels/matchers/ineffective-reasons';
 import { suppressionOf } from '../../live/alert-properties';
 
 /** What a silence would do to the alerts that are firing. */
 export interface Preview {
   readonly alerts: readonly Alert[];
-  /** Receivers that would get no more notifications for any of them. */
+  /** The receivers whose firing alerts would all be silenced. */
   readonly silencedReceivers: readonly string[];
-  /** Receivers that would get notifications for fewer of them. */
+  /** The receivers that would still get notifications for some of their firing alerts. */
   readonly affectedReceivers: readonly string[];
 }
 
@@ -30,10 +34,11 @@ export function previewOf(
   };
 }
 
-/** Silencing fewer alerts than this causes no warning, even if they are all there are. */
+/** Silencing fewer alerts than this never causes a warning, even if they are the only firing alerts. */
 const MANY_ALERTS = 10;
 const LONG_MS = 31 * 86_400_000;
 
+/** Returns warnings about a silence that may match nothing, match too much, or last too long. */
 export function warningsOf(
   { alerts: silenced }: Preview,
   matchers: readonly Matcher[],

@@ -2,12 +2,18 @@ import { isUntilResolved, type PostableSilence, type Silence, UNTIL_RESOLVED } f
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Labels } from '@tocsin/labels/label-set';
 import { matcherFromApi, matcherToApi, type PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
-import { createMatcher, type Matcher, formatMatchers, formatMatcher, type MatchOp } from '@tocsin/labels/matchers/matcher';
+import {
+  createMatcher,
+  type Matcher,
+  formatMatchers,
+  formatMatcher,
+  type MatchOp,
+} from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { param, type Params, timeParam } from '../../browser/address';
 import { alternativesRegex, parseAlternatives } from '../../filter/facets';
 
-/** How the form offers matchers. `one of` and `none of` are regexes of literal alternatives: `a|b`. */
+/** The operators that the form offers. `one of` and `none of` stand for regexes of literal alternatives, like `a|b`. */
 export const conditions = {
   is: '= is',
   'is not': '!= is not',
@@ -22,7 +28,7 @@ export type Condition = keyof typeof conditions;
 export interface MatcherRow {
   readonly name: string;
   readonly condition: Condition;
-  /** Exactly one, except for `one of` and `none of`. */
+  /** Holds exactly one value, unless the condition is `one of` or `none of`. */
   readonly values: readonly string[];
 }
 
@@ -41,7 +47,7 @@ export function hasValueList(condition: Condition): boolean {
   return condition === 'one of' || condition === 'none of';
 }
 
-/** `matcherFromRow` turns it into exactly this matcher again. */
+/** Converts a matcher to a form row. `matcherFromRow` converts the row back to exactly the same matcher. */
 export function rowFromMatcher({ name, op, value }: PlainMatcher): MatcherRow {
   if (op === '=' || op === '!=') return { name, condition: op === '=' ? 'is' : 'is not', values: [value] };
   const values = parseAlternatives(value);
@@ -64,7 +70,7 @@ export function withCondition(row: MatcherRow, condition: Condition): MatcherRow
 
 type CheckedRows =
   | { ok: true; matchers: readonly Matcher[] }
-  /** By row; null: no error. */
+  /** `errors` has one entry per row, which is null if the row is valid. */
   | { ok: false; errors: readonly (string | null)[] };
 
 export function checkRows(rows: readonly MatcherRow[]): CheckedRows {
@@ -83,17 +89,17 @@ export function checkRows(rows: readonly MatcherRow[]): CheckedRows {
 
 /** The content of the silence form. */
 export interface Draft {
-  /** ID of the silence to edit; null: create one. */
+  /** The ID of the silence being edited, or null for a new silence. */
   readonly id: string | null;
   readonly rows: readonly MatcherRow[];
-  /** Epoch ms; null: now. */
+  /** The start in epoch ms, or null to start now. */
   readonly startsAt: number | null;
   /** A duration from the start, like `2h`, or epoch ms. */
   readonly end: { readonly kind: 'after'; readonly text: string } | { readonly kind: 'at'; readonly ms: number };
   readonly createdBy: string;
   readonly comment: string;
   readonly annotations?: Labels;
-  /** When the silence to edit was last changed, RFC 3339. Absent: it is a new one. */
+  /** When the silence being edited was last changed, in RFC 3339. Absent for a new silence. */
   readonly updatedAt?: string;
 }
 
@@ -102,20 +108,20 @@ const DEFAULT_DURATION = '2h';
 /** A draft in the browser's local storage. */
 export interface StoredDraft {
   readonly draft: Draft;
-  /** Time of the last change. */
+  /** When the user last edited the draft. */
   readonly atMs: number;
 }
 
 const DRAFT_LIFETIME_MS = 12 * 3_600_000;
 
-/** The stored draft. Null: there is none, it is too old, or the silence has changed since. `initial`: the draft without changes. */
+/** Returns the stored draft, or null if it is missing, over 12 hours old, or for another version than `initial`. */
 export function restoreDraft(stored: Partial<StoredDraft> | null, initial: Draft, nowMs: number): Draft | null {
   const { draft, atMs = 0 } = stored ?? {};
   if (draft === undefined || draft.updatedAt !== initial.updatedAt) return null;
   return nowMs - atMs < DRAFT_LIFETIME_MS ? draft : null;
 }
 
-/** The silence that the draft edits, if somebody has changed it since the draft began; otherwise null. */
+/** Returns the current version of the edited silence if someone changed it after editing began, and null otherwise. */
 export function changedMeanwhile(
   { id, updatedAt }: Pick<Draft, 'id' | 'updatedAt'>,
   silences: ReadonlyMap<string, Silence>,
@@ -124,7 +130,7 @@ export function changedMeanwhile(
   return current === undefined || current.updatedAt === updatedAt ? null : current;
 }
 
-/** A new silence from the parameters `filter`, `start`, `duration` or `end`, `comment` and `author`. */
+/** Creates a draft from the URL parameters `filter`, `start`, `duration` or `end`, `until`, `comment`, and `author`. */
 export function draftFromLink(params: Params, author: string): Draft {
   const filters = params.filter(([name]) => name === 'filter').map(([, value]) => parseMatchers(value, 'fallback'));
   const matchers = filters.flatMap((parsed) => (parsed.ok ? parsed.matchers : []));
@@ -143,8 +149,10 @@ export function draftFromLink(params: Params, author: string): Draft {
   };
 }
 
-/** Edits a silence, or creates a new one like it, with the same duration from now. That one does not last until resolved: its
- *  alerts have resolved. */
+/**
+ * Creates a draft that edits a silence or, with `isNew`, copies it with the same duration starting now. A copy drops
+ * "until resolved", because the original alerts have already resolved.
+ */
 export function draftFromSilence(silence: Silence, isNew: boolean, author: string): Draft {
   const startsAt = Date.parse(silence.startsAt);
   const endsAt = Date.parse(silence.endsAt);
@@ -168,7 +176,7 @@ export function withoutUntilResolved(annotations: Labels = {}): Labels {
   return Object.fromEntries(Object.entries(annotations).filter(([name]) => !Object.hasOwn(UNTIL_RESOLVED, name)));
 }
 
-/** Epoch ms; null: the duration is invalid. */
+/** Returns the end of the silence in epoch ms, or null if the entered duration is invalid. */
 export function draftEndMs({ startsAt, end }: Draft, nowMs: number): number | null {
   if (end.kind === 'at') return end.ms;
   const duration = parsePrometheusDuration(end.text.trim());
@@ -182,14 +190,14 @@ export function silenceBody(draft: Draft, nowMs: number): PostableSilence {
     matchers: rows.map((row) => matcherToApi(matcherFromRow(row))),
     startsAt: new Date(startsAt ?? nowMs).toISOString(),
     endsAt: new Date(draftEndMs(draft, nowMs) ?? nowMs).toISOString(),
-    // Programs find their silences by the exact author, so an edit must not change it.
+    // Tools find their own silences by the exact author, so editing a silence must not trim it.
     createdBy: id === null ? createdBy.trim() : createdBy,
     comment: comment.trim(),
     ...(annotations && { annotations }),
   };
 }
 
-/** Parameters for `draftFromLink`. */
+/** Returns the URL parameters from which `draftFromLink` recreates this draft. */
 export function draftLink(draft: Draft): Params {
   const { rows, startsAt, end, comment } = draft;
   return [
@@ -201,7 +209,7 @@ export function draftLink(draft: Draft): Params {
   ];
 }
 
-/** Its matchers: `node="db-3", job=~"a|b"`. */
+/** Formats a silence's matchers as `node="db-3", job=~"a|b"`. */
 export function silenceText({ matchers }: Silence): string {
   return matchers.map((matcher) => formatMatcher(matcherFromApi(matcher))).join(', ');
 }

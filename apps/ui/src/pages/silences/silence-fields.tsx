@@ -23,14 +23,14 @@ import classes from './silence-form.module.css';
 
 interface MatcherFieldsProps {
   readonly rows: readonly MatcherRow[];
-  /** By row; null: no error. */
+  /** One entry per row, which is null if the row is valid. */
   readonly errors: readonly (string | null)[];
   readonly onChange: (rows: readonly MatcherRow[]) => void;
 }
 
 const MAX_OPTIONS = 50;
 
-/** The matchers of a silence. Names and values are suggested from firing alerts. */
+/** Renders the matcher inputs, which suggest label names and values from the firing alerts. */
 export function MatcherFields({ rows, errors, onChange }: MatcherFieldsProps) {
   const index = useLabelIndex(useLive());
   const names = useMemo(() => [...index.keys()].filter((name) => !name.startsWith('@')).sort(), [index]);
@@ -61,7 +61,7 @@ interface RowProps {
   readonly index: LabelIndex;
   readonly error: string | null;
   readonly onChange: (row: MatcherRow) => void;
-  /** Null: the only row cannot be removed. */
+  /** Null if this is the only row, which can't be removed. */
   readonly onRemove: (() => void) | null;
 }
 
@@ -127,8 +127,10 @@ interface DurationInputProps {
   readonly onChange: (changes: Partial<Draft>) => void;
 }
 
-/** Duration, start and end of a silence. Changing the duration updates the end, and the other way round. Until resolved, the end is
- *  the latest possible one. */
+/**
+ * Renders the inputs for a silence's duration, start, and end, and keeps them in sync. For a silence that lasts until
+ * its alerts resolve, the end is an upper limit.
+ */
 export function DurationInput({ draft, nowMs, error, onChange }: DurationInputProps) {
   const { end, startsAt } = draft;
   const isOpenEnded = isUntilResolved(draft);
@@ -175,7 +177,7 @@ export function DurationInput({ draft, nowMs, error, onChange }: DurationInputPr
         />
       </div>
       <div className={classes.times}>
-        <TimeInput label="Start, or now" ms={startsAt} onChange={(ms) => onChange({ startsAt: ms })} />
+        <TimeInput label="Start (default: now)" ms={startsAt} onChange={(ms) => onChange({ startsAt: ms })} />
         <TimeInput
           label={isOpenEnded ? 'Latest end' : 'End'}
           ms={endMs}

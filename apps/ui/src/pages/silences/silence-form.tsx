@@ -27,10 +27,10 @@ import {
 import { DurationInput, MatcherFields } from './silence-fields';
 import classes from './silence-form.module.css';
 
-// Regexes are checked while they are typed.
+// Load RE2 up front, because the form validates regexes as the user types.
 await loadRegexEngine();
 
-/** Creates or edits a silence. `createDraft`: the initial content, unless this browser has unsaved changes for the address. */
+/** Creates or edits a silence. `createDraft` supplies the content, unless this browser has an unsaved draft for the URL. */
 export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
   const [address] = useState(() => location.hash);
   const key = `tocsin.draft ${address}`;
@@ -76,17 +76,17 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
     if (!checked.ok || Object.values(errors).some((text) => text !== null)) return;
     const save = async (): Promise<void> => {
       const id = await saveSilence(silenceBody(draft, nowMs));
-      // An edited silence may have been created by somebody else.
+      // Remember the name only for a new silence, because someone else may have created the one being edited.
       if (draft.id === null) rememberUserName(draft.createdBy.trim());
       writeStored(key, null);
-      // Replaced, so that "back" does not offer the same silence again. The user may have left the form meanwhile.
+      // Replace the history entry so that Back doesn't reopen the form, unless the user has already left it.
       if (location.hash === address) navigate(['silences', id], [], { replace: true });
     };
     await send(save, (reason, isNote) => (isNote ? `Silence not saved: ${reason}` : reason));
   };
 
   return (
-    // The browser refuses incomplete times.
+    // The browser's own validation rejects incomplete times.
     <form className={classes.form} onSubmit={(event) => void submit(event)}>
       <div className={classes.fields}>
         <h1>{title}</h1>
@@ -126,15 +126,15 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
         )}
         {changed !== null && (
           <p className="dimmed" role="alert">
-            {changed.changedBy ?? 'Somebody'} changed this silence at <ClockTime ms={Date.parse(changed.updatedAt)} />.{' '}
+            {changed.changedBy ?? 'Someone'} changed this silence at <ClockTime ms={Date.parse(changed.updatedAt)} />.{' '}
             <Button size="compact-xs" variant="default" onClick={() => startOver(createDraft())}>
-              Load the current one
+              Load their version
             </Button>
           </p>
         )}
         <div className={classes.buttons}>
           <Button type="submit" loading={isSending}>
-            {draft.id === null ? 'Create silence' : changed === null ? 'Save' : 'Replace the current one'}
+            {draft.id === null ? 'Create silence' : changed === null ? 'Save' : 'Overwrite their version'}
           </Button>
           <CopyTextButton
             size="sm"
@@ -185,7 +185,7 @@ function AffectedAlerts({ preview, warnings, isUntilResolved }: AffectedAlertsPr
       ))}
       {alerts.length === 0 &&
         (isUntilResolved ? (
-          <p className={classes.warning}>No firing alert matches, so this silence would expire at once.</p>
+          <p className={classes.warning}>No firing alert matches, so this silence would expire immediately.</p>
         ) : (
           <p className="dimmed">New alerts that match will be silenced.</p>
         ))}

@@ -18,7 +18,7 @@ import { useSilence, useSilences } from './use-silences';
 const states = { active: 'Active', pending: 'Pending', expired: 'Expired' } satisfies Record<SilenceState, string>;
 const ROW_PX = 66;
 
-/** `openId`: ID of the silence whose details are shown; '': none. */
+/** Lists the silences. `openId` is the ID of the expanded silence, or '' if none is expanded. */
 export function SilenceList({ openId }: { openId: string }) {
   const { params } = useAddress();
   const nowMs = useNow(10_000);
@@ -35,7 +35,7 @@ export function SilenceList({ openId }: { openId: string }) {
     [silences, state, text, nowMs],
   );
 
-  // Scrolls to the silence that the page was opened with, not to one that is opened in the list.
+  // Scroll only to the silence in the initial URL, and not to those that the user expands later.
   const [linkedId] = useState(openId);
   const linkedIndex = shown.findIndex(({ id }) => id === linkedId);
 
@@ -76,7 +76,7 @@ export function SilenceList({ openId }: { openId: string }) {
         ) : (
           <EmptyState title={text === '' ? `No ${state} silences` : 'No silences match'}>
             {text === '' && state === 'active'
-              ? 'To create a silence, press “New silence” or silence an alert.'
+              ? 'To create a silence, select “New silence” or silence an alert.'
               : undefined}
           </EmptyState>
         )
@@ -110,7 +110,7 @@ const extensions = [
 interface BulkActionsProps {
   readonly selected: readonly Silence[];
   readonly all: readonly Silence[];
-  /** Of all listed silences. */
+  /** The state that all listed silences are in. */
   readonly state: SilenceState;
   readonly onSelect: (silences: readonly Silence[]) => void;
 }
@@ -196,7 +196,7 @@ function countText(count: number): string {
   return `${count} ${plural(count, 'silence')}`;
 }
 
-/** A copy of the set without the value if it was in it, else with it. */
+/** Returns a copy of the set with the value removed if it was present, or added if it was not. */
 function toggled(set: ReadonlySet<string>, value: string): ReadonlySet<string> {
   const copy = new Set(set);
   if (!copy.delete(value)) copy.add(value);

@@ -22,10 +22,10 @@ interface Props {
   readonly state: SilenceState;
   /** Number of currently silenced alerts. */
   readonly alertCount: number;
-  /** RFC 3339; undefined: it never matched an alert; null: not loaded yet. */
+  /** When the silence last matched an alert, in RFC 3339. Undefined if it never did, and null while loading. */
   readonly lastMatch: string | undefined | null;
   readonly isOpen: boolean;
-  /** Opens or closes the details. */
+  /** The link that expands or collapses the details. */
   readonly href: string;
   readonly isSelected: boolean;
   readonly onToggle: (id: string) => void;
@@ -79,7 +79,7 @@ export const SilenceRow = memo(function SilenceRow(props: Props) {
   );
 });
 
-/** Asks once more, because receivers may be notified at once. */
+/** Expires a silence after a second click to confirm, because receivers may be notified immediately. */
 function ExpireButton({ silence }: { silence: Silence }) {
   const [step, setStep] = useState<'offered' | 'confirming' | 'sending'>('offered');
   const [error, setError] = useState('');
@@ -133,7 +133,8 @@ function ExpireButton({ silence }: { silence: Silence }) {
 function Expiry({ silence, state }: Pick<Props, 'silence' | 'state'>) {
   const { startsAt, endsAt, updatedAt, changedBy } = silence;
   const isExpiredByHand = changedBy !== undefined && updatedAt === endsAt;
-  const [startMs, endMs] = [Date.parse(startsAt), Date.parse(endsAt)];
+  const startMs = Date.parse(startsAt);
+  const endMs = Date.parse(endsAt);
   const nowMs = useNow(30_000);
   switch (state) {
     case 'active':
@@ -173,11 +174,11 @@ function LastMatch({ at }: { at: Props['lastMatch'] }) {
 
 interface SilenceDetailsProps {
   readonly silence: Silence;
-  /** RFC 3339; undefined: it never matched an alert. */
+  /** When the silence last matched an alert, in RFC 3339. Undefined if it never did, and null while loading. */
   readonly lastMatch: string | undefined | null;
 }
 
-/** Shown when a silence in the list is opened. */
+/** Renders the details of an expanded silence. */
 function SilenceDetails({ silence, lastMatch }: SilenceDetailsProps) {
   const { id, startsAt, endsAt, updatedAt, changedBy } = silence;
   return (

@@ -6,7 +6,7 @@ import { SilenceForm } from './silence-form';
 import { SilenceList } from './silence-list';
 import { useSilence } from './use-silences';
 
-/** `#/silences`, `#/silences/new?filter=…`, `#/silences/<id>`, `#/silences/<id>/edit`, `#/silences/<id>/recreate`. */
+/** Renders the list for `#/silences[/<id>]`, and the form for `#/silences/new` and `#/silences/<id>/edit|recreate`. */
 export default function SilencesPage() {
   const { path, params } = useAddress();
   const [, id, action] = path;

@@ -5,28 +5,28 @@ import { useLive } from '../../live/use-live';
 
 export interface Silences {
   readonly silences: readonly Silence[];
-  /** Whether they include those that expired long ago. */
+  /** Whether `silences` includes those that expired more than an hour ago. */
   readonly hasOld: boolean;
-  /** Whether the others have arrived. */
+  /** Whether the recent silences have arrived from the event stream. */
   readonly isLoaded: boolean;
   readonly isLoading: boolean;
-  /** Number of currently silenced alerts by silence ID; absent: none. */
+  /** The number of currently silenced alerts by silence ID. Silences that match none have no entry. */
   readonly alertCounts: ReadonlyMap<string, number>;
-  /** When a silence last matched an alert, RFC 3339, by silence ID; absent: never. Null: not loaded. */
+  /** When each silence last matched an alert, in RFC 3339 by ID, with no entry if it never did. Null while loading. */
   readonly lastMatches: SilenceMatches | null;
 }
 
-/** Live updates include silences until an hour after they expire. `withOld` loads all others, too. */
+/** Returns the live silences, which include those that expired in the past hour. `withOld` also fetches older ones. */
 export function useSilences({ withOld }: { withOld: boolean }): Silences {
   const { silences: recent, alerts, isLoaded } = useLive();
   const { data, isLoading } = useApi<Silence[]>('v2/silences', { queryKey: ['silences'], enabled: withOld });
   const { data: lastMatches = null } = useApi<SilenceMatches>('tocsin/v1/silence-matches', {
-    // Starts like the key above, so that invalidating that one also refreshes this.
+    // The key shares a prefix with the one above, so that invalidating `['silences']` refreshes both queries.
     queryKey: ['silences', 'matches'],
     staleTime: 0,
     refetchInterval: 30_000,
   });
-  // Older than the live updates, which no longer have some of them.
+  // Ignore the cached list unless old silences were requested, because it can be staler than the event stream.
   const old = withOld ? data : undefined;
   const silences = useMemo(() => {
     const byId = new Map(old?.map((silence) => [silence.id, silence]));
@@ -41,7 +41,7 @@ export function useSilences({ withOld }: { withOld: boolean }): Silences {
   return { silences, hasOld: old !== undefined, isLoaded, isLoading: isLoading || !isLoaded, alertCounts, lastMatches };
 }
 
-/** One silence, also if it expired long ago. `id`: '' for none. */
+/** Returns one silence, fetching it if it expired too long ago to be in the event stream. Pass '' to fetch nothing. */
 export function useSilence(id: string) {
   const { silences, isLoaded } = useLive();
   const recent = silences.get(id);

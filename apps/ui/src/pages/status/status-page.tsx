@@ -13,7 +13,7 @@ const REFRESH_MS = 5_000;
 /** The age at which the oldest job is shown as a problem. A job normally waits for only milliseconds. */
 const STUCK_AFTER_SECONDS = 60;
 
-/** `#/status`: version, storage, alerts queue, cluster members and configuration. */
+/** Renders `#/status`: the version, storage, alerts queue, cluster members, and configuration. */
 export default function StatusPage() {
   const clusterQuery = useApi<Cluster>('tocsin/v1/cluster', { refetchInterval: REFRESH_MS });
   const cluster = clusterQuery.data;
@@ -76,7 +76,7 @@ export default function StatusPage() {
       </PageSection>
       <PageSection
         title="Running configuration"
-        note="With all defaults and without secrets, so its lines are not those of your file"
+        note="Defaults are filled in and secrets are hidden, so line numbers differ from your file"
       >
         <div className={classes.config}>
           <CopyTextButton text={config}>Copy</CopyTextButton>
@@ -105,7 +105,7 @@ function StorageState({ cluster }: { cluster: Cluster }) {
       </strong>
     );
   }
-  return `Redis${replicaLag > 0 ? `, ${replicaLag} changes behind` : ''}${mode === 'shared' ? '' : ` (${mode})`}`;
+  return `Redis${replicaLag > 0 ? `, ${replicaLag} changes behind` : ''}${mode === 'shared' ? '' : ` (${mode === 'alone' ? 'outage mode' : mode})`}`;
 }
 
 function QueueFacts({ queue: { depth, oldestJobAgeSeconds, failedJobs } }: { queue: AlertsQueue }) {

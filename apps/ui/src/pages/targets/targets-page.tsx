@@ -19,7 +19,7 @@ import classes from './targets.module.css';
 const REFRESH_MS = 5_000;
 const ROW_PX = 56;
 
-/** `#/targets`: what the evaluator scrapes, with the result of the last scrape, and pushed groups that are late. */
+/** Renders `#/targets`: the scrape targets with their last result, and the pushed groups that are overdue. */
 export default function TargetsPage() {
   const { params } = useAddress();
   const query = useApi<{ data: Targets } | null>('tocsin/v1/metrics/targets?state=active', {
@@ -110,9 +110,10 @@ function LatePushRow({ push, ...props }: RowProps & { push: LatePush }) {
   );
 }
 
-/** `down since 03:12`. The series `up` knows that also after a restart. */
+/** Returns a status such as `down since 03:12`. The time comes from the `up` series, so it survives a restart. */
 function useStatus(target: ActiveTarget): string {
-  const [nowMs, { zone }] = [useNow(60_000), useSettings()];
+  const nowMs = useNow(60_000);
+  const { zone } = useSettings();
   const { data: upMs } = useQuery({
     queryKey: ['last up', target.labels, target.health],
     queryFn: ({ signal }) => lastSeenMs(`${upSeries(target)} == 1`, currentMs(), signal),
@@ -164,7 +165,7 @@ function TargetDetails({ target }: { target: ActiveTarget }) {
       </p>
       <h3>Labels</h3>
       <LabelList labels={labels} />
-      <h3>Before relabelling</h3>
+      <h3>Before relabeling</h3>
       <LabelList labels={discoveredLabels} />
       <p>
         <a href={formatAddress(['query'], [['expr', upSeries(target)]])}>Show when it was up</a>

@@ -5,7 +5,7 @@ export type HealthFilter = keyof typeof healthFilters;
 
 const rank: Readonly<Record<ActiveTarget['health'], number>> = { down: 0, unknown: 1, up: 2 };
 
-/** Targets that are down first, then by job and address. `text`: to search for in job, address, labels and error. */
+/** Filters targets by health and by `text` in their job, URL, labels, or error. Targets that are down come first. */
 export function filterTargets(targets: readonly ActiveTarget[], filter: HealthFilter, text: string): ActiveTarget[] {
   const wanted = text.trim().toLowerCase();
   return targets
