@@ -1,6 +1,6 @@
 import type { Alert } from '@tocsin/api/live-events';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { acknowledgeAlerts, withdraw, withdrawOwn } from './acknowledgements.client';
+import { acknowledgeAlerts, unacknowledge, undoAcknowledgement } from './acknowledgements.client';
 
 const body = { by: 'jane', replace: false };
 /** `METHOD GROUP ALERTS` of each request. */
@@ -55,17 +55,19 @@ describe('acknowledgeAlerts', () => {
 describe('withdraw', () => {
   it('names the alerts, so that others in their groups stay acknowledged, and succeeds for groups that have resolved', async () => {
     const alerts = [alertIn('1', 'resolved', 'a'), alertIn('2', 'a')];
-    await withdraw({ groups: ['resolved', 'a'], alerts }, 'jane', 'omar');
+    await unacknowledge({ groups: ['resolved', 'a'], alerts }, 'jane', 'omar');
     expect(requests).toEqual(['DELETE resolved?by=jane&of=omar 1', 'DELETE a?by=jane&of=omar 1,2']);
   });
 });
 
-describe('withdrawOwn', () => {
+describe('undoAcknowledgement', () => {
   it('keeps the acknowledgement of somebody who has taken over', async () => {
     const alerts = [alertIn('1', 'a', 'b')];
     const current = new Map([['1', { acknowledgements: { b: { by: 'omar', at: 1 } } }]]);
-    await withdrawOwn({ groups: ['a', 'b'], alerts }, 'jane', current);
+    await undoAcknowledgement({ groups: ['a', 'b'], alerts }, 'jane', current);
     expect(requests).toEqual(['DELETE a?by=&of=jane 1']);
-    await expect(withdrawOwn({ groups: ['b'], alerts }, 'jane', current)).rejects.toThrow('omar has taken over.');
+    await expect(undoAcknowledgement({ groups: ['b'], alerts }, 'jane', current)).rejects.toThrow(
+      'omar has taken over.',
+    );
   });
 });

@@ -1,8 +1,8 @@
 import type { AcknowledgedGroup, NewAcknowledgement, Unacknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert } from '@tocsin/api/live-events';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
-import { inTurn, requestChange, RequestError } from '../api/request.client';
-import { rememberUserName, userName } from '../browser/local-storage.client';
+import { mapConcurrently, requestChange, RequestError } from '../api/request.client';
+import { rememberUserName, getUserName } from '../browser/local-storage.client';
 import type { Snapshot } from '../live/snapshot';
 
 /** The alerts to acknowledge, and the IDs of the alert groups in which to acknowledge them. */
@@ -26,12 +26,12 @@ export async function acknowledgeAlerts(
   body: Omit<NewAcknowledgement, 'alerts'>,
 ): Promise<Acknowledged> {
   rememberUserName(body.by);
-  const answers = await inTurn(byGroup(target), async ({ id, alerts }) => {
-    const request = requestChange<AcknowledgedGroup>(pathOf(id), 'POST', { ...body, alerts });
-    const answer = await unlessGone(request);
-    return answer === null ? [] : [{ id, ...answer }];
+  const results = await mapConcurrently(listAlertsByGroup(target), async ({ id, alerts }) => {
+    const request = requestChange<AcknowledgedGroup>(toAcknowledgementPath(id), 'POST', { ...body, alerts });
+    const result = await ignoreNotFound(request);
+    return result === null ? [] : [{ id, ...result }];
   });
-  const firing = answers.flat();
+  const firing = results.flat();
   if (firing.length === 0) throw new Error('These alerts have resolved.');
   const acknowledged = firing.filter(({ kept }) => kept !== true);
   const by = acknowledged[0]?.by;
@@ -41,11 +41,11 @@ export async function acknowledgeAlerts(
 }
 
 /** Removes the acknowledgements that the person `of` made on these alerts. `by` is the person who removes them. */
-export async function withdraw(target: AcknowledgeTarget, by: string, of: string): Promise<void> {
+export async function unacknowledge(target: AcknowledgeTarget, by: string, of: string): Promise<void> {
   const query = new URLSearchParams({ by, of }).toString();
-  await inTurn(byGroup(target), ({ id, alerts }) => {
+  await mapConcurrently(listAlertsByGroup(target), ({ id, alerts }) => {
     const body: Unacknowledgement = { alerts };
-    return unlessGone(requestChange(`${pathOf(id)}?${query}`, 'DELETE', body));
+    return ignoreNotFound(requestChange(`${toAcknowledgementPath(id)}?${query}`, 'DELETE', body));
   });
 }
 
@@ -53,38 +53,41 @@ export async function withdraw(target: AcknowledgeTarget, by: string, of: string
  * Undoes the acknowledgements that `by` made. `current` holds the latest alerts by fingerprint.
  * Throws if someone else has since taken over all of the alerts.
  */
-export async function withdrawOwn(
+export async function undoAcknowledgement(
   target: AcknowledgeTarget,
   by: string,
   current: ReadonlyMap<string, Pick<Alert, 'acknowledgements'>>,
 ): Promise<void> {
   // The live update with the user's own acknowledgement may not have arrived yet, so assume that it is theirs.
-  const owners = byGroup(target).map(({ id, alerts }) => {
+  const owners = listAlertsByGroup(target).map(({ id, alerts }) => {
     return { id, people: alerts.map((one) => current.get(one)?.acknowledgements?.[id]?.by ?? by) };
   });
   const groups = owners.filter(({ people }) => people.includes(by)).map(({ id }) => id);
   if (groups.length === 0) throw new Error(`${owners[0]?.people[0]} has taken over.`);
-  await withdraw({ groups, alerts: target.alerts }, userName(), by);
+  await unacknowledge({ groups, alerts: target.alerts }, getUserName(), by);
 }
 
 /** Lists the fingerprints of the alerts in each group, omitting groups that contain none of the alerts. */
-function byGroup({ groups, alerts }: AcknowledgeTarget): readonly { id: string; alerts: readonly string[] }[] {
+function listAlertsByGroup({
+  groups,
+  alerts,
+}: AcknowledgeTarget): readonly { id: string; alerts: readonly string[] }[] {
   const fingerprintsIn = (id: string): readonly string[] =>
     alerts.filter((alert) => alert.groups.includes(id)).map(({ fingerprint }) => fingerprint);
   return groups.map((id) => ({ id, alerts: fingerprintsIn(id) })).filter((group) => group.alerts.length > 0);
 }
 
 /** Returns null for a 404, which means that the alerts resolved and the group or its acknowledgement is gone. */
-async function unlessGone<Answer>(answer: Promise<Answer>): Promise<Answer | null> {
+async function ignoreNotFound<Result>(result: Promise<Result>): Promise<Result | null> {
   try {
-    return await answer;
+    return await result;
   } catch (error) {
     if (error instanceof RequestError && error.status === 404) return null;
     throw error;
   }
 }
 
-function pathOf(groupId: string): string {
+function toAcknowledgementPath(groupId: string): string {
   return `tocsin/v1/groups/${encodeURIComponent(groupId)}/acknowledgement`;
 }
 
@@ -92,7 +95,10 @@ function pathOf(groupId: string): string {
  * Describes groups by the alert name and `group_by` labels that all of their alerts share: `DiskFull cluster="eu1"`.
  * Returns '' if they share none.
  */
-export function nameOf(ids: readonly string[], { alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>): string {
+export function describeGroups(
+  ids: readonly string[],
+  { alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>,
+): string {
   const [first, ...others] = alerts.filter((alert) => alert.groups.some((id) => ids.includes(id)));
   const names = new Set(['alertname', ...ids.flatMap((id) => Object.keys(groups.get(id)?.labels ?? {}))]);
   const common = [...names].flatMap((name) => {

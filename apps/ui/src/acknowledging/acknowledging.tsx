@@ -2,15 +2,15 @@ import { Button, TextInput } from '@mantine/core';
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert } from '@tocsin/api/live-events';
 import { useState } from 'react';
-import { errorText, NoResponseError } from '../api/request.client';
-import { userName } from '../browser/local-storage.client';
+import { getErrorMessage, NoResponseError } from '../api/request.client';
+import { getUserName } from '../browser/local-storage.client';
 import { SharedValue } from '../browser/shared-value';
 import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/dialog';
 import classes from '../components/dialog.module.css';
 import { LinkedText } from '../components/links';
-import { Note, showFailure, showNote, UndoNote } from '../components/note';
+import { Toast, showFailure, showToast, UndoToast } from '../components/toast';
 import { plural } from '../components/texts';
-import { acknowledgementOf, isActive, latestOf } from '../live/alert-properties';
+import { getAcknowledgement, isActive, findLatest } from '../live/alert-properties';
 import type { LiveState } from '../live/live.store';
 import { live, useLive } from '../live/use-live';
 import { ClockTime, TimeFromNow } from '../time/times';
@@ -18,9 +18,9 @@ import {
   acknowledgeAlerts,
   type Acknowledged,
   type AcknowledgeTarget,
-  nameOf,
-  withdraw,
-  withdrawOwn,
+  describeGroups,
+  unacknowledge,
+  undoAcknowledgement,
 } from './acknowledgements.client';
 
 /** Taps this close together are ignored: an acknowledged row moves down, so a double tap would hit the next row. */
@@ -48,65 +48,68 @@ function closeDialog(): void {
 
 /** Opens the dialog for the unacknowledged alerts among `shown`, or for all of them if all are acknowledged. */
 export function openAcknowledgeDialog(shown: AcknowledgeTarget): void {
-  openDialog(withoutTaken(shown));
+  openDialog(preferUnacknowledged(shown));
 }
 
 function openDialog(target: AcknowledgeTarget): void {
-  dialog.set({ ...target, replaced: currentOf(target.alerts, live.get())?.by ?? null });
+  dialog.set({ ...target, replaced: findLatestAcknowledgement(target.alerts, live.get())?.by ?? null });
 }
 
 /** Returns the most recent acknowledgement of any of the alerts, or null if there is none. */
-function currentOf(alerts: readonly Alert[], { groups }: Pick<LiveState, 'groups'>): Acknowledgement | null {
-  return latestOf(alerts.map((alert) => acknowledgementOf(alert, groups)));
+function findLatestAcknowledgement(
+  alerts: readonly Alert[],
+  { groups }: Pick<LiveState, 'groups'>,
+): Acknowledgement | null {
+  return findLatest(alerts.map((alert) => getAcknowledgement(alert, groups)));
 }
 
 /** Acknowledges the alerts right away, or opens the dialog if the user's name is unknown or no alert is active. */
 export function acknowledge(shown: AcknowledgeTarget): void {
-  const target = withoutTaken(shown);
+  const target = preferUnacknowledged(shown);
   const { alerts } = target;
   const isDoubleTap = performance.now() - lastTapMs < DOUBLE_TAP_MS;
   if (isDoubleTap || alerts.every(({ fingerprint }) => sending.has(fingerprint))) return;
   const { groups } = live.get();
-  if (userName() === '' || !alerts.some((alert) => isActive(alert, groups))) openDialog(target);
+  if (getUserName() === '' || !alerts.some((alert) => isActive(alert, groups))) openDialog(target);
   else void acknowledgeNow(target);
 }
 
 /** Keeps only the unacknowledged alerts. If there are none, keeps all, so the user can edit the acknowledgement. */
-function withoutTaken({ groups: ids, alerts: shown }: AcknowledgeTarget): AcknowledgeTarget {
+function preferUnacknowledged({ groups: ids, alerts: shown }: AcknowledgeTarget): AcknowledgeTarget {
   const { groups, alertById } = live.get();
   // The shown alerts are out of date while live updates are paused, so look up their current versions.
   const alerts = shown.map((alert) => alertById.get(alert.fingerprint) ?? alert);
-  const left = alerts.filter((alert) => acknowledgementOf(alert, groups) === null);
+  const left = alerts.filter((alert) => getAcknowledgement(alert, groups) === null);
   return { groups: ids, alerts: left.length > 0 ? left : alerts };
 }
 
 async function acknowledgeNow(target: AcknowledgeTarget): Promise<void> {
-  const name = nameOfTarget(target);
+  const name = describeTarget(target);
   const fingerprints = target.alerts.map(({ fingerprint }) => fingerprint);
   const key = `acknowledging ${fingerprints.join(' ')}`;
   lastTapMs = performance.now();
   for (const one of fingerprints) sending.add(one);
-  const close = showNote(key, <Note>Acknowledging {name} …</Note>);
+  const close = showToast(key, <Toast>Acknowledging {name} …</Toast>);
   try {
-    const acknowledged = await acknowledgeAlerts(target, { by: userName(), replace: false });
+    const acknowledged = await acknowledgeAlerts(target, { by: getUserName(), replace: false });
     lastTapMs = performance.now();
     close();
     showAcknowledged(acknowledged);
   } catch (error) {
-    const text = `${name === '' ? 'Not' : `${name} not`} acknowledged: ${errorText(error)}`;
+    const text = `${name === '' ? 'Not' : `${name} not`} acknowledged: ${getErrorMessage(error)}`;
     const closeFailure = showFailure(key, text, () => openDialog(target));
-    if (error instanceof NoResponseError) onceTaken(target, closeFailure);
+    if (error instanceof NoResponseError) runOnceAcknowledged(target, closeFailure);
   } finally {
     for (const one of fingerprints) sending.delete(one);
   }
 }
 
 /** Calls `then` once all of the alerts that are still firing are acknowledged. */
-function onceTaken({ alerts }: AcknowledgeTarget, then: () => void): void {
+function runOnceAcknowledged({ alerts }: AcknowledgeTarget, then: () => void): void {
   const check = (): void => {
     const { groups, alertById } = live.get();
     const firing = alerts.flatMap(({ fingerprint }) => alertById.get(fingerprint) ?? []);
-    if (firing.some((alert) => acknowledgementOf(alert, groups) === null)) return;
+    if (firing.some((alert) => getAcknowledgement(alert, groups) === null)) return;
     unsubscribe();
     then();
   };
@@ -117,38 +120,38 @@ function onceTaken({ alerts }: AcknowledgeTarget, then: () => void): void {
 /** Shows a confirmation with an Undo button, replacing the previous confirmation. */
 function showAcknowledged({ groups, alerts, by }: Acknowledged): void {
   const { length: count } = alerts;
-  const text = `${withName(nameOfTarget({ groups, alerts }))}${count} ${plural(count, 'alert')} acknowledged as ${by}.`;
+  const text = `${toPrefix(describeTarget({ groups, alerts }))}${count} ${plural(count, 'alert')} acknowledged as ${by}.`;
   const change = (): void => {
     close();
     // The live update with the user's own acknowledgement may not have arrived yet.
     dialog.set({ groups, alerts, replaced: by });
   };
-  const close = showNote(
+  const close = showToast(
     'acknowledged',
-    <UndoNote
+    <UndoToast
       key={text}
       text={text}
-      undo={() => withdrawOwn({ groups, alerts }, by, live.get().alertById)}
+      undo={() => undoAcknowledgement({ groups, alerts }, by, live.get().alertById)}
       stillDone="Still acknowledged"
       onClose={() => close()}
     >
       <Button size="compact-sm" variant="subtle" color="gray" onClick={change}>
         Change
       </Button>
-    </UndoNote>,
+    </UndoToast>,
   );
 }
 
-function nameOfTarget({ groups, alerts }: AcknowledgeTarget): string {
-  return nameOf(groups, { alerts, groups: live.get().groups });
+function describeTarget({ groups, alerts }: AcknowledgeTarget): string {
+  return describeGroups(groups, { alerts, groups: live.get().groups });
 }
 
-function withName(name: string): string {
+function toPrefix(name: string): string {
   return name === '' ? '' : `${name}: `;
 }
 
 /** Renders the acknowledge dialog if it is open. */
-export function Acknowledging() {
+export function AcknowledgeDialogHost() {
   const opened = dialog.use();
   return (
     opened && <AcknowledgeDialog key={opened.alerts.map(({ fingerprint }) => fingerprint).join(' ')} opened={opened} />
@@ -167,30 +170,30 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
   // Drop the alerts that have resolved since the dialog opened.
   const alerts = opened.alerts.flatMap(({ fingerprint }) => state.alertById.get(fingerprint) ?? []);
   const target = { groups: opened.groups, alerts };
-  const alertsName = nameOfTarget(target);
-  const current = currentOf(alerts, state);
+  const alertsName = describeTarget(target);
+  const current = findLatestAcknowledgement(alerts, state);
   const { length: count } = alerts;
   const groupCount = target.groups.filter((id) => alerts.some(({ groups }) => groups.includes(id))).length;
-  const [name, setName] = useState(userName);
+  const [name, setName] = useState(getUserName);
   const [note, setNote] = useState(current?.by === name ? (current.note ?? '') : '');
   const { isSending, failure, setFailure, send: sendChange } = useSending();
   // After a request that got no response, this holds the acknowledgement from before the request. If the live
   // acknowledgement then changes, the request succeeded after all, and the dialog hides the error.
-  const [unanswered, setUnanswered] = useState<{ readonly before: Acknowledgement | null } | null>(null);
-  const hasWorked = unanswered !== null && unanswered.before?.at !== current?.at;
+  const [timedOut, setTimedOut] = useState<{ readonly before: Acknowledgement | null } | null>(null);
+  const hasWorked = timedOut !== null && timedOut.before?.at !== current?.at;
 
   const send = (change: () => Promise<void>, failed: string): Promise<void> =>
     sendChange(
       () =>
         change().catch((error: unknown) => {
-          setUnanswered(error instanceof NoResponseError ? { before: current } : null);
+          setTimedOut(error instanceof NoResponseError ? { before: current } : null);
           throw error;
         }),
-      (reason, isNote) => `${isNote && alertsName !== '' ? `${alertsName}: ` : ''}${failed}: ${reason}`,
+      (reason, isToast) => `${isToast && alertsName !== '' ? `${alertsName}: ` : ''}${failed}: ${reason}`,
     );
   const acknowledge = (until?: string): void => {
     const by = name.trim();
-    setUnanswered(null);
+    setTimedOut(null);
     if (by === '') return setFailure(NAME_MISSING);
     const body = {
       by,
@@ -255,7 +258,7 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
               color="gray"
               disabled={isSending}
               onClick={() =>
-                void send(() => withdraw(target, name.trim(), current.by).then(closeDialog), 'Still acknowledged')
+                void send(() => unacknowledge(target, name.trim(), current.by).then(closeDialog), 'Still acknowledged')
               }
             >
               Unacknowledge

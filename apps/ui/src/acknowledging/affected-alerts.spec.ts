@@ -1,7 +1,7 @@
 import type { Labels } from '@tocsin/api/labels';
 import type { Alert, Group } from '@tocsin/api/live-events';
 import { describe, expect, it } from 'vitest';
-import { nameOf } from './acknowledgements.client';
+import { describeGroups } from './acknowledgements.client';
 
 const alert = (labels: Labels, ...groups: string[]): Alert => ({
   fingerprint: JSON.stringify(labels),
@@ -22,13 +22,13 @@ const alerts = [
   alert({ alertname: 'Watchdog' }, 'all'),
 ];
 
-describe('nameOf', () => {
+describe('describeGroups', () => {
   it.each([
     [['disks'], 'DiskFull cluster="eu1"'],
     [['disks', 'archive'], 'cluster="eu1"'],
     [['all'], ''],
     [['gone'], ''],
   ])('groups %s: %s', (ids, name) => {
-    expect(nameOf(ids, { alerts, groups })).toBe(name);
+    expect(describeGroups(ids, { alerts, groups })).toBe(name);
   });
 });

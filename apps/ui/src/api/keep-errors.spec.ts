@@ -9,10 +9,10 @@ describe('keepErrors', () => {
   it('shows an error, and since when, until the next success', async () => {
     const client = new QueryClient();
     keepErrors(client.getQueryCache());
-    const answers = ['refused', 'refused', 'timeout', null, 'refused'];
+    const results = ['refused', 'refused', 'timeout', null, 'refused'];
     const queryFn = async (): Promise<string> => {
       await new Promise((resolve) => setTimeout(resolve, 100));
-      const error = answers.shift();
+      const error = results.shift();
       if (error) throw new Error(error);
       return 'rules';
     };
@@ -26,7 +26,7 @@ describe('keepErrors', () => {
     });
     const stop = observer.subscribe(show);
     await vi.advanceTimersByTimeAsync(1_000);
-    while (answers.length > 0) {
+    while (results.length > 0) {
       void observer.refetch();
       await vi.advanceTimersByTimeAsync(1_000);
     }

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { failureOf, onUnanswered, request, requestChange } from './request.client';
+import { describeErrorResponse, setTimeoutListener, request, requestChange } from './request.client';
 
 beforeEach(() => vi.stubGlobal('document', { baseURI: 'http://notifier/#/alerts' }));
 afterEach(() => {
@@ -8,10 +8,10 @@ afterEach(() => {
 });
 
 describe('requestChange', () => {
-  it('fails if nothing answers, says that it may have worked, and has the connection checked', async () => {
+  it('fails if nothing results, says that it may have worked, and has the connection checked', async () => {
     vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout'] });
     const unanswered = vi.fn();
-    onUnanswered(unanswered);
+    setTimeoutListener(unanswered);
     const sentAtMs = Date.now();
     vi.stubGlobal('fetch', (_: URL, { signal }: { signal: AbortSignal }) => {
       return new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error)));
@@ -24,14 +24,14 @@ describe('requestChange', () => {
 });
 
 describe('request', () => {
-  it('says that the connection broke in the middle of an answer', async () => {
+  it('says that the connection broke in the middle of an result', async () => {
     const broken = new ReadableStream({ pull: (controller) => controller.error(new TypeError('network error')) });
     vi.stubGlobal('fetch', async () => new Response(broken));
     await expect(request('v2/status')).rejects.toThrow('Notifier unreachable.');
   });
 });
 
-describe('failureOf', () => {
+describe('describeErrorResponse', () => {
   const html = '<html><head><title>502 Bad Gateway</title></head></html>';
   it.each([
     ['an API error', 400, '{"code":400,"message":"bad matcher"}', 'bad matcher'],
@@ -39,10 +39,10 @@ describe('failureOf', () => {
     ['the page of a proxy', 502, html, 'The notifier returned HTTP status 502.'],
     ['an expired login', 401, html, 'You are signed out. Reload the page to sign in.'],
   ])('%s', (_, status, text, message) => {
-    expect(failureOf({ status, type: 'basic' }, text)).toBe(message);
+    expect(describeErrorResponse({ status, type: 'basic' }, text)).toBe(message);
   });
 
   it('a redirect to a login', () => {
-    expect(failureOf({ status: 0, type: 'opaqueredirect' }, '')).toContain('signed out');
+    expect(describeErrorResponse({ status: 0, type: 'opaqueredirect' }, '')).toContain('signed out');
   });
 });

@@ -29,10 +29,10 @@ export class NoResponseError extends Error {}
  * Sends a request to the notifier and returns the parsed JSON, or null for an empty body. `path` is relative to `api/`,
  * such as `v2/status`. Throws a `RequestError` or a `NoResponseError` with a message for the user.
  */
-export async function request<Answer>(
+export async function request<Result>(
   path: string,
   { method = 'GET', body, signal }: ApiRequest = {},
-): Promise<Answer> {
+): Promise<Result> {
   let response: Response;
   let text: string;
   try {
@@ -53,36 +53,36 @@ export async function request<Answer>(
     if (signal?.aborted) throw error;
     throw new NoResponseError('The notifier is unreachable.');
   }
-  if (!response.ok) throw new RequestError(failureOf(response, text), response.status);
-  return (text === '' ? null : JSON.parse(text)) as Answer;
+  if (!response.ok) throw new RequestError(describeErrorResponse(response, text), response.status);
+  return (text === '' ? null : JSON.parse(text)) as Result;
 }
 
 /** Fetches a path under `api/` with TanStack Query. The query key defaults to the path. */
-export function useApi<Answer>(path: string, options: Partial<UseQueryOptions<Answer>> = {}) {
-  return useQuery({ queryKey: [path], queryFn: ({ signal }) => request<Answer>(path, { signal }), ...options });
+export function useApi<Result>(path: string, options: Partial<UseQueryOptions<Result>> = {}) {
+  return useQuery({ queryKey: [path], queryFn: ({ signal }) => request<Result>(path, { signal }), ...options });
 }
 
 /** Write requests need their own timeout, because browsers can wait for minutes on a bad connection. */
 const CHANGE_TIMEOUT_MS = 20_000;
 
-let handleUnanswered: (sentAtMs: number) => void = () => undefined;
+let handleRequestTimeout: (sentAtMs: number) => void = () => undefined;
 
 /** Sets the listener that is called, with the time the request was sent, whenever a write request times out. */
-export function onUnanswered(listener: typeof handleUnanswered): void {
-  handleUnanswered = listener;
+export function setTimeoutListener(listener: typeof handleRequestTimeout): void {
+  handleRequestTimeout = listener;
 }
 
 /** Sends a write request like `request`, but throws a `NoResponseError` after 20 seconds without a response. */
-export async function requestChange<Answer>(path: string, method: 'POST' | 'DELETE', body?: unknown): Promise<Answer> {
+export async function requestChange<Result>(path: string, method: 'POST' | 'DELETE', body?: unknown): Promise<Result> {
   const abort = new AbortController();
   const reason = new NoResponseError('No response within 20 s. It may have succeeded, so check before you retry.');
   const sentAtMs = Date.now();
   const timeout = setTimeout(() => {
     abort.abort(reason);
-    handleUnanswered(sentAtMs);
+    handleRequestTimeout(sentAtMs);
   }, CHANGE_TIMEOUT_MS);
   try {
-    return await request<Answer>(path, { method, body, signal: abort.signal });
+    return await request<Result>(path, { method, body, signal: abort.signal });
   } finally {
     clearTimeout(timeout);
   }
@@ -92,35 +92,35 @@ export async function requestChange<Answer>(path: string, method: 'POST' | 'DELE
  * Sends a request for each item, four at a time, and returns the results in order. Without the limit, requests would
  * time out while they wait in the browser's own queue.
  */
-export async function inTurn<Item, Answer>(
+export async function mapConcurrently<Item, Result>(
   items: readonly Item[],
-  send: (item: Item) => Promise<Answer>,
-): Promise<Answer[]> {
-  const answers: Answer[] = [];
+  send: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
   const left = items.entries();
   const work = async (): Promise<void> => {
-    for (const [at, item] of left) answers[at] = await send(item);
+    for (const [at, item] of left) results[at] = await send(item);
   };
   // Wait for all workers even if one fails, so that no request is still in flight when this function throws.
   const ends = await Promise.allSettled([work(), work(), work(), work()]);
   for (const end of ends) if (end.status === 'rejected') throw end.reason;
-  return answers;
+  return results;
 }
 
 /** Returns the message of an error, or any other thrown value as a string. */
-export function errorText(error: unknown): string {
+export function getErrorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
 /** Describes an error response for the user. A proxy may respond with HTML or with a redirect to its login form. */
-export function failureOf({ status, type }: Pick<Response, 'status' | 'type'>, text: string): string {
+export function describeErrorResponse({ status, type }: Pick<Response, 'status' | 'type'>, text: string): string {
   if (status === 401 || type === 'opaqueredirect') return 'You are signed out. Reload the page to sign in.';
-  const message = text.trimStart().startsWith('<') ? '' : messageOf(text);
+  const message = text.trimStart().startsWith('<') ? '' : extractMessage(text);
   return message || `The notifier returned HTTP status ${status}.`;
 }
 
 /** API errors are plain text, a JSON string, `{"code","message"}`, or `{"errorType","error"}` as in Prometheus. */
-function messageOf(text: string): string {
+function extractMessage(text: string): string {
   try {
     const value: unknown = JSON.parse(text);
     if (typeof value === 'string') return value;

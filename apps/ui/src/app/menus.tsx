@@ -1,13 +1,13 @@
 import { ActionIcon, Button, Input, Kbd, Menu, SegmentedControl, useMantineColorScheme } from '@mantine/core';
 import { useMemo, useState } from 'react';
-import { changeSettings, rememberUserName, userName, useSettings } from '../browser/local-storage.client';
+import { changeSettings, rememberUserName, getUserName, useSettings } from '../browser/local-storage.client';
 import { Dialog, UserNameField } from '../components/dialog';
 import { DotsIcon, ThemeIcon } from '../components/icons';
 import { plural } from '../components/texts';
-import { activeAlerts, severityOf } from '../live/alert-properties';
+import { listActiveAlerts, getSeverity } from '../live/alert-properties';
 import { setPaused, useIsPaused, useLive } from '../live/use-live';
 import { pages } from '../pages/pages';
-import { failingRuleCount } from '../pages/rules/rules';
+import { countFailingRules } from '../pages/rules/rules';
 import classes from './shell.module.css';
 
 /** Shows the state of the connection. Selecting the button pauses or resumes live updates. */
@@ -44,9 +44,9 @@ export function ThemeButton() {
 /** Renders the main navigation. `current` is the path of the open screen, such as `alerts`. */
 export function PageMenu({ current, onSettings }: { current: string; onSettings: () => void }) {
   const { alerts, groups, failedNotifications, evaluator } = useLive();
-  const active = activeAlerts({ alerts, groups });
-  const critical = useMemo(() => active.filter(({ labels }) => severityOf(labels) === 'critical').length, [active]);
-  const failingRules = useMemo(() => failingRuleCount(alerts), [alerts]);
+  const active = listActiveAlerts({ alerts, groups });
+  const critical = useMemo(() => active.filter(({ labels }) => getSeverity(labels) === 'critical').length, [active]);
+  const failingRules = useMemo(() => countFailingRules(alerts), [alerts]);
   const { targetsDown = 0 } = evaluator;
   const problems = failedNotifications + failingRules + targetsDown;
   const more = [
@@ -110,7 +110,7 @@ function Count({ count, word, isRed }: { count: number; word: string; isRed?: tr
 export function SettingsDialog({ close, onHelp }: { close: () => void; onHelp: () => void }) {
   const { colorScheme, setColorScheme } = useMantineColorScheme();
   const { zone, density } = useSettings();
-  const [name, setName] = useState(userName);
+  const [name, setName] = useState(getUserName);
   const rename = (typed: string): void => {
     setName(typed);
     rememberUserName(typed.trim());

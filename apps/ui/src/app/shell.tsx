@@ -8,14 +8,14 @@ import {
   useEffect,
   useState,
 } from 'react';
-import { Acknowledging } from '../acknowledging/acknowledging';
+import { AcknowledgeDialogHost } from '../acknowledging/acknowledging';
 import { useSettings } from '../browser/local-storage.client';
 import { navigate, useAddress } from '../browser/use-address';
 import { useKeys } from '../browser/use-keys';
-import { Notes } from '../components/note';
+import { Toasts } from '../components/toast';
 import { useNamedTitle } from '../components/page-layout';
 import { EmptyState, LoadError, Loading } from '../components/states';
-import { activeAlerts } from '../live/alert-properties';
+import { listActiveAlerts } from '../live/alert-properties';
 import { useLive } from '../live/use-live';
 import { type PageEntry, pages } from '../pages/pages';
 import { Banners, ConnectionBanner, UndeliveredBanner } from './banners';
@@ -67,8 +67,8 @@ export function Shell() {
           <Suspense fallback={<Loading />}>{Page ? <Page /> : <PageNotFound />}</Suspense>
         </ErrorBoundary>
       </main>
-      <Acknowledging />
-      <Notes />
+      <AcknowledgeDialogHost />
+      <Toasts />
       {dialog === 'settings' && <SettingsDialog close={() => setDialog(null)} onHelp={() => setDialog('help')} />}
       {dialog === 'help' && <KeyboardHelp close={() => setDialog(null)} />}
     </div>
@@ -118,18 +118,18 @@ function isFailedImport({ message }: Error): boolean {
 /** Shows the number of active alerts on the browser tab's icon. */
 function FaviconBadge() {
   const state = useLive();
-  const count = activeAlerts(state).length;
+  const count = listActiveAlerts(state).length;
   const text = state.connection.phase === 'disconnected' ? '!' : count === 0 ? '' : count > 99 ? '99+' : String(count);
   useEffect(() => {
     const link = document.querySelector<HTMLLinkElement>('link[rel="icon"]');
     if (link === null) return;
     link.dataset['plain'] ??= link.href;
-    link.href = text === '' ? link.dataset['plain'] : `data:image/svg+xml,${encodeURIComponent(icon(text))}`;
+    link.href = text === '' ? link.dataset['plain'] : `data:image/svg+xml,${encodeURIComponent(drawBadgeIcon(text))}`;
   }, [text]);
   return null;
 }
 
-function icon(text: string): string {
+function drawBadgeIcon(text: string): string {
   const size = text.length > 2 ? 15 : 20;
   return (
     '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect width="32" height="32" rx="7" fill="#c5221f"/>' +

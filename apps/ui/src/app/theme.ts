@@ -46,13 +46,13 @@ export const theme = createTheme({
   },
 });
 
-/** Gives Mantine components the colours of `app.css`. */
+/** Gives Mantine components the colors of `app.css`. */
 export const cssVariables: CSSVariablesResolver = () => {
-  const colours = {
+  const colors = {
     '--mantine-color-body': 'var(--surface)',
     '--mantine-color-text': 'var(--ink)',
     '--mantine-color-dimmed': 'var(--ink-2)',
     '--mantine-color-default-border': 'var(--line-2)',
   };
-  return { variables: {}, light: colours, dark: colours };
+  return { variables: {}, light: colors, dark: colors };
 };

@@ -28,7 +28,7 @@ export function formatAddress(path: readonly string[], params: Params = []): str
 }
 
 /** Returns the URL hash that opens the panel of this alert. */
-export function alertAddress(fingerprint: string): string {
+export function formatAlertAddress(fingerprint: string): string {
   return formatAddress(['alerts'], [['alert', fingerprint]]);
 }
 

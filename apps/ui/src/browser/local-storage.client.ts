@@ -43,7 +43,7 @@ export function changeSettings(changes: Partial<Settings>): void {
 const USER_NAME_KEY = 'tocsin.author';
 
 /** Returns the name last used in this browser to create a silence or acknowledge alerts, or '' if there is none. */
-export function userName(): string {
+export function getUserName(): string {
   return readStored<string>(USER_NAME_KEY) ?? '';
 }
 

@@ -17,14 +17,14 @@ export function useAddress(): Address {
 }
 
 /** Navigates to an overlay, such as the alert panel, in a way that lets the browser's Back button close it. */
-export function openOver(path: readonly string[], params: Params): void {
+export function openOverlay(path: readonly string[], params: Params): void {
   const page = current.get();
   history.pushState({ below: formatAddress(page.path, page.params) }, '', formatAddress(path, params));
   refreshAddress();
 }
 
-/** Closes an overlay that `openOver` or a link opened. `path` and `params` are those of the screen beneath it. */
-export function closeOver(path: readonly string[], params: Params): void {
+/** Closes an overlay that `openOverlay` or a link opened. `path` and `params` are those of the screen beneath it. */
+export function closeOverlay(path: readonly string[], params: Params): void {
   const { below } = (history.state ?? {}) as { readonly below?: string };
   if (below !== undefined && below === formatAddress(path, params)) history.back();
   else navigate(path, params, { replace: true });

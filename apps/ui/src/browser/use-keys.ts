@@ -8,14 +8,14 @@ const SEQUENCE_MS = 1_200;
 
 /** Handles keys while the component is mounted, except in inputs, dialogs and menus. */
 export function useKeys(keys: KeyBindings): void {
-  const handlerOf = useEffectEvent((key: string) => keys[key]);
+  const getHandler = useEffectEvent((key: string) => keys[key]);
   useEffect(() => {
     let previous = { key: '', atMs: 0 };
     const listen = (event: KeyboardEvent): void => {
       if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event.target)) return;
       // Every component that uses this hook must ignore the second key of a sequence: `g s` is not `s`.
       const isSequence = previous.key === 'g' && event.timeStamp - previous.atMs < SEQUENCE_MS;
-      const handle = handlerOf(isSequence ? `g ${event.key}` : event.key);
+      const handle = getHandler(isSequence ? `g ${event.key}` : event.key);
       previous = { key: isSequence ? '' : event.key, atMs: event.timeStamp };
       if (handle === undefined) return;
       event.preventDefault();

@@ -1,7 +1,7 @@
 import { Modal, TextInput } from '@mantine/core';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
-import { errorText } from '../api/request.client';
-import { showFailure } from './note';
+import { getErrorMessage } from '../api/request.client';
+import { showFailure } from './toast';
 
 interface DialogProps {
   readonly title: string;
@@ -37,14 +37,14 @@ export function useSending() {
   const isShown = useRef(true);
   useEffect(() => () => void (isShown.current = false), []);
 
-  // `textOf` formats the error. `isNote` is true if the user has left the dialog, so the error appears as a toast.
-  const send = async (change: () => Promise<void>, textOf: (reason: string, isNote: boolean) => string) => {
+  // `formatFailure` formats the error. `isToast` is true if the user has left the dialog, so the error appears as a toast.
+  const send = async (change: () => Promise<void>, formatFailure: (reason: string, isToast: boolean) => string) => {
     setSending(true);
     setFailure('');
     try {
       await change();
     } catch (error) {
-      const text = textOf(errorText(error), !isShown.current);
+      const text = formatFailure(getErrorMessage(error), !isShown.current);
       if (!isShown.current) showFailure(text, text);
       setFailure(text);
       setSending(false);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { expressionIn, linkParts, safeUrl } from './links';
+import { extractExpression, splitLinks, toSafeUrl } from './links';
 
-describe('safeUrl', () => {
+describe('toSafeUrl', () => {
   it.each([
     ['https://example.org/a?b=c', 'https://example.org/a?b=c'],
     ['javascript:alert(1)', null],
@@ -11,19 +11,19 @@ describe('safeUrl', () => {
     ['//example.org', null],
     ['https://', null],
     ['/etc/passwd', null],
-  ])('%j: %s', (text, url) => expect(safeUrl(text)).toBe(url));
+  ])('%j: %s', (text, url) => expect(toSafeUrl(text)).toBe(url));
 });
 
-describe('expressionIn', () => {
+describe('extractExpression', () => {
   it.each([
     ['http://prometheus:9090/graph?g0.expr=up+%3D%3D+0&g0.tab=1', 'up == 0'],
     ['http://prometheus:9090/alerts', ''],
     ['javascript:x?g0.expr=up', ''],
     ['', ''],
-  ])('%j: %s', (url, expr) => expect(expressionIn(url)).toBe(expr));
+  ])('%j: %s', (url, expr) => expect(extractExpression(url)).toBe(expr));
 });
 
-describe('linkParts', () => {
+describe('splitLinks', () => {
   it.each([
     ['no link', [['no link', null]]],
     [
@@ -37,5 +37,5 @@ describe('linkParts', () => {
       ],
     ],
     ['<a href="javascript:x">y</a>', [['<a href="javascript:x">y</a>', null]]],
-  ])('splits "%s"', (text, parts) => expect(linkParts(text).map((part) => [part.text, part.href])).toEqual(parts));
+  ])('splits "%s"', (text, parts) => expect(splitLinks(text).map((part) => [part.text, part.href])).toEqual(parts));
 });

@@ -1,18 +1,18 @@
 /** Returns the URL if it is HTTP or HTTPS, and null otherwise. Labels and annotations may hold `javascript:` URLs. */
-export function safeUrl(text: string): string | null {
+export function toSafeUrl(text: string): string | null {
   if (!/^https?:\/\//i.test(text.trim()) || !URL.canParse(text.trim())) return null;
   return new URL(text.trim()).href;
 }
 
 /** Returns whether a URL probably works only inside the cluster: a bare host name, loopback, or a Kubernetes service. */
-export function isInternal(url: string): boolean {
+export function isInternalUrl(url: string): boolean {
   const { hostname } = new URL(url);
   return hostname !== location.hostname && /^[\w-]+$|^127\.|\.svc(?:\.|$)/.test(hostname);
 }
 
 /** Returns the PromQL expression in an alert's `generatorURL`, or ''. Source: Prometheus's `/graph?g0.expr=` links. */
-export function expressionIn(generatorURL: string): string {
-  const url = safeUrl(generatorURL);
+export function extractExpression(generatorURL: string): string {
+  const url = toSafeUrl(generatorURL);
   return url === null ? '' : (new URL(url).searchParams.get('g0.expr') ?? '');
 }
 
@@ -23,11 +23,11 @@ export interface TextPart {
 }
 
 /** Splits a text into URLs and the plain text between them. */
-export function linkParts(text: string): TextPart[] {
+export function splitLinks(text: string): TextPart[] {
   const parts: TextPart[] = [];
   let end = 0;
   for (const { 0: url, index } of text.matchAll(/https?:\/\/[^\s<>"'`]+[^\s<>"'`.,;:!?)\]}]/gi)) {
-    const href = safeUrl(url);
+    const href = toSafeUrl(url);
     if (href === null) continue;
     if (index > end) parts.push({ text: text.slice(end, index), href: null });
     parts.push({ text: url, href });
@@ -39,7 +39,7 @@ export function linkParts(text: string): TextPart[] {
 
 /** Renders a text with its URLs as links. */
 export function LinkedText({ children }: { children: string }) {
-  return linkParts(children).map(({ text, href }, at) =>
+  return splitLinks(children).map(({ text, href }, at) =>
     href === null ? (
       text
     ) : (

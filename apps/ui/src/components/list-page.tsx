@@ -50,21 +50,21 @@ interface StateTabsProps<State extends string> {
   readonly states: Readonly<Record<State, string>>;
   readonly value: State;
   /** Returns the number of entries in a state, or null if it is unknown. */
-  readonly countOf: (state: State) => number | null;
+  readonly getCount: (state: State) => number | null;
   readonly onChange: (state: string) => void;
 }
 
 /** Renders the tabs in a `ListPage` toolbar that filter the list by state. */
-export function StateTabs<State extends string>({ states, value, countOf, onChange }: StateTabsProps<State>) {
+export function StateTabs<State extends string>({ states, value, getCount, onChange }: StateTabsProps<State>) {
   const data = (Object.keys(states) as State[]).map((state) => {
-    return { value: String(state), label: `${states[state]} ${countOf(state) ?? ''}`.trimEnd() };
+    return { value: String(state), label: `${states[state]} ${getCount(state) ?? ''}`.trimEnd() };
   });
   return <SegmentedControl size="xs" aria-label="State" value={String(value)} onChange={onChange} data={data} />;
 }
 
 interface LongListProps<Item> {
   readonly items: readonly Item[];
-  readonly keyOf: (item: Item) => string;
+  readonly getKey: (item: Item) => string;
   /** The estimated row height, used until a row has been rendered and measured. */
   readonly rowPx: number;
   /** The index of an item to scroll to once, or -1 for none. */
@@ -74,13 +74,13 @@ interface LongListProps<Item> {
 }
 
 /** Renders a virtualized list: only the visible rows are in the DOM, so the list can have any length. */
-export function LongList<Item>({ items, keyOf, rowPx, linkedIndex = -1, children }: LongListProps<Item>) {
+export function LongList<Item>({ items, getKey, rowPx, linkedIndex = -1, children }: LongListProps<Item>) {
   const scroller = useRef<HTMLDivElement>(null);
   const virtualizer = useVirtualizer({
     count: items.length,
     getScrollElement: () => scroller.current,
     estimateSize: () => rowPx,
-    getItemKey: (at) => (items[at] === undefined ? at : keyOf(items[at])),
+    getItemKey: (at) => (items[at] === undefined ? at : getKey(items[at])),
     overscan: 8,
     // Round up, or the next row covers the border between the two.
     measureElement: (row) => Math.ceil(row.getBoundingClientRect().height),

@@ -1,7 +1,7 @@
 import type { Alert } from '@tocsin/api/live-events';
 import type { Labels } from '@tocsin/labels/label-set';
 import { describe, expect, it } from 'vitest';
-import { breakName, type RowText, RowTexts, withinGroup, withName } from './row-text';
+import { breakName, type RowText, RowTexts, omitGroupText, withName } from './row-text';
 
 const alertsOf = (all: readonly Labels[]): Alert[] =>
   all.map(({ summary, ...labels }, at) => ({
@@ -70,7 +70,7 @@ describe('the row of an alert', () => {
     ],
   ])('%s', (_, labels, expected) => {
     const alerts = alertsOf([...labels, OTHER]);
-    expect(line(new RowTexts(alerts).ofAlert(alerts[0]!))).toBe(expected);
+    expect(line(new RowTexts(alerts).describeAlert(alerts[0]!))).toBe(expected);
   });
 
   it('leaves out what all alerts share, but has everything if it is the only one', () => {
@@ -79,8 +79,8 @@ describe('the row of an alert', () => {
       { ...STATE, pod: 'b' },
     ]);
     expect(Object.keys(new RowTexts(alerts).shared).slice(0, 2)).toEqual(['cluster', 'namespace']);
-    expect(line(new RowTexts(alerts).ofAlert(alerts[0]!))).toBe('A | a');
-    expect(line(new RowTexts([alerts[0]!]).ofAlert(alerts[0]!))).toBe('A · eu1 · web | a');
+    expect(line(new RowTexts(alerts).describeAlert(alerts[0]!))).toBe('A | a');
+    expect(line(new RowTexts([alerts[0]!]).describeAlert(alerts[0]!))).toBe('A · eu1 · web | a');
   });
 });
 
@@ -91,8 +91,8 @@ describe('the row of a group', () => {
     const texts = new RowTexts([...alerts, ...alertsOf([OTHER])]);
     const section = { alerts, labels: { [groupBy]: alerts[0]!.labels[groupBy]! } };
     const isCritical = ({ labels }: Alert): boolean => labels['severity'] === 'critical';
-    const group = texts.ofGroup(section, isCritical);
-    return [group, withinGroup(texts.ofAlert(alerts[0]!, section.labels), group)].map(line);
+    const group = texts.describeGroup(section, isCritical);
+    return [group, omitGroupText(texts.describeAlert(alerts[0]!, section.labels), group)].map(line);
   }
 
   it('joins the pods of a workload, and its alerts have their full names', () => {
@@ -116,13 +116,15 @@ describe('the row of a group', () => {
   it('names alerts without alertname by their labels', () => {
     const alerts = [{ labels: { host: 'a' } }, { labels: { foo: 'bar' } }];
     const texts = new RowTexts(alerts);
-    expect(alerts.map((alert) => line(withName(texts.ofAlert(alert))))).toEqual(['a', 'foo bar']);
-    expect(texts.ofGroup({ alerts, labels: {} }).affected).toEqual(['a and 1 more']);
+    expect(alerts.map((alert) => line(withName(texts.describeAlert(alert))))).toEqual(['a', 'foo bar']);
+    expect(texts.describeGroup({ alerts, labels: {} }).affected).toEqual(['a and 1 more']);
   });
 
   it('counts the alerts that are not listed', () => {
     const alerts = alertsOf(['a', 'b', 'c'].map((pod) => ({ ...STATE, pod })));
-    expect(new RowTexts(alerts).ofGroup({ alerts, labels: {}, total: 90 }).affected).toEqual(['a, b and 88 more']);
+    expect(new RowTexts(alerts).describeGroup({ alerts, labels: {}, total: 90 }).affected).toEqual([
+      'a, b and 88 more',
+    ]);
   });
 
   it('leaves the summaries to its alerts if they differ', () => {

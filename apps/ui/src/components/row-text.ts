@@ -1,5 +1,5 @@
 import type { Labels } from '@tocsin/labels/label-set';
-import { commonLabels, labelOf } from '../live/alert-properties';
+import { commonLabels, getLabel } from '../live/alert-properties';
 import { compareTexts } from './texts';
 
 interface Alert {
@@ -27,22 +27,22 @@ export interface RowText {
 }
 
 /** The labels that say where an alert is. A row shows the first one that the alert has. */
-const PLACES = ['namespace', 'node', 'host', 'hostname', 'instance'];
+const PLACE_LABELS = ['namespace', 'node', 'host', 'hostname', 'instance'];
 
 /** The labels that name what an alert is about, most specific first. A row shows their values without the name. */
-const OBJECTS = [
+const OBJECT_LABELS = [
   ...['alertname', 'persistentvolumeclaim', 'pod', 'job_name', 'cronjob', 'deployment', 'statefulset', 'daemonset'],
-  ...['horizontalpodautoscaler', 'ingress', 'mountpoint', 'device', ...PLACES, 'cluster', 'service', 'job'],
+  ...['horizontalpodautoscaler', 'ingress', 'mountpoint', 'device', ...PLACE_LABELS, 'cluster', 'service', 'job'],
 ];
 
 /** Labels about scraping and routing. A row shows them only if nothing else tells two alerts apart. */
-const BACKGROUND = new Set([
+const INFRASTRUCTURE_LABELS = new Set([
   ...['job', 'instance', 'container', 'endpoint', 'service', 'uid', 'id', 'image', 'metrics_path', 'alertgroup'],
   ...['prometheus', 'prometheus_replica', 'severity', 'team', 'env', 'environment'],
 ]);
 
 /** How many alerts are compared to find the labels that differ. A larger sample would slow down long lists. */
-const SAMPLE = 200;
+const SAMPLE_SIZE = 200;
 
 /** The suffix that Kubernetes appends to name the pods of a Deployment, DaemonSet, or StatefulSet. */
 const POD_SUFFIX = /-(?:(?=[a-z]{0,9}\d)[a-z\d]{6,10}-[a-z\d]{5}|[b-df-hj-np-tv-z\d]{5}|\d{1,4})$/;
@@ -51,7 +51,7 @@ const POD_SUFFIX = /-(?:(?=[a-z]{0,9}\d)[a-z\d]{6,10}-[a-z\d]{5}|[b-df-hj-np-tv-
 export class RowTexts {
   /** The labels that all alerts have in common. They appear once above the list instead of in each row. */
   readonly shared: Labels;
-  private readonly telling = new Map<string, readonly string[]>();
+  private readonly distinguishing = new Map<string, readonly string[]>();
   private readonly groups = new WeakMap<object, RowText>();
 
   /** `common` holds the labels to omit from the rows. It defaults to those that all alerts share. */
@@ -59,51 +59,53 @@ export class RowTexts {
     private readonly alerts: readonly Alert[],
     common = commonLabels(alerts.map(({ labels }) => labels)),
   ) {
-    const ordered = Object.entries(common).sort(([a], [b]) => Number(BACKGROUND.has(a)) - Number(BACKGROUND.has(b)));
+    const ordered = Object.entries(common).sort(
+      ([a], [b]) => Number(INFRASTRUCTURE_LABELS.has(a)) - Number(INFRASTRUCTURE_LABELS.has(b)),
+    );
     this.shared = Object.fromEntries(ordered.filter(([name]) => name !== 'alertname'));
   }
 
   /** Returns the text for one alert. `groupLabels` are the labels of the group that it is listed in. */
-  ofAlert(alert: Alert, groupLabels: Labels = {}): RowText {
-    const labels = ownLabels(alert);
-    const name = labelOf(labels, 'alertname');
+  describeAlert(alert: Alert, groupLabels: Labels = {}): RowText {
+    const labels = omitExporterLabels(alert);
+    const name = getLabel(labels, 'alertname');
     // Ignore a long list of group labels: with `group_by: ['...']`, it holds all labels and so names no place.
     const placeNames = this.placeNames(labels, Object.keys(groupLabels).length > 4 ? {} : groupLabels);
     const isLeft = (one: string): boolean =>
-      one !== 'alertname' && labelOf(labels, one) !== '' && !placeNames.includes(one) && !this.isShared(one);
+      one !== 'alertname' && getLabel(labels, one) !== '' && !placeNames.includes(one) && !this.isShared(one);
     const left = Object.keys(labels).filter(isLeft).sort(bySpecificity);
     // Skip durations such as `long="1h"`, which are settings of the rule and don't say what is affected.
-    const plain = left.filter((one) => !BACKGROUND.has(one) && !/^\d+[smhd]$/.test(labelOf(labels, one)));
-    const telling = this.tellingAmong(name).filter(isLeft);
+    const plain = left.filter((one) => !INFRASTRUCTURE_LABELS.has(one) && !/^\d+[smhd]$/.test(getLabel(labels, one)));
+    const distinguishing = this.getDistinguishingLabels(name).filter(isLeft);
     // The alert is about its job if the rule aggregated the instances away, or if its only place is a namespace.
     const isOfJob =
       !labels['instance'] || (placeNames.at(-1) === 'namespace' && labels['job'] !== 'kube-state-metrics');
     const subject = plain[0] ?? left.find((one) => one === 'job' && isOfJob);
-    const isNamed = subject === undefined || telling.some((one) => !BACKGROUND.has(one));
-    const affected = isNamed ? telling : [subject, ...telling.filter((one) => one !== subject)];
-    const texts = (names: readonly string[]): string[] => names.map((one) => labelText(one, labelOf(labels, one)));
-    const summary = summaryOf(alert) || texts(plain.filter((one) => !affected.includes(one))).join(' · ');
+    const isNamed = subject === undefined || distinguishing.some((one) => !INFRASTRUCTURE_LABELS.has(one));
+    const affected = isNamed ? distinguishing : [subject, ...distinguishing.filter((one) => one !== subject)];
+    const texts = (names: readonly string[]): string[] => names.map((one) => labelText(one, getLabel(labels, one)));
+    const summary = getSummary(alert) || texts(plain.filter((one) => !affected.includes(one))).join(' · ');
     return { name, places: texts(placeNames), affected: texts(affected), summary };
   }
 
   /** Returns the text for a group. Alerts for which `isUrgent` returns true are named first. */
-  ofGroup<One extends Alert>(group: Group<One>, isUrgent: (alert: One) => boolean = () => true): RowText {
+  describeGroup<One extends Alert>(group: Group<One>, isUrgent: (alert: One) => boolean = () => true): RowText {
     const text = this.groups.get(group) ?? this.describe(group, group.alerts.map(isUrgent));
     this.groups.set(group, text);
     return text;
   }
 
   private describe({ alerts, labels: groupLabels, total = alerts.length }: Group, isUrgent: boolean[]): RowText {
-    const all = alerts.map(ownLabels);
+    const all = alerts.map(omitExporterLabels);
     const common = commonLabels(all);
-    const name = labelOf(common, 'alertname');
-    const places = this.placeNames(common, groupLabels).map((one) => labelText(one, labelOf(common, one)));
+    const name = getLabel(common, 'alertname');
+    const places = this.placeNames(common, groupLabels).map((one) => labelText(one, getLabel(common, one)));
     const hasSeveralNames = name === '' && all.some((labels) => labels['alertname']);
-    const [differing = ''] = hasSeveralNames ? ['alertname'] : tellingLabels(all.slice(0, SAMPLE));
-    const values = all.map((labels) => labelOf(labels, differing).replace(differing === 'pod' ? POD_SUFFIX : '', ''));
+    const [differing = ''] = hasSeveralNames ? ['alertname'] : findDistinguishingLabels(all.slice(0, SAMPLE_SIZE));
+    const values = all.map((labels) => getLabel(labels, differing).replace(differing === 'pod' ? POD_SUFFIX : '', ''));
     const affected = listText(differing, values, new Set(values.filter((_, at) => isUrgent[at])), total);
-    const summary = name === '' ? '' : summaryOf(alerts[0]!);
-    return { name, places, affected, summary, isSummaryShared: alerts.every((alert) => summaryOf(alert) === summary) };
+    const summary = name === '' ? '' : getSummary(alerts[0]!);
+    return { name, places, affected, summary, isSummaryShared: alerts.every((alert) => getSummary(alert) === summary) };
   }
 
   private isShared(name: string): boolean {
@@ -111,55 +113,59 @@ export class RowTexts {
   }
 
   private placeNames(labels: Labels, groupLabels: Labels): string[] {
-    const has = (name: string): boolean => labelOf(labels, name) !== '';
-    const names = new Set(['cluster', ...Object.keys(groupLabels), ...PLACES.filter(has).slice(0, 1)]);
+    const has = (name: string): boolean => getLabel(labels, name) !== '';
+    const names = new Set(['cluster', ...Object.keys(groupLabels), ...PLACE_LABELS.filter(has).slice(0, 1)]);
     return [...names].filter(
       (name) => has(name) && name !== 'alertname' && name !== 'severity' && !this.isShared(name),
     );
   }
 
-  private tellingAmong(name: string): readonly string[] {
-    const cached = this.telling.get(name);
+  private getDistinguishingLabels(name: string): readonly string[] {
+    const cached = this.distinguishing.get(name);
     if (cached !== undefined) return cached;
     const alike = this.alerts.filter(({ labels }) => (labels['alertname'] ?? '') === name);
-    const names = tellingLabels(alike.slice(0, SAMPLE).map(ownLabels));
-    this.telling.set(name, names);
+    const names = findDistinguishingLabels(alike.slice(0, SAMPLE_SIZE).map(omitExporterLabels));
+    this.distinguishing.set(name, names);
     return names;
   }
 }
 
 /** Returns a small set of label names that tells these alerts apart, starting with the one that varies most. */
-function tellingLabels(all: readonly Labels[]): string[] {
-  const countOf = (names: readonly string[]): number =>
-    new Set(all.map((labels) => names.map((name) => labelOf(labels, name)).join('\0'))).size;
+function findDistinguishingLabels(all: readonly Labels[]): string[] {
+  const countDistinct = (names: readonly string[]): number =>
+    new Set(all.map((labels) => names.map((name) => getLabel(labels, name)).join('\0'))).size;
   const names = [...new Set(all.flatMap(Object.keys))].sort(bySpecificity).slice(0, 50);
-  const counts = new Map(names.map((name) => [name, countOf([name])]));
-  names.sort((a, b) => Number(BACKGROUND.has(a)) - Number(BACKGROUND.has(b)) || counts.get(b)! - counts.get(a)!);
-  const telling: string[] = [];
-  let told = 1;
+  const counts = new Map(names.map((name) => [name, countDistinct([name])]));
+  names.sort(
+    (a, b) =>
+      Number(INFRASTRUCTURE_LABELS.has(a)) - Number(INFRASTRUCTURE_LABELS.has(b)) || counts.get(b)! - counts.get(a)!,
+  );
+  const distinguishing: string[] = [];
+  let distinctCount = 1;
   for (const name of names.filter((one) => counts.get(one)! > 1)) {
-    const count = told < all.length ? countOf([...telling, name]) : told;
-    if (count > told) telling.push(name);
-    told = count;
+    const count = distinctCount < all.length ? countDistinct([...distinguishing, name]) : distinctCount;
+    if (count > distinctCount) distinguishing.push(name);
+    distinctCount = count;
   }
-  return telling;
+  return distinguishing;
 }
 
 function bySpecificity(a: string, b: string): number {
-  const rank = (name: string): number => (OBJECTS.includes(name) ? OBJECTS.indexOf(name) : OBJECTS.length);
+  const rank = (name: string): number =>
+    OBJECT_LABELS.includes(name) ? OBJECT_LABELS.indexOf(name) : OBJECT_LABELS.length;
   return rank(a) - rank(b) || compareTexts(a, b);
 }
 
 /** Blanks `pod` (and for a node exporter, `namespace`) if it names the exporter instead of the affected object. */
-function ownLabels({ labels }: Alert): Labels {
-  const job = labelOf(labels, 'job');
-  if (!/exporter|kube-state-metrics/.test(job) || !labelOf(labels, 'pod').includes(job)) return labels;
+function omitExporterLabels({ labels }: Alert): Labels {
+  const job = getLabel(labels, 'job');
+  if (!/exporter|kube-state-metrics/.test(job) || !getLabel(labels, 'pod').includes(job)) return labels;
   return { ...labels, pod: '', ...(job.includes('node') && { namespace: '' }) };
 }
 
 /** Formats a label as `web-api-0` if its value is self-explanatory, and otherwise as `queue orders` or `node 5`. */
 function labelText(name: string, value: string): string {
-  return OBJECTS.includes(name) && /\D/.test(value) ? value : `${name} ${value}`;
+  return OBJECT_LABELS.includes(name) && /\D/.test(value) ? value : `${name} ${value}`;
 }
 
 /** Summarizes values as `['web-api (3), web-cache (2) and 4 more']`. Returns an empty list if there are none. */
@@ -174,10 +180,10 @@ function listText(name: string, values: readonly string[], first: ReadonlySet<st
 }
 
 /** The annotations that describe the problem, starting with the one that is usually shortest. */
-export const DESCRIBING = ['summary', 'message', 'title', 'description'];
+export const DESCRIPTION_ANNOTATIONS = ['summary', 'message', 'title', 'description'];
 
-function summaryOf({ annotations = {} }: Alert): string {
-  return DESCRIBING.map((name) => labelOf(annotations, name)).find(Boolean) ?? '';
+function getSummary({ annotations = {} }: Alert): string {
+  return DESCRIPTION_ANNOTATIONS.map((name) => getLabel(annotations, name)).find(Boolean) ?? '';
 }
 
 /** Gives an alert without `alertname` a name, by promoting its first place or affected object. */
@@ -189,7 +195,7 @@ export function withName(text: RowText): RowText {
 }
 
 /** Returns the text for an alert below its group's header row, without the parts that the header already shows. */
-export function withinGroup({ name, places, affected, summary }: RowText, group: RowText): RowText {
+export function omitGroupText({ name, places, affected, summary }: RowText, group: RowText): RowText {
   const left = places.filter((place) => !group.places.includes(place));
   if (name !== group.name) return { name, places: left, affected, summary };
   const [first = name, ...others] = [...affected.slice(0, 1), ...left, ...affected.slice(1)];

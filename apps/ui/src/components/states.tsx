@@ -117,14 +117,14 @@ export function NotLoaded({ query, title = DEFAULT_TITLE }: NotLoadedProps) {
 /** How late a refresh may be before the data counts as stale. */
 const GRACE_MS = 10_000;
 
-interface StaleNoteProps {
+interface StaleDataWarningProps {
   readonly query: Pick<UseQueryResult, 'error' | 'dataUpdatedAt' | 'isFetching' | 'refetch'>;
   /** The refresh interval of the query. Defaults to 10 seconds. */
   readonly everyMs?: number;
 }
 
 /** Warns when a refresh is overdue. */
-export function StaleNote({ query, everyMs = 10_000 }: StaleNoteProps) {
+export function StaleDataWarning({ query, everyMs = 10_000 }: StaleDataWarningProps) {
   const { error, dataUpdatedAt, isFetching, refetch } = query;
   const updatedMs = dataUpdatedAt + live.get().clockOffsetMs;
   const isFresh = useNow(5_000) - updatedMs < everyMs + GRACE_MS;

@@ -1,7 +1,7 @@
 import type { ExplainedRoute } from '@tocsin/api/explanation';
 import type { Route } from '@tocsin/api/routes';
 import { describe, expect, it } from 'vitest';
-import { countRoutes, routesText, splitByPath, withEvaluation, type EvaluatedRoute } from './evaluated-route';
+import { countRoutes, describeRoutes, splitByPath, withEvaluation, type EvaluatedRoute } from './evaluated-route';
 
 const route = (id: string, routes: Route[] = []): Route => ({
   id,
@@ -73,17 +73,17 @@ describe('splitByPath', () => {
   });
 });
 
-describe('routesText', () => {
+describe('describeRoutes', () => {
   it.each([
     ['1 route does not match', ['not matched']],
     ['2 routes do not match', ['not matched', 'not matched']],
     ['2 routes not evaluated', ['not asked', 'not asked']],
     ['1 route does not match, 1 not evaluated', ['not matched', 'not asked']],
   ] as const)('is "%s"', (text, list) => {
-    expect(routesText(list.map((outcome, index) => evaluated(String(index), outcome)))).toBe(text);
+    expect(describeRoutes(list.map((outcome, index) => evaluated(String(index), outcome)))).toBe(text);
   });
 
   it('counts all routes, also those below, without an alert', () => {
-    expect(routesText(withEvaluation(root, null).routes)).toBe('4 routes');
+    expect(describeRoutes(withEvaluation(root, null).routes)).toBe('4 routes');
   });
 });

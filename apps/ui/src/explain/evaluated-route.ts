@@ -43,7 +43,7 @@ export function isOnPath(route: Pick<EvaluatedRoute, 'outcome'> | undefined): bo
 }
 
 /** Summarizes collapsed routes as `2 routes do not match, 1 not evaluated`, or as `3 routes` if there is no alert. */
-export function routesText(routes: readonly EvaluatedRoute[]): string {
+export function describeRoutes(routes: readonly EvaluatedRoute[]): string {
   const unmatched = routes.filter(({ outcome }) => outcome === 'not matched').length;
   const skipped = routes.filter(({ outcome }) => outcome === 'not asked').length;
   if (unmatched + skipped === 0) {

@@ -5,19 +5,19 @@ import { toIntegrationName } from '@tocsin/api/timeline';
 import type { Labels } from '@tocsin/labels/label-set';
 import { useEffect } from 'react';
 import { request } from '../api/request.client';
-import { alertAddress, formatAddress } from '../browser/address';
+import { formatAlertAddress, formatAddress } from '../browser/address';
 import { useAddress } from '../browser/use-address';
 import { LabelList } from '../components/label-list';
 import { LinkedText } from '../components/links';
 import { plural } from '../components/texts';
-import { addressWith } from '../filter/filter-params';
+import { formatFilterAddress } from '../filter/filter-params';
 import { ClockTime } from '../time/times';
 import classes from './explain-alert.module.css';
 import { RouteTree } from './route-tree';
 
 const REFRESH_MS = 5_000;
 
-interface Question {
+interface ExplanationOptions {
   /** The time at which to evaluate silences and time intervals, in epoch ms. Null means now. */
   readonly atMs?: number | null;
   /** If false, the labels also match alerts that have additional labels. Defaults to true. */
@@ -25,7 +25,7 @@ interface Question {
 }
 
 /** Polls the explanation for an alert with these labels. The query is disabled if `labels` is empty. */
-export function useExplanation(labels: Labels, { atMs = null, isExact = true }: Question = {}) {
+export function useExplanation(labels: Labels, { atMs = null, isExact = true }: ExplanationOptions = {}) {
   return useQuery({
     enabled: Object.keys(labels).length > 0,
     queryKey: ['explain', labels, atMs, isExact],
@@ -46,10 +46,10 @@ export function useCurrentExplanation(alert: Alert | undefined): void {
 }
 
 /** Explains why each receiver was or wasn't notified, followed by the matching routes. */
-export function AnswersAndRoute({ explanation }: { explanation: Explanation }) {
+export function ExplanationWithRoute({ explanation }: { explanation: Explanation }) {
   return (
     <div className={classes.explanation}>
-      <Answers explanation={explanation} />
+      <DeliveryExplanations explanation={explanation} />
       <section className={classes.receiver}>
         <h4>Routing</h4>
         <RouteTree root={explanation.route} isCollapsed />
@@ -59,7 +59,7 @@ export function AnswersAndRoute({ explanation }: { explanation: Explanation }) {
 }
 
 /** Explains whether the alert is firing, and why each integration was or wasn't notified. */
-export function Answers({ explanation }: { explanation: Explanation }) {
+export function DeliveryExplanations({ explanation }: { explanation: Explanation }) {
   const isElsewhere = useAddress().path[0] !== 'explain';
   return (
     <div className={classes.explanation}>
@@ -70,7 +70,7 @@ export function Answers({ explanation }: { explanation: Explanation }) {
         <Receiver key={group.id} explanation={explanation} group={group} />
       ))}
       <Silences silences={explanation.silencedBy} />
-      {isElsewhere && <a href={addressWith('explain', explanation.labels)}>Try other labels in Explain</a>}
+      {isElsewhere && <a href={formatFilterAddress('explain', explanation.labels)}>Try other labels in Explain</a>}
     </div>
   );
 }
@@ -91,7 +91,7 @@ function Receiver({ explanation, group }: { explanation: Explanation; group: Exp
       <ul className={classes.answers}>
         {answers.map(({ integration, state, ...statement }) => (
           <li key={integration} data-state={state}>
-            <span className="dimmed">{integration && nameIn(receiver, integration)}</span>
+            <span className="dimmed">{integration && formatIntegrationName(receiver, integration)}</span>
             <span>
               <Sentence {...statement} />
             </span>
@@ -103,7 +103,7 @@ function Receiver({ explanation, group }: { explanation: Explanation; group: Exp
 }
 
 /** Returns `webhook` for the receiver's own integration, or `alice webhook` for a person that it escalates to. */
-function nameIn(groupReceiver: string, integration: string): string {
+function formatIntegrationName(groupReceiver: string, integration: string): string {
   const { receiver, name } = toIntegrationName(integration);
   return receiver === groupReceiver ? name : `${receiver} ${name}`;
 }
@@ -134,7 +134,7 @@ function Sentence({ parts, errors = [] }: ExplanationSentence) {
   const sentence = parts.map((part, index) => {
     if (typeof part === 'string') return <LinkedText key={index}>{part}</LinkedText>;
     if ('time' in part) return <ClockTime key={index} ms={Date.parse(part.time)} seconds />;
-    const address = 'silence' in part ? formatAddress(['silences', part.silence]) : alertAddress(part.alert);
+    const address = 'silence' in part ? formatAddress(['silences', part.silence]) : formatAlertAddress(part.alert);
     return (
       <a key={index} href={address}>
         {part.text}

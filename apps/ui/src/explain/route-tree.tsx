@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 import classes from './route-tree.module.css';
-import { isOnPath, routesText, splitByPath, type EvaluatedRoute } from './evaluated-route';
+import { isOnPath, describeRoutes, splitByPath, type EvaluatedRoute } from './evaluated-route';
 
 interface Props {
   readonly root: EvaluatedRoute;
@@ -38,7 +38,7 @@ function Branch({ route, isRoot = false, ...props }: BranchProps) {
         ))}
       </span>
       <span className={classes.receiver}>→ {route.receiver}</span>
-      {isClosed && <span className={classes.more}>{routesText(routes)}</span>}
+      {isClosed && <span className={classes.more}>{describeRoutes(routes)}</span>}
       {outcome === 'not asked' && <span>not evaluated: an earlier route matched without continue</span>}
       {props.details?.(route.id)}
     </>
@@ -76,7 +76,7 @@ function Branches({ routes, ...props }: Omit<Props, 'root'> & Pick<EvaluatedRout
         ) : (
           <li key={run[0]?.id}>
             <details>
-              <summary className={classes.more}>{routesText(run)}</summary>
+              <summary className={classes.more}>{describeRoutes(run)}</summary>
               <ul className={classes.others}>{branches(run)}</ul>
             </details>
           </li>

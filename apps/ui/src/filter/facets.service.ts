@@ -1,8 +1,8 @@
 import type { Alert } from '@tocsin/api/live-events';
 import { useEffect, useState } from 'react';
 import type { LiveState } from '../live/live.store';
-import { type Facet, facetsOf, indexLabels, selectedValues, withoutValues } from './facets';
-import { alertFilter, type Term } from './term';
+import { type Facet, selectFacets, indexLabels, listSelectedValues, withoutValues } from './facets';
+import { createAlertFilter, type FilterTerm } from './term';
 
 const MAX_FACETS = 9;
 /** The batch size for counting labels. One batch blocks the main thread for about 10 ms. */
@@ -11,7 +11,7 @@ const ALERTS_PER_STEP = 2_000;
 interface Listed extends Pick<LiveState, 'alerts' | 'groups'> {
   /** All alerts, before filtering. `alerts` holds those that match `terms`. */
   readonly all: readonly Alert[];
-  readonly terms: readonly Term[];
+  readonly terms: readonly FilterTerm[];
   readonly nowMs: number;
 }
 
@@ -31,7 +31,7 @@ export function useFacets(listed: Listed): readonly Facet[] {
 
 /** Counts label values. A label that the filter selects is counted without that filter, so its other values stay listed. */
 async function countFacets({ alerts, all, terms, groups, nowMs }: Listed, signal: AbortSignal): Promise<Facet[]> {
-  const indexOf = async (some: readonly Alert[]) => {
+  const countInBatches = async (some: readonly Alert[]) => {
     const counts = new Map<string, Map<string, number>>();
     for (let at = 0; at < some.length && !signal.aborted; at += ALERTS_PER_STEP) {
       await new Promise((resolve) => setTimeout(resolve));
@@ -39,12 +39,14 @@ async function countFacets({ alerts, all, terms, groups, nowMs }: Listed, signal
     }
     return counts;
   };
-  const index = await indexOf(alerts);
+  const index = await countInBatches(alerts);
   const names = new Set(terms.flatMap((term) => (term.kind === 'matcher' ? [term.matcher.name] : [])));
   for (const name of names) {
-    if (signal.aborted || selectedValues(terms, name).length === 0) continue;
-    const values = (await indexOf(all.filter(alertFilter(withoutValues(terms, name), groups, nowMs)))).get(name);
+    if (signal.aborted || listSelectedValues(terms, name).length === 0) continue;
+    const values = (await countInBatches(all.filter(createAlertFilter(withoutValues(terms, name), groups, nowMs)))).get(
+      name,
+    );
     if (values !== undefined) index.set(name, values);
   }
-  return facetsOf(index, alerts.length, MAX_FACETS, names);
+  return selectFacets(index, alerts.length, MAX_FACETS, names);
 }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { selectedValues, withValueToggled } from './facets';
-import { parseTerms, type Term, termText } from './term';
+import { listSelectedValues, withValueToggled } from './facets';
+import { parseTerms, type FilterTerm, formatTerm } from './term';
 
-function termsOf(...texts: readonly string[]): readonly Term[] {
+function termsOf(...texts: readonly string[]): readonly FilterTerm[] {
   return texts.flatMap((text) => {
     const parsed = parseTerms(text);
     if (!parsed.ok) throw new Error(parsed.error);
@@ -21,19 +21,19 @@ describe('withValueToggled', () => {
     [['a=~"|x"'], 'x', ['a=""']],
     [['b="x"', 'a!="z"', 'a=~"x.*"'], 'y', ['b="x"', 'a!="z"', 'a=~"x.*"', 'a="y"']],
   ])('%j, and %j: %j', (before, value, after) => {
-    expect(withValueToggled(termsOf(...before), 'a', value, 'only').map(termText)).toEqual(after);
+    expect(withValueToggled(termsOf(...before), 'a', value, 'only').map(formatTerm)).toEqual(after);
   });
 
   it('leaves out several values', () => {
-    expect(withValueToggled(termsOf('a!="x"', 'a="z"'), 'a', 'y', 'without').map(termText)).toEqual([
+    expect(withValueToggled(termsOf('a!="x"', 'a="z"'), 'a', 'y', 'without').map(formatTerm)).toEqual([
       'a="z"',
       'a!~"x|y"',
     ]);
   });
 });
 
-describe('selectedValues', () => {
+describe('listSelectedValues', () => {
   it('has fields of alerts, too', () => {
-    expect(selectedValues(termsOf('@state=~"silenced|muted"'), '@state')).toEqual(['silenced', 'muted']);
+    expect(listSelectedValues(termsOf('@state=~"silenced|muted"'), '@state')).toEqual(['silenced', 'muted']);
   });
 });

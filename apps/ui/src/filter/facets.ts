@@ -2,8 +2,8 @@ import type { Alert, Group } from '@tocsin/api/live-events';
 import { quoteMeta } from '@tocsin/go/text/quote';
 import { createMatcher } from '@tocsin/labels/matchers/matcher';
 import { compareTexts } from '../components/texts';
-import { isActive, urgencyOf } from '../live/alert-properties';
-import { alertFields, type Term } from './term';
+import { isActive, rankByUrgency } from '../live/alert-properties';
+import { alertFields, type FilterTerm } from './term';
 
 /** The number of active alerts by label name and then value. It is 0 if only inactive alerts have the value. */
 export type LabelIndex = ReadonlyMap<string, ReadonlyMap<string, number>>;
@@ -62,7 +62,7 @@ const preferred = [
  * Selects up to `limit` labels that are useful as filters. It skips labels with a single value or with a different
  * value on nearly every alert, unless they are named in `filtered`.
  */
-export function facetsOf(
+export function selectFacets(
   index: LabelIndex,
   alertCount: number,
   limit: number,
@@ -81,7 +81,7 @@ export function facetsOf(
       // Skip the slow alphabetical tiebreak for labels with many values, since the sidebar lists only the first few.
       const byText = values.size > 500 ? () => 0 : compareTexts;
       const sorted = [...values].sort(
-        (a, b) => urgencyOf(name, a[0]) - urgencyOf(name, b[0]) || b[1] - a[1] || byText(a[0], b[0]),
+        (a, b) => rankByUrgency(name, a[0]) - rankByUrgency(name, b[0]) || b[1] - a[1] || byText(a[0], b[0]),
       );
       return { name, values: sorted };
     });
@@ -93,52 +93,69 @@ type Choice = 'only' | 'without';
 const operators = { only: ['=', '=~'], without: ['!=', '!~'] } as const;
 
 /** Returns the literal values that the filter selects for a label, from matchers such as `a="x"` or `a=~"x|y"`. */
-export function selectedValues(terms: readonly Term[], name: string, choice: Choice = 'only'): readonly string[] {
-  return terms.flatMap((term) => valuesIn(term, name, choice) ?? []);
+export function listSelectedValues(
+  terms: readonly FilterTerm[],
+  name: string,
+  choice: Choice = 'only',
+): readonly string[] {
+  return terms.flatMap((term) => getLiteralValues(term, name, choice) ?? []);
 }
 
 /** Adds a value to the filter's selection for a label, or removes it if it is already selected. */
-export function withValueToggled(terms: readonly Term[], name: string, value: string, choice: Choice): readonly Term[] {
-  const before = selectedValues(terms, name, choice);
+export function withValueToggled(
+  terms: readonly FilterTerm[],
+  name: string,
+  value: string,
+  choice: Choice,
+): readonly FilterTerm[] {
+  const before = listSelectedValues(terms, name, choice);
   const values = before.includes(value) ? before.filter((other) => other !== value) : [...before, value];
-  return [...withoutValues(terms, name, choice), ...termOf(name, values, choice)];
+  return [...withoutValues(terms, name, choice), ...createValueTerms(name, values, choice)];
 }
 
 /** Returns the filter without the terms that select literal values of this label. */
-export function withoutValues(terms: readonly Term[], name: string, choice: Choice = 'only'): readonly Term[] {
-  return terms.filter((term) => valuesIn(term, name, choice) === null);
+export function withoutValues(
+  terms: readonly FilterTerm[],
+  name: string,
+  choice: Choice = 'only',
+): readonly FilterTerm[] {
+  return terms.filter((term) => getLiteralValues(term, name, choice) === null);
 }
 
 /** Returns the literal values of the label that a term selects, or null if it is another kind of term. */
-function valuesIn(term: Term, name: string, choice: Choice): readonly string[] | null {
+function getLiteralValues(term: FilterTerm, name: string, choice: Choice): readonly string[] | null {
   if (term.kind !== 'matcher' || term.matcher.name !== name) return null;
   const [equal, regex] = operators[choice];
   const { op, value } = term.matcher;
   if (op === equal) return [value];
   if (op !== regex) return null;
-  // `termOf` puts the empty value first, as in `|a|b`.
+  // `createValueTerms` puts the empty value first, as in `|a|b`.
   return value.startsWith('|') ? ['', ...(parseAlternatives(value.slice(1)) ?? [])] : parseAlternatives(value);
 }
 
-function termOf(name: string, values: readonly string[], choice: Choice): Term[] {
+function createValueTerms(name: string, values: readonly string[], choice: Choice): FilterTerm[] {
   const [first] = values;
   if (first === undefined) return [];
   const [equal, regex] = operators[choice];
   const created =
     values.length === 1
       ? createMatcher(name, equal, first)
-      : createMatcher(name, regex, alternativesRegex(values.toSorted((a, b) => Number(a !== '') - Number(b !== ''))));
+      : createMatcher(
+          name,
+          regex,
+          buildAlternativesRegex(values.toSorted((a, b) => Number(a !== '') - Number(b !== ''))),
+        );
   return created.ok ? [{ kind: 'matcher', matcher: created.matcher }] : [];
 }
 
-/** Parses `a|b\\.c` into `['a', 'b.c']`. Returns null for any regex that `alternativesRegex` wouldn't produce. */
+/** Parses `a|b\\.c` into `['a', 'b.c']`. Returns null for any regex that `buildAlternativesRegex` wouldn't produce. */
 export function parseAlternatives(regex: string): readonly string[] | null {
   const parts = regex.match(/(?:\\[^]|[^\\|])+/g) ?? [];
   const values = parts.map((part) => part.replace(/\\([^])/g, '$1'));
-  return alternativesRegex(values) === regex ? values : null;
+  return buildAlternativesRegex(values) === regex ? values : null;
 }
 
 /** Builds a regex that matches exactly these values. */
-export function alternativesRegex(values: readonly string[]): string {
+export function buildAlternativesRegex(values: readonly string[]): string {
   return values.map(quoteMeta).join('|');
 }

@@ -2,20 +2,20 @@ import { Combobox, Pill, PillsInput, useCombobox } from '@mantine/core';
 import { type KeyboardEvent, type RefObject, useMemo, useState } from 'react';
 import { readStored, writeStored } from '../browser/local-storage.client';
 import type { LiveState } from '../live/live.store';
-import { useShown } from '../live/use-live';
+import { useShownState } from '../live/use-live';
 import { useNow } from '../time/times';
 import { indexLabels, type LabelIndex } from './facets';
 import classes from './filter-bar.module.css';
 import { isRegexEngineLoading, loadRegexEngine } from './regex-engine.client';
 import { suggest, type Suggestion } from './suggest';
-import { parseTerms, type Term, termText } from './term';
+import { parseTerms, type FilterTerm, formatTerm } from './term';
 
 const HISTORY_KEY = 'tocsin.filters';
 const MAX_HISTORY = 30;
 
 interface Props {
-  readonly terms: readonly Term[];
-  readonly onChange: (terms: readonly Term[]) => void;
+  readonly terms: readonly FilterTerm[];
+  readonly onChange: (terms: readonly FilterTerm[]) => void;
   readonly inputRef?: RefObject<HTMLInputElement | null>;
   readonly label: string;
   readonly placeholder?: string;
@@ -50,8 +50,8 @@ export function FilterBar({
       if (isRegexEngineLoading()) void loadRegexEngine().then((isLoaded) => isLoaded && add(text));
       return setError(parsed.error);
     }
-    const present = new Set(terms.map(termText));
-    onChange([...terms, ...parsed.terms.filter((term) => !present.has(termText(term)))]);
+    const present = new Set(terms.map(formatTerm));
+    onChange([...terms, ...parsed.terms.filter((term) => !present.has(formatTerm(term)))]);
     if (text.trim() !== '') addToHistory(text.trim());
     changeText('');
     combobox.closeDropdown();
@@ -65,7 +65,7 @@ export function FilterBar({
       event.preventDefault();
       const last = terms.at(-1);
       onChange(terms.slice(0, -1));
-      if (last !== undefined) setTyped(termText(last));
+      if (last !== undefined) setTyped(formatTerm(last));
     } else if (event.key === 'Escape' && !combobox.dropdownOpened) {
       if (event.currentTarget instanceof HTMLElement) event.currentTarget.blur();
     }
@@ -89,13 +89,13 @@ export function FilterBar({
           <Pill.Group>
             {terms.map((term, at) => (
               <Pill
-                key={termText(term)}
+                key={formatTerm(term)}
                 withRemoveButton
                 className={classes.pill ?? ''}
-                removeButtonProps={{ 'aria-label': `Remove ${termText(term)}`, tabIndex: 0, 'aria-hidden': false }}
+                removeButtonProps={{ 'aria-label': `Remove ${formatTerm(term)}`, tabIndex: 0, 'aria-hidden': false }}
                 onRemove={() => onChange(terms.filter((_, other) => other !== at))}
               >
-                {termText(term)}
+                {formatTerm(term)}
               </Pill>
             ))}
             <Combobox.EventsTarget>
@@ -142,7 +142,7 @@ function ErrorList({ errors }: { errors: readonly string[] }) {
 }
 
 function useSuggestions(typed: string, isOpen: boolean): Suggestion[] {
-  const index = useLabelIndex(useShown(), isOpen);
+  const index = useLabelIndex(useShownState(), isOpen);
   return useMemo(
     () => (isOpen ? suggest(typed, index, readStored<string[]>(HISTORY_KEY) ?? []) : []),
     [isOpen, typed, index],

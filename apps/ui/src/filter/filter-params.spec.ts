@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseAddress } from '../browser/address';
 import { parseFilterParams, withTerms } from './filter-params';
-import { parseTerms, termText } from './term';
+import { parseTerms, formatTerm } from './term';
 
 describe('parseFilterParams', () => {
   it.each([
@@ -15,8 +15,8 @@ describe('parseFilterParams', () => {
   ])('parses links in %s, and what withTerms makes of them', (_, address, terms) => {
     const { params } = parseAddress(address);
     const parsed = parseFilterParams(params);
-    expect(parsed.terms.map(termText)).toEqual(terms);
-    expect(parseFilterParams(withTerms(params, parsed.terms)).terms.map(termText)).toEqual(terms);
+    expect(parsed.terms.map(formatTerm)).toEqual(terms);
+    expect(parseFilterParams(withTerms(params, parsed.terms)).terms.map(formatTerm)).toEqual(terms);
   });
 
   it('returns an error for each value that cannot be parsed', () => {

@@ -1,17 +1,17 @@
 import { createMatcher, formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { formatAddress, param, type Params, withParams } from '../browser/address';
-import { equalTerm, parseTerms, type Term, termText } from './term';
+import { createEqualityTerm, parseTerms, type FilterTerm, formatTerm } from './term';
 
 /** The alert filter that a URL specifies. */
 export interface AddressFilter {
-  readonly terms: readonly Term[];
+  readonly terms: readonly FilterTerm[];
   /** One message for each parameter that could not be parsed. */
   readonly errors: readonly string[];
 }
 
 /** Parses `filter`, and the `receiver`, `silenced`, `inhibited`, and `active` parameters of Alertmanager's links. */
 export function parseFilterParams(params: Params): AddressFilter {
-  const terms: Term[] = [];
+  const terms: FilterTerm[] = [];
   const errors: string[] = [];
   for (const [name, value] of params) {
     if (name !== 'filter') continue;
@@ -27,28 +27,31 @@ export function parseFilterParams(params: Params): AddressFilter {
     else errors.push(`receiver: ${created.error}`);
   }
   for (const state of ['silenced', 'inhibited']) {
-    if (param(params, state) === 'false') terms.push(equalTerm('@state', state, '!='));
+    if (param(params, state) === 'false') terms.push(createEqualityTerm('@state', state, '!='));
   }
   // Alertmanager counts acknowledged alerts as active, so `active=false` leaves only the suppressed ones.
-  if (param(params, 'active') === 'false') terms.push(equalTerm('@state', 'suppressed'));
+  if (param(params, 'active') === 'false') terms.push(createEqualityTerm('@state', 'suppressed'));
   return { terms, errors };
 }
 
 /** Replaces the filter and keeps all other parameters. */
-export function withTerms(params: Params, terms: readonly Term[]): Params {
+export function withTerms(params: Params, terms: readonly FilterTerm[]): Params {
   const others = withParams(params, { filter: '', receiver: '', silenced: '', inhibited: '', active: '' });
   return [...filterValues(terms).map((value) => ['filter', value] as const), ...others];
 }
 
 /** Returns the URL hash of a screen, filtered by these labels or `@` fields. */
-export function addressWith(page: 'alerts' | 'explain' | 'history', values: Readonly<Record<string, string>>): string {
-  const terms = Object.entries(values).map(([name, value]) => equalTerm(name, value));
+export function formatFilterAddress(
+  page: 'alerts' | 'explain' | 'history',
+  values: Readonly<Record<string, string>>,
+): string {
+  const terms = Object.entries(values).map(([name, value]) => createEqualityTerm(name, value));
   return formatAddress([page], withTerms([], terms));
 }
 
 /** Returns the values for `filter`. All matchers share one value, `{a="b",c="d"}`, as in Alertmanager's links. */
-function filterValues(terms: readonly Term[]): readonly string[] {
+function filterValues(terms: readonly FilterTerm[]): readonly string[] {
   const matchers = terms.flatMap((term) => (term.kind === 'matcher' ? [term.matcher] : []));
-  const others = terms.flatMap((term) => (term.kind === 'matcher' ? [] : [termText(term)]));
+  const others = terms.flatMap((term) => (term.kind === 'matcher' ? [] : [formatTerm(term)]));
   return matchers.length === 0 ? others : [formatMatchers(matchers), ...others];
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { facetsOf, indexLabels } from './facets';
+import { selectFacets, indexLabels } from './facets';
 import { suggest } from './suggest';
 
 const alerts = ['critical', 'critical', 'warning'].map((severity, at) => ({
@@ -34,9 +34,9 @@ describe('suggest', () => {
   });
 });
 
-describe('facetsOf', () => {
+describe('selectFacets', () => {
   it('leaves out labels that are different for each alert', () => {
-    expect(facetsOf(index, alerts.length, 9).map(({ name, values }) => [name, values])).toEqual([
+    expect(selectFacets(index, alerts.length, 9).map(({ name, values }) => [name, values])).toEqual([
       ['@state', [['active', 3]]],
       [
         'severity',

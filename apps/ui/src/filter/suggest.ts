@@ -17,7 +17,7 @@ const MAX_SUGGESTIONS = 12;
 export function suggest(typed: string, index: LabelIndex, history: readonly string[]): Suggestion[] {
   const text = typed.trimStart();
   const matcher = /^("?)([^"=!<>~{},]+)\1\s*(=~|!~|!=|=)\s*"?(.*?)"?$/s.exec(text);
-  if (matcher !== null) return valuesOf(matcher[2] ?? '', matcher[3] ?? '=', matcher[4] ?? '', index);
+  if (matcher !== null) return suggestValues(matcher[2] ?? '', matcher[3] ?? '=', matcher[4] ?? '', index);
   const wanted = text.toLowerCase();
   const earlier = history
     .filter((filter) => filter.toLowerCase().includes(wanted))
@@ -27,11 +27,11 @@ export function suggest(typed: string, index: LabelIndex, history: readonly stri
     .filter((name) => name.toLowerCase().includes(wanted))
     .sort((a, b) => Number(b.toLowerCase().startsWith(wanted)) - Number(a.toLowerCase().startsWith(wanted)))
     .map((name) => ({ text: `${name}=`, isComplete: false, count: null }));
-  const values = text.length < 2 ? [] : valuesOfAnyLabel(wanted, index);
+  const values = text.length < 2 ? [] : suggestValuesOfAnyLabel(wanted, index);
   return [...earlier, ...values.slice(0, 5), ...names].slice(0, MAX_SUGGESTIONS);
 }
 
-function valuesOf(name: string, op: string, typedValue: string, index: LabelIndex): Suggestion[] {
+function suggestValues(name: string, op: string, typedValue: string, index: LabelIndex): Suggestion[] {
   const wanted = typedValue.toLowerCase();
   const values = [...(index.get(name) ?? [])].filter(([value]) => value.toLowerCase().includes(wanted));
   values.sort((a, b) => b[1] - a[1]);
@@ -43,7 +43,7 @@ function valuesOf(name: string, op: string, typedValue: string, index: LabelInde
 }
 
 /** Typing `postgres` suggests `job="postgres"`, `db="postgres"` and so on. */
-function valuesOfAnyLabel(wanted: string, index: LabelIndex): Suggestion[] {
+function suggestValuesOfAnyLabel(wanted: string, index: LabelIndex): Suggestion[] {
   const top: { name: string; value: string; count: number }[] = [];
   for (const [name, values] of index) {
     for (const [value, count] of values) {

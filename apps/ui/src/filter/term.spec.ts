@@ -1,6 +1,6 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
 import { describe, expect, it } from 'vitest';
-import { alertFilter, isSearch, parseTerms, questionLabels, termText } from './term';
+import { createAlertFilter, isSearch, parseTerms, toExplainLabels, formatTerm } from './term';
 
 const nowMs = 10_000_000;
 const groups = new Map<string, Group>([
@@ -21,7 +21,7 @@ const alert = (changes: Partial<Alert> = {}): Alert => ({
   ...changes,
 });
 
-describe('alertFilter', () => {
+describe('createAlertFilter', () => {
   it.each<[string, boolean, Partial<Alert>]>([
     ['alertname="DiskFull"', true, {}],
     ['{alertname=~"Disk.*", severity!="info"}', true, {}],
@@ -65,7 +65,7 @@ describe('alertFilter', () => {
   ])('%s: %s', (text, passes, changes) => {
     const parsed = parseTerms(text);
     if (!parsed.ok) throw new Error(parsed.error);
-    expect(alertFilter(parsed.terms, groups, nowMs)(alert(changes))).toBe(passes);
+    expect(createAlertFilter(parsed.terms, groups, nowMs)(alert(changes))).toBe(passes);
   });
 });
 
@@ -83,7 +83,7 @@ describe('parseTerms', () => {
     ['', []],
   ])('parses "%s"', (text, terms) => {
     const parsed = parseTerms(text);
-    expect(parsed.ok && parsed.terms.map(termText)).toEqual(terms);
+    expect(parsed.ok && parsed.terms.map(formatTerm)).toEqual(terms);
   });
 
   it.each([
@@ -112,7 +112,7 @@ const termsOf = (texts: readonly string[]) =>
     return parsed.ok ? parsed.terms : [];
   });
 
-describe('questionLabels', () => {
+describe('toExplainLabels', () => {
   it.each([
     [['{alertname="Gone",node="a"}'], { alertname: 'Gone', node: 'a' }, false],
     [['Gone'], { alertname: 'Gone' }, true],
@@ -120,7 +120,7 @@ describe('questionLabels', () => {
     [['disk', 'alertname=Full'], { alertname: 'Full' }, true],
     [['node=~"a|b"', '@state=active', '@age>1h'], {}, true],
   ])('reads %j as %j', (texts, labels, search) => {
-    expect(questionLabels(termsOf(texts))).toEqual(labels);
+    expect(toExplainLabels(termsOf(texts))).toEqual(labels);
     expect(isSearch(termsOf(texts))).toBe(search);
   });
 });

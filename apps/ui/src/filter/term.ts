@@ -4,17 +4,17 @@ import type { Labels } from '@tocsin/labels/label-set';
 import { createMatcher, type Matcher, formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import {
-  acknowledgementOf,
+  getAcknowledgement,
   getNoDataReason,
   hasFailure,
   isMuted,
-  labelOf,
-  routesOf,
-  suppressionOf,
+  getLabel,
+  listRouteIds,
+  getSuppression,
 } from '../live/alert-properties';
 
 /** One condition of a filter. An alert must meet all of them. */
-export type Term =
+export type FilterTerm =
   /** A matcher on a label or on one of the `alertFields`. */
   | { readonly kind: 'matcher'; readonly matcher: Matcher }
   /** A condition such as `@age>1h`. `text` is the duration as the user typed it. */
@@ -22,20 +22,20 @@ export type Term =
   /** A case-insensitive search in all label and annotation values. */
   | { readonly kind: 'text'; readonly text: string };
 
-export type ParsedTerms = { ok: true; terms: readonly Term[] } | { ok: false; error: string };
+export type ParsedTerms = { ok: true; terms: readonly FilterTerm[] } | { ok: false; error: string };
 
 type Groups = ReadonlyMap<string, Group>;
 
 /** The pseudo-labels that a filter can match on, each with a function that returns an alert's values for it. */
 export const alertFields: Readonly<Record<string, (alert: Alert, groups: Groups) => readonly string[]>> = {
   '@state': (alert, groups) => {
-    const states = statesOf(alert, groups);
+    const states = listStates(alert, groups);
     return getNoDataReason(alert) === undefined ? states : [...states, 'no-data'];
   },
-  '@acknowledged': whoAcknowledged,
-  '@notification': notificationsOf,
+  '@acknowledged': listAcknowledgers,
+  '@notification': listNotificationStates,
   '@receiver': ({ groups: ids }, groups) => ids.map((id) => groups.get(id)?.receiver ?? ''),
-  '@route': routesOf,
+  '@route': listRouteIds,
   '@silenced_by': ({ silencedBy = [] }) => silencedBy,
   '@inhibited_by': ({ inhibitedBy }) => (inhibitedBy === undefined ? [] : [inhibitedBy]),
   '@fingerprint': ({ fingerprint }) => [fingerprint],
@@ -89,7 +89,7 @@ function looksLikeMatcher(text: string): boolean {
 }
 
 /** Formats a term so that `parseTerms` parses it back to the same term. */
-export function termText(term: Term): string {
+export function formatTerm(term: FilterTerm): string {
   switch (term.kind) {
     case 'matcher': {
       const { name, op, value } = term.matcher;
@@ -103,44 +103,48 @@ export function termText(term: Term): string {
 }
 
 /** Creates a term for `name="value"` or `name!="value"`. Throws if the matcher is invalid. */
-export function equalTerm(name: string, value: string, op: '=' | '!=' = '='): Term {
+export function createEqualityTerm(name: string, value: string, op: '=' | '!=' = '='): FilterTerm {
   const created = createMatcher(name, op, value);
   if (!created.ok) throw new Error(created.error);
   return { kind: 'matcher', matcher: created.matcher };
 }
 
 /** Returns whether a term is a matcher on a real label, as opposed to one of the `alertFields`. */
-export function isOnLabel(term: Term): term is Extract<Term, { kind: 'matcher' }> {
+export function isOnLabel(term: FilterTerm): term is Extract<FilterTerm, { kind: 'matcher' }> {
   return term.kind === 'matcher' && !term.matcher.name.startsWith('@');
 }
 
-export function isOnReceiver(term: Term): term is Extract<Term, { kind: 'matcher' }> {
+export function isOnReceiver(term: FilterTerm): term is Extract<FilterTerm, { kind: 'matcher' }> {
   return term.kind === 'matcher' && term.matcher.name === '@receiver';
 }
 
 /** Returns whether a term has the form `label="value"`. */
-export function isLabel(term: Term): term is Extract<Term, { kind: 'matcher' }> {
+export function isLabel(term: FilterTerm): term is Extract<FilterTerm, { kind: 'matcher' }> {
   return isOnLabel(term) && term.matcher.op === '=';
 }
 
 /** Converts the `label="value"` terms to a label set, ignoring other terms and empty values. */
-export function labelsOf(terms: readonly Term[]): Readonly<Record<string, string>> {
+export function toLabels(terms: readonly FilterTerm[]): Readonly<Record<string, string>> {
   const pairs = terms.filter(isLabel).map(({ matcher: { name, value } }) => [name, value] as const);
   return Object.fromEntries(pairs.filter(([, value]) => value !== ''));
 }
 
 /** Returns whether the filter uses `@age`, so that its result changes as time passes. */
-export function hasAge(terms: readonly Term[]): boolean {
+export function hasAge(terms: readonly FilterTerm[]): boolean {
   return terms.some(({ kind }) => kind === 'age');
 }
 
 /** Returns a predicate for alerts that meet all terms. */
-export function alertFilter(terms: readonly Term[], groups: Groups, nowMs: number): (alert: Alert) => boolean {
-  const filters = terms.map((term) => termFilter(term, groups, nowMs));
+export function createAlertFilter(
+  terms: readonly FilterTerm[],
+  groups: Groups,
+  nowMs: number,
+): (alert: Alert) => boolean {
+  const filters = terms.map((term) => createTermFilter(term, groups, nowMs));
   return (alert) => filters.every((filter) => filter(alert));
 }
 
-function termFilter(term: Term, groups: Groups, nowMs: number): (alert: Alert) => boolean {
+function createTermFilter(term: FilterTerm, groups: Groups, nowMs: number): (alert: Alert) => boolean {
   switch (term.kind) {
     case 'age':
       return ({ startsAt }) => nowMs - startsAt > term.ms === term.isOver;
@@ -151,7 +155,7 @@ function termFilter(term: Term, groups: Groups, nowMs: number): (alert: Alert) =
     case 'matcher': {
       const { name, op, matches } = term.matcher;
       const field = Object.hasOwn(alertFields, name) ? alertFields[name] : undefined;
-      if (field === undefined) return ({ labels }) => matches(labelOf(labels, name));
+      if (field === undefined) return ({ labels }) => matches(getLabel(labels, name));
       // A field can have several values, so `@receiver!=pager` means that none of the receivers is `pager`.
       const isNegative = op.startsWith('!');
       return (alert) => {
@@ -170,21 +174,21 @@ function contains(texts: Alert['labels'], wanted: string): boolean {
 
 const NONE: readonly string[] = [];
 
-function notificationsOf({ groups: ids, undelivered }: Alert, groups: Groups): readonly string[] {
+function listNotificationStates({ groups: ids, undelivered }: Alert, groups: Groups): readonly string[] {
   if (undelivered) return ['failed', 'undelivered'];
   return ids.some((id) => hasFailure(groups.get(id))) ? ['failed'] : NONE;
 }
 
-function whoAcknowledged(alert: Alert, groups: Groups): readonly string[] {
-  const acknowledgement = acknowledgementOf(alert, groups);
+function listAcknowledgers(alert: Alert, groups: Groups): readonly string[] {
+  const acknowledgement = getAcknowledgement(alert, groups);
   return acknowledgement === null ? NONE : [acknowledgement.by];
 }
 
 const ACTIVE: readonly string[] = ['active'];
 
-function statesOf(alert: Alert, groups: Groups): readonly string[] {
-  const isAcknowledged = acknowledgementOf(alert, groups) !== null;
-  const isSuppressed = suppressionOf(alert, groups) !== null;
+function listStates(alert: Alert, groups: Groups): readonly string[] {
+  const isAcknowledged = getAcknowledgement(alert, groups) !== null;
+  const isSuppressed = getSuppression(alert, groups) !== null;
   if (!isAcknowledged && !isSuppressed) return ACTIVE;
   const states = isSuppressed ? ['suppressed'] : [];
   if (isAcknowledged) states.push('acknowledged');
@@ -195,12 +199,12 @@ function statesOf(alert: Alert, groups: Groups): readonly string[] {
 }
 
 /** Returns the labels of the alert to explain. Plain text counts as the alert name, as in `tocsin explain DiskFull`. */
-export function questionLabels(terms: readonly Term[]): Labels {
+export function toExplainLabels(terms: readonly FilterTerm[]): Labels {
   const text = terms.find(({ kind }) => kind === 'text');
-  return { ...(text?.kind === 'text' && { alertname: text.text }), ...labelsOf(terms) };
+  return { ...(text?.kind === 'text' && { alertname: text.text }), ...toLabels(terms) };
 }
 
 /** Returns whether the filter has any term other than `label="value"`, such as a regex or a text search. */
-export function isSearch(terms: readonly Term[]): boolean {
+export function isSearch(terms: readonly FilterTerm[]): boolean {
   return terms.some((term) => !isLabel(term));
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { chartData, rangeAround, rangeMsOf, shortNumber, timeRange } from './chart-data';
+import { toChartData, chooseRangeAround, parseRangeMs, formatShortNumber, createTimeRange } from './chart-data';
 
-describe('chartData', () => {
+describe('toChartData', () => {
   it('puts values at their times, and nothing where a series has none or cannot be drawn', () => {
     const range = { startMs: 10_000, endMs: 30_000, stepMs: 5_000 };
     const values = [
@@ -10,7 +10,7 @@ describe('chartData', () => {
       [25, '+Inf'],
       [30, '-2.5'],
     ] as const;
-    expect(chartData([{ metric: {}, values }, { metric: {} }], range)).toEqual({
+    expect(toChartData([{ metric: {}, values }, { metric: {} }], range)).toEqual({
       times: [10, 15, 20, 25, 30],
       columns: [
         [1, null, null, null, -2.5],
@@ -20,7 +20,7 @@ describe('chartData', () => {
   });
 });
 
-describe('shortNumber', () => {
+describe('formatShortNumber', () => {
   it.each([
     [0, '0'],
     [-0.125, '-0.125'],
@@ -30,24 +30,24 @@ describe('shortNumber', () => {
     [12_500, '12.5 k'],
     [3.1e9, '3.1 G'],
     [2e20, '2.00e+20'],
-  ])('formats %s as %s', (value, text) => expect(shortNumber(value)).toBe(text));
+  ])('formats %s as %s', (value, text) => expect(formatShortNumber(value)).toBe(text));
 });
 
-describe('timeRange', () => {
+describe('createTimeRange', () => {
   it('is aligned to its step, and includes the whole range', () => {
-    expect(timeRange(3_600_000, 10_000_001)).toEqual({ startMs: 6_396_000, endMs: 9_996_000, stepMs: 12_000 });
-    expect(timeRange(60_000, 100_999)).toEqual({ startMs: 40_000, endMs: 100_000, stepMs: 1_000 });
+    expect(createTimeRange(3_600_000, 10_000_001)).toEqual({ startMs: 6_396_000, endMs: 9_996_000, stepMs: 12_000 });
+    expect(createTimeRange(60_000, 100_999)).toEqual({ startMs: 40_000, endMs: 100_000, stepMs: 1_000 });
   });
 
   it('has a length from the address: a name or seconds', () => {
-    expect(['15m', '90', '', 'x', '-1'].map(rangeMsOf)).toEqual([900_000, 90_000, 3_600_000, 3_600_000, 3_600_000]);
+    expect(['15m', '90', '', 'x', '-1'].map(parseRangeMs)).toEqual([900_000, 90_000, 3_600_000, 3_600_000, 3_600_000]);
   });
 });
 
 const MINUTE_MS = 60_000;
 const nowMs = 1_000_000 * MINUTE_MS;
 
-describe('rangeAround', () => {
+describe('chooseRangeAround', () => {
   it.each([
     [1, 15],
     [20, 60],
@@ -56,13 +56,13 @@ describe('rangeAround', () => {
     [600, 750],
     [60_000, 10_080],
   ])('of an alert that has been firing for %i minutes are the last %i', (firing, range) => {
-    const { startMs, endMs } = rangeAround([{ startMs: nowMs - firing * MINUTE_MS, endMs: nowMs }], nowMs);
+    const { startMs, endMs } = chooseRangeAround([{ startMs: nowMs - firing * MINUTE_MS, endMs: nowMs }], nowMs);
     expect((nowMs - endMs) / MINUTE_MS).toBeLessThan(range / 100);
     expect(Math.round((endMs - startMs) / MINUTE_MS)).toBeCloseTo(range, -1);
   });
 
   it('are the last three hours if nothing is firing', () => {
-    const { startMs, endMs } = rangeAround([], nowMs);
+    const { startMs, endMs } = chooseRangeAround([], nowMs);
     expect((endMs - startMs) / MINUTE_MS).toBe(180);
   });
 });

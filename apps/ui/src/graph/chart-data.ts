@@ -26,14 +26,14 @@ export const DEFAULT_RANGE = '1h';
 const POINTS = 300;
 
 /** Returns a range that ends at `endMs`, aligned to a step of whole seconds so that a refresh doesn't make it flicker. */
-export function timeRange(rangeMs: number, endMs: number): TimeRange {
+export function createTimeRange(rangeMs: number, endMs: number): TimeRange {
   const stepMs = Math.max(1, Math.round(rangeMs / POINTS / 1_000)) * 1_000;
   const end = Math.floor(endMs / stepMs) * stepMs;
   return { startMs: end - Math.ceil(rangeMs / stepMs) * stepMs, endMs: end, stepMs };
 }
 
 /** Parses the URL's `range` into ms. It is a key of `RANGES`, or a number of seconds after the user has zoomed in. */
-export function rangeMsOf(text: string): number {
+export function parseRangeMs(text: string): number {
   const seconds = Number(text);
   return RANGES.get(text) ?? (seconds > 0 ? seconds * 1_000 : RANGES.get(DEFAULT_RANGE)!);
 }
@@ -47,14 +47,14 @@ const MAX_RANGE_MS = 7 * 86_400_000;
  * Chooses a graph range around the periods when an alert was firing. A short alert takes up a third of the range, and
  * a long one most of it. With no periods, the range is the last three hours.
  */
-export function rangeAround(periods: readonly Period[], nowMs: number): TimeRange {
-  if (periods.length === 0) return timeRange(USUAL_RANGE_MS, nowMs);
+export function chooseRangeAround(periods: readonly Period[], nowMs: number): TimeRange {
+  if (periods.length === 0) return createTimeRange(USUAL_RANGE_MS, nowMs);
   const startMs = Math.min(...periods.map((period) => period.startMs));
   const lastMs = Math.max(...periods.map((period) => period.endMs));
   const firingMs = lastMs - startMs;
   const wantedMs = Math.max(Math.min(firingMs * 3, USUAL_RANGE_MS), firingMs * 1.25);
   const lengthMs = Math.min(Math.max(wantedMs, MIN_RANGE_MS), MAX_RANGE_MS);
-  return timeRange(lengthMs, Math.min(nowMs, lastMs + lengthMs / 10));
+  return createTimeRange(lengthMs, Math.min(nowMs, lastMs + lengthMs / 10));
 }
 
 /** Values of several series at the same times, as uPlot needs them. */
@@ -66,7 +66,7 @@ export interface ChartData {
 }
 
 /** Converts the result of a range query to uPlot's format, with one entry for each step of the range. */
-export function chartData(series: readonly MatrixSeries[], { startMs, endMs, stepMs }: TimeRange): ChartData {
+export function toChartData(series: readonly MatrixSeries[], { startMs, endMs, stepMs }: TimeRange): ChartData {
   const length = Math.round((endMs - startMs) / stepMs) + 1;
   const columns = series.map(({ values = [] }) => {
     const column = new Array<number | null>(length).fill(null);
@@ -80,7 +80,7 @@ export function chartData(series: readonly MatrixSeries[], { startMs, endMs, ste
 }
 
 /** Formats a number with four significant digits and an SI prefix: `0.125`, `12.5 k`, `3.1 G`. */
-export function shortNumber(value: number): string {
+export function formatShortNumber(value: number): string {
   const size = Math.abs(value);
   if (size === 0) return '0';
   if (size < 0.00001 || size >= 1e15) return value.toExponential(2);

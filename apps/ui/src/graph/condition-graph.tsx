@@ -6,10 +6,10 @@ import { formatAddress, type Params } from '../browser/address';
 import { navigate } from '../browser/use-address';
 import { Loading } from '../components/states';
 import { ClockTime, currentMs, useNow } from '../time/times';
-import { type Period, rangeAround, shortNumber } from './chart-data';
+import { type Period, chooseRangeAround, formatShortNumber } from './chart-data';
 import classes from './graph.module.css';
 import { LazyGraph } from './lazy-graph';
-import { numberAt, queryAt, queryRange } from './metrics.client';
+import { queryNumber, queryAt, queryRange } from './metrics.client';
 
 const REFRESH_MS = 30_000;
 const HEIGHT = 170;
@@ -33,19 +33,19 @@ export default function ConditionGraph({ expr, alert, firing }: ConditionGraphPr
   const isOver = firing.length > 0 && firing.every(({ endMs }) => endMs !== null);
   const periodsAt = (ms: number): Period[] => firing.map(({ startMs, endMs }) => ({ startMs, endMs: endMs ?? ms }));
   const periods = periodsAt(nowMs);
-  const range = rangeAround(periods, nowMs);
+  const range = chooseRangeAround(periods, nowMs);
   // The graph of a resolved alert keeps refreshing until the last tenth of its range lies after the alert's end.
-  const isFixed = isOver && range.endMs === rangeAround(periods, Infinity).endMs;
+  const isFixed = isOver && range.endMs === chooseRangeAround(periods, Infinity).endMs;
   const { data, error } = useQuery({
     // Keep the current time out of the key. A new key cancels the request, so a slow query would never finish.
     queryKey: ['condition', expr, alert, isFixed ? range : 'now'],
     refetchInterval: !isFixed && REFRESH_MS,
     queryFn: async ({ signal }) => {
       const ms = currentMs();
-      const asked = isFixed ? range : rangeAround(periodsAt(ms), ms);
-      const query = await queryFor(expr, condition, alert, isOver ? periods[0]!.startMs : asked.endMs, signal);
-      const answer = query === null ? null : await queryRange(query, asked, signal);
-      return answer && { series: answer.data.result, range: asked };
+      const asked = isFixed ? range : chooseRangeAround(periodsAt(ms), ms);
+      const query = await buildGraphQuery(expr, condition, alert, isOver ? periods[0]!.startMs : asked.endMs, signal);
+      const result = query === null ? null : await queryRange(query, asked, signal);
+      return result && { series: result.data.result, range: asked };
     },
     placeholderData: keepPreviousData,
   });
@@ -72,7 +72,7 @@ export default function ConditionGraph({ expr, alert, firing }: ConditionGraphPr
       <figcaption>
         {value !== undefined && (
           <strong>
-            Value {shortNumber(Number(value))}{' '}
+            Value {formatShortNumber(Number(value))}{' '}
             {isOld && (
               <>
                 at <ClockTime ms={seconds * 1_000} />
@@ -81,7 +81,7 @@ export default function ConditionGraph({ expr, alert, firing }: ConditionGraphPr
           </strong>
         )}
         {hasData && condition.thresholds.length > 0 && (
-          <span className={classes.threshold}>threshold {condition.thresholds.map(shortNumber).join(', ')}</span>
+          <span className={classes.threshold}>threshold {condition.thresholds.map(formatShortNumber).join(', ')}</span>
         )}
         {hasData && periods.length > 0 && !isOld && <span className={classes.firing}>firing</span>}
         <a href={formatAddress(['query'], queryParams(expr, rangeSeconds, isOver ? range.endMs / 1_000 : undefined))}>
@@ -93,7 +93,7 @@ export default function ConditionGraph({ expr, alert, firing }: ConditionGraphPr
 }
 
 /** Returns the PromQL query for the series to draw, or null if no evaluator is configured. */
-async function queryFor(
+async function buildGraphQuery(
   expr: string,
   { measured, thresholds }: Condition,
   alert: Labels | null,
@@ -101,12 +101,12 @@ async function queryFor(
   signal: AbortSignal,
 ): Promise<string | null> {
   if (alert !== null) {
-    const answer = await queryAt(expr, atMs, signal);
-    const labels = answer && findAlertSeries(answer.data, alert);
-    return answer && (labels === null ? expr : restrictToSeries(measured, labels));
+    const result = await queryAt(expr, atMs, signal);
+    const labels = result && findAlertSeries(result.data, alert);
+    return result && (labels === null ? expr : restrictToSeries(measured, labels));
   }
   if (thresholds.length === 0) return expr;
-  return ((await numberAt(`count(${measured}\n)`, atMs, signal)) ?? 0) > MAX_SERIES ? expr : measured;
+  return ((await queryNumber(`count(${measured}\n)`, atMs, signal)) ?? 0) > MAX_SERIES ? expr : measured;
 }
 
 function queryParams(expr: string, rangeSeconds: number, endSeconds?: number): Params {

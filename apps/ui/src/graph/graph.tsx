@@ -4,11 +4,11 @@ import type { MatrixSeries } from '@tocsin/api/queries';
 import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
 import uPlot from 'uplot';
 import { useSettings } from '../browser/local-storage.client';
-import { axisTime, type Zone } from '../time/format-time';
+import { formatAxisTime, type Zone } from '../time/format-time';
 import { SeriesLabels } from '../components/label-list';
 import { commonLabels } from '../live/alert-properties';
 import { ClockTime } from '../time/times';
-import { type ChartData, chartData, type Period, shortNumber, type TimeRange } from './chart-data';
+import { type ChartData, toChartData, type Period, formatShortNumber, type TimeRange } from './chart-data';
 import classes from './graph.module.css';
 import 'uplot/dist/uPlot.min.css';
 
@@ -33,18 +33,18 @@ interface Props {
 export default function Graph({ series, range, marks = NO_MARKS, height = 340, hasLegend = true, onZoom }: Props) {
   // The labels of the isolated series, or '' to show all. An index would shift when other series appear or end.
   const [only, setOnly] = useState('');
-  const [pointed, setPointed] = useState<Pointed | null>(null);
+  const [pointed, setPointed] = useState<HoveredPoint | null>(null);
   const shown = useMemo(() => series.slice(0, MAX_LINES), [series]);
-  const data = useMemo(() => chartData(shown, range), [shown, range]);
+  const data = useMemo(() => toChartData(shown, range), [shown, range]);
   const common = useMemo(() => commonLabels(shown.map(({ metric }) => metric)), [shown]);
-  const position = shown.findIndex((one) => keyOf(one) === only);
+  const position = shown.findIndex((one) => toSeriesKey(one) === only);
   const isolated = position === -1 ? null : position;
   return (
     <>
       <div className={classes.plot} role="img" aria-label={`Graph of ${series.length} series`}>
         <Plot data={data} marks={marks} height={height} only={isolated} onZoom={onZoom} onPoint={setPointed} />
         {pointed !== null && (
-          <PointedValue pointed={pointed} series={shown} data={data} without={Object.keys(common)} />
+          <PointTooltip pointed={pointed} series={shown} data={data} without={Object.keys(common)} />
         )}
       </div>
       {series.length > MAX_LINES && (
@@ -64,9 +64,9 @@ export default function Graph({ series, range, marks = NO_MARKS, height = 340, h
             <button
               type="button"
               aria-pressed={isolated === at}
-              onClick={() => setOnly(isolated === at ? '' : keyOf(one))}
+              onClick={() => setOnly(isolated === at ? '' : toSeriesKey(one))}
             >
-              <span className={classes.swatch} style={{ background: colourOf(at) }} />
+              <span className={classes.swatch} style={{ background: getSeriesColor(at) }} />
               <SeriesLabels labels={one.metric} without={Object.keys(common)} />
               <strong>{lastValue(data.columns[at])}</strong>
             </button>
@@ -77,30 +77,30 @@ export default function Graph({ series, range, marks = NO_MARKS, height = 340, h
   );
 }
 
-function keyOf({ metric }: MatrixSeries): string {
+function toSeriesKey({ metric }: MatrixSeries): string {
   return JSON.stringify(metric);
 }
 
 function lastValue(column: readonly (number | null)[] = []): string {
   const value = column.at(-1) ?? null;
-  return value === null ? '' : shortNumber(value);
+  return value === null ? '' : formatShortNumber(value);
 }
 
-interface PointedValueProps {
-  readonly pointed: Pointed;
+interface PointTooltipProps {
+  readonly pointed: HoveredPoint;
   readonly series: readonly MatrixSeries[];
   readonly data: ChartData;
   readonly without: readonly string[];
 }
 
-function PointedValue({ pointed: { series: at, at: step, left, top }, series, data, without }: PointedValueProps) {
+function PointTooltip({ pointed: { series: at, at: step, left, top }, series, data, without }: PointTooltipProps) {
   const value = data.columns[at]?.[step] ?? null;
   const time = data.times[step];
   if (value === null || time === undefined) return null;
   return (
     <div className={classes.pointed} style={{ left, top }} data-left={step > data.times.length / 2 || undefined}>
       <div>
-        <strong>{shortNumber(value)}</strong> at <ClockTime ms={time * 1_000} seconds />
+        <strong>{formatShortNumber(value)}</strong> at <ClockTime ms={time * 1_000} seconds />
       </div>
       <SeriesLabels labels={series[at]?.metric ?? {}} without={without} />
     </div>
@@ -108,14 +108,14 @@ function PointedValue({ pointed: { series: at, at: step, left, top }, series, da
 }
 
 /** The line colors, which are readable on both light and dark backgrounds. */
-const COLOURS = ['#4a82d4', '#c97718', '#2f9e62', '#d3504a', '#8f6bc9', '#1f93a6', '#a88522', '#c4599a'];
+const COLORS = ['#4a82d4', '#c97718', '#2f9e62', '#d3504a', '#8f6bc9', '#1f93a6', '#a88522', '#c4599a'];
 
-export function colourOf(series: number): string {
-  return COLOURS[series % COLOURS.length]!;
+export function getSeriesColor(series: number): string {
+  return COLORS[series % COLORS.length]!;
 }
 
 /** The data point closest to the mouse pointer. */
-export interface Pointed {
+export interface HoveredPoint {
   readonly series: number;
   /** The index into `ChartData.times`. */
   readonly at: number;
@@ -143,7 +143,7 @@ interface PlotProps {
   readonly only: number | null;
   /** Called with the range that the user dragged over, in Unix seconds. */
   readonly onZoom: (start: number, end: number) => void;
-  readonly onPoint: (pointed: Pointed | null) => void;
+  readonly onPoint: (pointed: HoveredPoint | null) => void;
 }
 
 /** Wraps uPlot in a React component. The plot is recreated whenever its data or size changes. */
@@ -161,7 +161,7 @@ export function Plot({ data, marks, height, only, onZoom, onPoint }: PlotProps) 
     // uPlot's index of the series closest to the pointer. Series 0 is the time axis, so 0 means none.
     let nearest = 0;
     const style = getComputedStyle(place.current!);
-    const colourNamed = (name: string): string => style.getPropertyValue(name);
+    const readColor = (name: string): string => style.getPropertyValue(name);
     const plot = new uPlot(
       {
         width,
@@ -171,17 +171,17 @@ export function Plot({ data, marks, height, only, onZoom, onPoint }: PlotProps) 
         legend: { show: false },
         focus: { alpha: 0.25 },
         cursor: { focus: { prox: 30 }, drag: { x: true, y: false, setScale: false } },
-        axes: axesOf(colourNamed, zone),
+        axes: createAxes(readColor, zone),
         series: [
           {},
-          ...data.columns.map((_, at) => lineOf(at, only === null || only === at)),
-          ...marks.thresholds.map(() => ({ stroke: colourNamed('--critical'), width: 1.5, dash: [6, 4] })),
+          ...data.columns.map((_, at) => createLine(at, only === null || only === at)),
+          ...marks.thresholds.map(() => ({ stroke: readColor('--critical'), width: 1.5, dash: [6, 4] })),
         ],
         hooks: {
-          drawClear: [(self) => drawPeriods(self, marks.firing, colourNamed('--critical-soft'))],
+          drawClear: [(self) => drawPeriods(self, marks.firing, readColor('--critical-soft'))],
           setSelect: [(self) => zoom(self, handleZoom)],
           setSeries: [(_, at, changed) => void (nearest = 'focus' in changed ? (at ?? 0) : nearest)],
-          setCursor: [(self) => handlePoint(pointedIn(self, nearest))],
+          setCursor: [(self) => handlePoint(findHoveredPoint(self, nearest))],
         },
       },
       [
@@ -197,28 +197,28 @@ export function Plot({ data, marks, height, only, onZoom, onPoint }: PlotProps) 
   return <div ref={ref} style={{ minHeight: height }} />;
 }
 
-function lineOf(series: number, show: boolean): uPlot.Series {
-  return { stroke: colourOf(series), width: 1.5, show };
+function createLine(series: number, show: boolean): uPlot.Series {
+  return { stroke: getSeriesColor(series), width: 1.5, show };
 }
 
-function drawPeriods(plot: uPlot, periods: readonly Period[], colour: string): void {
+function drawPeriods(plot: uPlot, periods: readonly Period[], color: string): void {
   const { ctx, bbox } = plot;
-  const placeOf = (ms: number): number =>
+  const toPosition = (ms: number): number =>
     Math.min(Math.max(plot.valToPos(ms / 1_000, 'x', true), bbox.left), bbox.left + bbox.width);
-  ctx.fillStyle = colour;
+  ctx.fillStyle = color;
   for (const { startMs, endMs } of periods) {
-    const left = placeOf(startMs);
-    ctx.fillRect(left, bbox.top, placeOf(endMs) - left, bbox.height);
+    const left = toPosition(startMs);
+    ctx.fillRect(left, bbox.top, toPosition(endMs) - left, bbox.height);
   }
 }
 
-function axesOf(colourNamed: (name: string) => string, zone: Zone): uPlot.Axis[] {
-  const stroke = colourNamed('--ink-2');
-  const line = colourNamed('--line');
+function createAxes(readColor: (name: string) => string, zone: Zone): uPlot.Axis[] {
+  const stroke = readColor('--ink-2');
+  const line = readColor('--line');
   const shared = { stroke, grid: { stroke: line, width: 1 }, ticks: { stroke: line, width: 1 } };
   return [
-    { ...shared, size: 34, values: (_, times, __, ___, step) => times.map((time) => axisTime(time, step, zone)) },
-    { ...shared, size: 62, values: (_, values) => values.map(shortNumber) },
+    { ...shared, size: 34, values: (_, times, __, ___, step) => times.map((time) => formatAxisTime(time, step, zone)) },
+    { ...shared, size: 62, values: (_, values) => values.map(formatShortNumber) },
   ];
 }
 
@@ -227,7 +227,7 @@ function zoom(plot: uPlot, onZoom: PlotProps['onZoom']): void {
   if (width > 0) onZoom(plot.posToVal(left, 'x'), plot.posToVal(left + width, 'x'));
 }
 
-function pointedIn({ cursor, over }: uPlot, nearest: number): Pointed | null {
+function findHoveredPoint({ cursor, over }: uPlot, nearest: number): HoveredPoint | null {
   const { idx, left = -1, top = -1 } = cursor;
   if (typeof idx !== 'number' || left < 0 || nearest === 0) return null;
   return { series: nearest - 1, at: idx, left: left + over.offsetLeft, top: top + over.offsetTop };

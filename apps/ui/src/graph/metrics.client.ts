@@ -8,19 +8,23 @@ import { useNow } from '../time/times';
 import type { TimeRange } from './chart-data';
 
 /** The result of a PromQL query, or null if no evaluator is configured. */
-export type QueryAnswer<Data> = {
+export type MetricsResult<Data> = {
   readonly data: Data;
   /** The `warnings` of the response, followed by its `infos`. */
   readonly notes: readonly string[];
 } | null;
 
 /** Runs an instant query through the notifier. */
-export function queryAt(expr: string, atMs: number, signal: AbortSignal): Promise<QueryAnswer<InstantQueryData>> {
+export function queryAt(expr: string, atMs: number, signal: AbortSignal): Promise<MetricsResult<InstantQueryData>> {
   return query('query', { query: expr, time: String(atMs / 1_000) }, signal);
 }
 
 /** Runs a range query through the notifier. */
-export function queryRange(expr: string, range: TimeRange, signal: AbortSignal): Promise<QueryAnswer<RangeQueryData>> {
+export function queryRange(
+  expr: string,
+  range: TimeRange,
+  signal: AbortSignal,
+): Promise<MetricsResult<RangeQueryData>> {
   const toSeconds = (ms: number): string => String(ms / 1_000);
   const params = {
     query: expr,
@@ -32,15 +36,15 @@ export function queryRange(expr: string, range: TimeRange, signal: AbortSignal):
 }
 
 /** Runs an instant query and returns the value of its first series, or null if the result is empty. */
-export async function numberAt(expr: string, atMs: number, signal: AbortSignal): Promise<number | null> {
+export async function queryNumber(expr: string, atMs: number, signal: AbortSignal): Promise<number | null> {
   const data = (await queryAt(expr, atMs, signal))?.data;
   return data?.resultType === 'vector' && data.result.length > 0 ? Number(data.result[0]?.value?.[1]) : null;
 }
 
 /** Finds when an expression last had a result, in epoch ms and to within five minutes. Null if not in the past 15 days. */
-export async function lastSeenMs(expr: string, atMs: number, signal: AbortSignal): Promise<number | null> {
+export async function findLastSeenMs(expr: string, atMs: number, signal: AbortSignal): Promise<number | null> {
   for (const steps of ['10m:1s', '6h:30s', '15d:5m']) {
-    const seconds = await numberAt(`max(last_over_time(timestamp(${expr})[${steps}]))`, atMs, signal);
+    const seconds = await queryNumber(`max(last_over_time(timestamp(${expr})[${steps}]))`, atMs, signal);
     if (seconds !== null) return seconds * 1_000;
   }
   return null;
@@ -53,8 +57,8 @@ type Success<Data> = Extract<PrometheusResponse<Data>, { status: 'success' }> & 
 
 async function query<Data>(name: string, params: Record<string, string>, signal: AbortSignal) {
   const path = `tocsin/v1/metrics/${name}?${new URLSearchParams(params).toString()}`;
-  const answer = await request<Success<Data> | null>(path, { signal });
-  return answer && { data: answer.data, notes: [...(answer.warnings ?? []), ...(answer.infos ?? [])] };
+  const result = await request<Success<Data> | null>(path, { signal });
+  return result && { data: result.data, notes: [...(result.warnings ?? []), ...(result.infos ?? [])] };
 }
 
 const PUSHES_REFRESH_MS = 30_000;

@@ -3,12 +3,12 @@ import { pickLabels } from '@tocsin/labels/label-set';
 import { type Matcher, formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { useState } from 'react';
 import { useApi } from '../api/request.client';
-import { alertAddress } from '../browser/address';
+import { formatAlertAddress } from '../browser/address';
 import { AcknowledgeIcon } from '../components/icons';
 import { type RowText, RowTexts, withName } from '../components/row-text';
 import { EmptyState, NotLoaded } from '../components/states';
-import { commonLabels, severityOf } from '../live/alert-properties';
-import { durationText } from '../time/format-time';
+import { commonLabels, getSeverity } from '../live/alert-properties';
+import { formatShortDuration } from '../time/format-time';
 import { ClockTime, TimeFromNow } from '../time/times';
 import { AlertChoices } from './alert-choices';
 import classes from './history-list.module.css';
@@ -37,7 +37,7 @@ export function HistoryList(props: Props) {
   const rows = found.data.rows.filter(({ endsAtMs }) => endsAtMs !== null || !props.isOverOnly);
   const more = found.data.total - found.data.rows.length;
   if (rows.length === 0) return <EmptyState title="No entries found" />;
-  const texts = textsOf(rows);
+  const texts = describeRows(rows);
   return (
     <ol className={classes.rows}>
       {rows.map((row, at) => (
@@ -48,11 +48,13 @@ export function HistoryList(props: Props) {
   );
 }
 
-function textsOf(rows: readonly HistoryRow[]): RowText[] {
+function describeRows(rows: readonly HistoryRow[]): RowText[] {
   const all = rows.flatMap(({ alerts }) => alerts);
   // This list has no header with shared labels, so rows keep them. Only a `cluster` that all rows share is omitted.
   const texts = new RowTexts(all, pickLabels(commonLabels(all.map(({ labels }) => labels)), ['cluster']));
-  return rows.map((row) => (row.total === 1 ? texts.ofAlert(row.alerts[0]!) : texts.ofGroup({ ...row, labels: {} })));
+  return rows.map((row) =>
+    row.total === 1 ? texts.describeAlert(row.alerts[0]!) : texts.describeGroup({ ...row, labels: {} }),
+  );
 }
 
 /** Renders a row that links to its alert or, if it stands for several alerts, expands to list them. */
@@ -62,7 +64,7 @@ function Row({ row, text }: { row: HistoryRow; text: RowText }) {
   const place = text.places.join(' · ');
   const affected = text.affected.join(' · ');
   const [isOpen, setOpen] = useState(false);
-  const duration = endsAtMs === null ? <TimeFromNow ms={startsAtMs} /> : durationText(endsAtMs - startsAtMs);
+  const duration = endsAtMs === null ? <TimeFromNow ms={startsAtMs} /> : formatShortDuration(endsAtMs - startsAtMs);
   // If people were paged, list only them and the receivers that had a problem, and omit the team's chat channels.
   const named = receivers.filter(({ calls, problem }) => calls > 0 || problem || receivers.every((one) => !one.calls));
   // List people in the order they were paged. Failures go last, so they don't seem to apply to neighboring names.
@@ -70,8 +72,8 @@ function Row({ row, text }: { row: HistoryRow; text: RowText }) {
   const Head = total === 1 ? 'a' : 'button';
   const action = { onClick: () => setOpen(!isOpen), 'aria-expanded': isOpen };
   return (
-    <li data-severity={severityOf(labels)} data-state={state}>
-      <Head className={classes.row} {...(total === 1 ? { href: alertAddress(fingerprint) } : action)}>
+    <li data-severity={getSeverity(labels)} data-state={state}>
+      <Head className={classes.row} {...(total === 1 ? { href: formatAlertAddress(fingerprint) } : action)}>
         <ClockTime ms={startsAtMs} />
         <span className={classes.name}>
           <b>{text.name}</b> {(place || affected) && <span>· {place || affected}</span>}
@@ -87,7 +89,9 @@ function Row({ row, text }: { row: HistoryRow; text: RowText }) {
         </span>
         <span className={classes.duration}>{times > 1 ? `${times} times` : duration}</span>
       </Head>
-      {isOpen && <AlertChoices alerts={alerts} total={total} addressOf={(alert) => alertAddress(alert.fingerprint)} />}
+      {isOpen && (
+        <AlertChoices alerts={alerts} total={total} getAddress={(alert) => formatAlertAddress(alert.fingerprint)} />
+      )}
     </li>
   );
 }

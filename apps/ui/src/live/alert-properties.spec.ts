@@ -1,6 +1,6 @@
 import type { Alert } from '@tocsin/api/live-events';
 import { describe, expect, it } from 'vitest';
-import { newActiveCount, commonLabels, urgencyOf } from './alert-properties';
+import { countNewActiveAlerts, commonLabels, rankByUrgency } from './alert-properties';
 
 const alert = (fingerprint: string, more: Partial<Alert> = {}): Alert => ({
   fingerprint,
@@ -16,14 +16,14 @@ const snapshot = (...alerts: Alert[]) => ({
   groups: new Map(),
 });
 
-describe('newActiveCount', () => {
+describe('countNewActiveAlerts', () => {
   it('counts alerts that began, also if as many have resolved', () => {
-    expect(newActiveCount(snapshot(alert('a'), alert('b')), snapshot(alert('c'), alert('d')))).toBe(2);
+    expect(countNewActiveAlerts(snapshot(alert('a'), alert('b')), snapshot(alert('c'), alert('d')))).toBe(2);
   });
 
   it('counts alerts whose silence has ended, but not those that are silenced', () => {
     const silenced = { silencedBy: ['s'] };
-    expect(newActiveCount(snapshot(alert('a', silenced)), snapshot(alert('a'), alert('b', silenced)))).toBe(1);
+    expect(countNewActiveAlerts(snapshot(alert('a', silenced)), snapshot(alert('a'), alert('b', silenced)))).toBe(1);
   });
 });
 
@@ -39,10 +39,10 @@ describe('commonLabels', () => {
   });
 });
 
-describe('urgencyOf', () => {
+describe('rankByUrgency', () => {
   it('orders severities, and nothing else', () => {
     const sorted = (name: string) =>
-      ['info', 'none', 'page', 'warning'].sort((a, b) => urgencyOf(name, a) - urgencyOf(name, b));
+      ['info', 'none', 'page', 'warning'].sort((a, b) => rankByUrgency(name, a) - rankByUrgency(name, b));
     expect(sorted('severity')).toEqual(['page', 'warning', 'info', 'none']);
     expect(sorted('team')).toEqual(['info', 'none', 'page', 'warning']);
   });

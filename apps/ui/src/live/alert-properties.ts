@@ -10,7 +10,7 @@ export function isMuted({ groups: ids }: Alert, groups: ReadonlyMap<string, Grou
 }
 
 /** Returns the IDs of the routes that the alert's groups belong to. */
-export function routesOf({ groups: ids }: Alert, groups: ReadonlyMap<string, Group>): readonly string[] {
+export function listRouteIds({ groups: ids }: Alert, groups: ReadonlyMap<string, Group>): readonly string[] {
   return ids.flatMap((id) => groups.get(id)?.route ?? []);
 }
 
@@ -27,7 +27,7 @@ export function getNoDataReason({ annotations }: Pick<Alert, 'annotations'>): st
 export type SuppressedBy = 'silenced' | 'inhibited' | 'muted';
 
 /** Returns whether the alert is silenced, inhibited, or muted, in that order of precedence, or null if it is none. */
-export function suppressionOf(alert: Alert, groups: ReadonlyMap<string, Group>): SuppressedBy | null {
+export function getSuppression(alert: Alert, groups: ReadonlyMap<string, Group>): SuppressedBy | null {
   if (alert.silencedBy !== undefined) return 'silenced';
   if (alert.inhibitedBy !== undefined) return 'inhibited';
   return isMuted(alert, groups) ? 'muted' : null;
@@ -35,34 +35,34 @@ export function suppressionOf(alert: Alert, groups: ReadonlyMap<string, Group>):
 
 /**
  * Returns the alert's acknowledgement or how it is suppressed, or null if the alert is active. All counts and colors
- * in the web UI derive from this. For `within`, see `acknowledgementOf`.
+ * in the web UI derive from this. For `within`, see `getAcknowledgement`.
  */
-export function inactivityOf(
+export function getInactiveReason(
   alert: Alert,
   groups: ReadonlyMap<string, Group>,
   within?: readonly string[],
 ): Acknowledgement | SuppressedBy | null {
   // The acknowledgement takes precedence, because the karma dashboard acknowledges alerts by silencing them.
-  return acknowledgementOf(alert, groups, within) ?? suppressionOf(alert, groups);
+  return getAcknowledgement(alert, groups, within) ?? getSuppression(alert, groups);
 }
 
 /** Returns whether an alert is neither acknowledged nor suppressed. */
 export function isActive(alert: Alert, groups: ReadonlyMap<string, Group>): boolean {
-  return inactivityOf(alert, groups) === null;
+  return getInactiveReason(alert, groups) === null;
 }
 
-/** Caches the last result of `activeAlerts`, because the menu, the favicon, and the list all call it on each update. */
-let remembered: (Pick<Snapshot, 'alerts' | 'groups'> & { readonly active: readonly Alert[] }) | undefined;
+/** Caches the last result of `listActiveAlerts`, because the menu, the favicon, and the list all call it on each update. */
+let activeCache: (Pick<Snapshot, 'alerts' | 'groups'> & { readonly active: readonly Alert[] }) | undefined;
 
 /** Returns the alerts that are neither acknowledged nor suppressed. The same snapshot yields the same array. */
-export function activeAlerts({ alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>): readonly Alert[] {
-  if (remembered?.alerts !== alerts || remembered.groups !== groups)
-    remembered = { alerts, groups, active: alerts.filter((alert) => isActive(alert, groups)) };
-  return remembered.active;
+export function listActiveAlerts({ alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>): readonly Alert[] {
+  if (activeCache?.alerts !== alerts || activeCache.groups !== groups)
+    activeCache = { alerts, groups, active: alerts.filter((alert) => isActive(alert, groups)) };
+  return activeCache.active;
 }
 
 /** Counts the alerts that became active between two snapshots. */
-export function newActiveCount(
+export function countNewActiveAlerts(
   before: Pick<Snapshot, 'alertById' | 'groups'>,
   { alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>,
 ): number {
@@ -76,7 +76,7 @@ export function newActiveCount(
  * Returns the alert's most recent acknowledgement, or null if it is unacknowledged in any group that isn't muted.
  * `within` limits the check to these group IDs, and defaults to all groups of the alert.
  */
-export function acknowledgementOf(
+export function getAcknowledgement(
   { groups: ids, acknowledgements }: Pick<Alert, 'groups' | 'acknowledgements'>,
   groups: ReadonlyMap<string, Group>,
   within: readonly string[] = ids,
@@ -84,18 +84,18 @@ export function acknowledgementOf(
   if (acknowledgements === undefined) return null;
   const isOpen = (id: string): boolean => within.includes(id) && acknowledgements[id] === undefined;
   if (ids.some((id) => isOpen(id) && groups.get(id)?.mutedBy === undefined)) return null;
-  return latestOf(within.map((id) => acknowledgements[id] ?? null));
+  return findLatest(within.map((id) => acknowledgements[id] ?? null));
 }
 
 /** Returns the most recent of the acknowledgements, or null if there is none. */
-export function latestOf(acknowledgements: readonly (Acknowledgement | null)[]): Acknowledgement | null {
+export function findLatest(acknowledgements: readonly (Acknowledgement | null)[]): Acknowledgement | null {
   let latest: Acknowledgement | null = null;
   for (const one of acknowledgements) if (one !== null && one.at >= (latest?.at ?? 0)) latest = one;
   return latest;
 }
 
 /** Returns the value of a label, or '' if it is missing. Matchers treat the two cases alike. */
-export function labelOf(labels: Labels, name: string): string {
+export function getLabel(labels: Labels, name: string): string {
   return labelValue(labels, name) ?? '';
 }
 
@@ -125,23 +125,23 @@ const severities: ReadonlyMap<string, Severity> = new Map([
 ]);
 
 /** Maps the `severity` label to a level, ignoring case. Returns `none` if the label is missing or unrecognized. */
-export function severityOf(labels: Labels): Severity {
-  const value = labelOf(labels, 'severity');
+export function getSeverity(labels: Labels): Severity {
+  const value = getLabel(labels, 'severity');
   return severities.get(value) ?? severities.get(value.toLowerCase()) ?? 'none';
 }
 
 /** The category that determines an alert's color and sort order: its severity if it is active, or why it is not. */
 export type AlertClass = Severity | 'acknowledged' | 'suppressed';
 
-export function classOf({ labels }: Alert, inactivity: ReturnType<typeof inactivityOf>): AlertClass {
-  if (inactivity === null) return severityOf(labels);
+export function classifyAlert({ labels }: Alert, inactivity: ReturnType<typeof getInactiveReason>): AlertClass {
+  if (inactivity === null) return getSeverity(labels);
   return typeof inactivity === 'string' ? 'suppressed' : 'acknowledged';
 }
 
 /** Returns a sort rank for a label value. Severities rank from most urgent to `none`, and all other labels rank 0. */
-export function urgencyOf(name: string, value: string): number {
+export function rankByUrgency(name: string, value: string): number {
   if (name !== 'severity') return 0;
-  return value === 'none' ? byUrgency.length : byUrgency.indexOf(severityOf({ severity: value }));
+  return value === 'none' ? byUrgency.length : byUrgency.indexOf(getSeverity({ severity: value }));
 }
 
 /** The alert categories, most urgent first. */

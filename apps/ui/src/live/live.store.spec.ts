@@ -4,7 +4,7 @@ import { LiveStore } from './live.store';
 let connections: ReadableStreamDefaultController<Uint8Array>[];
 let visibilityChanged: () => void;
 let page: { hidden: boolean; addEventListener: (name: string, listener: () => void) => void };
-/** Answers a request for events. The signal ends the response, too. */
+/** DeliveryExplanations a request for events. The signal ends the response, too. */
 let connect: (signal: AbortSignal) => Promise<Response>;
 
 beforeEach(() => {
@@ -133,10 +133,10 @@ describe('LiveStore', () => {
     await vi.advanceTimersByTimeAsync(1);
     const sentAtMs = Date.now();
     await vi.advanceTimersByTimeAsync(20_000);
-    store.handleUnanswered(sentAtMs - 10);
+    store.handleRequestTimeout(sentAtMs - 10);
     await vi.advanceTimersByTimeAsync(0);
     expect(store.get().connection.phase).toBe('live');
-    store.handleUnanswered(sentAtMs);
+    store.handleRequestTimeout(sentAtMs);
     await vi.advanceTimersByTimeAsync(0);
     expect(store.get().connection.phase).toBe('disconnected');
   });

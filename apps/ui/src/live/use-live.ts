@@ -1,5 +1,5 @@
 import { useSyncExternalStore } from 'react';
-import { apiUrl, onUnanswered } from '../api/request.client';
+import { apiUrl, setTimeoutListener } from '../api/request.client';
 import { SharedValue } from '../browser/shared-value';
 import { type LiveState, LiveStore, OpenWindows } from './live.store';
 
@@ -10,7 +10,7 @@ const hasOneConnection = /^h[23]/.test(page?.nextHopProtocol ?? '');
 /** The web UI's only event stream. `main.tsx` imports this file first, so that alerts load while React starts. */
 export const live = new LiveStore(apiUrl('tocsin/v1/events'), hasOneConnection ? null : new OpenWindows());
 live.start();
-onUnanswered((sentAtMs) => live.handleUnanswered(sentAtMs));
+setTimeoutListener((sentAtMs) => live.handleRequestTimeout(sentAtMs));
 
 /** The frozen state that is shown while live updates are paused, or null if they are running. */
 const paused = new SharedValue<LiveState | null>(null);
@@ -20,7 +20,7 @@ export function setPaused(isPaused: boolean): void {
 }
 
 /** Returns the current alerts, groups, and silences or, while live updates are paused, those from before the pause. */
-export function useShown(): LiveState {
+export function useShownState(): LiveState {
   const frozen = paused.use();
   return useSyncExternalStore(live.subscribe, () => frozen ?? live.get());
 }

@@ -5,13 +5,13 @@ import type { PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
 import { createMatcher, formatMatchers, formatMatcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { useMemo, useState } from 'react';
 import { formatAddress } from '../browser/address';
-import { userName, useSettings } from '../browser/local-storage.client';
+import { getUserName, useSettings } from '../browser/local-storage.client';
 import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/dialog';
 import classes from '../components/dialog.module.css';
-import { showNote, UndoNote } from '../components/note';
+import { showToast, UndoToast } from '../components/toast';
 import { plural } from '../components/texts';
 import { useLive } from '../live/use-live';
-import { nextClockMs, type Zone } from '../time/format-time';
+import { findNextClockTimeMs, type Zone } from '../time/format-time';
 import { ClockTime, useNow } from '../time/times';
 import type { SilenceProposal } from './silence-proposal';
 import { expireSilence, type QuickSilence, silenceNow } from './silences.client';
@@ -24,7 +24,7 @@ function durationsAt(nowMs: number, zone: Zone): (readonly [string, QuickSilence
   return [
     ['1 h', { ms: HOUR_MS }, 'for 1 h'],
     ['4 h', { ms: 4 * HOUR_MS }, 'for 4 h'],
-    [`Until ${MORNING}`, { ms: nextClockMs(MORNING, nowMs, zone) - nowMs }, `until ${MORNING}`],
+    [`Until ${MORNING}`, { ms: findNextClockTimeMs(MORNING, nowMs, zone) - nowMs }, `until ${MORNING}`],
     ['Until resolved', 'until resolved', 'until resolved'],
   ];
 }
@@ -33,7 +33,7 @@ function durationsAt(nowMs: number, zone: Zone): (readonly [string, QuickSilence
 export function SilenceDialog({ request, onClose }: { request: SilenceProposal; onClose: () => void }) {
   const { matchers, selected: preselected, ignored = [] } = request;
   const [selected, setSelected] = useState(preselected);
-  const [createdBy, setCreatedBy] = useState(userName);
+  const [createdBy, setCreatedBy] = useState(getUserName);
   const [comment, setComment] = useState('');
   const { isSending, failure, setFailure, send } = useSending();
   const nowMs = useNow();
@@ -136,9 +136,9 @@ export function Silences({ ids = [] }: { ids: readonly string[] | undefined }) {
 
 /** Confirms a silence that was created just now, and offers to undo it. */
 function showCreated(id: string, text: string): void {
-  const close = showNote(
+  const close = showToast(
     'silenced',
-    <UndoNote
+    <UndoToast
       key={id}
       text={text}
       undo={() => expireSilence({ id })}
@@ -148,7 +148,7 @@ function showCreated(id: string, text: string): void {
       <Button size="compact-sm" variant="subtle" color="gray" component="a" href={formatAddress(['silences', id])}>
         Show
       </Button>
-    </UndoNote>,
+    </UndoToast>,
   );
 }
 

@@ -2,10 +2,10 @@ import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { describe, expect, it } from 'vitest';
 import { parseTerms } from '../filter/term';
 import {
-  identifyingLabels,
-  proposalForAlert,
-  proposalForFilter,
-  proposalForGroup,
+  listIdentifyingLabels,
+  proposeSilenceForAlert,
+  proposeSilenceForFilter,
+  proposeSilenceForGroup,
   type SilenceProposal,
 } from './silence-proposal';
 
@@ -15,28 +15,28 @@ const textOf = ({ matchers, selected }: SilenceProposal): string =>
     .map((some) => some.map(formatMatcher).join(' '))
     .join(' | ');
 
-describe('proposalForAlert', () => {
+describe('proposeSilenceForAlert', () => {
   it('selects the labels that identify the alert, and offers the others', () => {
-    expect(textOf(proposalForAlert({ prometheus_replica: 'a', alertname: 'DiskFull', node: 'db-3' }))).toBe(
+    expect(textOf(proposeSilenceForAlert({ prometheus_replica: 'a', alertname: 'DiskFull', node: 'db-3' }))).toBe(
       'alertname="DiskFull" node="db-3" | prometheus_replica="a"',
     );
   });
 });
 
-describe('proposalForGroup', () => {
+describe('proposeSilenceForGroup', () => {
   it('selects the labels of the group, and offers those that its alerts share', () => {
-    expect(textOf(proposalForGroup({ alertname: 'DiskFull' }, { team: 'db' }))).toBe(
+    expect(textOf(proposeSilenceForGroup({ alertname: 'DiskFull' }, { team: 'db' }))).toBe(
       'alertname="DiskFull" | team="db"',
     );
   });
 
   it('selects the shared labels of a group without labels, because a silence needs one', () => {
-    expect(textOf(proposalForGroup({}, { team: 'db' }))).toBe('team="db" | ');
-    expect(textOf(proposalForGroup({ team: '' }, { job: 'x' }))).toBe('team="" job="x" | ');
+    expect(textOf(proposeSilenceForGroup({}, { team: 'db' }))).toBe('team="db" | ');
+    expect(textOf(proposeSilenceForGroup({ team: '' }, { job: 'x' }))).toBe('team="" job="x" | ');
   });
 });
 
-describe('proposalForGroup under a filter', () => {
+describe('proposeSilenceForGroup under a filter', () => {
   const termsOf = (text: string) => {
     const parsed = parseTerms(text);
     return parsed.ok ? parsed.terms : [];
@@ -49,35 +49,35 @@ describe('proposalForGroup under a filter', () => {
     ['disk', 'alertname="DiskFull" | team="db"'],
   ])('%s does not silence alerts that it hides', (filter, expected) => {
     const common = filter.includes('node="3"') ? { node: '3', team: 'db' } : { team: 'db' };
-    expect(textOf(proposalForGroup({ alertname: 'DiskFull' }, common, termsOf(filter)))).toBe(expected);
+    expect(textOf(proposeSilenceForGroup({ alertname: 'DiskFull' }, common, termsOf(filter)))).toBe(expected);
   });
 });
 
-describe('proposalForFilter', () => {
+describe('proposeSilenceForFilter', () => {
   it('takes the matchers of the filter, and names conditions that a silence cannot have', () => {
     const parsed = [parseTerms('{team="db",node=~"1|2"}'), parseTerms('@state=active'), parseTerms('disk')];
-    const request = proposalForFilter(parsed.flatMap((one) => (one.ok ? one.terms : [])));
+    const request = proposeSilenceForFilter(parsed.flatMap((one) => (one.ok ? one.terms : [])));
     expect(textOf(request!)).toBe('team="db" node=~"1|2" | ');
     expect(request?.ignored).toEqual(['@state="active"', 'disk']);
-    expect(proposalForFilter([])).toBeNull();
+    expect(proposeSilenceForFilter([])).toBeNull();
   });
 });
 
 /** Labels of `alertname=Down host=db1`. */
-const labelsOf = (text: string): Record<string, string> =>
+const toLabels = (text: string): Record<string, string> =>
   Object.fromEntries(text.split(' ').map((label) => label.split('=') as [string, string]));
 
 /** If a silence made from one alert also silences the alert with some other labels. */
 function isAlsoSilenced(text: string, changed: string): boolean {
-  const alert = labelsOf(text);
-  const other = { ...alert, ...labelsOf(changed) };
-  return identifyingLabels(alert).every((name) => alert[name] === other[name]);
+  const alert = toLabels(text);
+  const other = { ...alert, ...toLabels(changed) };
+  return listIdentifyingLabels(alert).every((name) => alert[name] === other[name]);
 }
 
 const EXPORTER = 'job=exporter namespace=monitoring pod=exporter-0 container=exporter endpoint=http service=exporter';
 const KUBE_STATE_METRICS = 'job=kube-state-metrics instance=10.1.0.7:8080 prometheus=monitoring/k8s severity=warning';
 
-describe('identifyingLabels', () => {
+describe('listIdentifyingLabels', () => {
   it.each([
     ['service on a host', 'alertname=ServiceDown host=db1 service=postgres', 'service=nginx'],
     ['component', 'alertname=Failing node=n1 component=scheduler', 'component=kubelet'],
@@ -123,6 +123,6 @@ describe('identifyingLabels', () => {
   });
 
   it('do not include labels without a value', () => {
-    expect(identifyingLabels({ alertname: 'Down', host: 'db1', rack: '' })).toEqual(['alertname', 'host']);
+    expect(listIdentifyingLabels({ alertname: 'Down', host: 'db1', rack: '' })).toEqual(['alertname', 'host']);
   });
 });

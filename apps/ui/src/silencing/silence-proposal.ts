@@ -1,6 +1,6 @@
 import type { Labels } from '@tocsin/api/labels';
 import type { PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
-import { isOnLabel, type Term, termText } from '../filter/term';
+import { isOnLabel, type FilterTerm, formatTerm } from '../filter/term';
 
 /** The matchers that the quick silence dialog starts with. */
 export interface SilenceProposal {
@@ -13,21 +13,25 @@ export interface SilenceProposal {
 }
 
 /** Proposes a silence for one alert, with its identifying labels preselected. */
-export function proposalForAlert(labels: Labels): SilenceProposal {
-  const identifying = identifyingLabels(labels);
-  return proposalOf(labels, (name) => identifying.includes(name));
+export function proposeSilenceForAlert(labels: Labels): SilenceProposal {
+  const identifying = listIdentifyingLabels(labels);
+  return createProposal(labels, (name) => identifying.includes(name));
 }
 
 /**
  * Proposes a silence for a group. `labels` are its `group_by` labels, and `common` are those that its shown alerts
  * share. The label matchers of the filter `terms` are added, so that alerts hidden by the filter aren't silenced.
  */
-export function proposalForGroup(labels: Labels, common: Labels, terms: readonly Term[] = []): SilenceProposal {
+export function proposeSilenceForGroup(
+  labels: Labels,
+  common: Labels,
+  terms: readonly FilterTerm[] = [],
+): SilenceProposal {
   const filter = terms.filter(isOnLabel).map(({ matcher }) => matcher);
   const added = filter.filter(({ name }) => !Object.hasOwn(labels, name));
   const others = Object.entries(common).filter(([name]) => added.every((matcher) => matcher.name !== name));
   const hasMatchers = added.length > 0 || Object.values(labels).some((value) => value !== '');
-  const { matchers, selected } = proposalOf(
+  const { matchers, selected } = createProposal(
     { ...labels, ...Object.fromEntries(others) },
     (name) => !hasMatchers || Object.hasOwn(labels, name),
   );
@@ -35,14 +39,14 @@ export function proposalForGroup(labels: Labels, common: Labels, terms: readonly
 }
 
 /** Proposes a silence for the alerts that match a filter. Returns null if the filter has no label matcher. */
-export function proposalForFilter(terms: readonly Term[]): SilenceProposal | null {
+export function proposeSilenceForFilter(terms: readonly FilterTerm[]): SilenceProposal | null {
   const matchers = terms.filter(isOnLabel).map(({ matcher }) => matcher);
-  const ignored = terms.filter((term) => !isOnLabel(term)).map(termText);
+  const ignored = terms.filter((term) => !isOnLabel(term)).map(formatTerm);
   return matchers.length === 0 ? null : { matchers, selected: matchers, ignored };
 }
 
 /** Turns labels into matchers, listing the selected ones first. */
-function proposalOf(labels: Labels, isSelected: (name: string) => boolean): SilenceProposal {
+function createProposal(labels: Labels, isSelected: (name: string) => boolean): SilenceProposal {
   const all = Object.entries(labels).map(([name, value]) => ({ name, op: '=' as const, value }));
   const selected = all.filter(({ name }) => isSelected(name));
   return { matchers: [...selected, ...all.filter(({ name }) => !isSelected(name))], selected };
@@ -62,7 +66,7 @@ const CHANGING = new Set('instance uid pod_ip host_ip container_id'.split(' '));
  * a critical alert often share a name. It needs `instance` even if there is a `pod`, because that pod may be an
  * exporter for many databases or websites.
  */
-export function identifyingLabels(labels: Labels): readonly string[] {
+export function listIdentifyingLabels(labels: Labels): readonly string[] {
   const isAboutObject = labels['job'] === 'kube-state-metrics' && KUBERNETES_OBJECTS.some((name) => labels[name]);
   return Object.keys(labels).filter(
     // Skip `prometheus_replica`, because the replicas of a Prometheus send the same alert.

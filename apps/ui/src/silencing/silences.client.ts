@@ -6,12 +6,12 @@ import {
   UNTIL_RESOLVED,
 } from '@tocsin/api/silences';
 import { matcherToApi, type PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
-import { errorText, inTurn, requestChange } from '../api/request.client';
-import { rememberUserName, userName } from '../browser/local-storage.client';
+import { getErrorMessage, mapConcurrently, requestChange } from '../api/request.client';
+import { rememberUserName, getUserName } from '../browser/local-storage.client';
 
 /** Returns the query string that names who is changing a silence, or '' if this browser has no user name. */
 function changedBy(): string {
-  const name = userName();
+  const name = getUserName();
   return name === '' ? '' : `?${new URLSearchParams({ changedBy: name })}`;
 }
 
@@ -67,8 +67,8 @@ export async function updateSilences(
   update: (silence: Silence) => Promise<void>,
 ): Promise<UpdateResult> {
   const failures: { silence: Silence; message: string }[] = [];
-  await inTurn(silences, (silence) =>
-    update(silence).catch((error: unknown) => void failures.push({ silence, message: errorText(error) })),
+  await mapConcurrently(silences, (silence) =>
+    update(silence).catch((error: unknown) => void failures.push({ silence, message: getErrorMessage(error) })),
   );
   return { updated: silences.length - failures.length, failures };
 }

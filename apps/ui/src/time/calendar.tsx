@@ -1,6 +1,6 @@
 import { useSettings } from '../browser/local-storage.client';
 import classes from './calendar.module.css';
-import { dayPosition, dayText, dayTimeText, midnights } from './days';
+import { getDayPosition, formatDay, formatDayAndTime, midnights } from './days';
 import { useNow } from './times';
 
 export interface CalendarRow {
@@ -24,18 +24,18 @@ export function Calendar({ days, rows }: { days: number; rows: readonly Calendar
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
   const starts = midnights(nowMs, zone, days);
-  const percent = (ms: number): number => (100 * dayPosition(starts, ms)) / days;
-  const timeText = (ms: number): string => (ms === Infinity ? '…' : dayTimeText(ms, nowMs, zone));
+  const percent = (ms: number): number => (100 * getDayPosition(starts, ms)) / days;
+  const timeText = (ms: number): string => (ms === Infinity ? '…' : formatDayAndTime(ms, nowMs, zone));
   return (
     <div className={classes.calendar}>
       <div className={classes.days} aria-hidden>
         {starts.slice(0, days).map((ms) => (
           <span
             key={ms}
-            title={dayText(ms, zone)}
+            title={formatDay(ms, zone)}
             data-weekday={new Date(ms)[zone === 'utc' ? 'getUTCDay' : 'getDay']()}
           >
-            {dayText(ms, zone, { weekday: 'short' })} <br /> {dayText(ms, zone, { day: 'numeric' })}
+            {formatDay(ms, zone, { weekday: 'short' })} <br /> {formatDay(ms, zone, { day: 'numeric' })}
           </span>
         ))}
         <i style={{ left: `${percent(nowMs)}%` }} />

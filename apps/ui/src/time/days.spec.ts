@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { dayPosition, lastNight, midnights } from './days';
+import { getDayPosition, getLastNight, midnights } from './days';
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -11,23 +11,23 @@ describe('midnights', () => {
       ...['22', '23', '24'].map((day) => `2026-10-${day}T22:00:00.000Z`),
       ...['25', '26', '27', '28', '29'].map((day) => `2026-10-${day}T23:00:00.000Z`),
     ]);
-    expect(dayPosition(days, Date.parse('2026-10-24T00:00:00+02:00'))).toBe(1);
-    expect(dayPosition(days, Date.parse('2026-10-28T00:00:00+01:00'))).toBe(5);
-    expect(dayPosition(days, Date.parse('2026-10-28T12:00:00+01:00'))).toBe(5.5);
+    expect(getDayPosition(days, Date.parse('2026-10-24T00:00:00+02:00'))).toBe(1);
+    expect(getDayPosition(days, Date.parse('2026-10-28T00:00:00+01:00'))).toBe(5);
+    expect(getDayPosition(days, Date.parse('2026-10-28T12:00:00+01:00'))).toBe(5.5);
   });
 });
 
-describe('dayPosition', () => {
+describe('getDayPosition', () => {
   it('is clamped to the first and last midnight', () => {
     const days = midnights(Date.UTC(2026, 0, 31, 5), 'utc', 2);
     expect(days).toEqual([Date.UTC(2026, 0, 31), Date.UTC(2026, 1, 1), Date.UTC(2026, 1, 2)]);
-    expect([0, Date.UTC(2026, 1, 2), Infinity].map((ms) => dayPosition(days, ms))).toEqual([0, 2, 2]);
+    expect([0, Date.UTC(2026, 1, 2), Infinity].map((ms) => getDayPosition(days, ms))).toEqual([0, 2, 2]);
   });
 });
 
-describe('lastNight', () => {
+describe('getLastNight', () => {
   it.each(['03:12', '08:40', '23:00'])('at %s is the night that ends on this day', (time) => {
     const night = { fromMs: Date.parse('2025-12-31T18:00Z'), toMs: Date.parse('2026-01-01T08:00Z') };
-    expect(lastNight(Date.parse(`2026-01-01T${time}Z`), 'utc')).toEqual(night);
+    expect(getLastNight(Date.parse(`2026-01-01T${time}Z`), 'utc')).toEqual(night);
   });
 });

@@ -1,4 +1,4 @@
-import { clockText, inputMs, inputText, type Zone } from './format-time';
+import { formatClockTime, parseDateTimeInput, formatDateTimeInput, type Zone } from './format-time';
 
 /** Returns `days + 1` midnights, starting with the day of `ms`. A daylight saving change makes a day 23 or 25 hours. */
 export function midnights(ms: number, zone: Zone, days: number): number[] {
@@ -11,7 +11,7 @@ export function midnights(ms: number, zone: Zone, days: number): number[] {
 }
 
 /** Returns the position of a time in days, where 1.5 is noon of the second day, clamped to the given midnights. */
-export function dayPosition(midnightsMs: readonly number[], ms: number): number {
+export function getDayPosition(midnightsMs: readonly number[], ms: number): number {
   const day = midnightsMs.findLastIndex((startMs) => startMs <= ms);
   const startMs = midnightsMs[day];
   const endMs = midnightsMs[day + 1];
@@ -20,7 +20,7 @@ export function dayPosition(midnightsMs: readonly number[], ms: number): number 
 }
 
 /** Formats a date as `Mon 28 Dec`, or with only the given `parts`. */
-export function dayText(ms: number, zone: Zone, parts: Intl.DateTimeFormatOptions = WHOLE_DAY): string {
+export function formatDay(ms: number, zone: Zone, parts: Intl.DateTimeFormatOptions = WHOLE_DAY): string {
   return new Date(ms)
     .toLocaleDateString(undefined, { ...parts, ...(zone === 'utc' && { timeZone: 'UTC' }) })
     .replace(',', '');
@@ -29,15 +29,15 @@ export function dayText(ms: number, zone: Zone, parts: Intl.DateTimeFormatOption
 const WHOLE_DAY = { weekday: 'short', day: 'numeric', month: 'short' } as const;
 
 /** Formats a time as `09:00` today, `Mon 09:00` within a week, or `Mon 4 Jan 09:00`. "Tomorrow" is ambiguous at night. */
-export function dayTimeText(ms: number, nowMs: number, zone: Zone): string {
-  const day = Math.floor(dayPosition(midnights(nowMs, zone, 7), ms));
-  const date = day === 0 ? '' : dayText(ms, zone, day < 7 ? { weekday: 'short' } : WHOLE_DAY);
-  return `${date} ${clockText(ms, ms, zone)}`.trim();
+export function formatDayAndTime(ms: number, nowMs: number, zone: Zone): string {
+  const day = Math.floor(getDayPosition(midnights(nowMs, zone, 7), ms));
+  const date = day === 0 ? '' : formatDay(ms, zone, day < 7 ? { weekday: 'short' } : WHOLE_DAY);
+  return `${date} ${formatClockTime(ms, ms, zone)}`.trim();
 }
 
 /** Returns the period from 18:00 yesterday to 08:00 today. */
-export function lastNight(nowMs: number, zone: Zone): { fromMs: number; toMs: number } {
-  const today = inputText(nowMs, zone).slice(0, 10);
-  const yesterday = inputText(Date.parse(today) - 86_400_000, 'utc').slice(0, 10);
-  return { fromMs: inputMs(`${yesterday}T18:00`, zone)!, toMs: inputMs(`${today}T08:00`, zone)! };
+export function getLastNight(nowMs: number, zone: Zone): { fromMs: number; toMs: number } {
+  const today = formatDateTimeInput(nowMs, zone).slice(0, 10);
+  const yesterday = formatDateTimeInput(Date.parse(today) - 86_400_000, 'utc').slice(0, 10);
+  return { fromMs: parseDateTimeInput(`${yesterday}T18:00`, zone)!, toMs: parseDateTimeInput(`${today}T08:00`, zone)! };
 }

@@ -1,9 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { clockText, durationText, inputMs, inputText, utcText, nextClockMs } from './format-time';
+import {
+  formatClockTime,
+  formatShortDuration,
+  parseDateTimeInput,
+  formatDateTimeInput,
+  formatUtcTime,
+  findNextClockTimeMs,
+} from './format-time';
 
 const ms = Date.UTC(2026, 0, 31, 14, 3, 5);
 
-describe('durationText', () => {
+describe('formatShortDuration', () => {
   it.each([
     [-5, '0s'],
     [59_999, '59s'],
@@ -12,36 +19,36 @@ describe('durationText', () => {
     [7_500_000, '2h 5m'],
     [86_400_000 + 3 * 3_600_000 + 60_000, '1d 3h'],
     [15 * 86_400_000, '2w 1d'],
-  ])('formats %i ms as %s', (duration, text) => expect(durationText(duration)).toBe(text));
+  ])('formats %i ms as %s', (duration, text) => expect(formatShortDuration(duration)).toBe(text));
 });
 
-describe('clockText', () => {
+describe('formatClockTime', () => {
   it('includes the day and the year only if they differ from the current ones', () => {
-    expect(clockText(ms, ms, 'utc')).toBe('14:03');
-    expect(clockText(ms, ms + 86_400_000, 'utc')).toMatch(/31.*14:03/);
-    expect(clockText(ms, ms + 86_400_000, 'utc')).not.toContain('2026');
-    expect(clockText(ms, ms + 365 * 86_400_000, 'utc')).toMatch(/2026.*14:03/);
+    expect(formatClockTime(ms, ms, 'utc')).toBe('14:03');
+    expect(formatClockTime(ms, ms + 86_400_000, 'utc')).toMatch(/31.*14:03/);
+    expect(formatClockTime(ms, ms + 86_400_000, 'utc')).not.toContain('2026');
+    expect(formatClockTime(ms, ms + 365 * 86_400_000, 'utc')).toMatch(/2026.*14:03/);
   });
 });
 
-describe('utcText', () => {
-  it('formats date, time and zone', () => expect(utcText(ms)).toBe('2026-01-31 14:03:05 UTC'));
+describe('formatUtcTime', () => {
+  it('formats date, time and zone', () => expect(formatUtcTime(ms)).toBe('2026-01-31 14:03:05 UTC'));
 });
 
-describe('inputMs', () => {
-  it.each(['utc', 'browser'] as const)('reverses inputText to the minute (time zone: %s)', (zone) =>
-    expect(inputMs(inputText(ms, zone), zone)).toBe(ms - 5_000),
+describe('parseDateTimeInput', () => {
+  it.each(['utc', 'browser'] as const)('reverses formatDateTimeInput to the minute (time zone: %s)', (zone) =>
+    expect(parseDateTimeInput(formatDateTimeInput(ms, zone), zone)).toBe(ms - 5_000),
   );
 
-  it('returns null for an empty input', () => expect(inputMs('', 'utc')).toBeNull());
+  it('returns null for an empty input', () => expect(parseDateTimeInput('', 'utc')).toBeNull());
 });
 
-describe('nextClockMs', () => {
+describe('findNextClockTimeMs', () => {
   it.each([
     ['2026-03-01T03:12Z', '2026-03-01T09:00Z'],
     ['2026-03-01T09:00Z', '2026-03-02T09:00Z'],
     ['2026-03-01T23:59Z', '2026-03-02T09:00Z'],
   ])('after %s, 09:00 is at %s', (now, next) => {
-    expect(nextClockMs('09:00', Date.parse(now), 'utc')).toBe(Date.parse(next));
+    expect(findNextClockTimeMs('09:00', Date.parse(now), 'utc')).toBe(Date.parse(next));
   });
 });

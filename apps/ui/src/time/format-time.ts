@@ -25,19 +25,19 @@ function format(zone: Zone, date: DateParts, withSeconds: boolean): Intl.DateTim
 }
 
 /** Formats a time as `14:03`, adding the date unless it is today and the year unless it is this year. */
-export function clockText(ms: number, nowMs: number, zone: Zone, withSeconds = false): string {
-  const day = dayOf(ms, zone);
-  const today = dayOf(nowMs, zone);
+export function formatClockTime(ms: number, nowMs: number, zone: Zone, withSeconds = false): string {
+  const day = toDayKey(ms, zone);
+  const today = toDayKey(nowMs, zone);
   const date = day === today ? 'none' : day.slice(0, 4) === today.slice(0, 4) ? 'day' : 'year';
   return format(zone, date, withSeconds).format(ms);
 }
 
 /** Formats a time as `2026-01-31 14:03:05 UTC`. */
-export function utcText(ms: number): string {
+export function formatUtcTime(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 }
 
-function dayOf(ms: number, zone: Zone): string {
+function toDayKey(ms: number, zone: Zone): string {
   const date = new Date(ms);
   return zone === 'utc'
     ? date.toISOString().slice(0, 10)
@@ -53,7 +53,7 @@ const units = [
 ] as const;
 
 /** Formats a duration with its two largest units, omitting seconds from one minute on: `2h 5m`, `1m`, `12s`. */
-export function durationText(ms: number): string {
+export function formatShortDuration(ms: number): string {
   const rest = Math.max(0, ms);
   const at = units.findIndex(([, size]) => rest >= size);
   const unit = units[at];
@@ -66,21 +66,21 @@ export function durationText(ms: number): string {
 }
 
 /** Formats a time as the value of an `<input type="datetime-local">`. */
-export function inputText(ms: number, zone: Zone): string {
+export function formatDateTimeInput(ms: number, zone: Zone): string {
   const shiftMs = zone === 'utc' ? 0 : new Date(ms).getTimezoneOffset() * 60_000;
   return new Date(ms - shiftMs).toISOString().slice(0, 16);
 }
 
 /** Parses the value of an `<input type="datetime-local">` into epoch ms. Returns null if it is incomplete. */
-export function inputMs(text: string, zone: Zone): number | null {
+export function parseDateTimeInput(text: string, zone: Zone): number | null {
   const ms = Date.parse(zone === 'utc' ? `${text}Z` : text);
   return Number.isNaN(ms) ? null : ms;
 }
 
 /** Returns the next occurrence of a time of day such as `09:00`, allowing for daylight saving changes. */
-export function nextClockMs(clock: string, nowMs: number, zone: Zone): number {
-  const days = [0, 22, 44].map((hours) => inputText(nowMs + hours * 3_600_000, zone).slice(0, 10));
-  return days.map((day) => inputMs(`${day}T${clock}`, zone)!).find((ms) => ms > nowMs)!;
+export function findNextClockTimeMs(clock: string, nowMs: number, zone: Zone): number {
+  const days = [0, 22, 44].map((hours) => formatDateTimeInput(nowMs + hours * 3_600_000, zone).slice(0, 10));
+  return days.map((day) => parseDateTimeInput(`${day}T${clock}`, zone)!).find((ms) => ms > nowMs)!;
 }
 
 const DAY_S = 86_400;
@@ -89,8 +89,8 @@ const DAY_S = 86_400;
  * Formats an axis label as `14:03`, or as a date at midnight. `time` is in Unix seconds, and `stepSeconds` is the
  * distance between labels.
  */
-export function axisTime(time: number, stepSeconds: number, zone: Zone): string {
-  const clock = clockText(time * 1_000, time * 1_000, zone, stepSeconds < 60);
+export function formatAxisTime(time: number, stepSeconds: number, zone: Zone): string {
+  const clock = formatClockTime(time * 1_000, time * 1_000, zone, stepSeconds < 60);
   if (stepSeconds < DAY_S && !/^00:00(:00)?$/.test(clock)) return clock;
   return new Intl.DateTimeFormat(undefined, {
     month: 'short',

@@ -3,7 +3,13 @@ import { useState, useSyncExternalStore } from 'react';
 import { useSettings } from '../browser/local-storage.client';
 import { SharedValue } from '../browser/shared-value';
 import { live } from '../live/use-live';
-import { clockText, durationText, inputMs, inputText, utcText } from './format-time';
+import {
+  formatClockTime,
+  formatShortDuration,
+  parseDateTimeInput,
+  formatDateTimeInput,
+  formatUtcTime,
+} from './format-time';
 
 const browserMs = new SharedValue(Date.now());
 setInterval(() => document.hidden || browserMs.set(Date.now()), 1_000);
@@ -27,8 +33,8 @@ export function ClockTime({ ms, seconds = false }: { ms: number; seconds?: boole
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
   return (
-    <time dateTime={new Date(ms).toISOString()} title={utcText(ms)}>
-      {clockText(ms, nowMs, zone, seconds)}
+    <time dateTime={new Date(ms).toISOString()} title={formatUtcTime(ms)}>
+      {formatClockTime(ms, nowMs, zone, seconds)}
     </time>
   );
 }
@@ -37,13 +43,13 @@ export function ClockTime({ ms, seconds = false }: { ms: number; seconds?: boole
 export function TimeFromNow({ ms, isShort = false }: { ms: number; isShort?: boolean }) {
   const { zone } = useSettings();
   // Subscribe to the text instead of the time, so that the many instances in a list rerender only when it changes.
-  const text = useSyncExternalStore(browserMs.subscribe, () => durationText(Math.abs(serverMs(1_000) - ms)));
+  const text = useSyncExternalStore(browserMs.subscribe, () => formatShortDuration(Math.abs(serverMs(1_000) - ms)));
   return (
     <time
       dateTime={new Date(ms).toISOString()}
       // Otherwise screen readers read the whole banner again whenever its time changes.
       aria-live="off"
-      title={`${clockText(ms, serverMs(1_000), zone, true)} (${utcText(ms)})`}
+      title={`${formatClockTime(ms, serverMs(1_000), zone, true)} (${formatUtcTime(ms)})`}
     >
       {isShort ? text.split(' ')[0] : text}
     </time>
@@ -72,12 +78,12 @@ export function TimeInput({ label, prefix, ms, onChange }: TimeInputProps) {
       {...(prefix === undefined
         ? { label: text }
         : { 'aria-label': text, title: text, leftSection: zone === 'utc' ? 'UTC' : prefix })}
-      value={typed ?? (ms === null ? '' : inputText(ms, zone))}
+      value={typed ?? (ms === null ? '' : formatDateTimeInput(ms, zone))}
       onChange={(event) => {
         const { value, validity } = event.currentTarget;
         setTyped(value);
         // An incomplete time also has an empty value, but must not be reported as a cleared input.
-        if (!validity.badInput) onChange(inputMs(value, zone));
+        if (!validity.badInput) onChange(parseDateTimeInput(value, zone));
       }}
       onBlur={() => setTyped(null)}
     />

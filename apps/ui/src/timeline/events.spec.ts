@@ -1,6 +1,6 @@
 import type { EndedAlert, TimelinePage } from '@tocsin/api/timeline';
 import { describe, expect, it } from 'vitest';
-import { foldRepeated, inOrder, withNewer } from './events';
+import { foldRepeated, sortByEventTime, mergeNewerEvents } from './events';
 
 /** `ids`: of the events, newest first. */
 function page(ids: readonly number[], next: string | null, latest: string): TimelinePage {
@@ -10,7 +10,7 @@ function page(ids: readonly number[], next: string | null, latest: string): Time
 
 const down = (from: number, to: number): number[] => Array.from({ length: from - to + 1 }, (_, index) => from - index);
 
-describe('withNewer', () => {
+describe('mergeNewerEvents', () => {
   const known = page([3, 2], '2', 'a');
   it.each([
     ['keeps the events if there are no new ones', known, page([], null, 'b'), page([3, 2], '2', 'b')],
@@ -24,7 +24,7 @@ describe('withNewer', () => {
       page([103, 102], '102', 'b'),
     ],
   ])('%s', (_, before, newer, expected) => {
-    expect(withNewer(before, newer, 2)).toEqual(expected);
+    expect(mergeNewerEvents(before, newer, 2)).toEqual(expected);
   });
 });
 
@@ -37,7 +37,7 @@ const ended = (endsAtMs: number): EndedAlert => ({
   endsAtMs,
 });
 
-describe('inOrder', () => {
+describe('sortByEventTime', () => {
   it('has an alert resolve at its end, also if the notifier noticed it later', () => {
     const events: TimelinePage['events'] = [
       {
@@ -57,7 +57,7 @@ describe('inOrder', () => {
       { id: '2', at: at(7), kind: 'received', message: 'late', detail: { change: 'ended', alerts: [ended(3_000)] } },
       { id: '1', at: at(4), kind: 'verdict', message: 'silenced' },
     ];
-    expect(inOrder(events).map(({ message, at }) => `${Date.parse(at) / 1_000} ${message}`)).toEqual([
+    expect(sortByEventTime(events).map(({ message, at }) => `${Date.parse(at) / 1_000} ${message}`)).toEqual([
       '9 two',
       '7 late',
       '4 silenced',

@@ -4,7 +4,7 @@ import { getEventTimeMs, type TimelinePage } from '@tocsin/api/timeline';
 const MAX_NEW = 100;
 
 /** Merges newly fetched events into the first page of a timeline. `limit` is the page size. */
-export function withNewer(known: TimelinePage, newer: TimelinePage, limit: number): TimelinePage {
+export function mergeNewerEvents(known: TimelinePage, newer: TimelinePage, limit: number): TimelinePage {
   // If the response is a full page, there may be a gap between it and the known events, so drop those.
   if (newer.next !== null) return newer;
   // Deduplicate, because a notifier that doesn't recognize the cursor returns all events again.
@@ -16,7 +16,7 @@ export function withNewer(known: TimelinePage, newer: TimelinePage, limit: numbe
 }
 
 /** Sorts events newest first by when they happened, which can be earlier than when they were recorded. */
-export function inOrder(events: TimelinePage['events']): TimelinePage['events'] {
+export function sortByEventTime(events: TimelinePage['events']): TimelinePage['events'] {
   const dated = events.map((event) => ({ ...event, at: new Date(getEventTimeMs(event)).toISOString() }));
   return dated.sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
 }

@@ -2,7 +2,7 @@ import { Button } from '@mantine/core';
 import { LinkedText } from '../components/links';
 import { NotLoaded } from '../components/states';
 import { ClockTime } from '../time/times';
-import { foldRepeated, inOrder } from './events';
+import { foldRepeated, sortByEventTime } from './events';
 import classes from './timeline.module.css';
 import { type TimelineQuery, useTimeline } from './use-timeline';
 
@@ -11,7 +11,7 @@ export function Timeline({ query, limit }: { query: TimelineQuery; limit?: numbe
   const found = useTimeline(query, limit);
   const { data, hasNextPage, fetchNextPage, isFetchingNextPage } = found;
   if (data === undefined) return <NotLoaded query={found} />;
-  const events = inOrder(data.pages.flatMap((page) => page.events));
+  const events = sortByEventTime(data.pages.flatMap((page) => page.events));
   if (events.length === 0) return <p className={classes.empty}>No events</p>;
   return (
     <>

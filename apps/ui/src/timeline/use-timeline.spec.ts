@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { timelineOptions } from './use-timeline';
 
 let requested: string[];
-/** Answers by the parameters that they are for. */
+/** DeliveryExplanations by the parameters that they are for. */
 let answers: Record<string, TimelinePage>;
 
 beforeEach(() => {

@@ -1,7 +1,7 @@
 import { type InfiniteData, infiniteQueryOptions, useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import type { TimelinePage } from '@tocsin/api/timeline';
 import { request } from '../api/request.client';
-import { withNewer } from './events';
+import { mergeNewerEvents } from './events';
 
 /** Parameters of `GET /api/tocsin/v1/timeline`, such as `fingerprint`. */
 export type TimelineQuery = Readonly<Record<string, string>>;
@@ -62,7 +62,7 @@ async function requestNewest(
 ): Promise<TimelinePage> {
   const after = known?.latest;
   const page = await requestPage({ ...query, ...(after && { after }) }, limit, signal);
-  return known === undefined ? page : withNewer(known, page, limit);
+  return known === undefined ? page : mergeNewerEvents(known, page, limit);
 }
 
 function requestPage(query: TimelineQuery, limit: number, signal: AbortSignal): Promise<TimelinePage> {

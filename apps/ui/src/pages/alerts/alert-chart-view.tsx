@@ -4,13 +4,13 @@ import { useMemo } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
 import { useExplanation } from '../../explain/explain-alert';
 import type { Period } from '../../graph/chart-data';
-import { useShown } from '../../live/use-live';
-import { axisTime, clockText } from '../../time/format-time';
+import { useShownState } from '../../live/use-live';
+import { formatAxisTime, formatClockTime } from '../../time/format-time';
 import { useNow } from '../../time/times';
 import { useNewestEvents, useTimeline } from '../../timeline/use-timeline';
-import { alertChart, axisTicks, type ChartRow, silencedSpans } from './alert-chart';
+import { buildAlertChart, chooseAxisTicks, type ChartRow, listSilencedSpans } from './alert-chart';
 import classes from './alert-chart.module.css';
-import { silencesDuring } from './firing-periods';
+import { listSilencesDuring } from './firing-periods';
 import { useAlertEnd, useAlertingRule, useEndReason, useFiringPeriods } from './use-alert-history';
 
 const REFRESH_MS = 5_000;
@@ -20,47 +20,47 @@ const MAX_TICKS = 5;
 export function AlertChart({ alert, isResolved }: { alert: Alert; isResolved: boolean }) {
   const { fingerprint, labels, startsAt } = alert;
   const nowMs = useNow(REFRESH_MS);
-  const { silences } = useShown();
+  const { silences } = useShownState();
   const { data: explanation } = useExplanation(labels);
   const events = useEvents(fingerprint);
   const { data: recorded } = useFiringPeriods(fingerprint, isResolved);
   const pendingMs = (useAlertingRule(alert)?.duration ?? 0) * 1_000;
   const endsAtMs = useAlertEnd(alert, isResolved);
   const isEndUnknown = useEndReason(alert, isResolved)?.kind === 'no data';
-  const silencesOfAlert = silencesDuring(
+  const silencesOfAlert = listSilencesDuring(
     { startMs: startsAt, endMs: endsAtMs ?? nowMs },
     labels,
     recorded?.silences ?? [],
   );
-  const chart = alertChart({
+  const chart = buildAlertChart({
     startsAtMs: startsAt,
     endsAtMs,
     isEndUnknown,
     pendingMs,
     earlier: recorded?.periods.slice(1) ?? [],
     events,
-    silenced: silencedSpans(silencesOfAlert, explanation ?? { silencedBy: [] }, silences),
+    silenced: listSilencedSpans(silencesOfAlert, explanation ?? { silencedBy: [] }, silences),
     explanation,
     nowMs,
   });
-  const placeOf = (ms: number): string =>
+  const toPosition = (ms: number): string =>
     `${(((ms - chart.startMs) / (chart.endMs - chart.startMs)) * 100).toFixed(2)}%`;
   return (
     <div className={classes.chart} role="group" aria-label="Timeline chart">
       {chart.rows.map((row) => (
-        <Row key={row.name} row={row} placeOf={placeOf} />
+        <Row key={row.name} row={row} toPosition={toPosition} />
       ))}
-      <Axis chart={chart} nowMs={nowMs} placeOf={placeOf} />
+      <Axis chart={chart} nowMs={nowMs} toPosition={toPosition} />
     </div>
   );
 }
 
-type PlaceOf = (ms: number) => string;
+type ToPosition = (ms: number) => string;
 
-function Row({ row: { name, spans, notifications }, placeOf }: { row: ChartRow; placeOf: PlaceOf }) {
+function Row({ row: { name, spans, notifications }, toPosition }: { row: ChartRow; toPosition: ToPosition }) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
-  const timeText = (ms: number): string => clockText(ms, nowMs, zone, true);
+  const timeText = (ms: number): string => formatClockTime(ms, nowMs, zone, true);
   const texts = [
     ...spans.map(({ state, startMs, endMs }) => `${state} ${timeText(startMs)} to ${timeText(endMs)}`),
     ...notifications.map(({ outcome, atMs }) => `${outcome} ${timeText(atMs)}`),
@@ -77,7 +77,7 @@ function Row({ row: { name, spans, notifications }, placeOf }: { row: ChartRow; 
             className={classes.span}
             data-state={state}
             title={texts[at]}
-            style={{ left: placeOf(startMs), right: `calc(100% - ${placeOf(endMs)})` }}
+            style={{ left: toPosition(startMs), right: `calc(100% - ${toPosition(endMs)})` }}
           />
         ))}
         {notifications.map(({ outcome, atMs }, at) => (
@@ -86,7 +86,7 @@ function Row({ row: { name, spans, notifications }, placeOf }: { row: ChartRow; 
             className={classes.dot}
             data-outcome={outcome}
             title={texts[spans.length + at]}
-            style={{ left: placeOf(atMs) }}
+            style={{ left: toPosition(atMs) }}
           />
         ))}
       </div>
@@ -94,15 +94,15 @@ function Row({ row: { name, spans, notifications }, placeOf }: { row: ChartRow; 
   );
 }
 
-function Axis({ chart, nowMs, placeOf }: { chart: Period; nowMs: number; placeOf: PlaceOf }) {
+function Axis({ chart, nowMs, toPosition }: { chart: Period; nowMs: number; toPosition: ToPosition }) {
   const { zone } = useSettings();
   const offsetMs = zone === 'utc' ? 0 : new Date(nowMs).getTimezoneOffset() * -60_000;
-  const { stepMs, times } = axisTicks(chart, MAX_TICKS, offsetMs);
+  const { stepMs, times } = chooseAxisTicks(chart, MAX_TICKS, offsetMs);
   return (
     <div className={classes.axis} aria-hidden>
       {times.map((ms) => (
-        <span key={ms} style={{ left: placeOf(ms) }}>
-          {axisTime(ms / 1_000, stepMs / 1_000, zone)}
+        <span key={ms} style={{ left: toPosition(ms) }}>
+          {formatAxisTime(ms / 1_000, stepMs / 1_000, zone)}
         </span>
       ))}
     </div>

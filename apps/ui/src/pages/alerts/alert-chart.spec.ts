@@ -1,7 +1,7 @@
 import type { ExplainedGroup, ExplainedIntegration, Explanation } from '@tocsin/api/explanation';
 import type { TimelineEvent } from '@tocsin/api/timeline';
 import { describe, expect, it } from 'vitest';
-import { alertChart, type AlertHistory, axisTicks, type ChartRow, silencedSpans } from './alert-chart';
+import { buildAlertChart, type AlertHistory, chooseAxisTicks, type ChartRow, listSilencedSpans } from './alert-chart';
 
 const MINUTE_MS = 60_000;
 /** In minutes after the epoch. */
@@ -34,7 +34,7 @@ const explained = (integrations: readonly Partial<ExplainedIntegration>[], more:
 
 /** An alert that has been firing from minute 100 to 130, which is now. `events`: oldest first. */
 function rowsOf({ events = [], ...more }: Partial<AlertHistory>): Record<string, string> {
-  const { rows } = alertChart({
+  const { rows } = buildAlertChart({
     startsAtMs: 100 * MINUTE_MS,
     endsAtMs: null,
     pendingMs: 0,
@@ -56,7 +56,7 @@ function rowText({ spans, notifications }: ChartRow): string {
   ].join(', ');
 }
 
-describe('alertChart', () => {
+describe('buildAlertChart', () => {
   it('shows when the alert was pending, firing and resolved', () => {
     expect(rowsOf({ pendingMs: 5 * MINUTE_MS })).toEqual({ Alert: 'pending 95-100, firing 100-130' });
     expect(rowsOf({ endsAtMs: 120 * MINUTE_MS, events: [event(125, 'received')] })).toEqual({
@@ -156,22 +156,22 @@ describe('alertChart', () => {
   });
 });
 
-describe('silencedSpans', () => {
+describe('listSilencedSpans', () => {
   it('uses the current times of silences, and includes new ones', () => {
     const recorded = ['old', 'expired'].map((id) => ({ id, startsAtMs: 1, endsAtMs: 9 * MINUTE_MS }));
     const silence = (id: string, end: number) => ({ id, startsAt: timeText(1), endsAt: timeText(end) });
     const current = new Map([['expired', silence('expired', 3)]]);
     const silencedBy = [silence('new', 5)] as unknown as Explanation['silencedBy'];
-    expect(silencedSpans(recorded as never, { silencedBy }, current).map(({ endMs }) => endMs / MINUTE_MS)).toEqual([
-      9, 3, 5,
-    ]);
+    expect(listSilencedSpans(recorded as never, { silencedBy }, current).map(({ endMs }) => endMs / MINUTE_MS)).toEqual(
+      [9, 3, 5],
+    );
   });
 });
 
-describe('axisTicks', () => {
+describe('chooseAxisTicks', () => {
   it('are round times in the time zone', () => {
     const hours = (startMs: number, endMs: number, offsetMs = 0) =>
-      axisTicks({ startMs: startMs * 3_600_000, endMs: endMs * 3_600_000 }, 4, offsetMs).times.map(
+      chooseAxisTicks({ startMs: startMs * 3_600_000, endMs: endMs * 3_600_000 }, 4, offsetMs).times.map(
         (ms) => ms / 3_600_000,
       );
     expect(hours(0.8, 4.2)).toEqual([1, 2, 3, 4]);

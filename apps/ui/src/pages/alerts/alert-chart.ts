@@ -54,7 +54,7 @@ const MIN_LENGTH_MS = 10 * 60_000;
 const MARGIN = 0.08;
 
 /** Builds the chart's rows: the alert's state, its acknowledgements and suppressions, and one for each integration. */
-export function alertChart(history: AlertHistory): AlertChart {
+export function buildAlertChart(history: AlertHistory): AlertChart {
   const { startsAtMs, endsAtMs, pendingMs, nowMs, silenced } = history;
   const lastMs = Math.min(nowMs, endsAtMs === null ? nowMs : lastEventMs(history, endsAtMs));
   const lengthMs = Math.max(lastMs - startsAtMs + pendingMs, MIN_LENGTH_MS);
@@ -74,7 +74,7 @@ export function alertChart(history: AlertHistory): AlertChart {
     { name: 'Alert', spans: stateSpans(history, shown), notifications: [] },
     ...inactive.map(({ name, state, spans }) => ({
       name,
-      spans: joined(within(spans, shown)).map((span) => ({ ...span, state })),
+      spans: mergeSpans(clipSpans(spans, shown)).map((span) => ({ ...span, state })),
       notifications: [],
     })),
     ...notificationRows(history, range),
@@ -93,7 +93,7 @@ function stateSpans(history: AlertHistory, shown: Period): ChartRow['spans'] {
   const before = earlier.flatMap(({ startMs, endMs }) =>
     startMs === null || endMs === null ? [] : [{ startMs, endMs, state: 'firing' as const }],
   );
-  return within(
+  return clipSpans(
     [
       ...before,
       { startMs: startsAtMs - pendingMs, endMs: startsAtMs, state: 'pending' },
@@ -105,14 +105,14 @@ function stateSpans(history: AlertHistory, shown: Period): ChartRow['spans'] {
 }
 
 /** Clips spans to a period and drops those that lie outside it. */
-function within<Part extends Period>(spans: readonly Part[], { startMs, endMs }: Period): Part[] {
+function clipSpans<Part extends Period>(spans: readonly Part[], { startMs, endMs }: Period): Part[] {
   return spans
     .map((span) => ({ ...span, startMs: Math.max(span.startMs, startMs), endMs: Math.min(span.endMs, endMs) }))
     .filter((span) => span.startMs < span.endMs);
 }
 
 /** Merges overlapping spans. */
-function joined(spans: readonly Period[]): Period[] {
+function mergeSpans(spans: readonly Period[]): Period[] {
   const result: Period[] = [];
   for (const span of spans.toSorted((a, b) => a.startMs - b.startMs)) {
     const last = result.at(-1);
@@ -123,7 +123,7 @@ function joined(spans: readonly Period[]): Period[] {
 }
 
 /** Returns the periods when silences matched the alert. Times in `current` override those `recorded` in the timeline. */
-export function silencedSpans(
+export function listSilencedSpans(
   recorded: readonly SilenceDetail[],
   { silencedBy }: Pick<Explanation, 'silencedBy'>,
   current: ReadonlyMap<string, Pick<Silence, 'startsAt' | 'endsAt'>>,
@@ -245,7 +245,7 @@ const TICK_STEPS_MS = [
  * Returns up to about `max` round times for the axis, avoiding its ends, where a label wouldn't fit.
  * `offsetMs` is the offset of the displayed time zone from UTC.
  */
-export function axisTicks(axis: Period, max: number, offsetMs: number) {
+export function chooseAxisTicks(axis: Period, max: number, offsetMs: number) {
   const roomMs = (axis.endMs - axis.startMs) / 25;
   const startMs = axis.startMs + roomMs;
   const endMs = axis.endMs - roomMs;

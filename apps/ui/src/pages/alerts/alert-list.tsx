@@ -5,7 +5,7 @@ import { type KeyboardEvent, useEffect, useMemo, useRef } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
 import { useKeys } from '../../browser/use-keys';
 import type { RowTexts } from '../../components/row-text';
-import { labelOf, urgencyOf } from '../../live/alert-properties';
+import { getLabel, rankByUrgency } from '../../live/alert-properties';
 import classes from './alert-list.module.css';
 import { ListRow, type RowActions, WIDE } from './alert-rows';
 import type { Sorting } from './alerts-view';
@@ -113,7 +113,7 @@ export function AlertList({ label, rows, openAlert, hasShortcuts = true, ...part
 }
 
 /** Returns the section key and alert fingerprint of the row with the keyboard focus, or null if no row has it. */
-export function focusedRow(): { readonly section: string; readonly alert: string | null } | null {
+export function getFocusedRow(): { readonly section: string; readonly alert: string | null } | null {
   const row = document.activeElement?.closest<HTMLElement>('[data-row]');
   return row ? { section: row.dataset['section'] ?? '', alert: row.dataset['alert'] ?? null } : null;
 }
@@ -135,11 +135,11 @@ const MAX_COLUMNS = 24;
 /** Renders one column of alerts for each value of a label. */
 export function AlertColumns({ label, alerts, groups, sorting, ...parts }: AlertColumnsProps) {
   const columns = useMemo(() => {
-    const valueOf = ({ labels }: Section): string => labelOf(labels, label);
+    const valueOf = ({ labels }: Section): string => getLabel(labels, label);
     const activeIn = (section: Section): number => section.alerts.length - section.inactive.size;
     // Sort by severity or name instead of size, so that columns don't move as alerts change.
     const all = groupIntoSections(alerts, groups, { kind: 'labels', names: [label] }, 'name');
-    all.sort((a, b) => urgencyOf(label, valueOf(a)) - urgencyOf(label, valueOf(b)));
+    all.sort((a, b) => rankByUrgency(label, valueOf(a)) - rankByUrgency(label, valueOf(b)));
     const smallest =
       all.length > MAX_COLUMNS ? all.toSorted((a, b) => activeIn(b) - activeIn(a)).slice(MAX_COLUMNS - 1) : [];
     const others = groupIntoSections(

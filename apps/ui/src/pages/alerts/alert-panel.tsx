@@ -2,26 +2,26 @@ import { ActionIcon, Button, Menu } from '@mantine/core';
 import type { Alert } from '@tocsin/api/live-events';
 import type { EndedAlert } from '@tocsin/api/timeline';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
-import { alertAddress, formatAddress } from '../../browser/address';
+import { formatAlertAddress, formatAddress } from '../../browser/address';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { ChevronIcon, CloseIcon, DotsIcon } from '../../components/icons';
 import { LabelList } from '../../components/label-list';
-import { isInternal, LinkedText, safeUrl } from '../../components/links';
+import { isInternalUrl, LinkedText, toSafeUrl } from '../../components/links';
 import { usePageTitle } from '../../components/page-layout';
 import { RowTexts } from '../../components/row-text';
 import { Loading, NotLoaded } from '../../components/states';
-import { Answers, useCurrentExplanation, useExplanation } from '../../explain/explain-alert';
+import { DeliveryExplanations, useCurrentExplanation, useExplanation } from '../../explain/explain-alert';
 import { RouteTree } from '../../explain/route-tree';
 import { LazyConditionGraph } from '../../graph/lazy-condition-graph';
-import { labelOf } from '../../live/alert-properties';
-import { proposalForAlert, type SilenceProposal } from '../../silencing/silence-proposal';
-import { durationText } from '../../time/format-time';
+import { getLabel } from '../../live/alert-properties';
+import { proposeSilenceForAlert, type SilenceProposal } from '../../silencing/silence-proposal';
+import { formatShortDuration } from '../../time/format-time';
 import { ClockTime } from '../../time/times';
 import { Timeline } from '../../timeline/timeline';
 import { AlertChart } from './alert-chart-view';
 import { AlertDetails } from './alert-details';
 import classes from './alert-panel.module.css';
-import { type FiringPeriod, silencesDuring } from './firing-periods';
+import { type FiringPeriod, listSilencesDuring } from './firing-periods';
 import { useAlertEnd, useAlertingRule, useEndedAlert, useFiringPeriods } from './use-alert-history';
 
 const NOTIFICATIONS = 'notifications';
@@ -46,11 +46,11 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
   const isResolved = alert === undefined;
   useCurrentExplanation(alert ?? lastKnown);
   const ended = useEndedAlert(fingerprint, isResolved);
-  const shown = alert ?? lastKnown ?? (ended ? alertOf(ended) : undefined);
+  const shown = alert ?? lastKnown ?? (ended ? toAlert(ended) : undefined);
   // Move the focus into the panel, so that keyboard navigation continues there.
   const panel = useRef<HTMLElement>(null);
   useEffect(() => panel.current?.focus({ preventScroll: true }), []);
-  const title = shown === undefined ? fingerprint : labelOf(shown.labels, 'alertname') || 'Alert';
+  const title = shown === undefined ? fingerprint : getLabel(shown.labels, 'alertname') || 'Alert';
   usePageTitle(title);
   const { isLoading, isFetched } = useExplanation(shown?.labels ?? {});
   // Render the lower sections only once the explanation has loaded, or "Who was paged" would push them down.
@@ -58,8 +58,8 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
   useEffect(() => {
     if (showNotifications) scrollToNotifications('instant');
   }, [showNotifications, isComplete]);
-  const source = safeUrl(shown?.generatorURL ?? '');
-  const text = shown && new RowTexts([shown]).ofAlert(shown);
+  const source = toSafeUrl(shown?.generatorURL ?? '');
+  const text = shown && new RowTexts([shown]).describeAlert(shown);
 
   return (
     <aside ref={panel} className={classes.panel} aria-label="Alert" tabIndex={-1}>
@@ -75,14 +75,14 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
             </ActionIcon>
           </Menu.Target>
           <Menu.Dropdown className={classes.menu ?? ''}>
-            <CopyTextButton isInMenu text={new URL(alertAddress(fingerprint), location.href).href}>
+            <CopyTextButton isInMenu text={new URL(formatAlertAddress(fingerprint), location.href).href}>
               Copy link
             </CopyTextButton>
             <CopyTextButton isInMenu text={JSON.stringify(shown ?? {}, null, 2)}>
               Copy JSON
             </CopyTextButton>
             <Menu.Item onClick={() => scrollToNotifications()}>Notifications</Menu.Item>
-            {source !== null && isInternal(source) && (
+            {source !== null && isInternalUrl(source) && (
               <Menu.Item component="a" href={source} target="_blank" rel="noreferrer noopener">
                 Source at {new URL(source).host}
               </Menu.Item>
@@ -101,7 +101,7 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
             <AlertDetails
               alert={shown}
               isResolved={isResolved}
-              onSilence={() => onSilence(proposalForAlert(shown.labels))}
+              onSilence={() => onSilence(proposeSilenceForAlert(shown.labels))}
             >
               <AlertGraph alert={shown} isResolved={isResolved} />
             </AlertDetails>
@@ -109,23 +109,23 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
         )}
         {shown && isComplete && (
           <>
-            {!isResolved && <Calls alert={shown} />}
+            {!isResolved && <PagedPeople alert={shown} />}
             <section className={classes.notifications} id={NOTIFICATIONS}>
               <h3>Notifications</h3>
               <Notifications alert={shown} isResolved={isResolved} />
             </section>
-            <Folded title="Labels" gist={Object.keys(shown.labels).join(', ')}>
+            <CollapsedSection title="Labels" summary={Object.keys(shown.labels).join(', ')}>
               <LabelList labels={shown.labels} onPress={onPressLabel} />
-            </Folded>
+            </CollapsedSection>
             <Routing alert={shown} />
             <PreviouslyFiring alert={shown} isResolved={isResolved} />
           </>
         )}
         {isComplete && (
-          <Folded title="Timeline" gist="what happened and when">
+          <CollapsedSection title="Timeline" summary="what happened and when">
             {shown !== undefined && <AlertChart alert={shown} isResolved={isResolved} />}
             <Timeline query={{ fingerprint }} />
-          </Folded>
+          </CollapsedSection>
         )}
       </div>
     </aside>
@@ -136,19 +136,19 @@ export function scrollToNotifications(behavior: ScrollBehavior = 'smooth'): void
   document.getElementById(NOTIFICATIONS)?.scrollIntoView({ block: 'start', behavior });
 }
 
-function alertOf({ fingerprint, labels, annotations, startsAtMs, generatorURL }: EndedAlert): Alert {
+function toAlert({ fingerprint, labels, annotations, startsAtMs, generatorURL }: EndedAlert): Alert {
   const alert = { fingerprint, labels, annotations, startsAt: startsAtMs, groups: [] };
   return generatorURL === undefined ? alert : { ...alert, generatorURL };
 }
 
-/** Renders a collapsed section with `gist` beside its title. The content is mounted only while it is open. */
-function Folded({ title, gist, children }: { title: string; gist: ReactNode; children: ReactNode }) {
+/** Renders a collapsed section with `summary` beside its title. The content is mounted only while it is open. */
+function CollapsedSection({ title, summary, children }: { title: string; summary: ReactNode; children: ReactNode }) {
   const [isOpen, setOpen] = useState(false);
   return (
     <details className={classes.folded} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
         <h3>{title}</h3>
-        <span className="small-print ellipsis">{gist}</span>
+        <span className="small-print ellipsis">{summary}</span>
         <ChevronIcon />
       </summary>
       {isOpen && children}
@@ -156,20 +156,20 @@ function Folded({ title, gist, children }: { title: string; gist: ReactNode; chi
   );
 }
 
-const CALL_TEXTS = { called: 'Paged', 'not reached': 'Unreachable', next: 'Next, if no one acknowledges' };
+const PAGE_STATE_TEXTS = { called: 'Paged', 'not reached': 'Unreachable', next: 'Next, if no one acknowledges' };
 
 /** Lists who was paged and who is next. Renders nothing if there is no escalation or this alert is suppressed. */
-function Calls({ alert }: { alert: Alert }) {
+function PagedPeople({ alert }: { alert: Alert }) {
   const { groups = [], answers = [] } = useExplanation(alert.labels).data ?? {};
   const own = groups.filter(({ id }) => answers.some(({ group, state }) => group === id && state !== 'suppressed'));
   const calls = own.flatMap((group) => group.calls ?? []);
   if (calls.length === 0) return null;
   return (
-    <section className={classes.calls}>
+    <section className={classes.pages}>
       <h3>Who was paged</h3>
       {calls.map(({ name, at, state }, index) => (
         <div key={index} data-state={state}>
-          <b>{name}</b> <ClockTime ms={Date.parse(at)} /> <span>{CALL_TEXTS[state]}</span>
+          <b>{name}</b> <ClockTime ms={Date.parse(at)} /> <span>{PAGE_STATE_TEXTS[state]}</span>
         </div>
       ))}
     </section>
@@ -182,15 +182,15 @@ function Notifications({ alert: { fingerprint, labels }, isResolved }: { alert: 
   const { data, error } = query;
   if (isResolved && (data ? !data.alert : error))
     return <Timeline query={{ kind: 'delivered,dead-letter', fingerprint }} />;
-  return data === undefined ? <NotLoaded query={query} /> : <Answers explanation={data} />;
+  return data === undefined ? <NotLoaded query={query} /> : <DeliveryExplanations explanation={data} />;
 }
 
 function Routing({ alert }: { alert: Alert }) {
   const { data } = useExplanation(alert.labels);
   return (
-    <Folded title="Routing" gist={data?.groups.map(({ receiver }) => receiver).join(', ')}>
+    <CollapsedSection title="Routing" summary={data?.groups.map(({ receiver }) => receiver).join(', ')}>
       {data && <RouteTree root={data.route} isCollapsed />}
-    </Folded>
+    </CollapsedSection>
   );
 }
 
@@ -215,12 +215,12 @@ function PreviouslyFiring({ alert, isResolved }: { alert: Alert; isResolved: boo
   const [previous] = periods;
   if (previous === undefined) return null;
   return (
-    <Folded title={`Previously firing (${periods.length})`} gist={<PeriodText period={previous} />}>
+    <CollapsedSection title={`Previously firing (${periods.length})`} summary={<PeriodText period={previous} />}>
       <ul>
         {periods.slice(0, MAX_PERIODS).map((period) => (
           <li key={period.startMs ?? period.endMs}>
             <PeriodText period={period} />
-            {silencesDuring(period, labels, data.silences).map(({ id, createdBy, comment }) => (
+            {listSilencesDuring(period, labels, data.silences).map(({ id, createdBy, comment }) => (
               <span key={id}>
                 , <a href={formatAddress(['silences', id])}>silenced</a>{' '}
                 {createdBy === '' ? '(no author)' : `by ${createdBy}`}: <LinkedText>{comment}</LinkedText>
@@ -229,7 +229,7 @@ function PreviouslyFiring({ alert, isResolved }: { alert: Alert; isResolved: boo
           </li>
         ))}
       </ul>
-    </Folded>
+    </CollapsedSection>
   );
 }
 
@@ -238,7 +238,7 @@ function PeriodText({ period: { startMs, endMs } }: { period: FiringPeriod }) {
   return (
     <>
       <ClockTime ms={startMs} />
-      {endMs === null ? ', end unknown' : ` for ${durationText(endMs - startMs)}`}
+      {endMs === null ? ', end unknown' : ` for ${formatShortDuration(endMs - startMs)}`}
     </>
   );
 }

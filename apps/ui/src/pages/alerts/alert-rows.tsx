@@ -4,13 +4,13 @@ import { toIntegrationName } from '@tocsin/api/timeline';
 import { type ComponentProps, memo, useMemo } from 'react';
 import { acknowledge } from '../../acknowledging/acknowledging';
 import { AcknowledgeIcon, ChevronIcon, NoDataIcon, SuppressedIcon, WarningIcon } from '../../components/icons';
-import { breakName, type RowText, type RowTexts, withinGroup, withName } from '../../components/row-text';
+import { breakName, type RowText, type RowTexts, omitGroupText, withName } from '../../components/row-text';
 import { useLastPushed } from '../../graph/metrics.client';
-import { classOf, getNoDataReason, hasFailure } from '../../live/alert-properties';
-import { useShown } from '../../live/use-live';
+import { classifyAlert, getNoDataReason, hasFailure } from '../../live/alert-properties';
+import { useShownState } from '../../live/use-live';
 import { ClockTime, TimeFromNow } from '../../time/times';
 import classes from './alert-rows.module.css';
-import { isWatchdog, type Row, type Section, targetOf } from './sections';
+import { isWatchdog, type Row, type Section, getAcknowledgeTarget } from './sections';
 import { useSwipe } from './use-swipe';
 
 /** The minimum list width, in pixels, that has room for the state and button columns. */
@@ -34,18 +34,18 @@ interface Props extends RowActions {
 export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPress, onSilence }: Props) {
   const { section, alert, isExpanded, isInside } = row;
   const isNarrow = width < WIDE;
-  const target = targetOf(row);
+  const target = getAcknowledgeTarget(row);
   const inactivity = alert ? (section.inactive.get(alert.fingerprint) ?? null) : section.inactivity;
-  const severity = alert ? classOf(alert, inactivity) : section.class;
-  const isTaken = inactivity !== null && typeof inactivity !== 'string';
-  const { text, label } = useMemo(() => textsOf(row, texts), [row, texts]);
+  const severity = alert ? classifyAlert(alert, inactivity) : section.class;
+  const isAcknowledged = inactivity !== null && typeof inactivity !== 'string';
+  const { text, label } = useMemo(() => describeRow(row, texts), [row, texts]);
   const { offset, handlers } = useSwipe(() => target.groups.length > 0 && acknowledge(target));
   // On a phone, only an expanded group has buttons. Those for a single alert are in its panel.
   const hasButtons = !isNarrow || isExpanded;
   const room = width - (isNarrow ? (hasButtons ? 166 : 70) : 400);
   const place = text.places.join(' · ');
-  const [name, restOfName] = breakName(text.name, (part) => widthOf(part, 600) <= room);
-  const isPlaceBelow = restOfName !== '' || widthOf(name, 600) + widthOf(` · ${place}`, 400) > room;
+  const [name, restOfName] = breakName(text.name, (part) => measureTextWidth(part, 600) <= room);
+  const isPlaceBelow = restOfName !== '' || measureTextWidth(name, 600) + measureTextWidth(` · ${place}`, 400) > room;
   const states = <States section={section} alerts={target.alerts} inactivity={inactivity} />;
   return (
     <div
@@ -96,9 +96,9 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
           {target.groups.length > 0 && (
             <button
               type="button"
-              data-taken={isTaken || undefined}
-              aria-label={isTaken ? `Change acknowledgement of ${label}` : `Acknowledge ${label}`}
-              title={isTaken ? 'Change acknowledgement' : 'Acknowledge'}
+              data-acknowledged={isAcknowledged || undefined}
+              aria-label={isAcknowledged ? `Change acknowledgement of ${label}` : `Acknowledge ${label}`}
+              title={isAcknowledged ? 'Change acknowledgement' : 'Acknowledge'}
               onClick={() => acknowledge(target)}
             >
               <AcknowledgeIcon />
@@ -114,10 +114,10 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
 });
 
 /** Returns the row's text, and a `label` that lets screen readers tell the buttons of different rows apart. */
-function textsOf({ section, alert, isInside }: Row, texts: RowTexts): { text: RowText; label: string } {
-  const isUrgent = (one: Alert) => classOf(one, section.inactive.get(one.fingerprint) ?? null) === section.class;
-  const full = alert ? texts.ofAlert(alert, section.labels) : texts.ofGroup(section, isUrgent);
-  const text = isInside ? withinGroup(full, texts.ofGroup(section, isUrgent)) : full;
+function describeRow({ section, alert, isInside }: Row, texts: RowTexts): { text: RowText; label: string } {
+  const isUrgent = (one: Alert) => classifyAlert(one, section.inactive.get(one.fingerprint) ?? null) === section.class;
+  const full = alert ? texts.describeAlert(alert, section.labels) : texts.describeGroup(section, isUrgent);
+  const text = isInside ? omitGroupText(full, texts.describeGroup(section, isUrgent)) : full;
   const details = alert ? full.affected : [section.labels['severity']];
   const label = [full.name, ...full.places, ...details].filter(Boolean).join(', ') || 'all alerts';
   if (text.name !== '' || alert) return { text: withName(text), label };
@@ -134,7 +134,7 @@ let fontFamily: string | undefined;
 const NAME_SIZE = 0.9375 * parseFloat(getComputedStyle(document.documentElement).fontSize);
 
 /** Measures a first-line text in pixels. It uses a canvas, because measuring the DOM would force a reflow per row. */
-function widthOf(text: string, weight: number): number {
+function measureTextWidth(text: string, weight: number): number {
   fontFamily ??= getComputedStyle(document.body).fontFamily;
   ruler.font = `${weight} ${NAME_SIZE}px ${fontFamily}`;
   return ruler.measureText(text).width;
@@ -147,7 +147,7 @@ interface StatesProps extends Pick<Section, 'alerts' | 'inactivity'> {
 /** Renders badges for unusual states: a failed notification, no data, an acknowledgement, or a suppression. */
 function States({ section, alerts, inactivity }: StatesProps) {
   const [first] = alerts as [Alert];
-  const { groups: all } = useShown();
+  const { groups: all } = useShownState();
   const ids = section.groups.length > 0 ? section.groups : [...new Set(alerts.flatMap((alert) => alert.groups))];
   const own = ids.filter((id) => alerts.length > 1 || first.groups.includes(id)).map((id) => all.get(id));
   const groups = own.filter(hasFailure);
@@ -155,9 +155,9 @@ function States({ section, alerts, inactivity }: StatesProps) {
   const unreached = new Set(failed.map((key) => toIntegrationName(key).receiver));
   const failure = failed.length > 0 ? `${[...unreached].join(', ')} not notified` : 'not delivered yet';
   const isInGap = groups.some((group) => group.unreached === NOBODY_ON_CALL);
-  const doubts = alerts.flatMap((alert) => getNoDataReason(alert) ?? []);
+  const noDataReasons = alerts.flatMap((alert) => getNoDataReason(alert) ?? []);
   const lastPushed = useLastPushed(first.labels);
-  const taken = alerts.filter(({ fingerprint }) => section.inactive.has(fingerprint)).length;
+  const inactiveCount = alerts.filter(({ fingerprint }) => section.inactive.has(fingerprint)).length;
   return (
     <>
       {groups.length > 0 && (
@@ -165,13 +165,17 @@ function States({ section, alerts, inactivity }: StatesProps) {
           {isInGap ? 'no one is on call' : alerts.every(({ undelivered }) => undelivered) ? 'no one notified' : failure}
         </State>
       )}
-      {doubts.length > 0 && (
-        <State kind="noData" title={`No data: ${doubts[0]}`}>
-          {doubts.length < alerts.length ? `no data for ${doubts.length}` : 'no data'}
+      {noDataReasons.length > 0 && (
+        <State kind="noData" title={`No data: ${noDataReasons[0]}`}>
+          {noDataReasons.length < alerts.length ? `no data for ${noDataReasons.length}` : 'no data'}
         </State>
       )}
-      {doubts.length === 0 && alerts.length === 1 && lastPushed !== null && <State kind="noData">{lastPushed}</State>}
-      {inactivity === null && taken > 0 && <span className="dimmed">{alerts.length - taken} active</span>}
+      {noDataReasons.length === 0 && alerts.length === 1 && lastPushed !== null && (
+        <State kind="noData">{lastPushed}</State>
+      )}
+      {inactivity === null && inactiveCount > 0 && (
+        <span className="dimmed">{alerts.length - inactiveCount} active</span>
+      )}
       {typeof inactivity === 'string' && (
         <State kind="suppressed" title={own[0]?.mutedBy?.join(', ')}>
           {inactivity === 'silenced' ? <Silenced alert={first} /> : inactivity}
@@ -200,7 +204,7 @@ function State({ kind, ...props }: ComponentProps<'span'> & { kind: keyof typeof
 }
 
 function Silenced({ alert: { silencedBy = [] } }: { alert: Alert }) {
-  const { silences } = useShown();
+  const { silences } = useShownState();
   const known = silencedBy.flatMap((id) => silences.get(id) ?? []);
   if (known.length === 0) return 'silenced';
   const endMs = Math.max(...known.map(({ endsAt }) => Date.parse(endsAt)));

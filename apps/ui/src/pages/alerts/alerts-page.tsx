@@ -4,25 +4,25 @@ import type { Alert } from '@tocsin/api/live-events';
 import { useMemo, useRef, useState } from 'react';
 import { openAcknowledgeDialog } from '../../acknowledging/acknowledging';
 import { param, type Params, withParams } from '../../browser/address';
-import { closeOver, navigate, openOver, useAddress } from '../../browser/use-address';
+import { closeOverlay, navigate, openOverlay, useAddress } from '../../browser/use-address';
 import { useKeys } from '../../browser/use-keys';
 import { PageTitle } from '../../components/page-layout';
 import { EmptyState, LoadError, Loading } from '../../components/states';
 import { plural } from '../../components/texts';
 import { FilterBar } from '../../filter/filter-bar';
 import { withTerms } from '../../filter/filter-params';
-import { equalTerm, isOnLabel, isOnReceiver, type Term, termText } from '../../filter/term';
+import { createEqualityTerm, isOnLabel, isOnReceiver, type FilterTerm, formatTerm } from '../../filter/term';
 import { HistoryList } from '../../history/history-list';
 import { commonLabels } from '../../live/alert-properties';
-import { live, setPaused, useIsPaused, useLive, useShown } from '../../live/use-live';
+import { live, setPaused, useIsPaused, useLive, useShownState } from '../../live/use-live';
 import { SilenceDialog } from '../../silencing/silence-dialog';
 import {
-  proposalForAlert,
-  proposalForFilter,
-  proposalForGroup,
+  proposeSilenceForAlert,
+  proposeSilenceForFilter,
+  proposeSilenceForGroup,
   type SilenceProposal,
 } from '../../silencing/silence-proposal';
-import { AlertColumns, AlertList, focusAlert, focusedRow, type ListParts } from './alert-list';
+import { AlertColumns, AlertList, focusAlert, getFocusedRow, type ListParts } from './alert-list';
 import { AlertPanel, scrollToNotifications } from './alert-panel';
 import classes from './alerts-page.module.css';
 import { type AlertsView, parseView } from './alerts-view';
@@ -49,7 +49,7 @@ export default function AlertsPage() {
 }
 
 function Alerts({ params, view }: { params: Params; view: AlertsView }) {
-  const { alertById } = useShown();
+  const { alertById } = useShownState();
   const isPaused = useIsPaused();
   const input = useRef<HTMLInputElement>(null);
   const isSmall = useMediaQuery('(max-width: 55em)', false, { getInitialValueInEffect: false });
@@ -65,35 +65,35 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   const rows = useMemo(() => listRows(sections, sorting, headers), [sections, sorting, headers]);
 
   const setParams = (next: Params): void => navigate(['alerts'], next, { replace: true });
-  const setTerms = (next: readonly Term[]): void => setParams(withTerms(params, next));
+  const setTerms = (next: readonly FilterTerm[]): void => setParams(withTerms(params, next));
   const setOpenAlert = (fingerprint: string, why = ''): void => {
     const next = withParams(params, { alert: fingerprint, why });
     // Add a history entry so that Back closes the panel, which fills the screen on phones.
-    if (openAlert === '') openOver(['alerts'], next);
+    if (openAlert === '') openOverlay(['alerts'], next);
     else setParams(next);
   };
   /** Closes the panel and returns the focus to the alert's row. */
   const closePanel = (): void => {
     if (openAlert === '') return;
-    closeOver(['alerts'], withParams(params, { alert: '', why: '' }));
+    closeOverlay(['alerts'], withParams(params, { alert: '', why: '' }));
     requestAnimationFrame(() => focusAlert(openAlert));
   };
-  const filterBy = (term: Term): void => {
-    const isNew = terms.every((other) => termText(other) !== termText(term));
+  const filterBy = (term: FilterTerm): void => {
+    const isNew = terms.every((other) => formatTerm(other) !== formatTerm(term));
     // On phones, close the panel too. Otherwise it would hide the filtered list, and the tap would seem to do nothing.
     const rest = isSmall ? withParams(params, { alert: '', why: '' }) : params;
     setParams(withTerms(rest, isNew ? [...terms, term] : terms));
   };
-  const silenceAlert = ({ labels }: Alert): void => setSilencing(proposalForAlert(labels));
+  const silenceAlert = ({ labels }: Alert): void => setSilencing(proposeSilenceForAlert(labels));
   const silenceGroup = ({ labels, alerts: members }: Section): void =>
-    setSilencing(proposalForGroup(labels, commonLabels(members.map((alert) => alert.labels)), terms));
+    setSilencing(proposeSilenceForGroup(labels, commonLabels(members.map((alert) => alert.labels)), terms));
   /** Acts on the group or alert of the focused row, otherwise on the open alert. */
-  const onFocused = (ofGroup: (section: Section) => void, ofAlert: (alert: Alert) => void) => (): void => {
-    const row = focusedRow();
+  const onFocused = (describeGroup: (section: Section) => void, describeAlert: (alert: Alert) => void) => (): void => {
+    const row = getFocusedRow();
     const section = row?.alert === null ? sections.find(({ key }) => key === row.section) : undefined;
     const alert = alertById.get(row?.alert ?? openAlert);
-    if (section !== undefined) ofGroup(section);
-    else if (alert !== undefined) ofAlert(alert);
+    if (section !== undefined) describeGroup(section);
+    else if (alert !== undefined) describeAlert(alert);
   };
   const explain = ({ fingerprint }: Alert): void =>
     fingerprint === openAlert ? scrollToNotifications() : setOpenAlert(fingerprint, '1');
@@ -121,7 +121,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
       else setOpenAlert(alert.fingerprint);
     }),
   };
-  const filtered = proposalForFilter(terms);
+  const filtered = proposeSilenceForFilter(terms);
   const acknowledgeAll = (): void => {
     setFiltersOpen(false);
     // Always confirm in the dialog, which shows how many groups are affected.
@@ -210,7 +210,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
           alert={alertById.get(openAlert)}
           onClose={closePanel}
           onSilence={setSilencing}
-          onPressLabel={(name, value, isAlt) => filterBy(equalTerm(name, value, isAlt ? '!=' : '='))}
+          onPressLabel={(name, value, isAlt) => filterBy(createEqualityTerm(name, value, isAlt ? '!=' : '='))}
           showNotifications={param(params, 'why') !== ''}
         />
       )}
@@ -226,7 +226,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
 }
 
 /** Renders the empty list. It also shows matching past alerts, because users follow links after the alerts resolve. */
-function NoAlerts({ terms, onClearFilter }: { terms: readonly Term[]; onClearFilter: () => void }) {
+function NoAlerts({ terms, onClearFilter }: { terms: readonly FilterTerm[]; onClearFilter: () => void }) {
   const isEvaluated = useLive().evaluator.unavailableSince === undefined;
   if (terms.length === 0) {
     return isEvaluated ? (
@@ -248,7 +248,7 @@ function NoAlerts({ terms, onClearFilter }: { terms: readonly Term[]; onClearFil
 }
 
 /** Lists past alerts that match the filter's labels and, with `@receiver`, that were sent to that receiver. */
-function PastAlerts({ terms }: { terms: readonly Term[] }) {
+function PastAlerts({ terms }: { terms: readonly FilterTerm[] }) {
   const matchers = terms.flatMap((term) => (isOnLabel(term) || isOnReceiver(term) ? [term.matcher] : []));
   if (matchers.length === 0) return null;
   return (

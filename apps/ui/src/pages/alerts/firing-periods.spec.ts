@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import {
   type FiringPeriod,
-  firingPeriods,
+  listFiringPeriods,
   type ReceivedEvent,
   type SilenceEvent,
-  silencesDuring,
+  listSilencesDuring,
 } from './firing-periods';
 
-describe('firingPeriods', () => {
+describe('listFiringPeriods', () => {
   const changes = { s: 'started', r: 'resolved', c: 'changed' } as const;
 
   /** Turns events like `s1 r2` (oldest first) into periods like `1-2` (newest first). */
@@ -16,7 +16,7 @@ describe('firingPeriods', () => {
       at: new Date(Number(word.slice(1))).toISOString(),
       detail: { change: changes[word[0] as keyof typeof changes] },
     }));
-    return firingPeriods(events.reverse())
+    return listFiringPeriods(events.reverse())
       .map(({ startMs, endMs }) => `${startMs ?? ''}-${endMs ?? ''}`)
       .join(' ');
   }
@@ -30,7 +30,7 @@ describe('firingPeriods', () => {
   ])('of %s', (_, events, expected) => expect(periods(events)).toBe(expected));
 });
 
-describe('firingPeriods with the alerts of events', () => {
+describe('listFiringPeriods with the alerts of events', () => {
   it('has the times of the alert, not those of the events', () => {
     const alert = { fingerprint: 'a', labels: {}, annotations: {}, startsAtMs: 10, endsAtMs: 20 };
     const at = (ms: number): string => new Date(ms).toISOString();
@@ -38,11 +38,11 @@ describe('firingPeriods with the alerts of events', () => {
       { at: at(90), detail: { change: 'resolved', alerts: [alert] } },
       { at: at(15), detail: { change: 'started' } },
     ];
-    expect(firingPeriods(events)).toEqual([{ startMs: 10, endMs: 20 }]);
+    expect(listFiringPeriods(events)).toEqual([{ startMs: 10, endMs: 20 }]);
   });
 });
 
-describe('silencesDuring', () => {
+describe('listSilencesDuring', () => {
   it('returns matching silences that overlap the period, in their last version', () => {
     const silence = (id: string, matchers: string, startsAtMs: number, endsAtMs: number): SilenceEvent => ({
       detail: { action: 'created', id, matchers, createdBy: 'jane', comment: '', startsAtMs, endsAtMs },
@@ -54,7 +54,7 @@ describe('silencesDuring', () => {
       silence('overlapping', '{a=~"1|3"}', 15, 99),
       silence('later', '{a="1"}', 21, 99),
     ];
-    const ids = (period: FiringPeriod): string[] => silencesDuring(period, { a: '1' }, events).map(({ id }) => id);
+    const ids = (period: FiringPeriod): string[] => listSilencesDuring(period, { a: '1' }, events).map(({ id }) => id);
     expect(ids({ startMs: 10, endMs: 20 })).toEqual(['overlapping']);
     expect(ids({ startMs: 5, endMs: 6 })).toEqual(['expired early']);
     expect(ids({ startMs: null, endMs: 20 })).toEqual(['overlapping']);

@@ -20,7 +20,7 @@ export interface FiringPeriod {
 }
 
 /** Derives the periods when an alert was firing from its events. Both lists are ordered newest first. */
-export function firingPeriods(events: readonly ReceivedEvent[]): FiringPeriod[] {
+export function listFiringPeriods(events: readonly ReceivedEvent[]): FiringPeriod[] {
   const periods: FiringPeriod[] = [];
   // The period whose end was just seen. Its start comes next, because the loop goes back in time.
   let ended: FiringPeriod | null = null;
@@ -40,7 +40,7 @@ export function firingPeriods(events: readonly ReceivedEvent[]): FiringPeriod[] 
 }
 
 /** Returns the latest version of each silence that matched the alert during a period. `events` are newest first. */
-export function silencesDuring(
+export function listSilencesDuring(
   { startMs, endMs }: FiringPeriod,
   labels: Labels,
   events: readonly SilenceEvent[],

@@ -5,11 +5,11 @@ import { compareTexts } from '../../components/texts';
 import {
   type AlertClass,
   byUrgency,
-  classOf,
-  inactivityOf,
-  labelOf,
-  latestOf,
-  severityOf,
+  classifyAlert,
+  getInactiveReason,
+  getLabel,
+  findLatest,
+  getSeverity,
   type SuppressedBy,
 } from '../../live/alert-properties';
 import type { Grouping, Sorting } from './alerts-view';
@@ -56,11 +56,13 @@ interface SectionDraft extends Pick<Section, 'key' | 'labels'> {
 const keys = new WeakMap<Labels, string>();
 
 /** Returns a key that sorts by name, then labels, with `node 9` before `node 10`. `Intl.Collator` would be too slow. */
-function keyOf(labels: Labels): string {
+function toSectionKey(labels: Labels): string {
   const cached = keys.get(labels);
   if (cached !== undefined) return cached;
   const text = JSON.stringify(Object.entries(labels).sort());
-  const order = `${titleOf({ labels })} ${text}`.toLowerCase().replace(/\d+/g, (digits) => digits.padStart(12, '0'));
+  const order = `${getAlertName({ labels })} ${text}`
+    .toLowerCase()
+    .replace(/\d+/g, (digits) => digits.padStart(12, '0'));
   const key = order + text;
   keys.set(labels, key);
   return key;
@@ -70,11 +72,11 @@ function keyOf(labels: Labels): string {
 function groupByNotification(alerts: readonly Alert[], groups: ReadonlyMap<string, Group>): SectionDraft[] {
   const byLabels = new Map<string, SectionDraft>();
   const byGroup = new Map<string, SectionDraft>();
-  const draftOf = (id: string): SectionDraft => {
+  const getDraft = (id: string): SectionDraft => {
     let draft = byGroup.get(id);
     if (draft !== undefined) return draft;
     const labels = groups.get(id)?.labels ?? {};
-    const key = keyOf(labels);
+    const key = toSectionKey(labels);
     draft = byLabels.get(key) ?? { key, labels, groups: [], alerts: [] };
     draft.groups.push(id);
     byLabels.set(key, draft);
@@ -83,7 +85,7 @@ function groupByNotification(alerts: readonly Alert[], groups: ReadonlyMap<strin
   };
   for (const alert of alerts) {
     for (const id of alert.groups) {
-      const draft = draftOf(id);
+      const draft = getDraft(id);
       // Several groups of an alert can share a section, so check that the alert wasn't just added.
       if (draft.alerts.at(-1) !== alert) draft.alerts.push(alert);
     }
@@ -107,12 +109,12 @@ function mergeSameAlerts(drafts: readonly SectionDraft[]): SectionDraft[] {
 function groupByLabels(alerts: readonly Alert[], names: readonly string[]): SectionDraft[] {
   const drafts = new Map<string, SectionDraft>();
   for (const alert of alerts) {
-    const pairs = names.map((name) => [name, labelOf(alert.labels, name)] as const);
+    const pairs = names.map((name) => [name, getLabel(alert.labels, name)] as const);
     const id = JSON.stringify(pairs);
     let draft = drafts.get(id);
     if (draft === undefined) {
       const labels = Object.fromEntries(pairs);
-      draft = { key: keyOf(labels), labels, groups: [], alerts: [] };
+      draft = { key: toSectionKey(labels), labels, groups: [], alerts: [] };
       drafts.set(id, draft);
     }
     draft.alerts.push(alert);
@@ -126,8 +128,8 @@ function completeSection(draft: SectionDraft, groups: ReadonlyMap<string, Group>
   let newestMs = 0;
   let oldestMs = Infinity;
   for (const alert of draft.alerts) {
-    const inactivity = inactivityOf(alert, groups, draft.groups.length > 0 ? draft.groups : alert.groups);
-    classes.add(classOf(alert, inactivity));
+    const inactivity = getInactiveReason(alert, groups, draft.groups.length > 0 ? draft.groups : alert.groups);
+    classes.add(classifyAlert(alert, inactivity));
     if (inactivity !== null) inactive.set(alert.fingerprint, inactivity);
     newestMs = Math.max(newestMs, alert.startsAt);
     oldestMs = Math.min(oldestMs, alert.startsAt);
@@ -138,7 +140,7 @@ function completeSection(draft: SectionDraft, groups: ReadonlyMap<string, Group>
     ...draft,
     class: byUrgency.find((name) => classes.has(name)) ?? 'suppressed',
     inactive,
-    inactivity: isActive ? null : (latestOf(acknowledgements) ?? [...inactive.values()][0] ?? null),
+    inactivity: isActive ? null : (findLatest(acknowledgements) ?? [...inactive.values()][0] ?? null),
     newestMs,
     oldestMs,
   };
@@ -155,17 +157,17 @@ function alertOrder(sorting: Sorting, inactive: Section['inactive']): (a: Alert,
   const byTime = (a: Alert, b: Alert): number => b.startsAt - a.startsAt || byLabels(a, b);
   if (sorting === 'newest') return byTime;
   if (sorting === 'oldest') return (a, b) => a.startsAt - b.startsAt || byLabels(a, b);
-  if (sorting === 'name') return (a, b) => compareTexts(titleOf(a), titleOf(b)) || byLabels(a, b);
+  if (sorting === 'name') return (a, b) => compareTexts(getAlertName(a), getAlertName(b)) || byLabels(a, b);
   const classRank = (alert: Alert): number =>
-    byUrgency.indexOf(classOf(alert, inactive.get(alert.fingerprint) ?? null));
-  const severityRank = ({ labels }: Alert): number => byUrgency.indexOf(severityOf(labels));
+    byUrgency.indexOf(classifyAlert(alert, inactive.get(alert.fingerprint) ?? null));
+  const severityRank = ({ labels }: Alert): number => byUrgency.indexOf(getSeverity(labels));
   return (a, b) => classRank(a) - classRank(b) || severityRank(a) - severityRank(b) || byTime(a, b);
 }
 
 /** Compares two label sets by the first label whose values differ. */
 function compareLabels(a: Labels, b: Labels): number {
   for (const name in a) {
-    const order = a[name] === b[name] ? 0 : compareTexts(labelOf(a, name), labelOf(b, name));
+    const order = a[name] === b[name] ? 0 : compareTexts(getLabel(a, name), getLabel(b, name));
     if (order !== 0) return order;
   }
   return 0;
@@ -191,13 +193,13 @@ function sectionOrder(sorting: Sorting): (a: Section, b: Section) => number {
 }
 
 /** Returns the `alertname`, or '' for a section that isn't grouped by it. */
-function titleOf({ labels }: { readonly labels: Labels }): string {
-  return labelOf(labels, 'alertname');
+function getAlertName({ labels }: { readonly labels: Labels }): string {
+  return getLabel(labels, 'alertname');
 }
 
 /** Returns whether a section holds only the Watchdog alert, which always fires to prove that alerting works. */
 export function isWatchdog({ alerts }: Section): boolean {
-  return alerts.length === 1 && titleOf(alerts[0]!) === 'Watchdog';
+  return alerts.length === 1 && getAlertName(alerts[0]!) === 'Watchdog';
 }
 
 /** A row of the alert list. */
@@ -215,7 +217,7 @@ export interface Row {
  * Returns the alerts and group IDs that a row's Acknowledge button acts on. A header of a section grouped by label has
  * no group IDs, and so no button, because its alerts can be spread over many groups.
  */
-export function targetOf({ section: { groups, alerts }, alert }: Row) {
+export function getAcknowledgeTarget({ section: { groups, alerts }, alert }: Row) {
   return alert === null ? { groups, alerts } : { groups: groups.length > 0 ? groups : alert.groups, alerts: [alert] };
 }
 

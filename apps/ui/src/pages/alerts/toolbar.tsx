@@ -4,10 +4,10 @@ import { formatAddress, param, type Params, parseAddress, withParams } from '../
 import { readStored, writeStored } from '../../browser/local-storage.client';
 import { CloseIcon } from '../../components/icons';
 import { LabelList } from '../../components/label-list';
-import { type Facet, selectedValues, withValueToggled } from '../../filter/facets';
+import { type Facet, listSelectedValues, withValueToggled } from '../../filter/facets';
 import { withTerms } from '../../filter/filter-params';
-import { equalTerm, type Term } from '../../filter/term';
-import { labelOf } from '../../live/alert-properties';
+import { createEqualityTerm, type FilterTerm } from '../../filter/term';
+import { getLabel } from '../../live/alert-properties';
 import { type AlertsView, sortings } from './alerts-view';
 import classes from './alerts-page.module.css';
 import type { FilteredAlerts } from './use-filtered-alerts';
@@ -22,8 +22,11 @@ interface Props {
 /** Renders the number of active critical alerts as a link to them, or nothing if there are none. */
 export function CriticalCount({ found: { critical } }: Pick<Props, 'found'>) {
   if (critical.length === 0) return null;
-  const values = [...new Set(critical.map(({ labels }) => labelOf(labels, 'severity')))];
-  const terms = values.reduce<readonly Term[]>((all, value) => withValueToggled(all, 'severity', value, 'only'), []);
+  const values = [...new Set(critical.map(({ labels }) => getLabel(labels, 'severity')))];
+  const terms = values.reduce<readonly FilterTerm[]>(
+    (all, value) => withValueToggled(all, 'severity', value, 'only'),
+    [],
+  );
   return (
     <a className={classes.critical} data-severity="critical" href={formatAddress(['alerts'], withTerms([], terms))}>
       {critical.length} critical
@@ -36,7 +39,7 @@ export function Counts({ params, view, found }: Omit<Props, 'onChange'>) {
   const { active, inactive, total, texts } = found;
   const others = view.terms.filter((term) => term.kind !== 'matcher' || term.matcher.name !== '@state');
   const linkTo = (state: string) =>
-    formatAddress(['alerts'], withTerms(params, [...others, equalTerm('@state', state)]));
+    formatAddress(['alerts'], withTerms(params, [...others, createEqualityTerm('@state', state)]));
   return (
     <>
       {/* Turn off announcements, or screen readers would read the counts nonstop during an alert storm. */}
@@ -160,8 +163,8 @@ export function SavedViews({ params, onChange }: { params: Params; onChange: (pa
 
 interface FacetsProps {
   readonly facets: readonly Facet[];
-  readonly terms: readonly Term[];
-  readonly onChange: (terms: readonly Term[]) => void;
+  readonly terms: readonly FilterTerm[];
+  readonly onChange: (terms: readonly FilterTerm[]) => void;
 }
 
 /** How many values of a label are listed before and after the user selects "more". */
@@ -175,7 +178,7 @@ export function Facets({ facets, terms, onChange }: FacetsProps) {
 
 function FacetValues({ facet: { name, values }, terms, onChange }: { facet: Facet } & Omit<FacetsProps, 'facets'>) {
   const [isExpanded, setExpanded] = useState(false);
-  const selected = selectedValues(terms, name);
+  const selected = listSelectedValues(terms, name);
   const title = name.replace(/^@/, '');
   const toggle = (value: string, isAlt: boolean): void =>
     onChange(withValueToggled(terms, name, value, isAlt ? 'without' : 'only'));

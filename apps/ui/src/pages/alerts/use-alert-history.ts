@@ -3,11 +3,11 @@ import type { Alert } from '@tocsin/api/live-events';
 import type { AlertingRule, Rules } from '@tocsin/api/rules';
 import type { EndedAlert, ReceivedDetail, TimelinePage } from '@tocsin/api/timeline';
 import { request } from '../../api/request.client';
-import { expressionIn } from '../../components/links';
+import { extractExpression } from '../../components/links';
 import { useExplanation } from '../../explain/explain-alert';
-import { getNoDataReason, labelOf } from '../../live/alert-properties';
+import { getNoDataReason, getLabel } from '../../live/alert-properties';
 import { useNewestEvents } from '../../timeline/use-timeline';
-import { firingPeriods, type ReceivedEvent, type SilenceEvent } from './firing-periods';
+import { listFiringPeriods, type ReceivedEvent, type SilenceEvent } from './firing-periods';
 
 const RETRY_MS = 3_000;
 
@@ -66,7 +66,7 @@ export function useFiringPeriods(fingerprint: string, isResolved: boolean) {
         ),
         request<{ events: readonly SilenceEvent[] }>('tocsin/v1/timeline?kind=silence&limit=1000', { signal }),
       ]);
-      return { periods: firingPeriods(received.events), silences: silences.events };
+      return { periods: listFiringPeriods(received.events), silences: silences.events };
     },
     staleTime: 60_000,
   });
@@ -77,15 +77,15 @@ export function useFiringPeriods(fingerprint: string, isResolved: boolean) {
  * rule, for example because another Prometheus sent the alert.
  */
 export function useAlertingRule({ labels, generatorURL = '' }: Alert): AlertingRule | null | undefined {
-  const name = labelOf(labels, 'alertname');
-  const expr = expressionIn(generatorURL);
+  const name = getLabel(labels, 'alertname');
+  const expr = extractExpression(generatorURL);
   const { data, isLoading } = useQuery({
     // The key includes the expression, because the rule may have changed since it was cached for an earlier alert.
     queryKey: ['rules', 'named', name, expr],
     queryFn: async ({ signal }) => {
       const params = new URLSearchParams({ type: 'alert', exclude_alerts: 'true', 'rule_name[]': name });
-      const answer = await request<{ data: Rules } | null>(`tocsin/v1/rules?${params.toString()}`, { signal });
-      const rules = answer?.data.groups.flatMap((group) => group.rules) ?? [];
+      const result = await request<{ data: Rules } | null>(`tocsin/v1/rules?${params.toString()}`, { signal });
+      const rules = result?.data.groups.flatMap((group) => group.rules) ?? [];
       return rules.filter((rule) => rule.type === 'alerting');
     },
     enabled: expr !== '',

@@ -3,10 +3,10 @@ import { useDeferredValue, useMemo } from 'react';
 import { RowTexts } from '../../components/row-text';
 import type { Facet } from '../../filter/facets';
 import { useFacets } from '../../filter/facets.service';
-import { alertFilter, hasAge, termText } from '../../filter/term';
-import { activeAlerts, inactivityOf, severityOf } from '../../live/alert-properties';
+import { createAlertFilter, hasAge, formatTerm } from '../../filter/term';
+import { listActiveAlerts, getInactiveReason, getSeverity } from '../../live/alert-properties';
 import type { LiveState } from '../../live/live.store';
-import { useShown } from '../../live/use-live';
+import { useShownState } from '../../live/use-live';
 import { useNow } from '../../time/times';
 import type { AlertsView } from './alerts-view';
 import { groupIntoSections, type Section } from './sections';
@@ -37,14 +37,14 @@ type Arranged = Pick<FilteredAlerts, 'sections' | 'texts' | 'active' | 'inactive
 
 export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
   // Memoize on the relevant parts of the URL only, or opening an alert would filter and sort everything again.
-  const key = JSON.stringify([view.grouping, view.terms.map(termText)]);
+  const key = JSON.stringify([view.grouping, view.terms.map(formatTerm)]);
   const wanted = useMemo(() => ({ ...view, key }), [key, view.sorting]);
   // Defer the values, so that a long list doesn't delay typing.
   const { terms, grouping, sorting, key: filter } = useDeferredValue(wanted);
-  const { alerts: all, groups } = useDeferredValue(useShown());
+  const { alerts: all, groups } = useDeferredValue(useShownState());
   const nowMs = useNow(hasAge(terms) ? 10_000 : 86_400_000);
   const alerts = useMemo(
-    () => (terms.length === 0 ? all : all.filter(alertFilter(terms, groups, nowMs))),
+    () => (terms.length === 0 ? all : all.filter(createAlertFilter(terms, groups, nowMs))),
     [all, groups, terms, nowMs],
   );
   // Cache by array identity, so that clearing the filter reuses the result for all alerts if they haven't changed.
@@ -55,8 +55,8 @@ export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
     arranged = { sections, texts: new RowTexts(alerts), ...countStates(alerts, groups) };
     known.set(alerts, arranged);
   }
-  const allActive = useMemo(() => activeAlerts({ alerts: all, groups }), [all, groups]);
-  const critical = useMemo(() => allActive.filter(({ labels }) => severityOf(labels) === 'critical'), [allActive]);
+  const allActive = useMemo(() => listActiveAlerts({ alerts: all, groups }), [all, groups]);
+  const critical = useMemo(() => allActive.filter(({ labels }) => getSeverity(labels) === 'critical'), [allActive]);
 
   const facets = useFacets(useMemo(() => ({ alerts, all, terms, groups, nowMs }), [alerts, all, terms, groups, nowMs]));
 
@@ -64,7 +64,7 @@ export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
 }
 
 function countStates(alerts: readonly Alert[], groups: LiveState['groups']) {
-  const reasons = alerts.map((alert) => inactivityOf(alert, groups)).filter((why) => why !== null);
+  const reasons = alerts.map((alert) => getInactiveReason(alert, groups)).filter((why) => why !== null);
   const suppressed = reasons.filter((why) => typeof why === 'string');
   const word = new Set(suppressed).size === 1 ? suppressed[0]! : 'suppressed';
   const counts = Object.entries({ acknowledged: reasons.length - suppressed.length, [word]: suppressed.length });

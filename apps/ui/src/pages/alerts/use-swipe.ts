@@ -1,8 +1,8 @@
 import { type DOMAttributes, useRef, useState } from 'react';
 
 /** A finger that moves less than this counts as holding still. */
-const RESTING = 10;
-const FAR_ENOUGH = 96;
+const STILL_TOLERANCE_PX = 10;
+const SWIPE_DISTANCE_PX = 96;
 const LONG_PRESS_MS = 600;
 
 /** Calls `act` on a horizontal swipe or a long press. The returned `offset` is the current drag distance in pixels. */
@@ -26,11 +26,12 @@ export function useSwipe(act: () => void): { offset: number; handlers: DOMAttrib
     },
     onPointerMove: ({ clientX, clientY }) => {
       const { current: start } = touch;
-      if (start === null || Math.hypot(clientX - start.x, clientY - start.y) < RESTING) return;
+      if (start === null || Math.hypot(clientX - start.x, clientY - start.y) < STILL_TOLERANCE_PX) return;
       clearTimeout(start.timer);
       setOffset(clientX - start.x);
     },
-    onPointerUp: ({ clientX }) => end(touch.current !== null && Math.abs(clientX - touch.current.x) >= FAR_ENOUGH),
+    onPointerUp: ({ clientX }) =>
+      end(touch.current !== null && Math.abs(clientX - touch.current.x) >= SWIPE_DISTANCE_PX),
     // The browser cancels the pointer when the list starts to scroll.
     onPointerCancel: () => end(false),
     onTouchEnd: (event) => wasGesture.current && event.cancelable && event.preventDefault(),

@@ -5,13 +5,20 @@ import { navigate, useAddress } from '../../browser/use-address';
 import { LabelList } from '../../components/label-list';
 import { DocumentPage, PageSection } from '../../components/page-layout';
 import { NotLoaded } from '../../components/states';
-import { AnswersAndRoute, useExplanation } from '../../explain/explain-alert';
+import { ExplanationWithRoute, useExplanation } from '../../explain/explain-alert';
 import { FilterBar } from '../../filter/filter-bar';
-import { addressWith, parseFilterParams, withTerms } from '../../filter/filter-params';
-import { alertFilter, equalTerm, hasAge, isSearch, questionLabels, type Term } from '../../filter/term';
+import { formatFilterAddress, parseFilterParams, withTerms } from '../../filter/filter-params';
+import {
+  createAlertFilter,
+  createEqualityTerm,
+  hasAge,
+  isSearch,
+  toExplainLabels,
+  type FilterTerm,
+} from '../../filter/term';
 import { AlertChoices } from '../../history/alert-choices';
-import { labelOf } from '../../live/alert-properties';
-import { useShown } from '../../live/use-live';
+import { getLabel } from '../../live/alert-properties';
+import { useShownState } from '../../live/use-live';
 import { useNow } from '../../time/times';
 
 const MAX_CHOICES = 20;
@@ -20,7 +27,7 @@ const MAX_CHOICES = 20;
 export default function ExplainPage() {
   const { params } = useAddress();
   const { terms, errors } = useMemo(() => parseFilterParams(params), [params]);
-  const labels = useMemo(() => questionLabels(terms), [terms]);
+  const labels = useMemo(() => toExplainLabels(terms), [terms]);
   const query = useExplanation(labels, { isExact: false });
   const { data } = query;
   const hasLabels = Object.keys(labels).length > 0;
@@ -38,7 +45,7 @@ export default function ExplainPage() {
       />
       {terms.length === 0 &&
         OFFERS.map(([title, name, value]) => (
-          <FoundAlerts key={title} title={title} terms={[equalTerm(name, value)]} limit={5} />
+          <FoundAlerts key={title} title={title} terms={[createEqualityTerm(name, value)]} limit={5} />
         ))}
       {hasLabels && data === undefined && <NotLoaded query={query} />}
       {hasLabels && data !== undefined && <Explained explanation={data} />}
@@ -54,8 +61,8 @@ function Explained({ explanation }: { explanation: Explanation }) {
   const { labels, matching } = explanation;
   if (matching.length > 0) return <Choices title="Several alerts have these labels. Choose one:" alerts={matching} />;
   return (
-    <PageSection title={labelOf(labels, 'alertname')} note={<LabelList labels={labels} without={['alertname']} />}>
-      <AnswersAndRoute explanation={explanation} />
+    <PageSection title={getLabel(labels, 'alertname')} note={<LabelList labels={labels} without={['alertname']} />}>
+      <ExplanationWithRoute explanation={explanation} />
     </PageSection>
   );
 }
@@ -67,10 +74,10 @@ const OFFERS = [
 ] as const;
 
 /** Lists the newest firing alerts that match the terms. */
-function FoundAlerts({ title, terms, limit }: { title: string; terms: readonly Term[]; limit?: number }) {
-  const { alerts, groups } = useShown();
+function FoundAlerts({ title, terms, limit }: { title: string; terms: readonly FilterTerm[]; limit?: number }) {
+  const { alerts, groups } = useShownState();
   const nowMs = useNow(hasAge(terms) ? 10_000 : 86_400_000);
-  const found = alerts.filter(alertFilter(terms, groups, nowMs)).sort((a, b) => b.startsAt - a.startsAt);
+  const found = alerts.filter(createAlertFilter(terms, groups, nowMs)).sort((a, b) => b.startsAt - a.startsAt);
   // List one alert of each name first, so that five suggestions aren't five pods with the same problem.
   const names = new Set<string | undefined>();
   const firsts = found.filter(({ labels: { alertname } }) => !names.has(alertname) && names.add(alertname));
@@ -79,10 +86,10 @@ function FoundAlerts({ title, terms, limit }: { title: string; terms: readonly T
 
 function Choices(props: { title: string; alerts: readonly { labels: Labels }[]; limit?: number | undefined }) {
   const { title, alerts, limit = MAX_CHOICES } = props;
-  const addressOf = ({ labels }: { labels: Labels }): string => addressWith('explain', labels);
+  const getAddress = ({ labels }: { labels: Labels }): string => formatFilterAddress('explain', labels);
   return (
     <PageSection title={title}>
-      <AlertChoices alerts={alerts.slice(0, limit)} total={alerts.length} addressOf={addressOf} />
+      <AlertChoices alerts={alerts.slice(0, limit)} total={alerts.length} getAddress={getAddress} />
     </PageSection>
   );
 }

@@ -9,10 +9,10 @@ import { ListPage } from '../../components/list-page';
 import { plural } from '../../components/texts';
 import { FilterBar } from '../../filter/filter-bar';
 import { parseFilterParams, withTerms } from '../../filter/filter-params';
-import { isOnLabel, isOnReceiver, termText } from '../../filter/term';
+import { isOnLabel, isOnReceiver, formatTerm } from '../../filter/term';
 import { HistoryList, useHistory } from '../../history/history-list';
-import { lastNight } from '../../time/days';
-import { clockText } from '../../time/format-time';
+import { getLastNight } from '../../time/days';
+import { formatClockTime } from '../../time/format-time';
 import { ClockTime, TimeInput, useNow } from '../../time/times';
 import { Timeline } from '../../timeline/timeline';
 import { type TimelineQuery, useTimeline } from '../../timeline/use-timeline';
@@ -31,12 +31,12 @@ export default function HistoryPage() {
   const untilMs = timeParam(params, 'until');
   // Advance the period only once an hour, because each change reloads the list.
   const nowMs = useNow(HOUR_MS);
-  const nightPeriod = lastNight(useNow(60_000), useSettings().zone);
+  const nightPeriod = getLastNight(useNow(60_000), useSettings().zone);
   const day = { fromMs: (untilMs ?? nowMs) - 24 * HOUR_MS, toMs: untilMs };
   const { fromMs, toMs } = night ? nightPeriod : day;
   const { terms, errors } = parseFilterParams(params);
   const text = terms.find((term) => term.kind === 'text');
-  const failed = terms.find((term) => termText(term) === '@notification="failed"');
+  const failed = terms.find((term) => formatTerm(term) === '@notification="failed"');
   const matchers = terms.flatMap((term) => (isOnLabel(term) || isOnReceiver(term) ? [term.matcher] : []));
   const isUnused = terms.length > matchers.length + Number(!!text) + Number(!!failed);
   const endAt = (ms: number | null): void => changeParams({ until: timeText(ms), night: '' });
@@ -81,7 +81,7 @@ export default function HistoryPage() {
           </span>
           <a href="#/explain">Why was I (not) notified?</a>
         </div>
-        {data && <Calls calls={data.calls} fromMs={fromMs} toMs={toMs ?? nowMs + HOUR_MS} />}
+        {data && <PagesChart calls={data.calls} fromMs={fromMs} toMs={toMs ?? nowMs + HOUR_MS} />}
         {showsRejected && <RejectedAlerts query={{ ...period, filter }} />}
         <HistoryList query={query} matchers={matchers} />
         {data && (
@@ -123,14 +123,14 @@ function RejectedAlerts({ query }: { query: TimelineQuery }) {
 }
 
 /** Charts the pages in the period, with a line for each person and a dot for each page. */
-function Calls({ calls, fromMs, toMs }: Pick<History, 'calls'> & { fromMs: number; toMs: number }) {
+function PagesChart({ calls, fromMs, toMs }: Pick<History, 'calls'> & { fromMs: number; toMs: number }) {
   const { zone } = useSettings();
   if (calls.length === 0) return null;
   const at = (ms: number) => ({ left: `${(100 * (ms - fromMs)) / (toMs - fromMs)}%` });
   const stepMs = Math.round((toMs - fromMs) / 7 / HOUR_MS) * HOUR_MS;
   const hours = [1, 2, 3, 4, 5, 6].map((step) => fromMs + step * stepMs);
   return (
-    <section className={classes.calls} aria-label="Pages by person">
+    <section className={classes.pages} aria-label="Pages by person">
       {Array.from(new Set(calls.map(({ receiver }) => receiver)), (name) => {
         const own = calls.filter(({ receiver }) => receiver === name);
         const count = own.filter(({ isReached }) => isReached).length;
@@ -142,7 +142,7 @@ function Calls({ calls, fromMs, toMs }: Pick<History, 'calls'> & { fromMs: numbe
                 <b
                   key={index}
                   style={at(atMs)}
-                  title={clockText(atMs, toMs, zone)}
+                  title={formatClockTime(atMs, toMs, zone)}
                   className={isReached ? '' : 'error'}
                 >
                   {isReached ? '●' : '✕'}
@@ -156,7 +156,7 @@ function Calls({ calls, fromMs, toMs }: Pick<History, 'calls'> & { fromMs: numbe
       <span className={classes.track} style={{ border: 0 }} aria-hidden>
         {hours.map((ms) => (
           <span key={ms} className="dimmed" style={at(ms)}>
-            {clockText(ms, ms, zone)}
+            {formatClockTime(ms, ms, zone)}
           </span>
         ))}
       </span>

@@ -1,18 +1,25 @@
 import type { Incidents, Schedules } from '@tocsin/api/receivers';
 import { type ReactNode, useMemo } from 'react';
 import { useApi } from '../../api/request.client';
-import { alertAddress } from '../../browser/address';
-import { userName, useSettings } from '../../browser/local-storage.client';
+import { formatAlertAddress } from '../../browser/address';
+import { getUserName, useSettings } from '../../browser/local-storage.client';
 import { DocumentPage, PageSection } from '../../components/page-layout';
-import { NotLoaded, StaleNote } from '../../components/states';
-import { addressWith } from '../../filter/filter-params';
-import { labelOf } from '../../live/alert-properties';
+import { NotLoaded, StaleDataWarning } from '../../components/states';
+import { formatFilterAddress } from '../../filter/filter-params';
+import { getLabel } from '../../live/alert-properties';
 import { useLive } from '../../live/use-live';
 import { Calendar, type CalendarRow } from '../../time/calendar';
-import { dayText, dayTimeText, midnights } from '../../time/days';
+import { formatDay, formatDayAndTime, midnights } from '../../time/days';
 import type { Zone } from '../../time/format-time';
 import { ClockTime, useNow } from '../../time/times';
-import { type ActiveEscalation, listActiveEscalations, periodText, type Shift, shiftsOf, tomorrowOf } from './on-call';
+import {
+  type ActiveEscalation,
+  listActiveEscalations,
+  formatShiftPeriod,
+  type Shift,
+  listShifts,
+  listTomorrowsShifts,
+} from './on-call';
 import classes from './on-call.module.css';
 
 const WEEKS = 5;
@@ -27,12 +34,12 @@ export default function OnCallPage() {
   const nowMs = useNow(60_000);
   // Wait for the escalations before rendering, or their late arrival would push the gaps down.
   const isWaiting = useLive().connection.phase === 'loading';
-  if (!useIncidents().isFetched || isWaiting || query.data === undefined) return <NotLoaded query={query} />;
-  const schedules = query.data.schedules.map((schedule) => shiftsOf(schedule, nowMs));
+  if (!useEscalations().isFetched || isWaiting || query.data === undefined) return <NotLoaded query={query} />;
+  const schedules = query.data.schedules.map((schedule) => listShifts(schedule, nowMs));
   const all = schedules.flat().sort((a, b) => a.fromMs - b.fromMs);
   const line = (shift: Shift, name: ReactNode) => (
     <div key={`${shift.schedule} ${shift.fromMs}`}>
-      <b>{name}</b> <div className="small-print">{periodText(shift, nowMs, zone)}</div>
+      <b>{name}</b> <div className="small-print">{formatShiftPeriod(shift, nowMs, zone)}</div>
     </div>
   );
   const section = (title: ReactNode, shifts: readonly Shift[]) => {
@@ -53,20 +60,20 @@ export default function OnCallPage() {
   if (all.length === 0) {
     return (
       <DocumentPage title="On call" intro={NO_SCHEDULES}>
-        <OpenIncidents />
+        <ActiveEscalations />
       </DocumentPage>
     );
   }
   return (
     <DocumentPage title="On call">
-      <StaleNote query={query} />
+      <StaleDataWarning query={query} />
       <div className={classes.calendar}>
         <Calendar days={7 * WEEKS} rows={schedules.map(calendarRow)} />
       </div>
       <div className={classes.halves}>
         <div>
           <NowAndTomorrow schedules={schedules} nowMs={nowMs} zone={zone} />
-          <OpenIncidents />
+          <ActiveEscalations />
         </div>
         <div>
           {section(<div className="error">Gaps: no one is on call</div>, all.filter(isGap))}
@@ -76,7 +83,7 @@ export default function OnCallPage() {
               {schedules.map((shifts, at) => (
                 <details key={at}>
                   <summary>{shifts[0]?.schedule}</summary>
-                  {shifts.map((shift) => line(shift, nameOf(shift)))}
+                  {shifts.map((shift) => line(shift, renderPerson(shift)))}
                 </details>
               ))}
             </div>
@@ -90,8 +97,8 @@ export default function OnCallPage() {
 const NO_SCHEDULES = 'There are no schedules. Add them to your on-call file (--oncall.file).';
 
 const isGap = ({ person }: Shift): boolean => person === null;
-const isMine = ({ person }: Shift): boolean => person?.toLowerCase() === userName().toLowerCase();
-const nameOf = ({ person }: Shift): ReactNode => person ?? <span className="error">no one</span>;
+const isMine = ({ person }: Shift): boolean => person?.toLowerCase() === getUserName().toLowerCase();
+const renderPerson = ({ person }: Shift): ReactNode => person ?? <span className="error">no one</span>;
 
 function calendarRow(shifts: readonly Shift[]): CalendarRow {
   const spans = shifts.map((shift) => {
@@ -109,7 +116,7 @@ function NowAndTomorrow({ schedules, nowMs, zone }: { schedules: readonly Shift[
           <td />
           <th>Now</th>
           <th>
-            Tomorrow <div className="small-print">{dayText(midnights(nowMs, zone, 1)[1]!, zone)}</div>
+            Tomorrow <div className="small-print">{formatDay(midnights(nowMs, zone, 1)[1]!, zone)}</div>
           </th>
         </tr>
       </thead>
@@ -118,11 +125,11 @@ function NowAndTomorrow({ schedules, nowMs, zone }: { schedules: readonly Shift[
           <tr key={shifts[0]!.schedule}>
             <th scope="row">{shifts[0]!.schedule}</th>
             <td>
-              <b>{nameOf(shifts[0]!)}</b>
+              <b>{renderPerson(shifts[0]!)}</b>
               <div className="small-print">
                 {shifts[1] ? (
                   <>
-                    until {dayTimeText(shifts[1].fromMs, nowMs, zone)}, then&nbsp;{nameOf(shifts[1])}
+                    until {formatDayAndTime(shifts[1].fromMs, nowMs, zone)}, then&nbsp;{renderPerson(shifts[1])}
                   </>
                 ) : (
                   'for five weeks or more'
@@ -130,9 +137,9 @@ function NowAndTomorrow({ schedules, nowMs, zone }: { schedules: readonly Shift[
               </div>
             </td>
             <td>
-              {tomorrowOf(shifts, nowMs, zone).map((shift) => (
+              {listTomorrowsShifts(shifts, nowMs, zone).map((shift) => (
                 <div key={shift.fromMs}>
-                  <b>{nameOf(shift)}</b> <span className="small-print">{shift.hours}</span>
+                  <b>{renderPerson(shift)}</b> <span className="small-print">{shift.hours}</span>
                 </div>
               ))}
             </td>
@@ -143,10 +150,10 @@ function NowAndTomorrow({ schedules, nowMs, zone }: { schedules: readonly Shift[
   );
 }
 
-const useIncidents = () => useApi<Incidents>('tocsin/v1/incidents', { refetchInterval: REFRESH_MS });
+const useEscalations = () => useApi<Incidents>('tocsin/v1/incidents', { refetchInterval: REFRESH_MS });
 
-function OpenIncidents() {
-  const query = useIncidents();
+function ActiveEscalations() {
+  const query = useEscalations();
   const { alerts, groups, isLoaded } = useLive();
   const { data } = query;
   const open = useMemo(() => data && listActiveEscalations(data, { alerts, groups }), [data, alerts, groups]);
@@ -156,20 +163,20 @@ function OpenIncidents() {
       <ul className="card entries">
         {open.length === 0 && <li className="dimmed">No one is being paged.</li>}
         {open.map((escalation) => (
-          <IncidentRow key={escalation.group.id} {...escalation} />
+          <EscalationRow key={escalation.group.id} {...escalation} />
         ))}
       </ul>
     </PageSection>
   );
 }
 
-function IncidentRow({ group: { labels, receiver }, called, alerts, people }: ActiveEscalation) {
-  const names = new Set(alerts.map((alert) => labelOf(alert.labels, 'alertname')));
+function EscalationRow({ group: { labels, receiver }, called, alerts, people }: ActiveEscalation) {
+  const names = new Set(alerts.map((alert) => getLabel(alert.labels, 'alertname')));
   const places = Object.values(labels).filter((value) => !names.has(value));
-  const all = addressWith('alerts', { ...labels, '@receiver': receiver });
+  const all = formatFilterAddress('alerts', { ...labels, '@receiver': receiver });
   return (
     <li>
-      <a className={classes.escalation} href={alerts.length === 1 ? alertAddress(alerts[0]!.fingerprint) : all}>
+      <a className={classes.escalation} href={alerts.length === 1 ? formatAlertAddress(alerts[0]!.fingerprint) : all}>
         <b>{[...names].slice(0, 3).join(', ') || receiver}</b> {places.map((place) => `· ${place} `)}
         {alerts.length > 1 && `(${alerts.length})`}
         <div className="small-print">

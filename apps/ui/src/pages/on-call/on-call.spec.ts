@@ -1,6 +1,6 @@
 import type { Alert } from '@tocsin/api/live-events';
 import { describe, expect, it } from 'vitest';
-import { listActiveEscalations, periodText, shiftsOf, tomorrowOf } from './on-call';
+import { listActiveEscalations, formatShiftPeriod, listShifts, listTomorrowsShifts } from './on-call';
 
 /** A Tuesday. */
 const NOW_MS = Date.parse('2026-12-22T03:12:00Z');
@@ -9,24 +9,24 @@ const NOW_MS = Date.parse('2026-12-22T03:12:00Z');
 function shifts(people: readonly (string | null)[], ...changes: string[]) {
   const times = ['22T03:00', ...changes].map((time) => `2026-12-${time}:00Z`);
   const all = people.map((person, at) => ({ person, from: times[at]!, until: times[at + 1] ?? null }));
-  return shiftsOf({ name: 'db', location: 'UTC', shifts: all }, NOW_MS);
+  return listShifts({ name: 'db', location: 'UTC', shifts: all }, NOW_MS);
 }
 
-describe('tomorrowOf', () => {
+describe('listTomorrowsShifts', () => {
   it.each([
     [shifts(['alice']), ['alice all day']],
     [shifts(['alice', 'bob', 'carol'], '23T00:00', '24T00:00'), ['bob all day']],
     [shifts(['alice', 'bob'], '23T09:00'), ['alice until 09:00', 'bob from 09:00']],
     [shifts([null, 'bob', null], '23T09:00', '23T18:00'), ['null until 09:00', 'bob 09:00 – 18:00', 'null from 18:00']],
   ])('says who is on call when: %#', (all, expected) => {
-    expect(tomorrowOf(all, NOW_MS, 'utc').map(({ person, hours }) => `${person} ${hours}`)).toEqual(expected);
+    expect(listTomorrowsShifts(all, NOW_MS, 'utc').map(({ person, hours }) => `${person} ${hours}`)).toEqual(expected);
   });
 });
 
-describe('periodText', () => {
+describe('formatShiftPeriod', () => {
   it('leaves out shifts that have ended, names weekdays, and dates from next week on', () => {
     const all = shifts(['old', 'a', 'b', 'c', 'd'], '22T03:05', '23T09:00', '28T09:00', '29T09:00');
-    expect(all.map((shift) => periodText(shift, NOW_MS, 'utc'))).toEqual([
+    expect(all.map((shift) => formatShiftPeriod(shift, NOW_MS, 'utc'))).toEqual([
       'now – Wed 09:00',
       'Wed 09:00 – Mon 09:00',
       expect.stringMatching(/^Mon 09:00 – Tue (29 Dec|Dec 29) 09:00$/),

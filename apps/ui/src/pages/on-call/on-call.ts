@@ -1,9 +1,9 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
 import type { Incidents, Schedule } from '@tocsin/api/receivers';
-import { inactivityOf } from '../../live/alert-properties';
+import { getInactiveReason } from '../../live/alert-properties';
 import type { Snapshot } from '../../live/snapshot';
-import { dayTimeText, midnights } from '../../time/days';
-import { clockText, type Zone } from '../../time/format-time';
+import { formatDayAndTime, midnights } from '../../time/days';
+import { formatClockTime, type Zone } from '../../time/format-time';
 
 export interface Shift {
   readonly schedule: string;
@@ -15,7 +15,7 @@ export interface Shift {
 }
 
 /** Returns the current and future shifts of a schedule, dropping any that have ended since it was fetched. */
-export function shiftsOf({ name: schedule, shifts }: Schedule, nowMs: number): Shift[] {
+export function listShifts({ name: schedule, shifts }: Schedule, nowMs: number): Shift[] {
   return shifts
     .map(({ person, from, until }, at) => {
       const fromMs = at === 0 ? nowMs : Date.parse(from);
@@ -26,18 +26,24 @@ export function shiftsOf({ name: schedule, shifts }: Schedule, nowMs: number): S
 }
 
 /** Formats the period of a shift as `now – Wed 09:00` or `Mon 28 Dec 09:00 – Mon 4 Jan 09:00`. */
-export function periodText({ fromMs, toMs }: Shift, nowMs: number, zone: Zone): string {
-  const from = fromMs <= nowMs ? 'now' : dayTimeText(fromMs, nowMs, zone);
-  return toMs === Infinity ? `from ${from} on` : `${from} – ${dayTimeText(toMs, nowMs, zone)}`;
+export function formatShiftPeriod({ fromMs, toMs }: Shift, nowMs: number, zone: Zone): string {
+  const from = fromMs <= nowMs ? 'now' : formatDayAndTime(fromMs, nowMs, zone);
+  return toMs === Infinity ? `from ${from} on` : `${from} – ${formatDayAndTime(toMs, nowMs, zone)}`;
 }
 
 /** Returns tomorrow's shifts, each with its `hours`: `all day`, `until 09:00`, `from 09:00`, or `09:00 – 18:00`. */
-export function tomorrowOf(shifts: readonly Shift[], nowMs: number, zone: Zone): (Shift & { hours: string })[] {
+export function listTomorrowsShifts(
+  shifts: readonly Shift[],
+  nowMs: number,
+  zone: Zone,
+): (Shift & { hours: string })[] {
   const [, startMs = 0, endMs = 0] = midnights(nowMs, zone, 2);
   return shifts
     .filter(({ fromMs, toMs }) => fromMs < endMs && toMs > startMs)
     .map((shift) => {
-      const [from, to] = [shift.fromMs, shift.toMs].map((ms) => ms > startMs && ms < endMs && clockText(ms, ms, zone));
+      const [from, to] = [shift.fromMs, shift.toMs].map(
+        (ms) => ms > startMs && ms < endMs && formatClockTime(ms, ms, zone),
+      );
       return {
         ...shift,
         hours: from && to ? `${from} – ${to}` : from ? `from ${from}` : to ? `until ${to}` : 'all day',
@@ -62,7 +68,7 @@ export function listActiveEscalations(
 ): ActiveEscalation[] {
   const open = incidents.flatMap(({ group: id, called }) => {
     const group = live.groups.get(id);
-    const inactivity = (alert: Alert) => inactivityOf(alert, live.groups, [id]);
+    const inactivity = (alert: Alert) => getInactiveReason(alert, live.groups, [id]);
     const alerts = live.alerts.filter((alert) => alert.groups.includes(id) && typeof inactivity(alert) !== 'string');
     if (group === undefined || group.mutedBy !== undefined || alerts.length === 0) return [];
     const names = alerts.map(inactivity).flatMap((one) => (one !== null && typeof one === 'object' ? [one.by] : []));

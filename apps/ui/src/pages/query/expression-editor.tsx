@@ -59,7 +59,7 @@ function openEditor(parent: HTMLElement, text: string, onRun: (expr: string) => 
     Prec.high(keymap.of([{ key: 'Enter', run }])),
     keymap.of([...defaultKeymap, ...historyKeymap]),
     promql.asExtension(),
-    syntaxHighlighting(colours),
+    syntaxHighlighting(colors),
     EditorView.lineWrapping,
     EditorView.cspNonce.of(document.querySelector<HTMLMetaElement>('meta[name="style-nonce"]')?.content ?? ''),
     EditorView.contentAttributes.of({ 'aria-label': 'PromQL expression' }),
@@ -68,7 +68,7 @@ function openEditor(parent: HTMLElement, text: string, onRun: (expr: string) => 
   return new EditorView({ parent, state: EditorState.create({ doc: text, extensions }) });
 }
 
-const colours = HighlightStyle.define([
+const colors = HighlightStyle.define([
   { tag: [tags.keyword, tags.operatorKeyword, tags.modifier], color: 'var(--accent)' },
   { tag: tags.function(tags.variableName), color: 'var(--accent)' },
   { tag: [tags.string, tags.labelName], color: 'var(--good)' },

@@ -9,14 +9,14 @@ import { formatAddress, param, withParams } from '../../browser/address';
 import { navigate, useAddress } from '../../browser/use-address';
 import { SeriesLabels } from '../../components/label-list';
 import { ListPage, LongList } from '../../components/list-page';
-import { EmptyState, NoEvaluator, NotLoaded, StaleNote } from '../../components/states';
-import { DEFAULT_RANGE, rangeMsOf, RANGES, timeRange } from '../../graph/chart-data';
+import { EmptyState, NoEvaluator, NotLoaded, StaleDataWarning } from '../../components/states';
+import { DEFAULT_RANGE, parseRangeMs, RANGES, createTimeRange } from '../../graph/chart-data';
 import { LazyGraph } from '../../graph/lazy-graph';
-import { type QueryAnswer, queryAt, queryRange, useLastPushes } from '../../graph/metrics.client';
+import { type MetricsResult, queryAt, queryRange, useLastPushes } from '../../graph/metrics.client';
 import { ClockTime, currentMs, useNow } from '../../time/times';
 import { ExpressionEditor } from './expression-editor';
 import classes from './query.module.css';
-import { whyEmpty } from './why-empty.client';
+import { explainEmptyResult } from './why-empty.client';
 
 const REFRESH_MS = 15_000;
 
@@ -82,7 +82,7 @@ function TimeControls() {
   const { endMs, isNow } = useEndMs();
   const change = (changes: Record<string, string>): void => navigate(['query'], withParams(params, changes));
   const name = param(params, 'range') || DEFAULT_RANGE;
-  const rangeMs = rangeMsOf(name);
+  const rangeMs = parseRangeMs(name);
   const nowMs = useNow(REFRESH_MS);
   const endAt = (ms: number): void => change({ end: ms >= nowMs ? '' : String(Math.round(ms / 1_000)) });
   return (
@@ -129,9 +129,9 @@ function GraphView({ expr }: { expr: string }) {
     queryKey: ['metrics', 'graph', expr, rangeName, isNow ? 'now' : endMs],
     refetchInterval: isNow && REFRESH_MS,
     queryFn: async ({ signal }) => {
-      const range = timeRange(rangeMsOf(rangeName), isNow ? currentMs() : endMs);
-      const answer = await queryRange(expr, range, signal);
-      return answer && { ...answer, range };
+      const range = createTimeRange(parseRangeMs(rangeName), isNow ? currentMs() : endMs);
+      const result = await queryRange(expr, range, signal);
+      return result && { ...result, range };
     },
     placeholderData: (data, previous) => (previous?.queryKey[2] === expr ? data : undefined),
   });
@@ -171,11 +171,11 @@ interface AnswerProps<Data> {
   /** Whether the query is for the current time, and so refreshes automatically. */
   readonly isNow: boolean;
   /** Renders the result, or returns false if it is empty. */
-  readonly children: (answer: Data) => ReactNode;
+  readonly children: (result: Data) => ReactNode;
 }
 
 /** Renders a query's result with its warnings, or its loading, error, or empty state. */
-function QueryResult<Data extends NonNullable<QueryAnswer<InstantQueryData>>>({
+function QueryResult<Data extends NonNullable<MetricsResult<InstantQueryData>>>({
   query,
   isNow,
   children,
@@ -192,7 +192,7 @@ function QueryResult<Data extends NonNullable<QueryAnswer<InstantQueryData>>>({
       )}
       {isNow && error === null && (
         <div className={classes.stale}>
-          <StaleNote query={query} everyMs={REFRESH_MS} />
+          <StaleDataWarning query={query} everyMs={REFRESH_MS} />
         </div>
       )}
       {data.notes.map((note) => (
@@ -211,7 +211,7 @@ function NoData() {
   const { endMs, isNow } = useEndMs();
   const { data, error } = useQuery({
     queryKey: ['metrics', 'why empty', expr, isNow ? 'now' : endMs],
-    queryFn: ({ signal }) => whyEmpty(expr, isNow ? currentMs() : endMs, signal),
+    queryFn: ({ signal }) => explainEmptyResult(expr, isNow ? currentMs() : endMs, signal),
   });
   return <EmptyState title="No data">{data ?? (error && 'Check names, labels and the time range.')}</EmptyState>;
 }
@@ -249,9 +249,9 @@ const ROW_PX = 32;
 
 /** Renders the result of an instant query. */
 export function ResultTable({ data }: { data: InstantQueryData }) {
-  const rows = rowsOf(data).map((row, at) => ({ ...row, key: String(at) }));
+  const rows = toRows(data).map((row, at) => ({ ...row, key: String(at) }));
   return (
-    <LongList items={rows} keyOf={({ key }) => key} rowPx={ROW_PX}>
+    <LongList items={rows} getKey={({ key }) => key} rowPx={ROW_PX}>
       {({ labels, samples }) => (
         <div className={classes.row}>
           <SeriesLabels labels={labels} />
@@ -266,7 +266,7 @@ export function ResultTable({ data }: { data: InstantQueryData }) {
   );
 }
 
-function rowsOf(data: InstantQueryData): Row[] {
+function toRows(data: InstantQueryData): Row[] {
   switch (data.resultType) {
     case 'vector':
       return data.result.map(({ metric, value }) => ({ labels: metric, samples: value ? [value] : [] }));

@@ -1,7 +1,7 @@
 import type { Integration } from '@tocsin/api/receivers';
 import type { NotificationHour } from '@tocsin/api/timeline';
 import { describe, expect, it } from 'vitest';
-import { asOf, countsText, hourBars, integrationHealth } from './notification-history';
+import { clearExpiredPause, describeCounts, buildHourBars, getIntegrationHealth } from './notification-history';
 
 const hour = (from: string, sent: number, retried = 0, failed = 0): NotificationHour => ({
   from: `2026-01-0${from}:00:00.000Z`,
@@ -10,16 +10,16 @@ const hour = (from: string, sent: number, retried = 0, failed = 0): Notification
   failed,
 });
 
-describe('hourBars', () => {
+describe('buildHourBars', () => {
   const nowMs = Date.parse('2026-01-02T14:30:00Z');
 
   it('puts each hour in its place, and leaves out those that are too old', () => {
-    const bars = hourBars([hour('1T14', 1), hour('1T15', 1), hour('2T14', 1)], nowMs);
+    const bars = buildHourBars([hour('1T14', 1), hour('1T15', 1), hour('2T14', 1)], nowMs);
     expect(bars.map(({ index }) => index)).toEqual([0, 23]);
   });
 
   it('stacks outcomes on a common scale', () => {
-    const [low, high] = hourBars([hour('2T13', 4), hour('2T14', 6, 2, 2)], nowMs);
+    const [low, high] = buildHourBars([hour('2T13', 4), hour('2T14', 6, 2, 2)], nowMs);
     expect(low?.parts).toEqual([{ kind: 'sent', y: 10, height: 10 }]);
     expect(high).toMatchObject({
       text: '6 sent (2 retried), 2 failed',
@@ -32,18 +32,18 @@ describe('hourBars', () => {
   });
 
   it('shows one failure among many notifications', () => {
-    const [bar] = hourBars([hour('2T14', 5_000, 0, 1)], nowMs);
+    const [bar] = buildHourBars([hour('2T14', 5_000, 0, 1)], nowMs);
     expect(bar?.parts[0]).toMatchObject({ kind: 'failed', height: 2.5 });
   });
 });
 
-describe('countsText', () => {
+describe('describeCounts', () => {
   it.each([
     ['3 sent', [hour('2T13', 1), hour('2T14', 2)]],
     ['2 sent (1 retried)', [hour('2T14', 2, 1)]],
     ['2 failed', [hour('2T14', 0, 0, 2)]],
     ['2 sent, 1 failed', [hour('2T13', 2), hour('2T14', 0, 0, 1)]],
-  ])('is "%s"', (text, hours) => expect(countsText(hours)).toBe(text));
+  ])('is "%s"', (text, hours) => expect(describeCounts(hours)).toBe(text));
 });
 
 const integration: Integration = {
@@ -58,21 +58,21 @@ const integration: Integration = {
 };
 const at = '2026-01-01T00:00:00Z';
 
-describe('integrationHealth', () => {
+describe('getIntegrationHealth', () => {
   it.each([
     ['idle', 'before the first attempt', {}],
     ['good', 'after a delivered notification', { lastAttempt: { at, outcome: 'delivered' } }],
     ['failing', 'after a failed attempt', { lastAttempt: { at, outcome: 'failed', error: 'no' } }],
     ['paused', 'while rate limited', { pausedUntil: at, lastAttempt: { at, outcome: 'failed', error: '429' } }],
   ] as const)('is "%s" %s', (health, _, changes) => {
-    expect(integrationHealth({ ...integration, ...changes })).toBe(health);
+    expect(getIntegrationHealth({ ...integration, ...changes })).toBe(health);
   });
 });
 
-describe('asOf', () => {
+describe('clearExpiredPause', () => {
   it('announces no attempt for a time that has passed', () => {
-    const paused = { pausedUntil: '2026-12-22T08:46:33Z' } as Parameters<typeof asOf>[0];
-    expect(asOf(paused, Date.parse('2026-12-22T08:46:00Z')).pausedUntil).toBe(paused.pausedUntil);
-    expect(asOf(paused, Date.parse('2026-12-22T08:47:00Z')).pausedUntil).toBeNull();
+    const paused = { pausedUntil: '2026-12-22T08:46:33Z' } as Parameters<typeof clearExpiredPause>[0];
+    expect(clearExpiredPause(paused, Date.parse('2026-12-22T08:46:00Z')).pausedUntil).toBe(paused.pausedUntil);
+    expect(clearExpiredPause(paused, Date.parse('2026-12-22T08:47:00Z')).pausedUntil).toBeNull();
   });
 });

@@ -26,17 +26,17 @@ export interface Bar {
 }
 
 /** Returns a bar for each of the last 24 hours that had notifications, scaled so that the tallest fills the chart. */
-export function hourBars(hours: readonly NotificationHour[], nowMs: number): Bar[] {
+export function buildHourBars(hours: readonly NotificationHour[], nowMs: number): Bar[] {
   const firstMs = (Math.floor(nowMs / HOUR_MS) + 1 - CHART_HOURS) * HOUR_MS;
   const highest = Math.max(...hours.map(({ sent, failed }) => sent + failed));
   return hours.flatMap((hour) => {
     const atMs = Date.parse(hour.from);
     const index = Math.floor((atMs - firstMs) / HOUR_MS);
-    return index < 0 ? [] : [{ index, atMs, text: countsText([hour]), parts: partsOf(hour, highest) }];
+    return index < 0 ? [] : [{ index, atMs, text: describeCounts([hour]), parts: stackBarParts(hour, highest) }];
   });
 }
 
-function partsOf({ sent, retried, failed }: NotificationHour, highest: number): BarPart[] {
+function stackBarParts({ sent, retried, failed }: NotificationHour, highest: number): BarPart[] {
   let top = CHART_HEIGHT;
   // Give failures their space first, so that one failure among many notifications stays visible.
   const parts = [
@@ -53,7 +53,7 @@ function partsOf({ sent, retried, failed }: NotificationHour, highest: number): 
 }
 
 /** Sums up the hours as `12 sent (3 retried), 1 failed`. */
-export function countsText(hours: readonly NotificationHour[]): string {
+export function describeCounts(hours: readonly NotificationHour[]): string {
   const sum = (count: 'sent' | 'retried' | 'failed') => hours.reduce((total, hour) => total + hour[count], 0);
   const sent = sum('sent');
   const retried = sum('retried');
@@ -63,19 +63,19 @@ export function countsText(hours: readonly NotificationHour[]): string {
 }
 
 /** Returns a text such as `2 fallback messages, because a template failed`. */
-export function fallbackText({ sent }: NonNullable<IntegrationHistory['fallback']>): string {
+export function describeFallback({ sent }: NonNullable<IntegrationHistory['fallback']>): string {
   return `${sent === 1 ? 'One fallback message' : `${sent} fallback messages`}, because a template failed`;
 }
 
 /** Clears `pausedUntil` if it has passed. The API keeps reporting it until the next delivery attempt. */
-export function asOf(integration: Integration, nowMs: number): Integration {
+export function clearExpiredPause(integration: Integration, nowMs: number): Integration {
   return Date.parse(integration.pausedUntil ?? '') > nowMs ? integration : { ...integration, pausedUntil: null };
 }
 
 /** An integration is `failing` if its last attempt failed, `paused` if rate limited, and `idle` before any attempt. */
 type Health = 'failing' | 'paused' | 'good' | 'idle';
 
-export function integrationHealth({ pausedUntil, lastAttempt }: Integration): Health {
+export function getIntegrationHealth({ pausedUntil, lastAttempt }: Integration): Health {
   if (pausedUntil !== null) return 'paused';
   if (lastAttempt === null) return 'idle';
   return lastAttempt.outcome === 'failed' ? 'failing' : 'good';

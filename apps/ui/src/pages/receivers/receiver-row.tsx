@@ -10,19 +10,19 @@ import {
 import { type IntegrationHistory, toIntegrationName } from '@tocsin/api/timeline';
 import { useState } from 'react';
 import { request } from '../../api/request.client';
-import { addressWith } from '../../filter/filter-params';
+import { formatFilterAddress } from '../../filter/filter-params';
 import { useSettings } from '../../browser/local-storage.client';
-import { clockText } from '../../time/format-time';
+import { formatClockTime } from '../../time/format-time';
 import { ClockTime, TimeFromNow, useNow } from '../../time/times';
 import { Timeline } from '../../timeline/timeline';
 import {
-  asOf,
+  clearExpiredPause,
   CHART_HEIGHT,
   CHART_HOURS,
-  countsText,
-  fallbackText,
-  hourBars,
-  integrationHealth,
+  describeCounts,
+  describeFallback,
+  buildHourBars,
+  getIntegrationHealth,
 } from './notification-history';
 import classes from './receivers.module.css';
 
@@ -114,10 +114,10 @@ interface IntegrationRowProps {
 }
 
 function IntegrationRow({ receiver, name, integration: loaded, history }: IntegrationRowProps) {
-  const integration = asOf(loaded, useNow());
+  const integration = clearExpiredPause(loaded, useNow());
   return (
     <li>
-      <span className={classes.dot} data-health={integrationHealth(integration)} aria-hidden />
+      <span className={classes.dot} data-health={getIntegrationHealth(integration)} aria-hidden />
       <span>{name}</span>
       <div className="dimmed">
         <DeliveryStatus integration={integration} />
@@ -182,9 +182,9 @@ function NotificationChart({ receiver, history: { hours } }: NotificationChartPr
   return (
     <div className={classes.history}>
       <svg className={classes.chart} width={CHART_HOURS * HOUR_WIDTH} height={CHART_HEIGHT + 1} aria-hidden>
-        {hourBars(hours, nowMs).map(({ index, atMs, text, parts }) => (
+        {buildHourBars(hours, nowMs).map(({ index, atMs, text, parts }) => (
           <g key={index}>
-            <title>{`${clockText(atMs, nowMs, zone)}: ${text}`}</title>
+            <title>{`${formatClockTime(atMs, nowMs, zone)}: ${text}`}</title>
             {parts.map(({ kind, y, height }) => (
               <rect key={kind} data-kind={kind} x={index * HOUR_WIDTH} y={y} width={HOUR_WIDTH - 1} height={height} />
             ))}
@@ -192,7 +192,7 @@ function NotificationChart({ receiver, history: { hours } }: NotificationChartPr
         ))}
         <line x2="100%" y1={CHART_HEIGHT + 0.5} y2={CHART_HEIGHT + 0.5} />
       </svg>
-      <a href={addressWith('history', { '@receiver': receiver })}>{countsText(hours)}</a>
+      <a href={formatFilterAddress('history', { '@receiver': receiver })}>{describeCounts(hours)}</a>
     </div>
   );
 }
@@ -201,7 +201,7 @@ function NotificationChart({ receiver, history: { hours } }: NotificationChartPr
 function FallbackNote({ fallback }: { fallback: NonNullable<IntegrationHistory['fallback']> }) {
   return (
     <p className={classes.fallback}>
-      {fallbackText(fallback)}, last at <ClockTime ms={Date.parse(fallback.at)} />: {fallback.error}
+      {describeFallback(fallback)}, last at <ClockTime ms={Date.parse(fallback.at)} />: {fallback.error}
     </p>
   );
 }

@@ -6,7 +6,7 @@ import { useMemo } from 'react';
 import { requestChange, useApi } from '../../api/request.client';
 import { LabelList } from '../../components/label-list';
 import { DocumentPage, PageSection } from '../../components/page-layout';
-import { NotLoaded, StaleNote } from '../../components/states';
+import { NotLoaded, StaleDataWarning } from '../../components/states';
 import { plural } from '../../components/texts';
 import { useLive } from '../../live/use-live';
 import { ClockTime } from '../../time/times';
@@ -35,7 +35,7 @@ export default function ReceiversPage() {
   const failed = failedQuery.data?.deadLetters ?? [];
   return (
     <DocumentPage title="Receivers" intro="Delivery status of all receivers.">
-      <StaleNote query={receivers} />
+      <StaleDataWarning query={receivers} />
       {failedQuery.data === undefined && failedQuery.error && (
         <NotLoaded query={failedQuery} title="Could not load failed notifications" />
       )}

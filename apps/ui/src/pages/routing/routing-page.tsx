@@ -4,18 +4,18 @@ import { useApi } from '../../api/request.client';
 import { timeParam } from '../../browser/address';
 import { changeParams, navigate, useAddress } from '../../browser/use-address';
 import { DocumentPage, PageSection } from '../../components/page-layout';
-import { NotLoaded, StaleNote } from '../../components/states';
+import { NotLoaded, StaleDataWarning } from '../../components/states';
 import { plural } from '../../components/texts';
 import { countRoutes, withEvaluation } from '../../explain/evaluated-route';
-import { Answers, useExplanation } from '../../explain/explain-alert';
+import { DeliveryExplanations, useExplanation } from '../../explain/explain-alert';
 import { RouteTree } from '../../explain/route-tree';
 import { FilterBar } from '../../filter/filter-bar';
-import { addressWith, parseFilterParams, withTerms } from '../../filter/filter-params';
-import { isLabel, labelsOf, termText } from '../../filter/term';
-import { useShown } from '../../live/use-live';
+import { formatFilterAddress, parseFilterParams, withTerms } from '../../filter/filter-params';
+import { isLabel, toLabels, formatTerm } from '../../filter/term';
+import { useShownState } from '../../live/use-live';
 import { Calendar, type CalendarRow } from '../../time/calendar';
 import { TimeInput } from '../../time/times';
-import { countByRoute, routeSettings } from './routing';
+import { countByRoute, listRouteSettings } from './routing';
 import classes from './routing.module.css';
 
 const REFRESH_MS = 10_000;
@@ -30,7 +30,7 @@ export default function RoutingPage() {
   if (data === undefined) return <NotLoaded query={query} />;
   return (
     <DocumentPage title="Routing" intro="An alert follows the first matching route, then that route's children.">
-      <StaleNote query={query} />
+      <StaleDataWarning query={query} />
       <TestedRoutes route={data.route} />
       {data.timeIntervals.length > 0 && (
         <PageSection title="Time intervals">
@@ -43,11 +43,11 @@ export default function RoutingPage() {
 
 function TestedRoutes({ route }: Pick<Routes, 'route'>) {
   const { params } = useAddress();
-  const labels = useMemo(() => labelsOf(parseFilterParams(params).terms), [params]);
+  const labels = useMemo(() => toLabels(parseFilterParams(params).terms), [params]);
   const explained = useExplanation(labels, { atMs: timeParam(params, 'at') });
   const explanation = explained.data ?? null;
   const tree = useMemo(() => withEvaluation(route, explanation?.route ?? null), [route, explanation]);
-  const { alerts, groups } = useDeferredValue(useShown());
+  const { alerts, groups } = useDeferredValue(useShownState());
   // Count from the live alerts instead of using the API's counts, so that each number matches the list it links to.
   const counts = useMemo(() => countByRoute({ alerts, groups }), [alerts, groups]);
   const details = useMemo(() => routeDetails(route, counts), [route, counts]);
@@ -59,7 +59,7 @@ function TestedRoutes({ route }: Pick<Routes, 'route'>) {
         {explanation === null && explained.error && <NotLoaded query={explained} />}
         {explanation !== null && (
           <div className={classes.result}>
-            <Answers explanation={explanation} />
+            <DeliveryExplanations explanation={explanation} />
           </div>
         )}
       </PageSection>
@@ -76,7 +76,7 @@ function TestedRoutes({ route }: Pick<Routes, 'route'>) {
 export function AlertInput() {
   const { params } = useAddress();
   const { terms, errors } = useMemo(() => parseFilterParams(params), [params]);
-  const unused = terms.filter((term) => !isLabel(term)).map(termText);
+  const unused = terms.filter((term) => !isLabel(term)).map(formatTerm);
   return (
     <div className={classes.alert}>
       <FilterBar
@@ -119,9 +119,9 @@ function Details({ route, parent, alerts }: DetailsProps) {
   return (
     <>
       {isMutedByTime && <span className={classes.muted}>muted now</span>}
-      <span className={classes.settings}>{routeSettings(route, parent).join(' · ')}</span>
+      <span className={classes.settings}>{listRouteSettings(route, parent).join(' · ')}</span>
       {alerts > 0 && (
-        <a className={classes.count} href={addressWith('alerts', { '@route': id })}>
+        <a className={classes.count} href={formatFilterAddress('alerts', { '@route': id })}>
           {alerts} {plural(alerts, 'alert')}
         </a>
       )}

@@ -1,8 +1,8 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
 import type { Route } from '@tocsin/api/routes';
 import { describe, expect, it } from 'vitest';
-import { alertFilter, equalTerm } from '../../filter/term';
-import { countByRoute, routeSettings } from './routing';
+import { createAlertFilter, createEqualityTerm } from '../../filter/term';
+import { countByRoute, listRouteSettings } from './routing';
 
 const root: Route = {
   id: 'a',
@@ -21,9 +21,9 @@ const root: Route = {
   routes: [],
 };
 
-describe('routeSettings', () => {
+describe('listRouteSettings', () => {
   it('returns all settings of the root', () => {
-    expect(routeSettings(root, null)).toEqual([
+    expect(listRouteSettings(root, null)).toEqual([
       'group_by: alertname, cluster',
       'group_wait 30s',
       'group_interval 5m',
@@ -39,7 +39,7 @@ describe('routeSettings', () => {
     ['time intervals', { muteTimeIntervals: ['a', 'b'], activeTimeIntervals: ['c'] }, ['muted: a, b', 'active: c']],
     ['continue', { continue: true }, ['continue']],
   ])('returns what a child route changes: %s', (_, changes, settings) => {
-    expect(routeSettings({ ...root, ...changes }, root)).toEqual(settings);
+    expect(listRouteSettings({ ...root, ...changes }, root)).toEqual(settings);
   });
 });
 
@@ -66,7 +66,7 @@ describe('countByRoute', () => {
       ['critical', 1],
     ]);
     for (const [route, count] of counts) {
-      expect(alerts.filter(alertFilter([equalTerm('@route', route)], groups, 0))).toHaveLength(count);
+      expect(alerts.filter(createAlertFilter([createEqualityTerm('@route', route)], groups, 0))).toHaveLength(count);
     }
   });
 });

@@ -1,9 +1,9 @@
 import type { Route } from '@tocsin/api/routes';
-import { routesOf } from '../../live/alert-properties';
+import { listRouteIds } from '../../live/alert-properties';
 import type { Snapshot } from '../../live/snapshot';
 
 /** Lists the settings in which a route differs from its parent. For the root route, it lists all of them. */
-export function routeSettings(route: Route, parent: Route | null): string[] {
+export function listRouteSettings(route: Route, parent: Route | null): string[] {
   const settings: string[] = [];
   if (parent === null || route.groupBy.join() !== parent.groupBy.join()) settings.push(groupByText(route.groupBy));
   if (route.groupWait !== parent?.groupWait) settings.push(`group_wait ${route.groupWait}`);
@@ -24,7 +24,7 @@ function groupByText(groupBy: readonly string[]): string {
 export function countByRoute({ alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const alert of alerts) {
-    for (const route of routesOf(alert, groups)) counts.set(route, (counts.get(route) ?? 0) + 1);
+    for (const route of listRouteIds(alert, groups)) counts.set(route, (counts.get(route) ?? 0) + 1);
   }
   return counts;
 }

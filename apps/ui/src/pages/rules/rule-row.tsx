@@ -3,17 +3,17 @@ import { useApi } from '../../api/request.client';
 import { formatAddress } from '../../browser/address';
 import { useSettings } from '../../browser/local-storage.client';
 import { LabelList } from '../../components/label-list';
-import { expressionIn } from '../../components/links';
+import { extractExpression } from '../../components/links';
 import { ExpandableRow } from '../../components/list-page';
 import { Loading } from '../../components/states';
 import { plural } from '../../components/texts';
-import { addressWith } from '../../filter/filter-params';
+import { formatFilterAddress } from '../../filter/filter-params';
 import { LazyConditionGraph } from '../../graph/lazy-condition-graph';
-import { labelOf } from '../../live/alert-properties';
-import { useShown } from '../../live/use-live';
-import { clockText, durationText } from '../../time/format-time';
+import { getLabel } from '../../live/alert-properties';
+import { useShownState } from '../../live/use-live';
+import { formatClockTime, formatShortDuration } from '../../time/format-time';
 import { TimeFromNow, useNow } from '../../time/times';
-import { type RuleEntry, type RuleStatus, secondsText } from './rules';
+import { type RuleEntry, type RuleStatus, formatSeconds } from './rules';
 import classes from './rules.module.css';
 
 const LEVELS: Readonly<Record<RuleStatus, 'critical' | 'warning' | 'normal'>> = {
@@ -34,15 +34,15 @@ interface Props {
 export function RuleRow({ entry, isOpen, onToggle }: Props) {
   const { rule, group, status } = entry;
   const isEvaluated = status !== 'unknown';
-  const doubt = doubtText(rule);
+  const noData = describeNoData(rule);
   return (
     <ExpandableRow
       title={rule.name}
       status={status === 'ok' ? '' : isEvaluated ? status : 'not evaluated yet'}
       level={LEVELS[status]}
       note={group.name}
-      summary={rule.lastError || doubt || rule.query}
-      aside={isEvaluated ? secondsText(rule.evaluationTime) : ''}
+      summary={rule.lastError || noData || rule.query}
+      aside={isEvaluated ? formatSeconds(rule.evaluationTime) : ''}
       asideTitle="Duration of the last evaluation"
       isOpen={isOpen}
       onToggle={onToggle}
@@ -53,22 +53,22 @@ export function RuleRow({ entry, isOpen, onToggle }: Props) {
 }
 
 /** Says how many of the rule's alerts have no data and why, or returns '' if there are none. */
-function doubtText(rule: Rule): string {
+function describeNoData(rule: Rule): string {
   if (rule.type !== 'alerting' || rule.inDoubt === undefined) return '';
   const { alerts, reason } = rule.inDoubt;
   return `No data for ${alerts} ${plural(alerts, 'alert')}${alerts > 1 ? ', for example' : ''}: ${reason}`;
 }
 
 function RuleDetails({ entry: { rule, group, status } }: { entry: RuleEntry }) {
-  const doubt = doubtText(rule);
+  const noData = describeNoData(rule);
   return (
     <>
       <pre>{rule.query}</pre>
       {rule.lastError && <p className="error">{rule.lastError}</p>}
-      {doubt !== '' && <p className="warning">{doubt}</p>}
+      {noData !== '' && <p className="warning">{noData}</p>}
       <p>
-        {rule.type === 'alerting' && rule.duration > 0 ? `for: ${durationText(rule.duration * 1_000)} · ` : ''}interval:{' '}
-        {durationText(group.interval * 1_000)}
+        {rule.type === 'alerting' && rule.duration > 0 ? `for: ${formatShortDuration(rule.duration * 1_000)} · ` : ''}
+        interval: {formatShortDuration(group.interval * 1_000)}
         {status !== 'unknown' && (
           <>
             {' '}
@@ -82,7 +82,7 @@ function RuleDetails({ entry: { rule, group, status } }: { entry: RuleEntry }) {
       <p className={classes.links}>
         {rule.type === 'recording' && <a href={formatAddress(['query'], [['expr', rule.query]])}>Show graph</a>}
         {rule.type === 'alerting' && (
-          <a href={addressWith(rule.state === 'firing' ? 'alerts' : 'explain', { alertname: rule.name })}>
+          <a href={formatFilterAddress(rule.state === 'firing' ? 'alerts' : 'explain', { alertname: rule.name })}>
             {rule.state === 'firing' ? 'Show alerts' : 'Why is it not firing?'}
           </a>
         )}
@@ -95,8 +95,9 @@ function RuleDetails({ entry: { rule, group, status } }: { entry: RuleEntry }) {
 
 /** Graphs the rule's series, and highlights the time since its oldest alert started firing. */
 function RuleGraph({ rule: { name, query } }: { rule: AlertingRule }) {
-  const alerts = useShown().alerts.filter(
-    ({ labels, generatorURL = '' }) => labelOf(labels, 'alertname') === name && expressionIn(generatorURL) === query,
+  const alerts = useShownState().alerts.filter(
+    ({ labels, generatorURL = '' }) =>
+      getLabel(labels, 'alertname') === name && extractExpression(generatorURL) === query,
   );
   const [first] = alerts.toSorted((a, b) => a.startsAt - b.startsAt);
   return (
@@ -109,14 +110,19 @@ const REFRESH_MS = 5_000;
 /** Charts the result size and duration of a rule's recent evaluations, oldest first. */
 function Evaluations({ groupId, ruleId }: { groupId: string; ruleId: string }) {
   const path = `tocsin/v1/rules/${encodeURIComponent(groupId)}/${encodeURIComponent(ruleId)}/evaluations`;
-  const { data: answer, error } = useApi<{ data: RuleEvaluations }>(path, { refetchInterval: REFRESH_MS });
-  const data = answer?.data.evaluations.toReversed();
+  const { data: result, error } = useApi<{ data: RuleEvaluations }>(path, { refetchInterval: REFRESH_MS });
+  const data = result?.data.evaluations.toReversed();
   if (data === undefined) return error ? <p className="error">{error.message}</p> : <Loading />;
   if (data.length === 0) return <p className="small-print">Not evaluated yet.</p>;
   return (
     <div className={classes.charts}>
       <BarChart title="Result series" evaluations={data} valueOf={({ samples }) => samples} format={String} />
-      <BarChart title="Evaluation time" evaluations={data} valueOf={({ duration }) => duration} format={secondsText} />
+      <BarChart
+        title="Evaluation time"
+        evaluations={data}
+        valueOf={({ duration }) => duration}
+        format={formatSeconds}
+      />
     </div>
   );
 }
@@ -151,7 +157,7 @@ function BarChart({ title, evaluations, valueOf, format }: BarChartProps) {
       >
         {evaluations.map((evaluation, at) => {
           const height = max === 0 ? 1 : Math.max(1, (valueOf(evaluation) / max) * (CHART_HEIGHT - 2));
-          const time = clockText(Date.parse(evaluation.time), nowMs, zone, true);
+          const time = formatClockTime(Date.parse(evaluation.time), nowMs, zone, true);
           return (
             <rect
               key={evaluation.time}

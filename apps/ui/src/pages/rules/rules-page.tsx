@@ -4,7 +4,7 @@ import { useDeferredValue, useMemo } from 'react';
 import { choiceParam, param } from '../../browser/address';
 import { changeParams, useAddress } from '../../browser/use-address';
 import { ListPage, LongList, SearchInput, StateTabs } from '../../components/list-page';
-import { EmptyState, NoEvaluator, NotLoaded, StaleNote } from '../../components/states';
+import { EmptyState, NoEvaluator, NotLoaded, StaleDataWarning } from '../../components/states';
 import { RuleRow } from './rule-row';
 import { filterRules, sortings, statusFilters } from './rules';
 import { rulesQuery, rulesRefreshMs } from './rules.client';
@@ -29,7 +29,7 @@ export default function RulesPage() {
       <StateTabs
         states={statusFilters}
         value={filter}
-        countOf={(status) => filterRules(data, status, text, 'file').length}
+        getCount={(status) => filterRules(data, status, text, 'file').length}
         onChange={(state) => changeParams({ state: state === 'all' ? '' : state })}
       />
       <SearchInput
@@ -45,7 +45,7 @@ export default function RulesPage() {
         onChange={(event) => changeParams({ sort: event.currentTarget.value })}
         data={Object.entries(sortings).map(([value, label]) => ({ value, label }))}
       />
-      <StaleNote query={query} everyMs={rulesRefreshMs(data.length)} />
+      <StaleDataWarning query={query} everyMs={rulesRefreshMs(data.length)} />
     </>
   );
   return (
@@ -53,7 +53,7 @@ export default function RulesPage() {
       {entries.length === 0 ? (
         <EmptyState title={data.length === 0 ? 'No rules loaded' : 'No rules match'} />
       ) : (
-        <LongList items={entries} keyOf={({ key }) => key} rowPx={ROW_PX}>
+        <LongList items={entries} getKey={({ key }) => key} rowPx={ROW_PX}>
           {(entry) => (
             <RuleRow
               entry={entry}

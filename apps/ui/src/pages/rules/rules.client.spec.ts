@@ -1,7 +1,7 @@
 import { QueryClient } from '@tanstack/react-query';
 import type { Rule, RuleGroup } from '@tocsin/api/rules';
 import { describe, expect, it } from 'vitest';
-import { ruleEntries } from './rules';
+import { listRuleEntries } from './rules';
 import { rulesQuery } from './rules.client';
 
 describe('rulesQuery', () => {
@@ -10,7 +10,7 @@ describe('rulesQuery', () => {
     const refresh = (lastEvaluation: string) => {
       const rules = ['a', 'b'].map((id) => ({ id, lastEvaluation, health: 'ok' }) as Rule);
       const group = { id: 'g', rules } as unknown as RuleGroup;
-      return queryClient.fetchQuery({ ...rulesQuery, queryFn: async () => ruleEntries([group]) });
+      return queryClient.fetchQuery({ ...rulesQuery, queryFn: async () => listRuleEntries([group]) });
     };
     await refresh('1');
     await refresh('2');

@@ -1,7 +1,7 @@
 import { queryOptions } from '@tanstack/react-query';
 import type { Rules } from '@tocsin/api/rules';
 import { request } from '../../api/request.client';
-import { ruleEntries } from './rules';
+import { listRuleEntries } from './rules';
 
 const MIN_REFRESH_MS = 10_000;
 /** Slows down polling for large rule sets. Ten thousand rules are several megabytes, and load once a minute. */
@@ -17,8 +17,8 @@ export const rulesQuery = queryOptions({
   queryKey: ['rules'],
   queryFn: async ({ signal }) => {
     const path = 'tocsin/v1/rules?exclude_alerts=true';
-    const answer = await request<{ data: Rules } | null>(path, { signal });
-    return answer && ruleEntries(answer.data.groups);
+    const result = await request<{ data: Rules } | null>(path, { signal });
+    return result && listRuleEntries(result.data.groups);
   },
   refetchInterval: ({ state: { data } }) => rulesRefreshMs(data?.length ?? 0),
   // Entries share their group object. Structural sharing would copy the group, with all its rules, for each entry.

@@ -1,7 +1,14 @@
 import type { AlertingRule, RuleGroup } from '@tocsin/api/rules';
 import { describe, expect, it } from 'vitest';
 import { parseAddress } from '../../browser/address';
-import { addressOfRule, failingRuleCount, filterRules, ruleEntries, ruleStatus, secondsText } from './rules';
+import {
+  formatRuleAddress,
+  countFailingRules,
+  filterRules,
+  listRuleEntries,
+  getRuleStatus,
+  formatSeconds,
+} from './rules';
 
 const rule = (name: string, changes: Partial<AlertingRule> = {}): AlertingRule => ({
   id: name,
@@ -29,7 +36,7 @@ const group = (name: string, rules: AlertingRule[]): RuleGroup => ({
   lastEvaluation: '',
   rules,
 });
-const entries = ruleEntries([
+const entries = listRuleEntries([
   group('a', [
     rule('Inactive'),
     rule('Slow', { evaluationTime: 2 }),
@@ -55,46 +62,46 @@ describe('filterRules', () => {
   });
 });
 
-describe('addressOfRule', () => {
+describe('formatRuleAddress', () => {
   it('opens the rule that an alert is about', () => {
     const labels = { alertname: 'TocsinRuleFailing', rule: 'Failing', rule_group: 'a.yml;a', rule_id: 'Failing' };
-    const { params } = parseAddress(addressOfRule(labels) ?? '');
+    const { params } = parseAddress(formatRuleAddress(labels) ?? '');
     const failing = entries.find(({ rule: { name } }) => name === 'Failing');
     expect(Object.fromEntries(params)).toEqual({ text: 'Failing', rule: failing?.key });
   });
 
   it('lists the failing rules for an alert about many, and nothing for other alerts', () => {
-    expect(addressOfRule({ alertname: 'TocsinRuleFailing' })).toBe('#/rules?state=failing');
-    expect(addressOfRule({ alertname: 'DiskFull', rule: 'x' })).toBeNull();
+    expect(formatRuleAddress({ alertname: 'TocsinRuleFailing' })).toBe('#/rules?state=failing');
+    expect(formatRuleAddress({ alertname: 'DiskFull', rule: 'x' })).toBeNull();
   });
 });
 
-describe('failingRuleCount', () => {
+describe('countFailingRules', () => {
   const failing = (rule: string) => ({ labels: { alertname: 'TocsinRuleFailing', rule } });
 
   it('counts alerts about failing rules, of which one may be about many', () => {
-    expect(failingRuleCount([{ labels: { alertname: 'DiskFull' } }])).toBe(0);
-    expect(failingRuleCount([failing('A'), failing('B')])).toBe(2);
-    expect(failingRuleCount([failing('A'), failing('')])).toBe(Infinity);
+    expect(countFailingRules([{ labels: { alertname: 'DiskFull' } }])).toBe(0);
+    expect(countFailingRules([failing('A'), failing('B')])).toBe(2);
+    expect(countFailingRules([failing('A'), failing('')])).toBe(Infinity);
   });
 });
 
-describe('ruleStatus', () => {
+describe('getRuleStatus', () => {
   it('is unknown before the first evaluation', () => {
-    expect(ruleStatus(rule('New', { health: 'unknown', state: 'unknown' }))).toBe('unknown');
+    expect(getRuleStatus(rule('New', { health: 'unknown', state: 'unknown' }))).toBe('unknown');
   });
 
   it('is ok for a recording rule without errors', () => {
     const { id, name, query, labels, evaluationTime, lastEvaluation } = rule('recorded');
     const fields = { id, name, query, labels, evaluationTime, lastEvaluation };
-    expect(ruleStatus({ ...fields, type: 'recording', health: 'ok' })).toBe('ok');
+    expect(getRuleStatus({ ...fields, type: 'recording', health: 'ok' })).toBe('ok');
   });
 });
 
-describe('secondsText', () => {
+describe('formatSeconds', () => {
   it.each([
     [0, '< 1 ms'],
     [0.0042, '4 ms'],
     [1.26, '1.3 s'],
-  ])('formats %s seconds as %s', (seconds, text) => expect(secondsText(seconds)).toBe(text));
+  ])('formats %s seconds as %s', (seconds, text) => expect(formatSeconds(seconds)).toBe(text));
 });

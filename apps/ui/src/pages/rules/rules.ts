@@ -1,7 +1,7 @@
 import type { Labels } from '@tocsin/api/labels';
 import type { Rule, RuleGroup } from '@tocsin/api/rules';
 import { formatAddress } from '../../browser/address';
-import { labelOf } from '../../live/alert-properties';
+import { getLabel } from '../../live/alert-properties';
 
 /** A rule in the list. */
 export interface RuleEntry {
@@ -28,13 +28,13 @@ export type Sorting = keyof typeof sortings;
 
 const statusRank: Readonly<Record<RuleStatus, number>> = { failing: 0, firing: 1, pending: 2, unknown: 3, ok: 4 };
 
-export function ruleEntries(groups: readonly RuleGroup[]): RuleEntry[] {
+export function listRuleEntries(groups: readonly RuleGroup[]): RuleEntry[] {
   return groups.flatMap((group) =>
     group.rules.map((rule) => ({
       key: ruleKey(`${group.file};${group.name}`, rule.id),
       group,
       rule,
-      status: ruleStatus(rule),
+      status: getRuleStatus(rule),
     })),
   );
 }
@@ -45,8 +45,8 @@ function ruleKey(group: string, ruleId: string): string {
 }
 
 /** Returns a link to the rule that an alert such as `TocsinRuleFailing` is about, or null if it isn't about a rule. */
-export function addressOfRule(labels: Labels): string | null {
-  const [group, name, id] = ['rule_group', 'rule', 'rule_id'].map((label) => labelOf(labels, label));
+export function formatRuleAddress(labels: Labels): string | null {
+  const [group, name, id] = ['rule_group', 'rule', 'rule_id'].map((label) => getLabel(labels, label));
   if (group && name && id) {
     return formatAddress(
       ['rules'],
@@ -63,16 +63,16 @@ export function addressOfRule(labels: Labels): string | null {
  * Counts the failing rules from their `TocsinRuleFailing` alerts. Returns Infinity if the evaluator has combined more
  * than ten rules with the same error into one alert, so that the exact number is unknown.
  */
-export function failingRuleCount(alerts: readonly { readonly labels: Labels }[]): number {
+export function countFailingRules(alerts: readonly { readonly labels: Labels }[]): number {
   const failing = alerts.filter(({ labels }) => isAboutFailingRule(labels));
-  return failing.every(({ labels }) => labelOf(labels, 'rule') !== '') ? failing.length : Infinity;
+  return failing.every(({ labels }) => getLabel(labels, 'rule') !== '') ? failing.length : Infinity;
 }
 
 function isAboutFailingRule(labels: Labels): boolean {
-  return labelOf(labels, 'alertname') === 'TocsinRuleFailing';
+  return getLabel(labels, 'alertname') === 'TocsinRuleFailing';
 }
 
-export function ruleStatus(rule: Rule): RuleStatus {
+export function getRuleStatus(rule: Rule): RuleStatus {
   if (rule.health === 'err') return 'failing';
   if (rule.type === 'alerting' && (rule.state === 'firing' || rule.state === 'pending')) return rule.state;
   return rule.health;
@@ -97,7 +97,7 @@ export function filterRules(
 }
 
 /** Formats a short duration as `4 ms` or `1.3 s`. */
-export function secondsText(seconds: number): string {
+export function formatSeconds(seconds: number): string {
   if (seconds >= 1) return `${seconds.toFixed(1)} s`;
   return seconds >= 0.001 ? `${Math.round(seconds * 1_000)} ms` : '< 1 ms';
 }

@@ -1,6 +1,6 @@
 import type { Silence } from '@tocsin/api/silences';
 import { describe, expect, it } from 'vitest';
-import { filterSilences, silenceState, sortSilences } from './filter-silences';
+import { filterSilences, getSilenceState, sortSilences } from './filter-silences';
 
 const at = (seconds: number): string => new Date(seconds * 1_000).toISOString();
 const silence = (
@@ -18,7 +18,7 @@ const silence = (
   ...changes,
 });
 
-describe('silenceState', () => {
+describe('getSilenceState', () => {
   it.each([
     ['was created after nowMs', [7, 100, 7], 0, 'active'],
     ['was expired after nowMs', [1, 7, 7], 0, 'expired'],
@@ -26,7 +26,7 @@ describe('silenceState', () => {
     ['has started', [50, 100, 7], 50, 'active'],
     ['has ended', [50, 100, 7], 100, 'expired'],
   ] as const)('of a silence that %s', (_, times, nowSeconds, state) => {
-    expect(silenceState(silence(times), nowSeconds * 1_000)).toBe(state);
+    expect(getSilenceState(silence(times), nowSeconds * 1_000)).toBe(state);
   });
 });
 

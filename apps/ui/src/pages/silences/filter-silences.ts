@@ -1,10 +1,10 @@
 import type { Silence } from '@tocsin/api/silences';
-import { silenceText } from './silence-draft';
+import { formatSilenceMatchers } from './silence-draft';
 
 export type SilenceState = 'active' | 'pending' | 'expired';
 
 /** Returns a silence's state. `nowMs` can lag, so `updatedAt` is a lower bound, or a new silence would look pending. */
-export function silenceState({ startsAt, endsAt, updatedAt }: Silence, nowMs: number): SilenceState {
+export function getSilenceState({ startsAt, endsAt, updatedAt }: Silence, nowMs: number): SilenceState {
   const atMs = Math.max(nowMs, Date.parse(updatedAt));
   if (Date.parse(endsAt) <= atMs) return 'expired';
   return Date.parse(startsAt) > atMs ? 'pending' : 'active';
@@ -19,10 +19,10 @@ export function filterSilences(
 ): Silence[] {
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   return silences.filter((silence) => {
-    if (silenceState(silence, nowMs) !== state) return false;
+    if (getSilenceState(silence, nowMs) !== state) return false;
     if (words.length === 0) return true;
     const { createdBy, login = '', comment, id } = silence;
-    const searched = `${silenceText(silence)} ${createdBy} ${login} ${comment} ${id}`.toLowerCase();
+    const searched = `${formatSilenceMatchers(silence)} ${createdBy} ${login} ${comment} ${id}`.toLowerCase();
     return words.every((word) => searched.includes(word));
   });
 }

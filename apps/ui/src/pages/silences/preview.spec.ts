@@ -1,7 +1,7 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
 import { createMatcher, type MatchOp } from '@tocsin/labels/matchers/matcher';
 import { describe, expect, it } from 'vitest';
-import { previewOf, warningsOf } from './preview';
+import { previewSilence, listSilenceWarnings } from './preview';
 
 const groups = new Map<string, Group>(
   ['ops', 'pager'].map((receiver) => [receiver, { id: receiver, route: 'r', receiver, labels: {} }]),
@@ -19,16 +19,16 @@ const matcher = (name: string, op: MatchOp, value: string) => {
   return created.matcher;
 };
 
-describe('previewOf', () => {
+describe('previewSilence', () => {
   it('names receivers that get no more notifications, and those that get fewer', () => {
-    const preview = previewOf([matcher('alertname', '=', 'b')], alerts, groups);
+    const preview = previewSilence([matcher('alertname', '=', 'b')], alerts, groups);
     expect(preview.alerts).toHaveLength(5);
     expect(preview.silencedReceivers).toEqual(['pager']);
     expect(preview.affectedReceivers).toEqual(['ops']);
   });
 });
 
-describe('warningsOf', () => {
+describe('listSilenceWarnings', () => {
   const HOUR_MS = 3_600_000;
 
   it.each([
@@ -50,7 +50,7 @@ describe('warningsOf', () => {
     ],
     ['warns about a long duration', [matcher('alertname', '=', 'b')], 960 * HOUR_MS, [/month/]],
   ])('%s', (_, matchers, durationMs, warnings) => {
-    const found = warningsOf(previewOf(matchers, alerts, groups), matchers, alerts, durationMs);
+    const found = listSilenceWarnings(previewSilence(matchers, alerts, groups), matchers, alerts, durationMs);
     expect(found).toEqual(warnings.map((warning) => expect.stringMatching(warning) as string));
   });
 });

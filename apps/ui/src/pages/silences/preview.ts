@@ -6,7 +6,7 @@ import {
   type LabelsInUse,
   findIneffectiveReasons,
 } from '@tocsin/labels/matchers/ineffective-reasons';
-import { suppressionOf } from '../../live/alert-properties';
+import { getSuppression } from '../../live/alert-properties';
 
 /** What a silence would do to the alerts that are firing. */
 export interface Preview {
@@ -17,7 +17,7 @@ export interface Preview {
   readonly affectedReceivers: readonly string[];
 }
 
-export function previewOf(
+export function previewSilence(
   matchers: readonly Matcher[],
   alerts: readonly Alert[],
   groups: ReadonlyMap<string, Group>,
@@ -39,13 +39,14 @@ const MANY_ALERTS = 10;
 const LONG_MS = 31 * 86_400_000;
 
 /** Returns warnings about a silence that may match nothing, match too much, or last too long. */
-export function warningsOf(
+export function listSilenceWarnings(
   { alerts: silenced }: Preview,
   matchers: readonly Matcher[],
   alerts: readonly Alert[],
   durationMs: number | null,
 ): string[] {
-  const warnings = alerts.length === 0 ? [] : findIneffectiveReasons(matchers, labelsOf(alerts)).map(sentence);
+  const warnings =
+    alerts.length === 0 ? [] : findIneffectiveReasons(matchers, collectLabelsInUse(alerts)).map(toSentence);
   const alertCount = alerts.length;
   if (matchers.length > 0 && matchers.every((matcher) => matcher.matches(''))) {
     warnings.push('This also silences alerts that do not have these labels at all.');
@@ -57,14 +58,14 @@ export function warningsOf(
   return warnings;
 }
 
-function labelsOf(alerts: readonly Alert[]): LabelsInUse {
+function collectLabelsInUse(alerts: readonly Alert[]): LabelsInUse {
   return {
     has: (name) => alerts.some(({ labels }) => labelValue(labels, name) !== undefined),
     names: () => new Set(alerts.flatMap(({ labels }) => Object.keys(labels))),
   };
 }
 
-function sentence({ message }: IneffectiveReason): string {
+function toSentence({ message }: IneffectiveReason): string {
   return message.replace(/^./, (first) => first.toUpperCase()).replace(/(?<![?])$/, '.');
 }
 
@@ -72,7 +73,7 @@ function sentence({ message }: IneffectiveReason): string {
 function countByReceiver(alerts: readonly Alert[], groups: ReadonlyMap<string, Group>): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const alert of alerts) {
-    if (suppressionOf(alert, groups) !== null) continue;
+    if (getSuppression(alert, groups) !== null) continue;
     for (const receiver of new Set(alert.groups.flatMap((id) => groups.get(id)?.receiver ?? []))) {
       counts.set(receiver, (counts.get(receiver) ?? 0) + 1);
     }

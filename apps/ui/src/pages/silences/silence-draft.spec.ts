@@ -5,16 +5,16 @@ import { parseMatcher } from '@tocsin/labels/matchers/parse-matchers';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
-  changedMeanwhile,
+  findConcurrentChange,
   checkRows,
   type Draft,
   draftFromLink,
   draftFromSilence,
-  draftLink,
+  toLinkParams,
   matcherFromRow,
   restoreDraft,
   rowFromMatcher,
-  silenceBody,
+  toPostableSilence,
   type StoredDraft,
   withCondition,
 } from './silence-draft';
@@ -40,11 +40,11 @@ describe('restoreDraft', () => {
 describe('a silence until resolved', () => {
   const nowMs = Date.UTC(2026, 0, 1);
   const draft: Draft = { ...draftFromLink([['filter', '{a="b"}']], 'jane'), annotations: UNTIL_RESOLVED };
-  const silence = { ...silenceBody(draft, nowMs), id: '1', status: { state: 'active' }, updatedAt: '' } as const;
+  const silence = { ...toPostableSilence(draft, nowMs), id: '1', status: { state: 'active' }, updatedAt: '' } as const;
 
   it('stays one in a link to the form, and when it is edited', () => {
     expect(isUntilResolved(silence)).toBe(true);
-    expect(isUntilResolved(draftFromLink(draftLink(draft), 'omar'))).toBe(true);
+    expect(isUntilResolved(draftFromLink(toLinkParams(draft), 'omar'))).toBe(true);
     expect(isUntilResolved(draftFromSilence(silence, false, 'omar'))).toBe(true);
   });
 
@@ -53,9 +53,9 @@ describe('a silence until resolved', () => {
   });
 });
 
-describe('changedMeanwhile', () => {
+describe('findConcurrentChange', () => {
   const current = {
-    ...silenceBody(draftFromLink([['filter', '{a="b"}']], 'jane'), 0),
+    ...toPostableSilence(draftFromLink([['filter', '{a="b"}']], 'jane'), 0),
     id: '1',
     updatedAt: 'now',
   } as Silence;
@@ -65,7 +65,7 @@ describe('changedMeanwhile', () => {
     ['somebody did', { id: '1', updatedAt: 'before' }, current],
     ['it is a new one', { id: null }, null],
     ['it expired long ago', { id: '2', updatedAt: 'before' }, null],
-  ])('%s', (_, draft, expected) => expect(changedMeanwhile(draft, new Map([['1', current]]))).toBe(expected));
+  ])('%s', (_, draft, expected) => expect(findConcurrentChange(draft, new Map([['1', current]]))).toBe(expected));
 });
 
 const nowMs = Date.UTC(2026, 0, 1);
@@ -86,7 +86,7 @@ describe('rowFromMatcher', () => {
       fc.property(fc.array(anyMatcher, { minLength: 1, maxLength: 4 }), (matchers) => {
         const draft = { ...draftFromLink([], 'me'), rows: matchers.map(rowFromMatcher) };
         expect(draft.rows.map(matcherFromRow)).toEqual(matchers);
-        const silence = JSON.parse(JSON.stringify(silenceBody(draft, nowMs))) as Silence;
+        const silence = JSON.parse(JSON.stringify(toPostableSilence(draft, nowMs))) as Silence;
         expect(silence.matchers.map(matcherFromApi)).toEqual(matchers);
         expect(draftFromSilence(silence, true, 'me').rows.map(matcherFromRow)).toEqual(matchers);
       }),
@@ -99,7 +99,7 @@ describe('rowFromMatcher', () => {
       fc.property(anyMatcher, (matcher) => {
         fc.pre(parseMatcher(formatMatcher(matcher), 'fallback').ok);
         const draft = { ...draftFromLink([], 'me'), rows: [rowFromMatcher(matcher)] };
-        expect(draftFromLink(draftLink(draft), 'me').rows.map(matcherFromRow)).toEqual([matcher]);
+        expect(draftFromLink(toLinkParams(draft), 'me').rows.map(matcherFromRow)).toEqual([matcher]);
       }),
       { numRuns: 500 },
     );

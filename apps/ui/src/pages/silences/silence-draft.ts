@@ -11,7 +11,7 @@ import {
 } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { param, type Params, timeParam } from '../../browser/address';
-import { alternativesRegex, parseAlternatives } from '../../filter/facets';
+import { buildAlternativesRegex, parseAlternatives } from '../../filter/facets';
 
 /** The operators that the form offers. `one of` and `none of` stand for regexes of literal alternatives, like `a|b`. */
 export const conditions = {
@@ -56,7 +56,7 @@ export function rowFromMatcher({ name, op, value }: PlainMatcher): MatcherRow {
 }
 
 export function matcherFromRow({ name, condition, values }: MatcherRow): PlainMatcher {
-  const value = hasValueList(condition) ? alternativesRegex(values) : (values[0] ?? '');
+  const value = hasValueList(condition) ? buildAlternativesRegex(values) : (values[0] ?? '');
   return { name, op: ops[condition], value };
 }
 
@@ -122,7 +122,7 @@ export function restoreDraft(stored: Partial<StoredDraft> | null, initial: Draft
 }
 
 /** Returns the current version of the edited silence if someone changed it after editing began, and null otherwise. */
-export function changedMeanwhile(
+export function findConcurrentChange(
   { id, updatedAt }: Pick<Draft, 'id' | 'updatedAt'>,
   silences: ReadonlyMap<string, Silence>,
 ): Silence | null {
@@ -177,19 +177,19 @@ export function withoutUntilResolved(annotations: Labels = {}): Labels {
 }
 
 /** Returns the end of the silence in epoch ms, or null if the entered duration is invalid. */
-export function draftEndMs({ startsAt, end }: Draft, nowMs: number): number | null {
+export function getDraftEndMs({ startsAt, end }: Draft, nowMs: number): number | null {
   if (end.kind === 'at') return end.ms;
   const duration = parsePrometheusDuration(end.text.trim());
   return duration.ok ? Math.max(startsAt ?? nowMs, nowMs) + duration.ms : null;
 }
 
-export function silenceBody(draft: Draft, nowMs: number): PostableSilence {
+export function toPostableSilence(draft: Draft, nowMs: number): PostableSilence {
   const { id, rows, startsAt, createdBy, comment, annotations } = draft;
   return {
     ...(id !== null && { id }),
     matchers: rows.map((row) => matcherToApi(matcherFromRow(row))),
     startsAt: new Date(startsAt ?? nowMs).toISOString(),
-    endsAt: new Date(draftEndMs(draft, nowMs) ?? nowMs).toISOString(),
+    endsAt: new Date(getDraftEndMs(draft, nowMs) ?? nowMs).toISOString(),
     // Tools find their own silences by the exact author, so editing a silence must not trim it.
     createdBy: id === null ? createdBy.trim() : createdBy,
     comment: comment.trim(),
@@ -198,7 +198,7 @@ export function silenceBody(draft: Draft, nowMs: number): PostableSilence {
 }
 
 /** Returns the URL parameters from which `draftFromLink` recreates this draft. */
-export function draftLink(draft: Draft): Params {
+export function toLinkParams(draft: Draft): Params {
   const { rows, startsAt, end, comment } = draft;
   return [
     ['filter', formatMatchers(rows.map(matcherFromRow))],
@@ -210,6 +210,6 @@ export function draftLink(draft: Draft): Params {
 }
 
 /** Formats a silence's matchers as `node="db-3", job=~"a|b"`. */
-export function silenceText({ matchers }: Silence): string {
+export function formatSilenceMatchers({ matchers }: Silence): string {
   return matchers.map((matcher) => formatMatcher(matcherFromApi(matcher))).join(', ');
 }

@@ -6,13 +6,13 @@ import { CloseIcon } from '../../components/icons';
 import type { LabelIndex } from '../../filter/facets';
 import { useLabelIndex } from '../../filter/filter-bar';
 import { useLive } from '../../live/use-live';
-import { durationText } from '../../time/format-time';
+import { formatShortDuration } from '../../time/format-time';
 import { TimeInput } from '../../time/times';
 import {
   type Condition,
   conditions,
   type Draft,
-  draftEndMs,
+  getDraftEndMs,
   EMPTY_ROW,
   hasValueList,
   type MatcherRow,
@@ -137,8 +137,9 @@ export function DurationInput({ draft, nowMs, error, onChange }: DurationInputPr
   const isChosen = (text: string): boolean => !isOpenEnded && end.kind === 'after' && end.text === text;
   const choose = (text: string): void =>
     onChange({ end: { kind: 'after', text }, annotations: withoutUntilResolved(draft.annotations) });
-  const endMs = draftEndMs(draft, nowMs);
-  const duration = endMs === null ? '' : durationText(endMs - Math.max(startsAt ?? nowMs, nowMs)).replace(' ', '');
+  const endMs = getDraftEndMs(draft, nowMs);
+  const duration =
+    endMs === null ? '' : formatShortDuration(endMs - Math.max(startsAt ?? nowMs, nowMs)).replace(' ', '');
   return (
     <fieldset className={classes.fieldset}>
       <legend>Duration</legend>

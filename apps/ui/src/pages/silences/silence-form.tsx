@@ -13,15 +13,15 @@ import { loadRegexEngine } from '../../filter/regex-engine.client';
 import { useLive } from '../../live/use-live';
 import { saveSilence } from '../../silencing/silences.client';
 import { ClockTime, useNow } from '../../time/times';
-import { type Preview, previewOf, warningsOf } from './preview';
+import { type Preview, previewSilence, listSilenceWarnings } from './preview';
 import {
-  changedMeanwhile,
+  findConcurrentChange,
   checkRows,
   type Draft,
-  draftEndMs,
-  draftLink,
+  getDraftEndMs,
+  toLinkParams,
   restoreDraft,
-  silenceBody,
+  toPostableSilence,
   type StoredDraft,
 } from './silence-draft';
 import { DurationInput, MatcherFields } from './silence-fields';
@@ -41,17 +41,19 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
   const [isSubmitted, setSubmitted] = useState(false);
   const nowMs = useNow(10_000);
   const { alerts, groups, silences, isLoaded } = useLive();
-  const changed = isSending ? null : changedMeanwhile(draft, silences);
+  const changed = isSending ? null : findConcurrentChange(draft, silences);
 
   const checked = useMemo(() => checkRows(draft.rows), [draft.rows]);
   const matchers = useDeferredValue(checked.ok ? checked.matchers : null);
   const preview = useMemo(
-    () => (isLoaded && matchers ? previewOf(matchers, alerts, groups) : null),
+    () => (isLoaded && matchers ? previewSilence(matchers, alerts, groups) : null),
     [isLoaded, matchers, alerts, groups],
   );
-  const endMs = draftEndMs(draft, nowMs);
+  const endMs = getDraftEndMs(draft, nowMs);
   const warnings =
-    preview && matchers ? warningsOf(preview, matchers, alerts, endMs && endMs - (draft.startsAt ?? nowMs)) : [];
+    preview && matchers
+      ? listSilenceWarnings(preview, matchers, alerts, endMs && endMs - (draft.startsAt ?? nowMs))
+      : [];
 
   const change = (changes: Partial<Draft>): void => {
     const next = { ...draft, ...changes };
@@ -75,14 +77,14 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
     setSubmitted(true);
     if (!checked.ok || Object.values(errors).some((text) => text !== null)) return;
     const save = async (): Promise<void> => {
-      const id = await saveSilence(silenceBody(draft, nowMs));
+      const id = await saveSilence(toPostableSilence(draft, nowMs));
       // Remember the name only for a new silence, because someone else may have created the one being edited.
       if (draft.id === null) rememberUserName(draft.createdBy.trim());
       writeStored(key, null);
       // Replace the history entry so that Back doesn't reopen the form, unless the user has already left it.
       if (location.hash === address) navigate(['silences', id], [], { replace: true });
     };
-    await send(save, (reason, isNote) => (isNote ? `Silence not saved: ${reason}` : reason));
+    await send(save, (reason, isToast) => (isToast ? `Silence not saved: ${reason}` : reason));
   };
 
   return (
@@ -139,7 +141,7 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
           <CopyTextButton
             size="sm"
             variant="subtle"
-            text={new URL(formatAddress(['silences', 'new'], draftLink(draft)), location.href).href}
+            text={new URL(formatAddress(['silences', 'new'], toLinkParams(draft)), location.href).href}
           >
             Copy link to this form
           </CopyTextButton>

@@ -9,8 +9,8 @@ import { EmptyState, Loading } from '../../components/states';
 import { plural } from '../../components/texts';
 import { expireSilence, extendSilence, type UpdateResult, updateSilences } from '../../silencing/silences.client';
 import { useNow } from '../../time/times';
-import { filterSilences, silenceState, type SilenceState, sortSilences } from './filter-silences';
-import { silenceText } from './silence-draft';
+import { filterSilences, getSilenceState, type SilenceState, sortSilences } from './filter-silences';
+import { formatSilenceMatchers } from './silence-draft';
 import classes from './silence-list.module.css';
 import { SilenceRow } from './silence-row';
 import { useSilence, useSilences } from './use-silences';
@@ -24,7 +24,7 @@ export function SilenceList({ openId }: { openId: string }) {
   const nowMs = useNow(10_000);
   const { silence: opened, error: openError } = useSilence(openId);
   const [selectedIds, setSelectedIds] = useState<ReadonlySet<string>>(new Set());
-  const state = choiceParam(params, 'state', states) ?? (opened ? silenceState(opened, nowMs) : 'active');
+  const state = choiceParam(params, 'state', states) ?? (opened ? getSilenceState(opened, nowMs) : 'active');
   const text = useDeferredValue(param(params, 'text'));
 
   const { silences, hasOld, isLoaded, isLoading, alertCounts, lastMatches } = useSilences({
@@ -39,13 +39,18 @@ export function SilenceList({ openId }: { openId: string }) {
   const [linkedId] = useState(openId);
   const linkedIndex = shown.findIndex(({ id }) => id === linkedId);
 
-  const countOf = (of: SilenceState): number | null =>
+  const getCount = (of: SilenceState): number | null =>
     (of === 'expired' ? !hasOld : !isLoaded) ? null : filterSilences(silences, of, text, nowMs).length;
   const toggle = (id: string): void => setSelectedIds((before) => toggled(before, id));
 
   const toolbar = (
     <>
-      <StateTabs states={states} value={state} countOf={countOf} onChange={(value) => changeParams({ state: value })} />
+      <StateTabs
+        states={states}
+        value={state}
+        getCount={getCount}
+        onChange={(value) => changeParams({ state: value })}
+      />
       <SearchInput
         label="Search silences"
         placeholder="Search matchers, author, comment"
@@ -81,7 +86,7 @@ export function SilenceList({ openId }: { openId: string }) {
           </EmptyState>
         )
       ) : (
-        <LongList items={shown} keyOf={({ id }) => id} rowPx={ROW_PX} linkedIndex={linkedIndex}>
+        <LongList items={shown} getKey={({ id }) => id} rowPx={ROW_PX} linkedIndex={linkedIndex}>
           {(silence) => (
             <SilenceRow
               silence={silence}
@@ -139,7 +144,7 @@ function BulkActions({ selected, all, state, onSelect }: BulkActionsProps) {
           {countText(result.updated)} updated.
           {result.failures.map(({ silence, message }) => (
             <span key={silence.id} className={classes.failure}>
-              {silenceText(silence)}: {message}
+              {formatSilenceMatchers(silence)}: {message}
             </span>
           ))}
         </p>

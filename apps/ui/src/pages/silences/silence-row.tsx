@@ -4,17 +4,17 @@ import { describeAuthor, isUntilResolved, type Silence } from '@tocsin/api/silen
 import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { memo, useState } from 'react';
-import { errorText } from '../../api/request.client';
+import { getErrorMessage } from '../../api/request.client';
 import { formatAddress } from '../../browser/address';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { LinkedText } from '../../components/links';
 import { Fact } from '../../components/page-layout';
 import { plural } from '../../components/texts';
-import { addressWith } from '../../filter/filter-params';
+import { formatFilterAddress } from '../../filter/filter-params';
 import { expireSilence } from '../../silencing/silences.client';
 import { ClockTime, TimeFromNow, useNow } from '../../time/times';
 import type { SilenceState } from './filter-silences';
-import { silenceText } from './silence-draft';
+import { formatSilenceMatchers } from './silence-draft';
 import classes from './silence-list.module.css';
 
 interface Props {
@@ -39,7 +39,7 @@ export const SilenceRow = memo(function SilenceRow(props: Props) {
     <article className={classes.row} aria-current={isOpen || undefined}>
       <Checkbox
         size="xs"
-        aria-label={`Select ${silenceText(silence)}`}
+        aria-label={`Select ${formatSilenceMatchers(silence)}`}
         checked={isSelected}
         onChange={() => onToggle(id)}
       />
@@ -58,7 +58,7 @@ export const SilenceRow = memo(function SilenceRow(props: Props) {
       <div className={classes.status}>
         <Expiry silence={silence} state={state} />
         {state === 'active' && alertCount > 0 ? (
-          <a href={addressWith('alerts', { '@silenced_by': id })}>
+          <a href={formatFilterAddress('alerts', { '@silenced_by': id })}>
             {alertCount} {plural(alertCount, 'alert')}
           </a>
         ) : (
@@ -69,7 +69,7 @@ export const SilenceRow = memo(function SilenceRow(props: Props) {
         size="compact-xs"
         variant="default"
         component="a"
-        aria-label={`${action} ${silenceText(silence)}`}
+        aria-label={`${action} ${formatSilenceMatchers(silence)}`}
         href={formatAddress(['silences', id, action.toLowerCase()])}
       >
         {action}
@@ -91,7 +91,7 @@ function ExpireButton({ silence }: { silence: Silence }) {
       await expireSilence(silence);
       await queryClient.invalidateQueries({ queryKey: ['silences'] });
     } catch (failure) {
-      setError(errorText(failure));
+      setError(getErrorMessage(failure));
       setStep('offered');
     }
   };
@@ -101,7 +101,7 @@ function ExpireButton({ silence }: { silence: Silence }) {
         <Button
           size="compact-xs"
           variant="default"
-          aria-label={`Expire ${silenceText(silence)}`}
+          aria-label={`Expire ${formatSilenceMatchers(silence)}`}
           onClick={() => setStep('confirming')}
         >
           Expire

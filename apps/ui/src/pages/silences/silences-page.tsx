@@ -1,4 +1,4 @@
-import { userName } from '../../browser/local-storage.client';
+import { getUserName } from '../../browser/local-storage.client';
 import { useAddress } from '../../browser/use-address';
 import { LoadError, Loading } from '../../components/states';
 import { draftFromLink, draftFromSilence } from './silence-draft';
@@ -11,7 +11,7 @@ export default function SilencesPage() {
   const { path, params } = useAddress();
   const [, id, action] = path;
   if (id === undefined) return <SilenceList openId="" />;
-  const author = userName();
+  const author = getUserName();
   if (id === 'new') {
     return <SilenceForm key={JSON.stringify(params)} createDraft={() => draftFromLink(params, author)} />;
   }

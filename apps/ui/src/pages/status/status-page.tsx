@@ -4,8 +4,8 @@ import type { AlertsQueue, Cluster, ConfigLint, LintFinding, RunningConfig, Stat
 import { request, useApi } from '../../api/request.client';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { DocumentPage, Fact, PageSection } from '../../components/page-layout';
-import { Loading, NotLoaded, StaleNote } from '../../components/states';
-import { durationText } from '../../time/format-time';
+import { Loading, NotLoaded, StaleDataWarning } from '../../components/states';
+import { formatShortDuration } from '../../time/format-time';
 import { ClockTime, TimeFromNow } from '../../time/times';
 import classes from './status.module.css';
 
@@ -42,7 +42,7 @@ export default function StatusPage() {
   const startMs = Date.parse(status.uptime);
   return (
     <DocumentPage title="Status">
-      <StaleNote query={clusterQuery} />
+      <StaleDataWarning query={clusterQuery} />
       <dl className={classes.facts}>
         <Fact name="Version">
           {own}{' '}
@@ -109,7 +109,7 @@ function StorageState({ cluster }: { cluster: Cluster }) {
 }
 
 function QueueFacts({ queue: { depth, oldestJobAgeSeconds, failedJobs } }: { queue: AlertsQueue }) {
-  const age = depth === 0 ? 'None' : durationText(oldestJobAgeSeconds * 1_000);
+  const age = depth === 0 ? 'None' : formatShortDuration(oldestJobAgeSeconds * 1_000);
   const isStuck = oldestJobAgeSeconds > STUCK_AFTER_SECONDS;
   return (
     <dl className={classes.facts}>

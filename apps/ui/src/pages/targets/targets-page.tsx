@@ -8,11 +8,11 @@ import { useSettings } from '../../browser/local-storage.client';
 import { changeParams, useAddress } from '../../browser/use-address';
 import { LabelList } from '../../components/label-list';
 import { ExpandableRow, ListPage, LongList, SearchInput, StateTabs } from '../../components/list-page';
-import { EmptyState, NoEvaluator, NotLoaded, StaleNote } from '../../components/states';
-import { lastSeenMs, useLastPushes } from '../../graph/metrics.client';
-import { clockText } from '../../time/format-time';
+import { EmptyState, NoEvaluator, NotLoaded, StaleDataWarning } from '../../components/states';
+import { findLastSeenMs, useLastPushes } from '../../graph/metrics.client';
+import { formatClockTime } from '../../time/format-time';
 import { ClockTime, currentMs, TimeFromNow, useNow } from '../../time/times';
-import { secondsText } from '../rules/rules';
+import { formatSeconds } from '../rules/rules';
 import { filterTargets, healthFilters } from './targets';
 import classes from './targets.module.css';
 
@@ -42,7 +42,7 @@ export default function TargetsPage() {
       <StateTabs
         states={healthFilters}
         value={filter}
-        countOf={(health) => filterTargets(data, health, text).length}
+        getCount={(health) => filterTargets(data, health, text).length}
         onChange={(health) => changeParams({ health: health === 'all' ? '' : health })}
       />
       <SearchInput
@@ -51,7 +51,7 @@ export default function TargetsPage() {
         value={text}
         onChange={(value) => changeParams({ text: value })}
       />
-      <StaleNote query={query} />
+      <StaleDataWarning query={query} />
     </>
   );
   return (
@@ -65,10 +65,10 @@ export default function TargetsPage() {
           )}
         </EmptyState>
       ) : (
-        <LongList items={rows} keyOf={keyOf} rowPx={ROW_PX}>
+        <LongList items={rows} getKey={getKey} rowPx={ROW_PX}>
           {(row) => {
-            const isOpen = keyOf(row) === openKey;
-            const props = { isOpen, onToggle: () => changeParams({ target: isOpen ? '' : keyOf(row) }) };
+            const isOpen = getKey(row) === openKey;
+            const props = { isOpen, onToggle: () => changeParams({ target: isOpen ? '' : getKey(row) }) };
             return 'lateAtMs' in row ? <LatePushRow push={row} {...props} /> : <TargetRow target={row} {...props} />;
           }}
         </LongList>
@@ -77,7 +77,7 @@ export default function TargetsPage() {
   );
 }
 
-function keyOf(row: ActiveTarget | LatePush): string {
+function getKey(row: ActiveTarget | LatePush): string {
   return `${'lateAtMs' in row ? 'pushed' : `${row.scrapePool} ${row.scrapeUrl}`} ${JSON.stringify(row.labels)}`;
 }
 
@@ -116,13 +116,13 @@ function useStatus(target: ActiveTarget): string {
   const { zone } = useSettings();
   const { data: upMs } = useQuery({
     queryKey: ['last up', target.labels, target.health],
-    queryFn: ({ signal }) => lastSeenMs(`${upSeries(target)} == 1`, currentMs(), signal),
+    queryFn: ({ signal }) => findLastSeenMs(`${upSeries(target)} == 1`, currentMs(), signal),
     enabled: target.health === 'down',
     gcTime: 0,
   });
   if (target.health !== 'down') return target.health === 'up' ? '' : 'not scraped yet';
   if (upMs === undefined) return 'down';
-  return upMs === null ? 'down, never seen up' : `down since ${clockText(upMs, nowMs, zone)}`;
+  return upMs === null ? 'down, never seen up' : `down since ${formatClockTime(upMs, nowMs, zone)}`;
 }
 
 function upSeries({ labels }: ActiveTarget): string {
@@ -138,7 +138,7 @@ function TargetRow({ target, isOpen, onToggle }: RowProps & { target: ActiveTarg
       level={health === 'down' ? 'critical' : 'normal'}
       note={scrapePool}
       summary={lastError || scrapeUrl}
-      aside={health === 'unknown' ? '' : secondsText(lastScrapeDuration)}
+      aside={health === 'unknown' ? '' : formatSeconds(lastScrapeDuration)}
       asideTitle="Duration of the last scrape"
       isOpen={isOpen}
       onToggle={onToggle}

@@ -2,37 +2,37 @@ import { Button } from '@mantine/core';
 import { Fragment, type ReactNode, useEffect, useState } from 'react';
 import { SharedValue } from '../browser/shared-value';
 import { useAddress } from '../browser/use-address';
-import classes from './note.module.css';
-import { errorText } from '../api/request.client';
+import classes from './toast.module.css';
+import { getErrorMessage } from '../api/request.client';
 
 const SHOWN_MS = 30_000;
 
-const notes = new SharedValue<ReadonlyMap<string, ReactNode>>(new Map());
+const toasts = new SharedValue<ReadonlyMap<string, ReactNode>>(new Map());
 
 /**
  * Shows a toast that survives navigation, so that the user sees the result of a request on any screen. It replaces the
  * toast with the same key. Returns a function that closes this toast, but not its replacement.
  */
-export function showNote(key: string, note: ReactNode): () => void {
-  notes.set(new Map([...notes.get(), [key, note]]));
-  return () => notes.set(new Map([...notes.get()].filter(([, other]) => other !== note)));
+export function showToast(key: string, toast: ReactNode): () => void {
+  toasts.set(new Map([...toasts.get(), [key, toast]]));
+  return () => toasts.set(new Map([...toasts.get()].filter(([, other]) => other !== toast)));
 }
 
 /** Renders the open toasts, stacked at the bottom of the window. */
-export function Notes() {
+export function Toasts() {
   return (
-    <div className={classes.notes}>
-      {[...notes.use()].map(([key, note]) => (
-        <Fragment key={key}>{note}</Fragment>
+    <div className={classes.toasts}>
+      {[...toasts.use()].map(([key, toast]) => (
+        <Fragment key={key}>{toast}</Fragment>
       ))}
     </div>
   );
 }
 
 /** Renders a toast with a status message, such as "Acknowledging …". */
-export function Note({ children }: { children: ReactNode }) {
+export function Toast({ children }: { children: ReactNode }) {
   return (
-    <div className={classes.note} role="status">
+    <div className={classes.toast} role="status">
       {children}
     </div>
   );
@@ -40,9 +40,9 @@ export function Note({ children }: { children: ReactNode }) {
 
 /** Shows an error toast until the user closes it or retries. Returns a function that closes it. */
 export function showFailure(key: string, text: string, tryAgain?: () => void): () => void {
-  const close = showNote(
+  const close = showToast(
     key,
-    <div className={classes.note} role="alert" data-failed>
+    <div className={classes.toast} role="alert" data-failed>
       <span>{text}</span>
       {tryAgain && (
         <Button
@@ -76,7 +76,7 @@ interface Props {
 }
 
 /** Confirms an action and offers to undo it. Closes after 30 seconds, or when the user opens another screen. */
-export function UndoNote({ text, undo, stillDone, onClose, children }: Props) {
+export function UndoToast({ text, undo, stillDone, onClose, children }: Props) {
   const [isSending, setSending] = useState(false);
   const [page = 'alerts'] = useAddress().path;
   const [firstPage] = useState(page);
@@ -94,16 +94,16 @@ export function UndoNote({ text, undo, stillDone, onClose, children }: Props) {
     } catch (error) {
       setSending(false);
       // Show the error in a separate toast, because a newer confirmation may have replaced this one.
-      showFailure(`undo ${text}`, `${stillDone}: ${errorText(error)}`);
+      showFailure(`undo ${text}`, `${stillDone}: ${getErrorMessage(error)}`);
     }
   };
   return (
-    <Note>
+    <Toast>
       <span>{text}</span>
       <Button size="compact-sm" variant="subtle" disabled={isSending} onClick={() => void handleUndo()}>
         Undo
       </Button>
       {children}
-    </Note>
+    </Toast>
   );
 }
