@@ -43,12 +43,12 @@ async function groups(): Promise<FiringGroups['groups']> {
   return ((await (await fetch(`${notifier.url}/api/tocsin/v1/groups`)).json()) as FiringGroups).groups;
 }
 
-/** Who works on alerts, in each group where somebody does. */
+/** Returns who has acknowledged alerts, for each group that has an acknowledgement. */
 async function people(): Promise<string[]> {
   return (await groups()).flatMap(({ acknowledgements = [] }) => acknowledgements.map(({ by }) => by));
 }
 
-/** Opens the page for somebody. '': the browser does not know the name yet. */
+/** Opens the web UI as a person. With '', the browser doesn't know the user's name yet. */
 async function openAs(name: string, address = '#/alerts', options: BrowserContextOptions = {}): Promise<Page> {
   const watched = await openPage(browser, `${notifier.url}/${address}`, options);
   opened.push(watched);
@@ -69,7 +69,7 @@ describe.each(SCREENS)('on %s', (screen, options) => {
     await saveScreenshot(page, `${name}, ${screen}`);
   }
 
-  it('a group is acknowledged with one tap, everybody sees it, and a new alert needs another tap', async () => {
+  it('a group is acknowledged with one tap, everyone sees it, and a new alert needs another tap', async () => {
     const other = await openAs('omar');
     page = await openAs('jane', '#/alerts', options);
     await expect.poll(() => activeCount()).toBe('3');
@@ -189,7 +189,7 @@ describe('acknowledging', () => {
     await page.route('**/acknowledgement', (route) => route.abort(), { times: 1 });
     await button('Acknowledge HighLoad, node 4').click();
     await page.goto(`${notifier.url}/#/status`);
-    await page.getByText('HighLoad not acknowledged: Notifier unreachable.').waitFor();
+    await page.getByText('HighLoad not acknowledged: The notifier is unreachable.').waitFor();
     expect(opened[0]?.errors.splice(0)).toEqual([expect.stringContaining('ERR_FAILED')]);
     await button('Try again').click();
     await dialog().getByText('Acknowledge 1 alert').waitFor();
@@ -198,7 +198,7 @@ describe('acknowledging', () => {
     await page.getByText('HighLoad: 1 alert acknowledged as jane.').waitFor();
   });
 
-  it('says who was faster, if somebody else taps at the same instant', async () => {
+  it('says who was faster, if someone else taps at the same instant', async () => {
     page = await openAs('jane');
     const tapAs = (by: string, url: string) =>
       fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ by }) });
@@ -225,9 +225,9 @@ describe('acknowledging', () => {
 
   it('no longer says that it failed once the alerts are acknowledged after all', async () => {
     page = await openAs('');
-    const failures = page.getByRole('alert').filter({ hasText: 'Notifier unreachable' });
+    const failures = page.getByRole('alert').filter({ hasText: 'The notifier is unreachable' });
     let answer = (): void => undefined;
-    /** The request arrives after the page has stopped waiting for an answer. */
+    /** The request arrives after the web UI has stopped waiting for a response. */
     await page.route('**/acknowledgement', async (route) => {
       const [url, body] = [route.request().url(), route.request().postData()];
       const headers = { 'content-type': 'application/json' };
@@ -250,7 +250,7 @@ describe('acknowledging', () => {
     expect(opened[0]?.errors.splice(0)).toHaveLength(2);
   });
 
-  it('does not undo what somebody else has taken over', async () => {
+  it('does not undo what someone else has taken over', async () => {
     page = await openAs('jane');
     await button('Acknowledge HighLoad, node 4').click();
     await row('acknowledged by jane').waitFor();
@@ -264,7 +264,7 @@ describe('acknowledging', () => {
     expect(await people()).toEqual(['omar']);
   });
 
-  it('with the keyboard has a note and an end; somebody else can take over or withdraw it', async () => {
+  it('with the keyboard has a note and an end; someone else can take over or unacknowledge', async () => {
     page = await openAs('jane');
     await row('HighLoad').focus();
     await page.keyboard.press('a');
@@ -283,7 +283,7 @@ describe('acknowledging', () => {
     await dialog().getByRole('button', { name: 'Acknowledge' }).click();
     await row('acknowledged by omar').waitFor();
     await button('Change acknowledgement of HighLoad, node 4').click();
-    await button('Withdraw').click();
+    await button('Unacknowledge').click();
     await button('Acknowledge HighLoad, node 4').waitFor();
   });
 });

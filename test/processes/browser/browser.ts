@@ -20,8 +20,8 @@ export function startBrowser(flags: readonly string[] = []): Promise<Browser> {
 }
 
 function findChromium(): string {
-  for (const folder of (process.env['PATH'] ?? '').split(delimiter)) {
-    const found = NAMES.map((name) => join(folder, name)).find(isExecutable);
+  for (const directory of (process.env['PATH'] ?? '').split(delimiter)) {
+    const found = NAMES.map((name) => join(directory, name)).find(isExecutable);
     if (found !== undefined) return found;
   }
   throw new Error(`none of ${NAMES.join(', ')} is on the PATH (Debian: apt-get install chromium)`);

@@ -29,7 +29,7 @@ afterAll(async () => {
   await redis.stop();
 });
 
-describe('the web page of a cluster', () => {
+describe('the web UI of a cluster', () => {
   it('continues with the other notifier after one is killed, behind a proxy with a path prefix', async () => {
     const fire = async (name: string): Promise<void> => {
       const body = JSON.stringify([anAlert({ alertname: name })]);

@@ -23,7 +23,7 @@ afterAll(async () => {
   await notifier.stop();
 });
 
-/** It has been firing for a while, so that it can resolve at once. */
+/** It has been firing for a while, so that it can resolve immediately. */
 const alertNamed = (alertname: string) =>
   anAlert({ alertname, severity: 'critical' }, { startsAtMs: Date.now() - 60_000 });
 const row = (page: Page, text: string) => page.locator('[data-row] [data-main]').filter({ hasText: text });
@@ -38,7 +38,7 @@ async function fingerprintOf(alertname: string): Promise<string> {
 describe('eight windows of a browser, which opens six connections to a server', () => {
   it('all show new alerts', async () => {
     const { page } = await openPage(browser, `${notifier.url}/#/alerts`);
-    // All at once, as when a browser restores its session.
+    // Open all windows at the same time, as when a browser restores its session.
     const pages = [page, ...(await Promise.all(Array.from({ length: 7 }, () => page.context().newPage())))];
     const streams = new Set<unknown>();
     page.context().on('request', (request) => request.url().includes('/events') && streams.add(request));

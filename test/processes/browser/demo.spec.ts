@@ -46,7 +46,7 @@ describe('tocsin demo', () => {
     await page.getByRole('link', { name: 'On call' }).click();
     const tomorrow = page.getByRole('row', { name: /^search/ }).getByRole('cell', { name: 'erin all day' });
     expect((await tomorrow.boundingBox())!.y).toBeLessThan(700);
-    await page.getByRole('heading', { name: 'Nobody is on call' }).waitFor();
+    await page.getByRole('heading', { name: 'No one is on call' }).waitFor();
     await page.getByRole('link', { name: /^KubePersistentVolumeFillingUp.*alice was called.*failed/ }).waitFor();
     await checkLayout(page, 'on call');
     expect(errors).toEqual([]);
@@ -76,9 +76,9 @@ describe('tocsin demo', () => {
     await page.context().close();
   });
 
-  it('lists in the history who was not reached after those who were', async () => {
+  it('lists in the history the people who were not notified after those who were', async () => {
     const { page } = await openPage(browser, `${url}/#/history`);
-    await page.getByText('bob · alice not reached').waitFor();
+    await page.getByText('bob · alice not notified').waitFor();
     await page.getByText('bob, carol', { exact: true }).waitFor();
     await page.context().close();
   });

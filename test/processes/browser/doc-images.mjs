@@ -7,7 +7,7 @@ import { chromium } from 'playwright-core';
 import { messageImages } from './message-images.mjs';
 
 const PROGRAM = process.env.TOCSIN_PROGRAM ?? fileURLToPath(new URL('../../../bin/tocsin', import.meta.url));
-const FOLDER = fileURLToPath(new URL('../../../docs/images/', import.meta.url));
+const DIRECTORY = fileURLToPath(new URL('../../../docs/images/', import.meta.url));
 const QUALITY = 85;
 const PHONE = { width: 390, height: 844, scale: 2 };
 
@@ -90,7 +90,7 @@ async function takeImage(browser, url, { name, width = 1280, height = 100, scale
   const devTools = await page.context().newCDPSession(page);
   const clip = { x: 0, y: 0, width, height, scale };
   const { data } = await devTools.send('Page.captureScreenshot', { format: 'webp', quality: QUALITY, clip });
-  writeFileSync(`${FOLDER}${name}.webp`, Buffer.from(data, 'base64'));
+  writeFileSync(`${DIRECTORY}${name}.webp`, Buffer.from(data, 'base64'));
   await page.close();
 }
 

@@ -60,53 +60,55 @@ async function open(address: string): Promise<void> {
 }
 
 describe('an alert whose notification is retried', () => {
-  it('is marked after the first failed attempt, and soon every page says that nobody was notified', async () => {
+  it('is marked after the first failed attempt, and soon every screen says that no one was notified', async () => {
     await open('#/alerts');
     await postAlerts(tocsin.url, [anAlert({ alertname: 'LedgerDown', severity: 'critical', team: 'ledger' })]);
     await page.getByRole('button', { name: /LedgerDown.*not delivered yet/ }).waitFor();
     await checkLayout(page, 'not delivered yet');
-    await page.getByText('Nobody was notified').waitFor();
-    await page.getByRole('button', { name: /LedgerDown.*nobody notified/ }).waitFor();
-    await checkLayout(page, 'nobody notified');
+    await page.getByText('No one was notified').waitFor();
+    await page.getByRole('button', { name: /LedgerDown.*no one notified/ }).waitFor();
+    await checkLayout(page, 'no one notified');
     await busy.behave({ kind: 'accept' });
-    await page.getByText('Nobody was notified').waitFor({ state: 'detached' });
-    await page.getByRole('button', { name: /LedgerDown.*(not delivered|nobody)/ }).waitFor({ state: 'detached' });
+    await page.getByText('No one was notified').waitFor({ state: 'detached' });
+    await page.getByRole('button', { name: /LedgerDown.*(not delivered|no one)/ }).waitFor({ state: 'detached' });
   });
 });
 
-describe('a schedule in which nobody is on call', () => {
+describe('a schedule in which no one is on call', () => {
   it('is named at the top of every page', async () => {
     await open('#/history');
-    await page.getByRole('alert').getByText('Nobody is on call in schedule db.').waitFor();
+    await page.getByRole('alert').getByText('No one is on call in schedule db.').waitFor();
     await checkLayout(page, 'nobody on call');
     await page.getByRole('alert').getByRole('link', { name: 'schedule db' }).click();
     await page.waitForURL(/#\/on-call$/);
   });
 
-  it('marks the alerts that it should get, and says that nobody was notified unless their chat was', async () => {
+  it('marks the alerts that it should get, and says that no one was notified unless their chat was', async () => {
     const alerts = [
       anAlert({ alertname: 'DbDown', severity: 'critical', team: 'db' }),
       anAlert({ alertname: 'DbSlow', severity: 'critical', team: 'chat' }),
     ];
     await postAlerts(tocsin.url, alerts);
     await open('#/alerts?filter=@notification=failed');
-    await page.getByRole('button', { name: /^DbDown.*nobody is on call/ }).waitFor();
-    await page.getByRole('button', { name: /^DbSlow.*nobody is on call/ }).waitFor();
+    await page.getByRole('button', { name: /^DbDown.*no one is on call/ }).waitFor();
+    await page.getByRole('button', { name: /^DbSlow.*no one is on call/ }).waitFor();
     await page.goto(`${tocsin.url}/#/receivers`);
     await page
       .getByText(/^Failed at [^a-z]+: nobody is on call$/)
       .nth(1)
       .waitFor();
     expect(await page.getByRole('alert').allInnerTexts()).toEqual([
-      expect.stringMatching(/^Nobody was notified of DbDown, firing for .+: nobody is on call\.$/),
+      expect.stringMatching(
+        /^No one was notified of DbDown, firing for .+: no one is on call\. Tell someone directly\.$/,
+      ),
     ]);
   });
 });
 
 describe('an alert about a failing rule', () => {
   it('is counted in the menu, and leads to the rule', async () => {
-    const answer = await fetch(`${tocsin.evaluatorUrl}/api/v1/rules?rule_name[]=ReplicationLagHigh`);
-    const { data } = (await answer.json()) as Extract<PrometheusResponse<Rules>, { status: 'success' }>;
+    const response = await fetch(`${tocsin.evaluatorUrl}/api/v1/rules?rule_name[]=ReplicationLagHigh`);
+    const { data } = (await response.json()) as Extract<PrometheusResponse<Rules>, { status: 'success' }>;
     const [group] = data.groups;
     // As the evaluator sends it after five minutes.
     const place = {
@@ -128,7 +130,7 @@ describe('an alert about a failing rule', () => {
 });
 
 describe('the history of a receiver that rejects everything', () => {
-  const failures = () => page.getByRole('listitem').filter({ hasText: /PageSlow.*not reached/ });
+  const failures = () => page.getByRole('listitem').filter({ hasText: /PageSlow.*not notified/ });
 
   it('has one entry for equal failures, and can start from an earlier time', async () => {
     await postAlerts(tocsin.url, [anAlert({ alertname: 'PageSlow', team: 'web' })]);
@@ -150,6 +152,6 @@ describe('an alert for which all calls fail', () => {
   it('is named at the top of every page', async () => {
     await postAlerts(tocsin.url, [anAlert({ alertname: 'CartSlow', severity: 'warning', team: 'shop' })]);
     await open('#/silences');
-    await page.getByRole('alert').getByText('Nobody on call was reached for CartSlow.').waitFor();
+    await page.getByRole('alert').getByText('Everyone on call is unreachable for CartSlow.').waitFor();
   });
 });

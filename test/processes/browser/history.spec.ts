@@ -60,7 +60,7 @@ afterEach(async () => {
   await page.context().close();
 });
 
-/** Answers as if the minute after which resolved alerts are deleted had passed. */
+/** Responds as if the minute after which resolved alerts are deleted had passed. */
 async function forgetAlerts(): Promise<void> {
   await page.route('**/api/tocsin/v1/explain', async (route) => {
     const response = await route.fetch();
@@ -75,7 +75,7 @@ describe('the history', () => {
   it('has a row for each alert with its outcome and receivers, by label and receiver', async () => {
     await page.goto(`${notifier.url}/#/history`);
     await entry(/HighLoad.*still firing.*bob/).waitFor();
-    await entry(/Rejected.*pager not reached/).waitFor();
+    await entry(/Rejected.*pager not notified/).waitFor();
     await entry(/DiskFull.*db-3.*resolved by itself.*team/).waitFor();
     await page.getByLabel('Filter history').fill('node="db-3"');
     await page.keyboard.press('Enter');
@@ -86,7 +86,7 @@ describe('the history', () => {
     await expect.poll(() => entry('team').count()).toBe(0);
   });
 
-  it.each([390, 1360])('says who was called last night after two clicks, at a width of %i', async (width) => {
+  it.each([390, 1360])('says who was paged last night after two clicks, at a width of %i', async (width) => {
     // There it is between 03:00 and 04:00 now.
     const hours = ((new Date().getUTCHours() + 11) % 24) - 14;
     const options = { timezoneId: `Etc/GMT${hours < 0 ? '' : '+'}${hours}`, viewport: { width, height: 844 } };
@@ -95,8 +95,8 @@ describe('the history', () => {
     await night.getByRole('button', { name: 'Last night' }).click();
     await night.getByText(/18:00 – 08:00/).waitFor();
     await night
-      .getByRole('region', { name: 'Calls' })
-      .filter({ hasText: /bob.*1 call/ })
+      .getByRole('region', { name: 'Pages by person' })
+      .filter({ hasText: /bob.*1 page/ })
       .waitFor();
     await night.getByRole('button', { name: 'People only' }).click();
     await expect
@@ -165,7 +165,7 @@ describe('pages with a failed notification', () => {
     };
     for (const [name, address] of Object.entries(addresses)) {
       await page.goto(`${notifier.url}/${address}`);
-      await page.getByText('Nobody was notified').waitFor();
+      await page.getByText('No one was notified').waitFor();
       await page.getByText('Rejected').first().waitFor();
       await waitFor('the content of the page', () =>
         page.evaluate(`/^(?!.*Loading).{60}/s.test(document.querySelector('main').textContent)`),
@@ -176,8 +176,8 @@ describe('pages with a failed notification', () => {
     }
   });
 
-  it('mark the alert and count the notification, until the alert reaches somebody', async () => {
-    await page.getByRole('button', { name: /Rejected.*nobody notified/ }).waitFor();
+  it('mark the alert and count the notification, until the alert reaches someone', async () => {
+    await page.getByRole('button', { name: /Rejected.*no one notified/ }).waitFor();
     await page.getByRole('button', { name: 'More 1 problem' }).waitFor();
     await page.getByRole('button', { name: 'undelivered 1' }).click();
     await expect.poll(() => page.locator('main [role=status] strong').textContent()).toBe('1');
@@ -185,7 +185,7 @@ describe('pages with a failed notification', () => {
     await page.getByRole('button', { name: 'More 1 problem' }).click();
     await page.getByRole('menuitem', { name: /^Receivers.*1 failed/ }).click();
     await page.getByRole('button', { name: 'Retry' }).click();
-    await page.getByText('Nobody was notified').waitFor({ state: 'detached' });
+    await page.getByText('No one was notified').waitFor({ state: 'detached' });
     await page.getByRole('navigation').getByRole('button', { name: 'More', exact: true }).waitFor();
   });
 });

@@ -49,9 +49,9 @@ export async function messageImages(url) {
       groupLabels: { alertname, namespace },
     };
     const options = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(request) };
-    const answer = await (await fetch(`${url}/api/tocsin/v1/templates/render`, options)).json();
-    if (answer.text === undefined) throw new Error(`${name}: ${JSON.stringify(answer)}`);
-    return answer.text.trim();
+    const response = await (await fetch(`${url}/api/tocsin/v1/templates/render`, options)).json();
+    if (response.text === undefined) throw new Error(`${name}: ${JSON.stringify(response)}`);
+    return response.text.trim();
   };
   const message = async (name, alerts) => ({
     title: await render('ntfy.default.title', alerts),

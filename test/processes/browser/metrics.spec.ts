@@ -69,7 +69,7 @@ describe('the query page', () => {
     await editor().fill('sum by (');
     await page.getByRole('button', { name: 'Run' }).click();
     await page.getByRole('alert').getByText('unclosed left parenthesis').waitFor();
-    // The browser reports the refused request.
+    // The browser reports the rejected request.
     expect(opened.errors.splice(0).every((error) => error.includes('400'))).toBe(true);
   });
 
@@ -85,7 +85,7 @@ describe('the query page', () => {
       queue_lengths: 'No metric queue_lengths. Did you mean queue_length?',
       'queue_length{queue="order"}': 'queue_length exists, but not with queue="order"; there is orders.',
       '{queue="order"}': 'No series has queue="order"; there is orders.',
-      'queue_length > 1000': 'Its series exist, but the expression leaves none',
+      'queue_length > 1000': 'The series exist, but the expression filters all of them out',
       'sum(gone_ratio)': /^Last value of gone_ratio \w+ ago/,
     };
     for (const [expr, answer] of Object.entries(answers)) {
@@ -104,7 +104,7 @@ describe('the query page', () => {
 });
 
 describe('while the evaluator is down', () => {
-  it('pages say so until it answers again, without "Loading …" at each attempt', async () => {
+  it('screens say so until it responds again, without "Loading …" at each attempt', async () => {
     let isDown = true;
     const refuse = (route: Route) =>
       isDown ? route.fulfill({ status: 502, json: 'The evaluator is unreachable' }) : route.continue();
@@ -113,7 +113,7 @@ describe('while the evaluator is down', () => {
       await page.goto(`${tocsin.url}/#/${path}`);
       await page.getByText('The evaluator is unreachable').waitFor();
     }
-    await page.getByText(/^Tried since \d/).waitFor();
+    await page.getByText(/^Failing since \d/).waitFor();
     const seen = await page.evaluate<string[]>(`new Promise((done) => {
       const seen = new Set();
       const timer = setInterval(() => seen.add(document.querySelector('main').innerText), 50);

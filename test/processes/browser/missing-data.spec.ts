@@ -77,9 +77,9 @@ describe('missing data', () => {
     await send('target db1:9104 is down (connection refused)');
     await row(page, 'ReplicaLag').getByText('no data', { exact: true }).click();
     const panel = page.getByRole('complementary', { name: 'Alert' });
-    await panel.getByText(/^In doubt: target db1:9104 is down/).waitFor();
+    await panel.getByText(/^No data: target db1:9104 is down/).waitFor();
     expect(await panel.innerText()).not.toContain('tocsin_no_data');
-    await checkLayout(page, 'in doubt');
+    await checkLayout(page, 'no data');
 
     await send('no data for one hour: nobody knows whether this goes on', new Date());
     await panel.getByText('No data for one hour: the problem may still be there.', { exact: true }).waitFor();
@@ -131,8 +131,8 @@ describe('the strips about the evaluator', () => {
     await page.goto(`${tocsin.url}/#/silences`);
     await page.getByRole('link', { name: '12 alerts' }).waitFor();
     expect((await page.getByRole('alert').allInnerTexts()).map((text) => text.replace(/\d\d:\d\d/, '07:25'))).toEqual([
-      'No data from jobs node, mysql and 2 more since 07:25: 12 alerts are kept.',
-      'Redis unavailable since 07:25. Notifications may be late or sent twice. Rules are still evaluated.',
+      'No data from jobs node, mysql and 2 more since 07:25. 12 alerts keep firing, and new problems may go unnoticed. Check the targets.',
+      'Redis unavailable since 07:25. In outage mode, notifications may be late or duplicated. Rules are still evaluated. Check Redis.',
     ]);
     await checkLayout(page, 'jobs without data');
     await page.context().close();
@@ -144,13 +144,13 @@ describe('the strips about the evaluator', () => {
     await evaluator.process.stop(30_000);
     const notifier = await started.add(startNotifier({ config, redis }));
     const { page } = await openPage(browser, `${notifier.url}/#/alerts`);
-    const strip = page
+    const banner = page
       .getByRole('alert')
       .filter({ hasText: /^Evaluator unavailable since .*\. Alerts may be missing/ });
-    await strip.waitFor({ timeout: 60_000 });
+    await banner.waitFor({ timeout: 60_000 });
     expect(await page.getByRole('main').innerText()).not.toContain('No alerts firing');
     await evaluator.restart();
-    await strip.waitFor({ state: 'detached' });
+    await banner.waitFor({ state: 'detached' });
     await page.context().close();
   }, 120_000);
 });

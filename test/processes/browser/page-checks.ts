@@ -16,7 +16,7 @@ const ALL_SCREENS = [
   ['a phone, light', { viewport: PHONE, colorScheme: 'light' }],
 ] as const;
 
-/** The first two show both sizes and both colour schemes. The others are for `npm run test:all`, and for screenshots. */
+/** The first two show both sizes and both color schemes. The others are for `npm run test:all`, and for screenshots. */
 export const SCREENS = ALL_SCREENS.slice(0, isThorough() || process.env['TOCSIN_TEST_PICTURES'] ? undefined : 2);
 
 interface Violation {
@@ -46,12 +46,12 @@ export async function accessibilityViolations(page: Page): Promise<string[]> {
     .map(({ id, nodes }) => `${id} (${nodes.length}): ${nodes[0]?.html} ${nodes[0]?.failureSummary}`);
 }
 
-/** Saves a screenshot to the folder TOCSIN_TEST_PICTURES, if that is set. */
+/** Saves a screenshot to the directory TOCSIN_TEST_PICTURES, if that is set. */
 export async function saveScreenshot(page: Page, name: string): Promise<void> {
-  const folder = process.env['TOCSIN_TEST_PICTURES'];
-  if (folder === undefined) return;
-  mkdirSync(folder, { recursive: true });
-  await page.screenshot({ path: `${folder}/${name}.png` });
+  const directory = process.env['TOCSIN_TEST_PICTURES'];
+  if (directory === undefined) return;
+  mkdirSync(directory, { recursive: true });
+  await page.screenshot({ path: `${directory}/${name}.png` });
 }
 
 /** Checks the page on each screen. `name`: of what it shows. */

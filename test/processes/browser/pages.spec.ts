@@ -121,7 +121,7 @@ describe('the alerts page', () => {
     await button('Live').click();
     const later = anAlert({ alertname: 'Later' }, { startsAtMs: Date.now() - 60_000 });
     await post('alerts', [later]);
-    await page.getByText('Paused. 1 new alert since.').waitFor();
+    await page.getByText('Paused. 1 new alert not shown.').waitFor();
     expect(await count()).toBe('6');
     await button('Resume').click();
     await expect.poll(count).toBe('7');
@@ -344,7 +344,7 @@ const addresses = [
 ] as const;
 
 describe('the explain page', () => {
-  it('answers for resolved alerts, and lets the user choose if several are meant', async () => {
+  it('explains resolved alerts, and lets the user choose if several are meant', async () => {
     const gone = anAlert({ alertname: 'Gone', node: '7' }, { startsAtMs: Date.now() - 60_000 });
     await post('alerts', [gone]);
     await post('alerts', asResolved([gone]));
@@ -363,7 +363,7 @@ describe('all pages', () => {
     ['light, on a desktop', 'light', 1360, 850],
     ['dark, on a phone', 'dark', 390, 844],
   ] as const)('are accessible and fit the window: %s', async (_, colorScheme, width, height) => {
-    // A silenced alert has other colours.
+    // A silenced alert has other colors.
     const silence = { matchers: [{ name: 'node', value: '5', isRegex: false }], createdBy: 'jane', comment: 'later' };
     const endsAt = new Date(Date.now() + 3_600_000).toISOString();
     await post('silences', { ...silence, startsAt: new Date().toISOString(), endsAt });

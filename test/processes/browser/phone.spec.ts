@@ -174,7 +174,7 @@ describe('a notification about one alert', () => {
     await page.getByText('silenced until 09:00.').waitFor({ state: 'detached' });
   });
 
-  it('has a link to acknowledge, whose page has the graph, leads on, and can withdraw', async () => {
+  it('has a link to acknowledge, whose confirmation screen has the graph, links to the web UI, and can unacknowledge', async () => {
     await open(message.actions[0]!.url);
     await button('Acknowledge').tap();
     await page.getByRole('heading', { name: 'Acknowledged by bob' }).waitFor();

@@ -31,10 +31,10 @@ export class RoundRobinProxy {
     const target = this.urls[this.next++ % this.urls.length];
     const path = (incoming.url ?? '').slice(this.path.length);
     const { method = 'GET', headers } = incoming;
-    const outgoing = request(`${target}${path}`, { method, headers, agent: false }, (answer) => {
-      response.writeHead(answer.statusCode ?? 502, answer.headers);
-      answer.pipe(response);
-      answer.on('error', () => response.destroy());
+    const outgoing = request(`${target}${path}`, { method, headers, agent: false }, (upstream) => {
+      response.writeHead(upstream.statusCode ?? 502, upstream.headers);
+      upstream.pipe(response);
+      upstream.on('error', () => response.destroy());
     });
     response.on('close', () => outgoing.destroy());
     outgoing.on('error', () => {

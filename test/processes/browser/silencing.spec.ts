@@ -166,15 +166,15 @@ describe('a silence', () => {
 });
 
 describe('the silence form', () => {
-  it('says that somebody has changed the silence meanwhile, and can load the change', async () => {
+  it('says that someone has changed the silence meanwhile, and can load the change', async () => {
     await silenceHighLoad('one');
     const [silence] = await silences('active');
     await open(`#/silences/${silence!.id}/edit`);
     await page.getByLabel('Comment').fill('two');
     await saveSilence({ ...silence!, endsAt: new Date(Date.now() + 8 * 3_600_000).toISOString() });
-    await page.getByText(/^Somebody changed this silence at/).waitFor();
-    await button('Replace the current one').waitFor();
-    await button('Load the current one').click();
+    await page.getByText(/^Someone changed this silence at/).waitFor();
+    await button('Overwrite their version').waitFor();
+    await button('Load their version').click();
     await page.getByLabel('Comment').fill('two');
     await button('Save').click();
     await page.getByText('expires in 7h 59m').waitFor();
@@ -183,7 +183,7 @@ describe('the silence form', () => {
   it('does not start a silence now because a part of its start is missing', async () => {
     const start = new Date(Date.now() + 86_400_000).toISOString();
     await open(`#/silences/new?filter=${encodeURIComponent('{team="db"}')}&start=${start}&author=jane`);
-    await page.getByLabel('Start, or now').focus();
+    await page.getByLabel('Start (default: now)').focus();
     await page.keyboard.press('Delete');
     await page.keyboard.press('Enter');
     await page.getByLabel('Creator').focus();
@@ -209,7 +209,7 @@ describe('in Safari, where pressing a button takes the focus away', () => {
 });
 
 describe('suppressed alerts', () => {
-  it('are not counted anywhere, also if a time interval mutes them', async () => {
+  it('are not counted anywhere, even if a time interval mutes them', async () => {
     await open();
     await expect.poll(activeCount).toBe('4');
     await page.getByText('· 1 muted').waitFor();

@@ -8,7 +8,7 @@ import { openPage, startBrowser } from '../browser/browser';
 const started = new Started();
 afterAll(() => started.stopAll());
 
-describe('web page', () => {
+describe('web UI', () => {
   it('shows new alerts in Chromium as they are received', async () => {
     const config = 'route: { receiver: team }\nreceivers: [{ name: team }]\n';
     const [notifier, browser] = await Promise.all([started.add(startNotifier({ config })), startBrowser()]);

@@ -39,7 +39,7 @@ describe('acknowledgeAlerts', () => {
     expect(requests).toEqual(['POST a 1', 'POST b 1,2']);
   });
 
-  it('leaves out groups that have resolved or that somebody else has', async () => {
+  it('leaves out groups that have resolved or that someone else has acknowledged', async () => {
     const groups = ['resolved', 'a', 'taken'];
     const alerts = [alertIn('1', ...groups), alertIn('2', 'taken')];
     expect(await acknowledgeAlerts({ groups, alerts }, body)).toMatchObject({ groups: ['a'], alerts: [alerts[0]] });
@@ -52,7 +52,7 @@ describe('acknowledgeAlerts', () => {
   });
 });
 
-describe('withdraw', () => {
+describe('unacknowledge', () => {
   it('names the alerts, so that others in their groups stay acknowledged, and succeeds for groups that have resolved', async () => {
     const alerts = [alertIn('1', 'resolved', 'a'), alertIn('2', 'a')];
     await unacknowledge({ groups: ['resolved', 'a'], alerts }, 'jane', 'omar');
@@ -61,7 +61,7 @@ describe('withdraw', () => {
 });
 
 describe('undoAcknowledgement', () => {
-  it('keeps the acknowledgement of somebody who has taken over', async () => {
+  it('keeps the acknowledgement of someone who has taken over', async () => {
     const alerts = [alertIn('1', 'a', 'b')];
     const current = new Map([['1', { acknowledgements: { b: { by: 'omar', at: 1 } } }]]);
     await undoAcknowledgement({ groups: ['a', 'b'], alerts }, 'jane', current);

@@ -27,7 +27,7 @@ describe('request', () => {
   it('says that the connection broke in the middle of an result', async () => {
     const broken = new ReadableStream({ pull: (controller) => controller.error(new TypeError('network error')) });
     vi.stubGlobal('fetch', async () => new Response(broken));
-    await expect(request('v2/status')).rejects.toThrow('Notifier unreachable.');
+    await expect(request('v2/status')).rejects.toThrow('The notifier is unreachable.');
   });
 });
 

@@ -17,7 +17,7 @@ const snapshot = (...alerts: Alert[]) => ({
 });
 
 describe('countNewActiveAlerts', () => {
-  it('counts alerts that began, also if as many have resolved', () => {
+  it('counts alerts that began, even if as many have resolved', () => {
     expect(countNewActiveAlerts(snapshot(alert('a'), alert('b')), snapshot(alert('c'), alert('d')))).toBe(2);
   });
 

@@ -87,7 +87,7 @@ describe('LiveStore', () => {
     expect(() => connections[0]?.enqueue(new Uint8Array(1))).toThrow();
   });
 
-  it('knows that it has not loaded any alerts if the notifier never answers', async () => {
+  it('knows that it has not loaded any alerts if the notifier never responds', async () => {
     connect = async () => new Response('too many clients', { status: 503 });
     const store = startStore();
     await vi.advanceTimersByTimeAsync(5_000);
@@ -127,7 +127,7 @@ describe('LiveStore', () => {
     expect(store.get().connection).toEqual({ phase: 'disconnected', sinceMs, reason: 'no data received' });
   });
 
-  it('is disconnected when a request gets no answer, unless other data has arrived since', async () => {
+  it('is disconnected when a request gets no response, unless other data has arrived since', async () => {
     const store = startStore();
     await send(hello(false) + ready);
     await vi.advanceTimersByTimeAsync(1);

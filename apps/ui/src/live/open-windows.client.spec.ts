@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { OpenWindows } from './live.store';
 
 describe('OpenWindows', () => {
-  it('lets the three latest windows stream, also when one is closed or shown again', async () => {
+  it('lets the three latest windows stream, even when one is closed or shown again', async () => {
     const windows: OpenWindows[] = [];
     const streaming = () => windows.map((one) => one.mayStream());
     while (windows.length < 5) {

@@ -38,7 +38,7 @@ const ended = (endsAtMs: number): EndedAlert => ({
 });
 
 describe('sortByEventTime', () => {
-  it('has an alert resolve at its end, also if the notifier noticed it later', () => {
+  it('has an alert resolve at its end, even if the notifier noticed it later', () => {
     const events: TimelinePage['events'] = [
       {
         id: '4',

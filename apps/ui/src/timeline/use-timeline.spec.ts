@@ -5,14 +5,14 @@ import { timelineOptions } from './use-timeline';
 
 let requested: string[];
 /** DeliveryExplanations by the parameters that they are for. */
-let answers: Record<string, TimelinePage>;
+let responses: Record<string, TimelinePage>;
 
 beforeEach(() => {
   requested = [];
   vi.stubGlobal('document', { baseURI: 'http://notifier/' });
   vi.stubGlobal('fetch', async ({ search }: URL) => {
     requested.push(search);
-    return Response.json(answers[search]);
+    return Response.json(responses[search]);
   });
 });
 afterEach(() => vi.unstubAllGlobals());
@@ -21,7 +21,7 @@ const event = (id: string) => ({ id, at: '', kind: 'verdict' as const, message: 
 
 describe('timelineOptions', () => {
   it('request only new events in a refresh, however many pages are loaded', async () => {
-    answers = {
+    responses = {
       '?group=g&limit=1': { events: [event('3')], next: '3', latest: 'a' },
       '?group=g&before=3&limit=1': { events: [event('2')], next: null, latest: null },
       '?group=g&after=a&limit=1': { events: [], next: null, latest: 'b' },
@@ -34,7 +34,7 @@ describe('timelineOptions', () => {
     await timeline.refetch();
     const { data } = await timeline.refetch();
     client.clear();
-    expect(requested).toEqual(Object.keys(answers));
+    expect(requested).toEqual(Object.keys(responses));
     expect(data?.pages.flatMap(({ events }) => events.map(({ id }) => id))).toEqual(['3', '2']);
   });
 });

@@ -90,7 +90,7 @@ describe('buildAlertChart', () => {
     });
   });
 
-  it('shows when somebody had acknowledged it', () => {
+  it('shows when someone had acknowledged it', () => {
     const change = (minute: number, action: string, more = {}) =>
       event(minute, 'acknowledgement', { group: 'g', detail: { action, ...more } });
     const untilMs = 112 * MINUTE_MS;
@@ -126,7 +126,7 @@ describe('buildAlertChart', () => {
       sending(103, 'attempt', 'team/webhook/1', 1),
       sending(104, 'dead-letter', 'team/webhook/1', 1, { reason: 'first notification' }),
       sending(105, 'attempt', 'pager/pagerduty/0', 2),
-      // Somebody dismissed the failed notification.
+      // Someone dismissed the failed notification.
       sending(106, 'dead-letter', 'team/webhook/1', 1),
     ];
     expect(rowsOf({ events })).toEqual({

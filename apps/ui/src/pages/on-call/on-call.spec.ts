@@ -36,7 +36,7 @@ describe('formatShiftPeriod', () => {
 });
 
 describe('listActiveEscalations', () => {
-  it('puts those first on which nobody works, and leaves out silenced and resolved ones', () => {
+  it('lists unacknowledged escalations first, and leaves out silenced and resolved ones', () => {
     const ids = ['taken', 'partly', 'silenced', 'resolved'];
     const alert = (group: string, more: Partial<Alert> = {}): Alert => {
       return { fingerprint: '', labels: {}, annotations: {}, startsAt: 0, groups: [group], ...more };

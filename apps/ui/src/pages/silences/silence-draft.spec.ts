@@ -61,8 +61,8 @@ describe('findConcurrentChange', () => {
   } as Silence;
 
   it.each([
-    ['nobody changed the silence', { id: '1', updatedAt: 'now' }, null],
-    ['somebody did', { id: '1', updatedAt: 'before' }, current],
+    ['no one changed the silence', { id: '1', updatedAt: 'now' }, null],
+    ['someone did', { id: '1', updatedAt: 'before' }, current],
     ['it is a new one', { id: null }, null],
     ['it expired long ago', { id: '2', updatedAt: 'before' }, null],
   ])('%s', (_, draft, expected) => expect(findConcurrentChange(draft, new Map([['1', current]]))).toBe(expected));
