@@ -53,10 +53,10 @@ schedules: { db: { rotations: [{ people: [alice, bob], start: 2026-01-05 11:00, 
 `;
 
   it.each([
-    ['', 'Not notified: nobody is on call in schedule db.'],
+    ['', 'Not notified: no one is on call in schedule db.'],
     [
       ', receiver: bob',
-      'Nobody is on call in schedule db. Notified at 12:00:30. bob was called at 12:00:30; all steps have run.',
+      'No one is on call in schedule db. Notified at 12:00:30. bob was paged at 12:00:30; no escalation steps are left.',
     ],
   ])('says that nobody is on call%s', async (others, answer) => {
     const withGap = (url: string) =>
@@ -73,8 +73,8 @@ schedules: { db: { rotations: [{ people: [alice, bob], start: 2026-01-05 11:00, 
       (await explain(run, labels, at)).answers.map(({ integration, sentence }) => [integration, sentence]);
     const [bob, alice] = ['bob/webhook/0', 'alice/webhook/0'];
     expect(await sentences()).toEqual([
-      [bob, 'Notified at 13:00. bob was called at 13:00; all steps have run.'],
-      [alice, 'Notified at 12:00:30. Again only when it has resolved: alice is not on call now.'],
+      [bob, 'Notified at 13:00. bob was paged at 13:00; no escalation steps are left.'],
+      [alice, 'Notified at 12:00:30. The next update comes when it resolves: alice is not on call now.'],
     ]);
     expect(await sentences({ alertname: 'DiskSlow', instance: '' })).toEqual([
       [bob, 'Will be notified at 13:05:30, in 3m30s (group_interval 5m).'],
@@ -104,7 +104,7 @@ describe('the answer to "Who is woken, and when?" while the alert is pending', (
     const { answers } = await explain(run.notifier);
     expect(answers.map(({ sentence }) => sentence)).toEqual([
       'Not notified: pending until 12:05:42. Then the first notification follows (group_wait 30s).',
-      'Not notified: pending until 12:05:42. Then a notification follows if nobody acknowledges (after 10m).',
+      'Not notified: pending until 12:05:42. Then a notification follows if no one acknowledges (after 10m).',
     ]);
   });
 });
@@ -162,14 +162,14 @@ describe('an alert whose data is missing', () => {
     const run = await NotifierRun.start(started, configOf({}));
     await send(run, 240_000);
     await send(run, 240_000, 'target db1 is down');
-    expect((await sentences(run))[0]).toBe('Firing since 12:00, but in doubt: target db1 is down.');
+    expect((await sentences(run))[0]).toBe('Firing since 12:00, but it has no data: target db1 is down.');
     await send(run, 240_000);
     await send(run, 0, undefined, '71, threshold 80');
     expect((await sentences(run))[0]).toBe('Resolved at 12:03: 71, threshold 80.');
     expect(await timeline(run)).toEqual([
       'firing: DiskFull',
-      'in doubt: DiskFull (target db1 is down)',
-      'no longer in doubt: DiskFull',
+      'no data: DiskFull (target db1 is down)',
+      'has data again: DiskFull',
       'resolved: DiskFull (71, threshold 80)',
     ]);
   });
@@ -183,12 +183,12 @@ describe('an alert whose data is missing', () => {
     await send(run, 0, noData);
     const text = `${start}: the problem may still be there`;
     expect(await sentences(run)).toEqual([
-      `Ended at 12:01. ${text}.`,
+      `Timed out at 12:01. ${text}.`,
       expect.stringMatching(/^"No data" notification will be sent at 12:05:30/),
     ]);
     expect((await timeline(run)).at(-1)).toBe(`ended: DiskFull. ${text}`);
     await passes('5m')(run);
-    expect((await timeline(run, 'delivered')).at(-1)).toMatch(/: 1 without data$/);
+    expect((await timeline(run, 'delivered')).at(-1)).toMatch(/: 1 timed out with no data$/);
   });
 });
 
@@ -280,7 +280,7 @@ describe('the alert that is meant', () => {
     await fires(db2)(run.notifier);
     const body = { labels: { alertname: 'DiskFull', team: 'db' }, exact: true };
     expect(await run.notifier.notifier.request('POST', '/api/tocsin/v1/explain', body)).toMatchObject({
-      firing: { sentence: 'Not firing: DiskFull fires with further labels, for example instance="db2".' },
+      firing: { sentence: 'Not firing: DiskFull fires with additional labels, for example instance="db2".' },
     });
   });
 

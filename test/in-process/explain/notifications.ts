@@ -26,13 +26,13 @@ inhibit_rules:
 /** Every reason for which the notifier does or does not notify. The alert \`DiskFull\` fires at 12:00. */
 export const NOTIFICATIONS: readonly Situation[] = [
   {
-    what: 'The group of a new alert waits for more alerts',
+    what: 'A new group is in its `group_wait`',
     steps: [fires(), passes('21s')],
     state: 'scheduled',
     answer: 'Will be notified at 12:00:30, in 9s (group_wait 30s).',
   },
   {
-    what: 'The group of a new alert waits for longer than `group_interval`',
+    what: 'A new group has a `group_wait` longer than its `group_interval`',
     config: { route: 'group_wait: 30m, group_interval: 30s' },
     steps: [fires(), passes('81s')],
     state: 'scheduled',
@@ -42,16 +42,16 @@ export const NOTIFICATIONS: readonly Situation[] = [
     what: 'The receiver accepted the notification',
     steps: [fires(), passes('1m')],
     state: 'notified',
-    answer: 'Notified at 12:00:30. Nothing changed since; next repeat at 16:05:30 (repeat_interval 4h).',
+    answer: 'Notified at 12:00:30. Nothing has changed; next repeat at 16:05:30 (repeat_interval 4h).',
   },
   {
-    what: 'Another alert joined the group since',
+    what: 'Another alert joined the group after the notification',
     steps: [fires(), passes('1m'), fires({ alertname: 'DiskSlow' })],
     state: 'notified',
     answer: 'Notified at 12:00:30. Next notification at 12:05:30, in 4m30s (group_interval 5m): new alerts added.',
   },
   {
-    what: 'The alert joined a group that was notified before',
+    what: 'The alert joined a group that had already sent a notification',
     steps: [fires({ alertname: 'DiskSlow' }), passes('1m'), fires()],
     state: 'scheduled',
     answer: 'Will be notified at 12:05:30, in 4m30s (group_interval 5m).',
@@ -63,19 +63,19 @@ export const NOTIFICATIONS: readonly Situation[] = [
     answer: 'Not notified: silenced until 14:00 (1h59m) by jane: "moving eu1".',
   },
   {
-    what: 'Somebody silenced the alert after its notification',
+    what: 'Someone silenced the alert after its notification',
     steps: [fires(), passes('1m'), isSilenced()],
     state: 'suppressed',
     answer: 'Notified at 12:00:30, but not again: silenced until 14:01 (2h) by jane: "moving eu1".',
   },
   {
-    what: 'The same, and its group was notified of other alerts later',
+    what: 'The alert was silenced after its notification, and its group has sent another one since',
     steps: [fires(), passes('1m'), isSilenced(), fires({ alertname: 'DiskSlow' }), passes('5m')],
     state: 'suppressed',
     answer: 'Notified before 12:05:30, but not again: silenced until 14:01 (1h55m) by jane: "moving eu1".',
   },
   {
-    what: 'Somebody silenced the alert until it resolves',
+    what: 'Someone silenced the alert until it resolves',
     steps: [fires(), isSilencedUntilResolved, passes('1m')],
     state: 'suppressed',
     answer: 'Not notified: silenced until it resolves, 2026-01-12 12:00 at the latest, by jane: "moving eu1".',
@@ -110,7 +110,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     answer: 'Not notified: muted outside of active time interval office-hours until 2026-01-06 09:00 UTC (20h59m).',
   },
   {
-    what: 'The receiver was notified that the alert resolved, because it is silenced',
+    what: 'The alert is silenced, so `on_muted: close` sent it as resolved',
     config: { route: 'on_muted: close' },
     steps: [fires(), passes('1m'), isSilenced(), passes('5m')],
     state: 'suppressed',
@@ -118,12 +118,12 @@ export const NOTIFICATIONS: readonly Situation[] = [
       'Resolved notification sent at 12:05:30 although it fires (on_muted: close): silenced until 14:01 (1h55m) by jane: "moving eu1".',
   },
   {
-    what: 'The template of the message failed',
+    what: 'The message template failed',
     config: { webhook: `payload: { text: '{{ index .Alerts 7 }}' }` },
     steps: [fires(), passes('1m')],
     state: 'notified',
     answer:
-      'Notified at 12:00:30, but only with a fallback message. Nothing changed since; next repeat at 16:05:30 (repeat_interval 4h).<br>`template: :1:3: executing "" at <index .Alerts 7>: error calling index: index out of range: 7`',
+      'Notified at 12:00:30, but only with a fallback message. Nothing has changed; next repeat at 16:05:30 (repeat_interval 4h).<br>`template: :1:3: executing "" at <index .Alerts 7>: error calling index: index out of range: 7`',
   },
   {
     what: 'The alert was silenced until it resolved, before any notification',
@@ -132,13 +132,13 @@ export const NOTIFICATIONS: readonly Situation[] = [
     answer: 'Not notified: it resolved at 12:02 while it was silenced by jane: moving eu1.',
   },
   {
-    what: 'The receiver fails',
+    what: 'The receiver returns errors',
     steps: [receiverBehaves({ kind: 'status', status: 500, retryAfter: 40 }), fires(), passes('90s')],
     state: 'failing',
     answer: 'Not delivered: 2 attempts failed. Next attempt at 12:01:50.<br>`unexpected status code 500`',
   },
   {
-    what: 'The receiver failed until the deadline',
+    what: 'Every attempt failed until the deadline',
     config: { webhook: 'delivery: { retry_for: 10s }' },
     steps: [receiverBehaves({ kind: 'status', status: 500, retryAfter: 8 }), fires(), passes('1m')],
     state: 'failing',
@@ -176,7 +176,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
       'Not notified: the first notification failed at 12:00:46 after 2 attempts, then the alert resolved.<br>`unexpected status code 500`',
   },
   {
-    what: 'The alert resolved while its first notification is tried again',
+    what: 'The alert resolved while its first notification is being retried',
     steps: [
       receiverBehaves({ kind: 'status', status: 500, retryAfter: 40 }),
       fires(),
@@ -208,7 +208,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
       'Notified at 12:00:30, but the next notification is not delivered: failed at 12:05:30 after 1 attempt. Next notification at 12:10:30 (group_interval 5m).<br>`unexpected status code 404`',
   },
   {
-    what: 'The receiver asked to wait beyond the deadline',
+    what: 'The receiver set a `Retry-After` that is past the deadline',
     config: { route: 'group_by: [alertname]', webhook: 'delivery: { retry_for: 10s }' },
     steps: [
       receiverBehaves({ kind: 'status', status: 503, retryAfter: 120 }),
@@ -222,14 +222,13 @@ export const NOTIFICATIONS: readonly Situation[] = [
       'Not delivered: failed at 12:02:30 before an attempt could finish. Next notification at 12:05:35 (group_interval 5m).<br>`no attempt succeeded before the deadline`',
   },
   {
-    what: 'The receiver asks to wait',
+    what: 'The receiver is rate limiting with status 429',
     steps: [receiverBehaves({ kind: 'status', status: 429, retryAfter: 60 }), fires(), passes('35s')],
     state: 'scheduled',
-    answer:
-      'Not delivered: the receiver limits the rate of messages. Next attempt at 12:01:30.<br>`unexpected status code 429`',
+    answer: 'Not delivered: the receiver is rate limiting. Next attempt at 12:01:30.<br>`unexpected status code 429`',
   },
   {
-    what: 'The rate limit of the integration is reached',
+    what: 'The integration has reached its `rate_limit`',
     config: { route: 'group_by: [alertname]', webhook: 'delivery: { rate_limit: { per_second: 0.01, burst: 1 } }' },
     steps: [fires({ alertname: 'DiskSlow' }), passes('5s'), fires(), passes('35s')],
     state: 'scheduled',
@@ -256,14 +255,14 @@ export const NOTIFICATIONS: readonly Situation[] = [
     answer: 'Resolved notification will be sent at 12:02, in 1m (resolved_wait 1m).',
   },
   {
-    what: 'The integration gets no resolved notifications',
+    what: 'The integration has `send_resolved: false`',
     config: { webhook: 'send_resolved: false' },
     steps: [fires(), passes('1m'), resolves, passes('5m')],
     state: 'not sent',
     answer: 'Notified at 12:00:30, but not that it resolved at 12:01 (send_resolved: false).',
   },
   {
-    what: 'The same, and its group was notified of other alerts later',
+    what: 'The integration has `send_resolved: false`, and the group has sent another notification since',
     config: { webhook: 'send_resolved: false' },
     steps: [fires(), passes('1m'), resolves, fires({ alertname: 'DiskSlow' }), passes('5m')],
     state: 'not sent',
@@ -308,13 +307,13 @@ export const NOTIFICATIONS: readonly Situation[] = [
       'Not notified: it had already ended when it arrived at 12:00; if it still fires, the clock of its sender is slow.',
   },
   {
-    what: 'The alert resolved, and its group was notified of other alerts later',
+    what: 'The alert resolved, and its group has sent another notification since',
     steps: [fires(), passes('1m'), resolves, passes('5m'), fires({ alertname: 'DiskSlow' }), passes('10m')],
     state: 'notified',
     answer: 'Last notified at 12:05:30.',
   },
   {
-    what: 'The message has no room for the alert',
+    what: 'The alert was cut off by `max_alerts`',
     config: { webhook: 'max_alerts: 1' },
     steps: [fires({ alertname: 'CpuHigh', instance: 'db0' }), fires(), passes('1m')],
     state: 'not sent',
@@ -328,7 +327,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     answer: 'Not sent: the receiver nobody has no integrations.',
   },
   {
-    what: 'Its route is active only at other times, and you ask about one of them (`--at`)',
+    what: 'Its route is active only at other times, and you ask about such a time (`--at`)',
     config: { route: 'routes: [{ receiver: team, active_time_intervals: [office-hours] }]', sections: intervals },
     steps: [fires(), passes('1m')],
     at: '2026-01-06T10:00:00Z',

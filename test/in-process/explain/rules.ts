@@ -36,7 +36,7 @@ export const RULES: readonly RuleSituation[] = [
     what: 'The alert is firing',
     metrics: [['disk is full', 10]],
     firing: 'Firing since 12:05:42.',
-    notified: 'Notified at 12:06:12. Nothing changed since; next repeat at 16:11:12 (repeat_interval 4h).',
+    notified: 'Notified at 12:06:12. Nothing has changed; next repeat at 16:11:12 (repeat_interval 4h).',
   },
   {
     what: 'The alert is only firing because of `keep_firing_for`',
@@ -46,7 +46,7 @@ export const RULES: readonly RuleSituation[] = [
     ],
     firing:
       'Firing since 12:05:42, although its expression has not returned it since 12:10:42: resolves at 12:20:42 (keep_firing_for 10m).',
-    notified: 'Notified at 12:06:12. Nothing changed since; next repeat at 16:11:12 (repeat_interval 4h).',
+    notified: 'Notified at 12:06:12. Nothing has changed; next repeat at 16:11:12 (repeat_interval 4h).',
   },
   {
     what: 'The alert resolved',
@@ -65,7 +65,7 @@ export const RULES: readonly RuleSituation[] = [
     notified: 'If it fired now, a notification would be sent at 12:03:30 (group_wait 30s).',
   },
   {
-    what: 'The rule was not evaluated yet',
+    what: 'The rule has not been evaluated yet',
     metrics: [],
     firing: 'Not firing: the rule DiskFull has not been evaluated yet.',
     notified: 'If it fired now, a notification would be sent at 12:00:30 (group_wait 30s).',
@@ -74,7 +74,7 @@ export const RULES: readonly RuleSituation[] = [
     what: 'The datasource is unavailable',
     metrics: [['datasource unavailable', 3]],
     firing:
-      'Nobody knows whether it fires: the rule DiskFull failed at 12:02:42.<br>`built-in metrics store unavailable: connection refused`',
+      "Tocsin can't tell whether it is firing: the rule DiskFull failed at 12:02:42.<br>`built-in metrics store unavailable: connection refused`",
     notified: 'If it fired now, a notification would be sent at 12:03:30 (group_wait 30s).',
   },
   {
@@ -85,13 +85,13 @@ export const RULES: readonly RuleSituation[] = [
     ],
     firing:
       'Firing since 12:05:42, but this may have changed: the rule DiskFull failed at 12:12:42.<br>`built-in metrics store unavailable: connection refused`',
-    notified: 'Notified at 12:06:12. Nothing changed since; next repeat at 16:11:12 (repeat_interval 4h).',
+    notified: 'Notified at 12:06:12. Nothing has changed; next repeat at 16:11:12 (repeat_interval 4h).',
   },
   {
-    what: 'The notifier does not know the evaluator',
+    what: 'The notifier has no `--evaluator.url`',
     metrics: [['disk is full', 3]],
     reach: 'not configured',
-    firing: 'Not firing here. It may be pending: no evaluator is known that could be asked (--evaluator.url).',
+    firing: 'Not firing here. It may be pending: set --evaluator.url so that Tocsin can check.',
     notified: 'If it fired now, a notification would be sent at 12:03:30 (group_wait 30s).',
   },
   {
@@ -99,7 +99,7 @@ export const RULES: readonly RuleSituation[] = [
     metrics: [['disk is full', 3]],
     reach: 'unavailable',
     firing:
-      'Not firing here. It may be pending: the evaluator cannot be asked.<br>`evaluator unavailable: connection refused`',
+      'Not firing here. It may be pending: the request to the evaluator failed.<br>`evaluator unavailable: connection refused`',
     notified: 'If it fired now, a notification would be sent at 12:03:30 (group_wait 30s).',
   },
 ];
@@ -126,16 +126,16 @@ export const RULE_CHANGES: readonly RuleChange[] = [
     edit: ADDED_LABEL,
     after: ['disk is full', 4],
     firing:
-      'Not over: it continues as DiskFull with team="storage", because the labels of its rule were changed at 12:12.',
+      'Not resolved: it continues as DiskFull with team="storage", because the labels of its rule were changed at 12:12.',
   },
   {
-    what: 'The same, but its expression does not return the alert any more',
+    what: 'The rule has a new label, and its expression no longer returns the alert',
     edit: ADDED_LABEL,
     after: ['disk is not full', 4],
     firing: 'Resolved at 12:12 only because the labels of its rule were changed: the problem may still be there.',
   },
   {
-    what: 'The rule has another expression, which does not return the alert',
+    what: 'The rule has a new expression that does not return the alert',
     edit: [EXPRESSION, 'disk_free < 0.01'],
     after: ['disk is not full', 1],
     firing: 'Resolved at 12:10 only because the expression of its rule was changed: the problem may still be there.',

@@ -47,7 +47,7 @@ describe('tocsin demo', () => {
     const tomorrow = page.getByRole('row', { name: /^search/ }).getByRole('cell', { name: 'erin all day' });
     expect((await tomorrow.boundingBox())!.y).toBeLessThan(700);
     await page.getByRole('heading', { name: 'No one is on call' }).waitFor();
-    await page.getByRole('link', { name: /^KubePersistentVolumeFillingUp.*alice was called.*failed/ }).waitFor();
+    await page.getByRole('link', { name: /^KubePersistentVolumeFillingUp.*alice was paged.*failed/ }).waitFor();
     await checkLayout(page, 'on call');
     expect(errors).toEqual([]);
   });
@@ -62,7 +62,7 @@ describe('tocsin demo', () => {
     const lastToArrive = {
       [`alerts?alert=${fingerprint}`]: /^Value \d/,
       history: 'still firing',
-      'on-call': 'alice was called',
+      'on-call': 'alice was paged',
       receivers: 'The bars show',
     };
     for (const [address, text] of Object.entries(lastToArrive)) {

@@ -191,7 +191,7 @@ describe('the alert panel', () => {
     );
     await row('node 1').last().click();
     await panel()
-      .getByText(/^Notified at .*\. Nothing changed since; next repeat at .* \(repeat_interval .*\)\.$/)
+      .getByText(/^Notified at .*\. Nothing has changed; next repeat at .* \(repeat_interval .*\)\.$/)
       .waitFor();
     for (const name of ['Routing', 'Timeline']) await panel().getByRole('heading', { name }).click();
     await panel().getByText('Default route').waitFor();

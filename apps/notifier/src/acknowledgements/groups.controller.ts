@@ -115,8 +115,8 @@ export class GroupsController {
   @RouteFlags({ maxBodyBytes: MAX_BODY_BYTES, needsState: true })
   @Operation({
     id: 'withdrawAcknowledgement',
-    summary: 'Withdraws acknowledgements',
-    query: { by: 'Who withdraws them.', of: 'Only what this person has acknowledged.' },
+    summary: 'Unacknowledges alerts',
+    query: { by: 'Who unacknowledges them.', of: 'Only what this person has acknowledged.' },
     body: 'Unacknowledgement',
     errors: { 404: 'There is no such acknowledgement.' },
   })

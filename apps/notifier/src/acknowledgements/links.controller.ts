@@ -71,7 +71,7 @@ export class LinksController {
       case 'not configured':
         return void reply.status(404).send(`The on-call file has no secret for the buttons of ${chat}.\n`);
       case 'refused':
-        return void reply.status(403).send('Not accepted: the log of Tocsin says why.\n');
+        return void reply.status(403).send('Rejected. See the Tocsin log for the reason.\n');
       case 'something else':
         return void reply.status(200).send();
       case 'pressed':

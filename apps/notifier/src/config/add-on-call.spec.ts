@@ -190,7 +190,7 @@ escalation_policies:
     [
       'people: {alice: {contacts: [{telegram: 0}, {email: 5}]}}',
       '1:40: expected the ID of a chat, got 0',
-      '1:52: no mail can be sent to "5": write an address such as alice@example.com',
+      '1:52: no email can be sent to "5": write an address such as alice@example.com',
     ],
     [
       notifying('person: db-slack, receiver: alice', 'people: {alice: {contacts: [{email: a@b.example}]}}'),
@@ -222,7 +222,7 @@ escalation_policies:
       notifying('{person: alice, receiver: db-slack}', 'people: {alice: {contacts: [{email: a@b.example}]}}'),
       '3:23: expected one person, schedule or receiver, such as "person: alice"',
     ],
-    [notifying(''), '3:22: the step notifies nobody'],
+    [notifying(''), '3:22: the step notifies no one'],
     [
       'escalation_policies: {db-on-call: {steps: [{notify: [receiver: db-slack]}]}}',
       '1:23: no receiver is called "db-on-call", did you mean "db-oncall"?',

@@ -65,7 +65,11 @@ export class EvaluatorClient {
     // The evaluator rejected the notifier's credentials. Forwarding the status would make the browser ask for a
     // password.
     if (result.status === 401 || result.status === 403) {
-      return { kind: 'failed', reason: `the evaluator refused the notifier: ${result.status}`, isRejected: true };
+      return {
+        kind: 'failed',
+        reason: `the evaluator rejected the credentials of the notifier: ${result.status}`,
+        isRejected: true,
+      };
     }
     return { kind: 'response', status: result.status, body: result.body };
   }

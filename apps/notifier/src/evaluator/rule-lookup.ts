@@ -63,7 +63,7 @@ export function readData<Data>(
   if (response.kind !== 'response') return response;
   const answer = parseJsonObject(response.body) as PrometheusResponse<Data> | null;
   if (answer?.status === 'success') return { kind: 'data', data: answer.data };
-  return { kind: 'failed', reason: answer?.error ?? `it answered with status ${response.status}` };
+  return { kind: 'failed', reason: answer?.error ?? `it responded with status ${response.status}` };
 }
 
 /** Parses a response of `/api/v1/rules`, and separates the rules that can produce an alert with these labels. */

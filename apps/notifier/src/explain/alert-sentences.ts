@@ -47,15 +47,15 @@ function stateText(explanation: Explanation): Sentence {
   const known = isFiring && alert !== null ? sentence`Firing since ${{ atMs: getFiringSinceMs(alert) }}` : null;
   const failing = rules.kind === 'rules' ? rules.rules.find(({ health }) => health === 'err') : undefined;
   if (failing !== undefined)
-    return sentence`${known === null ? 'Nobody knows whether it fires' : sentence`${known}, but this may have changed`}: ${failureText(failing)}.`;
+    return sentence`${known === null ? "Tocsin can't tell whether it is firing" : sentence`${known}, but this may have changed`}: ${failureText(failing)}.`;
   if (found !== null) {
     const { rule, alert: atRule } = found;
     const sinceMs = Date.parse(atRule.activeAt);
     if (atRule.state === 'pending') {
       const doubt = labelValue(atRule.annotations, NO_DATA);
       if (doubt !== undefined) {
-        const waits = `Time without data does not count (${settingText('for', rule.duration * 1_000)})`;
-        return sentence`Not firing yet: pending, but in doubt: ${doubt}. ${waits}.`;
+        const waits = `Time with no data does not count toward the wait (${settingText('for', rule.duration * 1_000)})`;
+        return sentence`Not firing yet: pending, but it has no data: ${doubt}. ${waits}.`;
       }
       const fires = sentence`fires at ${{ atMs: firesAtMs(rule, atRule) }} if its expression still returns it`;
       return sentence`Not firing yet: pending since ${{ atMs: sinceMs }}, ${fires} (${settingText('for', rule.duration * 1_000)}).`;
@@ -72,7 +72,7 @@ function stateText(explanation: Explanation): Sentence {
   if (alert === null) return notFiringText(explanation);
   if (known === null) return endText(alert, explanation);
   const doubt = labelValue(alert.annotations, NO_DATA);
-  if (doubt !== undefined) return sentence`${known}, but in doubt: ${doubt}.`;
+  if (doubt !== undefined) return sentence`${known}, but it has no data: ${doubt}.`;
   return sentence`${known}${explanation.later === null ? '' : ', but it may resolve before then'}.`;
 }
 
@@ -84,7 +84,7 @@ function endText(alert: StoredAlert, { nowMs, labels, data }: Explanation): Sent
   // With `on_no_data: resolve`, the evaluator reports `no-result` even if the data was missing.
   const isSuspect = missing !== null && (noData !== undefined || why?.because === 'no-result');
   const now = isSuspect ? sentence` The rule has no data: ${missing}.${dataText(data)}` : '';
-  if (noData !== undefined) return sentence`Ended at ${at}. ${describeNoDataEnd(noData)}.${now}`;
+  if (noData !== undefined) return sentence`Timed out at ${at}. ${describeNoDataEnd(noData)}.${now}`;
   if (why?.continuedBy !== undefined) return successorText(labels, why.continuedBy, at);
   const reason = resolvedText(alert, nowMs) ?? '';
   if (why === null || why.because === 'sender' || why.because === 'no-result')
@@ -104,7 +104,7 @@ function notFiringText({ labels, rules, matching, similar, data }: Explanation):
 function successorText(labels: Labels, successor: Labels, at: SentencePart): Sentence {
   const changed = new Set([...differingLabels(successor, labels), ...differingLabels(labels, successor)]);
   const link = linkTo({ fingerprint: fingerprint(successor), labels: successor });
-  return sentence`Not over: it continues as ${link} with ${labelTexts([...changed], successor)}, because the labels of its rule were changed at ${at}.`;
+  return sentence`Not resolved: it continues as ${link} with ${labelTexts([...changed], successor)}, because the labels of its rule were changed at ${at}.`;
 }
 
 function similarText(wanted: Labels, similar: NonNullable<Explanation['similar']>): Sentence {
@@ -112,7 +112,7 @@ function similarText(wanted: Labels, similar: NonNullable<Explanation['similar']
   if (other.length > 0)
     return sentence`${linkTo(similar)} fires with other labels, for example ${labelTexts(other, similar.labels)}`;
   const [further = ''] = differingLabels(similar.labels, wanted);
-  return sentence`${linkTo(similar)} fires with further labels, for example ${labelTexts([further], similar.labels)}`;
+  return sentence`${linkTo(similar)} fires with additional labels, for example ${labelTexts([further], similar.labels)}`;
 }
 
 function linkTo({ fingerprint, labels }: NonNullable<Explanation['similar']>): SentencePart {
@@ -130,9 +130,9 @@ function whyNot(lookup: RuleLookup, labels: Labels): Sentence {
     case 'not asked':
       return [];
     case 'no evaluator':
-      return [' here. It may be pending: no evaluator is known that could be asked (--evaluator.url)'];
+      return [' here. It may be pending: set --evaluator.url so that Tocsin can check'];
     case 'failed':
-      return sentence` here. It may be pending: the evaluator cannot be asked${{ error: lookup.reason }}`;
+      return sentence` here. It may be pending: the request to the evaluator failed${{ error: lookup.reason }}`;
     case 'rules': {
       const [rule] = lookup.rules;
       const [other] = lookup.others;

@@ -61,7 +61,7 @@ function describeDelivery(
   if (group.uncovered.length === 0 || suppression !== null) return answer;
   return {
     ...answer,
-    sentence: sentence`Nobody is on call in schedule ${group.uncovered.join(', ')}. ${answer.sentence}`,
+    sentence: sentence`No one is on call in schedule ${group.uncovered.join(', ')}. ${answer.sentence}`,
   };
 }
 
@@ -70,7 +70,7 @@ export function answerWithoutIntegrations({ group: { route }, uncovered }: Group
   if (uncovered.length > 0)
     return {
       state: 'failing',
-      sentence: sentence`Not notified: nobody is on call in schedule ${uncovered.join(', ')}.`,
+      sentence: sentence`Not notified: no one is on call in schedule ${uncovered.join(', ')}.`,
     };
   return { state: 'not sent', sentence: sentence`Not sent: the receiver ${route.receiver} has no integrations.` };
 }
@@ -87,7 +87,7 @@ function answerIfItFired(
   if (found?.alert.state === 'pending') {
     const firesAt = { atMs: firesAtMs(found.rule, found.alert) };
     const next = isLater
-      ? `a notification follows if nobody acknowledges (${settingText('after', firstCall.afterMs)})`
+      ? `a notification follows if no one acknowledges (${settingText('after', firstCall.afterMs)})`
       : `${group.timer === 'group_wait' ? 'the first notification follows' : 'it is sent with its group'} (${timerText(group)})`;
     const then = suppression === null ? sentence`. Then ${next}` : sentence`, and ${suppression}`;
     const until = Object.hasOwn(found.alert.annotations, NO_DATA) ? 'its data is back and "for" has passed' : firesAt;
@@ -123,7 +123,7 @@ function answerForLater(
   const currentGroup = current.groups.find((one) => one.group.id === group.id);
   const now = currentGroup?.integrations.find(({ key }) => key === integration.key);
   if (currentGroup !== undefined && now !== undefined) return answerFor(current, currentGroup, now);
-  const text = sentence`If it still fires then and nobody acknowledges, a notification will be sent: ${integration.receiver} is on call.`;
+  const text = sentence`If it still fires then and no one acknowledges, a notification will be sent: ${integration.receiver} is on call.`;
   return { state: 'scheduled', sentence: text };
 }
 
@@ -173,18 +173,18 @@ function beforeSuppression({ alert, integration: { record, onMuted } }: Subject)
 function whatIsNext({ group, integration, nowMs }: Subject): Sentence {
   const { verdict, nextRepeatMs, receiver, isOffDuty } = integration;
   const { route } = group.group;
-  if (isOffDuty) return sentence`Again only when it has resolved: ${receiver} is not on call now.`;
+  if (isOffDuty) return sentence`The next update comes when it resolves: ${receiver} is not on call now.`;
   if (verdict !== 'none' && verdict !== 'repeat interval elapsed') {
     return sentence`Next notification ${nextFlush(group, nowMs)}: ${verdict}.`;
   }
   // The steps of a policy stop for everyone, but a webhook's repeats go on.
   const keepsRepeating = integration.isOwn && integration.ignoresAcknowledgements;
   if (group.acknowledgement !== null && !keepsRepeating)
-    return sentence`Not again: ${acknowledgedText(group.acknowledgement)}.`;
+    return sentence`No repeats: ${acknowledgedText(group.acknowledgement)}.`;
   if (!group.isStillSent) return ['No repeats until its sender sends the alert again.'];
-  if (nextRepeatMs === null) return ['Nothing changed since.'];
+  if (nextRepeatMs === null) return ['Nothing has changed.'];
   const setting = settingText('repeat_interval', route.repeatIntervalMs);
-  return sentence`Nothing changed since; next repeat at ${{ atMs: nextRepeatMs }} (${setting}).`;
+  return sentence`Nothing has changed; next repeat at ${{ atMs: nextRepeatMs }} (${setting}).`;
 }
 
 function answerForResolved(subject: Subject): DeliveryExplanation {
@@ -240,7 +240,7 @@ function answerForNeverNotified(subject: Subject, resolved: Sentence): DeliveryE
   if (suppression !== null)
     return { state: 'suppressed', sentence: sentence`Not notified: ${resolved}, and is ${suppression}.` };
   if (past.length === 0 && last !== null && last.atMs >= alert.startsAtMs) {
-    const text = sentence`Not known any more: a later notification of the group was sent at ${{ atMs: last.atMs }}.`;
+    const text = sentence`Unknown: its record was replaced by the group's notification at ${{ atMs: last.atMs }}.`;
     return { state: 'unknown', sentence: text };
   }
   const { groupWaitMs, groupIntervalMs } = group.group.route;
@@ -282,9 +282,9 @@ function timerText({ timer, group: { route } }: GroupTrace): string {
     case 'end of suppression':
       return 'another alert of the group is no longer suppressed then';
     case 'end of acknowledgement':
-      return 'the acknowledgement of another alert ends then';
+      return 'the acknowledgement of another alert times out then';
     case 'escalation':
-      return 'somebody is called then';
+      return 'the next escalation step runs then';
   }
 }
 
@@ -302,13 +302,13 @@ function waitingAnswer({ group, integration, nowMs }: Subject): DeliveryExplanat
 
 /** Explains that the integration was notified of both the alert and its acknowledgement. */
 function knowingAnswer(acknowledgement: AcknowledgementSummary): DeliveryExplanation {
-  const text = sentence`Notified. No repeats, as it was ${acknowledgedText(acknowledgement)}.`;
+  const text = sentence`Notified. No repeats, because it was ${acknowledgedText(acknowledgement)}.`;
   return { state: 'notified', sentence: text };
 }
 
 /** Returns, for example, `at 12:10:30 if no one acknowledges (after 10m)`. */
 function stepText({ atMs, afterMs }: StepTrace, inTime = ''): Sentence {
-  return sentence`at ${{ atMs }}${inTime} if nobody acknowledges (${settingText('after', afterMs)})`;
+  return sentence`at ${{ atMs }}${inTime} if no one acknowledges (${settingText('after', afterMs)})`;
 }
 
 /** Returns, for example, `acknowledged by bob at 12:12:30: "looking at it"`. */

@@ -90,7 +90,7 @@ function notDelivered({ alert, integration, nowMs }: Subject, saysResolved: bool
 
 /** Says why a notification is waiting for its first attempt. Returns null if it is being sent. */
 function waitReason({ gate, limits }: IntegrationTrace, { lastError }: PendingNotification): Sentence | null {
-  if (lastError !== null) return sentence`the receiver limits the rate of messages${{ error: lastError }}`;
+  if (lastError !== null) return sentence`the receiver is rate limiting${{ error: lastError }}`;
   if (gate === null) return null;
   const { waitUntilMs, rateLimitedUntilMs } = gate;
   if (waitUntilMs !== null) return ['the receiver asked to wait (Retry-After)'];

@@ -10,7 +10,7 @@ export function missingText(data: RuleData | null): string | null {
 /** Describes the rule's current value and the targets that are down. Each sentence has a leading space. */
 export function dataText(data: RuleData | null): Sentence {
   if (data === null) return [];
-  if (data.kind === 'failed') return [' Whether the rule has data is not known.', { error: data.reason }];
+  if (data.kind === 'failed') return [' Tocsin could not check whether the rule has data.', { error: data.reason }];
   const { values, threshold, down } = data;
   const subject = values.length === 1 ? 'The value is' : 'The values are';
   const limit = threshold === null ? '' : `, threshold ${numberText(threshold)}`;

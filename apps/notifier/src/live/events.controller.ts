@@ -44,7 +44,7 @@ export class EventsController {
     const lastId = query['after'] ?? request.headers['last-event-id'];
     const stream = await this.feed.open(typeof lastId === 'string' ? lastId : null);
     if (stream === null) {
-      throw new ProblemError({ kind: 'overloaded', message: 'too many open web pages, try again later' });
+      throw new ProblemError({ kind: 'overloaded', message: 'too many clients have the web UI open, try again later' });
     }
     const isCompressed = acceptsGzip(request.headers['accept-encoding']);
     reply.hijack();

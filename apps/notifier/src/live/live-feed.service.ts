@@ -165,7 +165,7 @@ export class LiveFeedService {
   /** Joins the update that is running, if any. */
   private update(): Promise<void> {
     this.updating ??= this.updateSnapshot()
-      .catch((error: unknown) => this.log.error('Live updates of the web page failed', { err: describeError(error) }))
+      .catch((error: unknown) => this.log.error('Live updates of the web UI failed', { err: describeError(error) }))
       .finally(() => {
         this.updating = null;
         this.scheduleNext();

@@ -239,7 +239,7 @@ describe('LiveFeedService', () => {
     client.events();
     scheduleGaps = [{ schedule: 'db', until: null }];
     await clock.advance(5_000);
-    expect(client.changes()).toMatchObject([{ scheduleGaps, warnings: ['Nobody is on call in schedule db.'] }]);
+    expect(client.changes()).toMatchObject([{ scheduleGaps, warnings: ['No one is on call in schedule db.'] }]);
     scheduleGaps = [];
     await clock.advance(5_000);
     expect(client.changes()).toMatchObject([{ scheduleGaps, warnings: [] }]);

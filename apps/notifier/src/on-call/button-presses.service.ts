@@ -44,7 +44,7 @@ export class ButtonPressesService {
       (error: Error) => error.message,
     );
     if (refusal !== null) {
-      this.failures[chat].failed('Button press refused', refusal, { chat });
+      this.failures[chat].failed('Button press rejected', refusal, { chat });
       return { kind: 'refused' };
     }
     this.failures[chat].recovered('Button press accepted', { chat });

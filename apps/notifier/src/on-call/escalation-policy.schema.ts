@@ -72,7 +72,7 @@ const notified: Decoder<Notified> = custom(
 const step = custom(
   object({ after: withDefault(duration, 0), notify: refusingNames(list(notified), (entry) => `[${entry}]`) }),
   ({ after, notify }, report): StepFields | undefined =>
-    notify.length === 0 ? report('the step notifies nobody', ['notify']) : { afterMs: after, notify },
+    notify.length === 0 ? report('the step notifies no one', ['notify']) : { afterMs: after, notify },
 );
 
 /** Decodes one entry of `escalation_policies`. */

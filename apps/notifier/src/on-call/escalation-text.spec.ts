@@ -21,7 +21,7 @@ describe('scheduleGaps', () => {
   it('names each schedule of a policy in which nobody is on call, once', () => {
     const late = startingIn(69 * HOUR_MS);
     expect(onCallWarnings([notifying(late, aSchedule('web')), notifying(late)], NOW_MS)).toEqual([
-      'Nobody is on call in schedule db until Mon 09:00 UTC.',
+      'No one is on call in schedule db until Mon 09:00 UTC.',
     ]);
     expect(onCallWarnings([notifying(late)], NOW_MS + 69 * HOUR_MS)).toEqual([]);
   });
@@ -30,16 +30,16 @@ describe('scheduleGaps', () => {
     const berlin = loadZone('Europe/Berlin');
     if (!berlin.ok) throw new Error(berlin.error);
     expect(onCallWarnings([notifying({ ...startingIn(69 * HOUR_MS), zone: berlin.zone })], NOW_MS)).toEqual([
-      'Nobody is on call in schedule db until Mon 08:00 UTC.',
+      'No one is on call in schedule db until Mon 08:00 UTC.',
     ]);
   });
 
   it('gives no end that is more than a week away or unknown', () => {
     const soon = startingIn(7 * DAY_MS);
-    expect(onCallWarnings([notifying(soon)], NOW_MS)).toEqual(['Nobody is on call in schedule db.']);
+    expect(onCallWarnings([notifying(soon)], NOW_MS)).toEqual(['No one is on call in schedule db.']);
     const later = startingIn(100 * DAY_MS);
     for (const days of [0, 2, 4]) {
-      expect(onCallWarnings([notifying(later)], NOW_MS + days * DAY_MS)).toEqual(['Nobody is on call in schedule db.']);
+      expect(onCallWarnings([notifying(later)], NOW_MS + days * DAY_MS)).toEqual(['No one is on call in schedule db.']);
     }
   });
 });

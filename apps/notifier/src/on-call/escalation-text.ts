@@ -19,13 +19,13 @@ export function describeEscalation(escalation: Escalation | null, steps: readonl
   if (escalation === null) return [];
   const called = byTime(escalation).flatMap(([name, { atMs, outcome }], at) => {
     const failed = outcome?.kind === 'failed' ? [' (failed', { error: outcome.error }, ')'] : [];
-    return [`${at === 0 ? '' : ', '}${name}${at === 0 ? ' was called' : ''} at `, { atMs }, ...failed];
+    return [`${at === 0 ? '' : ', '}${name}${at === 0 ? ' was paged' : ''} at `, { atMs }, ...failed];
   });
   const coming = nextStep(escalation, steps);
-  if (coming === null) return [...called, called.length === 0 ? 'nobody is on call' : '; all steps have run'];
+  if (coming === null) return [...called, called.length === 0 ? 'no one is on call' : '; no escalation steps are left'];
   const { next, dueMs } = coming;
   const start = called.length === 0 ? '' : '; ';
-  return [...called, `${start}next: ${next.names.join(', ') || 'nobody on call'} at `, { atMs: dueMs }];
+  return [...called, `${start}next: ${next.names.join(', ') || 'no one on call'} at `, { atMs: dueMs }];
 }
 
 /** A past or upcoming page of an escalation. The values of `state` are part of the API. */
@@ -144,5 +144,5 @@ export function scheduleGaps(policies: Iterable<EscalationPolicy>, nowMs: number
 /** Returns a warning such as `No one is on call in schedule db until Mon 09:00 UTC.` */
 export function gapWarning({ schedule, until }: ScheduleGap): string {
   const end = until === null ? '' : ` until ${formatTime(instantFromMs(until, UTC), 'Mon 15:04 MST')}`;
-  return `Nobody is on call in schedule ${schedule}${end}.`;
+  return `No one is on call in schedule ${schedule}${end}.`;
 }

@@ -7,8 +7,8 @@ import { ESCALATION } from '../notifications/notification-record';
 import { type Schedule, shiftAt } from './schedule';
 
 export const onCallMetrics = {
-  unreached: gauge('tocsin_oncall_unreached', 'Whether nobody on call can be reached for an alert.'),
-  uncovered: gauge('tocsin_oncall_uncovered', 'Whether nobody is on call in the schedule.', ['schedule']),
+  unreached: gauge('tocsin_oncall_unreached', 'Whether everyone on call is unreachable for an alert.'),
+  uncovered: gauge('tocsin_oncall_uncovered', 'Whether no one is on call in the schedule.', ['schedule']),
 } as const;
 
 /** The state that the on-call gauges read at each scrape. */
@@ -37,8 +37,12 @@ export function observeOnCall({ registry, active, records, clock }: OnCallState)
 }
 
 export const acknowledgementsMetrics = {
-  groups: gauge('tocsin_acknowledgements', 'Groups in which somebody has acknowledged firing alerts.'),
-  changes: counter('tocsin_acknowledgement_changes_total', 'Acknowledgements that were made or withdrawn.', ['action']),
+  groups: gauge('tocsin_acknowledgements', 'Groups with acknowledged firing alerts.'),
+  changes: counter(
+    'tocsin_acknowledgement_changes_total',
+    'How often alerts were acknowledged, or unacknowledged (action withdrawn).',
+    ['action'],
+  ),
 } as const;
 
 /** Counts acknowledgements and their changes. */

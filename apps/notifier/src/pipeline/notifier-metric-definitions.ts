@@ -25,7 +25,7 @@ export const notifierMetrics = {
   ),
   ended: counter(
     'tocsin_alerts_ended_on_arrival_total',
-    'Alerts that were not firing before, and had already ended when they arrived. Nobody is notified of them.',
+    'Alerts that were not firing before, and had already ended when they arrived. No one is notified of them.',
   ),
   groups: gauge('alertmanager_dispatcher_aggregation_groups', 'Groups with alerts.'),
   notifications: counter('alertmanager_notifications_total', 'Notifications that became due.', [
@@ -102,7 +102,7 @@ export const notifierMetrics = {
   retries: counter('tocsin_delivery_retries_total', 'Failed attempts that are retried.', ['integration']),
   unrecorded: counter(
     'tocsin_notifications_unrecorded_total',
-    'Notifications that were delivered but not recorded at once: they may be sent again.',
+    'Notifications that were delivered but not recorded immediately. They may be sent again.',
     ['integration'],
   ),
   rateLimited: counter(

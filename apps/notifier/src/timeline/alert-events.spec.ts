@@ -36,11 +36,11 @@ describe('eventOfAlert', () => {
   });
 
   it('does not call an alert resolved that was sent without data', () => {
-    const message = 'notified x (r): 1 firing, 1 resolved, 1 without data';
+    const message = 'notified x (r): 1 firing, 1 resolved, 1 timed out with no data';
     const sent = { kind: 'delivered' as const, message, detail: { resolved: ['b', 'c'], noData: ['c'] } };
     expect([messageOf(sent), messageOf(sent, 'c')]).toEqual([
       'notified x (r): resolved',
-      'notified x (r): without data',
+      'notified x (r): timed out with no data',
     ]);
   });
 

@@ -52,7 +52,7 @@ function deliveredOf(event: TimelineEvent, count: number, fingerprint: string): 
   const isResolved = resolved.includes(fingerprint);
   const message = event.message.replace(
     `: ${countsText(count - resolved.length, resolved.length, noData.length)}`,
-    noData.includes(fingerprint) ? ': without data' : isResolved ? ': resolved' : ': firing',
+    noData.includes(fingerprint) ? ': timed out with no data' : isResolved ? ': resolved' : ': firing',
   );
   return {
     ...event,
@@ -64,8 +64,8 @@ function deliveredOf(event: TimelineEvent, count: number, fingerprint: string): 
 const changeTexts: Readonly<Record<ReceivedDetail['change'], string>> = {
   started: 'firing',
   resolved: 'resolved',
-  'in-doubt': 'in doubt',
-  'data-back': 'no longer in doubt',
+  'in-doubt': 'no data',
+  'data-back': 'has data again',
   changed: 'updated',
   ended: 'already ended when received',
 };
@@ -86,7 +86,7 @@ export function countsText(firing: number, resolved: number, noData = 0): string
   const counts = [
     firing > 0 && `${firing} firing`,
     resolved > noData && `${resolved - noData} resolved`,
-    noData > 0 && `${noData} without data`,
+    noData > 0 && `${noData} timed out with no data`,
   ];
   return counts.filter((text) => text !== false).join(', ');
 }

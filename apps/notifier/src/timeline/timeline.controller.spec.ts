@@ -129,7 +129,7 @@ describe('GET /api/tocsin/v1/timeline', () => {
     ['?limit=0', "parameter limit: expected a number from 1 to 1000, got '0'"],
     ['?limit=1001', "parameter limit: expected a number from 1 to 1000, got '1001'"],
     ['?limit=1e2', "parameter limit: expected a number from 1 to 1000, got '1e2'"],
-    ['?after=7.2', "parameter after: expected `latest` of an earlier answer, got '7.2'"],
+    ['?after=7.2', "parameter after: expected `latest` of an earlier response, got '7.2'"],
     ['?before=x', "parameter before: expected `next` of the previous page, got 'x'"],
     [
       '?kind=toString',

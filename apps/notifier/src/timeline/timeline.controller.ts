@@ -55,8 +55,8 @@ const timelineQuery = z.strictObject({
   to: timeParameter.describe('End of the period, RFC 3339.'),
   limit: limitParameter,
   before: parameter('`next` of the previous page', parseCursor).describe('`next` of the previous page.'),
-  after: parameter('`latest` of an earlier answer', (text) => (isBatchId(text) ? text : null)).describe(
-    '`latest` of an earlier answer.',
+  after: parameter('`latest` of an earlier response', (text) => (isBatchId(text) ? text : null)).describe(
+    '`latest` of an earlier response.',
   ),
 });
 
@@ -64,10 +64,10 @@ const historyQuery = timelineQuery
   .omit({ group: true, receiver: true, integration: true, before: true, after: true })
   .extend({
     text: textParameter.describe(
-      'In a label, an annotation, or the name of somebody who was notified or has acknowledged.',
+      'In a label, an annotation, or the name of someone who was notified or has acknowledged.',
     ),
     people: parameter('true', (text) => text === 'true' || null).describe(
-      '`true`: only alerts for which somebody was called, or that somebody acknowledged.',
+      '`true`: only alerts for which someone was paged, or that someone acknowledged.',
     ),
   });
 

@@ -57,8 +57,8 @@ export class EarlyFlushesService {
   constructor(private readonly parts: EarlyFlushesParts) {
     this.attempt = createLoggedAttempt(
       parts.log,
-      'Early flushes could not be armed',
-      'Early flushes can be armed again',
+      'Cannot schedule early flushes; notifications wait for group_interval',
+      'Early flushes can be scheduled again',
     );
   }
 
