@@ -1,4 +1,4 @@
-// No cycles between folders either, whatever is imported, types included. Tests are left out: they put folders together.
+// Forbids cycles between directories, even through type-only imports. Tests are exempt, because they combine directories.
 import config, { TESTS } from './.dependency-cruiser.mjs';
 
 export default {

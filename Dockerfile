@@ -27,10 +27,10 @@ COPY examples examples
 COPY scripts scripts
 COPY apps apps
 COPY libs libs
-# For `--version`, because the image is built without git.
+# Pass these in for `--version`, because the image is built without the Git repository.
 ARG TOCSIN_BRANCH=""
 ARG TOCSIN_REVISION=""
-# Address of the documentation, for links in alerts.
+# The URL of the documentation, for links in alerts.
 ARG TOCSIN_DOCS_URL=""
 RUN npm run build && node scripts/package/image.mjs /app
 
@@ -40,23 +40,23 @@ LABEL org.opencontainers.image.title="Tocsin" \
       org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=build /app /app
 RUN ln -s /app/bin/tocsin /usr/local/bin/tocsin && install -d -o 1000 -g 1000 /data /etc/tocsin
-# For the certificate authorities of the user.
+# Trust the certificate authorities that the user adds.
 RUN install -d /etc/ssl/certs
 
-# A number, so that Kubernetes can check that it is not root.
+# Use a numeric ID, so that Kubernetes can verify that the user isn't root.
 USER 1000:1000
 # Relative paths start here, such as the default `alertmanager.yml`.
 WORKDIR /etc/tocsin
 ENV TOCSIN_STORAGE_PATH=/data
 # `tocsin demo` needs a temporary directory, even if the root file system is read-only.
 ENV TMPDIR=/data
-# The only folder that it writes to: `docker run --read-only` works.
+# Tocsin writes only to this directory, so `docker run --read-only` works.
 VOLUME /data
 EXPOSE 9093 8880
 
-# Set it in containers that do not run a notifier, or that use TLS.
+# Override this URL in containers that don't run a notifier, or that use TLS.
 ENV HEALTH_URL=http://127.0.0.1:9093/-/healthy
-# Any answer below 500 shows that it runs, also that of a rate limit. Its certificate has another name.
+# Any status below 500, even a rate limit, proves that Tocsin is running. The certificate isn't verified, because it names another host.
 HEALTHCHECK --interval=15s --timeout=5s --start-period=30s --retries=4 \
   CMD ["/app/bin/node", "-e", "process.env.NODE_TLS_REJECT_UNAUTHORIZED = 0; fetch(process.env.HEALTH_URL).then((r) => process.exit(r.status < 500 ? 0 : 1), () => process.exit(1))"]
 

@@ -7,10 +7,10 @@
 
 x-tocsin: &tocsin
   image: tocsin
-  # `notifier-1` builds it for all.
+  # `notifier-1` builds this image for all services.
   pull_policy: never
   restart: unless-stopped
-  # It finishes running work within 25 seconds. Docker's default is 10.
+  # Tocsin takes up to 25 seconds to shut down gracefully, and Docker's default is 10.
   stop_grace_period: 30s
 
 x-notifier-environment: &notifier-environment
@@ -83,7 +83,7 @@ services:
   redis:
     image: redis:7-bookworm
     restart: unless-stopped
-    # It holds the state of the cluster, so it must store its data and evict nothing.
+    # Redis holds the cluster's state, so it must persist its data and never evict keys.
     command: [redis-server, --appendonly, 'yes', --maxmemory-policy, noeviction]
     volumes:
       - redis:/data

@@ -1,8 +1,8 @@
-// `npm run docs`: builds the documentation as a website. `-- dev` shows it while you write. Other arguments go to VitePress.
+// `npm run docs` builds the documentation website, and `-- dev` serves a live preview. Other arguments go to VitePress.
 import { root, run } from './lib/process.mjs';
 import { ensureInstalled } from './lib/setup.mjs';
 
-// Packages of their own: only this command needs them.
+// The website has its own package.json, because only this command needs its packages.
 await ensureInstalled(`${root}docs/`);
 
 const [command, ...args] = process.argv[2] === 'dev' ? process.argv.slice(2) : ['build', ...process.argv.slice(2)];

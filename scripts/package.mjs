@@ -24,7 +24,7 @@ for (const architecture of chosenArchitectures()) {
   report(await buildArchive(application, architecture, output));
 }
 
-/** `--arch=x64`; by default all. */
+/** Returns the architecture given as `--arch=x64`, or all of them by default. */
 function chosenArchitectures() {
   const [, only] = /^--arch=(.*)$/.exec(process.argv[2] ?? '') ?? [];
   if (only === undefined) return ARCHITECTURES;

@@ -3,7 +3,7 @@
 set -eu
 checkout=$(cd "$(dirname "$0")/.." && pwd -P)
 
-# The Node.js of npm, because the installed one may not run on this machine.
+# Use the Node.js that runs npm, because the one in node_modules may not work on this machine.
 "${npm_node_execpath:-node}" "$checkout/scripts/install.mjs"
 
 export PATH="$checkout/node_modules/.bin:$PATH"

@@ -1,12 +1,12 @@
-// `npm test [-- FILTERS]`: sets everything up, runs the quick suites, or those files of any suite that match a filter, and ends
-// with one line: `N passed, N failed[, N skipped]`. `--rest` runs what is left out without it; `--all` every suite with new
-// seeds, then the quick ones on each later version of Node.js. In CI, a program that cannot be downloaded fails the run.
+// `npm test [-- FILTERS]` sets everything up and runs the quick suites, or the files of any suite that match a filter.
+// Its last line is `N passed, N failed[, N skipped]`. `--rest` runs the long suites. `--all` runs every suite with new
+// seeds, then the quick ones on each newer Node.js version. In CI, a program that can't be downloaded fails the run.
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { root, run } from './lib/process.mjs';
 import { providePrograms } from './lib/programs.mjs';
-import { endProcessesWith, startRedis } from './lib/servers.mjs';
+import { killProcessesWith, startRedis } from './lib/servers.mjs';
 import { build } from './lib/setup.mjs';
 import { TestResults } from './lib/test-results.mjs';
 
@@ -14,15 +14,17 @@ import { TestResults } from './lib/test-results.mjs';
 const QUICK = ['together'];
 const LONG = ['long', 'timed'];
 
-/** Supported versions with long-term support besides the one in package.json. */
+/** The supported Node.js LTS versions other than the one in package.json. */
 const NODE_VERSIONS = ['26'];
 
-/** These tests start processes and depend on real time: a file that fails gets a second try. Not those about faults: what fails there only
- *  now and then is a notification that was lost or repeated. */
+/**
+ * Matches the test files that are retried once, because they start processes and depend on real time. Crash and cluster
+ * tests are never retried, because an intermittent failure there means a lost or duplicated notification.
+ */
 const MAY_BE_FLAKY = /^test\/processes\/(?!system\/crash-recovery|cluster\/(?!upgrade))/;
 
-/** If more files than this fail, there is a common cause, and no second try. */
-const MOST_SECOND_TRIES = 5;
+/** If more files than this fail, they probably have a common cause, so none is retried. */
+const MAX_RETRIED_FILES = 5;
 
 const args = process.argv.slice(2);
 const filters = args.filter((arg) => !arg.startsWith('--'));
@@ -40,13 +42,13 @@ if (isAll || isRest) env.TOCSIN_TEST_ALL = '1';
 if (isAll) env.TOCSIN_TEST_THOROUGH = '1';
 if (isRest) env.TOCSIN_TEST_REST = '1';
 
-// All that tests write goes there: what a killed process left behind is not to depend on how busy the disk was.
+// Tests write to a RAM disk if possible, so that what a killed process leaves behind doesn't depend on disk load.
 const scratch = mkdtempSync(join(hasRoom('/dev/shm') ? '/dev/shm' : tmpdir(), 'tocsin-test-'));
 // Some tests run a program as another user.
 chmodSync(scratch, 0o711);
 env.TMPDIR = scratch;
 process.on('exit', () => {
-  endProcessesWith(`TMPDIR=${scratch}`);
+  killProcessesWith(`TMPDIR=${scratch}`);
   rmSync(scratch, { recursive: true, force: true, maxRetries: 5 });
 });
 
@@ -54,9 +56,9 @@ const projects = isRest ? LONG : hasLongTests ? [...QUICK, ...LONG] : QUICK;
 const chosen = projects.flatMap((name) => ['--project', name]);
 
 const results = await runTests(filters);
-const secondTries = results.failedFiles.filter((file) => MAY_BE_FLAKY.test(file));
-if (secondTries.length <= MOST_SECOND_TRIES) {
-  for (const file of secondTries) {
+const retriedFiles = results.failedFiles.filter((file) => MAY_BE_FLAKY.test(file));
+if (retriedFiles.length <= MAX_RETRIED_FILES) {
+  for (const file of retriedFiles) {
     console.log(`\nRunning ${file} again, alone`);
     results.addSecondRun(file, await runTests([file]));
   }
@@ -106,7 +108,7 @@ async function reportLeftOut() {
   return files.length;
 }
 
-/** Whether a file system is there and has some GiB left. */
+/** Returns whether a file system exists and has more than 4 GiB free. */
 function hasRoom(path) {
   try {
     const { bavail, bsize } = statfsSync(path);
@@ -124,7 +126,7 @@ function readJson(file) {
   }
 }
 
-/** Tests must not depend on how this machine runs Tocsin. */
+/** Removes Tocsin's settings from the environment, so that tests don't depend on this machine's configuration. */
 function withoutSettings(environment) {
   return Object.fromEntries(
     Object.entries(environment).filter(([name]) => name !== 'REDIS_URL' && !/^TOCSIN_(?!TEST_|SEED$|LONG$)/.test(name)),

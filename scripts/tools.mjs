@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { fail, root } from './lib/process.mjs';
 import { build as buildTocsin } from './lib/setup.mjs';
 
-/** The file that runs, then those that it starts as processes. */
+/** The entry files of each tool. The first one is run, and it starts the others as child processes. */
 const TOOLS = {
   bench: ['main', 'counting-sink', 'stub-store', 'scrape-targets'].map((name) => `test/bench/${name}.ts`),
   conformance: ['test/processes/conformance/main.ts'],
@@ -15,7 +15,7 @@ const TOOLS = {
   'record-state': ['test/saved-state/record.ts'],
 };
 
-// The other arguments are the tool's.
+// Remove the tool's name, so that the tool sees only its own arguments.
 const [name] = process.argv.splice(2, 1);
 const entryPoints = TOOLS[name];
 const outdir = `${root}node_modules/.cache/tocsin-${name}`;

@@ -15,7 +15,7 @@ const { options, fileNames, errors } = ts.parseJsonConfigFileContent(config, ts.
 const ownFiles = fileNames.filter(isInTarget);
 if (ownFiles.length === 0) fail(`tsconfig.json includes no file in ${target}`);
 
-// Nothing imports the declarations of modules without types, such as `*.lua`.
+// Add the ambient declarations, such as the one for `*.lua`, explicitly, because no file imports them.
 const declarations = fileNames.filter((file) => file.endsWith('.d.ts'));
 const program = ts.createProgram([...ownFiles, ...declarations], options);
 

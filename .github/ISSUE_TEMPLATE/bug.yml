@@ -34,5 +34,5 @@ body:
     id: state
     attributes:
       label: Where is the state?
-      options: [storage folder, Redis or Valkey]
+      options: [storage directory, Redis or Valkey]
     validations: { required: true }

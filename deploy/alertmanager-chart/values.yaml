@@ -1,7 +1,7 @@
-# Runs Tocsin instead of Alertmanager with the chart `alertmanager` of prometheus-community. Your other values stay:
+# Runs Tocsin in place of Alertmanager with prometheus-community's `alertmanager` chart. Keep your other values:
 #   helm upgrade --install alertmanager prometheus-community/alertmanager -f YOUR_VALUES -f THIS_FILE
 image:
-  # Your registry: the image is not published yet.
+  # Use your own registry, because the image isn't published yet.
   repository: registry.example.com/tocsin
   tag: 0.3.0
 
@@ -10,8 +10,8 @@ livenessProbe:
 readinessProbe:
   httpGet: { path: /-/ready, port: http }
 
-# The volume of this chart has 50 MiB, which is little for the history of alerts and notifications. Kubernetes refuses another
-# `persistence.size` for an existing release: docs/reference/kubernetes.md#resize-a-volume says how to enlarge it.
+# This chart's default volume of 50 MiB is too small for the history of alerts and notifications. Kubernetes rejects a new
+# `persistence.size` for an existing release, so see docs/reference/kubernetes.md#resize-a-volume to enlarge it.
 
 # More than one replica needs a Redis:
 # replicaCount: 2

@@ -1,21 +1,21 @@
-# Lets prometheus-operator run Tocsin instead of Alertmanager. It generates the configuration as before, also from
+# Makes prometheus-operator run Tocsin in place of Alertmanager. It still generates the configuration, including from
 # AlertmanagerConfig resources:
 #   helm upgrade --install stack prometheus-community/kube-prometheus-stack --namespace monitoring -f THIS_FILE
 alertmanager:
   alertmanagerSpec:
     image:
-      # Your registry: the image is not published yet.
+      # Use your own registry, because the image isn't published yet.
       registry: registry.example.com
       repository: tocsin
       tag: 0.3.0
-    # The Alertmanager whose flags and settings Tocsin has. Without it, the operator takes the tag for that version.
+    # The Alertmanager version that Tocsin is compatible with. Without it, the operator would use the image tag.
     version: v0.35.1
     # Tocsin needs more memory than Alertmanager. This is enough for thousands of alerts: docs/sizing.md.
     resources:
       requests: { cpu: 50m, memory: 192Mi }
       limits: { memory: 1Gi }
-    # More than one replica needs a Redis. People and escalation policies, and settings that only Tocsin has, come from files, here
-    # in a Secret `tocsin`.
+    # More than one replica requires Redis. The on-call file and the extensions file come from a Secret, which is named
+    # `tocsin` in this example.
     # replicas: 2
     # secrets: [tocsin]
     # containers:

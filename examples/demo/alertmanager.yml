@@ -1,4 +1,4 @@
-# `tocsin demo`: a company with a Kubernetes cluster. Nothing leaves the machine: the demo is the proxy, and answers for all hosts.
+# `tocsin demo` simulates a company with a Kubernetes cluster. Nothing leaves the machine: the demo is the proxy for all hosts.
 global:
   http_config: { proxy_url: DEMO_PROXY }
   slack_api_url: http://slack.example.org/hook

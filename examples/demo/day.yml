@@ -1,7 +1,7 @@
 # What has happened in the 24 hours before `tocsin demo` started. Times are minutes before the start.
 #
-# `values`: the value at some times. It changes evenly between them, and stays as it is before the first and after the last.
-# `noise`: by how much it wavers, as a fraction. `each`: there is one series for each value of this label.
+# `values` gives the value at certain times. It changes linearly between them, and is constant before the first and after the last.
+# `noise` is the random variation, as a fraction of the value. `each` creates one series for each value of a label.
 targets:
   - job: apiserver
     instance: apiserver:6443
@@ -155,7 +155,7 @@ targets:
         labels: { team: platform, node: worker-7, mountpoint: /var/lib/containerd }
         values: { 1440: 38, 90: 31, 19: 2.9, 14: 1.2 }
 
-# What people have done. With `hours` they have silenced the alerts of this name, otherwise acknowledged them.
+# Actions by people. An entry with `hours` silences the alerts of this name, and one without acknowledges them.
 actions:
   - { at: 753, by: bob, alertname: CheckoutLatencyHigh, note: Rolling back the last release }
   - {

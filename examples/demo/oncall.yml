@@ -18,7 +18,7 @@ schedules:
   search:
     location: Local
     rotations: [{ people: [erin, dave], start: DAY-2 09:00 }]
-  # With a gap, of which Tocsin warns.
+  # This schedule has a gap on purpose, so that Tocsin warns about it.
   data:
     location: Local
     rotations: [{ people: [dave, erin], start: DAY+5 09:00 }]

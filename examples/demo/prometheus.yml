@@ -1,4 +1,4 @@
-# The demo answers for these targets, with the metrics of day.yml.
+# The demo serves these targets itself, with the metrics from day.yml.
 global:
   scrape_interval: 15s
   evaluation_interval: 1m

@@ -1,4 +1,4 @@
-# The rules of `tocsin demo`: alerts as a Kubernetes cluster has them, with shorter expressions.
+# The rules of `tocsin demo`: typical Kubernetes alerts, with simplified expressions.
 groups:
   - name: kubernetes-apps
     rules:

@@ -1,5 +1,5 @@
 # Alerts about Tocsin itself, for Prometheus, vmalert or another Tocsin. See docs/monitoring.md.
-# They expect that the job of Tocsin's targets contains "tocsin".
+# They expect the `job` label of Tocsin's targets to contain "tocsin".
 groups:
   - name: tocsin
     rules:
@@ -189,7 +189,7 @@ groups:
   - name: tocsin-evaluator
     rules:
       - alert: TocsinRulesNotEvaluated
-        # One evaluator of several evaluates a group. After a restart, the metric is missing until the first evaluation.
+        # In a cluster, only one evaluator evaluates each group. After a restart, the metric is missing until the first evaluation.
         expr: >-
           count by (job) (
             time() - max by (job, rule_group) (last_over_time(prometheus_rule_group_last_evaluation_timestamp_seconds{job=~".*tocsin.*"}[1d]))

@@ -29,10 +29,10 @@ tests:
         values: 0+60x30
       - { series: 'tocsin_oncall_uncovered{job="tocsin", instance="a", schedule="db"}', values: 0x30 }
       - { series: 'tocsin_oncall_unreached{job="tocsin", instance="a"}', values: 0x30 }
-      # Failures of the past.
+      # These failures happened before the test began.
       - series: 'alertmanager_notifications_failed_total{job="tocsin", instance="a", integration="slack", reason="other"}'
         values: 7x30
-      # Relabelling drops these on purpose.
+      # Relabeling drops these on purpose.
       - series: 'prometheus_remote_storage_samples_dropped_total{job="tocsin", instance="a", reason="dropped_series"}'
         values: 0+10x30
       # Two notifiers that share their state, and two that do not.

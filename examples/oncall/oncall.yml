@@ -1,6 +1,6 @@
 # Who is on call, for `npm start -- --oncall.file=examples/oncall/oncall.yml`. See docs/reference/oncall-yml.md.
 people:
-  # The quick start prints what these contacts get. For your phone, use `{ ntfy: TOPIC }`.
+  # The quick start prints the pages for these contact methods. To get them on your phone, use `{ ntfy: TOPIC }`.
   alice: { contacts: [{ webhook: 'http://127.0.0.1:5001/' }] }
   bob: { contacts: [{ webhook: 'http://127.0.0.1:5001/' }] }
 

@@ -1,4 +1,4 @@
-# Alice and Bob take turns: `npm start -- --oncall.file=examples/oncall/schedule.yml`. `bin/tocsin oncall` says who is on call.
+# Alice and Bob alternate shifts: `npm start -- --oncall.file=examples/oncall/schedule.yml`. `bin/tocsin oncall` shows who is on call.
 people:
   alice: { contacts: [{ webhook: 'http://127.0.0.1:5001/' }] }
   bob: { contacts: [{ webhook: 'http://127.0.0.1:5001/' }] }

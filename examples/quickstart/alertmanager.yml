@@ -1,20 +1,20 @@
 # Configuration of the quick start (`tocsin quickstart` or `npm start`): notifications are printed to its console.
 route:
   receiver: console
-  # Alerts with the same name are in one notification.
+  # Alerts with the same name are grouped into one notification.
   group_by: [alertname]
   # Short, so that you see notifications soon. For production use 30s, 5m, 4h.
   group_wait: 5s
   group_interval: 20s
   repeat_interval: 1h
   routes:
-    # These fire by themselves, so that the web page has something to show.
+    # These alerts fire on their own, so that the web UI has something to show.
     - matchers: ['alertname =~ "Watchdog|TocsinStarted"']
       receiver: nobody
-    # The command that the quick start prints gives each alert another id, so each has a notification of its own.
+    # The command that the quick start prints gives each alert a new ID, so each gets its own notification.
     - matchers: [alertname = HelloTocsin]
       group_by: [alertname, id]
-    # Somebody has to act on these. `examples/oncall/` says who.
+    # Someone has to act on these alerts. `examples/oncall/` defines who is paged.
     - matchers: [severity = critical]
       receiver: critical
 

@@ -9,7 +9,7 @@ groups:
         annotations:
           summary: Always fires, to show that rules are evaluated
 
-      # Fires after a start.
+      # This alert fires right after Tocsin starts.
       - alert: TocsinStarted
         expr: time() - process_start_time_seconds{job="tocsin"} < 120
         labels:
@@ -17,7 +17,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} was started {{ $value | humanizeDuration }} ago'
 
-      # A target that never answered is not down: it may not exist.
+      # A target that has never responded doesn't count as down, because it may not exist.
       - alert: TargetDown
         expr: up == 0 and max_over_time(up[1h]) == 1
         for: 1m

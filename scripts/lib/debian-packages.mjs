@@ -29,7 +29,7 @@ export async function downloadDebianPackages(programs) {
   let step = "Reading Debian's package lists";
   const done = showProgress(() => `${step}, ${apt.countMegabytes()} MB so far`);
   const update = await apt.get('update');
-  // One source that fails is no reason to stop: the packages may come from another.
+  // Continue if a source fails, because the packages may come from another one.
   const updateErrors = update.output.split('\n').filter((line) => /^[EW]: /.test(line));
 
   const downloaded = [];
@@ -49,7 +49,7 @@ export async function downloadDebianPackages(programs) {
   for (const error of errors) console.log(error);
 }
 
-/** An apt with the machine's sources, keys and proxy, but with package lists and downloads of its own. */
+/** Runs apt with the machine's sources, keys, and proxy, but with private package lists and downloads. */
 class PrivateApt {
   #directory;
   #unpackedFiles = new Set();
@@ -105,7 +105,7 @@ class PrivateApt {
   /** Returns the size of the packages that have arrived, including partial downloads. */
   countMegabytes() {
     const files = globSync('archives/**/*.deb', { cwd: this.#directory });
-    // apt moves a file when it is complete.
+    // A file can vanish between the glob and the stat, because apt moves it when its download finishes.
     const sizes = files.map((file) => statSync(`${this.#directory}/${file}`, { throwIfNoEntry: false })?.size ?? 0);
     return Math.round(sizes.reduce((sum, size) => sum + size, 0) / 1e6);
   }
@@ -124,7 +124,7 @@ function addCommands(commands) {
     let program = `${UNPACKED}/usr/${command === 'nginx' ? 'sbin' : 'bin'}/${command}`;
     const setup = libraries.length > 0 ? [`export LD_LIBRARY_PATH=${quote(libraries.join(':'))}`] : [];
     if (command === 'chromium-headless-shell') {
-      // The file in usr/bin is a script with an absolute path.
+      // Use the binary directly, because the file in usr/bin is a script that contains an absolute path.
       program = `${UNPACKED}/usr/lib/chromium/${command}`;
       setup.push(`export FONTCONFIG_FILE=${quote(writeFontConfig())}`);
     }
@@ -137,7 +137,7 @@ function addCommands(commands) {
   }
 }
 
-/** Makes the program read its files from the directory that is open as descriptor 9. The new path must have the old one's length. */
+/** Patches the binary to read its templates from the directory at file descriptor 9. The path must keep its length. */
 function redirectAlertmanagerFiles(program) {
   const bytes = readFileSync(program);
   const replacement = '/proc/self/fd/9'.padEnd(ALERTMANAGER_FILES.length, '/');

@@ -1,17 +1,17 @@
-// Child processes for the scripts: run one to its end, with its output shown or kept.
+// Helpers for running child processes from the scripts.
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { fileURLToPath } from 'node:url';
 
-/** The checkout, with a slash at the end. */
+/** The absolute path of the checkout, with a trailing slash. */
 export const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /**
- * Runs a command in the checkout until it ends.
+ * Runs a command in the checkout and waits for it to exit. Never rejects: a missing command has the code 127.
  * @param {string} command
  * @param {readonly string[]} args
- * @param {{ show?: boolean, env?: NodeJS.ProcessEnv, timeout?: number }} [options] `show`: its output goes to ours; otherwise it
- *   is returned. `timeout`: it is killed after so many ms, and its code is above 128.
+ * @param {{ show?: boolean, env?: NodeJS.ProcessEnv, timeout?: number }} [options] With `show`, the output is printed
+ *   instead of returned. After `timeout` ms, the command is killed, and its exit code is above 128.
  * @returns {Promise<{ code: number, output: string }>}
  */
 export function run(command, args, { show = false, ...options } = {}) {
@@ -34,7 +34,7 @@ export function run(command, args, { show = false, ...options } = {}) {
   });
 }
 
-/** A signal ends the child, then this script. A terminal sends Ctrl-C to the child itself. */
+/** Forwards signals to the child and exits after it. SIGINT isn't forwarded, because the terminal sends it to both. */
 function followSignals(child) {
   const follow = (signal) => {
     if (signal !== 'SIGINT') child.kill(signal);
@@ -45,7 +45,7 @@ function followSignals(child) {
   return { stop: () => followed.forEach((signal) => process.off(signal, follow)) };
 }
 
-/** Ends the script with one clear line. */
+/** Prints an error message and exits with status 1. */
 export function fail(message) {
   console.error(`\n${message}`);
   process.exit(1);

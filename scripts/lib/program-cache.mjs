@@ -5,10 +5,10 @@ import { root } from './process.mjs';
 
 export const CACHE = `${root}node_modules/.cache/tocsin-programs/`;
 
-/** Has a shell script for each command. Tests get this directory on their PATH. */
+/** The directory with a wrapper script for each downloaded command. Tests get it on their PATH. */
 export const BIN = `${CACHE}bin`;
 
-/** Has the files of Debian's packages, at the paths that they would have below `/`. */
+/** The directory into which Debian packages are unpacked, as if it were `/`. */
 export const UNPACKED = `${CACHE}unpacked`;
 
 /** Returns the path of a command on the PATH or in the cache, or undefined if it is in neither. */
@@ -23,11 +23,11 @@ export function hasPackageFile(pattern) {
 }
 
 /**
- * Adds a command to the cache. It replaces itself with the program, so that signals and process IDs work as usual.
+ * Adds a wrapper script for a command to the cache. The script uses `exec`, so signals and process IDs work as usual.
  *
  * @param {string} command
  * @param {string} program The absolute path of the program.
- * @param {string[]} setup Shell commands that run before it.
+ * @param {string[]} setup Shell commands to run before the program.
  */
 export function writeWrapper(command, program, setup = []) {
   const lines = ['#!/bin/sh', ...setup, `exec ${quote(program)} "$@"`];

@@ -7,7 +7,7 @@ import { root, run } from './process.mjs';
 import { BIN, CACHE, findProgram, hasPackageFile, UNPACKED, writeWrapper } from './program-cache.mjs';
 import { showProgress } from './progress.mjs';
 
-/** The first one opens a page with less than half the CPU time. */
+/** The Chromium commands in order of preference. The headless shell needs less than half the CPU time. */
 const CHROMIUM = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
 
 const usesPeer = (helper, command) => new RegExp(`support/${helper}'|^test/processes[^]*'${command}'`);
@@ -16,9 +16,9 @@ const usesPeer = (helper, command) => new RegExp(`support/${helper}'|^test/proce
  * @typedef {object} Program
  * @property {string} name
  * @property {string[]} packages Debian's packages. apt adds the dependencies that the system lacks.
- * @property {string[]} commands What tests start from the PATH.
+ * @property {string[]} commands The commands that tests run from the PATH.
  * @property {() => boolean} [isPresent] By default, a program is present if all its commands are.
- * @property {RegExp} usedBy Matches the path, a line break and the text of each test file that cannot run without it.
+ * @property {RegExp} usedBy Detects the test files that need the program. It is matched against `PATH\nCONTENT`.
  * @property {boolean} [isForLongTests] True if no quick test uses it.
  */
 
@@ -107,8 +107,8 @@ export const PROGRAMS = [
  *
  * @param {{ filters: string[], hasLongTests: boolean }} testRun `filters` are parts of paths. Without any, all files run.
  * @returns {Promise<{ env: Record<string, string | undefined>, advice: string, leftOut: string[] }>} `env` lets tests find the
- *   programs. `advice` names those that are still missing and says how to install them; it is empty if none is. `leftOut` has the
- *   test files that need those.
+ *   programs. `advice` says how to install those that are still missing, and is empty if there are none. `leftOut` lists
+ *   the test files that need a missing program.
  */
 export async function providePrograms(testRun) {
   useValkeyAsRedis();

@@ -1,5 +1,5 @@
-// Branch and revision of the build, from the environment or from git; empty without both. As a program it prints them, which
-// makes them part of Nx's cache key.
+// Reads the build's branch and revision from the environment or from Git. They are empty if neither has them.
+// Run as a script, this file prints them, so that Nx can include them in its cache key.
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
@@ -14,11 +14,11 @@ function git(...args) {
 }
 
 export const revision = process.env.TOCSIN_REVISION || git('rev-parse', 'HEAD');
-// `HEAD`: a revision is checked out, not a branch.
-const branchOfGit = () => git('rev-parse', '--abbrev-ref', 'HEAD').replace(/^HEAD$/, '');
-export const branch = process.env.TOCSIN_BRANCH || branchOfGit();
+// Git prints `HEAD` if no branch is checked out.
+const readGitBranch = () => git('rev-parse', '--abbrev-ref', 'HEAD').replace(/^HEAD$/, '');
+export const branch = process.env.TOCSIN_BRANCH || readGitBranch();
 
-/** Time of the commit in seconds, for files whose content is not to depend on when they were built. */
+/** Returns the commit time in Unix seconds, which serves as the timestamp for reproducible packages. */
 export const commitTime = () => process.env.SOURCE_DATE_EPOCH || git('log', '-1', '--format=%ct') || '0';
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) console.log(branch, revision);

@@ -1,12 +1,12 @@
-// The results of a run of the tests, and what changes when files run a second time.
+// Collects the results of a test run, and merges in the results of files that are retried.
 import { writeFileSync } from 'node:fs';
 
 /** @typedef {{ name: string, isFailed: boolean, tests: { name: string, state: string }[] }} TestFile */
 
-/** Reporter of Vitest that writes what became of each test, and errors outside of tests, to the file TOCSIN_TEST_REPORT. */
+/** A Vitest reporter that writes each test's result, and errors outside of tests, to the file in TOCSIN_TEST_REPORT. */
 export default class TestReporter {
   onTestRunEnd(modules, unhandledErrors) {
-    // Vitest names the file that ran when an error was not caught.
+    // For an unhandled error, Vitest records which file was running at the time.
     const blamed = new Set(unhandledErrors.map((error) => error.VITEST_TEST_PATH));
     const files = modules.map((module) => ({
       name: module.relativeModuleId,
@@ -21,17 +21,17 @@ export default class TestReporter {
 export class TestResults {
   /** Tests and files that failed in the first run and passed in the second. */
   flaky = [];
-  /** State by name: `passed`, `failed` or another. A file is in it if it failed and none of its tests did. */
+  /** The state of each test by name, such as `passed`. A file that failed without a failing test also has an entry. */
   #states = new Map();
   #failedFiles = new Set();
 
   /**
-   * @param {{ files: TestFile[], hasOtherErrors: boolean } | null} report null: the run did not get to its end
-   * @param {number} code exit status of the run, which fails without any test if there is none, too
+   * @param {{ files: TestFile[], hasOtherErrors: boolean } | null} report Null if the run didn't finish.
+   * @param {number} code Vitest's exit status, which can be nonzero without a failing test, as when no test matches.
    */
   constructor(report, code) {
     for (const { name: file, isFailed, tests } of report?.files ?? []) {
-      // Two tests may have the same name.
+      // Append the index, because two tests may have the same name.
       tests.forEach(({ name, state }, index) => this.#states.set(`${file} > ${name} #${index}`, state));
       if (isFailed) this.#failedFiles.add(file);
       if (isFailed && !tests.some(({ state }) => state === 'failed')) this.#states.set(file, 'failed');
@@ -44,7 +44,7 @@ export class TestResults {
     return [...this.#failedFiles];
   }
 
-  /** Takes over the tests of a file that passed in its second run. */
+  /** Merges in the retry of a file. Tests that failed before and passed now count as passed, and as flaky. */
   addSecondRun(file, second) {
     for (const [name, state] of second.#states) {
       const first = this.#states.get(name);

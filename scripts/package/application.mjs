@@ -1,4 +1,4 @@
-// The application with its own Node.js, as the archive, the Debian package and the image contain it.
+// Assembles the application with its own Node.js, for the archive, the Debian package, and the container image.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
@@ -18,7 +18,7 @@ import { basename, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fail, root, run } from '../lib/process.mjs';
 
-/** As Node.js calls them. */
+/** The supported architectures, named as in `process.arch`. */
 export const ARCHITECTURES = ['x64', 'arm64'];
 
 /** Packages that the build does not bundle (scripts/build.mjs, scripts/lib/workers.mjs), or that are found by their path. */
@@ -38,38 +38,38 @@ const START_LIMIT_MS = 120_000;
 
 export const manifest = JSON.parse(readFileSync(`${root}package.json`, 'utf8'));
 
-/** With their versions. */
+/** Returns the `dependencies` for a package.json that lists only the runtime packages. */
 export const runtimeDependencies = () =>
   Object.fromEntries(RUNTIME_PACKAGES.map((name) => [name, manifest.dependencies[name]]));
 
-/** Puts it into a new folder: `bin/`, `dist/`, `examples/`, `node_modules/`, licences. */
-export async function assembleApplication(folder, architecture) {
-  await installPackages(folder, architecture);
-  mkdirSync(`${folder}/bin`);
-  copyFileSync(`${root}bin/tocsin`, `${folder}/bin/tocsin`);
-  copyProgram(folder);
+/** Assembles the application in a new directory, with `bin/`, `dist/`, `examples/`, `node_modules/`, and licenses. */
+export async function assembleApplication(directory, architecture) {
+  await installPackages(directory, architecture);
+  mkdirSync(`${directory}/bin`);
+  copyFileSync(`${root}bin/tocsin`, `${directory}/bin/tocsin`);
+  copyProgram(directory);
 
-  const node = `${folder}/node_modules/node-linux-${architecture}`;
-  renameSync(`${node}/bin/node`, `${folder}/bin/node`);
-  renameSync(`${node}/LICENSE`, `${folder}/LICENSE.node`);
+  const node = `${directory}/node_modules/node-linux-${architecture}`;
+  renameSync(`${node}/bin/node`, `${directory}/bin/node`);
+  renameSync(`${node}/LICENSE`, `${directory}/LICENSE.node`);
   rmSync(node, { recursive: true });
-  removeUnneeded(`${folder}/node_modules`);
+  removeUnneeded(`${directory}/node_modules`);
 
-  if (architecture === process.arch) await fillCompileCache(folder);
+  if (architecture === process.arch) await fillCompileCache(directory);
   else console.log(`No compile cache for ${architecture}: it starts slower than a package built on that architecture.`);
 }
 
 /** Runs the program to fill its caches. Once it is installed, it usually can't write to its directory. */
-async function fillCompileCache(folder) {
+async function fillCompileCache(directory) {
   // The user's environment is left out, because other Node.js flags would need another cache.
   const env = { PATH: process.env.PATH };
-  const program = `${folder}/bin/tocsin`;
+  const program = `${directory}/bin/tocsin`;
   execFileSync(program, ['--version'], { env });
 
-  // The servers' cache has the code that ran during a start, and `standalone` starts all of them.
+  // The code cache holds only code that ran during startup, so run `standalone`, which starts all of the servers.
   const storage = mkdtempSync(join(tmpdir(), 'tocsin-package-'));
   const flags = [
-    `--config.file=${folder}/examples/quickstart/alertmanager.yml`,
+    `--config.file=${directory}/examples/quickstart/alertmanager.yml`,
     `--storage.path=${storage}`,
     '--web.listen-address=127.0.0.1:0',
     '--evaluator.web.listen-address=127.0.0.1:0',
@@ -78,7 +78,7 @@ async function fillCompileCache(folder) {
   const server = spawn(program, ['standalone', ...flags], { env, stdio: 'inherit', timeout: START_LIMIT_MS });
   const exited = once(server, 'exit');
   const isRunning = () => server.exitCode === null && server.signalCode === null;
-  const isSaved = () => globSync('dist/cache/*/program-*', { cwd: folder }).length > 0;
+  const isSaved = () => globSync('dist/cache/*/program-*', { cwd: directory }).length > 0;
   while (isRunning() && !isSaved()) await setTimeout(100);
   server.kill();
   await exited;
@@ -86,20 +86,23 @@ async function fillCompileCache(folder) {
   if (!isSaved()) fail('tocsin standalone did not save its code cache: see above.');
 
   // Node.js lets only the owner read these files.
-  execFileSync('chmod', ['-R', 'a+rX', `${folder}/dist/cache`]);
+  execFileSync('chmod', ['-R', 'a+rX', `${directory}/dist/cache`]);
 }
 
-/** The built program without what depends on this Node.js, and what belongs to it in every package. */
-export function copyProgram(folder) {
-  cpSync(`${root}dist`, `${folder}/dist`, { recursive: true, filter: (path) => !/\.map$|\/dist\/cache$/.test(path) });
-  cpSync(`${root}examples`, `${folder}/examples`, { recursive: true });
-  for (const name of ['rules.yml', 'rules_test.yml']) linkToWebsite(`${folder}/examples/monitoring/${name}`);
-  copyFileSync(`${root}LICENSE`, `${folder}/LICENSE`);
-  copyFileSync(`${root}NOTICE`, `${folder}/NOTICE`);
-  writeFileSync(`${folder}/LICENSES.md`, licensesOfBundle());
+/** Copies the built program, the examples, and the licenses. It omits source maps and the version-specific code cache. */
+export function copyProgram(directory) {
+  cpSync(`${root}dist`, `${directory}/dist`, {
+    recursive: true,
+    filter: (path) => !/\.map$|\/dist\/cache$/.test(path),
+  });
+  cpSync(`${root}examples`, `${directory}/examples`, { recursive: true });
+  for (const name of ['rules.yml', 'rules_test.yml']) linkToWebsite(`${directory}/examples/monitoring/${name}`);
+  copyFileSync(`${root}LICENSE`, `${directory}/LICENSE`);
+  copyFileSync(`${root}NOTICE`, `${directory}/NOTICE`);
+  writeFileSync(`${directory}/LICENSES.md`, collectLicenses());
 }
 
-/** Alerts name pages of the documentation by their paths in the repository. TOCSIN_DOCS_URL is where `npm run docs` is published. */
+/** Rewrites the documentation paths in alert rules as links to the website at TOCSIN_DOCS_URL, if that is set. */
 function linkToWebsite(file) {
   const url = process.env.TOCSIN_DOCS_URL?.replace(/\/$/, '');
   if (!url) return;
@@ -107,35 +110,35 @@ function linkToWebsite(file) {
   writeFileSync(file, text.replace(/(?<=documentation: )(docs\/\S+)\.md/g, `${url}/$1.html`));
 }
 
-/** npm keeps the versions of package-lock.json, and chooses the native code for the architecture. */
-async function installPackages(folder, architecture) {
-  mkdirSync(folder, { recursive: true });
+/** Installs the runtime packages at the versions in package-lock.json, with native code for the architecture. */
+async function installPackages(directory, architecture) {
+  mkdirSync(directory, { recursive: true });
   const { name, version, overrides } = manifest;
   const dependencies = runtimeDependencies();
-  // npm refuses other dependencies for another architecture than this machine's.
+  // Node.js must be an optional dependency, because npm rejects a regular one that is for another architecture.
   const node = `node-linux-${architecture}`;
   const optionalDependencies = { [node]: manifest.optionalDependencies[node] };
   writeFileSync(
-    `${folder}/package.json`,
+    `${directory}/package.json`,
     JSON.stringify({ name, version, dependencies, optionalDependencies, overrides }),
   );
-  copyFileSync(`${root}package-lock.json`, `${folder}/package-lock.json`);
+  copyFileSync(`${root}package-lock.json`, `${directory}/package-lock.json`);
   const target = ['--os=linux', `--cpu=${architecture}`, '--libc=glibc'];
   const options = ['--omit=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--no-bin-links', '--loglevel=error'];
-  const { code, output } = await run('npm', ['install', '--prefix', folder, ...target, ...options]);
+  const { code, output } = await run('npm', ['install', '--prefix', directory, ...target, ...options]);
   if (code !== 0) fail(`${output}npm install failed: see above.`);
   for (const file of ['package.json', 'package-lock.json', 'node_modules/.package-lock.json'])
-    rmSync(join(folder, file));
+    rmSync(join(directory, file));
 }
 
-function removeUnneeded(folder) {
-  for (const path of readdirSync(folder, { recursive: true })) {
-    if (NOT_NEEDED.test(basename(path))) rmSync(join(folder, path));
+function removeUnneeded(directory) {
+  for (const path of readdirSync(directory, { recursive: true })) {
+    if (NOT_NEEDED.test(basename(path))) rmSync(join(directory, path));
   }
 }
 
-/** Licences of the packages in the bundled program and web page, as Markdown. Packages with the same text share it. */
-function licensesOfBundle() {
+/** Returns the licenses of all bundled packages as Markdown. Packages with the same license text share a section. */
+function collectLicenses() {
   const packages = JSON.parse(readFileSync(`${root}package-lock.json`, 'utf8')).packages;
   const namesByText = new Map();
   for (const [path, { version, license, dev, optional, link }] of Object.entries(packages)) {
@@ -146,10 +149,10 @@ function licensesOfBundle() {
   }
   const sections = [...namesByText].map(([text, names]) => `## ${names.join(', ')}\n\n${text.trim()}\n`);
   const page = readFileSync(`${root}dist/ui/licenses.md`, 'utf8');
-  return `# Licences of packages in the program\n\n${sections.join('\n')}\n# Web page\n\n${page}`;
+  return `# Licenses of packages in the program\n\n${sections.join('\n')}\n# Web UI\n\n${page}`;
 }
 
-function licenseText(folder) {
-  const names = readdirSync(folder).filter((name) => /^(license|licence|copying|notice)/i.test(name));
-  return names.length > 0 ? names.map((name) => readFileSync(`${folder}/${name}`, 'utf8')).join('\n') : null;
+function licenseText(directory) {
+  const names = readdirSync(directory).filter((name) => /^(license|licence|copying|notice)/i.test(name));
+  return names.length > 0 ? names.map((name) => readFileSync(`${directory}/${name}`, 'utf8')).join('\n') : null;
 }

@@ -1,4 +1,4 @@
-// The packages that are plain archives: the application for Linux, and the package for npm.
+// Builds the packages that are plain archives: the Linux tarball and the npm package.
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,8 +6,8 @@ import { root } from '../lib/process.mjs';
 import { commitTime } from '../lib/revision.mjs';
 import { copyProgram, manifest, runtimeDependencies } from './application.mjs';
 
-/** Options of GNU tar, so that the same files give the same archive. */
-const SAME_EACH_TIME = [
+/** The GNU tar options that make the archive reproducible. */
+const REPRODUCIBLE_OPTIONS = [
   '--sort=name',
   '--owner=0',
   '--group=0',
@@ -16,25 +16,25 @@ const SAME_EACH_TIME = [
   `--mtime=@${commitTime()}`,
 ];
 
-/** Packs the application into `tocsin-VERSION-linux-ARCHITECTURE.tar.gz`, whose folder contains the command `tocsin`. */
+/** Packs the application into `tocsin-VERSION-linux-ARCHITECTURE.tar.gz`, whose directory contains the command `tocsin`. */
 export async function buildArchive(application, architecture, output) {
   const name = `tocsin-${manifest.version}-linux-${architecture}`;
   const path = `${output}/${name}.tar.gz`;
   symlinkSync('bin/tocsin', `${application}/tocsin`);
-  // `flags=r`: links keep their targets.
+  // `flags=r` keeps the transform from rewriting the targets of symbolic links.
   const names = ['--transform', `flags=r;s,^\\.,${name},`];
   const target = ['--use-compress-program=gzip -n', '-cf', path];
-  execFileSync('tar', [...SAME_EACH_TIME, ...names, ...target, '-C', application, '.']);
+  execFileSync('tar', [...REPRODUCIBLE_OPTIONS, ...names, ...target, '-C', application, '.']);
   return path;
 }
 
 /** Packs the program into `tocsin-VERSION.tgz`. npm installs the packages that are not bundled, for any platform. */
 export async function buildNpmPackage(scratch, output) {
-  const folder = join(scratch, 'npm');
-  mkdirSync(`${folder}/bin`, { recursive: true });
-  copyFileSync(`${root}bin/tocsin`, `${folder}/bin/tocsin`);
-  copyFileSync(`${root}packaging/npm/README.md`, `${folder}/README.md`);
-  copyProgram(folder);
+  const directory = join(scratch, 'npm');
+  mkdirSync(`${directory}/bin`, { recursive: true });
+  copyFileSync(`${root}bin/tocsin`, `${directory}/bin/tocsin`);
+  copyFileSync(`${root}packaging/npm/README.md`, `${directory}/README.md`);
+  copyProgram(directory);
   const { name, version, description, license, engines, bin } = manifest;
   const dependencies = runtimeDependencies();
   const { GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: path } = process.env;
@@ -42,8 +42,8 @@ export async function buildNpmPackage(scratch, output) {
   const repository = path && { type: 'git', url: `git+${server}/${path}.git` };
   const content = { name, version, description, license, repository, engines, bin, dependencies };
   const text = JSON.stringify(content, null, 2);
-  writeFileSync(`${folder}/package.json`, `${text}\n`);
-  execFileSync('npm', ['pack', folder, '--pack-destination', output, '--silent'], { cwd: scratch, stdio: 'pipe' });
-  rmSync(folder, { recursive: true });
+  writeFileSync(`${directory}/package.json`, `${text}\n`);
+  execFileSync('npm', ['pack', directory, '--pack-destination', output, '--silent'], { cwd: scratch, stdio: 'pipe' });
+  rmSync(directory, { recursive: true });
   return `${output}/${name}-${version}.tgz`;
 }

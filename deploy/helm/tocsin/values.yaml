@@ -9,7 +9,7 @@ image:
 # Secrets with credentials for the registry: [{ name: … }]
 imagePullSecrets: []
 
-# OpenShift chooses the ids: set the three numbers to null.
+# On OpenShift, which assigns its own IDs, set the three numbers to null.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000
@@ -17,22 +17,22 @@ podSecurityContext:
   fsGroup: 1000
   seccompProfile: { type: RuntimeDefault }
 
-# With a Redis, all notifiers are one cluster, and so are all evaluators. Without it, there is one of each, with its
-# state on a volume. You can add the Redis later: docs/kubernetes.md#run-several-replicas. It must store its data and evict nothing:
+# With Redis, the notifiers form one cluster, and so do the evaluators. Without it, you run one of each, with its state
+# on a volume. You can add Redis later: docs/kubernetes.md#run-several-replicas. It must persist its data and never evict keys:
 # docs/reference/redis.md. With Sentinel, set its `down-after-milliseconds` to 5000: a failover must take less than 30 seconds.
 redis:
   # redis://HOST:6379, rediss://…, redis+sentinel://… or redis+cluster://…
   url: ''
-  # A Secret with the URL instead, for example because it contains a password.
+  # Alternatively, a Secret that holds the URL. Use it if the URL contains a password.
   existingSecret: ''
   existingSecretKey: url
 
 notifier:
   enabled: true
-  # More than one needs Redis.
+  # More than one replica requires Redis.
   replicas: 1
   image:
-    # Default: that of the common image. Set it to replace only the notifiers, or only the evaluators.
+    # Defaults to the shared image's tag. Set it to upgrade only the notifiers or only the evaluators.
     tag: ''
   # The alertmanager.yml, as YAML or as text: --set-file notifier.config=alertmanager.yml. The same goes for all other files.
   # Tocsin reloads them when they change.
@@ -40,34 +40,34 @@ notifier:
     route:
       receiver: default
     receivers:
-      # Without integrations, it notifies nobody. Add yours, such as slack_configs.
+      # This receiver notifies no one until you add an integration, such as slack_configs.
       - name: default
   # People, schedules and escalation policies: docs/reference/oncall-yml.md.
   onCall: {}
   # Settings that only Tocsin has: docs/reference/alertmanager-yml.md#the-extensions-file. `config` can have them, too.
   extensions: {}
-  # A Secret with the key alertmanager.yml instead. The notifier reloads it when it changes.
+  # Alternatively, a Secret with the key alertmanager.yml. The notifier reloads it when it changes.
   existingConfigSecret: ''
   # Template files by name. Add `templates: [/etc/tocsin/*.tmpl]` to the configuration.
   templates: {}
   # The URL at which people open the web UI. Links in notifications begin with it. A proxy must remove its path, if it has one.
   # Set it if you have an Ingress. Default: localhost:9093, for `kubectl port-forward`.
   externalUrl: ''
-  # Other flags, such as { log.format: json }. They replace those of the chart. A list repeats its flag.
+  # Additional flags, such as { log.format: json }. They override the chart's defaults, and a list repeats its flag.
   flags: {}
   # Environment variables: [{ name: …, value: … }]
   env: []
   # Set { scheme: HTTPS } if `web.config.file` turns on TLS. The probes and the evaluator then use it:
   # docs/kubernetes.md#passwords-and-tls.
   probeRequest: {}
-  # Such as { eks.amazonaws.com/role-arn: … }, a role that may publish to SNS.
+  # For example, { eks.amazonaws.com/role-arn: … } assigns a role that may publish to SNS.
   serviceAccountAnnotations: {}
-  # A volume for the state. Kubernetes refuses to change this later: docs/reference/kubernetes.md#resize-a-volume.
+  # A volume for the state. Kubernetes rejects later changes to it: docs/reference/kubernetes.md#resize-a-volume.
   storage:
-    # If it is off and there is no Redis, a new pod starts without silences, and sends notifications again.
+    # Without a volume or Redis, a new pod loses its silences and sends notifications again.
     enabled: true
     size: 1Gi
-    # Default: that of the cluster.
+    # Defaults to the cluster's default storage class.
     className: ''
   resources:
     requests: { cpu: 50m, memory: 192Mi }
@@ -77,39 +77,39 @@ notifier:
   nodeSelector: {}
   tolerations: []
   affinity: {}
-  # Such as certificates: [{ name: …, secret: { secretName: … } }], and [{ name: …, mountPath: … }].
+  # Additional volumes, such as for certificates: [{ name: …, secret: { secretName: … } }], and [{ name: …, mountPath: … }].
   extraVolumes: []
   extraVolumeMounts: []
 
 # Evaluates rules and sends their alerts to the notifier. Leave it off if Prometheus evaluates your rules.
 evaluator:
   enabled: false
-  # More than one needs Redis.
+  # More than one replica requires Redis.
   replicas: 1
   image:
     tag: ''
-  # A Prometheus or anything with its API, such as http://prometheus-operated:9090. Empty: Tocsin stores metrics itself,
-  # those that `config` scrapes and those that it is sent.
+  # A Prometheus-compatible API, such as http://prometheus-operated:9090. If empty, Tocsin uses its built-in metrics
+  # store, which holds the metrics that `config` scrapes and those that are pushed to it.
   datasourceUrl: ''
   # The prometheus.yml: { scrape_configs: […] }
   config: {}
   # Rule files by name, which must end in .yml: { node.yml: { groups: […] } }
   rules: {}
-  # PrometheusRule resources of the cluster. The definition of this resource must exist: prometheus-operator installs it.
+  # Loads rules from PrometheusRule resources. Their CRD must exist; prometheus-operator installs it.
   prometheusRules:
     enabled: false
-    # Only resources with these labels, such as release=main. Empty: all.
+    # Selects resources by label, such as release=main. If empty, all are selected.
     selector: ''
-    # Only these namespaces. Empty: all.
+    # The namespaces to watch. If empty, all are watched.
     namespaces: []
-    # Only namespaces with these labels, such as team=shop. Empty: all.
+    # Selects namespaces by label, such as team=shop. If empty, all are selected.
     namespaceSelector: ''
   externalUrl: ''
   flags: {}
   env: []
   probeRequest: {}
   serviceAccountAnnotations: {}
-  # For metrics, and without Redis also for the state of rules. Kubernetes refuses to change this later.
+  # A volume for metrics and, without Redis, for the state of rules. Kubernetes rejects later changes to it.
   storage:
     enabled: true
     size: 8Gi
@@ -126,7 +126,7 @@ evaluator:
   extraVolumes: []
   extraVolumeMounts: []
 
-# For prometheus-operator.
+# A ServiceMonitor for prometheus-operator.
 serviceMonitor:
   enabled: false
   # The labels that your Prometheus selects, such as { release: kube-prometheus-stack }.
@@ -135,8 +135,8 @@ serviceMonitor:
   # Other settings of its endpoint, such as { scheme: https, tlsConfig: …, basicAuth: … }.
   endpoint: {}
 
-# Who may reach the ports. Tocsin's own pods always may.
+# Restricts who can connect to Tocsin. Its own pods always can.
 networkPolicy:
   enabled: false
-  # As in a NetworkPolicy: [{ namespaceSelector: …, podSelector: … }]. Empty: nobody else.
+  # The allowed peers, as in a NetworkPolicy: [{ namespaceSelector: …, podSelector: … }]. If empty, no others can connect.
   from: []

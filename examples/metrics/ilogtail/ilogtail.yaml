@@ -1,7 +1,7 @@
 # Pipeline of LoongCollector: takes metrics on port 18888 and sends them to Tocsin by remote write.
 enable: true
 global:
-  # flusher_prometheus needs it. Few inputs support it.
+  # flusher_prometheus requires this version, which only a few inputs support.
   StructureType: v2
 inputs:
   - Type: service_http_server

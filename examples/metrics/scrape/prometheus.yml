@@ -12,7 +12,7 @@ scrape_configs:
     static_configs:
       - targets: [localhost:9117]
 
-  # An existing Pushgateway: its metrics say themselves where they come from.
+  # An existing Pushgateway. Its metrics already have their own job and instance labels.
   - job_name: pushgateway
     honor_labels: true
     static_configs:

@@ -1,17 +1,17 @@
-# Who is notified of which alerts, in the format of Alertmanager. After a change:
+# Routes alerts to receivers, in Alertmanager's format. After a change, run:
 #   tocsin check config /etc/tocsin/alertmanager.yml && systemctl reload tocsin
 route:
   receiver: team
   group_by: [alertname]
   routes:
-    # Watchdog always fires. Send it to a service that calls you when it stops, never to people.
+    # Watchdog always fires. Send it to a dead man's switch that pages you when it stops, and never to people.
     - matchers: [alertname = Watchdog]
       receiver: nobody
 
 receivers:
   - name: nobody
 
-  # It shows alerts on the web page, and notifies nobody until you add an integration.
+  # This receiver notifies no one until you add an integration. Its alerts still appear in the web UI.
   - name: team
     # email_configs:
     #   - to: team@example.com

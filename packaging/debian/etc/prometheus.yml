@@ -1,4 +1,4 @@
-# What is scraped and which rules are evaluated, in the format of Prometheus. After a change:
+# Lists the scrape targets and rule files, in Prometheus's format. After a change, run:
 #   tocsin check config /etc/tocsin/prometheus.yml && systemctl reload tocsin
 global:
   scrape_interval: 15s

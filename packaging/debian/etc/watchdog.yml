@@ -1,4 +1,4 @@
-# A Tocsin that is down notifies nobody. A service that gets this alert can notice that: see its route in alertmanager.yml.
+# Tocsin can't notify anyone while it is down. Send this alert to a dead man's switch: see its route in alertmanager.yml.
 groups:
   - name: watchdog
     rules:

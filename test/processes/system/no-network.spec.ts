@@ -43,7 +43,7 @@ describe('npm start without a network', () => {
     await started.add({ stop: async () => void registry.close() });
     await once(registry, 'listening');
     const running = await install(portOf(registry.address()));
-    await waitFor('the warning', () => running.output.includes('The package registry has not answered yet'));
+    await waitFor('the warning', () => running.output.includes('The package registry has not responded yet'));
     expect(running.hasEnded).toBe(false);
   });
 });

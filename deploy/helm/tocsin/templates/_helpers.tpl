@@ -1,11 +1,11 @@
-{{/* With `-evaluator` it has 52 characters at most, because Kubernetes adds 11 to the name of a StatefulSet. */}}
+{{/* With `-evaluator` appended, the name must fit in 52 characters, because Kubernetes adds 11 to a StatefulSet's name. */}}
 {{- define "tocsin.name" -}}
 {{- if contains .Chart.Name .Release.Name }}{{ .Release.Name | trunc 42 | trimSuffix "-" }}
 {{- else }}{{ printf "%s-%s" .Release.Name .Chart.Name | trunc 42 | trimSuffix "-" }}
 {{- end }}
 {{- end }}
 
-{{/* Selects the pods. With a component: only those of notifier or evaluator. */}}
+{{/* The selector labels for all pods or, if a component is given, for only the notifier or evaluator pods. */}}
 {{- define "tocsin.selector" -}}
 app.kubernetes.io/name: {{ .root.Chart.Name }}
 app.kubernetes.io/instance: {{ .root.Release.Name }}
@@ -48,7 +48,7 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 {{- coalesce (get .Values.notifier.flags "web.external-url") .Values.notifier.externalUrl $default }}
 {{- end }}
 
-{{/* The flags of a container. Those of the values replace those of the chart. A list repeats its flag. */}}
+{{/* Renders a container's flags. Flags from the values override the chart's defaults, and a list repeats its flag. */}}
 {{- define "tocsin.flags" -}}
 {{- $flags := .flags }}
 {{- with .settings.externalUrl }}{{ $_ := set $flags "web.external-url" . }}{{ end }}
@@ -121,7 +121,7 @@ spec:
   publishNotReadyAddresses: true
   selector: {{- include "tocsin.selector" . | nindent 4 }}
   ports:
-    # Without a name, so that a ServiceMonitor for `http` does not find the pods twice.
+    # This port has no name, so that a ServiceMonitor for `http` doesn't discover the pods twice.
     - { port: {{ .port }}, targetPort: http }
 ---
 apiVersion: apps/v1
@@ -150,7 +150,7 @@ spec:
       {{- with $root.Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
-      # It finishes running work within 25 seconds.
+      # Tocsin takes up to 25 seconds to shut down gracefully.
       terminationGracePeriodSeconds: 30
       securityContext: {{- toYaml $root.Values.podSecurityContext | nindent 8 }}
       containers:
@@ -161,14 +161,14 @@ spec:
             - {{ .component }}
             {{- include "tocsin.flags" . | trim | nindent 12 }}
           env:
-            # This is not a flag, which an older image would reject.
+            # This is a variable instead of a flag, because an older image would reject the flag.
             - { name: TOCSIN_CONFIG_WATCH_DIRECTORY, value: /etc/tocsin }
             {{- with concat (include "tocsin.redisVariable" $root | fromYamlArray) .settings.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
           ports:
             - { name: http, containerPort: {{ .port }} }
-          # A start can take long, for example to read metrics from disk.
+          # Startup can be slow, for example while metrics are read from disk.
           startupProbe:
             httpGet: {{ merge (dict "path" "/-/healthy" "port" "http") .settings.probeRequest | toJson }}
             periodSeconds: 2
@@ -215,7 +215,7 @@ spec:
                   matchLabels: {{- include "tocsin.selector" . | nindent 20 }}
       {{- end }}
   {{- if .settings.storage.enabled }}
-  # Also with Redis: Kubernetes does not allow to add or remove this later.
+  # This is present even with Redis, because Kubernetes doesn't allow adding or removing it later.
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:
