@@ -9,7 +9,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Tocsin on {{ $labels.instance }} is down
-          description: It has not answered for two minutes. Look at its log, and at that of systemd or Kubernetes.
+          description: It has not responded for two minutes. Check its log, and the log of systemd or Kubernetes.
           documentation: docs/running.md
 
       - alert: TocsinConfigurationInvalid
@@ -20,7 +20,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The configuration files of {{ $labels.instance }} have errors
-          description: It still uses the previous configuration. The log has all errors, as have "tocsin check config" and "tocsin check rules".
+          description: It still uses the previous configuration. To see the errors, check the log or run "tocsin check config" and "tocsin check rules".
           documentation: docs/reference/failures.md
 
       - alert: TocsinSettingsIgnored
@@ -48,7 +48,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $value }} rows of the state of {{ $labels.instance }} were unreadable'
-          description: The log says what is missing. Check the disk, and the silences on the web page. The alert resolves at the next start.
+          description: The log says what is missing. Check the disk, and check the silences in the web UI. The alert resolves at the next start.
           documentation: docs/backup.md#recover-from-corrupt-state
 
       - alert: TocsinClockSetBack
@@ -76,8 +76,8 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value }} receivers of the kind {{ $labels.integration }} have been unavailable for ten minutes'
-          description: The page Receivers shows which ones, and the last error. "tocsin receivers test NAME" sends a test notification.
+          summary: '{{ $value }} {{ $labels.integration }} receivers have been unavailable for ten minutes'
+          description: Receivers in the web UI shows which ones, and the last error. "tocsin receivers test NAME" sends a test notification.
           documentation: docs/receivers.md#handle-failed-notifications
 
       - alert: TocsinTemplateFailing
@@ -85,7 +85,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: A template for {{ $labels.integration }} fails, and fallback messages are sent
-          description: The page Receivers shows the error. "tocsin template render" tries a template.
+          description: Receivers in the web UI shows the error. "tocsin template render" tries a template.
           documentation: docs/receivers.md#send-a-test-notification
 
       - alert: TocsinNotificationsLate
@@ -101,24 +101,24 @@ groups:
         expr: increase(tocsin_poison_members_total{job=~".*tocsin.*"}[15m]) > 0
         labels: { severity: critical }
         annotations:
-          summary: A notification or a group on {{ $labels.instance }} crashes again and again
-          description: Log and timeline name it. It is retried once a minute. Please report the error.
+          summary: A notification or a group on {{ $labels.instance }} crashes repeatedly
+          description: The log and the timeline name it. It is retried once a minute. Please report the error.
           documentation: docs/receivers.md#handle-failed-notifications
 
       - alert: TocsinOnCallUnreached
         expr: max by (job) (tocsin_oncall_unreached{job=~".*tocsin.*"}) == 1
         labels: { severity: critical }
         annotations:
-          summary: Nobody on call can be reached for an alert
-          description: The list of failed notifications names the group. "tocsin receivers test" shows which contacts work.
+          summary: Everyone on call is unreachable for an alert
+          description: The list of failed notifications names the group. "tocsin receivers test" shows which contact methods work.
           documentation: docs/reference/oncall-yml.md#escalation-details
 
       - alert: TocsinNobodyOnCall
         expr: max by (job, schedule) (tocsin_oncall_uncovered{job=~".*tocsin.*"}) == 1
         labels: { severity: warning }
         annotations:
-          summary: Nobody is on call in schedule {{ $labels.schedule }}
-          description: Add somebody to its overrides or rotations, and reload. "tocsin oncall {{ $labels.schedule }}" lists the shifts.
+          summary: No one is on call in schedule {{ $labels.schedule }}
+          description: Add someone to its overrides or rotations, and reload. "tocsin oncall {{ $labels.schedule }}" lists the shifts.
           documentation: docs/reference/oncall-yml.md#schedules
 
       - alert: TocsinTimelineIncomplete
@@ -146,8 +146,8 @@ groups:
         expr: tocsin_outage_mode{job=~".*tocsin.*"} == 1 or tocsin_evaluator_outage_mode{job=~".*tocsin.*"} == 1
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} works alone, because Redis is unavailable'
-          description: Notifications are still sent, and may be repeated by other notifiers. Evaluators reach notifiers only by --notifier.url. Repair Redis.
+          summary: '{{ $labels.instance }} is in outage mode, because Redis is unavailable'
+          description: Notifications are still sent, and may be repeated by other notifiers. Evaluators send alerts only to --notifier.url. Restore Redis.
           documentation: docs/high-availability.md#redis-outages
 
       - alert: TocsinAlertsQueueStuck
@@ -172,8 +172,8 @@ groups:
         for: 20m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value }} notifiers have another configuration than {{ $labels.instance }}'
-          description: Deploy the same alertmanager.yml to all.
+          summary: '{{ $value }} notifiers have a different configuration than {{ $labels.instance }}'
+          description: Deploy the same alertmanager.yml to all notifiers.
           documentation: docs/reference/failures.md#configuration-in-a-cluster
 
       - alert: TocsinClockSkewed
@@ -238,7 +238,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Samples from {{ $labels.instance }} to {{ $labels.url }} were lost
-          description: The target refused them, or was unavailable for too long. The log has the reason.
+          description: The target rejected them, or was unavailable for too long. The log has the reason.
           documentation: docs/reference/prometheus-yml.md#remote_write
 
       - alert: TocsinKubernetesUnavailable
@@ -268,7 +268,7 @@ groups:
           or increase(tocsin_pushes_total{job=~".*tocsin.*", result="series_limit"}[15m]) > 0
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} refuses new series'
+          summary: '{{ $labels.instance }} drops new series'
           description: Rules do not see them. Scrape less, or increase --metrics.max-series and --metrics.max-memory-bytes.
           documentation: docs/reference/metrics-store.md#storage-limits
 
@@ -286,7 +286,7 @@ groups:
           or tocsin_pushed_groups_unreadable{job=~".*tocsin.*"} > 0
         labels: { severity: warning }
         annotations:
-          summary: Stored metrics of {{ $labels.instance }} were damaged
+          summary: Stored metrics of {{ $labels.instance }} were corrupt
           description: Samples or pushed groups are missing. The log names the files. Check the disk. The alert resolves at the next start.
           documentation: docs/reference/metrics-store.md#when-something-fails
 
@@ -294,6 +294,6 @@ groups:
         expr: increase(tocsin_metrics_thread_crashes_total{job=~".*tocsin.*"}[15m]) > 0
         labels: { severity: warning }
         annotations:
-          summary: The metrics source of {{ $labels.instance }} crashed and was started again
-          description: Scrapes and rules of some seconds are missing. The log has the error. Please report it.
+          summary: The built-in metrics store of {{ $labels.instance }} crashed and was restarted
+          description: A few seconds of scrapes and rule evaluations are missing. The log has the error. Please report it.
           documentation: docs/contributing/architecture.md

@@ -64,7 +64,7 @@ tests:
           - exp_labels: { job: prod-tocsin-notifier, instance: a, severity: critical }
             exp_annotations:
               summary: Tocsin on a is down
-              description: It has not answered for two minutes. Look at its log, and at that of systemd or Kubernetes.
+              description: It has not responded for two minutes. Check its log, and the log of systemd or Kubernetes.
               documentation: docs/running.md
 
   - name: notifications that fail
@@ -231,7 +231,7 @@ tests:
           - { labels: '{alertname="TocsinKubernetesUnavailable"}', value: 1 }
           - { labels: '{alertname="TocsinResourceInvalid"}', value: 1 }
 
-  - name: a metrics source that is full, cannot write, was damaged and crashed
+  - name: a metrics store that is full, cannot write, was corrupt and crashed
     interval: 1m
     input_series:
       - { series: 'tocsin_scraped_series_refused_total{job="tocsin"}', values: 0x9 4x30 }

@@ -114,7 +114,7 @@ describe('acknowledging', () => {
     });
     await button('Acknowledge HighLoad, node 4').click();
     await dialog().getByText('Acknowledge 1 alert').waitFor();
-    await dialog().getByRole('button', { name: 'Acknowledge' }).click();
+    await dialog().getByRole('button', { name: 'Acknowledge', exact: true }).click();
     await page.getByText('Enter your name').waitFor();
     await page.getByLabel('Your name').fill('jane');
     await page.keyboard.press('Enter');
@@ -194,7 +194,7 @@ describe('acknowledging', () => {
     await button('Try again').click();
     await dialog().getByText('Acknowledge 1 alert').waitFor();
     await dialog().getByText('HighLoad', { exact: true }).waitFor();
-    await dialog().getByRole('button', { name: 'Acknowledge' }).click();
+    await dialog().getByRole('button', { name: 'Acknowledge', exact: true }).click();
     await page.getByText('HighLoad: 1 alert acknowledged as jane.').waitFor();
   });
 
@@ -280,7 +280,7 @@ describe('acknowledging', () => {
     await dialog()
       .getByText(/^Acknowledged by jane, \d+s ago, until .+: looking at it$/)
       .waitFor();
-    await dialog().getByRole('button', { name: 'Acknowledge' }).click();
+    await dialog().getByRole('button', { name: 'Acknowledge', exact: true }).click();
     await row('acknowledged by omar').waitFor();
     await button('Change acknowledgement of HighLoad, node 4').click();
     await button('Unacknowledge').click();

@@ -8,7 +8,7 @@ afterEach(() => {
 });
 
 describe('requestChange', () => {
-  it('fails if nothing results, says that it may have worked, and has the connection checked', async () => {
+  it('fails if there is no response, says that it may have succeeded, and has the connection checked', async () => {
     vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout'] });
     const unanswered = vi.fn();
     setTimeoutListener(unanswered);
@@ -16,7 +16,7 @@ describe('requestChange', () => {
     vi.stubGlobal('fetch', (_: URL, { signal }: { signal: AbortSignal }) => {
       return new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error)));
     });
-    const change = expect(requestChange('v2/silences', 'POST', {})).rejects.toThrow('It may have worked');
+    const change = expect(requestChange('v2/silences', 'POST', {})).rejects.toThrow('It may have succeeded');
     await vi.advanceTimersByTimeAsync(20_000);
     await change;
     expect(unanswered).toHaveBeenCalledExactlyOnceWith(sentAtMs);
@@ -24,7 +24,7 @@ describe('requestChange', () => {
 });
 
 describe('request', () => {
-  it('says that the connection broke in the middle of an result', async () => {
+  it('says that the connection broke in the middle of a response', async () => {
     const broken = new ReadableStream({ pull: (controller) => controller.error(new TypeError('network error')) });
     vi.stubGlobal('fetch', async () => new Response(broken));
     await expect(request('v2/status')).rejects.toThrow('The notifier is unreachable.');
