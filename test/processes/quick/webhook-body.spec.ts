@@ -4,7 +4,7 @@ import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { NotifiedAlert } from '@tocsin/notifier/notifications/notification-record';
-import { flushOrder } from '@tocsin/notifier/pipeline/groups';
+import { compareFlushOrder } from '@tocsin/notifier/pipeline/groups';
 import { NotificationFacts } from '@tocsin/notifier/receivers/templates/notification-facts';
 import { alertsMessage } from '@tocsin/notifier/receivers/webhook/webhook.integration';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -66,7 +66,7 @@ function ours(
   group: Labels,
   context: { receiver: string; maxAlerts: number; key: string; externalUrl: string },
 ): string {
-  const frozen = alerts.map(freeze).sort(flushOrder);
+  const frozen = alerts.map(freeze).sort(compareFlushOrder);
   const notification = {
     reason: 'first notification',
     sequence: 1,

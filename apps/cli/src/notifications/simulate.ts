@@ -37,6 +37,6 @@ export const simulate: RunCommand = async (flags, args, console) => {
 /** Simulates a scenario in this process, and returns the result in the form of the API. */
 export async function simulateWith(config: NotifierConfig, scenario: Scenario): Promise<Simulation> {
   const { SimulateService } = await import('@tocsin/notifier/explain/simulation/simulate.service');
-  const { simulationJson } = await import('@tocsin/notifier/explain/simulation-json');
-  return simulationJson(await new SimulateService('fallback', BUILD).simulate(config, scenario));
+  const { toSimulationJson } = await import('@tocsin/notifier/explain/simulation-json');
+  return toSimulationJson(await new SimulateService('fallback', BUILD).simulate(config, scenario));
 }

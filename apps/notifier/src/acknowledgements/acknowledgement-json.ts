@@ -2,6 +2,6 @@ import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { AcknowledgementSummary } from '../notifications/notification-record';
 
 /** Converts an acknowledgement to its API form, which omits an empty note and a missing expiry. */
-export function acknowledgementJson({ by, atMs, note, untilMs }: AcknowledgementSummary): Acknowledgement {
+export function toAcknowledgementJson({ by, atMs, note, untilMs }: AcknowledgementSummary): Acknowledgement {
   return { by, at: atMs, ...(note !== '' && { note }), ...(untilMs !== null && { until: untilMs }) };
 }

@@ -11,7 +11,7 @@ import { FlushQueue } from '../notifications/due-queues';
 import { NotificationLog } from '../notifications/notification-log';
 import { findSuppressed } from '../notifications/suppression';
 import { AcknowledgementStore } from '../on-call/acknowledgement';
-import { AcknowledgementsService, deletionOfOldAcknowledgements } from '../on-call/acknowledgements.service';
+import { AcknowledgementsService, createAcknowledgementCleanup } from '../on-call/acknowledgements.service';
 import { LinkKeyService } from '../on-call/link-key.store';
 import { ButtonPressesService } from '../on-call/button-presses.service';
 import { type LinkedActionsParts, LinkedActionsService } from '../on-call/linked-actions.service';
@@ -24,7 +24,7 @@ import { DispatchModule } from '../pipeline/dispatch.module';
 import { CurrentSuppression } from '../pipeline/flush/current-suppression';
 import { ServerUrlsModule } from '../server-urls/server-urls.module';
 import { RetentionOptions } from '../shared-rows/retention-options';
-import { longestSilence } from '../silences/silence';
+import { findLongestSilence } from '../silences/silence';
 import { SilenceStore } from '../silences/silence-store';
 import { SilencesModule } from '../silences/silences.module';
 import { SilencesService } from '../silences/silences.service';
@@ -64,7 +64,7 @@ class InjectedLinkParts implements LinkedActionsParts {
 
   readonly silencedUntilMs = (alert: StoredAlert): number => {
     const ids = this.suppression.at(this.clock.nowMs()).silencedBy(alert);
-    return longestSilence(ids.flatMap((id) => this.silenceStore.get(id) ?? []))?.endsAtMs ?? -Infinity;
+    return findLongestSilence(ids.flatMap((id) => this.silenceStore.get(id) ?? []))?.endsAtMs ?? -Infinity;
   };
 
   readonly areSuppressed = (groupId: string, alerts: readonly StoredAlert[]): boolean => {
@@ -86,7 +86,7 @@ class OldAcknowledgementsService {
     clock: Clock,
     log: Log,
   ) {
-    this.rounds = deletionOfOldAcknowledgements({ store, group, clock, log }, options);
+    this.rounds = createAcknowledgementCleanup({ store, group, clock, log }, options);
   }
 
   @OnStart('workers')

@@ -8,15 +8,15 @@ import type { LinkState } from '../on-call/linked-actions.service';
 import { alertTarget } from '../receivers/templates/alert-texts';
 import { httpUrl } from '../receivers/templates/links';
 import { minuteText } from '../receivers/templates/notification-facts';
-import { graphPicture } from './graph-picture';
+import { renderGraph } from './render-graph';
 
 /** The HTTP response for a link in a notification. */
-export interface LinkPage {
+export interface ConfirmationScreen {
   readonly status: number;
   readonly html: string;
 }
 
-export interface LinkPageContext {
+export interface ConfirmationScreenContext {
   /** The URL of the web UI. */
   readonly externalUrl: string;
   readonly nonce: string;
@@ -33,12 +33,15 @@ const BUTTONS: Readonly<Record<LinkedAction, string>> = { acknowledge: 'Acknowle
 /**
  * Renders the screen that a link opens, designed for a phone: the action or its result, the alerts, and further links.
  */
-export function linkPage(state: LinkState, { externalUrl, nonce, nowMs, graph }: LinkPageContext): LinkPage {
-  const { status, title, text, alerts = [], button, canUnacknowledge = false } = contentOf(state, nowMs);
+export function renderConfirmationScreen(
+  state: LinkState,
+  { externalUrl, nonce, nowMs, graph }: ConfirmationScreenContext,
+): ConfirmationScreen {
+  const { status, title, text, alerts = [], button, canUnacknowledge = false } = getContent(state, nowMs);
   const [first] = alerts;
   const more = alerts.length - MAX_ALERTS;
   const items = alerts.slice(0, MAX_ALERTS).map((alert) => {
-    const picture = alert === first && graph !== null ? graphPicture(graph, alert.startsAtMs) : '';
+    const picture = alert === first && graph !== null ? renderGraph(graph, alert.startsAtMs) : '';
     return `<li>${alertHtml(alert, nowMs)}${picture}</li>`;
   });
   const list = `<ul>${items.join('')}${more > 0 ? `<li>and ${more} more</li>` : ''}</ul>`;
@@ -49,7 +52,7 @@ export function linkPage(state: LinkState, { externalUrl, nonce, nowMs, graph }:
     `<form method="post" action="?do=${what}"><button>${words}</button></form>`;
   const buttons = [
     button === undefined ? '' : form('act', button),
-    link(externalUrl + pathOf(alerts), ['All alerts', 'Open alert'][alerts.length] ?? 'Open alerts'),
+    link(externalUrl + toWebUiPath(alerts), ['All alerts', 'Open alert'][alerts.length] ?? 'Open alerts'),
     runbook ? link(runbook, 'Runbook') : '',
     canUnacknowledge ? form('withdraw', 'Unacknowledge') : '',
   ];
@@ -66,7 +69,7 @@ export function linkPage(state: LinkState, { externalUrl, nonce, nowMs, graph }:
 }
 
 /** Returns the web UI's path for these alerts: one alert's details, a filtered list, or the list of all alerts. */
-function pathOf(alerts: readonly StoredAlert[]): string {
+function toWebUiPath(alerts: readonly StoredAlert[]): string {
   const ids = alerts.map(({ fingerprint }) => fingerprint);
   if (ids.length === 0 || ids.length > MAX_LINKED) return '/';
   return ids.length === 1
@@ -75,10 +78,10 @@ function pathOf(alerts: readonly StoredAlert[]): string {
 }
 
 /** Returns the reply that someone sees after pressing a button in a chat. */
-export function answerText(state: LinkState, nowMs: number): string {
+export function formatChatReply(state: LinkState, nowMs: number): string {
   if (state.kind === 'invalid') return 'This button is not valid. Open the alerts instead.';
   if (state.kind === 'expired') return 'Buttons work for a day. Open the alerts instead.';
-  const { title, text, alerts = [] } = contentOf(state, nowMs);
+  const { title, text, alerts = [] } = getContent(state, nowMs);
   // Show which alerts were silenced, because no one will be notified of them anymore.
   const isSilenced = state.kind === 'done' && state.action === 'silence';
   return [title, text, isSilenced ? namesText(alerts) : ''].filter(Boolean).join('\n');
@@ -95,7 +98,7 @@ interface Content {
   readonly canUnacknowledge?: boolean;
 }
 
-function contentOf(state: LinkState, nowMs: number): Content {
+function getContent(state: LinkState, nowMs: number): Content {
   switch (state.kind) {
     case 'invalid':
       return {
@@ -161,10 +164,10 @@ function contentOf(state: LinkState, nowMs: number): Content {
 /** Lists the alerts, such as `DiskFull db1, DiskFull db2 and 3 more`. */
 function namesText(alerts: readonly StoredAlert[]): string {
   const more = alerts.length - MAX_ALERTS;
-  return `${alerts.slice(0, MAX_ALERTS).map(nameOf).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  return `${alerts.slice(0, MAX_ALERTS).map(formatAlertName).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }
 
-function nameOf({ labels }: StoredAlert): string {
+function formatAlertName({ labels }: StoredAlert): string {
   return [labelValue(labels, 'alertname') ?? '', alertTarget(labels)].filter(Boolean).join(' ');
 }
 

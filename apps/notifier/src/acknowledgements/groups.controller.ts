@@ -10,17 +10,17 @@ import { Operation } from '@tocsin/http/server/operation.decorator';
 import { MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import * as z from 'zod';
-import type { Found, GroupWithAlerts } from '../alert-queries/alert-queries';
+import type { QueryResults, GroupWithAlerts } from '../alert-queries/alert-queries';
 import { AlertQueriesService } from '../alert-queries/alert-queries.service';
 import type { AcknowledgementSummary } from '../notifications/notification-record';
-import { noteText } from '../on-call/acknowledgement';
+import { normalizeNote } from '../on-call/acknowledgement';
 import { AcknowledgementsService, type RejectionReason } from '../on-call/acknowledgements.service';
 import type { CurrentAcknowledgements } from '../on-call/current-acknowledgements';
 import { listJson } from '../requests/json-text';
 import type { Query } from '../requests/query.schema';
 import { BodyPipe, type Parsed } from '../requests/request.pipe';
 import { nameText, requesterOf } from '../requests/requester';
-import { acknowledgementJson } from './acknowledgement-json';
+import { toAcknowledgementJson } from './acknowledgement-json';
 import { CurrentAcknowledgementsService } from './current-acknowledgements.service';
 
 /** Large enough for a body that lists every alert of a group. */
@@ -41,14 +41,14 @@ const end = z.string().transform((text, context): End => {
 /** Body of `POST /api/tocsin/v1/groups/{id}/acknowledgement`. */
 const newAcknowledgement = z.strictObject({
   by: z.string().transform(nameText).refine(Boolean, 'expected who acknowledges the alerts'),
-  note: z.string().transform(noteText).default(''),
+  note: z.string().transform(normalizeNote).default(''),
   until: end.nullable().default(null),
   alerts: z.array(z.string()).nullable().default(null),
   replace: z.boolean().default(true),
 });
 
 /** Body of `DELETE /api/tocsin/v1/groups/{id}/acknowledgement`, if there is one. */
-const withdrawnAcknowledgement = newAcknowledgement.pick({ alerts: true });
+const unacknowledgement = newAcknowledgement.pick({ alerts: true });
 
 /** `/api/tocsin/v1/groups`: groups with firing alerts, and their acknowledgements. */
 @Controller('api/tocsin/v1/groups')
@@ -103,9 +103,9 @@ export class GroupsController {
     const person = requesterOf(request, by) ?? by;
     const options = { alerts: alerts && new Set(alerts), replaces };
     const result = await this.acknowledgements.acknowledge(id, { by: person, note, untilMs }, options);
-    if (typeof result === 'string') throw refused(id, result);
+    if (typeof result === 'string') throw toProblemError(id, result);
     return {
-      ...acknowledgementJson(result),
+      ...toAcknowledgementJson(result),
       alerts: result.alerts,
       ...(result.by !== person && { kept: true }),
     };
@@ -123,8 +123,8 @@ export class GroupsController {
   async withdraw(
     @Param('id') id: string,
     @QueryOf() { by, of }: Query,
-    @Body(new BodyPipe(withdrawnAcknowledgement, { isOptional: true }))
-    { alerts }: Parsed<typeof withdrawnAcknowledgement>,
+    @Body(new BodyPipe(unacknowledgement, { isOptional: true }))
+    { alerts }: Parsed<typeof unacknowledgement>,
     @Req() request: FastifyRequest,
   ): Promise<void> {
     const { 'content-length': length = '0', 'transfer-encoding': encoding } = request.headers;
@@ -136,11 +136,11 @@ export class GroupsController {
       of: typeof of === 'string' ? of : null,
       alerts: alerts && new Set(alerts),
     });
-    if (typeof result === 'string') throw refused(id, result);
+    if (typeof result === 'string') throw toProblemError(id, result);
   }
 }
 
-function refused(id: string, reason: RejectionReason): ProblemError {
+function toProblemError(id: string, reason: RejectionReason): ProblemError {
   const messages = {
     'unknown group': `no group with alerts has the ID ${quote(id)}`,
     'not acknowledged': `group ${quote(id)} is not acknowledged`,
@@ -152,7 +152,7 @@ function refused(id: string, reason: RejectionReason): ProblemError {
 
 /** Yields the JSON of `FiringGroups` group by group. */
 function* groupsJson(
-  found: Found<GroupWithAlerts>,
+  found: QueryResults<GroupWithAlerts>,
   acknowledgements: Pick<CurrentAcknowledgements, 'ofAlert'>,
 ): Generator<string> {
   yield '{"groups":';
@@ -169,7 +169,7 @@ function* groupsJson(
       labels,
       alerts: item.alerts.map(({ alert }) => alert.fingerprint),
       ...(given.size > 0 && {
-        acknowledgements: Array.from(given, ([one, alerts]) => ({ ...acknowledgementJson(one), alerts })),
+        acknowledgements: Array.from(given, ([one, alerts]) => ({ ...toAcknowledgementJson(one), alerts })),
       }),
     };
     return JSON.stringify(group);

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../alerts/alert-store';
 import { type AlertGraph, DatasourceClient } from '../evaluator/datasource.client';
 import type { AcknowledgedAlerts } from '../on-call/acknowledgements.service';
-import { receiverHash, signLink } from '../on-call/action-links';
+import { hashReceiverName, signLink } from '../on-call/action-links';
 import { ButtonPressesService } from '../on-call/button-presses.service';
 import { LinkedActionsService } from '../on-call/linked-actions.service';
 import { ServerUrls } from '../server-urls/server-urls';
@@ -107,7 +107,7 @@ beforeEach(async () => {
       { provide: ButtonPressesService, useValue: presses },
       { provide: ServerUrls, useValue: { external: 'http://tocsin.test' } },
       { provide: Clock, useValue: { nowMs: () => NOW_MS } },
-      { provide: DatasourceClient, useValue: { graphOf: async () => GRAPH } },
+      { provide: DatasourceClient, useValue: { loadAlertGraph: async () => GRAPH } },
     ],
   };
   server = await HttpServer.create({ module, log: nullLog });
@@ -117,7 +117,7 @@ afterEach(() => server.close());
 
 const linkOf = (action: 'acknowledge' | 'silence', { key = 'key', endsAtMs = NOW_MS + 60_000 } = {}): string =>
   signLink(
-    { action, groupId: GROUP, receiver: receiverHash('bob'), endsAtMs, alerts: { id: '', startedByMs: NOW_MS } },
+    { action, groupId: GROUP, receiver: hashReceiverName('bob'), endsAtMs, alerts: { id: '', startedByMs: NOW_MS } },
     key,
   );
 

@@ -9,7 +9,7 @@ import type { ButtonChat } from '../on-call/chat-buttons.schema';
 import { ButtonPressesService } from '../on-call/button-presses.service';
 import { LinkedActionsService, type LinkState } from '../on-call/linked-actions.service';
 import { ServerUrls } from '../server-urls/server-urls';
-import { answerText, linkPage } from './confirmation-screen';
+import { formatChatReply, renderConfirmationScreen } from './confirmation-screen';
 
 const MAX_LOADING_GRAPHS = 2;
 
@@ -75,7 +75,7 @@ export class LinksController {
       case 'something else':
         return void reply.status(200).send();
       case 'pressed':
-        return void reply.status(200).send(result.answer(answerText(result.state, this.clock.nowMs())));
+        return void reply.status(200).send(result.answer(formatChatReply(result.state, this.clock.nowMs())));
     }
   }
 
@@ -84,7 +84,7 @@ export class LinksController {
     if (this.loadingGraphs >= MAX_LOADING_GRAPHS) return null;
     this.loadingGraphs++;
     try {
-      return await this.datasource.graphOf(alert);
+      return await this.datasource.loadAlertGraph(alert);
     } finally {
       this.loadingGraphs--;
     }
@@ -94,7 +94,7 @@ export class LinksController {
     const nonce = randomBytes(16).toString('base64url');
     const [first] = 'alerts' in state ? state.alerts : [];
     const graph = first === undefined ? null : await this.loadGraph(first);
-    const { status, html } = linkPage(state, {
+    const { status, html } = renderConfirmationScreen(state, {
       externalUrl: this.urls.external,
       nonce,
       nowMs: this.clock.nowMs(),

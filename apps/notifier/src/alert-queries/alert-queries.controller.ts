@@ -5,14 +5,14 @@ import type { Labels } from '@tocsin/labels/label-set';
 import type { FastifyReply } from 'fastify';
 import { AlertStore } from '../alerts/alert-store';
 import { ActiveConfig } from '../pipeline/active-config';
-import { groupMembers } from '../pipeline/groups';
+import { listGroupMembers } from '../pipeline/groups';
 import { RouteLabels } from '../pipeline/route-labels.service';
 import { haveTemplates } from '../receivers/templates/render-route-labels';
 import { MatcherParsing, type Query } from '../requests/query.schema';
 import { type GroupWithAlerts, queryReceivers } from './alert-queries';
 import { AlertQueriesService } from './alert-queries.service';
 import { parseReceiverMatchers } from './alert-query.schema';
-import { alertsJson, groupsJson, receiversJson } from './alerts-json';
+import { serializeAlerts, serializeGroups, serializeReceivers } from './alerts-json';
 
 /** Lists alerts, their groups, and their receivers. */
 @Controller('api/v2')
@@ -28,7 +28,7 @@ export class AlertQueriesController {
 
   @Get('alerts')
   get(@QueryOf() query: Query, @Res() reply: FastifyReply): Promise<void> {
-    return sendJsonPieces(reply, alertsJson(this.queries.findAlerts(query)));
+    return sendJsonPieces(reply, serializeAlerts(this.queries.findAlerts(query)));
   }
 
   @Get('alerts/groups')
@@ -38,15 +38,15 @@ export class AlertQueriesController {
     const labelsOf = ({ group }: GroupWithAlerts): Labels => {
       const { labels } = group.route;
       if (!haveTemplates(labels)) return labels;
-      return routeLabels.render(group, groupMembers(active.groups, alertStore.alerts, group.id), nowMs);
+      return routeLabels.render(group, listGroupMembers(active.groups, alertStore.alerts, group.id), nowMs);
     };
-    return sendJsonPieces(reply, groupsJson(this.queries.findGroups(query), labelsOf));
+    return sendJsonPieces(reply, serializeGroups(this.queries.findGroups(query), labelsOf));
   }
 
   /** Lists all configured receivers, even those that no route uses. */
   @Get('receivers')
   receivers(@QueryOf() query: Query, @Res() reply: FastifyReply): Promise<void> {
     const matchers = parseReceiverMatchers(query, this.parsing);
-    return sendJsonPieces(reply, receiversJson(queryReceivers(this.active.config.receivers, matchers)));
+    return sendJsonPieces(reply, serializeReceivers(queryReceivers(this.active.config.receivers, matchers)));
   }
 }

@@ -7,7 +7,7 @@ import { MatcherParsing, type Query } from '../requests/query.schema';
 import {
   type AlertQuerySource,
   type AlertWithReceivers,
-  type Found,
+  type QueryResults,
   type GroupWithAlerts,
   queryAlerts,
   queryGroups,
@@ -25,12 +25,12 @@ export class AlertQueriesService {
     private readonly clock: Clock,
   ) {}
 
-  findAlerts(query: Query): Found<AlertWithReceivers> {
+  findAlerts(query: Query): QueryResults<AlertWithReceivers> {
     const nowMs = this.clock.nowMs();
     return queryAlerts(this.getSource(nowMs), parseAlertFilter(query, this.parsing), nowMs);
   }
 
-  findGroups(query: Query): Found<GroupWithAlerts> {
+  findGroups(query: Query): QueryResults<GroupWithAlerts> {
     const nowMs = this.clock.nowMs();
     return queryGroups(this.getSource(nowMs), parseAlertFilter(query, this.parsing), nowMs);
   }

@@ -5,7 +5,7 @@ import type { LabelRegex } from '@tocsin/labels/matchers/label-regex';
 import type { Matcher } from '@tocsin/labels/matchers/matcher';
 import type { AlertView, StoredAlert } from '../alerts/alert-store';
 import type { Suppression } from '../notifications/suppression';
-import { flushOrder, type GroupIndex, type GroupRef } from '../pipeline/groups';
+import { compareFlushOrder, type GroupIndex, type GroupRef } from '../pipeline/groups';
 import type { Receiver } from '../receivers/receiver.schema';
 
 /** The in-memory state that alert queries search. */
@@ -61,10 +61,14 @@ export interface GroupWithAlerts {
  * The results of a query. It yields `undefined` wherever other work may run, because it may scan 100,000 alerts between
  * results.
  */
-export type Found<T> = Generator<T | void, void, void>;
+export type QueryResults<T> = Generator<T | void, void, void>;
 
 /** Yields the firing alerts that match the filter, sorted by fingerprint. */
-export function* queryAlerts(source: AlertQuerySource, filter: AlertFilter, nowMs: number): Found<AlertWithReceivers> {
+export function* queryAlerts(
+  source: AlertQuerySource,
+  filter: AlertFilter,
+  nowMs: number,
+): QueryResults<AlertWithReceivers> {
   const matchesReceiver = receiverTest(source.receivers, filter);
   const buckets: StoredAlert[][] = Array.from({ length: 256 }, () => []);
   const fingerprints = Array.from(source.alerts.values(), ({ fingerprint }) => fingerprint);
@@ -73,7 +77,7 @@ export function* queryAlerts(source: AlertQuerySource, filter: AlertFilter, nowM
     // Read the alert again, because it may have changed while other work ran.
     const alert = source.alerts.get(fingerprint);
     if (alert === undefined || !matchesFilter(alert, source.suppression, filter, nowMs)) continue;
-    if (matchesReceiver !== null && !receiversOf(source, alert).some(matchesReceiver)) continue;
+    if (matchesReceiver !== null && !listReceivers(source, alert).some(matchesReceiver)) continue;
     buckets[Number.parseInt(fingerprint.slice(0, 2), 16)]?.push(alert);
   }
   for (const bucket of buckets) {
@@ -81,13 +85,17 @@ export function* queryAlerts(source: AlertQuerySource, filter: AlertFilter, nowM
     bucket.sort((a, b) => (a.fingerprint < b.fingerprint ? -1 : 1));
     for (const alert of bucket) {
       if (source.alerts.get(alert.fingerprint) === undefined) continue;
-      yield { alert, receivers: receiversOf(source, alert), status: statusOf(alert, source.suppression) };
+      yield { alert, receivers: listReceivers(source, alert), status: getAlertStatus(alert, source.suppression) };
     }
   }
 }
 
 /** Yields the groups with at least one alert that matches the filter, sorted by labels and receiver. */
-export function* queryGroups(source: AlertQuerySource, filter: AlertFilter, nowMs: number): Found<GroupWithAlerts> {
+export function* queryGroups(
+  source: AlertQuerySource,
+  filter: AlertFilter,
+  nowMs: number,
+): QueryResults<GroupWithAlerts> {
   const matchesReceiver = receiverTest(source.receivers, filter);
   const groups = [...source.groups.groups()].filter(({ route }) => matchesReceiver?.(route.receiver) ?? true);
   for (const group of yield* sortInSlices(groups, compareGroups)) {
@@ -99,13 +107,13 @@ export function* queryGroups(source: AlertQuerySource, filter: AlertFilter, nowM
       yield;
       const alert = source.alerts.get(fingerprint);
       if (alert === undefined || !matchesFilter(alert, source.suppression, filter, nowMs)) continue;
-      const receivers = receiversOf(source, alert).sort(compareBytes);
+      const receivers = listReceivers(source, alert).sort(compareBytes);
       // Like Alertmanager, the response only has the receivers that match the filter.
       const named = matchesReceiver === null ? receivers : receivers.filter(matchesReceiver);
-      alerts.push({ alert, receivers: named, status: statusOf(alert, source.suppression) });
+      alerts.push({ alert, receivers: named, status: getAlertStatus(alert, source.suppression) });
     }
     if (alerts.length === 0) continue;
-    yield { group, mutedBy, alerts: yield* sortInSlices(alerts, (a, b) => flushOrder(a.alert, b.alert)) };
+    yield { group, mutedBy, alerts: yield* sortInSlices(alerts, (a, b) => compareFlushOrder(a.alert, b.alert)) };
   }
 }
 
@@ -123,14 +131,14 @@ function matchesFilter(alert: StoredAlert, suppression: Suppression, filter: Ale
   if (alert.endsAtMs < nowMs) return false;
   if (!filter.matchers.every((matcher) => filterMatches(matcher, alert.labels))) return false;
   if (filter.active && filter.silenced && filter.inhibited) return true;
-  const { silencedBy, inhibitedBy } = statusOf(alert, suppression);
+  const { silencedBy, inhibitedBy } = getAlertStatus(alert, suppression);
   const isSilenced = silencedBy.length > 0;
   const isInhibited = inhibitedBy !== null;
   if (!isSilenced && !isInhibited) return filter.active;
   return (filter.silenced || !isSilenced) && (filter.inhibited || !isInhibited);
 }
 
-function statusOf(alert: StoredAlert, suppression: Suppression): AlertStatus {
+function getAlertStatus(alert: StoredAlert, suppression: Suppression): AlertStatus {
   return {
     silencedBy: suppression.silencedBy(alert),
     inhibitedBy: suppression.inhibitedBy(alert)?.fingerprint ?? null,
@@ -158,6 +166,6 @@ function receiverTest(receivers: readonly Receiver[], filter: AlertFilter): ((na
 }
 
 /** Returns an alert's receivers in route order. */
-function receiversOf({ groups }: AlertQuerySource, alert: StoredAlert): string[] {
+function listReceivers({ groups }: AlertQuerySource, alert: StoredAlert): string[] {
   return groups.groupsOf(alert).map(({ route }) => route.receiver);
 }

@@ -5,7 +5,7 @@ import { serializePublicTexts } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { Receiver } from '../receivers/receiver.schema';
 import { htmlSafeJson, labelsJson, listJson } from '../requests/json-text';
-import type { AlertStatus, AlertWithReceivers, Found, GroupWithAlerts } from './alert-queries';
+import type { AlertStatus, AlertWithReceivers, QueryResults, GroupWithAlerts } from './alert-queries';
 
 /** Serializes labels as Go serializes a map, sorted by the bytes of the names. */
 function mapJson(labels: Labels): string {
@@ -24,14 +24,14 @@ function textJson(text: string): string {
  * Yields the response of `GET /alerts` alert by alert, with empty pieces wherever other work may run. As in
  * Alertmanager, only the content of alerts is escaped for HTML.
  */
-export function* alertsJson(found: Found<AlertWithReceivers>): Generator<string> {
+export function* serializeAlerts(found: QueryResults<AlertWithReceivers>): Generator<string> {
   yield* listJson(found, (item) => alertJson(item, []));
   yield '\n';
 }
 
 /** Yields the response of `GET /alerts/groups` alert by alert. */
-export function* groupsJson(
-  found: Found<GroupWithAlerts>,
+export function* serializeGroups(
+  found: QueryResults<GroupWithAlerts>,
   routeLabelsOf: (group: GroupWithAlerts) => Labels,
 ): Generator<string> {
   yield* listJson(found, function* (item) {
@@ -67,7 +67,7 @@ function statusJson({ silencedBy, inhibitedBy }: AlertStatus, mutedBy: readonly 
 const ACTIVE = '{"inhibitedBy":[],"mutedBy":[],"silencedBy":[],"state":"active"}';
 
 /** Yields the response of `GET /receivers`. */
-export function* receiversJson(receivers: readonly Pick<Receiver, 'name' | 'labels'>[]): Generator<string> {
+export function* serializeReceivers(receivers: readonly Pick<Receiver, 'name' | 'labels'>[]): Generator<string> {
   const items = receivers.map(({ name, labels }) => `{"labels":${mapJson(labels)},"name":${textJson(name)}}`);
   yield `[${items.join(',')}]\n`;
 }

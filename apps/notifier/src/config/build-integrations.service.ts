@@ -1,7 +1,7 @@
 import { AppError } from '@tocsin/common/errors/app-error';
 import { type Integration, integrationKey } from '../notifications/integration';
-import { namesIn } from '../on-call/escalation-policy';
-import { peopleOf } from '../on-call/schedule';
+import { listStepTargets } from '../on-call/escalation-policy';
+import { listSchedulePeople } from '../on-call/schedule';
 import { buildIntegration, IntegrationRegistry } from '../receivers/configured.integration';
 import { importSender } from '../receivers/integration-kinds';
 import { sectionOf } from '../receivers/receiver.schema';
@@ -26,8 +26,8 @@ export async function buildIntegrations(
   const kinds = new Set(receivers.flatMap(({ integrations }) => integrations.map(({ kind }) => kind)));
   const senders = new Map(await Promise.all([...kinds].map(async (kind) => [kind, await importSender(kind)] as const)));
   const used = new Set([...routes.byId.values()].map(({ receiver }) => receiver));
-  for (const name of [...escalationPolicies.values()].flatMap(namesIn)) used.add(name);
-  for (const name of schedules.flatMap(peopleOf)) used.add(name);
+  for (const name of [...escalationPolicies.values()].flatMap(listStepTargets)) used.add(name);
+  for (const name of schedules.flatMap(listSchedulePeople)) used.add(name);
   const built: Integration[] = [];
   const errors: string[] = [];
   const unusable = new Map<string, string>();

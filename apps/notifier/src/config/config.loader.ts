@@ -8,7 +8,7 @@ import { readTextFile } from '@tocsin/config/text-file.loader';
 import { expandReferences } from '@tocsin/config/variables';
 import { comparePositions, type Position, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
-import { shiftAt } from '../on-call/schedule';
+import { findShift } from '../on-call/schedule';
 import { openTemplates, type TemplateFile } from '../receivers/templates/open-templates.loader';
 import { checkConfig, type ConfigForm } from './check-config';
 import { compileConfig, resolvePaths } from './compile-config';
@@ -130,7 +130,7 @@ async function readTexts(text: string, folder: string, options: ConfigOptions): 
   const nowMs = Date.now();
   for (const schedule of config.schedules) {
     // The first call counts the turns of years.
-    shiftAt(schedule, nowMs);
+    findShift(schedule, nowMs);
     await pause();
   }
   const missing = await lintTemplateFiles(file.templates, opened.files, document, {

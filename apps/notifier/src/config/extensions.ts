@@ -6,7 +6,7 @@ import { compareMatchers, type Matcher, formatMatcher } from '@tocsin/labels/mat
 import { type MatcherMode, parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { isMap, isScalar, isSeq, type Pair } from 'yaml';
 import { receiver as receiverDecoder } from '../receivers/receiver.schema';
-import { allMatchers, type MatcherOptions } from '../routing/matchers.schema';
+import { combineMatchers, type MatcherOptions } from '../routing/matchers.schema';
 import type { ConfigError } from './ignored-settings';
 import { configDecoder } from './notifier-config.schema';
 
@@ -124,7 +124,7 @@ class Merge {
       return {
         place,
         receiver,
-        matchers: allMatchers({ match: pairs('match'), matchRe: pairs('match_re'), matchers }),
+        matchers: combineMatchers({ match: pairs('match'), matchRe: pairs('match_re'), matchers }),
       };
     } catch {
       // An invalid regex is reported when the route is decoded.

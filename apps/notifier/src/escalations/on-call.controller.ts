@@ -8,9 +8,9 @@ import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import * as z from 'zod';
 import { NotificationLog } from '../notifications/notification-log';
 import { ESCALATION } from '../notifications/notification-record';
-import { stepsAt } from '../on-call/escalation-policy';
+import { resolveSteps } from '../on-call/escalation-policy';
 import { describeEscalation } from '../on-call/escalation-text';
-import { type Schedule, shiftsBetween } from '../on-call/schedule';
+import { type Schedule, listShifts } from '../on-call/schedule';
 import { ActiveConfig } from '../pipeline/active-config';
 import { type Parsed, QueryPipe } from '../requests/request.pipe';
 import { parameter } from '../requests/request.schema';
@@ -24,7 +24,7 @@ const schedulesQuery = z.object({
 });
 
 /** The response lists at most this many escalations and only counts the rest. */
-const MAX_INCIDENTS = 200;
+const MAX_ESCALATIONS = 200;
 
 @Controller('api/tocsin/v1')
 export class OnCallController {
@@ -39,7 +39,7 @@ export class OnCallController {
   schedules(@Query(new QueryPipe(schedulesQuery)) { weeks }: Parsed<typeof schedulesQuery>): Promise<api.Schedules> {
     const nowMs = this.clock.nowMs();
     const endMs = nowMs + (weeks ?? DEFAULT_WEEKS) * WEEK_MS;
-    return runInSlices(schedulesJson(this.active.config.schedules, nowMs, endMs));
+    return runInSlices(toSchedulesJson(this.active.config.schedules, nowMs, endMs));
   }
 
   @Get('incidents')
@@ -54,11 +54,11 @@ export class OnCallController {
     const { active, clock } = this;
     const policies = active.config.escalationPolicies;
     const all = [...active.groups.groups()].filter(({ route }) => policies.has(route.receiver));
-    const groups = all.slice(0, MAX_INCIDENTS);
+    const groups = all.slice(0, MAX_ESCALATIONS);
     const loaded = await this.records.load(groups.map(({ id }) => id));
     const incidents = groups.map(({ id, route }) => {
       const escalation = loaded.records.get(id)?.get(ESCALATION)?.escalation ?? null;
-      const text = describeEscalation(escalation, stepsAt(policies.get(route.receiver)!, clock.nowMs()));
+      const text = describeEscalation(escalation, resolveSteps(policies.get(route.receiver)!, clock.nowMs()));
       const called = text.map((part) =>
         typeof part === 'string' ? part : 'atMs' in part ? { time: formatRfc3339Millis(part.atMs) } : '',
       );
@@ -76,10 +76,10 @@ function getLocalZoneName(): string {
   return localZoneName;
 }
 
-function* schedulesJson(schedules: readonly Schedule[], nowMs: number, endMs: number): Sliced<api.Schedules> {
+function* toSchedulesJson(schedules: readonly Schedule[], nowMs: number, endMs: number): Sliced<api.Schedules> {
   const shown: api.Schedule[] = [];
   for (const schedule of schedules) {
-    const shifts = yield* shiftsBetween(schedule, nowMs, endMs);
+    const shifts = yield* listShifts(schedule, nowMs, endMs);
     shown.push({
       name: schedule.name,
       location: schedule.zone.name === 'Local' ? getLocalZoneName() : schedule.zone.name,

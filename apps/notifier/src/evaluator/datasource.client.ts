@@ -5,15 +5,15 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { parseCondition, restrictToSeries, findAlertSeries } from '@tocsin/promql/condition';
-import { dataQueries, readRuleData, type RuleData, type Series } from './rule-data';
+import { buildDataQueries, readRuleData, type RuleData, type Series } from './rule-data';
 import {
   type EvaluatedRule,
   type Evaluator,
   EVALUATOR_TIMEOUT_MS,
   findRuleAlert,
-  readData,
+  readResponseData,
   readRules,
-  rulesPath,
+  buildRulesPath,
 } from './rule-lookup';
 
 /**
@@ -57,7 +57,7 @@ export class DatasourceClient {
 
   /** Returns what the rule finds for an alert with these labels, or null if the rule has no selectors to query. */
   async ruleData(rule: EvaluatedRule, labels: Labels): Promise<RuleData | null> {
-    const queries = dataQueries(rule, labels);
+    const queries = buildDataQueries(rule, labels);
     if (queries === null) return null;
     const { counts, down, values } = queries;
     const answers = [...counts.values(), down].map(async (query) => [query, await this.query(query)] as const);
@@ -90,14 +90,14 @@ export class DatasourceClient {
    * Returns the recent values behind an alert. Null if they don't arrive in time, or if the alert doesn't come from our
    * evaluator, whose datasource might then have unrelated metrics.
    */
-  async graphOf({ labels, startsAtMs }: { labels: Labels; startsAtMs: number }): Promise<AlertGraph | null> {
+  async loadAlertGraph({ labels, startsAtMs }: { labels: Labels; startsAtMs: number }): Promise<AlertGraph | null> {
     const endMs = this.clock.nowMs();
     const rangeMs = Math.min(24, Math.max(1, Math.ceil((2 * (endMs - startsAtMs)) / HOUR_MS))) * HOUR_MS;
     const startMs = endMs - rangeMs;
     const stepMs = rangeMs / 120;
     try {
       const rules = await this.evaluator.get(
-        rulesPath(labelValue(labels, 'alertname') ?? '', labels),
+        buildRulesPath(labelValue(labels, 'alertname') ?? '', labels),
         GRAPH_TIMEOUT_MS,
       );
       const expr = findRuleAlert(readRules(rules, labels), labels)?.rule.query;
@@ -118,7 +118,7 @@ export class DatasourceClient {
 
   private async ask<Data>(path: string, params: Record<string, string>, timeoutMs: number): Promise<Data> {
     const search = new URLSearchParams({ ...params, timeout: `${timeoutMs / 1_000}s` });
-    const answer = readData<Data>(await this.evaluator.get(`api/v1/${path}?${search}`, timeoutMs));
+    const answer = readResponseData<Data>(await this.evaluator.get(`api/v1/${path}?${search}`, timeoutMs));
     if (answer.kind !== 'data') throw new Error(answer.kind === 'failed' ? answer.reason : answer.kind);
     return answer.data;
   }

@@ -42,7 +42,7 @@ export class EvaluatorController {
     }),
   )
   rules(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/rules${searchOf(request)}`, reply);
+    return this.forward(`api/v1/rules${getQueryString(request)}`, reply);
   }
 
   @Get('rules/:group/:rule/evaluations')
@@ -65,7 +65,7 @@ export class EvaluatorController {
     }),
   )
   query(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/query${searchOf(request)}`, reply);
+    return this.forward(`api/v1/query${getQueryString(request)}`, reply);
   }
 
   @Get('metrics/query_range')
@@ -82,19 +82,19 @@ export class EvaluatorController {
     }),
   )
   queryRange(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/query_range${searchOf(request)}`, reply);
+    return this.forward(`api/v1/query_range${getQueryString(request)}`, reply);
   }
 
   @Get('metrics/series')
   @Operation(describeQuery('series', { id: 'listSeries', response: 'Labels[]', query: SERIES_QUERY }))
   listSeries(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/series${searchOf(request)}`, reply);
+    return this.forward(`api/v1/series${getQueryString(request)}`, reply);
   }
 
   @Get('metrics/labels')
   @Operation(describeQuery('labels', { id: 'listLabelNames', response: STRINGS, query: SERIES_QUERY }))
   listLabelNames(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/labels${searchOf(request)}`, reply);
+    return this.forward(`api/v1/labels${getQueryString(request)}`, reply);
   }
 
   @Get('metrics/metadata')
@@ -106,7 +106,7 @@ export class EvaluatorController {
     }),
   )
   listMetadata(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/metadata${searchOf(request)}`, reply);
+    return this.forward(`api/v1/metadata${getQueryString(request)}`, reply);
   }
 
   @Get('metrics/targets')
@@ -118,7 +118,7 @@ export class EvaluatorController {
     }),
   )
   listTargets(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/targets${searchOf(request)}`, reply);
+    return this.forward(`api/v1/targets${getQueryString(request)}`, reply);
   }
 
   @Get('metrics/format_query')
@@ -130,13 +130,13 @@ export class EvaluatorController {
     }),
   )
   formatQuery(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/format_query${searchOf(request)}`, reply);
+    return this.forward(`api/v1/format_query${getQueryString(request)}`, reply);
   }
 
   @Get('metrics/label/:name/values')
   @Operation(describeQuery('label/{name}/values', { id: 'listLabelValues', response: STRINGS, query: SERIES_QUERY }))
   labelValues(@Param('name') name: string, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/label/${pathPart(name)}/values${searchOf(request)}`, reply);
+    return this.forward(`api/v1/label/${pathPart(name)}/values${getQueryString(request)}`, reply);
   }
 
   private async forward(path: string, reply: FastifyReply): Promise<void> {
@@ -152,6 +152,6 @@ export class EvaluatorController {
   }
 }
 
-function searchOf(request: FastifyRequest): string {
+function getQueryString(request: FastifyRequest): string {
   return request.url.slice(pathOf(request).length);
 }

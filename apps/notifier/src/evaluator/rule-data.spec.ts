@@ -1,16 +1,16 @@
 import type { Labels } from '@tocsin/labels/label-set';
 import { describe, expect, it } from 'vitest';
-import { dataText, missingText } from '../explain/rule-data-text';
-import { dataQueries, readRuleData, type Series } from './rule-data';
+import { describeRuleData, describeMissingSeries } from '../explain/rule-data-text';
+import { buildDataQueries, readRuleData, type Series } from './rule-data';
 import type { EvaluatedRule } from './rule-lookup';
 
 const queriesOf = (query: string, labels: Labels = {}) => {
   const own = { severity: 'page' };
   const rule = { query, labels: own, sentLabels: { ...own, cluster: 'eu' } } as unknown as EvaluatedRule;
-  return dataQueries(rule, { alertname: 'A', ...own, cluster: 'eu', ...labels });
+  return buildDataQueries(rule, { alertname: 'A', ...own, cluster: 'eu', ...labels });
 };
 
-describe('dataQueries', () => {
+describe('buildDataQueries', () => {
   it.each<[string, Labels, string[] | undefined]>([
     ['used > 0.9', { instance: 'a' }, ['used{instance="a"}']],
     ['used{job="n"} / size > 0.9', { job: 'n' }, ['used{job="n"}', 'size{job="n"}']],
@@ -37,6 +37,6 @@ describe('the text about the data of a rule', () => {
   ])('%#', (values, targets, missing, text) => {
     const queries = queriesOf('used > 0.9')!;
     const data = readRuleData(queries, (query) => (query === queries.down ? targets : values));
-    expect([missingText(data), dataText(data)]).toEqual([missing, [text]]);
+    expect([describeMissingSeries(data), describeRuleData(data)]).toEqual([missing, [text]]);
   });
 });

@@ -47,7 +47,7 @@ const MAX_TARGETS = 3;
  * Builds the queries for the series behind an alert with these labels. Null if the rule has no selectors or isn't
  * PromQL.
  */
-export function dataQueries(rule: EvaluatedRule, labels: Labels): DataQueries | null {
+export function buildDataQueries(rule: EvaluatedRule, labels: Labels): DataQueries | null {
   const parsed = parseExpression(rule.query, ALL_FEATURES);
   if (!parsed.ok) return null;
   const ofSeries = seriesLabels(rule, labels);

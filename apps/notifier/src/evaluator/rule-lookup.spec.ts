@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { rulesPath } from './rule-lookup';
+import { buildRulesPath } from './rule-lookup';
 
-describe('rulesPath', () => {
+describe('buildRulesPath', () => {
   it('asks only for alerts with the labels, without those that are too long for a request', () => {
     const labels = { alertname: 'DiskFull', text: '"'.repeat(1_000), instance: 'ä' };
-    const { searchParams } = new URL(rulesPath('DiskFull', labels), 'http://evaluator');
+    const { searchParams } = new URL(buildRulesPath('DiskFull', labels), 'http://evaluator');
     expect(searchParams.get('rule_name[]')).toBe('DiskFull');
     expect(JSON.parse(searchParams.get('alert_labels') ?? '')).toEqual({ alertname: 'DiskFull', instance: 'ä' });
   });

@@ -44,7 +44,7 @@ const MAX_LABELS_LENGTH = 4_096;
  * Returns the request path for the rules with this name. It asks only for alerts with these labels, because a rule may
  * have thousands. Labels that don't fit into the URL are left out, so the response may have a few extra alerts.
  */
-export function rulesPath(alertname: string, labels: Labels): string {
+export function buildRulesPath(alertname: string, labels: Labels): string {
   let length = 0;
   const sent = Object.entries(labels).filter((label) => {
     const ownLength = encodeURIComponent(JSON.stringify(label)).length;
@@ -57,7 +57,7 @@ export function rulesPath(alertname: string, labels: Labels): string {
 }
 
 /** Extracts `data` from a response in the format of Prometheus's API, or returns why there is none. */
-export function readData<Data>(
+export function readResponseData<Data>(
   response: EvaluatorResponse,
 ): { readonly kind: 'data'; readonly data: Data } | Exclude<EvaluatorResponse, { kind: 'response' }> {
   if (response.kind !== 'response') return response;
@@ -68,23 +68,23 @@ export function readData<Data>(
 
 /** Parses a response of `/api/v1/rules`, and separates the rules that can produce an alert with these labels. */
 export function readRules(response: EvaluatorResponse, labels: Labels): RuleLookup {
-  const answer = readData<Rules>(response);
+  const answer = readResponseData<Rules>(response);
   if (answer.kind !== 'data') return answer;
   const rules = answer.data.groups.flatMap(({ interval, rules }) =>
     rules.flatMap((rule) =>
-      rule.type === 'alerting' ? [{ ...rule, interval, alerts: rule.alerts?.map(asSent) ?? null }] : [],
+      rule.type === 'alerting' ? [{ ...rule, interval, alerts: rule.alerts?.map(withSentLabels) ?? null }] : [],
     ),
   );
-  return rulesFor({ kind: 'rules', rules, others: [] }, labels);
+  return splitRulesByLabels({ kind: 'rules', rules, others: [] }, labels);
 }
 
 /** Returns the alert with the labels that the notifier receives, after external labels and relabeling. */
-function asSent(alert: RuleAlert): RuleAlert {
+function withSentLabels(alert: RuleAlert): RuleAlert {
   return { ...alert, labels: alert.sentLabels ?? alert.labels };
 }
 
 /** Splits the rules into those that can produce an alert with these labels, and the others. */
-export function rulesFor(lookup: RuleLookup, labels: Labels): RuleLookup {
+export function splitRulesByLabels(lookup: RuleLookup, labels: Labels): RuleLookup {
   if (lookup.kind !== 'rules') return lookup;
   const all = [...lookup.rules, ...lookup.others];
   const rules = all.filter((rule) => isPossible(rule, labels));
@@ -117,7 +117,7 @@ export function hasLabels(labels: Labels, wanted: Labels): boolean {
 }
 
 /** Returns when a pending alert will fire if its expression keeps returning it: at the first evaluation after `for`. */
-export function firesAtMs({ duration, interval }: EvaluatedRule, { activeAt }: RuleAlert): number {
+export function getFiresAtMs({ duration, interval }: EvaluatedRule, { activeAt }: RuleAlert): number {
   const evaluations = Math.ceil(duration / interval);
   return Date.parse(activeAt) + evaluations * interval * 1_000;
 }

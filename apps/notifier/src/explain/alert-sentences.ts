@@ -7,25 +7,25 @@ import { fingerprint } from '@tocsin/labels/fingerprint';
 import { type Labels, formatLabelSet, labelValue } from '@tocsin/labels/label-set';
 import type { StoredAlert } from '../alerts/alert-store';
 import { resolvedText, whyResolved } from '../alerts/why-resolved';
-import { type EvaluatedRule, findRuleAlert, firesAtMs, type RuleLookup } from '../evaluator/rule-lookup';
-import { longestSilence, type Silence } from '../silences/silence';
+import { type EvaluatedRule, findRuleAlert, getFiresAtMs, type RuleLookup } from '../evaluator/rule-lookup';
+import { findLongestSilence, type Silence } from '../silences/silence';
 import { describeRejection } from '../timeline/rejection';
 import type { Explanation, InhibitionTrace } from './explain-alert';
-import { differingLabels, labelTexts } from './meant-alert';
-import { dataText, missingText } from './rule-data-text';
+import { listDifferingLabels, formatNamedLabels } from './look-up-alert';
+import { describeRuleData, describeMissingSeries } from './rule-data-text';
 import {
   joinSentences,
   type Sentence,
   sentence,
   type SentencePart,
-  settingText,
-  spanText,
-  zonedTimeText,
+  formatSetting,
+  formatSpan,
+  formatZonedTime,
 } from './sentence';
 import type { GroupTrace, TimeMuteTrace } from './trace-group';
 
 /** Returns the first sentence of an explanation: whether the alert is firing, and why or why not. */
-export function firingSentence(explanation: Explanation): Sentence {
+export function describeFiringState(explanation: Explanation): Sentence {
   const { latePush, nowMs } = explanation;
   const state = addRejection(stateText(explanation), explanation);
   return latePush === null ? state : sentence`Its data is old, ${describeLastPush(latePush, nowMs)}. ${state}`;
@@ -52,18 +52,18 @@ function stateText(explanation: Explanation): Sentence {
     const { rule, alert: atRule } = found;
     const sinceMs = Date.parse(atRule.activeAt);
     if (atRule.state === 'pending') {
-      const doubt = labelValue(atRule.annotations, NO_DATA);
-      if (doubt !== undefined) {
-        const waits = `Time with no data does not count toward the wait (${settingText('for', rule.duration * 1_000)})`;
-        return sentence`Not firing yet: pending, but it has no data: ${doubt}. ${waits}.`;
+      const noDataReason = labelValue(atRule.annotations, NO_DATA);
+      if (noDataReason !== undefined) {
+        const waits = `Time with no data does not count toward the wait (${formatSetting('for', rule.duration * 1_000)})`;
+        return sentence`Not firing yet: pending, but it has no data: ${noDataReason}. ${waits}.`;
       }
-      const fires = sentence`fires at ${{ atMs: firesAtMs(rule, atRule) }} if its expression still returns it`;
-      return sentence`Not firing yet: pending since ${{ atMs: sinceMs }}, ${fires} (${settingText('for', rule.duration * 1_000)}).`;
+      const fires = sentence`fires at ${{ atMs: getFiresAtMs(rule, atRule) }} if its expression still returns it`;
+      return sentence`Not firing yet: pending since ${{ atMs: sinceMs }}, ${fires} (${formatSetting('for', rule.duration * 1_000)}).`;
     }
     if (atRule.keepFiringSince !== undefined) {
       const goneMs = Date.parse(atRule.keepFiringSince);
       const keepMs = rule.keepFiringFor * 1_000;
-      const until = sentence`resolves at ${{ atMs: goneMs + keepMs }} (${settingText('keep_firing_for', keepMs)})`;
+      const until = sentence`resolves at ${{ atMs: goneMs + keepMs }} (${formatSetting('keep_firing_for', keepMs)})`;
       return sentence`${known ?? ['Firing']}, although its expression has not returned it since ${{ atMs: goneMs }}: ${until}.`;
     }
     if (known === null)
@@ -71,8 +71,8 @@ function stateText(explanation: Explanation): Sentence {
   }
   if (alert === null) return notFiringText(explanation);
   if (known === null) return endText(alert, explanation);
-  const doubt = labelValue(alert.annotations, NO_DATA);
-  if (doubt !== undefined) return sentence`${known}, but it has no data: ${doubt}.`;
+  const noDataReason = labelValue(alert.annotations, NO_DATA);
+  if (noDataReason !== undefined) return sentence`${known}, but it has no data: ${noDataReason}.`;
   return sentence`${known}${explanation.later === null ? '' : ', but it may resolve before then'}.`;
 }
 
@@ -80,10 +80,10 @@ function endText(alert: StoredAlert, { nowMs, labels, data }: Explanation): Sent
   const at = { atMs: alert.endsAtMs };
   const noData = getNoDataEndReason(alert, nowMs);
   const why = whyResolved(alert, nowMs);
-  const missing = missingText(data);
+  const missing = describeMissingSeries(data);
   // With `on_no_data: resolve`, the evaluator reports `no-result` even if the data was missing.
   const isSuspect = missing !== null && (noData !== undefined || why?.because === 'no-result');
-  const now = isSuspect ? sentence` The rule has no data: ${missing}.${dataText(data)}` : '';
+  const now = isSuspect ? sentence` The rule has no data: ${missing}.${describeRuleData(data)}` : '';
   if (noData !== undefined) return sentence`Timed out at ${at}. ${describeNoDataEnd(noData)}.${now}`;
   if (why?.continuedBy !== undefined) return successorText(labels, why.continuedBy, at);
   const reason = resolvedText(alert, nowMs) ?? '';
@@ -94,25 +94,25 @@ function endText(alert: StoredAlert, { nowMs, labels, data }: Explanation): Sent
 
 function notFiringText({ labels, rules, matching, similar, data }: Explanation): Sentence {
   if (matching.length > 1) return sentence`${matching.length} alerts have at least these labels.`;
-  const missing = missingText(data);
+  const missing = describeMissingSeries(data);
   const why = similar === null ? whyNot(rules, labels) : sentence`: ${similarText(labels, similar)}`;
-  if (missing === null) return sentence`Not firing${why}.${dataText(data)}`;
+  if (missing === null) return sentence`Not firing${why}.${describeRuleData(data)}`;
   const other = similar === null ? '' : sentence` ${similarText(labels, similar)}.`;
-  return sentence`Not firing, but its rule has no data: ${missing}.${dataText(data)}${other}`;
+  return sentence`Not firing, but its rule has no data: ${missing}.${describeRuleData(data)}${other}`;
 }
 
 function successorText(labels: Labels, successor: Labels, at: SentencePart): Sentence {
-  const changed = new Set([...differingLabels(successor, labels), ...differingLabels(labels, successor)]);
+  const changed = new Set([...listDifferingLabels(successor, labels), ...listDifferingLabels(labels, successor)]);
   const link = linkTo({ fingerprint: fingerprint(successor), labels: successor });
-  return sentence`Not resolved: it continues as ${link} with ${labelTexts([...changed], successor)}, because the labels of its rule were changed at ${at}.`;
+  return sentence`Not resolved: it continues as ${link} with ${formatNamedLabels([...changed], successor)}, because the labels of its rule were changed at ${at}.`;
 }
 
 function similarText(wanted: Labels, similar: NonNullable<Explanation['similar']>): Sentence {
-  const other = differingLabels(wanted, similar.labels);
+  const other = listDifferingLabels(wanted, similar.labels);
   if (other.length > 0)
-    return sentence`${linkTo(similar)} fires with other labels, for example ${labelTexts(other, similar.labels)}`;
-  const [further = ''] = differingLabels(similar.labels, wanted);
-  return sentence`${linkTo(similar)} fires with additional labels, for example ${labelTexts([further], similar.labels)}`;
+    return sentence`${linkTo(similar)} fires with other labels, for example ${formatNamedLabels(other, similar.labels)}`;
+  const [further = ''] = listDifferingLabels(similar.labels, wanted);
+  return sentence`${linkTo(similar)} fires with additional labels, for example ${formatNamedLabels([further], similar.labels)}`;
 }
 
 function linkTo({ fingerprint, labels }: NonNullable<Explanation['similar']>): SentencePart {
@@ -146,11 +146,11 @@ function whyNot(lookup: RuleLookup, labels: Labels): Sentence {
 }
 
 /** Lists everything that suppresses the alert on one route: who, why, and until when. Null if it isn't suppressed. */
-export function suppressionSentence(
+export function describeSuppressions(
   { labels, inhibition, silences, nowMs }: Pick<Explanation, 'labels' | 'inhibition' | 'silences' | 'nowMs'>,
   { timeMute }: Pick<GroupTrace, 'timeMute'>,
 ): Sentence | null {
-  const longest = longestSilence(silences);
+  const longest = findLongestSilence(silences);
   const reasons = [
     ...(inhibition === null ? [] : [inhibitedText(inhibition, labels)]),
     ...(timeMute === null ? [] : [mutedText(timeMute, nowMs)]),
@@ -166,7 +166,7 @@ function silencedText(silence: Silence, nowMs: number): Sentence {
   const link = { text: 'silenced', silence: id };
   const until = isUntilResolved(silence)
     ? sentence`until it resolves, ${{ atMs: endsAtMs }} at the latest,`
-    : sentence`until ${{ atMs: endsAtMs }} (${spanText(endsAtMs - nowMs)})`;
+    : sentence`until ${{ atMs: endsAtMs }} (${formatSpan(endsAtMs - nowMs)})`;
   return sentence`${link} ${until}${by}${why}`;
 }
 
@@ -175,8 +175,8 @@ function inhibitedText({ rule, labels, equal, fingerprint }: InhibitionTrace, in
   const same = equal.map((name) => `${name}=${quote(labelValue(labels, name) ?? '')}`).join(', ');
   // Name the labels that differ, or it would read as if the alert inhibited itself.
   const isSameName = labelValue(labels, 'alertname') === labelValue(inhibited, 'alertname');
-  const differing = isSameName ? differingLabels(labels, inhibited) : [];
-  const which = differing.length === 0 ? '' : ` with ${labelTexts(differing, labels)}`;
+  const differing = isSameName ? listDifferingLabels(labels, inhibited) : [];
+  const which = differing.length === 0 ? '' : ` with ${formatNamedLabels(differing, labels)}`;
   return sentence`inhibited while ${source}${which} fires (rule ${rule}${same === '' ? '' : `, same ${same}`})`;
 }
 
@@ -190,7 +190,7 @@ function mutedText({ kind, names, timeZones, endMs }: TimeMuteTrace, nowMs: numb
 
 /** Returns, for example, `until 13:00 UTC (14:00 in Europe/Berlin, 4h47m)`, including the interval's own time zone. */
 function muteEndText(endMs: number, timeZones: readonly string[], nowMs: number): Sentence {
-  const local = timeZones.filter((zone) => zone !== 'UTC').map((zone) => zonedTimeText(endMs, zone));
-  const details = [...local, spanText(endMs - nowMs)].join(', ');
+  const local = timeZones.filter((zone) => zone !== 'UTC').map((zone) => formatZonedTime(endMs, zone));
+  const details = [...local, formatSpan(endMs - nowMs)].join(', ');
   return sentence`until ${{ atMs: endMs, isZoneNamed: true }} (${details})`;
 }

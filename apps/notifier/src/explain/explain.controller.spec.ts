@@ -23,7 +23,7 @@ const integration = {
   escalation: null,
   isOwn: true,
   isOffDuty: false,
-  firstCall: null,
+  firstPage: null,
   maxAlerts: 0,
   isBeyondMaxAlerts: false,
   nextAttemptMs: null,

@@ -13,13 +13,13 @@ import { resolvedText, whyResolved } from '../alerts/why-resolved';
 import { ENDED_HINTS } from '../ingest/ingest-alerts.service';
 import { BodyPipe, type Parsed } from '../requests/request.pipe';
 import type { Silence } from '../silences/silence';
-import { firingSentence } from './alert-sentences';
-import { answerFor, answerWithoutIntegrations } from './answer';
-import type { DeliveryExplanation } from './delivery-answer';
+import { describeFiringState } from './alert-sentences';
+import { explainDelivery, explainMissingIntegrations } from './explain-delivery';
+import type { DeliveryExplanation } from './delivery-explanation';
 import type { Explanation } from './explain-alert';
 import { ExplainService } from './explain.service';
 import { labelSet, timestamp } from './request-fields.schema';
-import { type Sentence, sentenceText } from './sentence';
+import { type Sentence, formatSentence } from './sentence';
 import type { GroupTrace, IntegrationTrace } from './trace-group';
 
 const explainRequest = z.strictObject({
@@ -52,9 +52,9 @@ function explanationJson(explanation: Explanation): api.Explanation {
     at: formatRfc3339Millis(nowMs),
     fingerprint,
     labels,
-    firing: statementJson(firingSentence(explanation), nowMs),
+    firing: statementJson(describeFiringState(explanation), nowMs),
     matching: explanation.matching.slice(0, MAX_MATCHING),
-    answers: explanation.groups.flatMap((group) => answersOf(explanation, group)),
+    answers: explanation.groups.flatMap((group) => toDeliverySummaries(explanation, group)),
     alert: alert && {
       status: isFiring ? 'firing' : 'resolved',
       startsAt: formatRfc3339Millis(alert.startsAtMs),
@@ -71,7 +71,7 @@ function explanationJson(explanation: Explanation): api.Explanation {
   };
 }
 
-function answersOf(explanation: Explanation, trace: GroupTrace): api.IntegrationSummary[] {
+function toDeliverySummaries(explanation: Explanation, trace: GroupTrace): api.IntegrationSummary[] {
   const { group, integrations } = trace;
   const view = (integration: string | null, { state, sentence }: DeliveryExplanation): api.IntegrationSummary => ({
     receiver: group.route.receiver,
@@ -80,8 +80,8 @@ function answersOf(explanation: Explanation, trace: GroupTrace): api.Integration
     state,
     ...statementJson(sentence, explanation.nowMs),
   });
-  if (integrations.length === 0) return [view(null, answerWithoutIntegrations(trace))];
-  return integrations.map((integration) => view(integration.key, answerFor(explanation, trace, integration)));
+  if (integrations.length === 0) return [view(null, explainMissingIntegrations(trace))];
+  return integrations.map((integration) => view(integration.key, explainDelivery(explanation, trace, integration)));
 }
 
 function statementJson(sentence: Sentence, nowMs: number): api.ExplanationSentence {
@@ -92,7 +92,7 @@ function statementJson(sentence: Sentence, nowMs: number): api.ExplanationSenten
     errors.add(part.error);
     return [];
   });
-  return { sentence: sentenceText(sentence, nowMs), parts, ...(errors.size > 0 && { errors: [...errors] }) };
+  return { sentence: formatSentence(sentence, nowMs), parts, ...(errors.size > 0 && { errors: [...errors] }) };
 }
 
 function reasonJson(alert: StoredAlert, nowMs: number): Pick<api.ExplainedAlert, 'inDoubt' | 'resolved'> {

@@ -17,11 +17,11 @@ import { NotifierMetrics } from '../pipeline/notifier.metrics';
 import type { StoredSilence } from '../silences/silence';
 import { SilenceLookup } from '../silences/silence-lookup';
 import { anAlertWith } from '../testing/an-alert';
-import { firingSentence } from './alert-sentences';
-import { answerFor } from './answer';
+import { describeFiringState } from './alert-sentences';
+import { explainDelivery } from './explain-delivery';
 import { ExplainService } from './explain.service';
-import { sentenceText } from './sentence';
-import { recordingIntegrations } from './simulation/simulated-notifier.service';
+import { formatSentence } from './sentence';
+import { createRecordingIntegrations } from './simulation/simulated-notifier.service';
 import { assembleSimulatedPipeline, type SimulatedPipeline } from './simulation/simulated-pipeline';
 
 const configText = `
@@ -76,7 +76,7 @@ beforeEach(() => {
     store: new MemoryStore(),
     clock,
     config,
-    integrations: recordingIntegrations(config, () => {}),
+    integrations: createRecordingIntegrations(config, () => {}),
     silences: lookup,
     metrics: new NotifierMetrics(new MetricsRegistry(false), NO_BUILD),
     timeline: { record: () => {} },
@@ -245,9 +245,9 @@ describe('ExplainService', () => {
     const answersAt = async (labels: Labels, atMs: number) => {
       const explanation = await service.explain(labels, atMs);
       const sentences = explanation.groups.flatMap((group) =>
-        group.integrations.slice(0, 1).map((one) => answerFor(explanation, group, one).sentence),
+        group.integrations.slice(0, 1).map((one) => explainDelivery(explanation, group, one).sentence),
       );
-      return [firingSentence(explanation), ...sentences].map((parts) => sentenceText(parts, atMs));
+      return [describeFiringState(explanation), ...sentences].map((parts) => formatSentence(parts, atMs));
     };
     expect(await answersAt(critical, startMs + 3_600_000)).toEqual([
       'Firing since 12:00, but it may resolve before then.',

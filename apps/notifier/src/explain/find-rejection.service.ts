@@ -3,7 +3,7 @@ import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
 import type { RejectedAlertsService } from '../ingest/rejected-alerts.service';
 import { type DatedRejection, fromRejectedEvent } from '../timeline/rejection';
 import type { TimelineEvent } from '../timeline/timeline-event';
-import { ANY_EVENT, type TimelineQueriesService, type TimelineQuestion } from '../timeline/timeline-queries.service';
+import { ANY_EVENT, type TimelineQueriesService, type TimelineQuery } from '../timeline/timeline-queries.service';
 import type { Explanation } from './explain-alert';
 import { hasLabels } from '../evaluator/rule-lookup';
 
@@ -62,7 +62,7 @@ export async function findRejection(
 /** Returns no events while Redis is unavailable, so that everything else can still be explained. */
 async function queryEvents(
   history: RejectionSources['history'],
-  filter: Partial<TimelineQuestion>,
+  filter: Partial<TimelineQuery>,
 ): Promise<TimelineEvent[]> {
   const question = { ...ANY_EVENT, matchers: [], limit: 1, before: null, after: null, ...filter };
   const answer = await history.query(question).catch(() => null);

@@ -5,7 +5,7 @@ import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import type { TemplatePreview } from './templates/render-template.service';
 import type { ActiveConfig } from '../pipeline/active-config';
 import type { Rendered } from '../receivers/templates/templates';
-import type { PreviewTasks, SimulationAnswer } from './preview.processor';
+import type { PreviewTasks, SimulationResponse } from './preview.processor';
 
 /** Longer than any simulation or template needs within its own limits, even on a busy machine. */
 const DEADLINE_MS = 20_000;
@@ -24,17 +24,20 @@ export class PreviewClient {
   /**
    * Runs a simulation. The worker thread also validates `body`, because its regular expressions can be slow to compile.
    */
-  async simulate(body: unknown, nowMs: number): Promise<SimulationAnswer> {
+  async simulate(body: unknown, nowMs: number): Promise<SimulationResponse> {
     const { matcherMode, build } = this;
-    const request = jsonOf(body);
+    const request = serializeBody(body);
     const running = this.active.config.printed();
-    return valueOf(await this.worker.run('simulate', { request, nowMs, running, matcherMode, build }), 'simulation');
+    return unwrapResult(
+      await this.worker.run('simulate', { request, nowMs, running, matcherMode, build }),
+      'simulation',
+    );
   }
 
   /** Renders a template, which can call the templates of the running configuration. */
   async render(preview: TemplatePreview): Promise<Rendered> {
     const { templateFiles } = this.active.config;
-    return valueOf(await this.worker.run('render', { templateFiles, preview }), 'template');
+    return unwrapResult(await this.worker.run('render', { templateFiles, preview }), 'template');
   }
 
   close(): Promise<void> {
@@ -42,7 +45,7 @@ export class PreviewClient {
   }
 }
 
-function jsonOf(body: unknown): string {
+function serializeBody(body: unknown): string {
   try {
     return JSON.stringify(body);
   } catch {
@@ -51,7 +54,7 @@ function jsonOf(body: unknown): string {
 }
 
 /** Throws a `ProblemError` if there is no result. */
-function valueOf<Value>(result: TaskResult<Value>, what: string): Value {
+function unwrapResult<Value>(result: TaskResult<Value>, what: string): Value {
   switch (result.kind) {
     case 'done':
       return result.value;

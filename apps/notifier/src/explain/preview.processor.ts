@@ -9,7 +9,7 @@ import { MAX_WORK } from './simulation/simulation';
 import { renderPreview, type TemplatePreview } from './templates/render-template.service';
 import { buildTemplates, type TemplateFile } from '../receivers/templates/open-templates.loader';
 import type { Rendered, TemplateLibrary } from '../receivers/templates/templates';
-import { simulationJson } from './simulation-json';
+import { toSimulationJson } from './simulation-json';
 
 export interface SimulationTask {
   /** The request body as JSON text. */
@@ -28,7 +28,7 @@ export interface RenderTask {
 }
 
 /** The API response as JSON text, or why the simulation was rejected. */
-export type SimulationAnswer =
+export type SimulationResponse =
   { readonly ok: true; readonly json: string } | { readonly ok: false; readonly error: string };
 
 const tasks = { simulate, render };
@@ -38,14 +38,14 @@ export type PreviewTasks = typeof tasks;
 
 serveTasks(tasks);
 
-async function simulate({ request, nowMs, running, matcherMode, build }: SimulationTask): Promise<SimulationAnswer> {
+async function simulate({ request, nowMs, running, matcherMode, build }: SimulationTask): Promise<SimulationResponse> {
   const parsed = parseScenario(JSON.parse(request), nowMs);
   if (!parsed.ok) return { ok: false, error: formatInputErrors(parsed.errors) };
   const service = new SimulateService(matcherMode, build);
   const read = await service.prepareConfig(parsed.config ?? running);
   if (!read.ok) return read;
   const result = await service.simulateWithin(MAX_WORK, read.config, parsed.scenario);
-  if (result.kind === 'done') return { ok: true, json: JSON.stringify(simulationJson(result.simulation)) };
+  if (result.kind === 'done') return { ok: true, json: JSON.stringify(toSimulationJson(result.simulation)) };
   return { ok: false, error: 'too many flushes: use a shorter duration or fewer alerts' };
 }
 

@@ -2,13 +2,13 @@ import type { RuleData } from '../evaluator/rule-data';
 import type { Sentence } from './sentence';
 
 /** Names the missing series, as in "there is no series disk_used_ratio". Returns null if the rule has data. */
-export function missingText(data: RuleData | null): string | null {
+export function describeMissingSeries(data: RuleData | null): string | null {
   if (data?.kind !== 'data' || data.missing.length === 0 || data.values.length > 0) return null;
   return `there is no series ${data.missing.join(', and no ')}`;
 }
 
 /** Describes the rule's current value and the targets that are down. Each sentence has a leading space. */
-export function dataText(data: RuleData | null): Sentence {
+export function describeRuleData(data: RuleData | null): Sentence {
   if (data === null) return [];
   if (data.kind === 'failed') return [' Tocsin could not check whether the rule has data.', { error: data.reason }];
   const { values, threshold, down } = data;

@@ -38,7 +38,7 @@ export function joinSentences(sentences: readonly Sentence[], separator: string)
 }
 
 /** Returns the sentence as plain text with times in UTC: `12:00:30`, or `2026-01-06 12:00` if the day isn't today. */
-export function sentenceText(parts: Sentence, nowMs: number): string {
+export function formatSentence(parts: Sentence, nowMs: number): string {
   return parts
     .map((part) => {
       if (typeof part === 'string') return part;
@@ -49,13 +49,13 @@ export function sentenceText(parts: Sentence, nowMs: number): string {
 }
 
 /** Formats a time in a zone, such as `14:00 in Europe/Berlin`. */
-export function zonedTimeText(ms: number, timeZone: string): string {
+export function formatZonedTime(ms: number, timeZone: string): string {
   const format = new Intl.DateTimeFormat('en-GB', { timeZone, hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
   return `${format.format(ms)} in ${timeZone}`;
 }
 
 /** Formats the absolute value of a duration, rounded to at most two units: `9s`, `4m30s`, `1h59m`, `2d3h`. */
-export function spanText(ms: number): string {
+export function formatSpan(ms: number): string {
   const unitMs = [DAY_MS, HOUR_MS].find((unit) => Math.abs(ms) >= unit);
   const stepMs = unitMs === undefined ? 1_000 : unitMs === DAY_MS ? HOUR_MS : 60_000;
   return formatPrometheusDuration(Math.round(Math.abs(ms) / stepMs) * stepMs);
@@ -76,6 +76,6 @@ function isSentence(value: SentencePart | Sentence | undefined): value is Senten
 }
 
 /** Formats a duration setting, such as `group_wait 30s`. */
-export function settingText(name: string, ms: number): string {
+export function formatSetting(name: string, ms: number): string {
   return `${name} ${formatPrometheusDuration(ms)}`;
 }

@@ -1,16 +1,16 @@
 import type * as api from '@tocsin/api/explanation';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { NotifiedAlert } from '../notifications/notification-record';
-import { eventJson } from '../timeline/event-json';
+import { toEventJson } from '../timeline/event-json';
 import type { SimulatedNotification, Simulation } from './simulation/simulation';
 
 /** Converts a simulation to the response of `POST /api/tocsin/v1/simulate`. */
-export function simulationJson({ startMs, endMs, notifications, events }: Simulation): api.Simulation {
+export function toSimulationJson({ startMs, endMs, notifications, events }: Simulation): api.Simulation {
   return {
     start: formatRfc3339Millis(startMs),
     end: formatRfc3339Millis(endMs),
     notifications: notifications.map(notificationJson),
-    events: events.map(eventJson),
+    events: events.map(toEventJson),
   };
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { nextRepeatMs } from './trace-group';
+import { getNextRepeatMs } from './trace-group';
 
-describe('nextRepeatMs', () => {
+describe('getNextRepeatMs', () => {
   const route = { repeatIntervalMs: 600, groupIntervalMs: 100 };
   const notified = { sequence: 1, atMs: 1_000, firing: ['a'], resolved: [] };
 
@@ -13,6 +13,6 @@ describe('nextRepeatMs', () => {
     ['null without a notification', null, 1_100, null],
     ['null if the last notification had only resolved alerts', { ...notified, firing: [] }, 1_100, null],
   ])('is %s', (_, lastNotified, nextFlushMs, expected) =>
-    expect(nextRepeatMs(lastNotified, nextFlushMs, route)).toBe(expected),
+    expect(getNextRepeatMs(lastNotified, nextFlushMs, route)).toBe(expected),
   );
 });

@@ -15,7 +15,7 @@ import { GroupIndex } from '../pipeline/groups';
 import { routesWithKeptIds } from '../reload/used-configs.service';
 import { DiskUsedConfigs, UsedConfigs } from '../reload/used-configs.store';
 import { RetentionOptions } from '../shared-rows/retention-options';
-import { silenceState } from '../silences/silence';
+import { getSilenceState } from '../silences/silence';
 import type { SilenceView } from '../silences/silence-store';
 import { movedToRedis, openDiskPorts } from '../state/disk-ports';
 import { MergeBackService, type MergedCounts } from '../state/merge-back.service';
@@ -93,7 +93,7 @@ export class ImportNotifierService {
 
   private reportOutdated(silences: SilenceView, lastUsedMs: number, folder: string): void {
     const nowMs = this.clock.nowMs();
-    const left = [...silences.values()].filter((silence) => silenceState(silence, nowMs) !== 'expired').length;
+    const left = [...silences.values()].filter((silence) => getSilenceState(silence, nowMs) !== 'expired').length;
     if (left === 0) return;
     this.platform.log.warn(
       'Silences of an earlier notifier are not used: it stopped long ago, and Redis has newer state',

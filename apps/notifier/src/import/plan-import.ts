@@ -3,7 +3,7 @@ import { unquote } from '@tocsin/go/text/quote';
 import { type Labels, createLabels, NO_LABELS } from '@tocsin/labels/label-set';
 import type { RecordChange } from '../notifications/notification-log';
 import { type DeliveredNotification, NO_RECORD } from '../notifications/notification-record';
-import { groupId, type Route, routesByKey, type RouteTree } from '../routing/route';
+import { groupId, type Route, groupRoutesByKey, type RouteTree } from '../routing/route';
 import type { Silence } from '../silences/silence';
 import type { SavedNotification, SavedSilence } from './snapshot';
 
@@ -80,7 +80,7 @@ export class GroupKeyLookup {
   private readonly byKey: ReadonlyMap<string, readonly Route[]>;
 
   constructor(tree: RouteTree) {
-    this.byKey = routesByKey(tree);
+    this.byKey = groupRoutesByKey(tree);
   }
 
   /** IDs of the groups with this key and receiver. There are several if routes have the same key. */

@@ -11,7 +11,7 @@ import { StateConnection } from '../cluster/state-connection';
 import { ActiveConfig } from '../pipeline/active-config';
 import { NotifierMetrics } from '../pipeline/notifier.metrics';
 import { MatcherParsing } from '../requests/query.schema';
-import { labelNameMode } from '../routing/matchers.schema';
+import { getLabelNameMode } from '../routing/matchers.schema';
 import { type InvalidAlert, parsePostedAlerts } from './alerts.schema';
 import { HEAP_FULL_REASON, HeapLimitService } from './heap-limit.service';
 import { RejectedAlertsService } from './rejected-alerts.service';
@@ -46,7 +46,7 @@ export class AlertsController {
     const reading = parsePostedAlerts(body ?? undefined, {
       nowMs,
       resolveTimeoutMs: active.config.resolveTimeoutMs,
-      labelNames: labelNameMode(this.parsing),
+      labelNames: getLabelNameMode(this.parsing),
     });
     const { alerts, invalid, received } = await runInSlices(reading);
     metrics.alertsReceived('v2', received);

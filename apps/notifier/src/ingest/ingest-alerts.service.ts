@@ -10,8 +10,8 @@ import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore, AlertView, AlertWrite, StoredAlert } from '../alerts/alert-store';
 import type { AlertnameLimit } from '../alerts/alertname-limit';
 import { batchWrites, planWrites } from '../alerts/plan-writes';
-import { firstFlushMs } from '../routing/route';
-import { receivedEvents } from '../timeline/alert-events';
+import { getFirstFlushMs } from '../routing/route';
+import { buildReceivedEvents } from '../timeline/alert-events';
 import { NO_TIMELINE, type Timeline } from '../timeline/timeline-event';
 import type { ActiveConfig } from '../pipeline/active-config';
 import type { NotifierMetrics } from '../pipeline/notifier.metrics';
@@ -71,7 +71,7 @@ export class IngestAlertsService {
         batches.map(async (writes) => {
           const commit = { writes, arms: this.armsFor(writes, nowMs), isAwaited: true };
           const conflicting = await this.alertStore.commit(commit);
-          for (const event of receivedEvents(writes, conflicting, nowMs)) this.timeline.record(event);
+          for (const event of buildReceivedEvents(writes, conflicting, nowMs)) this.timeline.record(event);
           return conflicting;
         }),
       );
@@ -91,7 +91,7 @@ export class IngestAlertsService {
       for (const { id, route } of groups.groupsOf(write.alert)) {
         // The first alert of a group decides when it is flushed first. Source: Alertmanager.
         if (arms.has(id)) continue;
-        const dueMs = firstFlushMs(write.alert, route, nowMs);
+        const dueMs = getFirstFlushMs(write.alert, route, nowMs);
         arms.set(id, { partition: config.routes.partition, id, dueMs, mode: 'keep' });
       }
     }

@@ -15,7 +15,7 @@ import {
   toRejectedEvent,
 } from '../timeline/rejection';
 import type { Timeline } from '../timeline/timeline-event';
-import { encodeEvent, entriesOf, type TimelineLimits } from '../timeline/timeline-store';
+import { encodeEvent, countEntries, type TimelineLimits } from '../timeline/timeline-store';
 import type { NotifierMetrics } from '../pipeline/notifier.metrics';
 
 /** The minimum time between two log lines for the same sender and reason. */
@@ -150,7 +150,7 @@ export class RejectedAlertsService {
   private record(rejection: Rejection, alerts: readonly RejectedAlert[], mayUseReserve: boolean, nowMs: number): void {
     const labelSets = alerts.flatMap((alert) => alert.rejection.labelSets);
     const event = toRejectedEvent({ ...rejection, labelSets }, nowMs);
-    if (!this.timelineBudget.spend(entriesOf(encodeEvent(event)), mayUseReserve, nowMs)) return;
+    if (!this.timelineBudget.spend(countEntries(encodeEvent(event)), mayUseReserve, nowMs)) return;
     this.parts.timeline.record(event);
     for (const alert of alerts) alert.recordedAtMs = nowMs;
   }

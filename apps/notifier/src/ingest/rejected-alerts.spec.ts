@@ -2,7 +2,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { describe, expect, it } from 'vitest';
 import type { Rejection } from '../timeline/rejection';
 import type { TimelineEvent } from '../timeline/timeline-event';
-import { encodeEvent, entriesOf } from '../timeline/timeline-store';
+import { encodeEvent, countEntries } from '../timeline/timeline-store';
 import { RejectedAlertsService } from './rejected-alerts.service';
 
 const HOUR_MS = 3_600_000;
@@ -55,7 +55,7 @@ describe('RejectedAlertsService', () => {
       report({ sender: `host${at}`, labelSets: [{ alertname: `A${at}`, long: 'x'.repeat(1_000) }] });
       if (at % 100 === 99) pass(HOUR_MS);
     }
-    const entries = events.reduce((sum, event) => sum + entriesOf(encodeEvent(event)), 0);
+    const entries = events.reduce((sum, event) => sum + countEntries(encodeEvent(event)), 0);
     expect(entries).toBeGreaterThan(50);
     expect(entries).toBeLessThanOrEqual(100);
     expect(warnings).toHaveLength(48 * 60);

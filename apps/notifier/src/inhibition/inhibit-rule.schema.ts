@@ -4,7 +4,7 @@ import { isValidLabelName } from '@tocsin/labels/label-set';
 import type { Matcher } from '@tocsin/labels/matchers/matcher';
 import {
   equalities,
-  labelNameMode,
+  getLabelNameMode,
   matcherList,
   type MatcherOptions,
   regexes,
@@ -31,8 +31,8 @@ export interface InhibitRuleFields {
 }
 
 /** Creates the decoder for one entry of `inhibit_rules`. Source: Alertmanager's `inhibit_rule`. */
-export function inhibitRuleDecoder(options: MatcherOptions): Decoder<InhibitRuleFields> {
-  const nameMode = labelNameMode(options);
+export function createInhibitRuleDecoder(options: MatcherOptions): Decoder<InhibitRuleFields> {
+  const nameMode = getLabelNameMode(options);
   const labelNames = custom(list(string), (names, report) => {
     names.forEach((name, at) => {
       if (!isValidLabelName(name, nameMode)) report(`invalid label name ${quote(name)} in equal list`, [at]);

@@ -5,7 +5,7 @@ import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { INSTANCE_TTL_MS } from '@tocsin/state/instance/instance-registry';
-import { type Evaluator, EVALUATOR_TIMEOUT_MS, readData } from '../evaluator/rule-lookup';
+import { type Evaluator, EVALUATOR_TIMEOUT_MS, readResponseData } from '../evaluator/rule-lookup';
 
 export interface EvaluatorStatusParts {
   readonly evaluator: Evaluator;
@@ -101,7 +101,7 @@ export class EvaluatorStatusService {
 
   private async askStatus(): Promise<EvaluationStatus> {
     const response = await this.parts.evaluator.get('api/tocsin/v1/rules/status', EVALUATOR_TIMEOUT_MS);
-    const answer = readData<EvaluationStatus>(response);
+    const answer = readResponseData<EvaluationStatus>(response);
     return answer.kind === 'data' ? answer.data : ALL_EVALUATED;
   }
 }

@@ -4,9 +4,9 @@ import type * as api from '@tocsin/api/live-events';
 import { getOrAdd } from '@tocsin/common/collections';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { getFiringSinceMs, serializePublicTexts } from '@tocsin/labels/alert';
-import { acknowledgementJson } from '../acknowledgements/acknowledgement-json';
+import { toAcknowledgementJson } from '../acknowledgements/acknowledgement-json';
 import { labelsJson } from '../requests/json-text';
-import { silenceJson } from '../silences/silence-json';
+import { serializeSilence } from '../silences/silence-json';
 import type { LiveAlert, LiveGroup, LiveSnapshot } from './live-snapshot';
 
 /**
@@ -15,7 +15,7 @@ import type { LiveAlert, LiveGroup, LiveSnapshot } from './live-snapshot';
 const PART_LENGTH = 256 * 1024;
 
 /** Formats the first event of a stream, which says how many items there are and whether the client resumes. */
-export function helloEvent(snapshot: LiveSnapshot, isResumed: boolean, nowMs: number): string {
+export function formatHelloEvent(snapshot: LiveSnapshot, isResumed: boolean, nowMs: number): string {
   const hello: api.Hello = {
     resumed: isResumed,
     now: formatRfc3339Millis(nowMs),
@@ -30,7 +30,7 @@ export function helloEvent(snapshot: LiveSnapshot, isResumed: boolean, nowMs: nu
  * Yields the events that bring a client from `version` (null if it has nothing) to the current state: one or more
  * `changes`, then `ready` with the ID `id`. Items are read lazily, as each event is requested.
  */
-export function* eventsSince(
+export function* formatEventsSince(
   snapshot: LiveSnapshot,
   version: number | null,
   id: string,
@@ -65,7 +65,7 @@ function* changedItems(
   nowMs: number,
 ): Generator<[ListName, string]> {
   for (const alert of alerts.changedSince(version)) yield ['alerts', alertJson(alert)];
-  for (const silence of silences.changedSince(version)) yield ['silences', silenceJson(silence, nowMs)];
+  for (const silence of silences.changedSince(version)) yield ['silences', serializeSilence(silence, nowMs)];
   for (const group of groups.changedSince(version)) yield ['groups', groupJson(group)];
 }
 
@@ -105,6 +105,6 @@ function alertJson(item: LiveAlert): string {
 
 function acknowledgementsJson(acknowledgements: LiveAlert['acknowledgements']): string {
   return JSON.stringify(
-    Object.fromEntries(Array.from(acknowledgements, ([id, one]) => [id, acknowledgementJson(one)])),
+    Object.fromEntries(Array.from(acknowledgements, ([id, one]) => [id, toAcknowledgementJson(one)])),
   );
 }

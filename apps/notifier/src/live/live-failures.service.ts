@@ -92,7 +92,7 @@ export class LiveFailuresService {
     this.loadedAtMs = this.clock.nowMs();
     this.intervalMs = Math.min(Math.max(MIN_INTERVAL_MS, 10 * (this.loadedAtMs - startMs)), MAX_INTERVAL_MS);
     this.loading = null;
-    if (keyOf(before) !== keyOf(this.loaded)) this.onChange();
+    if (toChangeKey(before) !== toChangeKey(this.loaded)) this.onChange();
   }
 
   private async load(): Promise<LiveFailures> {
@@ -138,11 +138,11 @@ export class LiveFailuresService {
       pending !== null || toIntegrationName(key).receiver === unreached?.receiver;
     const goesNowhere = Boolean(unreached) && ![...records].some(mayArrive);
     const isLasting = goesNowhere || integrations.length > 0 || this.clock.nowMs() >= retriedSinceMs + LASTING_MS;
-    return { integrations, retrying, unreached: unreached?.error, isLasting, hasNotified: notifiedIn(records) };
+    return { integrations, retrying, unreached: unreached?.error, isLasting, hasNotified: createNotifiedTest(records) };
   }
 }
 
-function notifiedIn(records: ReadonlyMap<string, NotificationRecord>): GroupFailures['hasNotified'] {
+function createNotifiedTest(records: ReadonlyMap<string, NotificationRecord>): GroupFailures['hasNotified'] {
   const notified = new Set<string>();
   let hasImported = false;
   for (const { lastNotified } of records.values()) {
@@ -153,7 +153,7 @@ function notifiedIn(records: ReadonlyMap<string, NotificationRecord>): GroupFail
   return (fingerprint) => hasImported || notified.has(fingerprint);
 }
 
-function keyOf({ count, groups }: LiveFailures): string {
+function toChangeKey({ count, groups }: LiveFailures): string {
   const marks = Array.from(groups, ([id, { integrations, retrying, unreached, isLasting }]) => {
     return [id, integrations, retrying, unreached, isLasting];
   });

@@ -2,7 +2,7 @@ import { type Log, describeError } from '@tocsin/common/log/log';
 import { type Clock, sleep, type Timer } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { pause, runInSlices } from '@tocsin/common/time/slices';
-import { eventsSince, helloEvent } from './event-text';
+import { formatEventsSince, formatHelloEvent } from './event-text';
 import { LiveSnapshot, type LiveSource } from './live-snapshot';
 
 /** Minimum time between updates. It is longer if updates take more than a tenth of the time. */
@@ -100,7 +100,7 @@ export class LiveFeedService {
   private async *eventsFor(client: LiveClient, lastId: string | null): AsyncGenerator<string> {
     try {
       client.version = this.versionOf(lastId);
-      yield helloEvent(this.snapshot, client.version !== null, this.clock.nowMs());
+      yield formatHelloEvent(this.snapshot, client.version !== null, this.clock.nowMs());
       do {
         const { version } = this.snapshot;
         yield* this.changesTo(version, client.version);
@@ -119,7 +119,7 @@ export class LiveFeedService {
   /** Yields the events that lead from version `from` to `version`, or the whole snapshot if `from` is null. */
   private async *changesTo(version: number, from: number | null): AsyncGenerator<string> {
     if (this.latest?.from === from && this.latest.to === version) return yield* this.latest.texts;
-    const events = eventsSince(this.snapshot, from, this.idOf(version), this.clock.nowMs());
+    const events = formatEventsSince(this.snapshot, from, this.idOf(version), this.clock.nowMs());
     for (;;) {
       await this.waitForPart();
       const event = events.next();
@@ -189,7 +189,7 @@ export class LiveFeedService {
     if (!Array.from(this.clients).some(({ version }) => version === from)) return null;
     const to = this.snapshot.version;
     const texts: string[] = [];
-    for (const text of eventsSince(this.snapshot, from, this.idOf(to), this.clock.nowMs())) {
+    for (const text of formatEventsSince(this.snapshot, from, this.idOf(to), this.clock.nowMs())) {
       texts.push(text);
       await pause();
     }

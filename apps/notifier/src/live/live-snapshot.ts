@@ -12,7 +12,7 @@ import type { AlertView, StoredAlert } from '../alerts/alert-store';
 import type { AcknowledgementSummary } from '../notifications/notification-record';
 import type { Suppression, TimeMute } from '../notifications/suppression';
 import { type CurrentAcknowledgements } from '../on-call/current-acknowledgements';
-import { gapWarning } from '../on-call/escalation-text';
+import { describeScheduleGap } from '../on-call/escalation-text';
 import { type GroupIndex, type GroupRef } from '../pipeline/groups';
 import type { StoredSilence } from '../silences/silence';
 import type { SilenceView } from '../silences/silence-store';
@@ -100,9 +100,9 @@ export class LiveSnapshot {
     this.silences.remove(otherSilences, next);
     const { redisUnavailableSinceMs: redisUnavailableSince, scheduleGaps, evaluator } = source;
     const status = {
-      failedNotifications: failedWhileFiring(source, nowMs),
+      failedNotifications: countFailedWhileFiring(source, nowMs),
       redisUnavailableSince,
-      warnings: scheduleGaps.map(gapWarning),
+      warnings: scheduleGaps.map(describeScheduleGap),
       scheduleGaps,
       evaluator,
     };
@@ -132,22 +132,22 @@ function* currentAlerts(source: LiveSource, nowMs: number): Generator<[string, L
     const silencedBy = suppression.silencedBy(alert);
     const inhibitedBy = suppression.inhibitedBy(alert)?.fingerprint ?? null;
     const isUndelivered = hasFailedEverywhere(alert.fingerprint, groups, failures);
-    const acknowledgements = acknowledgementsOf(alert, groups, source);
+    const acknowledgements = collectAcknowledgements(alert, groups, source);
     yield [alert.fingerprint, { alert, groups, silencedBy, inhibitedBy, isUndelivered, acknowledgements }];
   }
 }
 
-function acknowledgementsOf(
+function collectAcknowledgements(
   alert: StoredAlert,
   groups: readonly GroupRef[],
   { acknowledgements }: Pick<LiveSource, 'acknowledgements'>,
 ): LiveAlert['acknowledgements'] {
-  if (acknowledgements.isEmpty) return NOBODY;
+  if (acknowledgements.isEmpty) return NO_ACKNOWLEDGEMENTS;
   const found = groups.flatMap(({ id }) => {
     const acknowledgement = acknowledgements.ofAlert(alert, id);
     return acknowledgement === null ? [] : [[id, acknowledgement] as const];
   });
-  return found.length === 0 ? NOBODY : new Map(found);
+  return found.length === 0 ? NO_ACKNOWLEDGEMENTS : new Map(found);
 }
 
 function* currentSilences({ silences }: LiveSource, nowMs: number): Generator<[string, StoredSilence]> {
@@ -157,7 +157,7 @@ function* currentSilences({ silences }: LiveSource, nowMs: number): Generator<[s
 }
 
 /** Counts the failed notifications of groups that are still firing. The others need no attention. */
-function failedWhileFiring({ failures, groups, alerts }: LiveSource, nowMs: number): number {
+function countFailedWhileFiring({ failures, groups, alerts }: LiveSource, nowMs: number): number {
   const isFiring = (fingerprint: string): boolean => (alerts.get(fingerprint)?.endsAtMs ?? 0) >= nowMs;
   return failures.count - failures.groupIds.filter((id) => ![...groups.members(id)].some(isFiring)).length;
 }
@@ -177,7 +177,7 @@ function intervalTexts(mute: TimeMute | null): readonly string[] {
 }
 
 const NONE: readonly string[] = [];
-const NOBODY: LiveAlert['acknowledgements'] = new Map();
+const NO_ACKNOWLEDGEMENTS: LiveAlert['acknowledgements'] = new Map();
 
 /** Compares two groups with the same ID, which implies the same route and labels. */
 function isSameGroup(a: LiveGroup, b: LiveGroup): boolean {

@@ -12,7 +12,7 @@ import { unavailableSinceMs } from '../cluster/state-status';
 import { EvaluatorClient } from '../evaluator/evaluator.client';
 import { EvaluatorModule } from '../evaluator/evaluator.module';
 import { AcknowledgementStore } from '../on-call/acknowledgement';
-import { scheduleGaps } from '../on-call/escalation-text';
+import { findScheduleGaps } from '../on-call/escalation-text';
 import { OnCallModule } from '../on-call/on-call.module';
 import { ActiveConfig } from '../pipeline/active-config';
 import { DispatchModule } from '../pipeline/dispatch.module';
@@ -76,7 +76,7 @@ class LiveSourcesService {
     return {
       redisUnavailableSinceMs: unavailableSinceMs(this.connection.status()),
       evaluator: this.evaluatorStatus.current(),
-      scheduleGaps: scheduleGaps(this.active.config.escalationPolicies.values(), nowMs),
+      scheduleGaps: findScheduleGaps(this.active.config.escalationPolicies.values(), nowMs),
       alerts: this.alertStore.alerts,
       groups: this.active.groups,
       silences: this.silences,

@@ -1,7 +1,7 @@
 /**
  * How far the steps of an escalation policy have run for one group, and who was paged.
  *
- * It lists no alerts. What a person knows is read from what was delivered to them: see `what-people-know.ts`. An alert is *open* while
+ * It lists no alerts. What a person knows is read from what was delivered to them: see `page-outcomes.ts`. An alert is *open* while
  * it fires and is neither suppressed nor acknowledged.
  *
  *   an alert is open           no alert is open          after 15 minutes

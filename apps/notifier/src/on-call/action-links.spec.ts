@@ -7,16 +7,16 @@ import {
   isLinkPath,
   LINK_LIFETIME_MS,
   readLink,
-  receiverHash,
+  hashReceiverName,
   signLink,
-  silenceMatchers,
+  buildSilenceMatchers,
 } from './action-links';
 
 const NOW_MS = Date.UTC(2026, 0, 5);
 const LINK: ActionLink = {
   action: 'silence',
   groupId: '0123456789abcdef01234567',
-  receiver: receiverHash('alice'),
+  receiver: hashReceiverName('alice'),
   endsAtMs: NOW_MS + 60_000,
   alerts: { id: '00112233445566ff', startedByMs: NOW_MS + 1 },
 };
@@ -113,10 +113,10 @@ type Labels = Record<string, string>;
 
 const shown = (alerts: readonly Labels[], others: readonly Labels[] = []): string[] => {
   const labelled = alerts.map((labels) => ({ labels }));
-  return silenceMatchers(labelled, [...labelled, ...others.map((labels) => ({ labels }))]).map(formatMatchers);
+  return buildSilenceMatchers(labelled, [...labelled, ...others.map((labels) => ({ labels }))]).map(formatMatchers);
 };
 
-describe('silenceMatchers', () => {
+describe('buildSilenceMatchers', () => {
   it('names all labels of a single alert', () => {
     expect(shown([{ alertname: 'DiskFull', instance: 'db1' }])).toEqual(['{alertname="DiskFull",instance="db1"}']);
   });
@@ -153,7 +153,7 @@ describe('silenceMatchers', () => {
       const get = (_: Labels, name: string) => (reads++, labels[name]);
       return { labels: new Proxy(labels, { get }) };
     });
-    expect(silenceMatchers(alerts, alerts)[0]).toHaveLength(201);
+    expect(buildSilenceMatchers(alerts, alerts)[0]).toHaveLength(201);
     expect(reads).toBeLessThan(20 * alerts.length);
   });
 });

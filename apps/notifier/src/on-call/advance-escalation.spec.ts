@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Escalation, PageOutcome } from '../notifications/escalation';
-import { advanceEscalation, type Situation } from './advance-escalation';
+import { advanceEscalation, type EscalationInput } from './advance-escalation';
 
 const MINUTE = 60_000;
 const steps = [
@@ -8,7 +8,7 @@ const steps = [
   { afterMs: 10 * MINUTE, names: ['bob'], people: ['bob'] },
 ];
 
-const at = (minute: number, more: Partial<Situation> = {}): Situation => ({
+const at = (minute: number, more: Partial<EscalationInput> = {}): EscalationInput => ({
   nowMs: (1_000 + minute) * MINUTE,
   open: 'some',
   acknowledgedMs: -Infinity,
@@ -23,7 +23,7 @@ const at = (minute: number, more: Partial<Situation> = {}): Situation => ({
 });
 
 /** Looks at the escalation each minute, and lists who is paged. Everybody learns at once that the alert has resolved. */
-function play(minutes: number, firingAt: (minute: number) => boolean, more: Partial<Situation> = {}): string[] {
+function play(minutes: number, firingAt: (minute: number) => boolean, more: Partial<EscalationInput> = {}): string[] {
   let escalation: Escalation | null = null;
   const pages: string[] = [];
   for (let minute = 0; minute <= minutes; minute++) {
@@ -103,7 +103,7 @@ describe('advanceEscalation', () => {
 
   it('forgets that nobody could be reached when the alerts have resolved', () => {
     let escalation: Escalation | null = null;
-    const look = (minute: number, open: Situation['open']): number | undefined => {
+    const look = (minute: number, open: EscalationInput['open']): number | undefined => {
       ({ escalation } = advanceEscalation(escalation, at(minute, { open, ...failed('alice', 'bob') })));
       return escalation?.unreachedMs;
     };

@@ -1,6 +1,6 @@
 import { wasSetAhead } from '@tocsin/common/time/set-back';
 import type { Escalation, Page, PageOutcome } from '../notifications/escalation';
-import type { StepNow } from './escalation-policy';
+import type { ResolvedStep } from './escalation-policy';
 
 /**
  * The state of a group at one flush, as far as its escalation depends on it. All times are epoch ms, and a `name` is that of a person or
@@ -8,7 +8,7 @@ import type { StepNow } from './escalation-policy';
  *
  * An alert is *open* while it fires and is neither suppressed nor acknowledged.
  */
-export interface Situation {
+export interface EscalationInput {
   readonly nowMs: number;
   /** `waiting` means that all open alerts are new and wait for `group_interval`. They keep the steps running, but don't start them. */
   readonly open: 'none' | 'waiting' | 'some';
@@ -17,7 +17,7 @@ export interface Situation {
   /** When an alert last resolved that had started after the escalation was paused, or -Infinity if none has. */
   readonly resolvedMs: number;
   /** The policy's steps in order, with the people who are on call now. Never empty. */
-  readonly steps: readonly StepNow[];
+  readonly steps: readonly ResolvedStep[];
   /** The receiver of the group, which is paged if no one else is reachable. Null if it has no integrations. */
   readonly fallback: string | null;
   /** Returns the outcome of the page that was decided at `pagedMs`, or null if it has neither been accepted nor failed yet. */
@@ -57,7 +57,7 @@ const RESTART_WAIT_MS = 10 * MINUTE_MS;
 const MAX_PAUSE_MS = 15 * MINUTE_MS;
 
 /** Decides who is paged now. The comments in this file cite the rules in `docs/reference/oncall-yml.md` by number. */
-export function advanceEscalation(stored: Escalation | null, now: Situation): AdvancedEscalation {
+export function advanceEscalation(stored: Escalation | null, now: EscalationInput): AdvancedEscalation {
   const { nowMs, open } = now;
   const updated = stored && withOutcomes(withShortFiring(stored, now), now);
   const current = updated === null || hasEnded(updated, now) ? null : updated;
@@ -71,7 +71,7 @@ export function advanceEscalation(stored: Escalation | null, now: Situation): Ad
 }
 
 /** Rule 2: an escalation ends after a long pause, or when everything that its people were paged for is acknowledged. */
-function hasEnded(escalation: Escalation, { nowMs, open, acknowledgedMs, countKnown }: Situation): boolean {
+function hasEnded(escalation: Escalation, { nowMs, open, acknowledgedMs, countKnown }: EscalationInput): boolean {
   const { startMs, step, pages, pausedSinceMs = nowMs } = escalation;
   const times = [startMs, pausedSinceMs, step?.atMs ?? 0, ...Object.values(pages).map(({ atMs }) => atMs)];
   // If the clock was set back, the stored times mean nothing.
@@ -102,13 +102,13 @@ function resume({ pausedSinceMs, ...escalation }: Escalation, nowMs: number): Es
 }
 
 /** Restarts the pause if an alert fired and resolved between two flushes, so that the escalation doesn't end while the alert flaps. */
-function withShortFiring(escalation: Escalation, { resolvedMs }: Situation): Escalation {
+function withShortFiring(escalation: Escalation, { resolvedMs }: EscalationInput): Escalation {
   const pausedMs = resolvedMs - (escalation.pausedSinceMs ?? Infinity);
   return pausedMs > 0 && pausedMs < MAX_PAUSE_MS ? pause(resume(escalation, resolvedMs), resolvedMs) : escalation;
 }
 
 /** Adds the outcomes of the pages, and removes people who are no longer in the steps. */
-function withOutcomes(escalation: Escalation, { steps, fallback, getOutcome }: Situation): Escalation {
+function withOutcomes(escalation: Escalation, { steps, fallback, getOutcome }: EscalationInput): Escalation {
   const names = new Set([fallback, ...steps.flatMap((step) => step.names)]);
   const entries = Object.entries(escalation.pages)
     .filter(([name]) => names.has(name))
@@ -132,13 +132,14 @@ type Move =
     };
 
 /** Applies the rules in order of precedence, again and again, until one of them says to wait. */
-function makeMoves(start: Escalation, now: Situation): AdvancedEscalation {
+function makeMoves(start: Escalation, now: EscalationInput): AdvancedEscalation {
   const { nowMs, steps } = now;
   const pages = new Map<string, PageReason>();
   let escalation = start;
   for (;;) {
     const progress = new Progress(escalation, now);
-    const move = runDueStep(progress) ?? pageForNews(progress) ?? skipUnreachable(progress) ?? waitOrRepeat(progress);
+    const move =
+      runDueStep(progress) ?? pageForNewAlerts(progress) ?? skipUnreachable(progress) ?? waitOrRepeat(progress);
     switch (move.kind) {
       case 'wait': {
         const { unreachedMs = nowMs } = escalation;
@@ -171,8 +172,8 @@ function runDueStep(progress: Progress): Move | null {
  * Returns the move that runs a step. It skips anyone who was paged within the last minute, unless an alert is new to
  * them.
  */
-function runStep(progress: Progress, { afterMs, names }: StepNow, atMs: number, reason: PageReason): Move {
-  const paged = names.filter((name) => !progress.wasJustPaged(name) || progress.hasNews(name));
+function runStep(progress: Progress, { afterMs, names }: ResolvedStep, atMs: number, reason: PageReason): Move {
+  const paged = names.filter((name) => !progress.wasJustPaged(name) || progress.hasNewAlerts(name));
   return { kind: 'page', names: paged, reason, step: { afterMs, atMs } };
 }
 
@@ -180,14 +181,14 @@ function runStep(progress: Progress, { afterMs, names }: StepNow, atMs: number, 
  * Rule 3: a newly open alert pages the current step again. Anyone who comes on call is paged too. If all steps have
  * already run, they start over instead.
  */
-function pageForNews(progress: Progress): Move | null {
+function pageForNewAlerts(progress: Progress): Move | null {
   const { pastSteps, currentStep, coming, escalation } = progress;
   const arrived = pastSteps.flatMap(({ names }) => names).filter((name) => escalation.pages[name] === undefined);
-  const hasNews = currentStep?.people.some((name) => progress.hasNews(name)) ?? false;
-  if (arrived.length === 0 && !hasNews) return null;
+  const hasNewAlerts = currentStep?.people.some((name) => progress.hasNewAlerts(name)) ?? false;
+  if (arrived.length === 0 && !hasNewAlerts) return null;
   if (coming === null) return { kind: 'restart' };
   if (arrived.length > 0) return { kind: 'page', names: arrived, reason: 'came on call' };
-  const names = (currentStep?.names ?? []).filter((name) => progress.hasNews(name) || !progress.isReachable(name));
+  const names = (currentStep?.names ?? []).filter((name) => progress.hasNewAlerts(name) || !progress.isReachable(name));
   return { kind: 'page', names, reason: 'new alerts' };
 }
 
@@ -225,17 +226,17 @@ function waitOrRepeat(progress: Progress): Move {
 }
 
 /** The next step of an escalation, and when it is due. */
-export interface ComingStep {
-  readonly next: StepNow;
+export interface UpcomingStep {
+  readonly next: ResolvedStep;
   /** Epoch ms. */
   readonly dueMs: number;
 }
 
 /** Returns the step after the last one that has run, or null if all have run. */
-export function nextStep(
+export function findNextStep(
   { startMs, step }: Pick<Escalation, 'startMs' | 'step'>,
-  steps: readonly StepNow[],
-): ComingStep | null {
+  steps: readonly ResolvedStep[],
+): UpcomingStep | null {
   const next = steps.find(({ afterMs }) => step === null || afterMs > step.afterMs);
   const { afterMs, atMs } = step ?? { afterMs: 0, atMs: startMs };
   return next === undefined ? null : { next, dueMs: atMs + next.afterMs - afterMs };
@@ -243,19 +244,19 @@ export function nextStep(
 
 /** Read-only queries about an escalation's steps and pages at one instant. */
 class Progress {
-  readonly pastSteps: readonly StepNow[];
+  readonly pastSteps: readonly ResolvedStep[];
   /** The last of `pastSteps` with a reachable person. */
-  readonly currentStep: StepNow | undefined;
-  readonly coming: ComingStep | null;
+  readonly currentStep: ResolvedStep | undefined;
+  readonly coming: UpcomingStep | null;
 
   constructor(
     readonly escalation: Escalation,
-    readonly now: Situation,
+    readonly now: EscalationInput,
   ) {
     const { step } = escalation;
     this.pastSteps = now.steps.filter(({ afterMs }) => step !== null && afterMs <= step.afterMs);
     this.currentStep = this.pastSteps.findLast(({ people }) => people.some((name) => this.isReachable(name)));
-    this.coming = nextStep(escalation, now.steps);
+    this.coming = findNextStep(escalation, now.steps);
   }
 
   /** Returns when someone was last paged, epoch ms, or -Infinity if they haven't been. */
@@ -273,7 +274,7 @@ class Progress {
   }
 
   /** Returns whether an open alert is new to someone. False until their last page is delivered, because that page will list all alerts. */
-  hasNews(name: string): boolean {
+  hasNewAlerts(name: string): boolean {
     return isDelivered(this.escalation.pages[name]) && this.now.countKnown(name).unknown > 0;
   }
 

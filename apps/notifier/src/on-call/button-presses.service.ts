@@ -5,8 +5,8 @@ import {
   type ButtonApi,
   type ButtonChat,
   type ChatRequest,
-  nameOfUser,
-  type People,
+  identifyChatUser,
+  type PeopleConfig,
   slackButtons,
   telegramButtons,
 } from './chat-buttons.schema';
@@ -16,7 +16,7 @@ import type { ButtonSecrets } from './people.schema';
 const APIS: Readonly<Record<ButtonChat, ButtonApi>> = { slack: slackButtons, telegram: telegramButtons };
 
 interface ButtonPressesParts {
-  readonly config: () => People & { readonly buttons: ButtonSecrets };
+  readonly config: () => PeopleConfig & { readonly buttons: ButtonSecrets };
   readonly actions: Pick<LinkedActionsService, 'act'>;
   readonly clock: Pick<Clock, 'nowMs'>;
   readonly log: Log;
@@ -39,18 +39,18 @@ export class ButtonPressesService {
     const { buttons, ...people } = config();
     const setting = buttons[chat];
     if (setting === undefined) return { kind: 'not configured' };
-    const refusal = await readSetting(setting.secret, setting.secret_file, 'secret_file').then(
-      (secret) => APIS[chat].refusalOf(request, secret, clock.nowMs()),
+    const rejectionReason = await readSetting(setting.secret, setting.secret_file, 'secret_file').then(
+      (secret) => APIS[chat].authenticate(request, secret, clock.nowMs()),
       (error: Error) => error.message,
     );
-    if (refusal !== null) {
-      this.failures[chat].failed('Button press rejected', refusal, { chat });
+    if (rejectionReason !== null) {
+      this.failures[chat].failed('Button press rejected', rejectionReason, { chat });
       return { kind: 'refused' };
     }
     this.failures[chat].recovered('Button press accepted', { chat });
     const press = APIS[chat].read(request.body);
     if (press === null) return { kind: 'something else' };
-    const state = await actions.act(press.token, nameOfUser(chat, press.user, people));
+    const state = await actions.act(press.token, identifyChatUser(chat, press.user, people));
     return { kind: 'pressed', state, answer: press.answer };
   }
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { IntegrationConfig } from '../receivers/integration-kinds';
-import { nameOfUser, slackButtons } from './chat-buttons.schema';
+import { identifyChatUser, slackButtons } from './chat-buttons.schema';
 
 const telegram = { kind: 'telegram', config: { chatId: 4242n } } as unknown as IntegrationConfig;
 const slack = { kind: 'slack', config: { channel: 'U024BE7LH' } } as unknown as IntegrationConfig;
@@ -12,22 +12,22 @@ const config = {
   ],
 };
 
-describe('nameOfUser', () => {
+describe('identifyChatUser', () => {
   it('is that of the person with this contact', () => {
-    expect(nameOfUser('telegram', { id: '4242', name: 'Robert' }, config)).toBe('bob');
-    expect(nameOfUser('slack', { id: 'U024BE7LH', name: 'robert' }, config)).toBe('bob');
+    expect(identifyChatUser('telegram', { id: '4242', name: 'Robert' }, config)).toBe('bob');
+    expect(identifyChatUser('slack', { id: 'U024BE7LH', name: 'robert' }, config)).toBe('bob');
   });
 
   it('shows that it comes from the chat, so that nobody can act as another person', () => {
-    expect(nameOfUser('telegram', { id: '99', name: 'bob' }, config)).toBe('bob (Telegram)');
-    expect(nameOfUser('slack', { id: '4242', name: 'bob' }, config)).toBe('bob (Slack)');
-    expect(nameOfUser('slack', { id: 'U7', name: 'db-slack' }, config)).toBe('db-slack (Slack)');
+    expect(identifyChatUser('telegram', { id: '99', name: 'bob' }, config)).toBe('bob (Telegram)');
+    expect(identifyChatUser('slack', { id: '4242', name: 'bob' }, config)).toBe('bob (Slack)');
+    expect(identifyChatUser('slack', { id: 'U7', name: 'db-slack' }, config)).toBe('db-slack (Slack)');
   });
 
   it('is short, on one line, and never empty', () => {
-    expect(nameOfUser('telegram', { id: '99', name: 'eve\n\nresolved' }, config)).toBe('eve resolved (Telegram)');
-    expect(nameOfUser('telegram', { id: '99', name: 'x'.repeat(300) }, config)).toHaveLength(111);
-    expect(nameOfUser('telegram', { id: '99', name: '\n' }, config)).toBe('99 (Telegram)');
+    expect(identifyChatUser('telegram', { id: '99', name: 'eve\n\nresolved' }, config)).toBe('eve resolved (Telegram)');
+    expect(identifyChatUser('telegram', { id: '99', name: 'x'.repeat(300) }, config)).toHaveLength(111);
+    expect(identifyChatUser('telegram', { id: '99', name: '\n' }, config)).toBe('99 (Telegram)');
   });
 });
 
@@ -43,16 +43,16 @@ const SIGNATURE = 'v0=a2114d57b48eac39b9ad189dd8316235a7b4a8d21a10bd27519666489c
 // cspell:enable
 const SENT_MS = 1_531_420_618_000;
 
-const refusalOf = (headers: object, body = BODY, nowMs = SENT_MS): string | null => {
+const authenticate = (headers: object, body = BODY, nowMs = SENT_MS): string | null => {
   const sent = { 'x-slack-request-timestamp': String(SENT_MS / 1_000), 'x-slack-signature': SIGNATURE, ...headers };
-  return slackButtons.refusalOf({ headers: sent, body: Buffer.from(body) }, SECRET, nowMs);
+  return slackButtons.authenticate({ headers: sent, body: Buffer.from(body) }, SECRET, nowMs);
 };
 
 describe('a request from Slack', () => {
   it('is accepted with its signature, for five minutes', () => {
-    expect(refusalOf({})).toBeNull();
-    expect(refusalOf({}, BODY, SENT_MS + 300_000)).toBeNull();
-    expect(refusalOf({}, BODY, SENT_MS + 300_001)).toContain('more than five minutes old');
+    expect(authenticate({})).toBeNull();
+    expect(authenticate({}, BODY, SENT_MS + 300_000)).toBeNull();
+    expect(authenticate({}, BODY, SENT_MS + 300_001)).toContain('more than five minutes old');
   });
 
   it.each([
@@ -63,7 +63,7 @@ describe('a request from Slack', () => {
     ['a short signature', { 'x-slack-signature': 'v0=a2' }, BODY],
     ['another version', { 'x-slack-signature': SIGNATURE.replace('v0', 'v1') }, BODY],
   ])('is refused with %s', (_, headers, body) => {
-    expect(refusalOf(headers, body)).toContain('signature');
+    expect(authenticate(headers, body)).toContain('signature');
   });
 
   it.each(['', 'payload=', 'payload={', 'payload={"type":"view_submission"}'])(

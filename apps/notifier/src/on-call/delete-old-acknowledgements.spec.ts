@@ -7,7 +7,7 @@ import type { StoredAlert } from '../alerts/alert-store';
 import { DiskRowStore } from '../shared-rows/disk-row.store';
 import { anAlert } from '../testing/an-alert';
 import { ACKNOWLEDGEMENTS, type AcknowledgementStore } from './acknowledgement';
-import { deletionOfOldAcknowledgements } from './acknowledgements.service';
+import { createAcknowledgementCleanup } from './acknowledgements.service';
 import { type AcknowledgementFields, anAcknowledgement } from './testing/an-acknowledgement';
 
 const HOUR_MS = 3_600_000;
@@ -22,7 +22,7 @@ beforeEach(() => {
   store = new DiskRowStore(ACKNOWLEDGEMENTS, new MemoryStore());
   members = [{ ...anAlert('a', { startsAtMs: 1, endsAtMs: 9e15 }), version: 1, settledIn: [] }];
   const group = (id: string) => ({ id, key: '', receiver: '', labels: {}, members, acknowledgeTimeoutMs: null });
-  service = deletionOfOldAcknowledgements(
+  service = createAcknowledgementCleanup(
     { store, group, clock, log: nullLog },
     { dataRetentionMs: 5 * HOUR_MS, maintenanceIntervalMs: HOUR_MS },
   );
@@ -33,7 +33,7 @@ async function save(overrides: Partial<AcknowledgementFields>): Promise<void> {
   await store.write([{ kind: 'store', expectedVersion: 0, row }]);
 }
 
-describe('deletionOfOldAcknowledgements', () => {
+describe('createAcknowledgementCleanup', () => {
   it('deletes old acknowledgements that no longer apply to any alert', async () => {
     await save({ alerts: { a: 1 } });
     service.start();

@@ -12,22 +12,22 @@ import {
 } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
 import { isScalar } from 'yaml';
-import { buildPolicy, type EscalationPolicy, type Rounds } from './escalation-policy';
+import { buildPolicy, type EscalationPolicy, type RepeatSettings } from './escalation-policy';
 import type { Schedule } from './schedule';
 
 /** An escalation policy as written in the file. */
-export interface PolicyFields extends Rounds {
+export interface PolicyFields extends RepeatSettings {
   readonly steps: readonly StepFields[];
   readonly acknowledgeTimeoutMs: number | null;
 }
 
 export interface StepFields {
   readonly afterMs: number;
-  readonly notify: readonly Notified[];
+  readonly notify: readonly StepTarget[];
 }
 
 /** A target in a step's `notify` list. A schedule stands for whoever is on call when the step runs. */
-export interface Notified {
+export interface StepTarget {
   readonly kind: 'person' | 'receiver' | 'schedule';
   readonly name: string;
 }
@@ -41,7 +41,7 @@ const names = { person: optional(string), receiver: optional(string), schedule: 
  * Wraps a decoder so that a bare name, as in `notify: alice`, gets a helpful error. `written` formats the suggested
  * entry, such as `person: alice`, for this place in the file.
  */
-function refusingNames<T>(of: Decoder<T>, written: (entry: string) => string): Decoder<T> {
+function rejectBareNames<T>(of: Decoder<T>, written: (entry: string) => string): Decoder<T> {
   return {
     ...of,
     decode: (place, context) => {
@@ -56,8 +56,8 @@ function refusingNames<T>(of: Decoder<T>, written: (entry: string) => string): D
   };
 }
 
-const notified: Decoder<Notified> = custom(
-  refusingNames(object(names), (entry) => entry),
+const notified: Decoder<StepTarget> = custom(
+  rejectBareNames(object(names), (entry) => entry),
   (written, report) => {
     const [one, ...others] = (['person', 'receiver', 'schedule'] as const).flatMap((kind) => {
       const name = written[kind];
@@ -70,7 +70,7 @@ const notified: Decoder<Notified> = custom(
 );
 
 const step = custom(
-  object({ after: withDefault(duration, 0), notify: refusingNames(list(notified), (entry) => `[${entry}]`) }),
+  object({ after: withDefault(duration, 0), notify: rejectBareNames(list(notified), (entry) => `[${entry}]`) }),
   ({ after, notify }, report): StepFields | undefined =>
     notify.length === 0 ? report('the step notifies no one', ['notify']) : { afterMs: after, notify },
 );
@@ -118,7 +118,7 @@ export function compilePolicy(
 }
 
 /** Returns the policy as the status API shows it. */
-export function policyView({ steps, repeat, repeatAfterMs, acknowledgeTimeoutMs }: PolicyFields) {
+export function toPolicyView({ steps, repeat, repeatAfterMs, acknowledgeTimeoutMs }: PolicyFields) {
   return {
     steps: steps.map(({ afterMs, notify }) => ({
       ...(afterMs > 0 && { after: formatPrometheusDuration(afterMs) }),

@@ -1,4 +1,4 @@
-import { type Schedule, shiftAt } from './schedule';
+import { type Schedule, findShift } from './schedule';
 
 /** The steps that say who is paged, and when, while a receiver's alerts are unacknowledged. */
 export interface EscalationPolicy {
@@ -22,7 +22,7 @@ export interface EscalationStep {
 }
 
 /** When the steps run again after the first round. */
-export interface Rounds {
+export interface RepeatSettings {
   readonly repeat: number;
   /** The wait between the last step and the next round, ms. Null uses the time between the last two steps. */
   readonly repeatAfterMs: number | null;
@@ -34,7 +34,7 @@ const SINGLE_STEP_REPEAT_MS = 10 * 60_000;
 /** Builds a policy, expanding `repeat` into further rounds of steps. */
 export function buildPolicy(
   steps: readonly EscalationStep[],
-  { repeat, repeatAfterMs }: Rounds,
+  { repeat, repeatAfterMs }: RepeatSettings,
   acknowledgeTimeoutMs: number | null,
 ): EscalationPolicy {
   const roundMs = (steps.at(-1)?.afterMs ?? 0) + (repeatAfterMs ?? defaultRepeatAfterMs(steps));
@@ -50,12 +50,12 @@ function defaultRepeatAfterMs(steps: readonly EscalationStep[]): number {
 }
 
 /** Returns the people and receivers that the steps name directly, not through a schedule. */
-export function namesIn({ steps }: Pick<EscalationPolicy, 'steps'>): readonly string[] {
+export function listStepTargets({ steps }: Pick<EscalationPolicy, 'steps'>): readonly string[] {
   return [...new Set(steps.flatMap(({ people, receivers }) => [...people, ...receivers]))];
 }
 
 /** A step with the people who are on call now. */
-export interface StepNow {
+export interface ResolvedStep {
   readonly afterMs: number;
   /** The names of the people and receivers to page. */
   readonly names: readonly string[];
@@ -66,18 +66,18 @@ export interface StepNow {
   readonly people: readonly string[];
 }
 
-/** Returns all rounds with their schedules resolved at `nowMs`, leaving out names for which `canBeCalled` is false. */
-export function stepsAt(
+/** Returns all rounds with their schedules resolved at `nowMs`, leaving out names for which `canBePaged` is false. */
+export function resolveSteps(
   { rounds }: Pick<EscalationPolicy, 'rounds'>,
   nowMs: number,
-  canBeCalled: (name: string) => boolean = () => true,
-): readonly StepNow[] {
+  canBePaged: (name: string) => boolean = () => true,
+): readonly ResolvedStep[] {
   return rounds.map(({ afterMs, people, receivers, schedules }) => {
-    const onCall = schedules.flatMap((schedule) => shiftAt(schedule, nowMs).person ?? []);
-    const called = [...new Set([...people, ...onCall])].filter(canBeCalled);
-    const others = receivers.filter((name) => canBeCalled(name) && !called.includes(name));
+    const onCall = schedules.flatMap((schedule) => findShift(schedule, nowMs).person ?? []);
+    const paged = [...new Set([...people, ...onCall])].filter(canBePaged);
+    const others = receivers.filter((name) => canBePaged(name) && !paged.includes(name));
     const hasPeople = people.length + schedules.length > 0;
-    return { afterMs, names: [...called, ...others], people: hasPeople ? called : others };
+    return { afterMs, names: [...paged, ...others], people: hasPeople ? paged : others };
   });
 }
 
@@ -85,7 +85,7 @@ export function stepsAt(
  * Returns when the next shift starts in any of the policy's schedules, epoch ms, or Infinity if it has no schedules.
  * The search ends after about a week.
  */
-export function nextHandoverMs({ steps }: Pick<EscalationPolicy, 'steps'>, nowMs: number): number {
-  const ends = steps.flatMap(({ schedules }) => schedules.map((schedule) => shiftAt(schedule, nowMs).endMs));
+export function getNextHandoffMs({ steps }: Pick<EscalationPolicy, 'steps'>, nowMs: number): number {
+  const ends = steps.flatMap(({ schedules }) => schedules.map((schedule) => findShift(schedule, nowMs).endMs));
   return Math.min(Infinity, ...ends);
 }

@@ -1,7 +1,7 @@
 import { loadZone } from '@tocsin/go/time/zone';
 import { describe, expect, it } from 'vitest';
 import { buildPolicy } from './escalation-policy';
-import { gapWarning, scheduleGaps } from './escalation-text';
+import { describeScheduleGap, findScheduleGaps } from './escalation-text';
 import type { Schedule } from './schedule';
 import { aSchedule } from './testing/a-schedule';
 
@@ -15,9 +15,10 @@ const notifying = (...schedules: Schedule[]) =>
 
 const startingIn = (ms: number) => aSchedule('db', { startLocalMs: NOW_MS + ms });
 
-const onCallWarnings = (...args: Parameters<typeof scheduleGaps>) => scheduleGaps(...args).map(gapWarning);
+const onCallWarnings = (...args: Parameters<typeof findScheduleGaps>) =>
+  findScheduleGaps(...args).map(describeScheduleGap);
 
-describe('scheduleGaps', () => {
+describe('findScheduleGaps', () => {
   it('names each schedule of a policy in which nobody is on call, once', () => {
     const late = startingIn(69 * HOUR_MS);
     expect(onCallWarnings([notifying(late, aSchedule('web')), notifying(late)], NOW_MS)).toEqual([

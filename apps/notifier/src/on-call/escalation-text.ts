@@ -3,10 +3,10 @@ import { formatTime } from '@tocsin/go/time/format-time';
 import { instantFromMs } from '@tocsin/go/time/instant';
 import { UTC, type Zone } from '@tocsin/go/time/zone';
 import type { Page, Escalation } from '../notifications/escalation';
-import { localMsAt } from '../time-intervals/time-interval';
-import { type PageReason, nextStep } from './advance-escalation';
-import type { EscalationPolicy, StepNow } from './escalation-policy';
-import { minuteText, onCallAt, type Schedule, shiftAt } from './schedule';
+import { toLocalMs } from '../time-intervals/time-interval';
+import { type PageReason, findNextStep } from './advance-escalation';
+import type { EscalationPolicy, ResolvedStep } from './escalation-policy';
+import { formatLocalTime, findPersonOnCall, type Schedule, findShift } from './schedule';
 
 /** Text in parts. Times and errors are separate parts, so that each client can format them its own way. */
 export type TimedText = readonly (string | { readonly atMs: number } | { readonly error: string })[];
@@ -15,13 +15,13 @@ export type TimedText = readonly (string | { readonly atMs: number } | { readonl
  * Returns who was paged and who is next, such as `alice was paged at 03:00 (failed: 404); next: bob at 03:10`. Empty if
  * there is no escalation.
  */
-export function describeEscalation(escalation: Escalation | null, steps: readonly StepNow[]): TimedText {
+export function describeEscalation(escalation: Escalation | null, steps: readonly ResolvedStep[]): TimedText {
   if (escalation === null) return [];
-  const called = byTime(escalation).flatMap(([name, { atMs, outcome }], at) => {
+  const called = sortPagesByTime(escalation).flatMap(([name, { atMs, outcome }], at) => {
     const failed = outcome?.kind === 'failed' ? [' (failed', { error: outcome.error }, ')'] : [];
     return [`${at === 0 ? '' : ', '}${name}${at === 0 ? ' was paged' : ''} at `, { atMs }, ...failed];
   });
-  const coming = nextStep(escalation, steps);
+  const coming = findNextStep(escalation, steps);
   if (coming === null) return [...called, called.length === 0 ? 'no one is on call' : '; no escalation steps are left'];
   const { next, dueMs } = coming;
   const start = called.length === 0 ? '' : '; ';
@@ -29,31 +29,31 @@ export function describeEscalation(escalation: Escalation | null, steps: readonl
 }
 
 /** A past or upcoming page of an escalation. The values of `state` are part of the API. */
-export interface CallTrace {
+export interface PageTrace {
   readonly name: string;
   readonly atMs: number;
   readonly state: 'called' | 'not reached' | 'next';
 }
 
 /** Returns who was paged, oldest first, followed by the people of the next step. */
-export function callsOf(escalation: Escalation | null, steps: readonly StepNow[]): CallTrace[] {
+export function listPages(escalation: Escalation | null, steps: readonly ResolvedStep[]): PageTrace[] {
   if (escalation === null) return [];
-  const calls = byTime(escalation).map(([name, { atMs, outcome }]): CallTrace => {
+  const calls = sortPagesByTime(escalation).map(([name, { atMs, outcome }]): PageTrace => {
     return { name, atMs, state: outcome?.kind === 'failed' ? 'not reached' : 'called' };
   });
-  const coming = nextStep(escalation, steps);
+  const coming = findNextStep(escalation, steps);
   return calls.concat(coming?.next.names.map((name) => ({ name, atMs: coming.dueMs, state: 'next' })) ?? []);
 }
 
 /** Joins the parts with times in UTC, such as `alice was paged at 03:00; next: bob at 03:10 (UTC)`. */
-export function utcText(parts: TimedText): string {
+export function toUtcText(parts: TimedText): string {
   const texts = parts.map((part) =>
-    typeof part === 'string' ? part : 'error' in part ? `: ${part.error}` : minuteText(part.atMs).slice(-5),
+    typeof part === 'string' ? part : 'error' in part ? `: ${part.error}` : formatLocalTime(part.atMs).slice(-5),
   );
   return `${texts.join('')} (UTC)`;
 }
 
-function byTime({ pages }: Escalation): [string, Page][] {
+function sortPagesByTime({ pages }: Escalation): [string, Page][] {
   return Object.entries(pages).sort(([, a], [, b]) => a.atMs - b.atMs);
 }
 
@@ -81,17 +81,17 @@ export function describePageReason(name: string, context: PageContext): string {
   const { reason, escalation, isAnyAcknowledged, duties, people, zone, nowMs } = context;
   const time = (atMs: number): string => {
     const { abbreviation } = zone.at(Math.floor(atMs / 1000));
-    return `${minuteText(localMsAt(atMs, zone)).slice(-5)} ${abbreviation}`.trim();
+    return `${formatLocalTime(toLocalMs(atMs, zone)).slice(-5)} ${abbreviation}`.trim();
   };
-  const others = byTime(escalation).filter(([other]) => other !== name && people.has(other));
+  const others = sortPagesByTime(escalation).filter(([other]) => other !== name && people.has(other));
   const before = others.filter(([, { atMs }]) => atMs < nowMs);
   const reaction = isAnyAcknowledged ? '' : ' and has not acknowledged';
   const called = before
     .slice(-MAX_SHOWN)
     .map(([other, { atMs, outcome }]) =>
       outcome?.kind === 'accepted'
-        ? `${atStart(other)} was paged at ${time(atMs)}${reaction}.`
-        : `${atStart(other)} is unreachable${outcome === null ? '' : ` (${outcome.error})`}.`,
+        ? `${capitalizeName(other)} was paged at ${time(atMs)}${reaction}.`
+        : `${capitalizeName(other)} is unreachable${outcome === null ? '' : ` (${outcome.error})`}.`,
     );
   return [duties.length === 0 ? [] : `You are on call for ${duties.join(' and ')}.`, ...reasonOf()].flat().join(' ');
 
@@ -119,30 +119,30 @@ export function describeFlapping(alertName: string, firings: number): string {
 }
 
 /** Capitalizes a plain lowercase name for the start of a sentence. */
-function atStart(name: string): string {
+function capitalizeName(name: string): string {
   return /^[a-z]+$/.test(name) ? name.charAt(0).toUpperCase() + name.slice(1) : name;
 }
 
 const WEEK_MS = 7 * 24 * 3_600_000;
 
 /** Returns the distinct schedules that these escalation policies use. */
-export function schedulesOf(policies: Iterable<EscalationPolicy>): ReadonlySet<Schedule> {
+export function listSchedules(policies: Iterable<EscalationPolicy>): ReadonlySet<Schedule> {
   return new Set(Array.from(policies, ({ steps }) => steps.flatMap(({ schedules }) => schedules)).flat());
 }
 
 /** Returns the policies' schedules in which no one is on call now, each with the end of its gap if that is known. */
-export function scheduleGaps(policies: Iterable<EscalationPolicy>, nowMs: number): ScheduleGap[] {
-  return Array.from(schedulesOf(policies)).flatMap((schedule) => {
-    const { person, endMs } = shiftAt(schedule, nowMs);
+export function findScheduleGaps(policies: Iterable<EscalationPolicy>, nowMs: number): ScheduleGap[] {
+  return Array.from(listSchedules(policies)).flatMap((schedule) => {
+    const { person, endMs } = findShift(schedule, nowMs);
     if (person !== null) return [];
     // If no one is on call at `endMs` either, it marks the end of the search and not of the gap.
-    const isKnown = endMs < nowMs + WEEK_MS && onCallAt(schedule, endMs) !== null;
+    const isKnown = endMs < nowMs + WEEK_MS && findPersonOnCall(schedule, endMs) !== null;
     return [{ schedule: schedule.name, until: isKnown ? endMs : null }];
   });
 }
 
 /** Returns a warning such as `No one is on call in schedule db until Mon 09:00 UTC.` */
-export function gapWarning({ schedule, until }: ScheduleGap): string {
+export function describeScheduleGap({ schedule, until }: ScheduleGap): string {
   const end = until === null ? '' : ` until ${formatTime(instantFromMs(until, UTC), 'Mon 15:04 MST')}`;
   return `No one is on call in schedule ${schedule}${end}.`;
 }

@@ -4,7 +4,7 @@ import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registr
 import type { Clock } from '@tocsin/common/time/clock';
 import type { FailedNotificationIndex } from '../notifications/notification-log';
 import { ESCALATION } from '../notifications/notification-record';
-import { type Schedule, shiftAt } from './schedule';
+import { type Schedule, findShift } from './schedule';
 
 export const onCallMetrics = {
   unreached: gauge('tocsin_oncall_unreached', 'Whether everyone on call is unreachable for an alert.'),
@@ -31,7 +31,7 @@ export function observeOnCall({ registry, active, records, clock }: OnCallState)
     unreached.set(entries.some(({ integration }) => integration === ESCALATION) ? 1 : 0);
     uncovered.reset();
     for (const schedule of active.config.schedules) {
-      uncovered.set({ schedule: schedule.name }, shiftAt(schedule, clock.nowMs()).person === null ? 1 : 0);
+      uncovered.set({ schedule: schedule.name }, findShift(schedule, clock.nowMs()).person === null ? 1 : 0);
     }
   });
 }

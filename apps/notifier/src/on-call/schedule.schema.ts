@@ -1,11 +1,11 @@
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { custom, type Decoder, duration, list, object, optional, string, withDefault } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
-import { type TimeIntervals, zoneOf } from '../time-intervals/time-interval';
+import { type TimeIntervals, getZone } from '../time-intervals/time-interval';
 import { location } from '../time-intervals/time-interval.schema';
-import { instantOf, minuteText, parseLocalTime, type Schedule } from './schedule';
+import { localToEpochMs, formatLocalTime, parseLocalTime, type Schedule } from './schedule';
 
-/** A schedule as written in the file. Local times are as `localMsAt` returns them. */
+/** A schedule as written in the file. Local times are as `toLocalMs` returns them. */
 export interface ScheduleFields {
   /** The IANA time zone, or null for UTC. */
   readonly location: string | null;
@@ -76,7 +76,7 @@ export const schedule: Decoder<ScheduleFields> = custom(
 
 /** Builds a schedule from its settings. `intervals` must contain every time interval that the rotations refer to. */
 export function compileSchedule(name: string, fields: ScheduleFields, intervals: TimeIntervals): Schedule {
-  const zone = zoneOf(fields.location);
+  const zone = getZone(fields.location);
   return {
     name,
     zone,
@@ -88,27 +88,27 @@ export function compileSchedule(name: string, fields: ScheduleFields, intervals:
     })),
     overrides: fields.overrides.map(({ person, startLocalMs, endLocalMs }) => ({
       person,
-      startMs: instantOf(startLocalMs, zone),
-      endMs: instantOf(endLocalMs, zone),
+      startMs: localToEpochMs(startLocalMs, zone),
+      endMs: localToEpochMs(endLocalMs, zone),
     })),
   };
 }
 
 /** Returns the schedule as the status API shows it. */
-export function scheduleView({ location: name, rotations, overrides }: ScheduleFields) {
+export function toScheduleView({ location: name, rotations, overrides }: ScheduleFields) {
   return {
     ...(name !== null && { location: name }),
     rotations: rotations.map(({ people, startLocalMs, shiftMs, activeTimeIntervals }) => ({
       people,
-      ...(startLocalMs !== null && { start: minuteText(startLocalMs) }),
+      ...(startLocalMs !== null && { start: formatLocalTime(startLocalMs) }),
       shift: formatPrometheusDuration(shiftMs),
       ...(activeTimeIntervals.length > 0 && { active_time_intervals: activeTimeIntervals }),
     })),
     ...(overrides.length > 0 && {
       overrides: overrides.map(({ person, startLocalMs, endLocalMs }) => ({
         person,
-        start: minuteText(startLocalMs),
-        end: minuteText(endLocalMs),
+        start: formatLocalTime(startLocalMs),
+        end: formatLocalTime(endLocalMs),
       })),
     }),
   };

@@ -3,7 +3,7 @@ import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { describe, expect, it } from 'vitest';
 import type { TimeInterval } from '../time-intervals/time-interval';
-import { localText, onCallAt, type Schedule, shiftsBetween } from './schedule';
+import { formatInZone, findPersonOnCall, type Schedule, listShifts } from './schedule';
 import { compileSchedule, schedule } from './schedule.schema';
 
 const ALWAYS = { times: null, weekdays: null, daysOfMonth: null, months: null, years: null, location: 'Europe/Berlin' };
@@ -26,8 +26,8 @@ const WEEKLY = 'location: Europe/Berlin\nrotations: [{people: [alice, bob, carol
 /** Shifts as `alice 01-05 09:00`, with the local time of their start. */
 function shifts(text: string, from: string, to: string): string[] {
   const read = scheduleOf(text);
-  const found = runToCompletion(shiftsBetween(read, Date.parse(from), Date.parse(to)));
-  return found.map(({ person, startMs }) => `${person} ${localText(startMs, read.zone).slice(5)}`);
+  const found = runToCompletion(listShifts(read, Date.parse(from), Date.parse(to)));
+  return found.map(({ person, startMs }) => `${person} ${formatInZone(startMs, read.zone).slice(5)}`);
 }
 
 describe('a schedule', () => {
@@ -41,7 +41,7 @@ describe('a schedule', () => {
     ['2026-03-30T06:59:59Z', 'carol'],
     ['2026-03-30T07:00:00Z', 'alice'],
   ])('changes at the same local time each week: at %s, %s is on call', (time, person) => {
-    expect(onCallAt(scheduleOf(WEEKLY), Date.parse(time))).toBe(person);
+    expect(findPersonOnCall(scheduleOf(WEEKLY), Date.parse(time))).toBe(person);
   });
 
   it('lets an override come first, and then the first rotation that applies', () => {
@@ -82,7 +82,7 @@ rotations: [{people: [alice, bob, carol], start: 2024-01-01 09:00, shift: 5h, ac
     const used = scheduleOf(text);
     for (const day of ['2028-05-06', '2024-01-02', '2026-12-22', '2026-12-21', '2027-01-11']) {
       const atMs = Date.parse(`${day}T12:00:00Z`);
-      expect(onCallAt(used, atMs)).toBe(onCallAt(scheduleOf(text), atMs));
+      expect(findPersonOnCall(used, atMs)).toBe(findPersonOnCall(scheduleOf(text), atMs));
     }
   });
 
@@ -107,10 +107,10 @@ rotations: [{people: [alice, bob, carol], start: 2024-01-01 09:00, shift: 5h, ac
         const text = `location: ${location}\nrotations: [{people: [alice, bob, carol], shift: 7h, start: ${month}-01 01:45}]`;
         const read = scheduleOf(text);
         const fromMs = Date.parse(`${month}-02T00:00:00Z`);
-        const found = runToCompletion(shiftsBetween(read, fromMs, fromMs + 28 * 24 * 3_600_000));
+        const found = runToCompletion(listShifts(read, fromMs, fromMs + 28 * 24 * 3_600_000));
         for (const { person, startMs, endMs } of found) {
           for (const atMs of [startMs, startMs + 60_000, endMs - 60_000, endMs - 1]) {
-            expect(onCallAt(read, atMs)).toBe(person);
+            expect(findPersonOnCall(read, atMs)).toBe(person);
           }
         }
         // 28 days have 96 shifts of 7 hours.

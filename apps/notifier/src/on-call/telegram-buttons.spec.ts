@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { telegramButtons } from './chat-buttons.schema';
 
-const refusalOf = (given: string | string[] | undefined, secret: string): string | null => {
+const authenticate = (given: string | string[] | undefined, secret: string): string | null => {
   const headers = { 'x-telegram-bot-api-secret-token': given };
-  return telegramButtons.refusalOf({ headers, body: Buffer.alloc(0) }, secret, 0);
+  return telegramButtons.authenticate({ headers, body: Buffer.alloc(0) }, secret, 0);
 };
 
 describe('a request from Telegram', () => {
   it('is accepted with the secret token', () => {
-    expect(refusalOf('token', 'token')).toBeNull();
+    expect(authenticate('token', 'token')).toBeNull();
   });
 
   it.each([
@@ -18,6 +18,6 @@ describe('a request from Telegram', () => {
     ['an empty token, also if the secret is empty', '', ''],
     ['several tokens', ['a', 'b'], 'a,b'],
   ])('is refused with %s', (_, given, secret) => {
-    expect(refusalOf(given, secret)).toContain('secret token');
+    expect(authenticate(given, secret)).toContain('secret token');
   });
 });

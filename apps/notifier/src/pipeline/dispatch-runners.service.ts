@@ -8,7 +8,7 @@ import { DueRunner } from '@tocsin/state/due-queue/due-runner.service';
 import { DowntimeRecoveryService } from '../alerts/downtime-recovery.service';
 import { MAX_REQUESTED_WAIT_MS } from '../notifications/delivery';
 import { DeliveryQueue, FlushQueue } from '../notifications/due-queues';
-import { longestGroupDelayMs } from '../routing/route';
+import { getLongestGroupDelayMs } from '../routing/route';
 import { Timeline, type TimelineEvent } from '../timeline/timeline-event';
 import { ActiveConfig } from './active-config';
 import { Dispatch } from './create-dispatch';
@@ -37,17 +37,17 @@ export class RunnerSupervisor {
 
   constructor(
     options: DispatchOptions,
-    private readonly outageGuard: DowntimeRecoveryService,
+    private readonly downtimeRecovery: DowntimeRecoveryService,
     private readonly metrics: NotifierMetrics,
     private readonly timeline: Timeline,
     private readonly clock: Clock,
   ) {
-    this.isStartDelayOver = startDelay(options.dispatchStartDelayMs);
+    this.isStartDelayOver = createStartDelay(options.dispatchStartDelayMs);
   }
 
   mayClaim(): boolean {
     const nowMs = this.clock.nowMs();
-    return this.isStartDelayOver(nowMs) && this.outageGuard.isClear(nowMs);
+    return this.isStartDelayOver(nowMs) && this.downtimeRecovery.isClear(nowMs);
   }
 
   countBroughtForward(queue: QueueName, count: number): void {
@@ -56,7 +56,7 @@ export class RunnerSupervisor {
 
   reportUnfinished(queue: QueueName, claim: Claim): void {
     this.metrics.all.unfinishedRetries.inc({ queue });
-    this.timeline.record(unfinishedEvent(queue, claim, this.clock.nowMs()));
+    this.timeline.record(toUnfinishedEvent(queue, claim, this.clock.nowMs()));
   }
 }
 
@@ -80,7 +80,7 @@ export class FlushRunner {
       leaseMs: LEASE_MS,
       mayClaim: () => supervisor.mayClaim(),
       partitions: (running) => [{ partition: active.config.routes.partition, max: MAX_FLUSHES - running }],
-      maxDelayMs: () => Math.max(longestGroupDelayMs(active.config.routes), POISON_INTERVAL_MS),
+      maxDelayMs: () => Math.max(getLongestGroupDelayMs(active.config.routes), POISON_INTERVAL_MS),
       onBroughtForward: (count) => supervisor.countBroughtForward('groups', count),
       handle: (claims) => flusher.flush(claims),
       onPoison: (claim) => supervisor.reportUnfinished('groups', claim),
@@ -149,7 +149,7 @@ export class DeliveryRunner {
  * Returns a function that says whether the start delay is over. The delay begins at its first call, because until then
  * Redis's time is unknown and the local clock may be hours ahead. It restarts if the clock is set back.
  */
-function startDelay(delayMs: number): (nowMs: number) => boolean {
+function createStartDelay(delayMs: number): (nowMs: number) => boolean {
   let endMs: number | null = null;
   return (nowMs) => {
     if (endMs === null || wasSetAhead(endMs, nowMs, delayMs)) endMs = nowMs + delayMs;
@@ -158,7 +158,7 @@ function startDelay(delayMs: number): (nowMs: number) => boolean {
 }
 
 /** Builds the timeline event for a flush or delivery that keeps failing or crashing its notifier. */
-function unfinishedEvent(queue: QueueName, claim: Claim, nowMs: number): TimelineEvent {
+function toUnfinishedEvent(queue: QueueName, claim: Claim, nowMs: number): TimelineEvent {
   const { id, partition, unfinished } = claim;
   const isFlush = queue === 'groups';
   return {

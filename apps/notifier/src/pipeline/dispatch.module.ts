@@ -29,18 +29,18 @@ import { AlertGauges, QueueGauges } from './dispatch.metrics';
 import { CurrentSuppression } from './flush/current-suppression';
 import { EarlyFlushesService } from './flush/early-flushes.service';
 import { GroupTimersService } from './group-timers.service';
-import type { RouteLabelsOf } from './groups';
+import type { RouteLabelRenderer } from './groups';
 import { NotificationActionsService } from './notification-actions.service';
 import { NotifierMetrics } from './notifier.metrics';
-import { attemptSpans, tracedFlushReport } from './pipeline-spans.service';
-import { RouteLabels, routeLabelsFor } from './route-labels.service';
+import { traceAttempts, traceFlushReports } from './pipeline-spans.service';
+import { RouteLabels, createRouteLabelRenderer } from './route-labels.service';
 
 /** Collects the dependencies of `createDispatch`, which simulations and model tests also call. */
 @Injectable()
 class InjectedParts implements DispatchParts, DispatchState {
   readonly state: DispatchState = this;
   readonly random = Math.random;
-  readonly routeLabelsOf: RouteLabelsOf;
+  readonly routeLabelsOf: RouteLabelRenderer;
   readonly notifierCount: DispatchParts['notifierCount'];
   readonly actionsFor: DispatchParts['actionsFor'];
   readonly around: DispatchParts['around'];
@@ -69,8 +69,8 @@ class InjectedParts implements DispatchParts, DispatchState {
     this.routeLabelsOf = routeLabels.render;
     this.notifierCount = () => connection.instances()?.live().length ?? 1;
     this.actionsFor = (delivery) => actions.createActions(delivery);
-    this.around = attemptSpans(tracing, causes);
-    this.aroundReport = (report) => tracedFlushReport(tracing, causes, clock, sizeOf, report);
+    this.around = traceAttempts(tracing, causes);
+    this.aroundReport = (report) => traceFlushReports(tracing, causes, clock, sizeOf, report);
   }
 }
 
@@ -89,7 +89,7 @@ const exported = [
   factory({
     provide: RouteLabels,
     inject: [ActiveConfig, ServerUrls, Log],
-    useFactory: (active, urls, log) => ({ render: routeLabelsFor(active, () => urls.external, log) }),
+    useFactory: (active, urls, log) => ({ render: createRouteLabelRenderer(active, () => urls.external, log) }),
   }),
 ];
 

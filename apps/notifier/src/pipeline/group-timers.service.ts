@@ -3,7 +3,7 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { type Arm, type DueQueue, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore } from '../alerts/alert-store';
-import { firstFlushMs, type RouteTree } from '../routing/route';
+import { getFirstFlushMs, type RouteTree } from '../routing/route';
 import type { ActiveConfig } from './active-config';
 import type { GroupRef } from './groups';
 
@@ -99,7 +99,7 @@ export class GroupTimersService {
     let dueMs = nowMs + group.route.groupWaitMs;
     for (const fingerprint of this.active.groups.members(group.id)) {
       const alert = this.alertStore.alerts.get(fingerprint);
-      if (alert !== undefined) dueMs = Math.min(dueMs, firstFlushMs(alert, group.route, nowMs));
+      if (alert !== undefined) dueMs = Math.min(dueMs, getFirstFlushMs(alert, group.route, nowMs));
     }
     return dueMs;
   }

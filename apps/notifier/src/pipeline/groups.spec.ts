@@ -7,7 +7,7 @@ import type { AlertView, StoredAlert } from '../alerts/alert-store';
 import { buildRouteTree, type RouteSpec } from '../routing/route';
 import { aRoute } from '../testing/a-config';
 import { aStoredAlert } from '../testing/an-alert';
-import { flushOrder, GroupIndex, groupMembers } from './groups';
+import { compareFlushOrder, GroupIndex, listGroupMembers } from './groups';
 
 const tree = buildRouteTree(
   route({ groupBy: ['alertname', 'job'] }, [
@@ -122,8 +122,10 @@ describe('GroupIndex', () => {
           const applied = { fingerprint: id, before, after };
           index.apply(change === 'repeat' ? [applied, applied] : [applied]);
           for (const group of groups) {
-            const sorted = [...index.members(group.id)].map((member) => alertStore.get(member)!).sort(flushOrder);
-            expect(groupMembers(index, view(alertStore), group.id)).toEqual(sorted);
+            const sorted = [...index.members(group.id)]
+              .map((member) => alertStore.get(member)!)
+              .sort(compareFlushOrder);
+            expect(listGroupMembers(index, view(alertStore), group.id)).toEqual(sorted);
           }
         }
         expect(contents(index)).toEqual(contents(new GroupIndex(tree, alertStore.values())));
@@ -182,7 +184,7 @@ function route(options: Partial<RouteSpec>, children: RouteSpec[] = []): RouteSp
   return aRoute({ ...options, children });
 }
 
-describe('flushOrder', () => {
+describe('compareFlushOrder', () => {
   it.each([
     ['alerts in the order of `job`', { job: 'a', instance: '9' }, { job: 'b', instance: '1' }],
     [
@@ -198,8 +200,8 @@ describe('flushOrder', () => {
     ['other alerts in the order of label values', { alertname: 'a' }, { alertname: 'b' }],
     ['values in the order of bytes, not of UTF-16 units', { job: '\uffee' }, { job: '😀' }],
   ])('puts %s', (_, first, second) => {
-    expect(flushOrder({ labels: first }, { labels: second })).toBeLessThan(0);
-    expect(flushOrder({ labels: second }, { labels: first })).toBeGreaterThan(0);
-    expect(flushOrder({ labels: first }, { labels: { ...first } })).toBe(0);
+    expect(compareFlushOrder({ labels: first }, { labels: second })).toBeLessThan(0);
+    expect(compareFlushOrder({ labels: second }, { labels: first })).toBeGreaterThan(0);
+    expect(compareFlushOrder({ labels: first }, { labels: { ...first } })).toBe(0);
   });
 });

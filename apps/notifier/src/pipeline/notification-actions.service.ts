@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { ConfigFileOptions } from '../config/config.module';
 import type { Notification } from '../notifications/integration';
 import { isNotifiedAsFiring } from '../notifications/notification-record';
-import { actionTokens, actionUrls } from '../on-call/action-links';
+import { createActionTokens, toActionUrls } from '../on-call/action-links';
 import { LinkKeyService } from '../on-call/link-key.store';
 import { LinkedAlertsService } from '../on-call/linked-alerts.service';
 import { tocsinKinds } from '../receivers/integration-kinds';
@@ -38,7 +38,7 @@ export class NotificationActionsService {
     const id = this.linkedAlerts.remember(firing.map(({ fingerprint }) => fingerprint));
     // The clock of a sender may be ahead.
     const startedByMs = firing.reduce((latestMs, alert) => Math.max(latestMs, alert.startsAtMs), decidedAtMs);
-    const tokens = actionTokens({ groupId, receiver, decidedAtMs, alerts: { id, startedByMs } }, key);
-    return hasButtons ? { buttons: tokens } : { links: actionUrls(this.urls.external, tokens) };
+    const tokens = createActionTokens({ groupId, receiver, decidedAtMs, alerts: { id, startedByMs } }, key);
+    return hasButtons ? { buttons: tokens } : { links: toActionUrls(this.urls.external, tokens) };
   }
 }

@@ -7,7 +7,7 @@ import type { Integration } from '../notifications/integration';
 import type { NotifyVerdict } from '../notifications/notification-record';
 import { integrationKinds } from '../receivers/integration-kinds';
 import type { AlertCounts } from './alert-counts';
-import { alertmanagerVersion } from './alertmanager-version';
+import { toAlertmanagerVersion } from './alertmanager-version';
 import { notifierMetrics } from './notifier-metric-definitions';
 
 const REJECTION_CODES = ['400', '401', '403', '404', '405', '410', '413', '415', '422', '429', 'none'];
@@ -58,7 +58,7 @@ export class NotifierMetrics {
     private readonly features: MetricFeatures = NO_FEATURES,
   ) {
     this.all = registerMetrics(registry, notifierMetrics);
-    this.all.buildInfo.set({ ...toBuildInfoLabels(build), version: alertmanagerVersion(build.version) }, 1);
+    this.all.buildInfo.set({ ...toBuildInfoLabels(build), version: toAlertmanagerVersion(build.version) }, 1);
     this.createSeries();
   }
 

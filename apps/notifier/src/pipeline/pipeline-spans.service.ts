@@ -5,7 +5,7 @@ import type { AroundAttempt } from './delivery/deliver-due.service';
 import { type FlushReportService, type GroupFlush } from './flush/flush-report.service';
 
 /** Reports flushes and creates a span for each, with its decisions and links to the requests that caused it. */
-export function tracedFlushReport(
+export function traceFlushReports(
   tracing: Tracing,
   causes: TraceCauses,
   clock: Clock,
@@ -51,7 +51,7 @@ function suppressedCounts(suppressed: Iterable<SuppressedBy>): Record<string, nu
 }
 
 /** Creates a span for each delivery attempt. Its parent is the flush that caused the notification. */
-export function attemptSpans(tracing: Tracing, causes: TraceCauses): AroundAttempt {
+export function traceAttempts(tracing: Tracing, causes: TraceCauses): AroundAttempt {
   return ({ integration, groupId, pending }, notification, attempt) => {
     const { tracer } = tracing;
     if (tracer === null) return attempt();

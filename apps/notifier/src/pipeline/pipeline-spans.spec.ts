@@ -10,7 +10,7 @@ import { aRef, FakeTracer } from '../tracing/testing/fake-tracer';
 import { TraceCauses } from '../tracing/tracer';
 import type { Delivery } from './delivery/delivery-report.service';
 import type { GroupFlush } from './flush/flush-report.service';
-import { attemptSpans, tracedFlushReport } from './pipeline-spans.service';
+import { traceAttempts, traceFlushReports } from './pipeline-spans.service';
 
 const integration = anIntegration();
 let tracer: FakeTracer;
@@ -58,7 +58,7 @@ describe('tracing of received alerts', () => {
   });
 });
 
-describe('tracedFlushReport', () => {
+describe('traceFlushReports', () => {
   const clock = new FakeClock();
   const nowMs = clock.nowMs() - 20;
   const reported = vi.fn();
@@ -76,7 +76,7 @@ describe('tracedFlushReport', () => {
   } as unknown as GroupFlush;
 
   const trace = (what: GroupFlush): void =>
-    tracedFlushReport(tracer, causes, clock, () => 3, { started: () => {}, flushed: reported }).flushed(what);
+    traceFlushReports(tracer, causes, clock, () => 3, { started: () => {}, flushed: reported }).flushed(what);
 
   it('starts a trace with links to its causes and the decisions for the group', () => {
     causes.armed(['g'], aRef(90));
@@ -118,11 +118,11 @@ describe('tracedFlushReport', () => {
   });
 });
 
-describe('attemptSpans', () => {
+describe('traceAttempts', () => {
   const delivery = { integration, groupId: 'g', pending: { attempts: 2 } } as unknown as Delivery;
   const notification = { groupKey: 'key', reason: 'repeat interval elapsed', alerts: [{}] } as unknown as Notification;
   const attempt = (outcome: DeliveryOutcome) =>
-    attemptSpans(tracer, causes)(delivery, notification, () => Promise.resolve(outcome));
+    traceAttempts(tracer, causes)(delivery, notification, () => Promise.resolve(outcome));
 
   it('creates a child span of the flush that caused the notification', async () => {
     causes.flushed('g', aRef(9));

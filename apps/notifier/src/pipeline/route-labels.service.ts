@@ -4,23 +4,23 @@ import { NotificationFacts } from '../receivers/templates/notification-facts';
 import { haveTemplates, renderRouteLabels } from '../receivers/templates/render-route-labels';
 import type { Route } from '../routing/route';
 import type { ActiveConfig } from './active-config';
-import type { RouteLabelsOf } from './groups';
-import { notifiedAlert } from './steps/flush';
+import type { RouteLabelRenderer } from './groups';
+import { buildNotifiedAlert } from './steps/flush';
 
-/** Holds the result of `routeLabelsFor`, because NestJS cannot inject a function by its type. */
+/** Holds the result of `createRouteLabelRenderer`, because NestJS cannot inject a function by its type. */
 export abstract class RouteLabels {
-  abstract readonly render: RouteLabelsOf;
+  abstract readonly render: RouteLabelRenderer;
 }
 
 /**
  * Returns a function that renders a route's labels. It leaves out a label whose template fails, and logs each new
  * error.
  */
-export function routeLabelsFor(
+export function createRouteLabelRenderer(
   active: Pick<ActiveConfig, 'config'>,
   externalUrl: () => string,
   log: Log,
-): RouteLabelsOf {
+): RouteLabelRenderer {
   /** The logged error of each label, and its group. Weak, so that routes of previous configurations can be collected. */
   const failures = new WeakMap<Route, Map<string, { readonly error: string; readonly groupId: string }>>();
   return (group, members, nowMs) => {
@@ -31,7 +31,7 @@ export function routeLabelsFor(
       reason: 'unknown',
       groupKey: group.key,
       groupLabels: group.labels,
-      alerts: members.map((alert) => notifiedAlert(alert, nowMs)),
+      alerts: members.map((alert) => buildNotifiedAlert(alert, nowMs)),
     });
     const facts = new NotificationFacts(notification, route.receiver, externalUrl());
     const rendered = renderRouteLabels(route.labels, facts, active.config.templates.go);

@@ -6,8 +6,8 @@ import { GoTemplates } from '../receivers/templates/go-templates';
 import { fakeTemplates } from '../receivers/templates/testing/fake-templates';
 import { buildRouteTree } from '../routing/route';
 import { aNotifierConfig, aRoute } from '../testing/a-config';
-import type { RouteLabelsOf } from './groups';
-import { routeLabelsFor } from './route-labels.service';
+import type { RouteLabelRenderer } from './groups';
+import { createRouteLabelRenderer } from './route-labels.service';
 import { anAlert } from '../testing/an-alert';
 
 function firing(labels: Labels): StoredAlert {
@@ -23,16 +23,16 @@ const LABELS = { team: 'db', first: '{{ (index .Alerts.Firing 0).Labels.alertnam
 const routeOf = (labels: Labels) => buildRouteTree(aRoute({ receiver: 'team', labels })).root;
 const full = [firing({ alertname: 'DiskFull' })];
 
-describe('routeLabelsFor', () => {
+describe('createRouteLabelRenderer', () => {
   let logged: unknown[];
-  let labelsOf: RouteLabelsOf;
+  let labelsOf: RouteLabelRenderer;
   let route: ReturnType<typeof routeOf>;
 
   beforeEach(() => {
     logged = [];
     const log: Log = { ...nullLog, error: (message, fields) => void logged.push([message, fields]) };
     const templates = { go: new GoTemplates(() => 0), handlebars: fakeTemplates() };
-    labelsOf = routeLabelsFor({ config: aNotifierConfig({ templates }) }, () => 'http://tocsin.test', log);
+    labelsOf = createRouteLabelRenderer({ config: aNotifierConfig({ templates }) }, () => 'http://tocsin.test', log);
     route = routeOf(LABELS);
   });
 

@@ -11,9 +11,9 @@ import type { NotifierConfig } from '../config/notifier-config';
 import { ActiveConfig } from '../pipeline/active-config';
 import type { GroupIndex } from '../pipeline/groups';
 import type { Route } from '../routing/route';
-import { spansOf } from '../time-intervals/interval-spans';
-import { intervalsContaining, type TimeIntervals, timeMute } from '../time-intervals/time-interval';
-import { intervalView } from '../time-intervals/time-interval.schema';
+import { listSpans } from '../time-intervals/interval-spans';
+import { listActiveIntervals, type TimeIntervals, findTimeMute } from '../time-intervals/time-interval';
+import { toIntervalView } from '../time-intervals/time-interval.schema';
 
 /** The running configuration. */
 @Controller('api/tocsin/v1')
@@ -77,7 +77,7 @@ function routesJson(
     repeatInterval: formatPrometheusDuration(route.repeatIntervalMs),
     muteTimeIntervals: route.muteTimeIntervals,
     activeTimeIntervals: route.activeTimeIntervals,
-    isMutedByTime: timeMute(route, timeIntervals, nowMs) !== null,
+    isMutedByTime: findTimeMute(route, timeIntervals, nowMs) !== null,
     groups: counts.get(route.id)?.groups ?? 0,
     alerts: counts.get(route.id)?.alerts ?? 0,
     routes: route.children.map(routeJson),
@@ -89,9 +89,9 @@ function intervalsJson(intervals: TimeIntervals, nowMs: number): api.TimeInterva
   const fromMs = Math.floor(nowMs / HOUR_MS) * HOUR_MS - DAY_MS;
   return Array.from(intervals, ([name, elements]) => ({
     name,
-    isActive: intervalsContaining([name], intervals, nowMs).length > 0,
-    elements: elements.map(intervalView),
-    spans: spansOf(elements, fromMs, fromMs + 9 * DAY_MS).map((span) => ({
+    isActive: listActiveIntervals([name], intervals, nowMs).length > 0,
+    elements: elements.map(toIntervalView),
+    spans: listSpans(elements, fromMs, fromMs + 9 * DAY_MS).map((span) => ({
       from: formatRfc3339Millis(span.fromMs),
       to: formatRfc3339Millis(span.toMs),
     })),

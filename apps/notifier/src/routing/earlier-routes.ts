@@ -1,7 +1,7 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
-import { buildRouteTree, digest, type Route, type RouteSpec, type RouteTree } from './route';
+import { buildRouteTree, hashParts, type Route, type RouteSpec, type RouteTree } from './route';
 
 /**
  * Gives the routes the ids that they had in earlier configurations, so that their groups keep timers, notification records and
@@ -20,7 +20,7 @@ export function keepRouteIds(
   const searches = [earlier, retired].flatMap((trees) => IDENTITIES.map((identityOf) => ({ trees, identityOf })));
   for (const { trees, identityOf } of searches) {
     const known = idsByIdentity(trees, identityOf);
-    for (const [hash, route] of routesOf(tree)) {
+    for (const [hash, route] of listRoutesByHash(tree)) {
       const id = ids.has(hash) ? undefined : known.get(identityOf(hash, route))?.find((one) => !taken.has(one));
       if (id === undefined) continue;
       ids.set(hash, id);
@@ -31,7 +31,7 @@ export function keepRouteIds(
     if (ids.has(hash)) continue;
     let id = present;
     // Another route may have inherited this ID.
-    while (taken.has(id)) id = digest(id);
+    while (taken.has(id)) id = hashParts(id);
     ids.set(hash, id);
     taken.add(id);
   }
@@ -51,14 +51,14 @@ const IDENTITIES: readonly Identity[] = [
 
 function idsByIdentity(trees: readonly RouteTree[], identityOf: Identity): Map<string, string[]> {
   const ids = new Map<string, string[]>();
-  for (const [hash, route] of trees.flatMap(routesOf)) {
+  for (const [hash, route] of trees.flatMap(listRoutesByHash)) {
     const identity = identityOf(hash, route);
     getOrAdd(ids, identity, () => []).push(route.id);
   }
   return ids;
 }
 
-function routesOf({ idByHash, byId }: RouteTree): [hash: string, route: Route][] {
+function listRoutesByHash({ idByHash, byId }: RouteTree): [hash: string, route: Route][] {
   return Array.from(idByHash, ([hash, id]) => [hash, byId.get(id)!]);
 }
 

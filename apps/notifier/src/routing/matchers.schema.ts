@@ -25,7 +25,7 @@ export type TextMap = Readonly<Record<string, string>>;
 const NO_TEXTS: TextMap = {};
 
 /** Returns which label names are valid in a matcher mode: any UTF-8 name, unless the mode is `classic`. */
-export function labelNameMode({ matcherMode }: Pick<MatcherOptions, 'matcherMode'>): LabelNameMode {
+export function getLabelNameMode({ matcherMode }: Pick<MatcherOptions, 'matcherMode'>): LabelNameMode {
   return matcherMode === 'classic' ? 'classic' : 'utf8';
 }
 
@@ -68,7 +68,7 @@ export function matcherList({ matcherMode, onWarning }: MatcherOptions): Decoder
         if (text === undefined) continue;
         const path = [...place.path, at];
         const parsed = parseMatchers(text, matcherMode);
-        if (!parsed.ok) context.report(context.document.findOffset(path), path, parsed.error + suggestionFor(text));
+        if (!parsed.ok) context.report(context.document.findOffset(path), path, parsed.error + suggestMatcher(text));
         else {
           matchers.push(...parsed.matchers);
           if (parsed.warning) onWarning(path, warningText(text, parsed.warning));
@@ -82,7 +82,7 @@ export function matcherList({ matcherMode, onWarning }: MatcherOptions): Decoder
 /**
  * Suggests the correct syntax for the common mistakes `name: value` and `name == value`. Returns '' for other texts.
  */
-function suggestionFor(text: string): string {
+function suggestMatcher(text: string): string {
   const [, name, value] = /^([a-zA-Z_]\w*) *(?::|==)([^{}]*)$/.exec(text.trim()) ?? [];
   if (name === undefined || value === undefined) return '';
   return `, write ${formatMatcher({ name, op: '=', value: value.trim().replace(/^["']|["']$/g, '') })}`;
@@ -90,7 +90,7 @@ function suggestionFor(text: string): string {
 
 function warningText(matchers: string, warning: MatcherWarning): string {
   const subject = `matchers ${quote(matchers)}`;
-  const meant = suggestionFor(matchers);
+  const meant = suggestMatcher(matchers);
   if (meant !== '') return `${subject} compare with a text that begins with "="${meant}`;
   const fix = `write ${quote(warning.suggestion)}, which both grammars read the same way`;
   return warning.kind === 'classic-only'
@@ -108,7 +108,7 @@ export interface WrittenMatchers {
 }
 
 /** Combines `match`, `match_re`, and `matchers` into one list, sorted as in Alertmanager. */
-export function allMatchers({ match, matchRe, matchers }: WrittenMatchers): readonly Matcher[] {
+export function combineMatchers({ match, matchRe, matchers }: WrittenMatchers): readonly Matcher[] {
   const equal = Object.entries(match).map(([name, value]) => matcher(name, '=', value));
   const like = Object.entries(matchRe).map(([name, pattern]) => {
     // Alertmanager's group keys contain the anchored regex.

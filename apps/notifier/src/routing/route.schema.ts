@@ -15,7 +15,7 @@ import { quote } from '@tocsin/go/text/quote';
 import { isValidLabelName, type LabelNameMode } from '@tocsin/labels/label-set';
 import {
   equalities,
-  labelNameMode,
+  getLabelNameMode,
   matcherList,
   type MatcherOptions,
   regexes,
@@ -40,8 +40,8 @@ export interface RouteFields extends WrittenMatchers {
 }
 
 /** Creates the decoder for a route and its children. Source: Alertmanager's `route`. */
-export function routeDecoder(options: MatcherOptions): Decoder<RouteFields> {
-  const nameMode = labelNameMode(options);
+export function createRouteDecoder(options: MatcherOptions): Decoder<RouteFields> {
+  const nameMode = getLabelNameMode(options);
   const child: Decoder<RouteFields> = {
     shape: { kind: 'later', of: () => route },
     decode: (place, context) => {

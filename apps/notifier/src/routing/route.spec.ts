@@ -8,7 +8,7 @@ import {
   buildRouteTree,
   groupId,
   groupKey,
-  groupKeyHash,
+  hashGroupKey,
   matchRoutes,
   type Route,
   type RouteSpec,
@@ -240,7 +240,7 @@ describe('groupKey', () => {
   });
 });
 
-describe('groupKeyHash', () => {
+describe('hashGroupKey', () => {
   it.each([
     ['{}:{}', 'cc9772a1ec901d26ef71dae861793e4d08979fa5030a3f0a5f3ba549f1f2d0b6'],
     ['{}:{alertname="test1"}', '8c60ffc600e7285ed4c931a09065a0a25f3d4328cce889f6c02e8c43a5a42a6d'],
@@ -249,7 +249,7 @@ describe('groupKeyHash', () => {
       'addf3c31223a324f333669d22429f0efb75174e797e348471631beb1133aea9d',
     ],
   ])('of %s is the hash that Alertmanager sends', (key, hash) => {
-    expect(groupKeyHash(key)).toBe(hash);
+    expect(hashGroupKey(key)).toBe(hash);
   });
 });
 

@@ -51,7 +51,7 @@ export interface RouteTree {
 }
 
 /** Groups the routes by Alertmanager's route key. Siblings with the same matchers share a key. */
-export function routesByKey({ byId }: Pick<RouteTree, 'byId'>): ReadonlyMap<string, readonly Route[]> {
+export function groupRoutesByKey({ byId }: Pick<RouteTree, 'byId'>): ReadonlyMap<string, readonly Route[]> {
   const byKey = new Map<string, Route[]>();
   for (const route of byId.values()) {
     getOrAdd(byKey, route.key, () => []).push(route);
@@ -63,7 +63,7 @@ export function routesByKey({ byId }: Pick<RouteTree, 'byId'>): ReadonlyMap<stri
  * Returns when a new group is first flushed: after `group_wait`, or immediately if its first alert is older than that.
  * Source: Alertmanager's `aggrGroup.insert`.
  */
-export function firstFlushMs(
+export function getFirstFlushMs(
   firstAlert: { readonly startsAtMs: number },
   { groupWaitMs }: Pick<Route, 'groupWaitMs'>,
   nowMs: number,
@@ -72,7 +72,7 @@ export function firstFlushMs(
 }
 
 /** Returns the longest `group_wait` or `group_interval` of any route, ms. */
-export function longestGroupDelayMs({ byId }: Pick<RouteTree, 'byId'>): number {
+export function getLongestGroupDelayMs({ byId }: Pick<RouteTree, 'byId'>): number {
   let longestMs = 0;
   for (const { groupWaitMs, groupIntervalMs } of byId.values()) {
     longestMs = Math.max(longestMs, groupWaitMs, groupIntervalMs);
@@ -96,11 +96,11 @@ export interface RouteSpec extends Omit<Route, 'id' | 'key' | 'children'> {
  */
 export function buildRouteTree(root: RouteSpec, keptIds: RouteTree['idByHash'] = new Map()): RouteTree {
   const placed: Placed = { keptIds, idByHash: new Map(), byId: new Map() };
-  const shape = shapeOf(root);
-  const rootRoute = place(shape, digest('root', shape.own), '{}', placed);
+  const shape = toShape(root);
+  const rootRoute = place(shape, hashParts('root', shape.own), '{}', placed);
   const { idByHash, byId } = placed;
   // Trees with the same ids may still group alerts differently.
-  const partition = digest(...Array.from(idByHash, ([hash, id]) => (hash === id ? id : `${hash} ${id}`)).sort());
+  const partition = hashParts(...Array.from(idByHash, ([hash, id]) => (hash === id ? id : `${hash} ${id}`)).sort());
   return Object.freeze({ root: rootRoute, partition, byId, idByHash });
 }
 
@@ -145,12 +145,12 @@ interface Shape {
   readonly children: readonly Shape[];
 }
 
-function shapeOf(spec: RouteSpec): Shape {
+function toShape(spec: RouteSpec): Shape {
   const groupBy = spec.groupBy === 'all' ? 'all' : [...spec.groupBy].sort(compareBytes);
   // The matchers have been sorted already, so their order in the file does not matter.
   const own = JSON.stringify([formatMatchers(spec.matchers), spec.receiver, groupBy]);
-  const children = spec.children.map(shapeOf);
-  return { spec, own, whole: digest(own, ...children.map(({ whole }) => whole).sort()), children };
+  const children = spec.children.map(toShape);
+  return { spec, own, whole: hashParts(own, ...children.map(({ whole }) => whole).sort()), children };
 }
 
 function place({ spec, children }: Shape, hash: string, key: string, placed: Placed): Route {
@@ -173,13 +173,13 @@ function childHashes(children: readonly Shape[], parent: string): Map<Shape, str
   for (const child of [...children].sort((a, b) => compareBytes(a.whole, b.whole))) {
     const ordinal = counts.get(child.own) ?? 0;
     counts.set(child.own, ordinal + 1);
-    hashes.set(child, digest(parent, child.own, String(ordinal)));
+    hashes.set(child, hashParts(parent, child.own, String(ordinal)));
   }
   return hashes;
 }
 
 /** Hashes the parts to 16 hex digits. They are joined with NUL, which can't occur in them because JSON escapes it. */
-export function digest(...parts: readonly string[]): string {
+export function hashParts(...parts: readonly string[]): string {
   return createHash('sha256').update(parts.join('\0')).digest('hex').slice(0, 16);
 }
 
@@ -220,6 +220,6 @@ export function groupKey(route: Pick<Route, 'key'>, groupLabels: Labels): string
  * Returns the hex SHA-256 of a group key, which receivers use for deduplication. Source: Alertmanager's
  * `notify.Key.Hash`.
  */
-export function groupKeyHash(key: string): string {
+export function hashGroupKey(key: string): string {
   return createHash('sha256').update(key).digest('hex');
 }

@@ -1,6 +1,6 @@
 import { isUntilResolved, UNTIL_RESOLVED } from '@tocsin/api/silences';
 import { describe, expect, it } from 'vitest';
-import { asRepetition, correctSilence, expireSilence, planSilence, type SilenceDraft } from './change-silence';
+import { toRetryUpdate, correctSilence, expireSilence, planSilence, type SilenceDraft } from './change-silence';
 import { aMatcher, aStoredSilence } from './testing/a-silence';
 
 const nowMs = 100_500;
@@ -139,7 +139,7 @@ describe('correctSilence', () => {
   });
 });
 
-describe('asRepetition', () => {
+describe('toRetryUpdate', () => {
   const SECOND_MS = 1_000;
   it.each<[string, typeof active, Partial<SilenceDraft>, boolean]>([
     ['the same silence, from now again', active, { startsAtMs: nowMs, endsAtMs: 250_000 }, true],
@@ -153,6 +153,6 @@ describe('asRepetition', () => {
   ])('finds out whether a request repeats an earlier one: %s', (_, created, changes, isRepetition) => {
     const draft = { ...fields, id: '', ...changes };
     const { id, startsAtMs } = created;
-    expect(asRepetition(draft, created, nowMs)).toEqual(isRepetition ? { ...draft, id, startsAtMs } : null);
+    expect(toRetryUpdate(draft, created, nowMs)).toEqual(isRepetition ? { ...draft, id, startsAtMs } : null);
   });
 });

@@ -3,7 +3,7 @@ import type { SilenceDetail } from '@tocsin/api/timeline';
 import type { TimeAhead } from '@tocsin/common/time/set-back';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import type { TimelineEvent } from '../timeline/timeline-event';
-import { hasSameMatchers, type Silence, silenceState, type StoredSilence } from './silence';
+import { hasSameMatchers, type Silence, getSilenceState, type StoredSilence } from './silence';
 
 /** A silence as sent by a client. The id is empty for a new one. */
 export type SilenceDraft = Omit<Silence, 'updatedAtMs' | 'changedBy'>;
@@ -40,7 +40,7 @@ export function planSilence(
 ): SilencePlan {
   // Many clients resend the creator's name even if someone else changes the silence.
   const changedBy = by ?? (draft.createdBy === known?.createdBy ? undefined : draft.createdBy);
-  if (known !== null && isUpdate(known, draft, nowMs)) {
+  if (known !== null && isInPlaceUpdate(known, draft, nowMs)) {
     const annotations = annotationsAfter(known, draft);
     // `login` identifies the author, so it changes only with `createdBy`. `changedBy` names whoever edits the silence.
     const { login } = draft.createdBy === known.createdBy ? known : draft;
@@ -65,9 +65,9 @@ export function planSilence(
  * Returns the draft as an update of `created` if the client is retrying the request that created it, or else null. The
  * start times may differ, because commands such as `amtool silence add` use the current time.
  */
-export function asRepetition(draft: SilenceDraft, created: Silence, nowMs: number): SilenceDraft | null {
+export function toRetryUpdate(draft: SilenceDraft, created: Silence, nowMs: number): SilenceDraft | null {
   const { id, matcherSets, startsAtMs, createdBy, comment } = created;
-  if (silenceState(created, nowMs) === 'expired' || createdBy !== draft.createdBy || comment !== draft.comment)
+  if (getSilenceState(created, nowMs) === 'expired' || createdBy !== draft.createdBy || comment !== draft.comment)
     return null;
   const startsNow = Math.max(startsAtMs, draft.startsAtMs) <= nowMs + MAX_CLOCK_DIFFERENCE_MS;
   if (!startsNow && startsAtMs !== draft.startsAtMs) return null;
@@ -79,7 +79,7 @@ export function asRepetition(draft: SilenceDraft, created: Silence, nowMs: numbe
  * Source: Alertmanager's `Silences.expire`.
  */
 export function expireSilence(silence: StoredSilence, nowMs: number, changedBy?: string): Silence | null {
-  if (silenceState(silence, nowMs) === 'expired') return null;
+  if (getSilenceState(silence, nowMs) === 'expired') return null;
   const { version: _, changedBy: __, ...rest } = silence;
   const startsAtMs = Math.min(rest.startsAtMs, nowMs);
   return { ...rest, startsAtMs, endsAtMs: nowMs, updatedAtMs: nowMs, ...(changedBy !== undefined && { changedBy }) };
@@ -106,19 +106,20 @@ export function correctSilence(silence: Silence, { fromMs, byMs }: TimeAhead): S
  * silence then keeps its own unless its end changes, or editing the comment would turn it into an ordinary silence.
  */
 function annotationsAfter(known: Silence, { annotations, endsAtMs }: SilenceDraft): Silence['annotations'] {
-  const isEndUnchanged = secondsOf(endsAtMs) === secondsOf(known.endsAtMs);
+  const isEndUnchanged = toSeconds(endsAtMs) === toSeconds(known.endsAtMs);
   const isLeftOut = Object.keys(annotations).length === 0;
   return isLeftOut && isEndUnchanged && isUntilResolved(known) ? known.annotations : annotations;
 }
 
 /** Returns whether the draft changes only the future of the silence, so that it can keep its ID. */
-export function isUpdate(known: Silence, draft: SilenceDraft, nowMs: number): boolean {
-  if (silenceState(known, nowMs) === 'expired' || !hasSameMatchers(known.matcherSets, draft.matcherSets)) return false;
+export function isInPlaceUpdate(known: Silence, draft: SilenceDraft, nowMs: number): boolean {
+  if (getSilenceState(known, nowMs) === 'expired' || !hasSameMatchers(known.matcherSets, draft.matcherSets))
+    return false;
   if (known.startsAtMs > nowMs) return draft.startsAtMs >= nowMs;
-  return secondsOf(known.startsAtMs) === secondsOf(draft.startsAtMs) && draft.endsAtMs >= nowMs;
+  return toSeconds(known.startsAtMs) === toSeconds(draft.startsAtMs) && draft.endsAtMs >= nowMs;
 }
 
-function secondsOf(ms: number): number {
+function toSeconds(ms: number): number {
   return Math.floor(ms / 1_000);
 }
 
@@ -130,13 +131,13 @@ type SilenceAction =
   | { kind: 'expired'; because?: SilenceDetail['because'] };
 
 /** Builds the timeline event for a change to a silence. */
-export function silenceEvent(action: SilenceAction, silence: Silence, nowMs: number): TimelineEvent {
+export function buildSilenceEvent(action: SilenceAction, silence: Silence, nowMs: number): TimelineEvent {
   const matchers = silenceText(silence);
   const { id, createdBy, login, changedBy, comment, startsAtMs, endsAtMs } = silence;
   return {
     atMs: nowMs,
     kind: 'silence',
-    message: messageOf(action, silence, matchers),
+    message: describeAction(action, silence, matchers),
     detail: {
       action: action.kind,
       id,
@@ -153,7 +154,7 @@ export function silenceEvent(action: SilenceAction, silence: Silence, nowMs: num
   };
 }
 
-function messageOf(action: SilenceAction, silence: Silence, matchers: string): string {
+function describeAction(action: SilenceAction, silence: Silence, matchers: string): string {
   const { changedBy, comment } = silence;
   const author = describeAuthor(silence);
   const created = `created${author === '' ? '' : ` by ${author}`}: ${comment}`;

@@ -5,8 +5,8 @@ import { Clock } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { AlertStore } from '../alerts/alert-store';
 import { DowntimeRecoveryService } from '../alerts/downtime-recovery.service';
-import { silenceState } from './silence';
-import { UntilResolved } from './until-resolved';
+import { getSilenceState } from './silence';
+import { UntilResolvedCheck } from './until-resolved';
 import { SilenceStore } from './silence-store';
 import { SilencesService } from './silences.service';
 
@@ -20,18 +20,18 @@ const INTERVAL_MS = 1_000;
  */
 @Injectable()
 export class ResolvedSilencesService {
-  private readonly untilResolved: UntilResolved;
+  private readonly untilResolved: UntilResolvedCheck;
   private readonly rounds: PeriodicTask;
 
   constructor(
     private readonly silences: SilencesService,
     private readonly store: SilenceStore,
-    private readonly outageGuard: DowntimeRecoveryService,
+    private readonly downtimeRecovery: DowntimeRecoveryService,
     private readonly clock: Clock,
     alertStore: AlertStore,
     log: Log,
   ) {
-    this.untilResolved = new UntilResolved(alertStore.alerts);
+    this.untilResolved = new UntilResolvedCheck(alertStore.alerts);
     this.rounds = new PeriodicTask({
       clock,
       delayMs: () => INTERVAL_MS,
@@ -57,9 +57,9 @@ export class ResolvedSilencesService {
   private async expireResolved(): Promise<void> {
     const nowMs = this.clock.nowMs();
     // After downtime, alerts look resolved until `DowntimeRecoveryService` has extended their lifetime.
-    if (!this.outageGuard.isClear(nowMs)) return;
+    if (!this.downtimeRecovery.isClear(nowMs)) return;
     const resolved = [...this.store.values()].filter(
-      (silence) => silenceState(silence, nowMs) === 'active' && this.untilResolved.hasEnded(silence, nowMs),
+      (silence) => getSilenceState(silence, nowMs) === 'active' && this.untilResolved.hasEnded(silence, nowMs),
     );
     for (const { id } of resolved) await this.silences.expire(id, undefined, 'resolved');
   }

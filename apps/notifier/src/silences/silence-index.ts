@@ -62,7 +62,7 @@ export class SilenceIndex<Owner> {
   owners(labels: Labels): Set<Owner> {
     const owners = new Set<Owner>();
     const test = (set: IndexedSet<Owner>): void => {
-      if (!owners.has(set.owner) && isMatch(set, labels)) owners.add(set.owner);
+      if (!owners.has(set.owner) && matchesSet(set, labels)) owners.add(set.owner);
     };
     const testAll = (sets: readonly IndexedSet<Owner>[]): void => sets.forEach(test);
     for (const name in labels) this.labels.get(name)?.find(labels[name]!, testAll);
@@ -81,7 +81,7 @@ export class SilenceIndex<Owner> {
 }
 
 /** Returns whether all matchers of a set match. */
-export function isMatch({ matchers }: Pick<IndexedSet<unknown>, 'matchers'>, labels: Labels): boolean {
+export function matchesSet({ matchers }: Pick<IndexedSet<unknown>, 'matchers'>, labels: Labels): boolean {
   for (const matcher of matchers) if (!matcher.test(labelValue(labels, matcher.name) ?? '')) return false;
   return true;
 }
@@ -277,19 +277,19 @@ class MatcherPool {
   private readonly byText = new Map<string, { matcher: LazyMatcher; uses: number }>();
 
   acquire(written: SilenceMatcher): LazyMatcher {
-    const text = textOf(written);
+    const text = toMatcherKey(written);
     const known = getOrAdd(this.byText, text, () => ({ matcher: new LazyMatcher(written), uses: 0 }));
     known.uses++;
     return known.matcher;
   }
 
   release(matcher: LazyMatcher): void {
-    const text = textOf(matcher);
+    const text = toMatcherKey(matcher);
     const known = this.byText.get(text);
     if (known !== undefined && --known.uses === 0) this.byText.delete(text);
   }
 }
 
-function textOf({ name, op, value }: SilenceMatcher): string {
+function toMatcherKey({ name, op, value }: SilenceMatcher): string {
   return `${name}\0${op}\0${value}`;
 }

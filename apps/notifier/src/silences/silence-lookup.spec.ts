@@ -3,7 +3,7 @@ import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { createMatcher } from '@tocsin/labels/matchers/matcher';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type SilenceMatcher, silenceState, type StoredSilence } from './silence';
+import { type SilenceMatcher, getSilenceState, type StoredSilence } from './silence';
 import { SilenceLookup } from './silence-lookup';
 import type { SilenceChange } from './silence-store';
 import { aMatcher, aStoredSilence } from './testing/a-silence';
@@ -211,7 +211,7 @@ function bruteForce(silences: Iterable<StoredSilence>, labels: Labels, atMs: num
     return created.ok && created.matcher.matches(labelValue(labels, name) ?? '');
   };
   return [...silences]
-    .filter((each) => each.matcherSets.some((set) => set.every(matches)) && silenceState(each, atMs) === 'active')
+    .filter((each) => each.matcherSets.some((set) => set.every(matches)) && getSilenceState(each, atMs) === 'active')
     .sort((a, b) => a.startsAtMs - b.startsAtMs || (a.id < b.id ? -1 : 1))
     .map(({ id }) => id);
 }

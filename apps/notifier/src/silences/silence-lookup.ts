@@ -1,7 +1,7 @@
 import type { Labels } from '@tocsin/labels/label-set';
 import type { LabelledAlert } from '../notifications/suppression';
-import { hasSameMatchers, silenceState, type StoredSilence } from './silence';
-import { type IndexedSet, isMatch, SilenceIndex } from './silence-index';
+import { hasSameMatchers, getSilenceState, type StoredSilence } from './silence';
+import { type IndexedSet, matchesSet, SilenceIndex } from './silence-index';
 import type { SilenceChange } from './silence-store';
 
 /** If at most this many silences were added since an alert's last look-up, only those are tested. */
@@ -83,7 +83,9 @@ export class SilenceLookup {
     const current = fingerprint === '' ? [...this.current.owners(labels)] : this.cachedMatches(labels);
     const matches = nowMs < this.endedBeforeMs ? [...current, ...this.ended.owners(labels)] : current;
     if (matches.length === 0) return NONE;
-    const active = matches.filter(({ silence, isRemoved }) => !isRemoved && silenceState(silence, nowMs) === 'active');
+    const active = matches.filter(
+      ({ silence, isRemoved }) => !isRemoved && getSilenceState(silence, nowMs) === 'active',
+    );
     return active.length === 0
       ? NONE
       : active
@@ -105,7 +107,7 @@ export class SilenceLookup {
   /** Returns cached matches updated with the last `behind` silences that were added. */
   private updated(cached: readonly IndexedSilence[], behind: number, labels: Labels): readonly IndexedSilence[] {
     const added = this.newest.slice(this.newest.length - behind);
-    const matching = added.filter(({ isRemoved, sets }) => !isRemoved && sets.some((set) => isMatch(set, labels)));
+    const matching = added.filter(({ isRemoved, sets }) => !isRemoved && sets.some((set) => matchesSet(set, labels)));
     return [...cached.filter(({ isRemoved }) => !isRemoved), ...matching];
   }
 

@@ -21,7 +21,7 @@ interface Configured {
 }
 
 /** Returns why a valid silence has no effect. Empty if it can match alerts, or if there are none to compare it with. */
-export function silenceWarnings(
+export function findSilenceWarnings(
   { matcherSets }: Pick<Silence, 'matcherSets'>,
   alerts: Pick<AlertView, 'values' | 'size'>,
   config: Configured,

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { hasMatchers, silenceState, sortSilences } from './silence';
+import { hasMatchers, getSilenceState, sortSilences } from './silence';
 import { aMatcher, aSilence, aStoredSilence } from './testing/a-silence';
 
-describe('silenceState', () => {
+describe('getSilenceState', () => {
   it.each([
     [9, 'pending'],
     [10, 'active'],
     [19, 'active'],
     [20, 'expired'],
   ])('at %i, a silence from 10 to 20 is %s', (nowMs, state) => {
-    expect(silenceState({ startsAtMs: 10, endsAtMs: 20 }, nowMs)).toBe(state);
+    expect(getSilenceState({ startsAtMs: 10, endsAtMs: 20 }, nowMs)).toBe(state);
   });
 });
 

@@ -41,14 +41,14 @@ export function isAcknowledgingSilence({ comment }: Pick<Silence, 'comment'>, pr
 }
 
 /** Returns the silence that expires last, or undefined if there are none. */
-export function longestSilence<S extends Silence>(silences: readonly S[]): S | undefined {
+export function findLongestSilence<S extends Silence>(silences: readonly S[]): S | undefined {
   return [...silences].sort((a, b) => b.endsAtMs - a.endsAtMs)[0];
 }
 
 export type SilenceState = 'pending' | 'active' | 'expired';
 
 /** Returns a silence's state at `nowMs`. It is expired from `endsAtMs` on. Source: Alertmanager's `silence.StateAt`. */
-export function silenceState(
+export function getSilenceState(
   { startsAtMs, endsAtMs }: Pick<Silence, 'startsAtMs' | 'endsAtMs'>,
   nowMs: number,
 ): SilenceState {
@@ -89,7 +89,7 @@ export function hasMatchers({ matcherSets }: Silence, wanted: readonly SilenceMa
 export function sortSilences(silences: readonly StoredSilence[], nowMs: number): StoredSilence[] {
   const rank = { active: 0, pending: 1, expired: 2 };
   const keyed = silences.map((silence) => {
-    const state = silenceState(silence, nowMs);
+    const state = getSilenceState(silence, nowMs);
     const key = state === 'pending' ? silence.startsAtMs : state === 'active' ? silence.endsAtMs : -silence.endsAtMs;
     return { silence, rank: rank[state], key };
   });

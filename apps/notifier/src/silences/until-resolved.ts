@@ -2,12 +2,12 @@ import { isUntilResolved } from '@tocsin/api/silences';
 import { isResolved } from '@tocsin/labels/alert';
 import type { AlertView } from '../alerts/alert-store';
 import type { Silence } from './silence';
-import { isMatch, LazyMatcher } from './silence-index';
+import { matchesSet, LazyMatcher } from './silence-index';
 
 type MatcherSets = Silence['matcherSets'];
 
 /** Detects when an until-resolved silence has ended, because no alert that it matches is firing. */
-export class UntilResolved {
+export class UntilResolvedCheck {
   /** The firing alert that last matched each silence. While it keeps firing, no other alert needs to be checked. */
   private readonly found = new WeakMap<MatcherSets, string>();
 
@@ -23,7 +23,7 @@ export class UntilResolved {
     if (known !== undefined && !isResolved(known, nowMs)) return true;
     const sets = matcherSets.map((set) => ({ matchers: set.map((matcher) => new LazyMatcher(matcher)) }));
     for (const alert of this.alerts.values()) {
-      if (isResolved(alert, nowMs) || !sets.some((set) => isMatch(set, alert.labels))) continue;
+      if (isResolved(alert, nowMs) || !sets.some((set) => matchesSet(set, alert.labels))) continue;
       this.found.set(matcherSets, alert.fingerprint);
       return true;
     }

@@ -1,11 +1,11 @@
 import { GO_ZERO_TIME_MS } from '@tocsin/go/time/rfc3339';
 import { describe, expect, it } from 'vitest';
 import { aMatcher, aSilence } from './testing/a-silence';
-import { silenceSizeBytes, whyInvalidSilence } from './validate-silence';
+import { getSilenceSizeBytes, validateSilence } from './validate-silence';
 
 const ofSets = (...sets: string[][]) => aSilence({ matcherSets: sets.map((set) => set.map(aMatcher)) });
 
-describe('whyInvalidSilence', () => {
+describe('validateSilence', () => {
   it.each<[string, string[][], string | null]>([
     ['accepts a matcher for a value', [['a=1']], null],
     ['accepts negative matchers only', [['a!=1'], ['a!~x*']], null],
@@ -41,7 +41,7 @@ describe('whyInvalidSilence', () => {
       'matcher set 0: at least one matcher must not match the empty string',
     ],
   ])('%s', (_, sets, reason) => {
-    expect(whyInvalidSilence(ofSets(...sets), 'utf8')).toBe(reason === null ? null : `invalid silence: ${reason}`);
+    expect(validateSilence(ofSets(...sets), 'utf8')).toBe(reason === null ? null : `invalid silence: ${reason}`);
   });
 
   it.each([
@@ -49,17 +49,17 @@ describe('whyInvalidSilence', () => {
     [{ endsAtMs: GO_ZERO_TIME_MS }, 'invalid zero end timestamp'],
     [{ startsAtMs: 5, endsAtMs: 4 }, 'end time must not be before start time'],
   ])('checks times: %j', (times, reason) => {
-    expect(whyInvalidSilence(aSilence(times), 'utf8')).toBe(`invalid silence: ${reason}`);
+    expect(validateSilence(aSilence(times), 'utf8')).toBe(`invalid silence: ${reason}`);
   });
 
   it('rejects long patterns unless they are lists of texts', () => {
     const names = Array.from({ length: 10_000 }, (_, at) => `node-${at}`).join('|');
-    expect(whyInvalidSilence(ofSets([`a=~${names}`]), 'utf8')).toBeNull();
-    expect(whyInvalidSilence(ofSets([`a=~(${names}):.*`]), 'utf8')).toContain('or lists of plain texts');
+    expect(validateSilence(ofSets([`a=~${names}`]), 'utf8')).toBeNull();
+    expect(validateSilence(ofSets([`a=~(${names}):.*`]), 'utf8')).toContain('or lists of plain texts');
   });
 
   it('rejects UTF-8 label names in classic mode', () => {
-    expect(whyInvalidSilence(ofSets(['ü=1']), 'classic')).toBe(
+    expect(validateSilence(ofSets(['ü=1']), 'classic')).toBe(
       'invalid silence: invalid label matcher 0 in set 0: invalid label name "ü"',
     );
   });
@@ -77,8 +77,8 @@ const empty = aSilence({
 });
 
 // Expected sizes are calculated by hand: tag, length and content of each field.
-describe('silenceSizeBytes', () => {
-  it.each<[string, Parameters<typeof silenceSizeBytes>[0], number]>([
+describe('getSilenceSizeBytes', () => {
+  it.each<[string, Parameters<typeof getSilenceSizeBytes>[0], number]>([
     ['four empty times', empty, 2 + 3 * 2 + 2],
     ['a text', { ...empty, comment: 'abc' }, 10 + 5],
     ['the bytes of a text, not its characters', { ...empty, comment: 'ü🔔' }, 10 + 8],
@@ -93,9 +93,9 @@ describe('silenceSizeBytes', () => {
       { ...empty, matcherSets: [[aMatcher('a!=1'), aMatcher('b=~')]] },
       10 + 2 + 10 + 7,
     ],
-  ])('counts %s', (_, silence, bytes) => expect(silenceSizeBytes(silence, 0)).toBe(bytes));
+  ])('counts %s', (_, silence, bytes) => expect(getSilenceSizeBytes(silence, 0)).toBe(bytes));
 
   it('counts the time of deletion', () => {
-    expect(silenceSizeBytes(empty, 1_000)).toBe(silenceSizeBytes(empty, 0) + 2);
+    expect(getSilenceSizeBytes(empty, 1_000)).toBe(getSilenceSizeBytes(empty, 0) + 2);
   });
 });

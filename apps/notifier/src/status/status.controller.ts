@@ -14,7 +14,7 @@ import { StateConnection } from '../cluster/state-connection';
 import { RejectedAlertsService } from '../ingest/rejected-alerts.service';
 import { findLabelSets } from '../ingest/rejected-requests';
 import { ActiveConfig } from '../pipeline/active-config';
-import { alertmanagerVersion } from '../pipeline/alertmanager-version';
+import { toAlertmanagerVersion } from '../pipeline/alertmanager-version';
 import document from './openapi.json';
 
 /** The notifier and its API. */
@@ -41,7 +41,7 @@ export class StatusController {
         buildUser,
         goVersion: runtime,
         revision,
-        version: alertmanagerVersion(version),
+        version: toAlertmanagerVersion(version),
       },
     } satisfies api.Status);
   }

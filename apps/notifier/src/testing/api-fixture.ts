@@ -6,7 +6,7 @@ import { createMatcher } from '@tocsin/labels/matchers/matcher';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { FakeAlertStore } from '../alerts/fake-alert-store';
 import type { Suppression } from '../notifications/suppression';
-import { configuredRouteLabels, type RouteLabelsOf } from '../pipeline/groups';
+import { getConfiguredRouteLabels, type RouteLabelRenderer } from '../pipeline/groups';
 import { buildRouteTree, type RouteSpec } from '../routing/route';
 import { DiskRowStore } from '../shared-rows/disk-row.store';
 import { SILENCES } from '../silences/silence-store';
@@ -72,7 +72,7 @@ export class ApiFixture {
   readonly warnings: unknown[] = [];
   /** Replaces functions of `NO_SUPPRESSION`. */
   suppression: Partial<Suppression> = {};
-  routeLabelsOf: RouteLabelsOf = configuredRouteLabels;
+  routeLabelsOf: RouteLabelRenderer = getConfiguredRouteLabels;
   instances: { name: string; address: string }[] | null = null;
   url = '';
   private server!: HttpServer;

@@ -16,7 +16,7 @@ import { IngestAlertsService } from '../ingest/ingest-alerts.service';
 import { RejectedAlertsService } from '../ingest/rejected-alerts.service';
 import { ActiveConfig } from '../pipeline/active-config';
 import { CurrentSuppression } from '../pipeline/flush/current-suppression';
-import { configuredRouteLabels, GroupIndex, type RouteLabelsOf } from '../pipeline/groups';
+import { getConfiguredRouteLabels, GroupIndex, type RouteLabelRenderer } from '../pipeline/groups';
 import { NotifierMetrics } from '../pipeline/notifier.metrics';
 import { RouteLabels } from '../pipeline/route-labels.service';
 import { MatcherParsing } from '../requests/query.schema';
@@ -40,7 +40,7 @@ export interface ApiFakes {
   readonly suppression?: Pick<CurrentSuppression, 'at'>;
   readonly metrics?: Pick<NotifierMetrics, 'alertsReceived' | 'alertsInvalid'>;
   readonly instances?: StateConnection['instances'];
-  readonly routeLabelsOf?: RouteLabelsOf;
+  readonly routeLabelsOf?: RouteLabelRenderer;
 }
 
 const ignore = (): void => undefined;
@@ -84,7 +84,7 @@ export class ApiV2Module {
         { provide: CurrentSuppression, useValue: fakes.suppression ?? { at: () => NO_SUPPRESSION } },
         { provide: NotifierMetrics, useValue: fakes.metrics ?? { alertsReceived: ignore, alertsInvalid: ignore } },
         { provide: StateConnection, useValue: { status: () => null, instances } },
-        { provide: RouteLabels, useValue: { render: fakes.routeLabelsOf ?? configuredRouteLabels } },
+        { provide: RouteLabels, useValue: { render: fakes.routeLabelsOf ?? getConfiguredRouteLabels } },
       ],
     };
   }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Span, spansOf } from './interval-spans';
+import { type Span, listSpans } from './interval-spans';
 import { containsTime, type TimeInterval } from './time-interval';
 
 const ALWAYS: TimeInterval = {
@@ -14,7 +14,7 @@ const MINUTE_MS = 60_000;
 const DAY_MS = 1_440 * MINUTE_MS;
 const at = (text: string): number => Date.parse(text);
 
-describe('spansOf', () => {
+describe('listSpans', () => {
   it.each<[string, Partial<TimeInterval>]>([
     ['office hours', { times: [{ begin: 540, end: 1_020 }], weekdays: [{ begin: 1, end: 5 }] }],
     ['a few minutes', { times: [{ begin: 607, end: 611 }], location: 'Asia/Kathmandu' }],
@@ -25,7 +25,7 @@ describe('spansOf', () => {
     const element = { ...ALWAYS, ...fields };
     const fromMs = at('2026-10-23T10:07:00Z');
     const toMs = fromMs + 9 * DAY_MS;
-    const spans = spansOf([element], fromMs, toMs);
+    const spans = listSpans([element], fromMs, toMs);
     expect(spans.length).toBeGreaterThan(0);
     expect(spans).toEqual(byMinute(element, fromMs, toMs));
   });
@@ -34,8 +34,8 @@ describe('spansOf', () => {
     const morning = { ...ALWAYS, times: [{ begin: 0, end: 720 }] };
     const evening = { ...ALWAYS, times: [{ begin: 720, end: 1_440 }] };
     const fromMs = at('2026-01-01T00:00:00Z');
-    expect(spansOf([morning, evening], fromMs, fromMs + DAY_MS)).toEqual([{ fromMs, toMs: fromMs + DAY_MS }]);
-    expect(spansOf([], fromMs, fromMs + DAY_MS)).toEqual([]);
+    expect(listSpans([morning, evening], fromMs, fromMs + DAY_MS)).toEqual([{ fromMs, toMs: fromMs + DAY_MS }]);
+    expect(listSpans([], fromMs, fromMs + DAY_MS)).toEqual([]);
   });
 });
 

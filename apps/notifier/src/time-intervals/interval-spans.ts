@@ -1,5 +1,5 @@
 import type { Route } from '../routing/route';
-import { containsTime, type TimeInterval, type TimeIntervals, timeMute } from './time-interval';
+import { containsTime, type TimeInterval, type TimeIntervals, findTimeMute } from './time-interval';
 
 /** A continuous period within a named interval, epoch ms; excludes the end. */
 export interface Span {
@@ -13,7 +13,7 @@ const HOUR_MINUTES = 60;
 const OFFSET_MINUTES = 15;
 
 /** Returns the periods between `fromMs` and `toMs` that any of the elements covers, in order. */
-export function spansOf(elements: readonly TimeInterval[], fromMs: number, toMs: number): Span[] {
+export function listSpans(elements: readonly TimeInterval[], fromMs: number, toMs: number): Span[] {
   const spans: Span[] = [];
   let sinceMs: number | null = null;
   const check = (atMs: number): void => {
@@ -24,7 +24,7 @@ export function spansOf(elements: readonly TimeInterval[], fromMs: number, toMs:
     sinceMs = null;
   };
   check(fromMs);
-  for (const atMs of possibleChanges(elements, fromMs, toMs)) check(atMs);
+  for (const atMs of listPossibleChanges(elements, fromMs, toMs)) check(atMs);
   if (sinceMs !== null) spans.push({ fromMs: sinceMs, toMs });
   return spans;
 }
@@ -33,7 +33,7 @@ export function spansOf(elements: readonly TimeInterval[], fromMs: number, toMs:
 export const MAX_MUTE_MS = 8 * 24 * 3_600_000;
 
 /** Returns when a route that is muted now stops being muted, epoch ms, or Infinity if that isn't before `untilMs`. */
-export function muteEndMs(
+export function findMuteEndMs(
   route: Pick<Route, 'activeTimeIntervals' | 'muteTimeIntervals'>,
   intervals: TimeIntervals,
   nowMs: number,
@@ -41,14 +41,18 @@ export function muteEndMs(
 ): number {
   const names = [...route.activeTimeIntervals, ...route.muteTimeIntervals];
   const elements = names.flatMap((name) => intervals.get(name) ?? []);
-  for (const atMs of possibleChanges(elements, nowMs, untilMs)) {
-    if (timeMute(route, intervals, atMs) === null) return atMs;
+  for (const atMs of listPossibleChanges(elements, nowMs, untilMs)) {
+    if (findTimeMute(route, intervals, atMs) === null) return atMs;
   }
   return Infinity;
 }
 
 /** Yields every time between `fromMs` and `toMs` at which a period of these elements could start or end. */
-export function* possibleChanges(elements: readonly TimeInterval[], fromMs: number, toMs: number): Generator<number> {
+export function* listPossibleChanges(
+  elements: readonly TimeInterval[],
+  fromMs: number,
+  toMs: number,
+): Generator<number> {
   const minutes = changingMinutes(elements);
   const hourMs = HOUR_MINUTES * MINUTE_MS;
   for (let startMs = Math.floor(fromMs / hourMs) * hourMs; startMs < toMs; startMs += hourMs) {

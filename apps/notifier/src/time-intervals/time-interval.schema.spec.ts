@@ -2,7 +2,7 @@ import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { describe, expect, it } from 'vitest';
 import type { TimeInterval } from './time-interval';
-import { intervalView, namedInterval } from './time-interval.schema';
+import { toIntervalView, namedInterval } from './time-interval.schema';
 
 /** The decoded element, or the errors. */
 function read(element: string): TimeInterval | string {
@@ -117,7 +117,7 @@ describe('time interval elements', () => {
     '{times: []}',
     '{}',
   ])('show %s as written', (text) => {
-    const view = intervalView(read(text) as TimeInterval);
+    const view = toIntervalView(read(text) as TimeInterval);
     expect(read(JSON.stringify(view))).toEqual(read(text));
     const written = parseYaml(text);
     expect(written.ok && JSON.stringify(view)).toBe(JSON.stringify(written.ok && toPlain(written.document)));

@@ -136,7 +136,7 @@ export function namedInterval(kind: 'time interval' | 'mute time interval'): Dec
 }
 
 /** Returns an element of a time interval in the format of Alertmanager's status API, where months are numbers. */
-export function intervalView(interval: TimeInterval): Record<string, unknown> {
+export function toIntervalView(interval: TimeInterval): Record<string, unknown> {
   const { times, weekdays, daysOfMonth, months, years, location } = interval;
   return {
     ...(times && { times: times.map(({ begin, end }) => ({ start_time: clock(begin), end_time: clock(end) })) }),

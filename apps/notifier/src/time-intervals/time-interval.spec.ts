@@ -2,7 +2,7 @@ import { randomRuns } from '@tocsin/common/testing/random-runs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { slowlyContainsTime, TRANSITIONS, ZONES } from './testing/slow-calendar';
-import { containsTime, intervalsContaining, type Range, type TimeInterval, timeMute } from './time-interval';
+import { containsTime, listActiveIntervals, type Range, type TimeInterval, findTimeMute } from './time-interval';
 
 const always: TimeInterval = {
   times: null,
@@ -161,14 +161,14 @@ const intervals = new Map([
   ['never', []],
 ]);
 
-describe('intervalsContaining', () => {
+describe('listActiveIntervals', () => {
   it('returns a name for each of its elements that contains the time, in the order of the names', () => {
     const names = ['mondays', 'nights', 'twice', 'never', 'days', 'unknown'];
-    expect(intervalsContaining(names, intervals, noon)).toEqual(['mondays', 'twice', 'twice', 'days']);
+    expect(listActiveIntervals(names, intervals, noon)).toEqual(['mondays', 'twice', 'twice', 'days']);
   });
 });
 
-describe('timeMute', () => {
+describe('findTimeMute', () => {
   it.each<[string, active: string[], mute: string[], expected: unknown]>([
     ['returns null without intervals', [], [], null],
     ['returns null within one active interval', ['nights', 'days'], [], null],
@@ -188,7 +188,7 @@ describe('timeMute', () => {
     ['checks active intervals first', ['nights'], ['days'], ['active_time_interval', ['nights']]],
     ['checks mute intervals within active ones', ['days'], ['mondays'], ['mute_time_interval', ['mondays']]],
   ])('%s', (_, activeTimeIntervals, muteTimeIntervals, expected) => {
-    const mute = timeMute({ activeTimeIntervals, muteTimeIntervals }, intervals, noon);
+    const mute = findTimeMute({ activeTimeIntervals, muteTimeIntervals }, intervals, noon);
     expect(mute && [mute.kind, mute.names]).toEqual(expected);
   });
 });

@@ -30,7 +30,7 @@ export type TimeIntervals = ReadonlyMap<string, readonly TimeInterval[]>;
 /** Returns whether the time matches every field of the interval that is set. */
 export function containsTime(interval: TimeInterval, nowMs: number): boolean {
   const { times, weekdays, daysOfMonth, months, years, location } = interval;
-  const time = new Date(localMsAt(nowMs, zoneOf(location)));
+  const time = new Date(toLocalMs(nowMs, getZone(location)));
   const minute = time.getUTCHours() * 60 + time.getUTCMinutes();
   return (
     isInOne(times, ({ begin, end }) => minute >= begin && minute < end) &&
@@ -66,7 +66,7 @@ function containsDay({ begin, end }: Range, time: Date): boolean {
  * Returns the names of the intervals that contain the time. As in Alertmanager, a name appears once per matching
  * element.
  */
-export function intervalsContaining(names: readonly string[], intervals: TimeIntervals, nowMs: number): string[] {
+export function listActiveIntervals(names: readonly string[], intervals: TimeIntervals, nowMs: number): string[] {
   return names.flatMap((name) =>
     (intervals.get(name) ?? []).filter((interval) => containsTime(interval, nowMs)).map(() => name),
   );
@@ -76,21 +76,21 @@ export function intervalsContaining(names: readonly string[], intervals: TimeInt
  * Returns why a route is muted at this time, or null if it isn't. Active intervals are checked before mute intervals.
  * Source: Alertmanager's `TimeActiveStage` and `TimeMuteStage`.
  */
-export function timeMute(
+export function findTimeMute(
   route: Pick<Route, 'activeTimeIntervals' | 'muteTimeIntervals'>,
   intervals: TimeIntervals,
   nowMs: number,
 ): TimeMute | null {
   const { activeTimeIntervals: active, muteTimeIntervals: mute } = route;
-  if (active.length > 0 && intervalsContaining(active, intervals, nowMs).length === 0) {
+  if (active.length > 0 && listActiveIntervals(active, intervals, nowMs).length === 0) {
     return { kind: 'active_time_interval', names: active };
   }
-  const names = intervalsContaining(mute, intervals, nowMs);
+  const names = listActiveIntervals(mute, intervals, nowMs);
   return names.length > 0 ? { kind: 'mute_time_interval', names } : null;
 }
 
 /** Returns the time zone with this already validated name, or UTC for null. */
-export function zoneOf(location: string | null): Zone {
+export function getZone(location: string | null): Zone {
   const loaded = loadZone(location ?? '');
   return loaded.ok ? loaded.zone : UTC;
 }
@@ -98,6 +98,6 @@ export function zoneOf(location: string | null): Zone {
 /**
  * Converts epoch ms to local time: ms since 1970-01-01 00:00 on the zone's wall clock, where every day has 24 hours.
  */
-export function localMsAt(atMs: number, zone: Zone): number {
+export function toLocalMs(atMs: number, zone: Zone): number {
   return atMs + zone.at(Math.floor(atMs / 1000)).offsetSec * 1000;
 }

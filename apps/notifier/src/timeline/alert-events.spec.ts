@@ -3,19 +3,20 @@ import { describe, expect, it } from 'vitest';
 import type { AlertWrite } from '../alerts/alert-store';
 import type { NotifyReason } from '../notifications/notification-record';
 import { anAlert } from '../testing/an-alert';
-import { eventOfAlert, reasonText, receivedEvents } from './alert-events';
+import { narrowEventToAlert, describeNotifyReason, buildReceivedEvents } from './alert-events';
 import type { TimelineEvent } from './timeline-event';
 
 const batch = (event: Partial<TimelineEvent>): TimelineEvent => {
   return { atMs: 1, kind: 'received', fingerprints: ['a', 'b', 'c'], message: '', ...event };
 };
-const messageOf = (event: Partial<TimelineEvent>, fingerprint = 'b') => eventOfAlert(batch(event), fingerprint).message;
+const messageOf = (event: Partial<TimelineEvent>, fingerprint = 'b') =>
+  narrowEventToAlert(batch(event), fingerprint).message;
 
-describe('eventOfAlert', () => {
+describe('narrowEventToAlert', () => {
   it('keeps what is known of this alert', () => {
     const alerts = ['a', 'b'].map((fingerprint) => ({ fingerprint, labels: { alertname: fingerprint } }));
     const detail = { change: 'resolved', because: 'rule-removed' };
-    expect(eventOfAlert(batch({ message: 'resolved: a, b', detail: { ...detail, alerts } }), 'b')).toEqual(
+    expect(narrowEventToAlert(batch({ message: 'resolved: a, b', detail: { ...detail, alerts } }), 'b')).toEqual(
       batch({
         fingerprints: ['b'],
         message: 'resolved (its rule was removed)',
@@ -51,7 +52,7 @@ describe('eventOfAlert', () => {
     ];
     const message = 'silenced by s; inhibited by i';
     const detail = { suppressedBy: ['silence', 'inhibition'], suppressed };
-    expect(eventOfAlert(batch({ kind: 'verdict', message, detail }), 'b')).toMatchObject({
+    expect(narrowEventToAlert(batch({ kind: 'verdict', message, detail }), 'b')).toMatchObject({
       message: 'inhibited by i',
       detail: { suppressedBy: ['inhibition'] },
     });
@@ -60,7 +61,7 @@ describe('eventOfAlert', () => {
 
   it('does not change events about one alert, or of older versions without details', () => {
     const one = batch({ fingerprints: ['b'], message: 'firing: B' });
-    expect(eventOfAlert(one, 'b')).toBe(one);
+    expect(narrowEventToAlert(one, 'b')).toBe(one);
     expect(messageOf({ kind: 'delivered', message: 'notified x: 5 firing' })).toBe('notified x: 5 firing');
   });
 });
@@ -85,14 +86,14 @@ function store(name: string, endsAtMs: number, before: number | null, updatedAtM
 
 const [later, past] = [nowMs + 1, nowMs];
 
-describe('receivedEvents', () => {
+describe('buildReceivedEvents', () => {
   it.each([
     ['a new alert', store('x', later, null), 'started', 'firing'],
     ['an alert that fires again', store('x', later, past), 'started', 'firing'],
     ['a firing alert that has changed', store('x', later, later), 'changed', 'updated'],
     ['a resolved alert that has changed', store('x', past, past), 'changed', 'updated'],
   ])('reports %s', (_, write, change, text) => {
-    expect(receivedEvents([write], [], nowMs)).toEqual([
+    expect(buildReceivedEvents([write], [], nowMs)).toEqual([
       { atMs: nowMs, kind: 'received', fingerprints: ['fp-x'], message: `${text}: x`, detail: { change } },
     ]);
   });
@@ -111,7 +112,7 @@ describe('receivedEvents', () => {
     const alerts = [
       { fingerprint: 'fp-x', labels: { alertname: 'x' }, annotations: {}, startsAtMs: 0, endsAtMs: past },
     ];
-    expect(receivedEvents([store('x', past, before, updatedAtMs)], [], nowMs)).toEqual([
+    expect(buildReceivedEvents([store('x', past, before, updatedAtMs)], [], nowMs)).toEqual([
       { atMs: nowMs, kind: 'received', fingerprints: ['fp-x'], message, detail: { ...detail, alerts } },
     ]);
   });
@@ -122,7 +123,7 @@ describe('receivedEvents', () => {
       const resolution = { because: 'rule-relabelled', continuedBy: { alertname: 'c' } } as const;
       second.alert = { ...second.alert, resolution, generatorURL: 'http://x' };
     }
-    const events = receivedEvents([first, second], [], nowMs);
+    const events = buildReceivedEvents([first, second], [], nowMs);
     expect(events.map(({ message }) => message)).toEqual([
       'resolved: a (its sender resolved it)',
       'resolved: b (the labels of its rule were changed)',
@@ -136,26 +137,26 @@ describe('receivedEvents', () => {
     { kind: 'touch', fingerprint: 'a', expected: null, endsAtMs: 1, updatedAtMs: 1 },
     { kind: 'settle', fingerprint: 'a', version: 1, endsAtMs: 1, groupId: 'g' },
     { kind: 'forget', fingerprint: 'a', expected: null },
-  ])('ignores a $kind', (write) => expect(receivedEvents([write], [], nowMs)).toEqual([]));
+  ])('ignores a $kind', (write) => expect(buildReceivedEvents([write], [], nowMs)).toEqual([]));
 
   it('makes one event for all alerts with the same kind of change', () => {
     const names = ['a', 'b', '', 'd', 'e'];
     const writes = [...names.map((name) => store(name, later, null)), store('f', past, later)];
-    expect(receivedEvents(writes, [], nowMs).map(({ message }) => message)).toEqual([
+    expect(buildReceivedEvents(writes, [], nowMs).map(({ message }) => message)).toEqual([
       'firing: a, b, (no alertname) and 2 more',
       'resolved: f (its sender resolved it)',
     ]);
   });
 
   it('ignores refused writes', () => {
-    const [event] = receivedEvents([store('a', later, null), store('b', later, null)], ['fp-a'], nowMs);
+    const [event] = buildReceivedEvents([store('a', later, null), store('b', later, null)], ['fp-a'], nowMs);
     expect(event?.fingerprints).toEqual(['fp-b']);
   });
 });
 
 const alerts = (...hosts: string[]) => hosts.map((host) => ({ labels: { alertname: 'Disk', host } }));
 
-describe('reasonText', () => {
+describe('describeNotifyReason', () => {
   it.each<[NotifyReason, string[], string[], string]>([
     ['new alerts added', ['b'], ['a', 'b'], 'new alerts added: {host="b"}'],
     [
@@ -168,6 +169,6 @@ describe('reasonText', () => {
     ['new alerts added', [], ['b'], 'new alerts added'],
     ['first notification', ['b'], ['b'], 'first notification'],
   ])('of %s %j', (reason, added, all, text) => {
-    expect(reasonText(reason, alerts(...added), alerts(...all))).toBe(text);
+    expect(describeNotifyReason(reason, alerts(...added), alerts(...all))).toBe(text);
   });
 });

@@ -15,21 +15,21 @@ import type { NotifyReason } from '../notifications/notification-record';
 import type { TimelineEvent } from './timeline-event';
 
 /** Narrows an event about several alerts to the one with this fingerprint, adapting its message and details. */
-export function eventOfAlert(event: TimelineEvent, fingerprint: string): TimelineEvent {
+export function narrowEventToAlert(event: TimelineEvent, fingerprint: string): TimelineEvent {
   if ((event.fingerprints?.length ?? 0) <= 1) return event;
   const one = { ...event, fingerprints: [fingerprint] };
-  if (event.kind === 'received') return receivedOf(one, fingerprint);
-  if (event.kind === 'verdict') return suppressedOf(one, fingerprint);
-  return event.kind === 'delivered' ? deliveredOf(one, event.fingerprints?.length ?? 0, fingerprint) : one;
+  if (event.kind === 'received') return narrowReceived(one, fingerprint);
+  if (event.kind === 'verdict') return narrowSuppressed(one, fingerprint);
+  return event.kind === 'delivered' ? narrowDelivered(one, event.fingerprints?.length ?? 0, fingerprint) : one;
 }
 
-function receivedOf(event: TimelineEvent, fingerprint: string): TimelineEvent {
+function narrowReceived(event: TimelineEvent, fingerprint: string): TimelineEvent {
   const { alerts, ...change } = (event.detail ?? {}) as unknown as ReceivedDetail;
   const detail = { ...change, ...(alerts && { alerts: alerts.filter((alert) => alert.fingerprint === fingerprint) }) };
-  return { ...event, message: changeText(detail), detail };
+  return { ...event, message: describeAlertChange(detail), detail };
 }
 
-function suppressedOf(event: TimelineEvent, fingerprint: string): TimelineEvent {
+function narrowSuppressed(event: TimelineEvent, fingerprint: string): TimelineEvent {
   const { suppressed = [] } = (event.detail ?? {}) as Partial<SuppressionDetail>;
   const own = suppressed.find(({ fingerprints }) => fingerprints.includes(fingerprint));
   if (own === undefined) return event;
@@ -40,18 +40,18 @@ function suppressedOf(event: TimelineEvent, fingerprint: string): TimelineEvent 
  * Returns why an event says its alert is suppressed, such as `silenced by jane: moving eu1`, without the silence's ID.
  * Null if the event reports no suppression.
  */
-export function suppressionIn({ message, detail }: TimelineEvent): string | null {
+export function readSuppressionText({ message, detail }: TimelineEvent): string | null {
   const { suppressedBy = [] } = (detail ?? {}) as Partial<SuppressionDetail>;
   return suppressedBy.length === 0 ? null : message.replace(/^silenced by [\da-f-]{36} \((.*)\)$/s, 'silenced by $1');
 }
 
 /** Replaces the alert counts in a delivery's message with the state in which this one alert was sent. */
-function deliveredOf(event: TimelineEvent, count: number, fingerprint: string): TimelineEvent {
+function narrowDelivered(event: TimelineEvent, count: number, fingerprint: string): TimelineEvent {
   const resolved = (event.detail?.['resolved'] ?? []) as readonly string[];
   const noData = (event.detail?.['noData'] ?? []) as readonly string[];
   const isResolved = resolved.includes(fingerprint);
   const message = event.message.replace(
-    `: ${countsText(count - resolved.length, resolved.length, noData.length)}`,
+    `: ${formatAlertCounts(count - resolved.length, resolved.length, noData.length)}`,
     noData.includes(fingerprint) ? ': timed out with no data' : isResolved ? ': resolved' : ': firing',
   );
   return {
@@ -74,7 +74,7 @@ const changeTexts: Readonly<Record<ReceivedDetail['change'], string>> = {
  * Describes a change, such as `resolved (its rule was removed)`. `names` lists the alerts, and is empty in the timeline
  * of a single alert. A change that only a newer version knows is shown by its raw name.
  */
-export function changeText({ change, because, reason, alerts = [] }: ReceivedDetail, names = ''): string {
+export function describeAlertChange({ change, because, reason, alerts = [] }: ReceivedDetail, names = ''): string {
   const own = alerts.length === 1 ? alerts[0]?.reason : undefined;
   if (because === 'no-data') return `ended${names}. ${own ?? 'No data: the problem may still be there'}`;
   const why = because === undefined ? reason : (own ?? RESOLVED_TEXTS[because] ?? because);
@@ -82,7 +82,7 @@ export function changeText({ change, because, reason, alerts = [] }: ReceivedDet
 }
 
 /** Formats alert counts, such as `2 firing, 1 resolved`. `noData` is how many of `resolved` timed out with no data. */
-export function countsText(firing: number, resolved: number, noData = 0): string {
+export function formatAlertCounts(firing: number, resolved: number, noData = 0): string {
   const counts = [
     firing > 0 && `${firing} firing`,
     resolved > noData && `${resolved - noData} resolved`,
@@ -104,7 +104,7 @@ const MAX_DESCRIBED = 256;
  * Returns the timeline events for a batch of writes to the alert store, one for each kind of change and reason.
  * `refused` has the fingerprints of the writes that the store rejected. Refreshes cause no event.
  */
-export function receivedEvents(
+export function buildReceivedEvents(
   writes: readonly AlertWrite[],
   refused: readonly string[],
   nowMs: number,
@@ -120,17 +120,17 @@ export function receivedEvents(
   const isRejected = refused.length === 0 ? () => false : (fingerprint: string) => refused.includes(fingerprint);
   for (const write of writes) {
     if (write.kind !== 'store' || isRejected(write.alert.fingerprint)) continue;
-    if (!isRepeatedEnd(write, nowMs)) changed[changeOf(write, nowMs)].push(write.alert);
+    if (!isRepeatedEnd(write, nowMs)) changed[classifyChange(write, nowMs)].push(write.alert);
   }
   const { started, resolved, changed: updated, ended } = changed;
   const byNoDataReason = Map.groupBy(changed['in-doubt'], ({ annotations }) => annotations[NO_DATA] ?? '');
   return [
-    ...eventsOf({ change: 'started' }, started, nowMs),
+    ...buildEvents({ change: 'started' }, started, nowMs),
     ...resolvedEvents(resolved, nowMs),
-    ...Array.from(byNoDataReason).flatMap(([reason, some]) => eventsOf({ change: 'in-doubt', reason }, some, nowMs)),
-    ...eventsOf({ change: 'data-back' }, changed['data-back'], nowMs),
-    ...eventsOf({ change: 'changed' }, updated, nowMs),
-    ...eventsOf({ change: 'ended' }, ended, nowMs),
+    ...Array.from(byNoDataReason).flatMap(([reason, some]) => buildEvents({ change: 'in-doubt', reason }, some, nowMs)),
+    ...buildEvents({ change: 'data-back' }, changed['data-back'], nowMs),
+    ...buildEvents({ change: 'changed' }, updated, nowMs),
+    ...buildEvents({ change: 'ended' }, ended, nowMs),
   ];
 }
 
@@ -138,7 +138,7 @@ export function receivedEvents(
  * Returns the timeline events for a group's alerts that resolved by timing out. Every flush produces them again, and
  * the timeline deduplicates them by their `state`.
  */
-export function timedOutEvents(groupId: string, alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
+export function buildTimedOutEvents(groupId: string, alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
   const byEnd = Map.groupBy(alerts, ({ endsAtMs }) => endsAtMs);
   return Array.from(byEnd).flatMap(([endsAtMs, some]) =>
     resolvedEvents(some, nowMs).map((event, index) => ({
@@ -150,7 +150,7 @@ export function timedOutEvents(groupId: string, alerts: readonly Alert[], nowMs:
 
 function resolvedEvents(alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
   const byReason = Map.groupBy(alerts, (alert): ResolvedBecause => whyResolved(alert, nowMs)?.because ?? 'sender');
-  return Array.from(byReason).flatMap(([because, some]) => eventsOf({ change: 'resolved', because }, some, nowMs));
+  return Array.from(byReason).flatMap(([because, some]) => buildEvents({ change: 'resolved', because }, some, nowMs));
 }
 
 /** Returns whether a write only puts a resolved alert back into its groups, because its sender has repeated it. */
@@ -159,7 +159,7 @@ function isRepeatedEnd({ expected, alert }: Extract<AlertWrite, { kind: 'store' 
   return expected.endsAtMs === alert.endsAtMs && isResolved(alert, nowMs);
 }
 
-function changeOf({ expected, alert }: Extract<AlertWrite, { kind: 'store' }>, nowMs: number): Change {
+function classifyChange({ expected, alert }: Extract<AlertWrite, { kind: 'store' }>, nowMs: number): Change {
   const isFiring = !isResolved(alert, nowMs);
   if (expected === null) return isFiring ? 'started' : 'ended';
   const wasFiring = !isResolved(expected, nowMs);
@@ -174,7 +174,7 @@ function changeWhileFiring(before: Labels, after: Labels): Change {
   return noDataReason === undefined ? 'data-back' : 'in-doubt';
 }
 
-function eventsOf(change: Omit<ReceivedDetail, 'alerts'>, alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
+function buildEvents(change: Omit<ReceivedDetail, 'alerts'>, alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
   const isEnd = change.change === 'resolved' || change.change === 'ended';
   const events: TimelineEvent[] = [];
   for (let start = 0; start < alerts.length; start += MAX_DESCRIBED) {
@@ -184,17 +184,17 @@ function eventsOf(change: Omit<ReceivedDetail, 'alerts'>, alerts: readonly Alert
       atMs: nowMs,
       kind: 'received',
       fingerprints: some.map(({ fingerprint }) => fingerprint),
-      message: messageOf(detail, some),
+      message: formatMessage(detail, some),
       detail,
     });
   }
   return events;
 }
 
-function messageOf(detail: ReceivedDetail, alerts: readonly Alert[]): string {
+function formatMessage(detail: ReceivedDetail, alerts: readonly Alert[]): string {
   const names = alerts.slice(0, MAX_NAMES).map(({ labels }) => labels['alertname'] ?? '(no alertname)');
   const more = alerts.length > MAX_NAMES ? ` and ${alerts.length - MAX_NAMES} more` : '';
-  return changeText(detail, `: ${names.join(', ')}${more}`);
+  return describeAlertChange(detail, `: ${names.join(', ')}${more}`);
 }
 
 /** Copies an ended alert's details into its event, because the store deletes the alert soon afterward. */
@@ -224,7 +224,11 @@ const MAX_SHOWN = 3;
  * Describes why a notification with the alerts `all` is sent. New alerts are named by the labels that distinguish them,
  * as in `new alerts added: {host="b"}`.
  */
-export function reasonText(reason: NotifyReason, added: readonly Labelled[], all: readonly Labelled[]): string {
+export function describeNotifyReason(
+  reason: NotifyReason,
+  added: readonly Labelled[],
+  all: readonly Labelled[],
+): string {
   if (reason !== 'new alerts added' || added.length === 0) return reason;
   const isShared = (name: string, value: string): boolean =>
     all.every(({ labels }) => labelValue(labels, name) === value);

@@ -4,9 +4,9 @@ import { committedIfPossible, type LargeTable, readRow, type TableStore } from '
 import type { TimelineEvent } from './timeline-event';
 import {
   encodeEvent,
-  entriesOf,
+  countEntries,
   EventStates,
-  statesIn,
+  readEventStates,
   type TimelineBatch,
   type TimelineLimits,
   type TimelineStore,
@@ -45,7 +45,7 @@ export class DiskTimeline implements TimelineStore {
     for (const { key, value } of this.table.entries()) {
       readRow(this.table, key, value, (batch) => {
         const { keptAtMs, text } = decode(batch);
-        const states = statesIn(text);
+        const states = readEventStates(text);
         this.add(key, keptAtMs, entriesIn(text.split('\n')));
         for (const state of states) this.states.update(state, key);
       });
@@ -107,5 +107,5 @@ function decode(value: string): { keptAtMs: number; text: string } {
 }
 
 function entriesIn(texts: readonly string[]): number {
-  return texts.reduce((sum, text) => sum + entriesOf(text), 0);
+  return texts.reduce((sum, text) => sum + countEntries(text), 0);
 }

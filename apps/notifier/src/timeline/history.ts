@@ -5,14 +5,14 @@ import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duratio
 import type { Sliced } from '@tocsin/common/time/slices';
 import { NO_DATA } from '@tocsin/labels/alert';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
-import { eventOfAlert, suppressionIn } from './alert-events';
+import { narrowEventToAlert, readSuppressionText } from './alert-events';
 import type { TimelineEvent } from './timeline-event';
 import type { TimelineFilter } from './timeline-query';
 
 export const HISTORY_KINDS = ['received', 'verdict', 'delivered', 'dead-letter', 'acknowledgement'] as const;
 
 /** A filter for the history. `kinds` selects alerts that have such an event, where `received` means that they ended. */
-export interface HistoryQuestion extends Pick<TimelineFilter, 'fingerprint' | 'kinds' | 'fromMs' | 'toMs'> {
+export interface HistoryQuery extends Pick<TimelineFilter, 'fingerprint' | 'kinds' | 'fromMs' | 'toMs'> {
   /** Matchers on the alert's labels. The name `@receiver` matches the receivers that were notified. */
   readonly matchers: readonly Matcher[];
   /** Text to find in a label, an annotation, or the name of anyone who was notified or acknowledged the alert. */
@@ -30,19 +30,19 @@ interface Trace {
 }
 
 const MAX_ALERTS = 50;
-const MAX_CALLS = 1_000;
+const MAX_PAGES = 1_000;
 
 /** Returns whether the history uses an event. It ignores test notifications and flushes that suppressed nothing. */
 export function isForHistory(event: TimelineEvent): boolean {
-  if (event.kind === 'verdict') return suppressionIn(event) !== null;
+  if (event.kind === 'verdict') return readSuppressionText(event) !== null;
   return event.kind === 'dead-letter' ? api.isFailedNotification(event) : !api.isTestNotification(event);
 }
 
 /** Builds the history from `events` (newest first) and the alerts that are still `stored`. */
-export function* historyOf(
+export function* buildHistory(
   events: readonly TimelineEvent[],
   stored: readonly api.EndedAlert[],
-  question: HistoryQuestion,
+  question: HistoryQuery,
   nowMs: number,
 ): Sliced<api.History> {
   const { toMs, limit } = question;
@@ -53,7 +53,8 @@ export function* historyOf(
     }
     yield;
   }
-  for (const alert of [...events.flatMap(endedIn), ...stored]) traces.get(alert.fingerprint)?.alerts.push(alert);
+  for (const alert of [...events.flatMap(listEndedAlerts), ...stored])
+    traces.get(alert.fingerprint)?.alerts.push(alert);
   const wanted: Trace[] = [];
   for (const trace of traces.values()) {
     if (isWanted(trace, question)) wanted.push(trace);
@@ -62,16 +63,16 @@ export function* historyOf(
   const joined = Map.groupBy(wanted, ({ alerts: [first] }) => first && toRowKey(first));
   const rows: api.HistoryRow[] = [];
   for (const some of joined.values()) {
-    const row = rowOf(some, toMs, nowMs);
+    const row = buildRow(some, toMs, nowMs);
     if (row !== null) rows.push(row);
     yield;
   }
   rows.sort((a, b) => b.startsAtMs - a.startsAtMs);
-  return { rows: rows.slice(0, limit), total: rows.length, calls: callsIn(eventsOf(wanted, toMs)) };
+  return { rows: rows.slice(0, limit), total: rows.length, calls: listPages(collectEvents(wanted, toMs)) };
 }
 
 /** Builds the row for alerts with the same name, severity, and place. Returns null if they fired only after `toMs`. */
-function rowOf(traces: readonly Trace[], toMs: number | null, nowMs: number): api.HistoryRow | null {
+function buildRow(traces: readonly Trace[], toMs: number | null, nowMs: number): api.HistoryRow | null {
   const all = traces.flatMap(({ alerts }) => alerts).filter(({ startsAtMs }) => startsAtMs <= (toMs ?? Infinity));
   all.sort((a, b) => a.startsAtMs - b.startsAtMs);
   let [last] = all;
@@ -93,7 +94,7 @@ function rowOf(traces: readonly Trace[], toMs: number | null, nowMs: number): ap
       .map(({ fingerprint, labels }) => [fingerprint, { fingerprint, labels, hasEnded: !firing.has(fingerprint) }]),
   );
   const endsAtMs = last.endsAtMs > nowMs ? null : last.endsAtMs;
-  const ofLastTime = eventsOf(traces, last.endsAtMs).filter(({ atMs }) => atMs >= startsAtMs);
+  const ofLastTime = collectEvents(traces, last.endsAtMs).filter(({ atMs }) => atMs >= startsAtMs);
   return {
     alerts: [...alerts.values()].slice(0, MAX_ALERTS),
     total: alerts.size,
@@ -101,19 +102,20 @@ function rowOf(traces: readonly Trace[], toMs: number | null, nowMs: number): ap
     times,
     startsAtMs,
     endsAtMs,
-    ...outcomeOf(last, ofLastTime, startsAtMs, endsAtMs === null),
-    receivers: receiversIn(eventsOf(traces, toMs)),
+    ...describeOutcome(last, ofLastTime, startsAtMs, endsAtMs === null),
+    receivers: summarizeReceivers(collectEvents(traces, toMs)),
   };
 }
 
-function isWanted({ alerts: [alert], events }: Trace, question: HistoryQuestion): boolean {
+function isWanted({ alerts: [alert], events }: Trace, question: HistoryQuery): boolean {
   const { fingerprint, matchers, kinds, text, toMs, isPeopleOnly } = question;
   if (alert === undefined || (fingerprint ?? alert.fingerprint) !== alert.fingerprint) return false;
   const receivers = matchers.filter(({ name }) => name === '@receiver');
   const ofLabels = matchers.filter((matcher) => !receivers.includes(matcher));
   const isAsked = (event: TimelineEvent): boolean =>
     event.atMs <= (toMs ?? Infinity) &&
-    (kinds === null || (kinds.includes(event.kind) && (event.kind !== 'received' || endedIn(event).length > 0))) &&
+    (kinds === null ||
+      (kinds.includes(event.kind) && (event.kind !== 'received' || listEndedAlerts(event).length > 0))) &&
     receivers.every(({ matches }) => event.integration !== undefined && matches(event.receiver ?? '')) &&
     (!isPeopleOnly || event.kind === 'acknowledgement' || event.detail?.['calledAtMs'] !== undefined);
   if (!matchesLabels(ofLabels, alert.labels) || !events.some(isAsked)) return false;
@@ -123,7 +125,12 @@ function isWanted({ alerts: [alert], events }: Trace, question: HistoryQuestion)
   return texts.join('\n').toLowerCase().includes(text.toLowerCase());
 }
 
-function outcomeOf(alert: api.EndedAlert, events: readonly TimelineEvent[], startsAtMs: number, isFiring: boolean) {
+function describeOutcome(
+  alert: api.EndedAlert,
+  events: readonly TimelineEvent[],
+  startsAtMs: number,
+  isFiring: boolean,
+) {
   const noData = alert.annotations[NO_DATA];
   if (!isFiring && noData !== undefined) return { state: 'no data', outcome: api.describeNoDataEnd(noData) } as const;
   const taken = events.find(({ kind }) => kind === 'acknowledgement');
@@ -137,7 +144,7 @@ function outcomeOf(alert: api.EndedAlert, events: readonly TimelineEvent[], star
   }
   // Only the latest event counts, because a later notification shows that a suppression has ended.
   const latest = events.find((one) => one.kind !== 'received' && one.fingerprints?.includes(alert.fingerprint));
-  const suppression = latest && suppressionIn(eventOfAlert(latest, alert.fingerprint));
+  const suppression = latest && readSuppressionText(narrowEventToAlert(latest, alert.fingerprint));
   const why = suppression?.replace(/^(silenced.*?): .*/s, '$1');
   const end = api.isInferredEnd(alert.reason) ? 'ended' : 'resolved';
   if (why) return { state: 'suppressed', outcome: isFiring ? why : `${end} while ${why}` } as const;
@@ -145,7 +152,7 @@ function outcomeOf(alert: api.EndedAlert, events: readonly TimelineEvent[], star
   return { state: 'resolved', outcome: end === 'ended' ? `ended: ${alert.reason}` : 'resolved by itself' } as const;
 }
 
-function receiversIn(events: readonly TimelineEvent[]): api.HistoryRow['receivers'] {
+function summarizeReceivers(events: readonly TimelineEvent[]): api.HistoryRow['receivers'] {
   const notifications = events.filter(({ integration }) => integration !== undefined);
   return Array.from(
     Map.groupBy(notifications, ({ receiver }) => receiver ?? ''),
@@ -154,13 +161,13 @@ function receiversIn(events: readonly TimelineEvent[]): api.HistoryRow['receiver
       const problem =
         bad && ({ kind: bad.kind === 'delivered' ? 'fallback message' : 'failed', message: bad.message } as const);
       const sent = own.filter(({ kind }) => kind === 'delivered').length;
-      return { name, sent, calls: callsIn(own).length, ...(problem && { problem }) };
+      return { name, sent, calls: listPages(own).length, ...(problem && { problem }) };
     },
   );
 }
 
 /** Lists the pages in these events, oldest first. A page to several contact methods counts once. */
-function callsIn(events: readonly TimelineEvent[]): api.History['calls'] {
+function listPages(events: readonly TimelineEvent[]): api.History['calls'] {
   const calls = new Map<string, api.History['calls'][number]>();
   for (const { kind, group, receiver = '', detail = {} } of events) {
     const atMs = detail['calledAtMs'];
@@ -168,16 +175,16 @@ function callsIn(events: readonly TimelineEvent[]): api.History['calls'] {
     const key = `${atMs} ${group} ${receiver}`;
     calls.set(key, { receiver, atMs, isReached: kind === 'delivered' || calls.get(key)?.isReached === true });
   }
-  return [...calls.values()].slice(0, MAX_CALLS).reverse();
+  return [...calls.values()].slice(0, MAX_PAGES).reverse();
 }
 
 /** Returns the distinct events of these alerts up to `toMs`, newest first. */
-function eventsOf(traces: readonly Trace[], toMs: number | null): TimelineEvent[] {
+function collectEvents(traces: readonly Trace[], toMs: number | null): TimelineEvent[] {
   const all = [...new Set(traces.flatMap(({ events }) => events))];
   return all.filter(({ atMs }) => atMs <= (toMs ?? Infinity)).sort((a, b) => b.atMs - a.atMs);
 }
 
-function endedIn({ detail }: TimelineEvent): readonly api.EndedAlert[] {
+function listEndedAlerts({ detail }: TimelineEvent): readonly api.EndedAlert[] {
   return (detail as Partial<api.ReceivedDetail> | undefined)?.alerts ?? [];
 }
 

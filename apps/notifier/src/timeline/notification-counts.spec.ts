@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { TimelineEvent } from './timeline-event';
-import { HOUR_MS, notificationCounts as count } from './timeline-query';
+import { HOUR_MS, countNotificationsByHour as count } from './timeline-query';
 
 const event = (atMs: number, kind: 'delivered' | 'dead-letter', detail: object = {}): TimelineEvent => ({
   atMs,

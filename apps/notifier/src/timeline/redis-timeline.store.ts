@@ -3,7 +3,13 @@ import { luaCommand, type RedisClient, runLua } from '@tocsin/state/redis/lua-co
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import appendTimelineLua from './commands/appendTimeline-3.lua';
 import type { TimelineEvent } from './timeline-event';
-import { encodeEvent, entriesOf, type TimelineBatch, type TimelineLimits, type TimelineStore } from './timeline-store';
+import {
+  encodeEvent,
+  countEntries,
+  type TimelineBatch,
+  type TimelineLimits,
+  type TimelineStore,
+} from './timeline-store';
 
 const appendTimeline = luaCommand('appendTimeline-3', appendTimelineLua);
 
@@ -33,7 +39,7 @@ export class RedisTimeline implements TimelineStore {
     if (relevant.length === 0) return;
     const args = relevant.flatMap((event) => {
       const text = encodeEvent(event);
-      return [text, entriesOf(text), event.state?.key ?? '', event.state?.value ?? ''];
+      return [text, countEntries(text), event.state?.key ?? '', event.state?.value ?? ''];
     });
     const { retentionMs, maxEntries } = limits;
     await runLua(

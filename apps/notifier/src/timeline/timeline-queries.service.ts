@@ -4,14 +4,14 @@ import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
-import { eventOfAlert } from './alert-events';
-import { HISTORY_KINDS, historyOf, type HistoryQuestion, isForHistory } from './history';
+import { narrowEventToAlert } from './alert-events';
+import { HISTORY_KINDS, buildHistory, type HistoryQuery, isForHistory } from './history';
 import { fromRejectedEvent } from './rejection';
 import type { TimelineEvent } from './timeline-event';
 import {
   type FoundEvent,
   HOUR_MS,
-  notificationCounts,
+  countNotificationsByHour,
   startOfHour,
   type TimelineCursor,
   type TimelineFilter,
@@ -35,7 +35,7 @@ export const ANY_EVENT: TimelineFilter = {
 };
 
 /** A request for one page of timeline events. */
-export interface TimelineQuestion extends TimelineFilter {
+export interface TimelineQuery extends TimelineFilter {
   /** Selects only events about alerts that match all of these. */
   readonly matchers: readonly Matcher[];
   readonly limit: number;
@@ -46,7 +46,7 @@ export interface TimelineQuestion extends TimelineFilter {
 }
 
 /** One page of timeline events. */
-export interface TimelineAnswer {
+export interface TimelineQueryResult {
   /** Newest first. */
   readonly events: readonly FoundEvent[];
   /** The `before` value for the next page, or null if this is the last page. */
@@ -68,7 +68,7 @@ export class TimelineQueriesService {
   ) {}
 
   /** Returns a page of matching events. It stores this notifier's buffered events first, so that they are included. */
-  async query(question: TimelineQuestion): Promise<TimelineAnswer> {
+  async query(question: TimelineQuery): Promise<TimelineQueryResult> {
     const { before, after, limit, fingerprint, matchers } = question;
     await this.timeline.flush();
     const alerts = matchers.length === 0 ? null : await this.findAlerts(matchers, question.fromMs);
@@ -79,18 +79,18 @@ export class TimelineQueriesService {
       latest ??= id;
       if (search.isPast(keptAtMs)) break;
       for (const { cursor, event } of search.find(id, text, id === before?.batch ? before.line : Infinity)) {
-        const shown = fingerprint === null ? event : eventOfAlert(event, fingerprint);
+        const shown = fingerprint === null ? event : narrowEventToAlert(event, fingerprint);
         if (events.push({ cursor, event: shown }) === limit) return { events, next: cursor, latest };
       }
     }
     return { events, next: null, latest: latest ?? after };
   }
 
-  history(question: HistoryQuestion, nowMs: number): Promise<History> {
+  history(question: HistoryQuery, nowMs: number): Promise<History> {
     return this.summaries.run(async () => {
       // Read past the end of the period, because only the event about an alert's end has its labels.
       const { events } = await this.scan(HISTORY_KINDS, question.fromMs, isForHistory);
-      return runInSlices(historyOf(events, [...this.alerts.values()], question, nowMs));
+      return runInSlices(buildHistory(events, [...this.alerts.values()], question, nowMs));
     });
   }
 
@@ -99,7 +99,7 @@ export class TimelineQueriesService {
     const fromMs = startOfHour(nowMs) - 23 * HOUR_MS;
     return this.summaries.run(async () => {
       const { events, oldestMs } = await this.scan(['delivered', 'dead-letter'], fromMs);
-      return { from: formatRfc3339Millis(oldestMs ?? fromMs), integrations: notificationCounts(events) };
+      return { from: formatRfc3339Millis(oldestMs ?? fromMs), integrations: countNotificationsByHour(events) };
     });
   }
 

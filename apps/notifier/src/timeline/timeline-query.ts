@@ -115,7 +115,7 @@ export function startOfHour(ms: number): number {
 }
 
 /** Counts delivered and failed notifications by integration and hour. `events` must be ordered newest first. */
-export function notificationCounts(events: readonly TimelineEvent[]): IntegrationHistory[] {
+export function countNotificationsByHour(events: readonly TimelineEvent[]): IntegrationHistory[] {
   const counted = events.filter((one) =>
     one.kind === 'delivered' ? !isTestNotification(one) : isFailedNotification(one),
   );

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { TimelineEvent } from './timeline-event';
-import { decodeEvent, encodeEvent, statesIn } from './timeline-store';
+import { decodeEvent, encodeEvent, readEventStates } from './timeline-store';
 
 const event: TimelineEvent = {
   atMs: 5,
@@ -32,10 +32,10 @@ describe('encodeEvent', () => {
   });
 });
 
-describe('statesIn', () => {
+describe('readEventStates', () => {
   it('returns the states of a batch, but no details with that name', () => {
     const { state, ...stateless } = event;
     const lines = [event, stateless, { ...stateless, state: { key: 'k', value: '{' } }].map(encodeEvent);
-    expect(statesIn(lines.join('\n'))).toEqual([state, { key: 'k', value: '{' }]);
+    expect(readEventStates(lines.join('\n'))).toEqual([state, { key: 'k', value: '{' }]);
   });
 });

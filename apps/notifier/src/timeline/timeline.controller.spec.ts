@@ -3,11 +3,11 @@ import { nullLog } from '@tocsin/common/log/log';
 import { Clock, machineClock } from '@tocsin/common/time/clock';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { type TimelineAnswer, TimelineQueriesService, type TimelineQuestion } from './timeline-queries.service';
+import { type TimelineQueryResult, TimelineQueriesService, type TimelineQuery } from './timeline-queries.service';
 import { TimelineController } from './timeline.controller';
 
-let questions: TimelineQuestion[] = [];
-let answer: TimelineAnswer = { events: [], next: null, latest: null };
+let questions: TimelineQuery[] = [];
+let answer: TimelineQueryResult = { events: [], next: null, latest: null };
 let server: HttpServer;
 let url: string;
 
@@ -18,7 +18,7 @@ let url: string;
     {
       provide: TimelineQueriesService,
       useValue: {
-        query: async (question: TimelineQuestion) => {
+        query: async (question: TimelineQuery) => {
           questions.push(question);
           return answer;
         },

@@ -10,8 +10,8 @@ import * as z from 'zod';
 import { checkFilterLength } from '../requests/query.schema';
 import { type Parsed, QueryPipe } from '../requests/request.pipe';
 import { limitParameter, parameter, textParameter } from '../requests/request.schema';
-import { eventJson } from './event-json';
-import { type TimelineAnswer, TimelineQueriesService } from './timeline-queries.service';
+import { toEventJson } from './event-json';
+import { type TimelineQueryResult, TimelineQueriesService } from './timeline-queries.service';
 import { formatCursor, isBatchId, parseCursor } from './timeline-query';
 
 const KINDS: Readonly<Record<TimelineKind, true>> = {
@@ -112,9 +112,9 @@ export class TimelineController {
   }
 }
 
-function timelineJson({ events, next, latest }: TimelineAnswer): api.TimelinePage {
+function timelineJson({ events, next, latest }: TimelineQueryResult): api.TimelinePage {
   return {
-    events: events.map(({ cursor, event }) => ({ id: formatCursor(cursor), ...eventJson(event) })),
+    events: events.map(({ cursor, event }) => ({ id: formatCursor(cursor), ...toEventJson(event) })),
     next: next === null ? null : formatCursor(next),
     latest,
   };

@@ -4,7 +4,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { TimelineEvent } from './timeline-event';
-import { TimelineQueriesService, type TimelineQuestion } from './timeline-queries.service';
+import { TimelineQueriesService, type TimelineQuery } from './timeline-queries.service';
 import { HOUR_MS } from './timeline-query';
 import { encodeEvent, type TimelineBatch, type TimelineStore } from './timeline-store';
 import { TimelineService } from './timeline.service';
@@ -123,7 +123,7 @@ describe('TimelineService', () => {
 });
 
 describe('TimelineQueriesService', () => {
-  const anything: TimelineQuestion = {
+  const anything: TimelineQuery = {
     fingerprint: null,
     group: null,
     receiver: null,
@@ -137,7 +137,7 @@ describe('TimelineQueriesService', () => {
     after: null,
   };
   const firing = new Map<string, EndedAlert>();
-  const query = (question: Partial<TimelineQuestion> = {}) =>
+  const query = (question: Partial<TimelineQuery> = {}) =>
     new TimelineQueriesService(store, timeline, firing).query({ ...anything, ...question });
 
   it('returns events that were just recorded', async () => {
@@ -169,7 +169,7 @@ describe('TimelineQueriesService', () => {
       await timeline.flush();
     }
     const pages: string[][] = [];
-    let before: TimelineQuestion['before'] = null;
+    let before: TimelineQuery['before'] = null;
     do {
       const { events, next } = await query({ limit: 2, before });
       pages.push(events.map(({ event }) => event.message));

@@ -1,6 +1,6 @@
 import { matchString } from '@tocsin/go/text/regex';
 import type { Labels } from '@tocsin/labels/label-set';
-import { compare, matchesAlerts } from '../route-tests/route-test';
+import { findUnpaired, matchesAlerts } from '../route-tests/route-test';
 
 /** A notification that a rule test expects at a given time. If it lists no alerts, the test expects no notification. */
 export interface ExpectedNotification {
@@ -49,7 +49,7 @@ export function findNotificationDifferences(
     const fromMs = startOf(evalTimeMs);
     const actual = sent.filter((one) => one.receiver === receiver && startOf(one.atMs) === fromMs);
     const wanted = items.filter(({ firing, resolved }) => firing.length + resolved.length > 0);
-    return { receiver, fromMs, untilMs: fromMs + intervalMs, ...compare(wanted, actual, matches) };
+    return { receiver, fromMs, untilMs: fromMs + intervalMs, ...findUnpaired(wanted, actual, matches) };
   }).filter(({ missing, extra }) => missing.length + extra.length > 0);
 }
 

@@ -40,9 +40,9 @@ export interface RouteTestDifferences {
 /** Compares what a route test expects with what happened. */
 export function findDifferences({ expect }: RouteTest, outcome: RouteTestOutcome): RouteTestDifferences {
   return {
-    receivers: compare(expect.receivers, outcome.receivers, (a, b) => a === b),
-    groups: compare(expect.groups, outcome.groups, matchesGroup),
-    notifications: compare(expect.notifications, outcome.notifications ?? [], matchesNotification),
+    receivers: findUnpaired(expect.receivers, outcome.receivers, (a, b) => a === b),
+    groups: findUnpaired(expect.groups, outcome.groups, matchesGroup),
+    notifications: findUnpaired(expect.notifications, outcome.notifications ?? [], matchesNotification),
   };
 }
 
@@ -72,7 +72,7 @@ function matchesNotification(expected: ExpectedNotification, actual: ActualNotif
 
 /** Returns whether each expected label set matches a different actual alert, with none left over. */
 export function matchesAlerts(expected: readonly Labels[] | undefined, actual: readonly Labels[]): boolean {
-  const { missing, extra } = compare(expected, actual, (some, labels) => hasLabels(labels, some));
+  const { missing, extra } = findUnpaired(expected, actual, (some, labels) => hasLabels(labels, some));
   return missing.length + extra.length === 0;
 }
 
@@ -80,7 +80,7 @@ export function matchesAlerts(expected: readonly Labels[] | undefined, actual: r
  * Pairs expected with actual items so that as few as possible are left. An expected item may match several actual ones, so
  * pairs are rearranged when that makes room (augmenting paths in a bipartite graph).
  */
-export function compare<Expected, Actual>(
+export function findUnpaired<Expected, Actual>(
   expected: readonly Expected[] | undefined,
   actual: readonly Actual[],
   matches: (expected: Expected, actual: Actual) => boolean,

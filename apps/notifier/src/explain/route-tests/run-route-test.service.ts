@@ -12,14 +12,14 @@ export async function runRouteTest(
   { scenario, expect }: RouteTest,
   metrics: NotifierMetrics,
 ): Promise<RouteTestOutcome> {
-  const groups = groupsOf(config, scenario);
+  const groups = routeAlerts(config, scenario);
   const receivers = [...new Set(groups.map(({ receiver }) => receiver))];
   if (expect.notifications === undefined) return { receivers, groups, notifications: null };
   const { notifications } = await new SimulatedNotifier(config, scenario, metrics).run();
   return { receivers, groups, notifications: distinct(notifications) };
 }
 
-function groupsOf(config: NotifierConfig, scenario: Scenario): ActualGroup[] {
+function routeAlerts(config: NotifierConfig, scenario: Scenario): ActualGroup[] {
   const index = new GroupIndex(config.routes);
   const alerts = new Map(scenario.alerts.map(({ alert }) => [alert.fingerprint, alert]));
   const groups = new Map<GroupRef, ActualGroup & { alerts: ActualGroup['alerts'][number][] }>();

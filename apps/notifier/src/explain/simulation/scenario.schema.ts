@@ -102,7 +102,7 @@ export function buildScenario(input: ScenarioInput, defaultStartMs: number): Bui
       errors.push({ path: ['alerts', index, 'at'], message: 'is outside of the scenario' });
     }
     if (endsAtMs < startsAtMs) errors.push({ path: ['alerts', index, 'endsAt'], message: 'is before startsAt' });
-    return { atMs, alert: { ...alertOf(fields, atMs), startsAtMs, endsAtMs } };
+    return { atMs, alert: { ...toAlertFields(fields, atMs), startsAtMs, endsAtMs } };
   });
   const silences = input.silences.map((fields, index): StoredSilence => {
     const startsAtMs = resolve(fields.startsAt, startMs);
@@ -141,7 +141,7 @@ export function buildScenario(input: ScenarioInput, defaultStartMs: number): Bui
 /** Added to the end of the scenario for alerts that do not resolve in it. */
 const BEYOND_END_MS = 365 * 24 * 3_600_000;
 
-function alertOf({ labels, annotations }: z.output<typeof alert>, atMs: number) {
+function toAlertFields({ labels, annotations }: z.output<typeof alert>, atMs: number) {
   return {
     fingerprint: fingerprint(labels),
     labels,

@@ -6,7 +6,7 @@ import { excerpt } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import type { Integration, Notification, OnResponse, ReceiverResponse } from '../../notifications/integration';
 import type { ActiveConfig } from '../../pipeline/active-config';
-import { Attempts } from '../../pipeline/delivery/delivery-attempts';
+import { DeliveryAttempts } from '../../pipeline/delivery/delivery-attempts';
 import type { Receiver } from '../../receivers/receiver.schema';
 import { oneLine } from '../../receivers/templates/field-rules';
 import type { Timeline } from '../../timeline/timeline-event';
@@ -60,7 +60,7 @@ const MAX_RESPONSE_LENGTH = 300;
 /** Sends test notifications, even to receivers that no route uses. Only the timeline and the log record them. */
 export class TestNotificationsService {
   private readonly buckets = new Map<string, TokenBucket>();
-  private readonly attempts: Attempts;
+  private readonly attempts: DeliveryAttempts;
 
   constructor(
     private readonly active: Pick<ActiveConfig, 'config' | 'integrations'>,
@@ -68,13 +68,13 @@ export class TestNotificationsService {
     private readonly timeline: Timeline,
     private readonly log: Log,
   ) {
-    this.attempts = new Attempts(clock);
+    this.attempts = new DeliveryAttempts(clock);
   }
 
   async send(name: string, request: TestRequest): Promise<ReceiverTestResult> {
     const receiver = this.active.config.receivers.find((one) => one.name === name);
     if (receiver === undefined) return { kind: 'unknown receiver' };
-    const known = integrationsOf(receiver);
+    const known = listIntegrationNames(receiver);
     const tested = known.filter((one) => request.integration === null || one === request.integration);
     if (tested.length === 0) return { kind: 'unknown integration', known };
     const retryAfterMs = this.takeToken(name);
@@ -176,6 +176,6 @@ function outcomeText(outcome: IntegrationTestResult['outcome']): string {
 }
 
 /** Returns the names of a receiver's integrations, such as `slack/0`. */
-function integrationsOf({ integrations }: Receiver): string[] {
+function listIntegrationNames({ integrations }: Receiver): string[] {
   return integrations.map(({ kind, index }) => `${kind}/${index}`);
 }

@@ -3,7 +3,7 @@ import type { DeliveryOutcome } from '../../notifications/delivery';
 import type { Integration, Notification, OnResponse } from '../../notifications/integration';
 
 /** Runs delivery attempts with a timeout, and can cancel those in progress. */
-export class Attempts {
+export class DeliveryAttempts {
   private readonly running = new Map<AbortController, Integration>();
 
   constructor(private readonly clock: Pick<Clock, 'setTimer'>) {}

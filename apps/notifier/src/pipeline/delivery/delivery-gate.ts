@@ -14,7 +14,7 @@ import type { Integration } from '../../notifications/integration';
 import type { ActiveConfig } from '../active-config';
 
 /** The slot that one delivery occupies in a `DeliveryGate`. */
-export interface Pass {
+export interface GateSlot {
   readonly enteredMs: number;
   /** Whether it counts towards the rate limit. */
   isAttempted: boolean;
@@ -35,7 +35,7 @@ export interface GateState {
 }
 
 /** How many deliveries may be claimed now. */
-export interface Capacity {
+export interface GateCapacity {
   readonly max: number;
   /** When to ask again if `max` is 0. If null, ask again when `leave` returns true. */
   readonly retryAtMs: number | null;
@@ -64,7 +64,7 @@ const UNAVAILABLE_FAILURES = 10;
 export class DeliveryGate {
   private inFlight = 0;
   /** The deliveries that count toward `maxInFlight`, oldest first. */
-  private readonly counted = new Set<Pass>();
+  private readonly counted = new Set<GateSlot>();
   private bucket: TokenBucket | null = null;
   private wasEmpty = false;
   private consecutiveFailures = 0;
@@ -103,7 +103,7 @@ export class DeliveryGate {
     return { inFlight, waitUntilMs: currentWaitMs, rateLimitedUntilMs, heldBackUntilMs, last };
   }
 
-  capacity(limits: DeliveryLimits, nowMs: number): Capacity {
+  capacity(limits: DeliveryLimits, nowMs: number): GateCapacity {
     this.shiftWaits(nowMs);
     const found = this.find(limits, nowMs);
     const isEmpty = this.bucket !== null && countWholeTokens(this.bucket) === 0;
@@ -114,7 +114,7 @@ export class DeliveryGate {
   }
 
   /** Admits one delivery. The caller must call `leave` for it. */
-  enter(limits: DeliveryLimits, nowMs: number): Pass {
+  enter(limits: DeliveryLimits, nowMs: number): GateSlot {
     this.inFlight++;
     this.enteredMs = nowMs;
     if (limits.rate !== null) {
@@ -126,7 +126,7 @@ export class DeliveryGate {
     return pass;
   }
 
-  attempted(pass: Pass, outcome: DeliveryOutcome, nowMs: number): void {
+  attempted(pass: GateSlot, outcome: DeliveryOutcome, nowMs: number): void {
     this.shiftWaits(nowMs);
     pass.isAttempted = true;
     this.last = { atMs: nowMs, outcome };
@@ -139,7 +139,7 @@ export class DeliveryGate {
   }
 
   /** Frees the slot; repeated calls do nothing. Returns true if the caller of `capacity` must be woken. */
-  leave(pass: Pass): boolean {
+  leave(pass: GateSlot): boolean {
     if (pass.hasLeft) return false;
     pass.hasLeft = true;
     this.inFlight--;
@@ -175,7 +175,7 @@ export class DeliveryGate {
     return null;
   }
 
-  private find({ maxInFlight, rate }: DeliveryLimits, nowMs: number): Omit<Capacity, 'isRateLimited'> {
+  private find({ maxInFlight, rate }: DeliveryLimits, nowMs: number): Omit<GateCapacity, 'isRateLimited'> {
     this.maxInFlight = maxInFlight ?? DEFAULT_IN_FLIGHT;
     this.isGathering = false;
     if (nowMs < this.waitUntilMs) return { max: 0, retryAtMs: this.waitUntilMs };

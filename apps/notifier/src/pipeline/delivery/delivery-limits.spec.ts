@@ -3,7 +3,7 @@ import type { DeliveryLimits, DeliveryOutcome } from '../../notifications/delive
 import type { Integration, Notification } from '../../notifications/integration';
 import { NO_RECORD, type PendingNotification } from '../../notifications/notification-record';
 import type { RouteSpec } from '../../routing/route';
-import { deliveryDueMs } from './record-transitions';
+import { getDeliveryDueMs } from './record-transitions';
 import { BUSY, DELIVERED, DeliveryFixture } from './testing/delivery-fixture';
 
 const KEY = 'team/webhook/0';
@@ -41,7 +41,7 @@ async function storePending(groupId: string): Promise<void> {
     },
   };
   const record = { ...NO_RECORD, sequence: nowMs, pending };
-  const arms = [{ partition: KEY, id: groupId, dueMs: deliveryDueMs(record, nowMs), mode: 'earlier' as const }];
+  const arms = [{ partition: KEY, id: groupId, dueMs: getDeliveryDueMs(record, nowMs), mode: 'earlier' as const }];
   await fixture.records.write([
     { groupId, fence: null, changes: [{ integration: KEY, expectedRevision: 0, record }], arms },
   ]);

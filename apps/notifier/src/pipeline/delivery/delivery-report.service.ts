@@ -10,10 +10,10 @@ import {
   type NotifiedAlert,
   type PendingNotification,
 } from '../../notifications/notification-record';
-import { countsText, reasonText } from '../../timeline/alert-events';
+import { formatAlertCounts, describeNotifyReason } from '../../timeline/alert-events';
 import type { Timeline, TimelineEvent } from '../../timeline/timeline-event';
 import type { NotifierMetrics } from '../notifier.metrics';
-import { addedAlerts } from '../steps/notify-of-changes';
+import { filterAddedAlerts } from '../steps/notify-of-changes';
 
 /** One notification on its way to one integration. */
 export interface Delivery {
@@ -50,9 +50,9 @@ export class DeliveryReportService {
     const noData = alerts.filter(isNotifiedAsUnknown).map(({ fingerprint }) => fingerprint);
     const wasFailing = this.attemptFailures.delete(integration.key);
     this.permanentFailures.delete(integration.key);
-    this.log[wasFailing ? 'info' : 'debug']('Notify success', fieldsOf(delivery, attempts));
-    const reason = reasonText(pending.reason, addedAlerts(previous, firing), alerts);
-    const message = `notified ${describeIntegration(integration.key)} (${reason}): ${countsText(firing.length, resolved.length, noData.length)}`;
+    this.log[wasFailing ? 'info' : 'debug']('Notify success', toLogFields(delivery, attempts));
+    const reason = describeNotifyReason(pending.reason, filterAddedAlerts(previous, firing), alerts);
+    const message = `notified ${describeIntegration(integration.key)} (${reason}): ${formatAlertCounts(firing.length, resolved.length, noData.length)}`;
     const sent = { ...delivery, pending: { ...pending, alerts } };
     const detail = { attempts, ...(resolved.length > 0 && { resolved }), ...(noData.length > 0 && { noData }) };
     if (degraded === null) {
@@ -62,7 +62,7 @@ export class DeliveryReportService {
     }
     this.metrics.all.degraded.inc({ integration: integration.kind });
     if (isNew(this.templateErrors, integration, degraded)) {
-      this.log.error('Template failed, fallback message sent', { ...fieldsOf(delivery, attempts), err: degraded });
+      this.log.error('Template failed, fallback message sent', { ...toLogFields(delivery, attempts), err: degraded });
     }
     this.record(sent, nowMs, 'delivered', `${message}, fallback message sent: ${degraded}`, { ...detail, degraded });
   }
@@ -72,10 +72,10 @@ export class DeliveryReportService {
     if (asksToWait(outcome)) return this.askedToWait(delivery, outcome.message, nowMs);
     const attempts = pending.attempts + 1;
     if (outcome.reason === 'contextCanceled')
-      return this.log.debug('Notify attempt interrupted', fieldsOf(delivery, pending.attempts));
+      return this.log.debug('Notify attempt interrupted', toLogFields(delivery, pending.attempts));
     this.log[isNew(this.attemptFailures, integration, `${outcome.kind} ${outcome.reason}`) ? 'warn' : 'debug'](
       outcome.kind === 'rejected' ? 'Notify attempt failed, will not retry' : 'Notify attempt failed, will retry later',
-      { ...fieldsOf(delivery, attempts), err: outcome.message },
+      { ...toLogFields(delivery, attempts), err: outcome.message },
     );
     if (pending.lastError === outcome.message) return;
     const message = `attempt to notify ${describeIntegration(integration.key)} failed: ${outcome.message}`;
@@ -87,7 +87,10 @@ export class DeliveryReportService {
     const { integration, pending } = delivery;
     this.metrics.all.rateLimited.inc({ integration: integration.kind });
     const level = isNew(this.attemptFailures, integration, 'wait') ? 'warn' : 'debug';
-    this.log[level]('Receiver limits the rate of messages', { ...fieldsOf(delivery, pending.attempts), err: message });
+    this.log[level]('Receiver limits the rate of messages', {
+      ...toLogFields(delivery, pending.attempts),
+      err: message,
+    });
     if (pending.lastError === message) return;
     const text = `notification to ${describeIntegration(integration.key)} waits for the receiver's rate limit: ${message}`;
     this.record(delivery, nowMs, 'system', text, {});
@@ -96,7 +99,7 @@ export class DeliveryReportService {
   /** Reports that a notifier stopped or crashed before an attempt's outcome was known. See `isInterrupted`. */
   interrupted(delivery: Delivery, next: 'sent again' | 'decided again', nowMs: number): void {
     const { integration, pending } = delivery;
-    this.log.info('Notification was interrupted by a stop of the notifier', fieldsOf(delivery, pending.attempts));
+    this.log.info('Notification was interrupted by a stop of the notifier', toLogFields(delivery, pending.attempts));
     const message =
       `notification to ${describeIntegration(integration.key)} interrupted (${pending.reason}): the notifier stopped before its outcome was known. ` +
       `It is sent again${next === 'sent again' ? '' : ' if it is still due'}`;
@@ -110,7 +113,7 @@ export class DeliveryReportService {
     const error = pending.lastError ?? reason;
     this.metrics.failedPermanently(integration, reason);
     const level = isNew(this.permanentFailures, integration, reason) ? 'error' : 'debug';
-    this.log[level]('Notify for alerts failed', { ...fieldsOf(delivery, attempts), err: error });
+    this.log[level]('Notify for alerts failed', { ...toLogFields(delivery, attempts), err: error });
     const message = `notification to ${describeIntegration(integration.key)} failed (${pending.reason}): ${error}`;
     this.record(delivery, nowMs, 'dead-letter', message, { attempts, failure: reason });
   }
@@ -166,6 +169,6 @@ function isNew(reasons: Map<string, string>, { key }: Pick<Integration, 'key'>, 
   return !isKnown;
 }
 
-function fieldsOf({ integration, pending }: Delivery, attempts: number): Readonly<Record<string, unknown>> {
+function toLogFields({ integration, pending }: Delivery, attempts: number): Readonly<Record<string, unknown>> {
   return { integration: integration.key, groupKey: pending.group.groupKey, attempts };
 }

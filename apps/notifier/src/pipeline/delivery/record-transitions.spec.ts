@@ -7,12 +7,12 @@ import {
   type PendingNotification,
 } from '../../notifications/notification-record';
 import {
-  afterDelivery,
-  afterFailure,
-  alertsToSettle,
-  backoffMs,
-  deliveryDueMs,
-  deliveryStep,
+  applyDelivery,
+  applyFailure,
+  findAlertsToSettle,
+  getBackoffMs,
+  getDeliveryDueMs,
+  decideDeliveryStep,
 } from './record-transitions';
 import { aNotifiedAlert } from '../../notifications/integration.contract';
 
@@ -49,29 +49,31 @@ const recordWith = (
 const to = (sendResolved: boolean) => ({ sendResolved });
 const failure = { kind: 'retryable', reason: 'serverError', message: 'unexpected status code 503' } as const;
 
-describe('deliveryStep', () => {
+describe('decideDeliveryStep', () => {
   it('sends all alerts, or only firing ones if `send_resolved` is false', () => {
     const record = recordWith(pendingOf(2, notifiedAlert('a'), notifiedAlert('b', 9)));
-    expect(deliveryStep(record, to(true), NOW)).toMatchObject({
+    expect(decideDeliveryStep(record, to(true), NOW)).toMatchObject({
       kind: 'send',
       alerts: [{ fingerprint: 'a' }, { fingerprint: 'b' }],
     });
-    expect(deliveryStep(record, to(false), NOW)).toMatchObject({ kind: 'send', alerts: [{ fingerprint: 'a' }] });
+    expect(decideDeliveryStep(record, to(false), NOW)).toMatchObject({ kind: 'send', alerts: [{ fingerprint: 'a' }] });
   });
 
   it('drops the notification if an older attempt has succeeded meanwhile', () => {
     const lastNotified = { sequence: 1, atMs: NOW, firing: ['a'], resolved: [] };
-    expect(deliveryStep(recordWith(pendingOf(2, notifiedAlert('a')), lastNotified), to(true), NOW)).toMatchObject({
-      kind: 'superseded',
-      next: { pending: null, lastNotified },
-    });
+    expect(decideDeliveryStep(recordWith(pendingOf(2, notifiedAlert('a')), lastNotified), to(true), NOW)).toMatchObject(
+      {
+        kind: 'superseded',
+        next: { pending: null, lastNotified },
+      },
+    );
   });
 
   it('sends an acknowledgement or a call, unless an older attempt has made it unnecessary', () => {
     const acknowledgement = { by: 'bob', atMs: NOW - 20, note: '', untilMs: null };
     const alert = notifiedAlert('a');
     const stepFor = (pending: Partial<PendingNotification>, lastNotified: object) =>
-      deliveryStep(
+      decideDeliveryStep(
         recordWith(
           { ...pendingOf(2, alert), ...pending },
           { sequence: 1, atMs: NOW - 100, firing: ['a'], resolved: [], ...lastNotified },
@@ -94,14 +96,16 @@ describe('deliveryStep', () => {
   it('leaves out alerts that an older attempt has sent as resolved, with `on_muted: close`', () => {
     const lastNotified = { sequence: 1, atMs: NOW, firing: [], resolved: ['b'], open: [] };
     const sent = { ...pendingOf(2, notifiedAlert('a'), notifiedAlert('b', 9)), onMuted: 'close' as const };
-    const step = deliveryStep(recordWith(sent, lastNotified), to(true), NOW);
+    const step = decideDeliveryStep(recordWith(sent, lastNotified), to(true), NOW);
     expect(step).toMatchObject({ kind: 'send', pending: { alerts: sent.alerts } });
     expect(step.kind === 'send' && step.alerts.map(({ fingerprint }) => fingerprint)).toEqual(['a']);
   });
 
   it('records resolved alerts without sending them if `send_resolved` is false', () => {
     const lastNotified = { sequence: 1, atMs: NOW, firing: ['a'], resolved: [] };
-    expect(deliveryStep(recordWith(pendingOf(2, notifiedAlert('a', 9)), lastNotified), to(false), NOW)).toMatchObject({
+    expect(
+      decideDeliveryStep(recordWith(pendingOf(2, notifiedAlert('a', 9)), lastNotified), to(false), NOW),
+    ).toMatchObject({
       kind: 'superseded',
       next: { pending: null, lastNotified: { sequence: 2, firing: [], resolved: ['a'] } },
     });
@@ -109,7 +113,7 @@ describe('deliveryStep', () => {
 
   it('updates the reason after an older attempt has succeeded', () => {
     const lastNotified = { sequence: 1, atMs: NOW, firing: ['a'], resolved: [] };
-    const step = deliveryStep(
+    const step = decideDeliveryStep(
       recordWith(pendingOf(2, notifiedAlert('a'), notifiedAlert('b')), lastNotified),
       to(true),
       NOW,
@@ -119,7 +123,7 @@ describe('deliveryStep', () => {
 
   it('fails the notification at its deadline', () => {
     const record = recordWith({ ...pendingOf(2, notifiedAlert('a')), attempts: 4, lastError: 'refused' });
-    const step = deliveryStep(record, to(true), NOW + 10_000);
+    const step = decideDeliveryStep(record, to(true), NOW + 10_000);
     expect(step).toMatchObject({
       kind: 'expired',
       next: { pending: null, lastFailed: { sequence: 2, attempts: 4, error: 'refused' } },
@@ -132,7 +136,7 @@ describe('deliveryStep', () => {
     ['fails it if an attempt had failed', { attempts: 1, lastError: 'refused' }, NOW + 10_001, 'expired'],
   ])('%s', (_, changes, startedAtMs, kind) => {
     const record = recordWith({ ...pendingOf(2, notifiedAlert('a')), ...changes });
-    const step = deliveryStep(record, to(true), NOW + 20_000, startedAtMs);
+    const step = decideDeliveryStep(record, to(true), NOW + 20_000, startedAtMs);
     expect(step).toMatchObject({ kind, next: { pending: null } });
     expect(step.kind !== 'nothing' && step.kind !== 'send' && step.next.lastFailed === null).toBe(
       kind === 'interrupted',
@@ -142,40 +146,40 @@ describe('deliveryStep', () => {
   it('sends it after the deadline if it has only waited for the rate limit, and then retries it as long as others', () => {
     const sent = pendingOf(2, notifiedAlert('a'));
     const step = (pending: PendingNotification, heldBackMs: number) =>
-      deliveryStep(recordWith(pending), to(true), NOW + 20_000, 0, heldBackMs);
+      decideDeliveryStep(recordWith(pending), to(true), NOW + 20_000, 0, heldBackMs);
     expect(step(sent, NOW)).toMatchObject({ kind: 'send', pending: { deadlineMs: NOW + 30_010 } });
     expect(step({ ...sent, attempts: 1 }, NOW)).toMatchObject({ kind: 'expired' });
     expect(step(sent, sent.decidedAtMs)).toMatchObject({ kind: 'expired' });
   });
 
   it('confirms that a notification was cancelled', () => {
-    expect(deliveryStep({ ...NO_RECORD, isCancelled: true }, to(true), NOW)).toMatchObject({
+    expect(decideDeliveryStep({ ...NO_RECORD, isCancelled: true }, to(true), NOW)).toMatchObject({
       kind: 'cancelled',
       next: { isCancelled: false },
     });
-    expect(deliveryStep(NO_RECORD, to(true), NOW)).toEqual({ kind: 'nothing' });
+    expect(decideDeliveryStep(NO_RECORD, to(true), NOW)).toEqual({ kind: 'nothing' });
   });
 });
 
-describe('afterDelivery', () => {
+describe('applyDelivery', () => {
   it('remembers on which alerts somebody works as far as the receiver knows, which still knows all alerts', () => {
     const acknowledged = { c: NOW - 30 };
     const lastNotified = { sequence: 1, atMs: 1, firing: ['a'], resolved: ['b'], open: ['a', 'c'], acknowledged };
     const unreported = { reason: 'acknowledged' as const, acknowledged: { a: NOW - 20 } };
     const pending = { ...pendingOf(2, notifiedAlert('a')), ...unreported };
-    const notified = afterDelivery(recordWith(pending, lastNotified), pending, NOW).lastNotified;
+    const notified = applyDelivery(recordWith(pending, lastNotified), pending, NOW).lastNotified;
     const known = { a: NOW - 20, c: NOW - 30 };
     expect(notified).toEqual({ ...lastNotified, sequence: 2, atMs: NOW, acknowledged: known });
     // A notification of the alerts says it for all of them.
     const later = { ...pendingOf(3, notifiedAlert('a'), notifiedAlert('d')), acknowledged: { a: null, d: NOW - 10 } };
-    expect(afterDelivery(recordWith(later, notified), later, NOW).lastNotified?.acknowledged).toEqual({ d: NOW - 10 });
+    expect(applyDelivery(recordWith(later, notified), later, NOW).lastNotified?.acknowledged).toEqual({ d: NOW - 10 });
     const without = pendingOf(4, notifiedAlert('a'));
-    expect(afterDelivery(recordWith(without, notified), without, NOW).lastNotified).not.toHaveProperty('acknowledged');
+    expect(applyDelivery(recordWith(without, notified), without, NOW).lastNotified).not.toHaveProperty('acknowledged');
   });
 
   it('records the alerts and clears the pending notification', () => {
     const sent = pendingOf(2, notifiedAlert('a'), notifiedAlert('b', 9));
-    const next = afterDelivery(recordWith(sent), sent, NOW);
+    const next = applyDelivery(recordWith(sent), sent, NOW);
     expect(next).toMatchObject({
       pending: null,
       lastNotified: { sequence: 2, atMs: NOW, firing: ['a'], resolved: ['b'] },
@@ -184,7 +188,7 @@ describe('afterDelivery', () => {
 
   it('keeps a newer pending notification', () => {
     const newer = pendingOf(3, notifiedAlert('a', 9));
-    expect(afterDelivery(recordWith(newer), pendingOf(2, notifiedAlert('a')), NOW)).toMatchObject({
+    expect(applyDelivery(recordWith(newer), pendingOf(2, notifiedAlert('a')), NOW)).toMatchObject({
       pending: { sequence: 3 },
       lastNotified: { sequence: 2 },
     });
@@ -194,14 +198,14 @@ describe('afterDelivery', () => {
     const lastNotified = { sequence: 2, atMs: NOW - 5, firing: ['a'], resolved: [] };
     const record = recordWith(pendingOf(3), lastNotified);
     const resolved = pendingOf(2, notifiedAlert('a', 9));
-    expect(afterDelivery(record, resolved, NOW).lastNotified).not.toHaveProperty('open');
-    expect(afterDelivery(record, resolved, NOW, {}, null).lastNotified).toMatchObject({ firing: [], open: ['a'] });
+    expect(applyDelivery(record, resolved, NOW).lastNotified).not.toHaveProperty('open');
+    expect(applyDelivery(record, resolved, NOW, {}, null).lastNotified).toMatchObject({ firing: [], open: ['a'] });
   });
 
   it('does not replace the last notification by an older one', () => {
     const lastNotified = { sequence: 3, atMs: NOW, firing: [], resolved: ['a'] };
     expect(
-      afterDelivery({ ...NO_RECORD, lastNotified }, pendingOf(2, notifiedAlert('a')), NOW + 5).lastNotified,
+      applyDelivery({ ...NO_RECORD, lastNotified }, pendingOf(2, notifiedAlert('a')), NOW + 5).lastNotified,
     ).toMatchObject({ sequence: 3, firing: [], resolved: ['a'] });
   });
 });
@@ -220,12 +224,12 @@ describe('the failed notification in a record', () => {
 
   it('is removed after the next delivery', () => {
     const sent = pendingOf(2, notifiedAlert('a'));
-    expect(afterDelivery({ ...recordWith(sent), lastFailed: failedOf(1) }, sent, NOW).lastFailed).toBeNull();
+    expect(applyDelivery({ ...recordWith(sent), lastFailed: failedOf(1) }, sent, NOW).lastFailed).toBeNull();
   });
 
   it('has the previous error if there was no attempt', () => {
     const record = { ...recordWith(pendingOf(2, notifiedAlert('a'))), lastFailed: failedOf(1) };
-    expect(deliveryStep(record, to(true), NOW + 10_000)).toMatchObject({
+    expect(decideDeliveryStep(record, to(true), NOW + 10_000)).toMatchObject({
       kind: 'expired',
       next: { lastFailed: { sequence: 2, attempts: 0, error: 'refused' } },
     });
@@ -233,20 +237,20 @@ describe('the failed notification in a record', () => {
 
   it('stays after the delivery of an older notification', () => {
     const record = { ...NO_RECORD, sequence: 3, lastFailed: failedOf(3) };
-    expect(afterDelivery(record, pendingOf(2, notifiedAlert('a')), NOW).lastFailed).toEqual(failedOf(3));
+    expect(applyDelivery(record, pendingOf(2, notifiedAlert('a')), NOW).lastFailed).toEqual(failedOf(3));
   });
 
   it('stays if resolved alerts are recorded without sending them', () => {
     const lastNotified = { sequence: 1, atMs: NOW, firing: ['a'], resolved: [] };
     const record = { ...recordWith(pendingOf(2, notifiedAlert('a', 9)), lastNotified), lastFailed: failedOf(1) };
-    expect(deliveryStep(record, to(false), NOW)).toMatchObject({
+    expect(decideDeliveryStep(record, to(false), NOW)).toMatchObject({
       kind: 'superseded',
       next: { lastFailed: failedOf(1) },
     });
   });
 });
 
-describe('deliveryDueMs', () => {
+describe('getDeliveryDueMs', () => {
   it.each<[string, Partial<NotificationRecord>, (dueMs: number) => boolean]>([
     ['now for an update', { pending: { ...pendingOf(2), reason: 'new alerts added' } }, (dueMs) => dueMs === NOW],
     ['earlier for a first notification', { pending: pendingOf(2) }, (dueMs) => dueMs < NOW - 86_400_000],
@@ -258,23 +262,23 @@ describe('deliveryDueMs', () => {
     [
       'earliest for a cancelled notification',
       { isCancelled: true },
-      (dueMs) => dueMs < deliveryDueMs({ ...NO_RECORD, pending: pendingOf(2) }, NOW),
+      (dueMs) => dueMs < getDeliveryDueMs({ ...NO_RECORD, pending: pendingOf(2) }, NOW),
     ],
-  ])('is %s', (_, record, isRight) => expect(isRight(deliveryDueMs({ ...NO_RECORD, ...record }, NOW))).toBe(true));
+  ])('is %s', (_, record, isRight) => expect(isRight(getDeliveryDueMs({ ...NO_RECORD, ...record }, NOW))).toBe(true));
 });
 
-describe('afterFailure', () => {
+describe('applyFailure', () => {
   it('does not count an attempt that a stop of the notifier interrupted', () => {
     const sent = pendingOf(2, notifiedAlert('a'));
     const aborted = { kind: 'retryable', reason: 'contextCanceled', message: 'aborted' } as const;
-    const { next, retryAtMs } = afterFailure(recordWith(sent), sent, aborted, NOW, 0.5);
+    const { next, retryAtMs } = applyFailure(recordWith(sent), sent, aborted, NOW, 0.5);
     expect(next.pending).toEqual(sent);
     expect(retryAtMs).toBe(NOW + 500);
   });
 
   it('keeps the pending notification, and retries after a back-off', () => {
     const sent = pendingOf(2, notifiedAlert('a'));
-    const { next, retryAtMs } = afterFailure(recordWith(sent), sent, failure, NOW, 0.5);
+    const { next, retryAtMs } = applyFailure(recordWith(sent), sent, failure, NOW, 0.5);
     expect(next.pending).toMatchObject({ attempts: 1, lastError: 'unexpected status code 503' });
     expect(retryAtMs).toBe(NOW + 500);
   });
@@ -282,7 +286,7 @@ describe('afterFailure', () => {
   it('waits as long as the receiver requests, but not beyond the deadline', () => {
     const sent = pendingOf(2, notifiedAlert('a'));
     const retryAtMs = (retryAfterMs: number) =>
-      afterFailure(recordWith(sent), sent, { ...failure, retryAfterMs }, NOW, 0.5).retryAtMs;
+      applyFailure(recordWith(sent), sent, { ...failure, retryAfterMs }, NOW, 0.5).retryAtMs;
     expect(retryAtMs(3_000)).toBe(NOW + 3_000);
     expect(retryAtMs(60_000)).toBe(NOW + 10_000);
   });
@@ -290,7 +294,7 @@ describe('afterFailure', () => {
   it('does not count it as failed if the receiver asks to wait, nor the time of the wait', () => {
     const sent = pendingOf(2, notifiedAlert('a'));
     const wait = { kind: 'retryable', reason: 'rateLimited', message: 'slower', retryAfterMs: 60_000 } as const;
-    const { next, retryAtMs } = afterFailure(recordWith(sent), sent, wait, NOW, 0.5);
+    const { next, retryAtMs } = applyFailure(recordWith(sent), sent, wait, NOW, 0.5);
     expect(next.pending).toMatchObject({ attempts: 0, waits: 1, lastError: 'slower', deadlineMs: NOW + 70_000 });
     expect(retryAtMs).toBe(NOW + 60_000);
   });
@@ -298,7 +302,7 @@ describe('afterFailure', () => {
   it('counts it as failed if the receiver asks to wait for longer than five minutes', () => {
     const sent = pendingOf(2, notifiedAlert('a'));
     const wait = { kind: 'retryable', reason: 'rateLimited', message: 'no quota', retryAfterMs: 300_001 } as const;
-    const { next, retryAtMs } = afterFailure(recordWith(sent), sent, wait, NOW, 0.5);
+    const { next, retryAtMs } = applyFailure(recordWith(sent), sent, wait, NOW, 0.5);
     expect(next.pending).toMatchObject({ attempts: 1, lastError: 'no quota', deadlineMs: NOW + 10_000 });
     expect(retryAtMs).toBe(NOW + 10_000);
   });
@@ -306,7 +310,7 @@ describe('afterFailure', () => {
   it('fails a rejected notification without retry', () => {
     const sent = pendingOf(2, notifiedAlert('a'));
     const outcome = { kind: 'rejected', reason: 'clientError', message: 'unexpected status code 400' } as const;
-    const { next, retryAtMs } = afterFailure(recordWith(sent), sent, outcome, NOW, 0);
+    const { next, retryAtMs } = applyFailure(recordWith(sent), sent, outcome, NOW, 0);
     expect(next).toMatchObject({
       pending: null,
       lastNotified: null,
@@ -317,28 +321,28 @@ describe('afterFailure', () => {
 
   it('ignores a notification that was replaced meanwhile', () => {
     const record = recordWith(pendingOf(3, notifiedAlert('a')));
-    expect(afterFailure(record, pendingOf(2, notifiedAlert('a')), failure, NOW, 0).next).toBe(record);
+    expect(applyFailure(record, pendingOf(2, notifiedAlert('a')), failure, NOW, 0).next).toBe(record);
   });
 });
 
-describe('backoffMs', () => {
+describe('getBackoffMs', () => {
   it.each([
     [1, 0, 250],
     [1, 0.5, 500],
     [2, 0.5, 750],
     [30, 0.5, 60_000],
   ])('is, after attempt %i with jitter %d, %i ms', (attempts, jitter, ms) =>
-    expect(backoffMs(attempts, jitter)).toBe(ms),
+    expect(getBackoffMs(attempts, jitter)).toBe(ms),
   );
 });
 
-describe('alertsToSettle', () => {
+describe('findAlertsToSettle', () => {
   it('returns the resolved alerts, and whether the group has no others', () => {
-    expect(alertsToSettle(pendingOf(1, notifiedAlert('a', 9)))).toMatchObject({
+    expect(findAlertsToSettle(pendingOf(1, notifiedAlert('a', 9)))).toMatchObject({
       alerts: [{ fingerprint: 'a', version: 5 }],
       isGroupEmpty: true,
     });
-    expect(alertsToSettle(pendingOf(1, notifiedAlert('a', 9), notifiedAlert('b')))).toMatchObject({
+    expect(findAlertsToSettle(pendingOf(1, notifiedAlert('a', 9), notifiedAlert('b')))).toMatchObject({
       alerts: [{ fingerprint: 'a' }],
       isGroupEmpty: false,
     });
@@ -346,14 +350,14 @@ describe('alertsToSettle', () => {
 
   it('leaves out alerts that are only sent as resolved, and includes suppressed resolved ones', () => {
     const suppressed = { ...notifiedAlert('a', 9), muted: true as const };
-    expect(alertsToSettle(pendingOf(2, suppressed))).toEqual({ alerts: [], isGroupEmpty: false });
+    expect(findAlertsToSettle(pendingOf(2, suppressed))).toEqual({ alerts: [], isGroupEmpty: false });
     const withheld = { firing: false, ended: [{ fingerprint: 'n', version: 1, endsAtMs: 9 }] };
-    expect(alertsToSettle({ ...pendingOf(2, notifiedAlert('b', 9)), withheld })).toMatchObject({
+    expect(findAlertsToSettle({ ...pendingOf(2, notifiedAlert('b', 9)), withheld })).toMatchObject({
       alerts: [{ fingerprint: 'b' }, { fingerprint: 'n' }],
       isGroupEmpty: true,
     });
     expect(
-      alertsToSettle({ ...pendingOf(2, notifiedAlert('b', 9)), withheld: { ...withheld, firing: true } }),
+      findAlertsToSettle({ ...pendingOf(2, notifiedAlert('b', 9)), withheld: { ...withheld, firing: true } }),
     ).toMatchObject({
       isGroupEmpty: false,
     });
@@ -365,7 +369,7 @@ describe('afterDelivery with `on_muted: close`', () => {
 
   it('keeps the alerts that earlier notifications have opened', () => {
     const sent = { ...pendingOf(2, notifiedAlert('b'), notifiedAlert('z', 9)), onMuted: 'close' as const };
-    expect(afterDelivery({ ...NO_RECORD, lastNotified }, sent, NOW).lastNotified).toMatchObject({
+    expect(applyDelivery({ ...NO_RECORD, lastNotified }, sent, NOW).lastNotified).toMatchObject({
       firing: ['b'],
       open: ['a', 'b'],
     });
@@ -379,7 +383,7 @@ describe('afterDelivery with `on_muted: close`', () => {
   ])('%s', (_, sequence, resolved, open) => {
     const later = { ...lastNotified, sequence, firing: [], resolved, open: [] };
     const late = { ...pendingOf(2, notifiedAlert('b')), onMuted: 'close' as const };
-    expect(afterDelivery({ ...NO_RECORD, lastNotified: later }, late, NOW).lastNotified).toMatchObject({
+    expect(applyDelivery({ ...NO_RECORD, lastNotified: later }, late, NOW).lastNotified).toMatchObject({
       sequence,
       open,
     });
@@ -387,13 +391,13 @@ describe('afterDelivery with `on_muted: close`', () => {
 
   it('changes nothing if the notification is recorded already', () => {
     const sent = { ...pendingOf(2, notifiedAlert('b'), notifiedAlert('a', 9)), onMuted: 'close' as const };
-    const recorded = afterDelivery({ ...NO_RECORD, lastNotified }, sent, NOW);
-    expect(afterDelivery(recorded, sent, NOW)).toEqual(recorded);
+    const recorded = applyDelivery({ ...NO_RECORD, lastNotified }, sent, NOW);
+    expect(applyDelivery(recorded, sent, NOW)).toEqual(recorded);
   });
 
   it('replaces another notification with the same number, which was sent before by a notifier that worked alone', () => {
     const sent = { ...pendingOf(1, notifiedAlert('b'), notifiedAlert('a', 9)), onMuted: 'close' as const };
-    expect(afterDelivery({ ...NO_RECORD, lastNotified }, sent, NOW + 1).lastNotified).toMatchObject({
+    expect(applyDelivery({ ...NO_RECORD, lastNotified }, sent, NOW + 1).lastNotified).toMatchObject({
       firing: ['b'],
       resolved: ['a'],
       open: ['z', 'b'],
@@ -405,7 +409,7 @@ describe('afterDelivery with `on_muted: close`', () => {
     const hashes = ['a', 'z'].map((name) => labelHash(named(name).labels));
     const imported = { ...lastNotified, firing: hashes, open: hashes, hashing: 'xxhash' as const };
     const sent = { ...pendingOf(2, named('b'), named('z', 9)), onMuted: 'close' as const };
-    expect(afterDelivery({ ...NO_RECORD, lastNotified: imported }, sent, NOW).lastNotified).toMatchObject({
+    expect(applyDelivery({ ...NO_RECORD, lastNotified: imported }, sent, NOW).lastNotified).toMatchObject({
       open: [hashes[0], 'b'],
       hashing: 'xxhash',
     });
@@ -426,7 +430,7 @@ describe('afterFailure without response', () => {
     sent: PendingNotification,
     outcome: typeof unconfirmed | typeof refused,
     lastNotified: NotificationRecord['lastNotified'],
-  ) => afterFailure({ ...recordWith(sent, lastNotified) }, sent, outcome, NOW, 0.5).next.lastNotified;
+  ) => applyFailure({ ...recordWith(sent, lastNotified) }, sent, outcome, NOW, 0.5).next.lastNotified;
 
   it('counts alerts that may have been sent as firing as open', () => {
     // Earlier than every known notification, so that other notifiers do not take it for the latest one.
@@ -463,7 +467,7 @@ describe('afterFailure without response', () => {
 
   it('counts them as open also if the notification was replaced', () => {
     const sent = closing(notifiedAlert('a'));
-    const { next } = afterFailure({ ...NO_RECORD, isCancelled: true }, sent, unconfirmed, NOW, 0.5);
+    const { next } = applyFailure({ ...NO_RECORD, isCancelled: true }, sent, unconfirmed, NOW, 0.5);
     expect(next).toMatchObject({ isCancelled: true, lastNotified: { open: ['a'] } });
   });
 

@@ -11,9 +11,9 @@ import {
   type PendingNotification,
   recordExpiryMs,
 } from '../../notifications/notification-record';
-import { type ActiveConfig, integrationsFor } from '../active-config';
+import { type ActiveConfig, listGroupIntegrations } from '../active-config';
 import { MicroBatch } from './micro-batch';
-import { alertsToSettle } from './record-transitions';
+import { findAlertsToSettle } from './record-transitions';
 
 const MAX_BATCH = 128;
 
@@ -47,7 +47,7 @@ export class SettleDeliveredService {
 
   /** Removes the notification's resolved alerts from the group if possible. Call it after recording the delivery. */
   async settle(groupId: string, delivered: PendingNotification, nowMs: number): Promise<void> {
-    const { alerts, isGroupEmpty } = alertsToSettle(delivered);
+    const { alerts, isGroupEmpty } = findAlertsToSettle(delivered);
     if (alerts.length === 0) return;
     const records = await this.loads.add(groupId);
     if (this.isAnyStillDue(records, delivered, alerts, nowMs)) return;
@@ -75,11 +75,13 @@ export class SettleDeliveredService {
   ): boolean {
     const fingerprints = new Set(alerts.map(({ fingerprint }) => fingerprint));
     const hasFiring = delivered.alerts.some(isNotifiedAsFiring);
-    return integrationsFor(this.active, delivered.group.receiver, records, nowMs).some(({ key, sendResolved }) => {
-      const record = records.get(key);
-      // While other alerts fire, an integration without `send_resolved` is never told about these, so there is nothing to wait for.
-      const awaited = hasFiring && !sendResolved ? new Set<string>() : fingerprints;
-      return record !== undefined && isStillDue(record, awaited);
-    });
+    return listGroupIntegrations(this.active, delivered.group.receiver, records, nowMs).some(
+      ({ key, sendResolved }) => {
+        const record = records.get(key);
+        // While other alerts fire, an integration without `send_resolved` is never told about these, so there is nothing to wait for.
+        const awaited = hasFiring && !sendResolved ? new Set<string>() : fingerprints;
+        return record !== undefined && isStillDue(record, awaited);
+      },
+    );
   }
 }

@@ -4,18 +4,18 @@ import { labelValue } from '@tocsin/labels/label-set';
 import type { AlertView } from '../../alerts/alert-store';
 import type { SuppressionNote } from '../../notifications/notification-record';
 import type { MutedRoute, SuppressedBy, Suppression } from '../../notifications/suppression';
-import { isAcknowledgingSilence, longestSilence, type StoredSilence } from '../../silences/silence';
+import { isAcknowledgingSilence, findLongestSilence, type StoredSilence } from '../../silences/silence';
 import type { SilenceLookup } from '../../silences/silence-lookup';
-import { UntilResolved } from '../../silences/until-resolved';
-import { MAX_MUTE_MS, muteEndMs } from '../../time-intervals/interval-spans';
-import { timeMute } from '../../time-intervals/time-interval';
+import { UntilResolvedCheck } from '../../silences/until-resolved';
+import { MAX_MUTE_MS, findMuteEndMs } from '../../time-intervals/interval-spans';
+import { findTimeMute } from '../../time-intervals/time-interval';
 import type { ActiveConfig } from '../active-config';
 
 const NO_SILENCES: readonly string[] = [];
 
 /** Determines which alerts are silenced, inhibited, or muted under the running configuration. */
 export class CurrentSuppression {
-  readonly untilResolved: UntilResolved;
+  readonly untilResolved: UntilResolvedCheck;
 
   constructor(
     private readonly active: Pick<ActiveConfig, 'config' | 'inhibition'>,
@@ -23,7 +23,7 @@ export class CurrentSuppression {
     /** For the names of source alerts, and for silences until resolved. */
     private readonly alerts: Pick<AlertView, 'get' | 'values'>,
   ) {
-    this.untilResolved = new UntilResolved(alerts);
+    this.untilResolved = new UntilResolvedCheck(alerts);
   }
 
   /** Returns a view of all suppression at `nowMs`. It caches results, so create a new one for each flush. */
@@ -33,7 +33,7 @@ export class CurrentSuppression {
     const hasEnded = this.endedSilences(nowMs);
     return {
       inhibitedBy: (alert) => inhibition?.inhibitedBy(alert, nowMs) ?? null,
-      timeMute: (route) => (config.timeIntervals.size === 0 ? null : timeMute(route, config.timeIntervals, nowMs)),
+      timeMute: (route) => (config.timeIntervals.size === 0 ? null : findTimeMute(route, config.timeIntervals, nowMs)),
       silencedBy: (alert) => {
         const ids = this.silences.isEmpty ? NO_SILENCES : this.silences.silencedBy(alert, nowMs);
         return ids.some(hasEnded) ? ids.filter((id) => !hasEnded(id)) : ids;
@@ -67,7 +67,7 @@ export class CurrentSuppression {
     const known = new Map<string, number>();
     return (route, untilMs) => {
       const key = JSON.stringify([route.activeTimeIntervals, route.muteTimeIntervals, untilMs]);
-      return getOrAdd(known, key, () => muteEndMs(route, this.active.config.timeIntervals, nowMs, untilMs));
+      return getOrAdd(known, key, () => findMuteEndMs(route, this.active.config.timeIntervals, nowMs, untilMs));
     };
   }
 
@@ -97,6 +97,6 @@ export class CurrentSuppression {
   }
 
   private longest({ ids }: Extract<SuppressedBy, { kind: 'silence' }>): StoredSilence | undefined {
-    return longestSilence(ids.flatMap((id) => this.silences.get(id) ?? []));
+    return findLongestSilence(ids.flatMap((id) => this.silences.get(id) ?? []));
   }
 }

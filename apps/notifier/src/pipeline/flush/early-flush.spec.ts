@@ -6,8 +6,8 @@ import { buildRouteTree } from '../../routing/route';
 import { anIntegration, aRoute } from '../../testing/a-config';
 import { anAlert } from '../../testing/an-alert';
 import { NO_SUPPRESSION } from '../../testing/no-suppression';
-import { earlyFlushArm, readFlushId } from '../groups';
-import { type DueEarlyFlush, earlyFlushStep, planEarlyFlushes } from './early-flush';
+import { toEarlyFlushEntry, readFlushId } from '../groups';
+import { type DueEarlyFlush, decideEarlyFlushStep, planEarlyFlushes } from './early-flush';
 
 const MINUTE = 60_000;
 const NOW = 1_000 * MINUTE;
@@ -70,7 +70,7 @@ describe('planEarlyFlushes', () => {
   ])('plans %s', (_, expected, planned) => expect(planned).toEqual(expected));
 });
 
-describe('earlyFlushStep', () => {
+describe('decideEarlyFlushStep', () => {
   const reasonAtMs = NOW - 10;
   const silencing = (...names: string[]): Suppression => ({
     ...NO_SUPPRESSION,
@@ -82,7 +82,7 @@ describe('earlyFlushStep', () => {
     lastNotified: { sequence, atMs: sequence, firing, resolved: [] },
   });
   const step = (more: Partial<DueEarlyFlush>, record?: NotificationRecord) =>
-    earlyFlushStep({
+    decideEarlyFlushStep({
       route: routeWith(null),
       nowMs: NOW,
       reasonAtMs,
@@ -140,7 +140,7 @@ describe('earlyFlushStep', () => {
 
 describe('readFlushId', () => {
   it('reads the ids of early and regular flushes', () => {
-    const { id } = earlyFlushArm('p', { groupId: 'abc', reasonAtMs: 5, dueMs: 7 });
+    const { id } = toEarlyFlushEntry('p', { groupId: 'abc', reasonAtMs: 5, dueMs: 7 });
     expect(readFlushId(id)).toEqual({ kind: 'early', groupId: 'abc', reasonAtMs: 5 });
     expect(readFlushId('abc')).toEqual({ kind: 'regular', groupId: 'abc' });
   });

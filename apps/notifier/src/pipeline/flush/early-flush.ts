@@ -3,7 +3,7 @@ import type { StoredAlert } from '../../alerts/alert-store';
 import { NO_RECORD, type NotificationRecord } from '../../notifications/notification-record';
 import { findSuppressed, type Suppression } from '../../notifications/suppression';
 import type { Route } from '../../routing/route';
-import { type GroupRef, onCallFlush, type PlannedFlush } from '../groups';
+import { type GroupRef, planOnCallFlush, type PlannedFlush } from '../groups';
 import type { FlushContext } from '../steps/flush';
 import { decideNotification } from '../steps/notify-of-changes';
 
@@ -17,7 +17,7 @@ const MIN_LEAD_MS = 10_000;
 export const UNSUPPRESSED_WAIT_MS = 2 * 60_000;
 
 /** Returns whether an early flush comes long enough before the regular one at `regularMs`. */
-export function isWorthwhile(dueMs: number, regularMs: number): boolean {
+export function isEarlyFlushUseful(dueMs: number, regularMs: number): boolean {
   return dueMs + MIN_LEAD_MS < regularMs;
 }
 
@@ -34,11 +34,11 @@ export function planEarlyFlushes(
 ): readonly PlannedFlush[] {
   const planned = [endOfFirstSuppression(group, context, suppression, regularMs), endOfLastAlert(group, context)];
   const isNeeded = (plan: PlannedFlush | null): plan is PlannedFlush =>
-    plan !== null && plan.dueMs > context.nowMs && isWorthwhile(plan.dueMs, regularMs);
+    plan !== null && plan.dueMs > context.nowMs && isEarlyFlushUseful(plan.dueMs, regularMs);
   const needed = planned.filter(isNeeded);
   // An on-call flush is planned however close the regular one is, so that people are paged on time.
   if (nextOnCallMs >= regularMs) return needed;
-  return [...needed, onCallFlush(group.id, nextOnCallMs)];
+  return [...needed, planOnCallFlush(group.id, nextOnCallMs)];
 }
 
 /** Plans a flush for when the first suppressed alert is no longer suppressed. That flush plans the next one. */
@@ -93,11 +93,11 @@ export type EarlyFlushStep =
   | { readonly kind: 'wait'; readonly nextMs: number | null };
 
 /** Decides what to do with an early flush that is due. */
-export function earlyFlushStep(due: DueEarlyFlush): EarlyFlushStep {
+export function decideEarlyFlushStep(due: DueEarlyFlush): EarlyFlushStep {
   const { nowMs, regularMs, isOnCallDue } = due;
   if (haveAllResolved(due)) return { kind: 'flush regularly' };
   const isMissing = isNotificationMissing(due);
-  if (isMissing && (regularMs === null || isWorthwhile(nowMs, regularMs))) return { kind: 'flush' };
+  if (isMissing && (regularMs === null || isEarlyFlushUseful(nowMs, regularMs))) return { kind: 'flush' };
   if (isOnCallDue) return { kind: 'flush on call' };
   return { kind: 'wait', nextMs: isMissing && regularMs !== null ? Math.max(regularMs, nowMs) + 1 : null };
 }
@@ -110,7 +110,7 @@ function haveAllResolved({ route: { resolvedWaitMs }, members, nowMs }: DueEarly
 /** Whether a receiver still has to be notified of an alert that is no longer suppressed. */
 function isNotificationMissing(due: DueEarlyFlush): boolean {
   const { route, nowMs, reasonAtMs, integrations, records } = due;
-  const firing = noLongerSuppressed(due);
+  const firing = listNoLongerSuppressed(due);
   if (firing.length === 0) return false;
   const { repeatIntervalMs } = route;
   return integrations.some(({ key, sendResolved, onMuted }) => {
@@ -129,7 +129,7 @@ function decidedAtMs({ pending, lastNotified, lastFailed }: NotificationRecord):
   return Math.max(...[pending, lastNotified, lastFailed].map((notification) => notification?.sequence ?? 0));
 }
 
-function noLongerSuppressed({ route, nowMs, members, suppressed, before }: DueEarlyFlush): readonly StoredAlert[] {
+function listNoLongerSuppressed({ route, nowMs, members, suppressed, before }: DueEarlyFlush): readonly StoredAlert[] {
   const free = members.filter((alert) => !suppressed.has(alert.fingerprint) && !isResolved(alert, nowMs));
   const suppressedBefore = findSuppressed(free, route, before);
   return free.filter(({ fingerprint }) => suppressedBefore.has(fingerprint));

@@ -9,9 +9,9 @@ import type { AcknowledgementView } from '../../on-call/acknowledgement';
 import type { SilenceLookup } from '../../silences/silence-lookup';
 import type { SilenceChange } from '../../silences/silence-store';
 import type { ActiveConfig } from '../active-config';
-import { earlyFlushArm, groupMembers, type GroupRef, isGroupFiring, onCallFlush } from '../groups';
+import { toEarlyFlushEntry, listGroupMembers, type GroupRef, isGroupFiring, planOnCallFlush } from '../groups';
 import type { CurrentSuppression } from './current-suppression';
-import { isWorthwhile, planEarlyFlushes, UNSUPPRESSED_WAIT_MS } from './early-flush';
+import { isEarlyFlushUseful, planEarlyFlushes, UNSUPPRESSED_WAIT_MS } from './early-flush';
 
 /** Number of groups in one command. Other work runs between two commands. */
 const MAX_BATCH = 1_000;
@@ -90,7 +90,7 @@ export class EarlyFlushesService {
     const { groups, config } = this.parts.active;
     const { partition } = config.routes;
     const { id, route } = group;
-    const members = groupMembers(groups, this.parts.alertStore.alerts, id);
+    const members = listGroupMembers(groups, this.parts.alertStore.alerts, id);
     const suppressed = findSuppressed(members, route, suppression);
     const before = this.suppressedIn.get(id);
     this.remember(id, suppressed);
@@ -101,8 +101,8 @@ export class EarlyFlushesService {
     const planned = planEarlyFlushes(group, { members, suppressed, nowMs }, suppression, nowMs + route.groupIntervalMs);
     // An immediate flush loads the records, and schedules the next escalation step or acknowledgement timeout.
     const isOnCall = config.escalationPolicies.has(route.receiver) || this.parts.acknowledgements.get(id) !== undefined;
-    const onCall = isOnCall ? [onCallFlush(id, nowMs)] : [];
-    return [...planned, ...onCall].map((early) => earlyFlushArm(partition, early));
+    const onCall = isOnCall ? [planOnCallFlush(id, nowMs)] : [];
+    return [...planned, ...onCall].map((early) => toEarlyFlushEntry(partition, early));
   }
 
   silencesChanged(changes: readonly SilenceChange[]): void {
@@ -138,9 +138,9 @@ export class EarlyFlushesService {
     const nowMs = clock.nowMs();
     return [...ended].flatMap(([{ id: groupId, route }, endedAtMs]): Arm[] => {
       const dueMs = endedAtMs + (route.resolvedWaitMs ?? 0);
-      if (!isWorthwhile(dueMs, nowMs + route.groupIntervalMs)) return [];
+      if (!isEarlyFlushUseful(dueMs, nowMs + route.groupIntervalMs)) return [];
       if (isGroupFiring(active.groups, alertStore.alerts, groupId, nowMs)) return [];
-      return [earlyFlushArm(active.config.routes.partition, { groupId, reasonAtMs: endedAtMs, dueMs })];
+      return [toEarlyFlushEntry(active.config.routes.partition, { groupId, reasonAtMs: endedAtMs, dueMs })];
     });
   }
 
@@ -180,8 +180,8 @@ export class EarlyFlushesService {
         if (group === undefined) continue;
         const dueMs = endedAtMs + UNSUPPRESSED_WAIT_MS;
         // Otherwise the next regular flush comes first, and plans again.
-        if (!isWorthwhile(dueMs, nowMs + group.route.groupIntervalMs)) continue;
-        arms.push(earlyFlushArm(config.routes.partition, { groupId, reasonAtMs: endedAtMs, dueMs }));
+        if (!isEarlyFlushUseful(dueMs, nowMs + group.route.groupIntervalMs)) continue;
+        arms.push(toEarlyFlushEntry(config.routes.partition, { groupId, reasonAtMs: endedAtMs, dueMs }));
       }
     }
     for (let start = 0; start < arms.length; start += MAX_BATCH) await this.arm(arms.slice(start, start + MAX_BATCH));

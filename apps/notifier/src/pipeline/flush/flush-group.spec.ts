@@ -4,7 +4,7 @@ import { NO_ACKNOWLEDGEMENTS } from '../../on-call/testing/an-acknowledgement';
 import { buildRouteTree } from '../../routing/route';
 import { aNotifierConfig, aRoute } from '../../testing/a-config';
 import { NO_SUPPRESSION } from '../../testing/no-suppression';
-import { configuredRouteLabels } from '../groups';
+import { getConfiguredRouteLabels } from '../groups';
 import { FlushGroupService } from './flush-group.service';
 
 describe('FlushGroupService', () => {
@@ -24,7 +24,7 @@ describe('FlushGroupService', () => {
       flushQueue: { complete: async () => [] } as never,
       acknowledgements: NO_ACKNOWLEDGEMENTS,
       earlyFlushes: { remember: () => undefined },
-      routeLabelsOf: configuredRouteLabels,
+      routeLabelsOf: getConfiguredRouteLabels,
       heldBackUntilMs: () => -Infinity,
       suppression: { at: (nowMs) => (lookupsMs.push(nowMs - startMs), NO_SUPPRESSION) },
       reportedEnds: {} as never,

@@ -7,7 +7,7 @@ import { buildRouteTree } from '../../routing/route';
 import type { StoredSilence } from '../../silences/silence';
 import { aRoute } from '../../testing/a-config';
 import { GroupIndex } from '../groups';
-import { flushEvents, type GroupFlush, suppressorNames } from './flush-report.service';
+import { buildFlushEvents, type GroupFlush, createSuppressorNames } from './flush-report.service';
 
 const [group] = new GroupIndex(buildRouteTree(aRoute())).groupsOf({ fingerprint: 'a', labels: { alertname: 'A' } });
 const silenced = (id: string): SuppressedBy => ({ kind: 'silence', ids: [id] });
@@ -29,7 +29,7 @@ function events(
   const record = { pending: { alerts: ['a', 'b', 'c'].map(alertOf) } };
   const decision = { verdicts: [verdict], changes: [{ integration: 'default/webhook/0', record }], escalation: null };
   const flush = { group, context, decision } as unknown as GroupFlush;
-  return [...flushEvents(flush, suppressorNames(new Map(), new Map()))];
+  return [...buildFlushEvents(flush, createSuppressorNames(new Map(), new Map()))];
 }
 
 const alertOf = (host: string): NotifiedAlert =>
@@ -42,7 +42,7 @@ const alertOf = (host: string): NotifiedAlert =>
     generatorURL: '',
   });
 
-describe('flushEvents', () => {
+describe('buildFlushEvents', () => {
   it('says which alerts are new', () => {
     const last = { sequence: 1, atMs: 0, firing: ['a'], resolved: [] };
     expect(events('new alerts added', [], last)[1]?.message).toBe('notification due: new alerts added: {host="b"}');
@@ -100,7 +100,7 @@ describe('flushEvents', () => {
   });
 });
 
-describe('suppressorNames', () => {
+describe('createSuppressorNames', () => {
   const alerts = new Map([['f1', { labels: { alertname: 'ClusterDown' } } as unknown as StoredAlert]]);
   const silence = (createdBy: string, comment: string) => ({ createdBy, comment }) as StoredSilence;
   const silences = new Map([
@@ -114,6 +114,6 @@ describe('suppressorNames', () => {
     ['inhibited by ClusterDown (rule r)', { kind: 'inhibition', fingerprint: 'f1', rule: 0, ruleName: 'r' }],
     ['inhibited by alert f2 (rule r)', { kind: 'inhibition', fingerprint: 'f2', rule: 0, ruleName: 'r' }],
   ])('gives the text "%s"', (text, by) => {
-    expect(suppressionText(by, suppressorNames(alerts, silences))).toBe(text);
+    expect(suppressionText(by, createSuppressorNames(alerts, silences))).toBe(text);
   });
 });

@@ -5,28 +5,28 @@ import type {
   NotifyVerdict,
   PendingNotification,
 } from '../../notifications/notification-record';
-import { summarize } from '../../on-call/acknowledgement';
+import { summarizeAcknowledgements } from '../../on-call/acknowledgement';
 import { canAcknowledgeSome } from '../../receivers/integration-kinds';
-import { type Draft, forEachDraft, type SortedMembers } from './flush';
-import { addedAlerts, openAlerts } from './notify-of-changes';
+import { type NotificationDraft, forEachDraft, type SortedMembers } from './flush';
+import { filterAddedAlerts, filterOpenAlerts } from './notify-of-changes';
 
 /** The flush step that sends one update when an alert is acknowledged, and one when it is unacknowledged. */
-export const acknowledge = forEachDraft((draft, { members }) => {
+export const notifyOfAcknowledgements = forEachDraft((draft, { members }) => {
   const { integration, record, firing } = draft;
   const { kind, isOwn, ignoresAcknowledgements } = integration;
   if (ignoresAcknowledgements) return draft;
-  const unreported = unreportedFor(kind, record.lastNotified, members);
+  const unreported = findUnreportedAcknowledgements(kind, record.lastNotified, members);
   // Unacknowledging a PagerDuty incident would page immediately. If it is an escalation step, it waits for that step.
-  const outdated = isOwn || canAcknowledgeSome(kind) ? outdatedFor(record, members) : [];
+  const outdated = isOwn || canAcknowledgeSome(kind) ? findOutdatedAcknowledgements(record, members) : [];
   const verdict = decideAcknowledgement(draft.verdict, record.lastNotified, {
     hasUnreported: unreported.length > 0,
     isOutdated: outdated.length > 0,
   });
-  if (verdict === 'acknowledged') return acknowledgementDraft(draft, unreported, members);
-  return { ...draft, verdict, acknowledged: learnedFrom(draft, firing, outdated, members) };
+  if (verdict === 'acknowledged') return toAcknowledgementDraft(draft, unreported, members);
+  return { ...draft, verdict, acknowledged: listReportedAcknowledgements(draft, firing, outdated, members) };
 });
 
-interface AcknowledgementNews {
+interface AcknowledgementChanges {
   /** Whether an alert that the receiver was notified of has been acknowledged since. */
   readonly hasUnreported: boolean;
   /** Whether the receiver was told that a firing alert is acknowledged, and it no longer is. */
@@ -40,7 +40,7 @@ interface AcknowledgementNews {
 export function decideAcknowledgement<Verdict extends NotifyVerdict>(
   verdict: Verdict,
   lastNotified: DeliveredNotification | null,
-  { hasUnreported, isOutdated }: AcknowledgementNews,
+  { hasUnreported, isOutdated }: AcknowledgementChanges,
 ): Verdict | 'acknowledged' | 'not acknowledged' {
   const isQuiet = verdict === 'none' || verdict === 'repeat interval elapsed';
   if (lastNotified === null || !(isQuiet || verdict === 'some alerts resolved')) return verdict;
@@ -49,7 +49,7 @@ export function decideAcknowledgement<Verdict extends NotifyVerdict>(
 }
 
 /** Returns the alerts that the receiver was notified of, but whose acknowledgement it hasn't been told about. */
-function unreportedFor(
+function findUnreportedAcknowledgements(
   kind: string,
   lastNotified: DeliveredNotification | null,
   { acknowledged, unacknowledged }: SortedMembers,
@@ -57,27 +57,30 @@ function unreportedFor(
   if (acknowledged.size === 0 || (unacknowledged.length > 0 && !canAcknowledgeSome(kind))) return [];
   const known = lastNotified?.acknowledged ?? {};
   const firing = [...acknowledged.keys()];
-  const added = new Set(addedAlerts(lastNotified, firing));
+  const added = new Set(filterAddedAlerts(lastNotified, firing));
   return firing.filter((alert) => !added.has(alert) && known[alert.fingerprint] !== acknowledged.get(alert)?.atMs);
 }
 
 /** Returns the unacknowledged alerts that the receiver may still show as acknowledged. */
-export function outdatedFor(
+export function findOutdatedAcknowledgements(
   { lastNotified, pending }: NotificationRecord,
   { unacknowledged }: Pick<SortedMembers, 'unacknowledged'>,
 ): readonly StoredAlert[] {
   if (lastNotified?.acknowledged === undefined && pending?.acknowledged === undefined) return [];
   // The receiver may be getting the pending notification at this moment. The next delivery knows whether it did.
   const known = { ...lastNotified?.acknowledged, ...pending?.acknowledged };
-  return openAlerts(lastNotified, unacknowledged).filter(({ fingerprint }) => known[fingerprint] !== undefined);
+  return filterOpenAlerts(lastNotified, unacknowledged).filter(({ fingerprint }) => known[fingerprint] !== undefined);
 }
 
 /**
  * Returns what a notification of `firing` tells the receiver about acknowledgements: the time of each by fingerprint,
  * or null for an unacknowledged alert. Undefined if it tells nothing.
  */
-export function learnedFrom(
-  { integration: { kind, ignoresAcknowledgements }, record: { lastNotified } }: Pick<Draft, 'integration' | 'record'>,
+export function listReportedAcknowledgements(
+  {
+    integration: { kind, ignoresAcknowledgements },
+    record: { lastNotified },
+  }: Pick<NotificationDraft, 'integration' | 'record'>,
   firing: readonly StoredAlert[],
   outdated: readonly StoredAlert[],
   { acknowledged, unacknowledged }: SortedMembers,
@@ -94,10 +97,14 @@ export function learnedFrom(
 }
 
 /** Turns the draft into an acknowledgement update. Resolved alerts are left for the next notification. */
-function acknowledgementDraft(draft: Draft, unreported: readonly StoredAlert[], members: SortedMembers): Draft {
+function toAcknowledgementDraft(
+  draft: NotificationDraft,
+  unreported: readonly StoredAlert[],
+  members: SortedMembers,
+): NotificationDraft {
   const { acknowledged, unacknowledged, notified } = members;
-  const acknowledgement = summarize(unreported.flatMap((alert) => acknowledged.get(alert) ?? []));
-  const known = openAlerts(draft.record.lastNotified, draft.firing);
+  const acknowledgement = summarizeAcknowledgements(unreported.flatMap((alert) => acknowledged.get(alert) ?? []));
+  const known = filterOpenAlerts(draft.record.lastNotified, draft.firing);
   return {
     ...draft,
     verdict: 'acknowledged',

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { NO_RECORD } from '../../notifications/notification-record';
-import { flushTimeMs } from './flush';
+import { getFlushTimeMs } from './flush';
 
-describe('flushTimeMs', () => {
+describe('getFlushTimeMs', () => {
   it.each([
     ['now without records', [], 100_000],
     ['now after an earlier decision', [99_000, 100_000], 100_000],
@@ -10,6 +10,6 @@ describe('flushTimeMs', () => {
     ['now after a decision made before the clock was set back', [160_000], 100_000],
   ])('is %s', (_, decidedMs, expected) => {
     const records = new Map(decidedMs.map((sequence, index) => [`team/webhook/${index}`, { ...NO_RECORD, sequence }]));
-    expect(flushTimeMs(records, 100_000)).toBe(expected);
+    expect(getFlushTimeMs(records, 100_000)).toBe(expected);
   });
 });

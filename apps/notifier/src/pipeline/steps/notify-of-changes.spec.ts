@@ -2,7 +2,7 @@ import { labelHash } from '@tocsin/labels/label-hash';
 import { describe, expect, it } from 'vitest';
 import type { DeliveredNotification } from '../../notifications/notification-record';
 import type { LabelledAlert } from '../../notifications/suppression';
-import { decideNotification, type NotifyInput, openAlerts } from './notify-of-changes';
+import { decideNotification, type NotifyInput, filterOpenAlerts } from './notify-of-changes';
 
 const HOUR = 3_600_000;
 const [HASH_A, HASH_B] = [labelHash({ alertname: 'a' }), labelHash({ alertname: 'b' })];
@@ -92,7 +92,7 @@ describe('decideNotification with `on_muted: close`', () => {
   });
 });
 
-describe('openAlerts', () => {
+describe('filterOpenAlerts', () => {
   it.each([
     ['the list of open alerts', { ...notified(['b']), open: ['a', 'b'] }, ['a', 'b']],
     ['the firing alerts of the last notification if there is no such list', notified(['b']), ['b']],
@@ -104,7 +104,7 @@ describe('openAlerts', () => {
     ['none before the first notification', null, []],
   ])('are %s', (_, before, expected) => {
     const alerts = ['a', 'b', 'c'].map(alert);
-    expect(openAlerts(before, alerts).map(({ fingerprint }) => fingerprint)).toEqual(expected);
+    expect(filterOpenAlerts(before, alerts).map(({ fingerprint }) => fingerprint)).toEqual(expected);
   });
 });
 

@@ -7,14 +7,14 @@ import {
 } from '../../notifications/notification-record';
 import { type LabelledAlert, suppressorText } from '../../notifications/suppression';
 import type { OnMuted } from '../../routing/route';
-import { type Draft, type Flush, forEachDraft, isTooEarly } from './flush';
+import { type NotificationDraft, type FlushState, forEachDraft, mustWaitForRegularFlush } from './flush';
 
 /** The flush step that notifies an integration of a new group, of new alerts, and of resolved alerts. */
 export const notifyOfChanges = forEachDraft((draft, flush) =>
-  draft.verdict === 'none' && !isTooEarly(draft, flush) ? withChanges(draft, flush) : draft,
+  draft.verdict === 'none' && !mustWaitForRegularFlush(draft, flush) ? withChanges(draft, flush) : draft,
 );
 
-function withChanges(draft: Draft, { context: { nowMs, group, describe } }: Flush): Draft {
+function withChanges(draft: NotificationDraft, { context: { nowMs, group, describe } }: FlushState): NotificationDraft {
   const { integration, record, firing, resolved, closedBy } = draft;
   const { sendResolved, onMuted } = integration;
   const { repeatIntervalMs } = group;
@@ -68,10 +68,10 @@ function decideChange(
   { firing, resolved, onMuted, sendResolved }: NotifyInput,
 ): 'none' | 'first notification' | 'new alerts added' | 'some alerts resolved' | 'all alerts resolved' {
   if (lastNotified === null) return firing.length > 0 ? 'first notification' : 'none';
-  if (addedAlerts(lastNotified, firing).length > 0) {
+  if (filterAddedAlerts(lastNotified, firing).length > 0) {
     return lastNotified.firing.length === 0 ? 'first notification' : 'new alerts added';
   }
-  const hasOpenResolved = openAlerts(lastNotified, resolved).length > 0;
+  const hasOpenResolved = filterOpenAlerts(lastNotified, resolved).length > 0;
   if (firing.length === 0) {
     const wasFiring = hasOpenResolved || (onMuted !== 'close' && lastNotified.firing.length > 0);
     return wasFiring ? 'all alerts resolved' : 'none';
@@ -82,7 +82,7 @@ function decideChange(
 }
 
 /** Returns the *open* alerts among `alerts`: the receiver was told that they fire, and not yet that they resolved. */
-export function openAlerts<Alert extends LabelledAlert>(
+export function filterOpenAlerts<Alert extends LabelledAlert>(
   lastNotified: DeliveredNotification | null,
   alerts: readonly Alert[],
 ): Alert[] {
@@ -91,7 +91,7 @@ export function openAlerts<Alert extends LabelledAlert>(
 }
 
 /** Returns the alerts in `firing` that the last notification didn't list as firing. */
-export function addedAlerts<Alert extends LabelledAlert>(
+export function filterAddedAlerts<Alert extends LabelledAlert>(
   lastNotified: DeliveredNotification | null,
   firing: readonly Alert[],
 ): readonly Alert[] {
@@ -117,10 +117,10 @@ const MAX_LIST_SEARCH = 8;
  * There is no repeat for an acknowledged alert, unless the integration ignores acknowledgements, nor for an alert that its sender has
  * stopped sending. So a heartbeat lasts exactly as long as its alert keeps arriving.
  */
-export const repeat = forEachDraft((draft, flush) => {
+export const repeatNotification = forEachDraft((draft, flush) => {
   const { record, firing, verdict, integration } = draft;
   const { group, nowMs, getReportedEndMs } = flush.context;
-  if (verdict !== 'none' || !integration.isOwn || isTooEarly(draft, flush)) return draft;
+  if (verdict !== 'none' || !integration.isOwn || mustWaitForRegularFlush(draft, flush)) return draft;
   if (!isRepeatDue(record.lastNotified, group.repeatIntervalMs, nowMs)) return draft;
   const repeated = integration.ignoresAcknowledgements ? firing : flush.members.unacknowledged;
   const isStillSent = repeated.some((alert) => getReportedEndMs(alert) > nowMs);

@@ -6,7 +6,7 @@ import {
   type NotifiedAlert,
   type SuppressionNote,
 } from '../../notifications/notification-record';
-import { groupKeyHash } from '../../routing/route';
+import { hashGroupKey } from '../../routing/route';
 import { namesOf } from './alert-texts';
 
 /** `unknown`: it has ended without data. */
@@ -141,9 +141,9 @@ export class NotificationFacts {
     return (this.cachedAnnotations ??= commonPairs(this.alerts.map(({ annotations }) => annotations)));
   }
 
-  /** See `groupKeyHash`. */
+  /** See `hashGroupKey`. */
   get keyHash(): string {
-    return (this.cachedKeyHash ??= groupKeyHash(this.notification.groupKey));
+    return (this.cachedKeyHash ??= hashGroupKey(this.notification.groupKey));
   }
 
   /** The notification with its first `maxAlerts` alerts only; 0: with all. */

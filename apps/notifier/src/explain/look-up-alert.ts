@@ -6,7 +6,7 @@ import type { AlertView, StoredAlert } from '../alerts/alert-store';
 import { hasLabels, type RuleLookup } from '../evaluator/rule-lookup';
 
 /** The alert that a user's labels refer to. */
-export interface MeantAlert {
+export interface AlertLookupResult {
   /** All its labels, as far as they are known. */
   readonly labels: Labels;
   /** The candidates if the labels are ambiguous, or else empty. Resolved alerts are listed only if none is active. */
@@ -28,7 +28,7 @@ interface Known {
  * Finds the alert with exactly these labels, or else the only one that has them among others. If there is none, returns
  * the labels of the alert that the rule would create.
  */
-export function findMeantAlert(typed: Labels, known: Known): MeantAlert {
+export function lookUpAlert(typed: Labels, known: Known): AlertLookupResult {
   const pending = pendingAlerts(known.rules);
   const isExact = known.alerts.get(fingerprint(typed)) !== undefined || pending.some((one) => hasLabels(typed, one));
   if (isExact) return { labels: typed, matching: [] };
@@ -89,12 +89,12 @@ export function findSimilar(labels: Labels, alerts: AlertView, nowMs: number): S
 }
 
 /** Returns the names in `wanted` that are missing from `labels` or have a different value there. */
-export function differingLabels(wanted: Labels, labels: Labels): readonly string[] {
+export function listDifferingLabels(wanted: Labels, labels: Labels): readonly string[] {
   return Object.keys(wanted).filter((name) => labelValue(labels, name) !== labelValue(wanted, name));
 }
 
 /** Formats the named labels, for example `instance="db2", without disk`. */
-export function labelTexts(names: readonly string[], labels: Labels): string {
+export function formatNamedLabels(names: readonly string[], labels: Labels): string {
   const texts = names.map((name) => {
     const value = labelValue(labels, name);
     return value === undefined ? `without ${name}` : `${name}=${quote(value)}`;

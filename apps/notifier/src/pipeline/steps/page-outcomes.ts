@@ -8,9 +8,9 @@ import {
   openFingerprints,
 } from '../../notifications/notification-record';
 import { findAcknowledgement } from '../../on-call/acknowledgement';
-import { outdatedFor } from './acknowledge';
-import type { Draft, FlushContext } from './flush';
-import { addedAlerts } from './notify-of-changes';
+import { findOutdatedAcknowledgements } from './acknowledge';
+import type { NotificationDraft, FlushContext } from './flush';
+import { filterAddedAlerts } from './notify-of-changes';
 
 type Context = Pick<FlushContext, 'integrations' | 'records' | 'acknowledgements' | 'nowMs' | 'startedAtMs'>;
 
@@ -77,8 +77,8 @@ export function listKnownAlerts(context: Context, name: string, open: readonly S
   if (record === undefined) return [];
   const pagedMs = Math.max(...records.map(({ lastNotified }) => lastNotified?.calledAtMs ?? 0));
   const unknown = [
-    ...addedAlerts(record.lastNotified, open),
-    ...outdatedFor(record, { unacknowledged: open }),
+    ...filterAddedAlerts(record.lastNotified, open),
+    ...findOutdatedAcknowledgements(record, { unacknowledged: open }),
     // Not every contact method is notified of acknowledgements.
     ...open.filter((alert) => getAcknowledgementEndMs(context, alert) > pagedMs),
     ...(record.pending?.alerts ?? []).filter((alert) => !isNotifiedAsFiring(alert)),
@@ -103,7 +103,7 @@ export function getAcknowledgementEndMs(
  */
 export function withoutSuppressedEnds(
   record: NotificationRecord,
-  { integration, suppressed }: Draft,
+  { integration, suppressed }: NotificationDraft,
 ): NotificationRecord {
   const { lastNotified } = record;
   if (integration.isOwn || lastNotified === null || suppressed.suppressedResolved.length === 0) return record;

@@ -8,10 +8,7 @@ const TOP = 8;
 const BOTTOM = 120;
 
 /** Renders an alert's values, thresholds, and firing period as an inline SVG that needs no script. */
-export function graphPicture(
-  { points, thresholds, startMs, endMs, stepMs }: AlertGraph,
-  firingSinceMs: number,
-): string {
+export function renderGraph({ points, thresholds, startMs, endMs, stepMs }: AlertGraph, firingSinceMs: number): string {
   const values = [...points.map(([, value]) => value), ...thresholds.filter(Number.isFinite)];
   const low = Math.min(...values);
   const high = Math.max(...values);

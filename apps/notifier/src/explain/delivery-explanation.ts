@@ -7,12 +7,12 @@ import {
   type PendingNotification,
 } from '../notifications/notification-record';
 import type { EndedOnArrival } from '../ingest/ingest-alerts.service';
-import { openAlerts } from '../pipeline/steps/notify-of-changes';
+import { filterOpenAlerts } from '../pipeline/steps/notify-of-changes';
 import type { TimelineEvent } from '../timeline/timeline-event';
-import { type Sentence, sentence, settingText } from './sentence';
+import { type Sentence, sentence, formatSetting } from './sentence';
 import type { GroupTrace, IntegrationTrace } from './trace-group';
 
-type AnswerState =
+type DeliveryState =
   | 'notified'
   /** A notification is due, or is being sent. */
   | 'scheduled'
@@ -28,12 +28,12 @@ type AnswerState =
 
 /** Whether an integration was notified of an alert, and why or why not. */
 export interface DeliveryExplanation {
-  readonly state: AnswerState;
+  readonly state: DeliveryState;
   readonly sentence: Sentence;
 }
 
 /** The alert, group, and integration that an explanation is about. */
-export interface Subject {
+export interface DeliverySubject {
   readonly nowMs: number;
   readonly alert: StoredAlert;
   /** Set if the alert had already ended when it arrived. */
@@ -46,17 +46,21 @@ export interface Subject {
 }
 
 /** Returns whether the receiver was told that the alert is firing, and not yet that it resolved. */
-export function isOpen(last: DeliveredNotification, alert: StoredAlert): boolean {
-  return openAlerts(last, [alert]).length > 0;
+export function isAlertOpen(last: DeliveredNotification, alert: StoredAlert): boolean {
+  return filterOpenAlerts(last, [alert]).length > 0;
 }
 
 /** Returns whether the alert is in `fingerprints`, which is one of the lists of `last`. */
-export function isListed(last: DeliveredNotification, fingerprints: readonly string[], alert: StoredAlert): boolean {
-  return isOpen({ ...last, open: fingerprints }, alert);
+export function isAlertListed(
+  last: DeliveredNotification,
+  fingerprints: readonly string[],
+  alert: StoredAlert,
+): boolean {
+  return isAlertOpen({ ...last, open: fingerprints }, alert);
 }
 
 /** Explains a pending notification that lists the alert. Returns null if there is none. */
-export function undeliveredAnswer(subject: Subject): DeliveryExplanation | null {
+export function explainPendingDelivery(subject: DeliverySubject): DeliveryExplanation | null {
   const { alert, integration, nowMs } = subject;
   const { pending, lastFailed } = integration.record;
   const notified = pending?.alerts.find(({ fingerprint }) => fingerprint === alert.fingerprint);
@@ -81,10 +85,10 @@ export function undeliveredAnswer(subject: Subject): DeliveryExplanation | null 
 }
 
 /** Returns the start of the sentence, which says which notification wasn't delivered. */
-function notDelivered({ alert, integration, nowMs }: Subject, saysResolved: boolean): Sentence {
+function notDelivered({ alert, integration, nowMs }: DeliverySubject, saysResolved: boolean): Sentence {
   const { lastNotified: last } = integration.record;
   if (saysResolved && isResolved(alert, nowMs)) return ['Resolved notification not delivered'];
-  if (last === null || !isListed(last, last.firing, alert)) return ['Not delivered'];
+  if (last === null || !isAlertListed(last, last.firing, alert)) return ['Not delivered'];
   return sentence`Notified at ${{ atMs: last.atMs }}, but the next notification is not delivered`;
 }
 
@@ -101,7 +105,7 @@ function waitReason({ gate, limits }: IntegrationTrace, { lastError }: PendingNo
 }
 
 /** Explains that the last notification failed. Returns null if it didn't, or if a later one was delivered. */
-export function failedAnswer(subject: Subject): DeliveryExplanation | null {
+export function explainFailedDelivery(subject: DeliverySubject): DeliveryExplanation | null {
   const { alert, integration, nowMs } = subject;
   const { lastFailed: failed, lastNotified } = integration.record;
   if (failed === null || failed.atMs < alert.startsAtMs || failed.sequence < (lastNotified?.sequence ?? 0)) return null;
@@ -110,7 +114,7 @@ export function failedAnswer(subject: Subject): DeliveryExplanation | null {
   const earlier = earlierText(failed.earlier);
   // A sequence number is the time of the decision, so this notification was decided while the alert was firing.
   if (isResolved(alert, nowMs) && failed.sequence < alert.endsAtMs) {
-    if (lastNotified !== null && isOpen(lastNotified, alert)) return null;
+    if (lastNotified !== null && isAlertOpen(lastNotified, alert)) return null;
     const which = failed.reason === 'first notification' ? 'the first notification' : 'its notification';
     return {
       state: 'failing',
@@ -132,17 +136,17 @@ function earlierText(earlier: FailedNotification['earlier'] | null): Sentence {
  * Says who was paged and who is next, with a leading space. Only the last person's explanation includes this, because
  * it is the same for the whole group.
  */
-export function callsText({ group: { called, calls, integrations }, integration }: Subject): Sentence {
+export function describePages({ group: { called, calls, integrations }, integration }: DeliverySubject): Sentence {
   const names = new Set(calls.flatMap(({ name, state }) => (state === 'next' ? [] : name)));
   const last = integrations.findLast(({ receiver, isOwn, isOffDuty }) => !isOwn && !isOffDuty && names.has(receiver));
   return called.length > 0 && last === integration ? sentence` ${called}.` : [];
 }
 
-function nextNotification(subject: Subject): Sentence {
+function nextNotification(subject: DeliverySubject): Sentence {
   const { group, integration, nowMs } = subject;
-  if (!integration.isOwn) return callsText(subject);
+  if (!integration.isOwn) return describePages(subject);
   if (group.nextFlushMs <= nowMs) return [];
-  const timer = settingText('group_interval', group.group.route.groupIntervalMs);
+  const timer = formatSetting('group_interval', group.group.route.groupIntervalMs);
   return sentence` Next notification at ${{ atMs: group.nextFlushMs }} (${timer}).`;
 }
 

@@ -2,7 +2,7 @@ import { quote } from '@tocsin/go/text/quote';
 import { hasTimedOutWithNoData, NO_DATA } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../alerts/alert-store';
 import { countRecentFirings } from '../alerts/recent-firings';
-import { findRuleAlert, firesAtMs } from '../evaluator/rule-lookup';
+import { findRuleAlert, getFiresAtMs } from '../evaluator/rule-lookup';
 import { ENDED_HINTS } from '../ingest/ingest-alerts.service';
 import {
   type AcknowledgementSummary,
@@ -10,23 +10,23 @@ import {
   openFingerprints,
 } from '../notifications/notification-record';
 import { describeFlapping } from '../on-call/escalation-text';
-import { suppressionIn } from '../timeline/alert-events';
-import { suppressionSentence } from './alert-sentences';
+import { readSuppressionText } from '../timeline/alert-events';
+import { describeSuppressions } from './alert-sentences';
 import {
   type DeliveryExplanation,
-  callsText,
-  failedAnswer,
-  isListed,
-  isOpen,
-  type Subject,
-  undeliveredAnswer,
-} from './delivery-answer';
+  describePages,
+  explainFailedDelivery,
+  isAlertListed,
+  isAlertOpen,
+  type DeliverySubject,
+  explainPendingDelivery,
+} from './delivery-explanation';
 import type { Explanation, LaterExplanation } from './explain-alert';
-import { type Sentence, sentence, settingText, spanText } from './sentence';
+import { type Sentence, sentence, formatSetting, formatSpan } from './sentence';
 import type { GroupTrace, IntegrationTrace, StepTrace } from './trace-group';
 
 /** Explains why one integration was or wasn't notified. The command line and the web UI show this sentence first. */
-export function answerFor(
+export function explainDelivery(
   explanation: Explanation,
   group: GroupTrace,
   integration: IntegrationTrace,
@@ -43,7 +43,7 @@ function describeDelivery(
   integration: IntegrationTrace,
 ): DeliveryExplanation {
   const { nowMs, alert, isFiring, ended, past } = explanation;
-  const suppression = suppressionSentence(explanation, group);
+  const suppression = describeSuppressions(explanation, group);
   const { rejection } = explanation;
   if (alert === null && rejection !== null && rejection.labelSets.length > 0) {
     return {
@@ -51,13 +51,13 @@ function describeDelivery(
       sentence: sentence`Not notified: the alert was rejected at ${{ atMs: rejection.atMs }}.`,
     };
   }
-  if (alert === null) return answerIfItFired(explanation, group, integration, suppression);
-  if (explanation.later !== null) return answerForLater(explanation.later, group, integration, suppression);
+  if (alert === null) return explainIfItFired(explanation, group, integration, suppression);
+  if (explanation.later !== null) return explainFutureDelivery(explanation.later, group, integration, suppression);
   const subject = { nowMs, alert, ended, past, group, integration, suppression };
-  const undelivered = undeliveredAnswer(subject);
+  const undelivered = explainPendingDelivery(subject);
   if (undelivered !== null) return undelivered;
-  if (!isFiring) return answerForResolved(subject);
-  const answer = answerForFiring(subject);
+  if (!isFiring) return explainResolvedAlert(subject);
+  const answer = explainFiringAlert(subject);
   if (group.uncovered.length === 0 || suppression !== null) return answer;
   return {
     ...answer,
@@ -66,7 +66,7 @@ function describeDelivery(
 }
 
 /** Explains why nothing is sent for a group that has no integrations to notify. */
-export function answerWithoutIntegrations({ group: { route }, uncovered }: GroupTrace): DeliveryExplanation {
+export function explainMissingIntegrations({ group: { route }, uncovered }: GroupTrace): DeliveryExplanation {
   if (uncovered.length > 0)
     return {
       state: 'failing',
@@ -75,25 +75,25 @@ export function answerWithoutIntegrations({ group: { route }, uncovered }: Group
   return { state: 'not sent', sentence: sentence`Not sent: the receiver ${route.receiver} has no integrations.` };
 }
 
-function answerIfItFired(
+function explainIfItFired(
   { rules, labels }: Explanation,
   group: GroupTrace,
-  { firstCall }: IntegrationTrace,
+  { firstPage }: IntegrationTrace,
   suppression: Sentence | null,
 ): DeliveryExplanation {
   const state = 'not firing';
-  const isLater = firstCall !== null && firstCall.afterMs > 0;
+  const isLater = firstPage !== null && firstPage.afterMs > 0;
   const found = findRuleAlert(rules, labels);
   if (found?.alert.state === 'pending') {
-    const firesAt = { atMs: firesAtMs(found.rule, found.alert) };
+    const firesAt = { atMs: getFiresAtMs(found.rule, found.alert) };
     const next = isLater
-      ? `a notification follows if no one acknowledges (${settingText('after', firstCall.afterMs)})`
+      ? `a notification follows if no one acknowledges (${formatSetting('after', firstPage.afterMs)})`
       : `${group.timer === 'group_wait' ? 'the first notification follows' : 'it is sent with its group'} (${timerText(group)})`;
     const then = suppression === null ? sentence`. Then ${next}` : sentence`, and ${suppression}`;
     const until = Object.hasOwn(found.alert.annotations, NO_DATA) ? 'its data is back and "for" has passed' : firesAt;
     return { state, sentence: sentence`Not notified: pending until ${until}${then}.` };
   }
-  const time = isLater ? stepText(firstCall) : sentence`at ${{ atMs: group.nextFlushMs }} (${timerText(group)})`;
+  const time = isLater ? stepText(firstPage) : sentence`at ${{ atMs: group.nextFlushMs }} (${timerText(group)})`;
   const result =
     suppression === null
       ? sentence`a notification would be sent ${time}`
@@ -102,17 +102,17 @@ function answerIfItFired(
 }
 
 /** Explains what will happen at a later time, assuming that the alert is still firing then. */
-function answerForLater(
+function explainFutureDelivery(
   { current, unsuppressedMs }: LaterExplanation,
   { group }: GroupTrace,
   integration: IntegrationTrace,
   suppression: Sentence | null,
 ): DeliveryExplanation {
   const { lastNotified: last } = integration.record;
-  const isNotified = last !== null && current.alert !== null && isOpen(last, current.alert);
+  const isNotified = last !== null && current.alert !== null && isAlertOpen(last, current.alert);
   const atMs = unsuppressedMs.get(group.id) ?? null;
   if (!isNotified && atMs !== null && atMs > current.nowMs) {
-    const { afterMs } = integration.firstCall ?? { afterMs: 0 };
+    const { afterMs } = integration.firstPage ?? { afterMs: 0 };
     const when = afterMs > 0 ? stepText({ atMs: atMs + afterMs, afterMs }) : sentence`at ${{ atMs }}`;
     return { state: 'scheduled', sentence: sentence`If it still fires then, a notification will be sent ${when}.` };
   }
@@ -122,35 +122,35 @@ function answerForLater(
   }
   const currentGroup = current.groups.find((one) => one.group.id === group.id);
   const now = currentGroup?.integrations.find(({ key }) => key === integration.key);
-  if (currentGroup !== undefined && now !== undefined) return answerFor(current, currentGroup, now);
+  if (currentGroup !== undefined && now !== undefined) return explainDelivery(current, currentGroup, now);
   const text = sentence`If it still fires then and no one acknowledges, a notification will be sent: ${integration.receiver} is on call.`;
   return { state: 'scheduled', sentence: text };
 }
 
-function answerForFiring(subject: Subject): DeliveryExplanation {
+function explainFiringAlert(subject: DeliverySubject): DeliveryExplanation {
   const { alert, group, integration, suppression, nowMs } = subject;
   const { lastNotified: last } = integration.record;
-  const isNotified = last !== null && isListed(last, last.firing, alert);
+  const isNotified = last !== null && isAlertListed(last, last.firing, alert);
   if (suppression !== null)
     return { state: 'suppressed', sentence: sentence`${beforeSuppression(subject)}${suppression}.` };
-  const waiting = waitingAnswer(subject);
+  const waiting = explainWaitForStep(subject);
   if (waiting !== null) return waiting;
-  const failed = failedAnswer(subject);
+  const failed = explainFailedDelivery(subject);
   if (failed !== null) return failed;
   if (!isNotified && integration.isOffDuty) {
     return { state: 'not sent', sentence: sentence`Not notified: ${integration.receiver} is not on call now.` };
   }
-  const isReached = integration.isOwn || last?.calledAtMs !== undefined;
-  if (!isNotified && !isReached && group.called.length > 0) {
+  const wasEverPaged = integration.isOwn || last?.calledAtMs !== undefined;
+  if (!isNotified && !wasEverPaged && group.called.length > 0) {
     return { state: 'failing', sentence: sentence`Not notified: ${group.called}.` };
   }
   if (!isNotified) return { state: 'scheduled', sentence: sentence`Will be notified ${nextFlush(group, nowMs)}.` };
-  if (integration.isBeyondMaxAlerts) return beyondMaxAlerts(integration, last);
+  if (integration.isBeyondMaxAlerts) return explainMaxAlerts(integration, last);
   const { acknowledgement } = group;
   const isKnown = last.acknowledged?.[alert.fingerprint] !== undefined;
-  if (acknowledgement !== null && isKnown) return knowingAnswer(acknowledgement);
-  const isCalled = !integration.isOwn && !integration.isOffDuty && group.called.length > 0;
-  const next = isCalled ? callsText(subject) : sentence` ${whatIsNext(subject)}`;
+  if (acknowledgement !== null && isKnown) return explainAcknowledged(acknowledgement);
+  const wasPaged = !integration.isOwn && !integration.isOffDuty && group.called.length > 0;
+  const next = wasPaged ? describePages(subject) : sentence` ${describeNextNotification(subject)}`;
   return { state: 'notified', sentence: sentence`Notified ${sentText(last)}.${next}` };
 }
 
@@ -159,18 +159,18 @@ function sentText({ atMs, degraded }: DeliveredNotification): Sentence {
   return sentence`at ${{ atMs }}${how}`;
 }
 
-function beforeSuppression({ alert, integration: { record, onMuted } }: Subject): Sentence {
+function beforeSuppression({ alert, integration: { record, onMuted } }: DeliverySubject): Sentence {
   const { lastNotified: last } = record;
   if (last === null) return ['Not notified: '];
   const at = { atMs: last.atMs };
-  if (isListed(last, last.firing, alert)) return sentence`Notified at ${at}, but not again: `;
-  if (onMuted === 'close' && isListed(last, last.resolved, alert)) {
+  if (isAlertListed(last, last.firing, alert)) return sentence`Notified at ${at}, but not again: `;
+  if (onMuted === 'close' && isAlertListed(last, last.resolved, alert)) {
     return sentence`Resolved notification sent at ${at} although it fires (on_muted: close): `;
   }
-  return isOpen(last, alert) ? sentence`Notified before ${at}, but not again: ` : ['Not notified: '];
+  return isAlertOpen(last, alert) ? sentence`Notified before ${at}, but not again: ` : ['Not notified: '];
 }
 
-function whatIsNext({ group, integration, nowMs }: Subject): Sentence {
+function describeNextNotification({ group, integration, nowMs }: DeliverySubject): Sentence {
   const { verdict, nextRepeatMs, receiver, isOffDuty } = integration;
   const { route } = group.group;
   if (isOffDuty) return sentence`The next update comes when it resolves: ${receiver} is not on call now.`;
@@ -183,11 +183,11 @@ function whatIsNext({ group, integration, nowMs }: Subject): Sentence {
     return sentence`No repeats: ${acknowledgedText(group.acknowledgement)}.`;
   if (!group.isStillSent) return ['No repeats until its sender sends the alert again.'];
   if (nextRepeatMs === null) return ['Nothing has changed.'];
-  const setting = settingText('repeat_interval', route.repeatIntervalMs);
+  const setting = formatSetting('repeat_interval', route.repeatIntervalMs);
   return sentence`Nothing has changed; next repeat at ${{ atMs: nextRepeatMs }} (${setting}).`;
 }
 
-function answerForResolved(subject: Subject): DeliveryExplanation {
+function explainResolvedAlert(subject: DeliverySubject): DeliveryExplanation {
   const { alert, group, integration, suppression, nowMs } = subject;
   const { record, sendResolved, onMuted } = integration;
   const { lastNotified: last } = record;
@@ -195,21 +195,21 @@ function answerForResolved(subject: Subject): DeliveryExplanation {
   const ended = hasNoData ? 'timed out with no data' : 'resolved';
   const notification = hasNoData ? '"No data" notification' : 'Resolved notification';
   const resolved = sentence`it ${ended} at ${{ atMs: alert.endsAtMs }}`;
-  const isSent = last !== null && isListed(last, last.resolved, alert);
-  if (last === null || !(isSent || isOpen(last, alert))) return answerForNeverNotified(subject, resolved);
+  const isSent = last !== null && isAlertListed(last, last.resolved, alert);
+  if (last === null || !(isSent || isAlertOpen(last, alert))) return explainNeverNotified(subject, resolved);
   if (!sendResolved) {
     const text = sentence`Notified ${firingTime(last, alert)}, but not that ${resolved} (send_resolved: false).`;
     return { state: 'not sent', sentence: text };
   }
-  if (isSent && integration.isBeyondMaxAlerts) return beyondMaxAlerts(integration, last);
+  if (isSent && integration.isBeyondMaxAlerts) return explainMaxAlerts(integration, last);
   if (isSent) return { state: 'notified', sentence: sentence`${notification} sent ${sentText(last)}.` };
-  const failed = failedAnswer(subject);
+  const failed = explainFailedDelivery(subject);
   if (failed !== null) return failed;
   if (suppression !== null && onMuted === 'ignore') {
     return { state: 'suppressed', sentence: sentence`Notified, but not that ${resolved}: ${suppression}.` };
   }
   if (alert.settledIn.includes(group.group.id)) {
-    const why = subject.past.map(suppressionIn).find(Boolean) ?? 'suppressed';
+    const why = subject.past.map(readSuppressionText).find(Boolean) ?? 'suppressed';
     return { state: 'suppressed', sentence: sentence`Notified, but not that ${resolved}: it was ${why}.` };
   }
   return { state: 'scheduled', sentence: sentence`${notification} will be sent ${nextFlush(group, nowMs)}.` };
@@ -217,25 +217,25 @@ function answerForResolved(subject: Subject): DeliveryExplanation {
 
 /** Says when the receiver was last notified that the alert is firing, as far as the record shows. */
 function firingTime(last: DeliveredNotification, alert: StoredAlert): Sentence {
-  if (isListed(last, last.firing, alert)) return sentence`at ${{ atMs: last.atMs }}`;
+  if (isAlertListed(last, last.firing, alert)) return sentence`at ${{ atMs: last.atMs }}`;
   return last.sentAtMs === undefined
     ? sentence`before ${{ atMs: last.atMs }}`
     : sentence`at ${{ atMs: last.sentAtMs }}`;
 }
 
-function answerForNeverNotified(subject: Subject, resolved: Sentence): DeliveryExplanation {
+function explainNeverNotified(subject: DeliverySubject, resolved: Sentence): DeliveryExplanation {
   const { alert, ended, group, integration, suppression } = subject;
   if (ended !== null) {
     const arrival = sentence`it had already ended when it arrived at ${{ atMs: ended.receivedAtMs }}`;
     return { state: 'not sent', sentence: sentence`Not notified: ${arrival}; ${ENDED_HINTS[ended.because]}.` };
   }
   const { lastNotified: last } = integration.record;
-  const failed = failedAnswer(subject);
+  const failed = explainFailedDelivery(subject);
   if (failed !== null) return failed;
   const past = subject.past.filter((event) => event.group === group.group.id);
   const sent = past.find((event) => event.kind === 'delivered' && event.integration === integration.key);
   if (sent !== undefined) return { state: 'notified', sentence: sentence`Last notified at ${{ atMs: sent.atMs }}.` };
-  const why = past.map(suppressionIn).find(Boolean);
+  const why = past.map(readSuppressionText).find(Boolean);
   if (why) return { state: 'suppressed', sentence: sentence`Not notified: ${resolved} while it was ${why}.` };
   if (suppression !== null)
     return { state: 'suppressed', sentence: sentence`Not notified: ${resolved}, and is ${suppression}.` };
@@ -244,18 +244,18 @@ function answerForNeverNotified(subject: Subject, resolved: Sentence): DeliveryE
     return { state: 'unknown', sentence: text };
   }
   const { groupWaitMs, groupIntervalMs } = group.group.route;
-  const { afterMs } = integration.firstCall ?? { afterMs: 0 };
+  const { afterMs } = integration.firstPage ?? { afterMs: 0 };
   const groupTimer =
     last === null ? { name: 'group_wait', timerMs: groupWaitMs } : { name: 'group_interval', timerMs: groupIntervalMs };
   const { name, timerMs } = afterMs > 0 ? { name: 'after', timerMs: afterMs } : groupTimer;
   const isShort = alert.endsAtMs - alert.startsAtMs <= timerMs + (afterMs > 0 ? groupWaitMs : 0);
   const reason = isShort
-    ? sentence`${resolved}, before a notification was due (${settingText(name, timerMs)})`
+    ? sentence`${resolved}, before a notification was due (${formatSetting(name, timerMs)})`
     : sentence`${resolved} before a notification was sent`;
   return { state: 'not sent', sentence: sentence`Not notified: ${reason}.` };
 }
 
-function beyondMaxAlerts(
+function explainMaxAlerts(
   { maxAlerts }: IntegrationTrace,
   { atMs, firing, resolved }: DeliveredNotification,
 ): DeliveryExplanation {
@@ -267,18 +267,18 @@ function beyondMaxAlerts(
 /** Returns, for example, `at 12:00:30, in 9s (group_wait 30s)`. */
 function nextFlush(group: GroupTrace, nowMs: number): Sentence {
   const atMs = group.nextFlushMs;
-  const wait = atMs - nowMs < 1_000 ? 'now' : sentence`at ${{ atMs }}, in ${spanText(atMs - nowMs)}`;
+  const wait = atMs - nowMs < 1_000 ? 'now' : sentence`at ${{ atMs }}, in ${formatSpan(atMs - nowMs)}`;
   return sentence`${wait} (${timerText(group)})`;
 }
 
 function timerText({ timer, group: { route } }: GroupTrace): string {
   switch (timer) {
     case 'group_wait':
-      return settingText(timer, route.groupWaitMs);
+      return formatSetting(timer, route.groupWaitMs);
     case 'group_interval':
-      return settingText(timer, route.groupIntervalMs);
+      return formatSetting(timer, route.groupIntervalMs);
     case 'resolved_wait':
-      return settingText(timer, route.resolvedWaitMs ?? 0);
+      return formatSetting(timer, route.resolvedWaitMs ?? 0);
     case 'end of suppression':
       return 'another alert of the group is no longer suppressed then';
     case 'end of acknowledgement':
@@ -289,26 +289,26 @@ function timerText({ timer, group: { route } }: GroupTrace): string {
 }
 
 /** Explains that a person is waiting for their step of the escalation policy. Returns null if they aren't. */
-function waitingAnswer({ group, integration, nowMs }: Subject): DeliveryExplanation | null {
-  const { isOwn, firstCall, record } = integration;
+function explainWaitForStep({ group, integration, nowMs }: DeliverySubject): DeliveryExplanation | null {
+  const { isOwn, firstPage, record } = integration;
   if (isOwn || openFingerprints(record.lastNotified).length > 0) return null;
   if (group.acknowledgement !== null) {
     return { state: 'suppressed', sentence: sentence`Not notified: ${acknowledgedText(group.acknowledgement)}.` };
   }
-  if (firstCall === null || firstCall.afterMs === 0) return null;
-  const inTime = spanText(firstCall.atMs - nowMs);
-  return { state: 'scheduled', sentence: sentence`Will be notified ${stepText(firstCall, `, in ${inTime},`)}.` };
+  if (firstPage === null || firstPage.afterMs === 0) return null;
+  const inTime = formatSpan(firstPage.atMs - nowMs);
+  return { state: 'scheduled', sentence: sentence`Will be notified ${stepText(firstPage, `, in ${inTime},`)}.` };
 }
 
 /** Explains that the integration was notified of both the alert and its acknowledgement. */
-function knowingAnswer(acknowledgement: AcknowledgementSummary): DeliveryExplanation {
+function explainAcknowledged(acknowledgement: AcknowledgementSummary): DeliveryExplanation {
   const text = sentence`Notified. No repeats, because it was ${acknowledgedText(acknowledgement)}.`;
   return { state: 'notified', sentence: text };
 }
 
 /** Returns, for example, `at 12:10:30 if no one acknowledges (after 10m)`. */
 function stepText({ atMs, afterMs }: StepTrace, inTime = ''): Sentence {
-  return sentence`at ${{ atMs }}${inTime} if no one acknowledges (${settingText('after', afterMs)})`;
+  return sentence`at ${{ atMs }}${inTime} if no one acknowledges (${formatSetting('after', afterMs)})`;
 }
 
 /** Returns, for example, `acknowledged by bob at 12:12:30: "looking at it"`. */
