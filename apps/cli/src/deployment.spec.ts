@@ -238,7 +238,7 @@ describe('the release', () => {
 });
 
 describe('the quick start', () => {
-  it('notifies nobody of the alerts that fire by themselves', () => {
+  it('notifies no one of the alerts that fire by themselves', () => {
     const { route, receivers } = yaml('examples/quickstart/alertmanager.yml') as {
       route: { routes: object[] };
       receivers: object[];
@@ -249,7 +249,7 @@ describe('the quick start', () => {
 });
 
 describe('the Debian package', () => {
-  it('notifies nobody of Watchdog', () => {
+  it('notifies no one of Watchdog', () => {
     const { route, receivers } = yaml('packaging/debian/etc/alertmanager.yml') as {
       route: object;
       receivers: object[];
@@ -268,7 +268,7 @@ describe('the files for Kubernetes', () => {
     });
   });
 
-  it('leave the volumes of the chart alertmanager as they are, because Kubernetes refuses to change them', () => {
+  it('leave the volumes of the chart alertmanager as they are, because Kubernetes rejects to change them', () => {
     expect(yaml('deploy/alertmanager-chart/values.yaml')).not.toHaveProperty('persistence');
   });
 
@@ -324,7 +324,7 @@ describe('Dockerfile', () => {
     [200, 'healthy'],
     [401, 'healthy'],
     [503, 'not healthy'],
-  ])('takes a server that answers %i for %s', async (status, health) => {
+  ])('takes a server that returns %i for %s', async (status, health) => {
     const server = createServer((_, response) => void response.writeHead(status).end()).listen(0, '127.0.0.1');
     await once(server, 'listening');
     const [, script = ''] = /"-e", (".*")\]$/m.exec(read('Dockerfile')) ?? [];

@@ -1,10 +1,10 @@
 import { describeError } from '@tocsin/common/log/log';
 import { runTocsin } from './run';
 
-/** As for other programs: 128 plus the number of SIGPIPE. */
+/** The conventional exit code for a closed pipe: 128 plus the number of SIGPIPE. */
 const PIPE_CLOSED = 141;
 
-// A server continues if its log or its events cannot be written: the disk is full, or their reader has ended.
+// Ignore write errors, so that a server keeps running if the disk is full or the reader of its log has exited.
 for (const output of [process.stdout, process.stderr]) output.on('error', () => undefined);
 
 /** Ends a command whose output cannot be written. The reader may close the pipe early, as in `tocsin --help | head`. */

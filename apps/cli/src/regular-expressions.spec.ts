@@ -36,7 +36,7 @@ interface Found {
   readonly regex: RegExp;
 }
 
-/** Without the web page, which runs in the user's browser. */
+/** Without the web UI, which runs in the user's browser. */
 function sources(): string[] {
   return ['apps', 'libs']
     .flatMap((kind) => readdirSync(join(root, kind)).map((name) => `${kind}/${name}`))

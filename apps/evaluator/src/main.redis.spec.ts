@@ -95,7 +95,7 @@ async function missedBy({ evaluator }: Awaited<ReturnType<typeof start>>): Promi
 }
 
 describe('evaluators with shared Redis', () => {
-  it('evaluate each rule group once over all instances, also if one stops', async () => {
+  it('evaluate each rule group once over all instances, even if one stops', async () => {
     await writeRules(
       ...Array.from({ length: GROUPS }, (_, n) => {
         return `{name: g${n}, interval: ${INTERVAL_MS}ms, rules: [{alert: A${n}, expr: e${n}}]}`;

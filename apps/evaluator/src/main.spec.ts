@@ -291,7 +291,7 @@ describe('startEvaluator', () => {
     expect(times).toEqual(Array(3).fill(times[0]));
   });
 
-  it('stops at once while the notifier rejects alerts, and sends them after a restart', async () => {
+  it('stops immediately while the notifier rejects alerts, and sends them after a restart', async () => {
     let attempts = 0;
     const failing = { receive: () => Promise.reject(new Error(`disk full ${++attempts}`)) };
     await writeRules(down());
@@ -319,7 +319,7 @@ describe('startEvaluator', () => {
     expect(lines).toEqual([line, line]);
   });
 
-  it('warns about rules and settings that do not go with the flags of the built-in metrics source', async () => {
+  it('warns about rules and settings that do not go with the flags of the built-in metrics store', async () => {
     const warnings: unknown[] = [];
     const log: Log = { ...nullLog, warn: (_, fields) => void warnings.push(fields) };
     const answer = { kind: 'unavailable', reason: 'starting' } as const;
@@ -340,7 +340,7 @@ describe('startEvaluator', () => {
     const configFile = join(folder, 'prometheus.yaml');
     const storage = 'storage: {tsdb: {out_of_order_time_window: 30m, retention: {time: 15d}}}';
     await writeFile(configFile, `scrape_configs: [{job_name: a, scrape_interval: 10m}]\n${storage}`);
-    const lookback = expect.stringContaining('"Fewer": looks back 7d5m, but the built-in metrics source') as string;
+    const lookback = expect.stringContaining('"Fewer": looks back 7d5m, but the built-in metrics store') as string;
     await start({ datasource: null, metricsSource, configFile, log });
     expect(warnings).toContainEqual({ finding: lookback });
     expect(warnings).toContainEqual({
@@ -417,7 +417,7 @@ describe('startEvaluator', () => {
     expect(prometheus.requests).toEqual([]);
   });
 
-  it('says how to name rules if it has none, because a prometheus.yml in the current folder is not read', async () => {
+  it('says how to name rules if it has none, because a prometheus.yml in the current directory is not read', async () => {
     const warnings: string[] = [];
     await start({ ruleFiles: [], log: { ...nullLog, warn: (message) => void warnings.push(message) } });
     expect(warnings).toEqual(['The evaluator has no rules and no targets']);

@@ -17,7 +17,7 @@ import { DEFAULT_OPTIONS } from './testing/default-options';
 let folder: string;
 let backend: Backend;
 let evaluator: RunningEvaluator | null;
-/** Requests to the metrics source. */
+/** Requests to the built-in metrics store. */
 let seen: string[];
 /** Configurations that it got after its start. */
 let reloads: string[];
@@ -57,14 +57,14 @@ async function start(options: Partial<EvaluatorOptions>, configText = ''): Promi
   evaluator = await startEvaluator({ ...DEFAULT_OPTIONS, backend, metricsSource, ...options });
 }
 
-describe('an evaluator with a metrics source', () => {
+describe('an evaluator with a built-in metrics store', () => {
   const written = (text: string): string => {
     const configFile = join(folder, 'prometheus.yml');
     writeFileSync(configFile, text);
     return configFile;
   };
 
-  it('passes its configuration file on if that has changed since the metrics source read it', async () => {
+  it('passes its configuration file on if that has changed since the built-in metrics store read it', async () => {
     const configFile = written('global: {external_labels: {dc: us}}');
     await start({ configFile }, 'global: {external_labels: {dc: eu}}');
     expect(reloads).toEqual(['global: {external_labels: {dc: us}}']);
@@ -75,7 +75,7 @@ describe('an evaluator with a metrics source', () => {
     expect(reloads).toEqual([]);
   });
 
-  it('does not start if the metrics source cannot use the changed file', async () => {
+  it('does not start if the built-in metrics store cannot use the changed file', async () => {
     await expect(start({ configFile: written('global: {external_labels: {dc: bad}}') })).rejects.toThrow('refused');
   });
 });
@@ -87,7 +87,7 @@ describe('--metrics.listen-address', () => {
     return `http://${address.host}:${address.port}`;
   }
 
-  it('accepts metrics, and answers nothing about rules and series', async () => {
+  it('accepts metrics, and serves nothing about rules and series', async () => {
     const url = await startWithPort();
     const statusOf = async (request: string): Promise<number> => {
       const [method = '', path = ''] = request.split(' ');
@@ -120,7 +120,7 @@ describe('--metrics.listen-address', () => {
     expect((await fetch(`${url}/-/ready`)).status).toBe(200);
   });
 
-  it('refuses pages at foreign names (DNS rebinding) without any flag, but no program', async () => {
+  it('rejects pages at foreign names (DNS rebinding) without any flag, but no program', async () => {
     const url = await startWithPort();
     const push = (host: string, isHtml: boolean) =>
       new Promise((resolve) => {

@@ -401,7 +401,7 @@ describe('quick start', () => {
     if (!restarts) return;
     await first.stop();
     const second = await start();
-    expect(second.output).toMatch(/It continues with [3-6] alerts from before/);
+    expect(second.output).toMatch(/Restored [3-6] alerts from the previous run/);
     await paste(second, /.* alert add .*/);
   });
 

@@ -45,7 +45,7 @@ async function createFile(path: string, unfinished: string): Promise<FileHandle>
   throw new UsageError(`cannot save the backup to ${path}: it is not a regular file`);
 }
 
-/** `timeoutMs` limits each pause of the server, because a large backup can take longer than any fixed limit. */
+/** Streams a response to a file. `timeoutMs` is an idle timeout, because a large backup can outlast any fixed limit. */
 async function save(body: Readable, file: FileHandle, timeoutMs: number): Promise<void> {
   const timer = setTimeout(() => body.destroy(new Error('the server has stopped responding')), timeoutMs);
   try {

@@ -1,6 +1,6 @@
 import type { SnapshotSummary } from '@tocsin/state/backup/snapshot-stream.client';
 
-/** The kinds of entries that people ask about. */
+/** The kinds of snapshot entries that the summary shows, with their display names. */
 const NAMES_BY_KIND = [
   ['alert', 'Alerts'],
   ['row', 'Silences, acknowledgements, and other records'],

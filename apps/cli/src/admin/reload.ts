@@ -33,8 +33,8 @@ async function reloadServer(flags: FlagValues, urlFlag: string): Promise<Outcome
     return { ok: true };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    const isRefused = error instanceof UnreachableError && error.message.includes('connection refused');
-    const isOptional = isRefused && !flags.isSet(urlFlag);
+    const isConnectionRefused = error instanceof UnreachableError && error.message.includes('connection refused');
+    const isOptional = isConnectionRefused && !flags.isSet(urlFlag);
     const inFiles = error.message.split('failed to reload config: ')[1];
     const message = inFiles === undefined ? error.message : `it keeps its previous configuration\n${inFiles}`;
     return { ok: false, error: message, isOptional };

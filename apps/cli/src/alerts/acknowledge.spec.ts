@@ -46,7 +46,7 @@ describe('tocsin ack', () => {
     ]);
   });
 
-  it('takes over if somebody works on all of them, and otherwise leaves them theirs', async () => {
+  it('takes over if all of them are acknowledged, and otherwise keeps the existing acknowledgements', async () => {
     server.responses[QUERY] = { groups: [db2] };
     expect((await server.tocsin('ack', 'DiskFull', '--by=bob')).out).toBe(
       'acknowledged 2 alerts, instead of carol: {instance="db2"} (receiver db)\n',

@@ -36,7 +36,7 @@ describe('alertFromArguments', () => {
     [['X', 'a'], 'labels must be specified as name=value pairs: a'],
     [['X', '--annotation=a!=b'], 'annotations must be specified as name=value pairs: a!=b'],
     [['X', '--end=tomorrow'], "--end: expected a time such as 2026-01-31T12:00:00Z, got 'tomorrow'"],
-  ])('refuses %j', (argv, message) => expect(() => alert(...argv)).toThrow(message));
+  ])('rejects %j', (argv, message) => expect(() => alert(...argv)).toThrow(message));
 });
 
 describe('tocsin alert add', () => {

@@ -8,7 +8,7 @@ import type { RunCommand } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { formatOutput, textTable, timeText } from '../command-line/text-output';
 
-/** Source: `amtool alert add`. */
+/** Runs `tocsin alert add`, which works like `amtool alert add`. */
 export const alertAdd: RunCommand = async (flags, args, console) => {
   const alert = alertFromArguments(flags, args);
   await callServer(flags, { method: 'POST', path: '/api/v2/alerts', body: [alert] });
@@ -16,7 +16,7 @@ export const alertAdd: RunCommand = async (flags, args, console) => {
   return 0;
 };
 
-/** An alert for `POST /api/v2/alerts`. */
+/** Builds an alert for `POST /api/v2/alerts` from the command line. Throws a `UsageError` for invalid arguments. */
 export function alertFromArguments(flags: FlagValues, args: readonly string[]) {
   const startsAt = timeFromFlag(flags, 'start');
   const endsAt = timeFromFlag(flags, 'end');
@@ -30,7 +30,7 @@ export function alertFromArguments(flags: FlagValues, args: readonly string[]) {
   };
 }
 
-/** What the table shows of an alert of Alertmanager's API v2. */
+/** The fields of an API v2 alert that the table shows. */
 interface ListedAlert {
   readonly labels: Labels;
   readonly annotations: Labels;
@@ -41,7 +41,7 @@ interface ListedAlert {
 
 const STATES = ['active', 'silenced', 'inhibited'] as const;
 
-/** Source: `amtool alert query`. */
+/** Runs `tocsin alert query`, which works like `amtool alert query`. */
 export const queryAlerts: RunCommand = async (flags, args, console) => {
   const isAnyChosen = STATES.some((state) => flags.isOn(state));
   const query = new URLSearchParams();
@@ -54,13 +54,13 @@ export const queryAlerts: RunCommand = async (flags, args, console) => {
   return 0;
 };
 
-/** Source: amtool. */
+/** Formats alerts with amtool's columns. */
 function alertTable(alerts: readonly ListedAlert[]): string {
   const rows = alerts.map(({ labels, annotations, startsAt, status }) => [
     labels['alertname'] ?? '',
     timeText(startsAt),
     annotations['summary'] ?? '',
-    annotations[NO_DATA] === undefined ? status.state : `${status.state}, in doubt: ${annotations[NO_DATA]}`,
+    annotations[NO_DATA] === undefined ? status.state : `${status.state} (no data: ${annotations[NO_DATA]})`,
   ]);
   return textTable([['Alertname', 'Starts At', 'Summary', 'State'], ...rows]);
 }

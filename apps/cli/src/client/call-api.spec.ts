@@ -94,9 +94,9 @@ describe('callApi', () => {
       expect(requests).toEqual(['POST /moved/x {"a":1}', 'POST /api {"a":1}']);
     });
 
-    it('does not take a login page for an answer', async () => {
+    it('does not mistake a login form for a response', async () => {
       await expect(post(`${origin}/private`)).rejects.toThrow(
-        new UsageError(`${origin}: 200 (redirected to ${origin}/login): got a web page, perhaps the login of a proxy`),
+        new UsageError(`${origin}: 200 (redirected to ${origin}/login): got HTML, possibly a proxy's login form`),
       );
     });
 
@@ -107,7 +107,7 @@ describe('callApi', () => {
       expect(requests).toEqual(['POST http://alerts.test/x {"a":1}']);
     });
 
-    it('names the server if it stops in the middle of its answer', async () => {
+    it('names the server if it stops in the middle of its response', async () => {
       await expect(post(`${origin}/cut`)).rejects.toThrow(`cannot reach ${origin}: `);
     });
   });
@@ -156,7 +156,7 @@ describe('callApi with --http.config.file', () => {
     await expect(call(text === '' ? authority.file('nope.yml') : file('bad.yml', text))).rejects.toThrow(message);
   });
 
-  it('refuses a user in the URL', async () => {
+  it('rejects a user in the URL', async () => {
     await expect(call(file('good.yml', '{}'), url.replace('//', '//me:pw@'))).rejects.toThrow(
       'cannot be used together',
     );

@@ -26,7 +26,7 @@ export const HTTP_OPTIONS: HttpClientOptions = {
 
 export interface CliRequest {
   readonly method: 'GET' | 'POST' | 'DELETE';
-  /** Appended to the path of the server's URL; may have a query. */
+  /** The path and optional query string, which are appended to the server's URL. */
   readonly path: string;
   /** Sent as JSON. */
   readonly body?: unknown;
@@ -34,19 +34,19 @@ export interface CliRequest {
 
 export interface CallOptions {
   readonly timeoutMs: number;
-  /** File with an `http_config`; '' for none. */
+  /** The path of a file with an `http_config`. Empty if there is none. */
   readonly httpConfigFile: string;
   /** The flag that gave the URL, without dashes, for error messages. Default: `notifier.url`. */
   readonly urlFlag?: string;
 }
 
-/** Like amtool, it uses the proxy of the environment. */
+/** The HTTP settings without `--http.config.file`. Like amtool, the CLI then honors the proxy environment variables. */
 const BY_DEFAULT: HttpConfig = { ...DEFAULT_HTTP_CONFIG, proxy: { ...NO_PROXY_CONFIG, fromEnvironment: true } };
 
-/** What Tocsin and servers in Go answer, such as an Alertmanager that is asked for an explanation. */
+/** The body that Tocsin and Go servers return for an unknown path, such as Tocsin's own API on an Alertmanager. */
 const UNKNOWN_PATH = '404 page not found';
 
-/** More than any list of alerts has. */
+/** A limit that is far above the size of any real response. */
 const MAX_RESPONSE_BYTES = 1024 * 1024 * 1024;
 
 /** Calls the notifier at `--notifier.url`; returns its JSON response. */
@@ -175,19 +175,19 @@ function isHtml(response: HttpResponse): boolean {
 
 function problemOf(response: HttpResponse, { pathname }: URL): string {
   const byStatus = STATUS_CODES[response.status] ?? 'unknown status';
-  if (isHtml(response)) return isSuccess(response.status) ? 'got a web page, perhaps the login of a proxy' : byStatus;
+  if (isHtml(response)) return isSuccess(response.status) ? "got HTML, possibly a proxy's login form" : byStatus;
   if (response.body.trim() === UNKNOWN_PATH) return `this server does not have ${pathname}: check its address`;
   return errorMessage(response.body) || byStatus;
 }
 
-/** Alertmanager's errors are a JSON string or have a `message`; Prometheus' have an `error`. Others are plain text. */
+/** Extracts the message from an error body in Alertmanager's or Prometheus's JSON format, or in plain text. */
 function errorMessage(response: string): string {
   const json = parseJson(response);
   if (typeof json === 'string') return json;
   return isRecord(json) ? String(json['message'] ?? json['error'] ?? response.trim()) : response.trim();
 }
 
-/** Errors name the URL. As a header, the credentials are also sent after a redirect to HTTPS on the same host. */
+/** Moves credentials from the URL to a header, so that they stay out of errors and survive a redirect to HTTPS. */
 function withoutCredentials(text: string): { url: URL; headers: Record<string, string> } {
   // An unescaped `/`, `?`, or `#` would turn the rest of a password into the host name, and the error would print it.
   if (/^https?:\/\/[^/?#:]*:[^/?#]*[/?#][^@]*@/.test(text)) {

@@ -1,21 +1,20 @@
 import { duration, type Flag, text } from '../command-line/flag';
 
-/** Source: amtool. */
 const httpConfigFile = text(
   'http.config.file',
   'PATH',
-  'File with an http_config for the connection: CA certificate, authorization, proxy.',
+  'File with an http_config for the connection, such as a CA certificate, credentials, or a proxy.',
 );
 
-/** For `callNotifier`. */
+/** Returns the flags that `callNotifier` reads. `url` is the help text of `--notifier.url`. */
 export function notifierFlags(url = 'URL of the notifier', timeoutDefault = '30s'): readonly Flag[] {
   return [serverUrl('notifier.url', 'http://localhost:9093', url), httpConfigFile, timeout(timeoutDefault)];
 }
 
-/** For commands that use only Alertmanager's API. */
+/** The connection flags of commands that also work with a plain Alertmanager. */
 export const ALERTMANAGER_FLAGS = notifierFlags('URL of the notifier or Alertmanager');
 
-/** For `callEvaluator`. */
+/** The flags that `callEvaluator` reads. */
 export const EVALUATOR_CLIENT_FLAGS: readonly Flag[] = [
   serverUrl('evaluator.url', 'http://localhost:8880', 'URL of the evaluator'),
   httpConfigFile,
@@ -23,10 +22,10 @@ export const EVALUATOR_CLIENT_FLAGS: readonly Flag[] = [
 ];
 
 function timeout(byDefault: string): Flag {
-  return duration('timeout', byDefault, 'Timeout of a request.');
+  return duration('timeout', byDefault, 'Timeout for each request.');
 }
 
 function serverUrl(name: string, url: string, help: string): Flag {
-  const flag = text(name, 'URL', `${help}. May contain user and password for basic authentication.`);
+  const flag = text(name, 'URL', `${help}. It can include a user name and password for basic authentication.`);
   return { ...flag, default: url, hasListVariable: true };
 }

@@ -5,9 +5,9 @@ import { parseMatcher, parseMatchers } from '@tocsin/labels/matchers/parse-match
 import { type Console, UsageError } from './command';
 import type { FlagValues } from './parse-flags';
 
-/** Labels as `name=value`, or in a list as commands print them: `{name="value", …}`. A first argument without `=` is the alertname. */
+/** Parses labels given as `name=value` arguments or as `{name="value", …}`. A first argument without `=` is the alert name. */
 export function labelsFromArguments(args: readonly string[]): Record<string, string> {
-  // Without quotes, the shell makes several arguments of a list.
+  // The shell splits an unquoted `{a="1", b="2"}` into several arguments.
   const isList = args[0]?.startsWith('{') === true;
   const [first = '', ...others] = (isList ? [args.join(' ')] : args).flatMap(splitList);
   const isName = !isList && !parseMatcher(first, 'fallback').ok;
@@ -20,8 +20,10 @@ function splitList(text: string): readonly string[] {
   return list.ok && list.matchers.length > 0 ? list.matchers.map(formatMatcher) : [text];
 }
 
-/** A first argument without an operator is the alertname. amtool also does that if the first argument has a syntax error,
- *  and then creates a wrong silence. */
+/**
+ * Parses matcher arguments. A first argument without an operator is the alert name. Unlike amtool, it rejects a first
+ * argument that has an operator but is malformed, instead of taking it for an alert name.
+ */
 export function matchersFromArguments([first, ...others]: readonly string[]): Matcher[] {
   if (first === undefined) return [];
   const hasOperator = /=|!~/.test(first);
@@ -36,7 +38,7 @@ export function matchersFromArguments([first, ...others]: readonly string[]): Ma
   });
 }
 
-/** Parses `name=value` pairs. `what`: what they are, for the error message. */
+/** Parses `name=value` pairs. Throws a `UsageError` that refers to them as `what`. */
 export function parsePairs(texts: readonly string[], what: 'labels' | 'annotations'): Record<string, string> {
   return Object.fromEntries(
     texts.map((text) => {
@@ -47,7 +49,7 @@ export function parsePairs(texts: readonly string[], what: 'labels' | 'annotatio
   );
 }
 
-/** A time in RFC 3339, as typed; '' if the flag is not set. */
+/** Validates and returns a flag's RFC 3339 time, unchanged. Returns an empty string if the flag isn't set. */
 export function timeFromFlag(flags: FlagValues, name: string): string {
   const text = flags.text(name);
   const isTime =
@@ -56,7 +58,7 @@ export function timeFromFlag(flags: FlagValues, name: string): string {
   throw new UsageError(`--${name}: expected a time such as 2026-01-31T12:00:00Z, got '${text}'`);
 }
 
-/** Continues with the other ids if one fails. Returns the exit code. */
+/** Runs `act` for each ID, printing each `UsageError` and continuing. Returns the exit code, which is 1 if any failed. */
 export async function forEachId(
   ids: readonly string[],
   console: Console,
@@ -75,7 +77,7 @@ export async function forEachId(
   return code;
 }
 
-/** The user of the system. '' if the user has no name, as in some containers. */
+/** Returns the operating system's user name, or an empty string if there is none, as in some containers. */
 export function userName(): string {
   try {
     return userInfo().username;

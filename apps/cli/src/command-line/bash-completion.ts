@@ -1,6 +1,6 @@
 import { type Command, flagsOf } from './command';
 
-/** `tocsin --completion-script-bash`: completes commands, and flags once their dash is typed; anything else is a file. */
+/** Returns a bash script that completes commands and flags, and falls back to file names. */
 export function bashCompletion(commands: readonly Command[]): string {
   return `_tocsin() {
   local word=\${COMP_WORDS[COMP_CWORD]} at typed='' words=''
@@ -23,10 +23,10 @@ complete -o default -F _tocsin tocsin
 `;
 }
 
-/** By the words typed so far, such as `check `. */
+/** Completions, keyed by the words typed so far, such as `check `. */
 type Candidates = ReadonlyMap<string, readonly string[]>;
 
-/** `more`: a pattern for what may follow the words. The longest that match decide. */
+/** Returns the branches of a bash `case`, longest prefix first. `more` is a pattern for what may follow the prefix. */
 function cases(candidates: Candidates, more: string): string {
   return [...candidates]
     .sort(([one], [other]) => other.length - one.length)
@@ -46,7 +46,7 @@ function wordsAfter(commands: readonly Command[]): Candidates {
   return new Map([...found].map(([typed, words]) => [typed, [...words]]));
 }
 
-/** Without a command, they are the notifier's. */
+/** Returns each command's flags. Without a command, the notifier's flags are completed. */
 function flagsAfter(commands: readonly Command[]): Candidates {
   return new Map(
     commands.flatMap((command) => {

@@ -74,7 +74,7 @@ describe('parseFlags', () => {
     ['an empty number', ['--ratio='], "--ratio: expected a number, got ''"],
     ['an unknown choice', ['--level=loud'], "--level: expected one of info, debug, got 'loud'"],
     ['an invalid switch', ['--log.silences=maybe'], "--log.silences: expected true or false, got 'maybe'"],
-  ])('refuses %s', (_, argv, error) => expect(parseFlags(TABLE, argv, {})).toEqual({ ok: false, error }));
+  ])('rejects %s', (_, argv, error) => expect(parseFlags(TABLE, argv, {})).toEqual({ ok: false, error }));
 
   it('returns arguments, and everything after --', () => {
     expect(read(['a', '--keep=1h', 'b', '-', '--', '--config.file', '-x']).args).toEqual([
@@ -95,7 +95,7 @@ describe('parseFlags', () => {
     expect(read(['--config.file=flag.yml'], environment).flags.text('config.file')).toBe('flag.yml');
   });
 
-  it.each(['"redis://:pa55@a"', "'a,b'", '""'])('refuses the quotes that Docker leaves in %s', (REDIS_URL) => {
+  it.each(['"redis://:pa55@a"', "'a,b'", '""'])('rejects the quotes that Docker leaves in %s', (REDIS_URL) => {
     expect(parseFlags(TABLE, [], { REDIS_URL })).toEqual({
       ok: false,
       error: 'the value of REDIS_URL is in quotes, which Docker does not remove: write REDIS_URL=VALUE without them',

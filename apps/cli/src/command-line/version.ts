@@ -5,7 +5,7 @@ declare const TOCSIN_BUILD: Pick<BuildInfo, 'version' | 'branch' | 'revision'>;
 
 const BUILT = typeof TOCSIN_BUILD === 'undefined' ? { version: 'dev', branch: '', revision: '' } : TOCSIN_BUILD;
 
-/** `dev` if the program was not built. */
+/** Tocsin's version, or `dev` when it runs from source without a build. */
 export const VERSION = BUILT.version;
 
 export const BUILD: BuildInfo = {
@@ -17,7 +17,7 @@ export const BUILD: BuildInfo = {
   arch: process.arch,
 };
 
-/** `tocsin --version`, in the format of Prometheus. */
+/** Returns the output of `tocsin --version`, in Prometheus's format. */
 export function versionText(build: BuildInfo): string {
   const { version, branch, revision, buildUser, buildDate, runtime, platform, arch } = build;
   const known = (text: string): string => text || 'unknown';

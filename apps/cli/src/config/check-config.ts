@@ -8,7 +8,7 @@ import { enabledFeatures } from '../options/features';
 import { configOptions } from '../options/local-config';
 import { checkPrometheusConfig, isPrometheusConfig } from './check-prometheus-config';
 
-/** Output of `amtool check-config`, but with all errors; for a `prometheus.yml` that of `promtool check config`. */
+/** Runs `tocsin check config`. The output follows `amtool check-config`, or `promtool check config` for prometheus.yml. */
 export const checkConfig: RunCommand = async (flags, files, console) => {
   const { loadConfigs } = await import('@tocsin/notifier/config/config.loader');
   const { readChartParts } = await import('./check-chart');
@@ -82,7 +82,7 @@ async function checkWebConfig(file: string, console: Console): Promise<boolean> 
 
 const EXPECTED = 'expected an AlertmanagerConfig, or a Secret or ConfigMap with an alertmanager.yml';
 
-/** `resource`: see `ConfigInFile`. */
+/** Prints the result for one configuration. `resource` names its Kubernetes resource, and is empty for a plain file. */
 function printResult(file: string, resource: string, loaded: LoadedConfig, lints: boolean, console: Console): void {
   const shown = resource === '' ? `'${file}'` : `'${file}' (${resource})`;
   if (!loaded.ok) {

@@ -12,12 +12,12 @@ import type { CheckOutcome, RuleChecks } from '../rules/check-rules';
 
 /** Top-level keys that an `alertmanager.yml` does not have. */
 const KEYS = 'alerting|rule_files|scrape_configs|scrape_config_files|remote_write|remote_read|storage|otlp|runtime';
-/** The same for keys below `global`, which both files have. */
+/** Keys under `global` that an `alertmanager.yml` does not have. */
 const GLOBALS = 'scrape_.+|evaluation_interval|external_labels|rule_query_offset|metric_name_.+';
 
-/** False also if the text could be either. */
+/** Returns whether a text is a prometheus.yml rather than an alertmanager.yml. False if it could be either. */
 export function isPrometheusConfig(text: string): boolean {
-  // Parsing takes as long as all other checks of a large file together.
+  // Rule out most files with a regular expression first, because parsing a large file is slow.
   if (!new RegExp(`${KEYS}|${GLOBALS}`).test(text)) return false;
   const parsed = parseYaml(text);
   if (!parsed.ok) return /^(?:alerting|rule_files|scrape_configs|remote_write):/m.test(text);
@@ -29,7 +29,7 @@ export function isPrometheusConfig(text: string): boolean {
   });
 }
 
-/** Also checks the rule files that the configuration names. Output of `promtool check config`. */
+/** Checks a prometheus.yml and the rule files it refers to, and prints the result as `promtool check config` does. */
 export async function checkPrometheusConfig(
   file: string,
   text: string,
@@ -43,7 +43,7 @@ export async function checkPrometheusConfig(
     isForOtherMachine: true,
     lookbackMs,
     retentionMs: checks.retentionMs,
-    // That of the flag is not known here.
+    // `--metrics.out-of-order-window` isn't known here, so assume its default.
     lateMs: 0,
   });
   const { ruleFiles, problems, warnings } = loaded.ok
@@ -62,11 +62,12 @@ export async function checkPrometheusConfig(
   return checkRuleFiles(ruleFiles, { ...checks, nameMode: loaded.config.nameMode });
 }
 
-/** `problems` and `warnings`: files that the configuration names and that cannot be read. */
+/** Finds the rule files, and checks that all referenced files are readable. Files that aren't essential cause `warnings`. */
 async function namedFiles(config: PrometheusConfig): Promise<Record<'ruleFiles' | 'problems' | 'warnings', string[]>> {
   const { expandRulePattern } = await import('@tocsin/evaluator/rules/rule-texts.loader');
   const ruleFiles = new Set<string>();
-  const [problems, warnings]: [string[], string[]] = [[], []];
+  const problems: string[] = [];
+  const warnings: string[] = [];
   for (const pattern of config.ruleFiles) {
     try {
       for (const file of await expandRulePattern(pattern)) ruleFiles.add(file);
@@ -78,7 +79,7 @@ async function namedFiles(config: PrometheusConfig): Promise<Record<'ruleFiles' 
   for (const section of [...receivers, ...(config.scraping?.configs ?? [])]) {
     const { authorization, tls } = section.http;
     for (const file of secretFilesOf(section.http)) {
-      // Servers start without any file of a scrape job, but `promtool` fails for these three.
+      // A server starts even if a scrape job's files are missing, but `promtool` fails for these three.
       const isNeeded =
         !('jobName' in section) || [authorization?.credentialsFile, tls.certFile, tls.keyFile].includes(file);
       await access(file).catch((error: unknown) =>
@@ -86,7 +87,7 @@ async function namedFiles(config: PrometheusConfig): Promise<Record<'ruleFiles' 
       );
     }
   }
-  // As at the start, which also fails for a certificate or key that is not valid.
+  // Create the HTTP clients as a server does at startup, to detect invalid certificates and keys.
   const { HttpClient } = await import('@tocsin/http/client/http-client.client');
   try {
     for (const { http } of problems.length > 0 ? [] : receivers) await new HttpClient(http, HTTP_OPTIONS).close();

@@ -7,9 +7,9 @@ export const CONFIG_COMMANDS: readonly Command[] = [
   {
     name: 'check config',
     args: 'FILE…',
-    summary: 'Checks alertmanager.yml, prometheus.yml or manifests for Kubernetes.',
+    summary: 'Checks alertmanager.yml, prometheus.yml, or Kubernetes manifests.',
     details:
-      'Prints all errors with file, line and column. Exit code 1 if there are any; warnings do not count. FILE can be - for the standard input.',
+      'Prints every error with its file, line, and column, and exits with 1 if there are any. Warnings do not affect the exit code. Use - as FILE to read standard input.',
     sections: singleSection(
       optOut('lint', 'Warn about valid settings that are probably mistakes, such as unreachable routes.'),
       ...CONFIG_FLAGS,
@@ -18,7 +18,7 @@ export const CONFIG_COMMANDS: readonly Command[] = [
       text(
         'enable-feature',
         'NAME,…',
-        'As for the notifier: classic-mode and utf8-strict-mode change how matchers are read.',
+        "The notifier's feature flags. classic-mode and utf8-strict-mode change how matchers are parsed.",
         '',
       ),
     ),

@@ -33,7 +33,7 @@ export interface Action {
 export const MINUTE_MS = 60_000;
 export const DAY_MINUTES = 24 * 60;
 
-/** What the target answers to a scrape. Null: it is down. */
+/** Returns a target's scrape response at `ago` minutes before the start. Null if the target is down then. */
 export function pageOf({ series, downSince = -Infinity }: Target, ago: number): string | null {
   if (ago <= downSince) return null;
   return series
@@ -41,7 +41,7 @@ export function pageOf({ series, downSince = -Infinity }: Target, ago: number): 
     .join('');
 }
 
-/** What a scrape would have stored. */
+/** Returns the samples that a scrape at `ago` minutes before the start would have stored, including `up`. */
 export function scrapeOf(
   { job, instance, series, downSince = -Infinity }: Target,
   ago: number,
@@ -69,7 +69,7 @@ function samplesOf({ labels, each = {}, values, noise = 0 }: Series, ago: number
   });
 }
 
-/** The minutes that are played, the earliest first: all of them for a while after each change, and otherwise a few. */
+/** Returns the minutes to simulate, earliest first: every minute shortly after a change, and every 30 minutes otherwise. */
 export function playedMinutes({ targets, actions }: Day): number[] {
   const changes = targets.flatMap(({ series }) => series.flatMap(({ values }) => Object.keys(values).map(Number)));
   changes.push(...actions.map(({ at }) => at));
@@ -78,7 +78,7 @@ export function playedMinutes({ targets, actions }: Day): number[] {
   return Array.from({ length: DAY_MINUTES + 1 }, (_, at) => DAY_MINUTES - at).filter(isPlayed);
 }
 
-/** Replaces `DAY+2` by the date of the day after tomorrow, so that the shifts are the same on whichever day the demo runs. */
+/** Replaces placeholders such as `DAY+2` with dates relative to today, so that the demo's shifts look the same on any day. */
 export function withDates(text: string, nowMs: number): string {
   // Sweden writes dates like ISO 8601.
   const dateIn = (days: string) => new Date(nowMs + Number(days) * DAY_MINUTES * MINUTE_MS).toLocaleDateString('sv-SE');

@@ -17,11 +17,11 @@ import { type Action, type Day, DAY_MINUTES, MINUTE_MS, pageOf, playedMinutes, s
 export type Demo = Awaited<ReturnType<typeof openDemo>>;
 
 /**
- * What turns a standalone Tocsin into the demo. It starts with a clock that is a day late and with the metrics of that day, and then
- * the clock catches up. So alerts, calls and history are those of the real rules and the real pipeline.
+ * Prepares the demo for a standalone Tocsin. It backfills a day of metrics, starts the clock a day behind, and then
+ * fast-forwards, so the alerts, pages, and history come from the real rules and the real pipeline.
  */
 export async function openDemo(example: (name: string) => string, { out }: Console) {
-  out('Playing the last 24 hours of a company, in about 15 seconds. One call fails on purpose.\n');
+  out('Simulating 24 hours at a made-up company, which takes about 15 seconds. One page fails on purpose.\n');
   const startMs = machineClock.nowMs();
   const timeOf = (ago: number): number => startMs - ago * MINUTE_MS;
   const day = parse(readFileSync(example('day.yml'), 'utf8')) as Day;
@@ -34,7 +34,7 @@ export async function openDemo(example: (name: string) => string, { out }: Conso
     const text = readFileSync(example(name), 'utf8').replaceAll('DEMO_PROXY', proxyUrl);
     writeFileSync(join(folder, name), withDates(text, startMs));
   }
-  // With a jump before the first minute, so that nobody waits for the first evaluations.
+  // Start two minutes early, so that the first jump of the clock triggers the first evaluations right away.
   const clock = new LateClock((DAY_MINUTES + 2) * MINUTE_MS);
   return {
     clock,
@@ -75,7 +75,7 @@ export async function openDemo(example: (name: string) => string, { out }: Conso
       const tenth = Math.ceil(minutes.length / 10);
       for (const [step, ago] of minutes.entries()) {
         if (step % tenth === 0) out(`  ${(step / tenth) * 10} %\n`);
-        // The notifier takes a long jump for an outage, and notifies again only after its next heartbeat.
+        // The notifier treats a long jump as downtime, and resumes notifying only after its next heartbeat.
         await moveTo(timeOf(ago) - 2_000);
         for (const action of day.actions) if (action.at === ago) await act(url, action, clock.nowMs());
         await moveTo(timeOf(ago));
@@ -84,7 +84,7 @@ export async function openDemo(example: (name: string) => string, { out }: Conso
   };
 }
 
-/** Answers for the targets and for all receivers. */
+/** Returns a proxy handler that impersonates all scrape targets and receivers. */
 function otherHosts({ targets }: Day, startMs: number): RequestListener {
   return (request, response) => {
     const target = targets.find(({ instance }) => instance === request.headers.host);
@@ -100,7 +100,7 @@ function otherHosts({ targets }: Day, startMs: number): RequestListener {
   };
 }
 
-/** While the notifier or the evaluator has work, the clock must not jump: time limits would end it. */
+/** Returns whether the notifier or evaluator is still working. A clock jump would make that work time out. */
 async function isBusy(url: string, evaluator: RunningEvaluator, nowMs: number): Promise<boolean> {
   const { data } = JSON.parse((await evaluator.get('/api/v1/rules?exclude_alerts=true')).body) as { data: Rules };
   if (data.groups.some(({ lastEvaluation }) => Date.parse(lastEvaluation) < nowMs - MINUTE_MS)) return true;
@@ -115,16 +115,17 @@ async function act(url: string, { by, alertname, note, hours }: Action, nowMs: n
     return;
   }
   const matchers = [{ name: 'alertname', value: alertname, isRegex: false }];
-  const [startsAt, endsAt] = [new Date(nowMs), new Date(nowMs + hours * 60 * MINUTE_MS)];
+  const startsAt = new Date(nowMs);
+  const endsAt = new Date(nowMs + hours * 60 * MINUTE_MS);
   await call(`${url}/api/v2/silences`, { matchers, startsAt, endsAt, createdBy: by, comment: note });
 }
 
-async function call<Answer>(url: string, body?: object): Promise<Answer> {
+async function call<Body>(url: string, body?: object): Promise<Body> {
   const post = body && { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
-  return (await (await fetch(url, post)).json()) as Answer;
+  return (await (await fetch(url, post)).json()) as Body;
 }
 
-/** Runs as fast as the machine's clock, but behind it. */
+/** A clock that runs at normal speed, but behind the system clock until `moveTo` advances it. */
 class LateClock implements Clock {
   /** For each timer, a function that sets it again. */
   private readonly timers = new Set<() => void>();
@@ -147,7 +148,7 @@ class LateClock implements Clock {
     return { cancel: () => this.timers.delete(set) && timer?.cancel() };
   }
 
-  /** Never back, and never beyond the machine's time. */
+  /** Jumps forward to `atMs`, but never backward or past the real time. */
   moveTo(atMs: number): void {
     this.lateMs = Math.max(0, Math.min(this.lateMs, machineClock.nowMs() - atMs));
     for (const set of this.timers) set();

@@ -33,7 +33,7 @@ describe('tocsin oncall', () => {
     expect(await notifier.tocsin('oncall')).toEqual({
       code: 0,
       out: `SCHEDULE  ON CALL  UNTIL                               THEN
-db        alice    Mon 2026-12-28 09:00 Europe/Berlin  (nobody)
+db        alice    Mon 2026-12-28 09:00 Europe/Berlin  (no one)
 web       carol    more than four weeks
 `,
       err: '',
@@ -44,13 +44,13 @@ web       carol    more than four weeks
     expect((await notifier.tocsin('oncall', 'db')).out).toBe(
       `FROM                  UNTIL                               ON CALL
 now                   Mon 2026-12-28 09:00 Europe/Berlin  alice
-Mon 2026-12-28 09:00  Mon 2026-12-28 17:00 Europe/Berlin  (nobody)
+Mon 2026-12-28 09:00  Mon 2026-12-28 17:00 Europe/Berlin  (no one)
 Mon 2026-12-28 17:00  more than four weeks                bob
 `,
     );
     expect(await notifier.tocsin('oncall', 'dbs')).toMatchObject({
       code: 1,
-      err: expect.stringContaining("no schedule is called 'dbs', did you mean"),
+      err: expect.stringContaining("there is no schedule named 'dbs', did you mean"),
     });
   });
 

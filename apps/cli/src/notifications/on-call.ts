@@ -5,8 +5,7 @@ import { type RunCommand, UsageError } from '../command-line/command';
 import { formatOutput, textTable } from '../command-line/text-output';
 
 export const showOnCall: RunCommand = async (flags, [name], console) => {
-  const answer = await callNotifier<Schedules>(flags, { method: 'GET', path: '/api/tocsin/v1/schedules' });
-  const { schedules } = answer;
+  const { schedules } = await callNotifier<Schedules>(flags, { method: 'GET', path: '/api/tocsin/v1/schedules' });
   if (name === undefined) {
     console.out(formatOutput(flags, schedules, onCallTable));
     return 0;
@@ -14,13 +13,13 @@ export const showOnCall: RunCommand = async (flags, [name], console) => {
   const schedule = schedules.find((one) => one.name === name);
   if (schedule === undefined) {
     const names = schedules.map((one) => one.name);
-    throw new UsageError(`no schedule is called '${name}'${didYouMean(name, names)}`);
+    throw new UsageError(`there is no schedule named '${name}'${didYouMean(name, names)}`);
   }
   console.out(formatOutput(flags, schedule, shiftTable));
   return 0;
 };
 
-/** Who is on call now and next, with a line for each schedule. */
+/** Formats a table of who is on call now and next, with one row per schedule. */
 export function onCallTable(schedules: readonly Schedule[]): string {
   if (schedules.length === 0) return 'No schedules.\n';
   const rows = schedules.map(({ name, location, shifts: [current, next] }) => [
@@ -32,7 +31,7 @@ export function onCallTable(schedules: readonly Schedule[]): string {
   return textTable([['SCHEDULE', 'ON CALL', 'UNTIL', 'THEN'], ...rows]);
 }
 
-/** The shifts of the next four weeks. */
+/** Formats a table of a schedule's shifts for the next four weeks. */
 export function shiftTable({ location, shifts }: Schedule): string {
   const rows = shifts.map((shift, at) => [
     at === 0 ? 'now' : localTime(shift.from, location),
@@ -43,14 +42,14 @@ export function shiftTable({ location, shifts }: Schedule): string {
 }
 
 function personOf(shift: Shift | undefined): string {
-  return shift?.person ?? '(nobody)';
+  return shift?.person ?? '(no one)';
 }
 
 function until(shift: Shift | undefined, location: string): string {
   return shift?.until ? `${localTime(shift.until, location)} ${location}` : 'more than four weeks';
 }
 
-/** Such as `Mon 2026-12-28 09:00`. */
+/** Formats a time in the schedule's time zone, such as `Mon 2026-12-28 09:00`. */
 function localTime(time: string, location: string): string {
   const date = new Date(time);
   const weekday = date.toLocaleDateString('en-US', { timeZone: location, weekday: 'short' });

@@ -59,7 +59,7 @@ describe('tocsin receivers test', () => {
     ['no name', [], /required argument 'NAME' not provided/],
     ['two names', ['x', 'y'], /unexpected y: expected one receiver/],
     ['an unknown receiver', ['x'], /: 404: unknown receiver "x"/],
-  ])('refuses %s', async (_, argv, message) => {
+  ])('rejects %s', async (_, argv, message) => {
     const { code, out, err } = await test(...argv);
     expect([code, out]).toEqual([1, '']);
     expect(err).toMatch(message);

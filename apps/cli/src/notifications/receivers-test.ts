@@ -22,7 +22,7 @@ export const testReceiver: RunCommand = async (flags, args, console) => {
   return tested.integrations.every(({ outcome }) => outcome === 'delivered') ? 0 : 1;
 };
 
-/** One line for each integration. */
+/** Formats the result of a receiver test, with one line per integration. */
 export function receiverTestText({ integrations }: ReceiverTest): string {
   return textTable(
     integrations.map((tested) => [

@@ -112,7 +112,7 @@ escalation_policies: { pager: { steps: [{ notify: [person: alice] }] } }`;
     expect(out).toMatch(/\+1m5s {2}pager by webhook {2}resolved/);
   });
 
-  it('refuses --extensions.file without a configuration', async () => {
+  it('rejects --extensions.file without a configuration', async () => {
     const { code, err } = await tocsin('simulate', '--extensions.file=tocsin.yml', write('scenario.yml', scenario));
     expect([code, err]).toEqual([1, 'tocsin: error: --extensions.file needs a configuration: add --config.file\n']);
   });

@@ -7,7 +7,7 @@ import { type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { loadLocalConfig, refuseAddedFiles } from '../options/local-config';
 
-/** Needs no server. Source: `amtool template render`. */
+/** Runs `tocsin template render`, which works like `amtool template render` and needs no server. */
 export const renderTemplate: RunCommand = async (flags, _args, console) => {
   if (!flags.isSet('template.text')) throw new UsageError('--template.text is required');
   const language = flags.choice<TemplateLanguage | ''>('template.language');
@@ -48,7 +48,7 @@ async function templatesOfGlobs(globs: readonly string[], language: TemplateLang
   throw new UsageError(opened.errors.map(({ at, message }) => `${globs[at] ?? ''}: ${message}`).join('\n'));
 }
 
-/** `isAsAmtool`: amtool accepts these flags, too, so the result must be the same. Its sample has no `severity` and no `summary`. */
+/** Loads `--template.data`, or returns sample data. `isAsAmtool` selects amtool's sample, to give the same output. */
 async function dataOf(flags: FlagValues, isAsAmtool: boolean): Promise<TemplateData> {
   const file = flags.text('template.data');
   if (file === '') {

@@ -14,7 +14,7 @@ import type { FlagValues } from '../command-line/parse-flags';
 import { BUILD } from '../command-line/version';
 import { loadLocalConfig } from '../options/local-config';
 
-/** Format of the files: `docs/reference/test-files.md`. */
+/** Runs `tocsin test routes`. See `docs/reference/test-files.md` for the format of the files. */
 export const testRoutes: RunCommand = async (flags, files, console) => {
   const count = { passed: 0, failed: 0 };
   let unreadable = 0;

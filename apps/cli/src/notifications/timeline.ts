@@ -13,13 +13,13 @@ export const timeline: RunCommand = async (flags, _args, console) => {
   return 0;
 };
 
-/** Oldest first, like a log; the API has the newest first. */
+/** Formats the events oldest first, like a log. The API returns them newest first. */
 export function timelineText({ events }: TimelinePage): string {
   if (events.length === 0) return 'no events\n';
   return [...events].reverse().map(eventLine).join('');
 }
 
-/** `2026-01-01T00:00:00.000Z  verdict          notification due: first notification  {}:{alertname="X"}` */
+/** Formats an event as one line, with its time, kind, message, receiver, and group key. */
 export function eventLine({ at, kind, message, receiver, groupKey }: TimelineEvent): string {
   const context = [receiver, groupKey].filter((part) => part !== undefined && !message.includes(part));
   return `${[at, kind.padEnd(15), message, ...context].join('  ')}\n`;

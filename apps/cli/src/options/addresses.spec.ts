@@ -19,7 +19,7 @@ describe('redisOptions', () => {
     [['--redis.url=redis://r', '--redis.tls-ca-file=a'], /^--redis\.tls-ca-file needs .* rediss/],
     [['--redis.url=redis://:a@r', '--redis.password-file=a'], /remove one of them/],
     [['--redis.url=redis://r', '--redis.sentinel-password=a'], /requires Sentinel/],
-  ])('refuses %j', (argv, reason) => {
+  ])('rejects %j', (argv, reason) => {
     expect(() => options(...argv)).toThrow(reason);
   });
 

@@ -5,18 +5,19 @@ import { parseRedisUrl } from '@tocsin/state/redis/redis-url';
 import { UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 
+/** Returns `text` if it is an HTTP or HTTPS URL, and otherwise throws a `UsageError` that names the flag. */
 export function httpUrl(flag: string, text: string): string {
   if (/^https?:\/\//.test(text) && URL.canParse(text)) return text;
   throw new UsageError(`--${flag}: expected a URL such as http://localhost:9090, got '${hideUrlSecrets(text)}'`);
 }
 
-/** Null if the flag is not set. Trailing slashes are removed. */
+/** Returns a flag's URL without trailing slashes. Null if the flag isn't set. */
 export function optionalUrl(flags: FlagValues, name: string): string | null {
   const text = flags.text(name);
   return text === '' ? null : httpUrl(name, text).replace(/(?<!\/)\/+$/, '');
 }
 
-/** `--web.allowed-origins`, which notifier and evaluator have in common. */
+/** Parses `--web.allowed-origins`, whose values can be repeated or separated by commas. */
 export function allowedOrigins(flags: FlagValues): readonly string[] {
   return flags
     .texts('web.allowed-origins')
@@ -30,7 +31,7 @@ export function listenAddress(text: string): TcpAddress {
   return parsed.address;
 }
 
-/** Null: without Redis. */
+/** Reads the `--redis.*` flags. Returns null if Redis isn't configured, and throws a `UsageError` for conflicting flags. */
 export function redisOptions(flags: FlagValues) {
   const url = flags.text('redis.url');
   if (url === '') return null;
@@ -45,7 +46,7 @@ export function redisOptions(flags: FlagValues) {
   }
   const unused = flags.namesSet().find((name) => name.startsWith('redis.tls-'));
   if (unused !== undefined && !parseRedisUrl(url).tls) {
-    throw new UsageError(`--${unused} needs a connection with TLS: write rediss instead of redis in --redis.url`);
+    throw new UsageError(`--${unused} requires TLS; use a rediss:// URL in --redis.url`);
   }
   return { url, prefix: flags.text('redis.prefix'), tls, credentials: readRedisCredentials(flags, url) };
 }

@@ -95,5 +95,5 @@ describe('datasourceOptions', () => {
       ],
       'expected a JSON object of strings',
     ],
-  ])('refuses %j', (argv, message) => expect(() => read(...argv)).toThrow(message));
+  ])('rejects %j', (argv, message) => expect(() => read(...argv)).toThrow(message));
 });

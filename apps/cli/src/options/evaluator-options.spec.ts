@@ -15,7 +15,7 @@ describe('evaluatorOptions', () => {
     });
   });
 
-  it.each(['--datasource.url=p:9090', '--notifier.url=am:9093'])('refuses %s', (flag) => {
+  it.each(['--datasource.url=p:9090', '--notifier.url=am:9093'])('rejects %s', (flag) => {
     expect(() => evaluator(flag)).toThrow('expected a URL');
   });
 
@@ -93,7 +93,7 @@ describe('metricsOptions', () => {
     [['--datasource.url=http://p:9090'], false],
     [['--datasource.url=http://p:9090', '--metrics.source=always'], true],
     [['--metrics.source=never'], false],
-  ])('with %j, the metrics source is on: %s', (argv, expected) => {
+  ])('with %j, the built-in metrics store is on: %s', (argv, expected) => {
     expect(options(...argv) !== null).toBe(expected);
   });
 
@@ -106,7 +106,7 @@ describe('metricsOptions', () => {
     expect(options(`--rule.language=${language}`)?.queries.delayedNameRemoval).toBe(language === 'experimental');
   });
 
-  it.each(['--metrics.retention=0s', '--metrics.max-series=0', '--query.timeout=0s'])('refuses %s', (flag) => {
+  it.each(['--metrics.retention=0s', '--metrics.max-series=0', '--query.timeout=0s'])('rejects %s', (flag) => {
     expect(() => options(flag)).toThrow(`${flag.split('=')[0]}: must be above 0`);
   });
 

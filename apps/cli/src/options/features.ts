@@ -21,7 +21,8 @@ export function enabledFeatures(flags: FlagValues) {
   const names = new Set(flags.text('enable-feature').split(',').filter(Boolean));
   const unknown = [...names].find((name) => !KNOWN.includes(name));
   if (unknown !== undefined) throw new UsageError(`unknown option '${unknown}' for --enable-feature`);
-  const [isClassic, isUtf8] = [names.has('classic-mode'), names.has('utf8-strict-mode')];
+  const isClassic = names.has('classic-mode');
+  const isUtf8 = names.has('utf8-strict-mode');
   if (isClassic && isUtf8) throw new UsageError('cannot have both classic and UTF-8 modes enabled');
   const matcherMode: MatcherMode = isClassic ? 'classic' : isUtf8 ? 'utf8' : 'fallback';
   return {
@@ -29,7 +30,7 @@ export function enabledFeatures(flags: FlagValues) {
     receiverNameInMetrics: names.has('receiver-name-in-metrics'),
     alertNamesInMetrics: names.has('alert-names-in-metrics'),
     groupKeyInMetrics: names.has('group-key-in-metrics'),
-    /** Those that are accepted with a warning. */
+    /** The enabled features that Tocsin ignores with a warning. */
     withoutEffect: WITHOUT_EFFECT.filter((name) => names.has(name)),
   } as const;
 }

@@ -4,28 +4,28 @@ import { UsageError } from '../command-line/command';
 import { type Flag, optIn, text } from '../command-line/flag';
 import type { FlagValues } from '../command-line/parse-flags';
 
-/** A configuration that the command loads itself. `TOCSIN_CONFIG_FILE` is ignored: it names the file of a notifier. */
+/** Returns `--config.file` for commands that load a file themselves. It ignores `TOCSIN_CONFIG_FILE`, which is for servers. */
 export function localConfigFlag(help: string): Flag {
   return { ...text('config.file', 'PATH', help), isCommandLineOnly: true };
 }
 
-/** How an `alertmanager.yml` is read. */
+/** The flags that affect how alertmanager.yml is loaded. */
 export const CONFIG_FLAGS: readonly [Flag, Flag, Flag] = [
-  text('extensions.file', 'PATH', 'File with settings that only Tocsin has, added to those of the configuration.'),
-  text('oncall.file', 'PATH', 'File with people, schedules and escalation policies.'),
-  optIn('config.expand-env', 'Replace ${NAME} and %{NAME} in the configuration by environment variables.'),
+  text('extensions.file', 'PATH', 'File with Tocsin-specific settings to merge into alertmanager.yml.'),
+  text('oncall.file', 'PATH', 'File with people, schedules, and escalation policies.'),
+  optIn('config.expand-env', 'Replace ${NAME} and %{NAME} in the configuration with environment variables.'),
 ];
 
 const [EXTENSIONS_FILE, ONCALL_FILE, EXPAND_ENV] = CONFIG_FLAGS;
 
-/** The same for commands that load a configuration themselves. */
+/** `CONFIG_FLAGS` for commands that load a configuration themselves, and so must ignore a server's file variables. */
 export const LOCAL_CONFIG_FLAGS: readonly Flag[] = [
   { ...EXTENSIONS_FILE, isCommandLineOnly: true },
   { ...ONCALL_FILE, isCommandLineOnly: true },
   EXPAND_ENV,
 ];
 
-/** The values of `CONFIG_FLAGS`. */
+/** Reads the values of `CONFIG_FLAGS`. */
 export function configOptions(
   flags: FlagValues,
 ): Required<Pick<ConfigOptions, 'extensionsFile' | 'onCallFile' | 'variables'>> {
@@ -36,7 +36,7 @@ export function configOptions(
   };
 }
 
-/** Throws a `UsageError` with all errors of the file. */
+/** Loads an alertmanager.yml in this process. Throws a `UsageError` that lists all errors in the file. */
 export async function loadLocalConfig(file: string, flags: FlagValues): Promise<NotifierConfig> {
   const { loadConfig } = await import('@tocsin/notifier/config/config.loader');
   const { formatFindings: findingLines } = await import('@tocsin/config/yaml-document');
@@ -45,7 +45,7 @@ export async function loadLocalConfig(file: string, flags: FlagValues): Promise<
   return loaded.config;
 }
 
-/** For commands without a configuration. Throws a `UsageError` if there is a file that adds something to it. */
+/** Throws a `UsageError` if `--extensions.file` or `--oncall.file` is set. Call it when there is no `--config.file`. */
 export function refuseAddedFiles(flags: FlagValues): void {
   const added = [EXTENSIONS_FILE, ONCALL_FILE].find(({ name }) => flags.isSet(name));
   if (added !== undefined) throw new UsageError(`--${added.name} needs a configuration: add --config.file`);

@@ -92,18 +92,18 @@ describe('notifierOptions', () => {
     ['--dispatch.maintenance-interval=0s', 'Options.DispatchMaintenanceInterval must be positive'],
     ['--config.file=', 'Options.ConfigFile is required'],
     ['--storage.path=', 'Options.DataDir is required'],
-  ])('refuses %s', (flag, message) => expect(() => notifier(flag)).toThrow(message));
+  ])('rejects %s', (flag, message) => expect(() => notifier(flag)).toThrow(message));
 
   it('with Redis, has a storage path only if --storage.path is set', () => {
     expect(notifier('--redis.url=redis://r').storagePath).toBeNull();
     expect(notifier('--redis.url=redis://r', '--storage.path=am').storagePath).toBe('am');
   });
 
-  it('refuses --web.systemd-socket without a socket', () => {
+  it('rejects --web.systemd-socket without a socket', () => {
     expect(() => notifier('--web.systemd-socket')).toThrow('no socket activation file descriptors found');
   });
 
-  it('refuses --cluster.peer without Redis and names the alternatives', () => {
+  it('rejects --cluster.peer without Redis and names the alternatives', () => {
     expect(() => notifier('--cluster.peer=a:9094')).toThrow(/Set REDIS_URL.*--cluster.allow-independent/);
   });
 
@@ -151,7 +151,7 @@ describe('notifierOptions', () => {
     );
   });
 
-  it('refuses unknown features, and both matcher modes together', () => {
+  it('rejects unknown features, and both matcher modes together', () => {
     expect(() => notifier('--enable-feature=x')).toThrow("unknown option 'x' for --enable-feature");
     expect(() => notifier('--enable-feature=classic-mode,utf8-strict-mode')).toThrow('cannot have both');
   });

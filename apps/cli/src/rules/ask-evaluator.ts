@@ -33,7 +33,7 @@ export const listEvaluations: RunCommand = async (flags, names, console) => {
   return 0;
 };
 
-/** Without names all rules. Throws a `UsageError` for an unknown name. */
+/** Loads the rules with these names, or all rules if there are no names. Throws a `UsageError` for an unknown name. */
 async function loadRules(flags: FlagValues, names: readonly string[]): Promise<ListedRule[]> {
   const query = new URLSearchParams({ exclude_alerts: 'true' });
   for (const name of names) query.append('rule_name[]', name);
@@ -41,14 +41,14 @@ async function loadRules(flags: FlagValues, names: readonly string[]): Promise<L
   const { groups } = await callEvaluator<Rules>(flags, { method: 'GET', path });
   const listed = groups.flatMap(({ rules, ...group }) => rules.map((rule) => ({ group, rule })));
   const missing = names.find((name) => !listed.some(({ rule }) => rule.name === name));
-  if (missing !== undefined) throw new UsageError(`no rule is called '${missing}'`);
+  if (missing !== undefined) throw new UsageError(`there is no rule named '${missing}'`);
   return listed;
 }
 
-/** In the order of the list. */
+/** The states of rules, in the order in which the table lists them. */
 const STATES = ['error', 'firing', 'pending', 'unknown', 'ok'] as const;
 
-/** Health and alert state in one word. */
+/** Combines a rule's health and alert state into one word. */
 function stateOf(rule: Rule): (typeof STATES)[number] {
   if (rule.health === 'err') return 'error';
   if (rule.health === 'unknown') return 'unknown';
@@ -58,7 +58,7 @@ function stateOf(rule: Rule): (typeof STATES)[number] {
 function ruleTable(rules: readonly ListedRule[]): string {
   if (rules.length === 0) return 'No rules.\n';
   const rows = STATES.flatMap((state) => rules.filter(({ rule }) => stateOf(rule) === state)).map(({ group, rule }) => [
-    rule.type === 'alerting' && rule.inDoubt ? `${stateOf(rule)}, ${rule.inDoubt.alerts} in doubt` : stateOf(rule),
+    rule.type === 'alerting' && rule.inDoubt ? `${stateOf(rule)}, ${rule.inDoubt.alerts} with no data` : stateOf(rule),
     rule.name,
     group.name,
     stateOf(rule) === 'unknown' ? '' : secondsText(rule.evaluationTime),
@@ -78,7 +78,7 @@ function evaluationsText({ group, rule, evaluations }: EvaluatedRule): string {
   return `${head}${query}${textTable([['TIME', 'DURATION', 'SAMPLES', 'ERROR'], ...rows])}Repeat the last query: ${last.curl}\n`;
 }
 
-/** `4ms`, `1.5s` */
+/** Formats a duration as in `4ms` or `1.5s`. */
 export function secondsText(seconds: number): string {
   return seconds < 1 ? `${Math.round(seconds * 1000)}ms` : `${seconds.toFixed(1)}s`;
 }
@@ -94,25 +94,22 @@ export const tryRule: RunCommand = async (flags, [expr = ''], console) => {
   return tried.error === undefined ? 0 : 1;
 };
 
-/** Fields of a rule file, and `time` for `--at`. */
+/** Builds the request body from the flags: a rule as in a rule file, plus `time` for `--at`. */
 function ruleFromFlags(flags: FlagValues, expr: string): Readonly<Record<string, unknown>> {
   const hasText = (name: string): boolean => flags.text(name) !== '';
   const hasValues = (name: string): boolean => flags.texts(name).length > 0;
   if (hasText('alert') && hasText('record')) throw new UsageError('--alert and --record cannot be used together');
   const alertFlag = hasText('for') ? 'for' : hasValues('annotation') ? 'annotation' : undefined;
   if (alertFlag !== undefined && !hasText('alert')) throw new UsageError(`--${alertFlag} requires --alert`);
-  return {
-    expr,
-    ...(hasText('alert') && { alert: flags.text('alert') }),
-    ...(hasText('record') && { record: flags.text('record') }),
-    ...(hasText('for') && { for: flags.text('for') }),
-    ...(hasValues('label') && { labels: pairsOf(flags, 'label') }),
-    ...(hasValues('annotation') && { annotations: pairsOf(flags, 'annotation') }),
-    ...(hasText('at') && { time: flags.text('at') }),
-  };
+  const rule: Record<string, unknown> = { expr };
+  for (const name of ['alert', 'record', 'for']) if (hasText(name)) rule[name] = flags.text(name);
+  if (hasValues('label')) rule['labels'] = pairsOf(flags, 'label');
+  if (hasValues('annotation')) rule['annotations'] = pairsOf(flags, 'annotation');
+  if (hasText('at')) rule['time'] = flags.text('at');
+  return rule;
 }
 
-/** Values are templates, so they are taken literally, including quotes. */
+/** Parses a flag's `name=value` pairs. The values are templates, so quotes in them are kept. */
 function pairsOf(flags: FlagValues, name: string): Readonly<Record<string, string>> {
   return Object.fromEntries(
     flags.texts(name).map((text) => {
@@ -123,7 +120,7 @@ function pairsOf(flags: FlagValues, name: string): Readonly<Record<string, strin
   );
 }
 
-/** `hasName`: if false, only the result of the expression is shown. */
+/** Formats the result of `tocsin rules try`. Shows alerts or recorded series only if the rule has a name. */
 function triedRuleText(view: TriedRule, hasName: boolean): string {
   const { time, query, sampleCount, samples, warnings, error, evaluationTime } = view;
   const lines = [
@@ -138,7 +135,7 @@ function triedRuleText(view: TriedRule, hasName: boolean): string {
   return `${lines.join('\n')}\n`;
 }
 
-/** `1e+00`, as the API has it, becomes `1`. Histograms stay as they are. */
+/** Turns the API's `1e+00` into `1`. Leaves histograms unchanged. */
 function numberText(value: string): string {
   return Number.isFinite(Number(value)) ? String(Number(value)) : value;
 }

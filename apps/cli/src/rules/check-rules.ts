@@ -24,7 +24,7 @@ import type { FlagValues } from '../command-line/parse-flags';
 import { inputName, readInput, STANDARD_INPUT } from '../command-line/read-input';
 import { datasourceOptions } from '../options/datasource-options';
 
-/** Output and exit codes of `promtool check rules`: 1 for errors, 3 for lint errors with `--lint-fatal`. */
+/** Runs `tocsin check rules`, with promtool's output and exit codes: 1 for errors, 3 for lint errors with `--lint-fatal`. */
 export const checkRules: RunCommand = async (flags, files, console) => {
   const datasource = await openDatasource(flags);
   try {
@@ -60,7 +60,7 @@ export interface RuleChecks {
   readonly language: ExpressionLanguage;
   readonly ignoresUnknownFields: boolean;
   readonly lints: ReadonlySet<RuleLint>;
-  /** For the check `unknown-series`; null: none. */
+  /** The datasource for the `unknown-series` lint, which is skipped if this is null. */
   readonly datasource: Datasource | null;
   /** How long the metrics that the rules read are kept, ms. */
   readonly retentionMs: number;
@@ -69,7 +69,7 @@ export interface RuleChecks {
 
 export type CheckOutcome = 'valid' | 'lint errors' | 'invalid';
 
-/** Without files it checks the standard input. Returns the worst outcome. */
+/** Checks rule files, or standard input if there are none, and prints the results. Returns the worst outcome. */
 export async function checkRuleFiles(files: readonly string[], checks: RuleChecks): Promise<CheckOutcome> {
   const { console, lints, datasource } = checks;
   const all: LocatedRule[] = [];
@@ -106,7 +106,7 @@ interface CheckedFile {
   readonly rules: readonly LocatedRule[];
 }
 
-/** A file can contain several rule files, as manifests for Kubernetes. */
+/** Checks one file. If it holds Kubernetes manifests, it can contain several rule files. */
 async function checkOne(file: string, checks: RuleChecks): Promise<CheckedFile> {
   const name = inputName(file);
   const content = file === STANDARD_INPUT ? await readStandardInput() : await readRuleText(file, HTTP_OPTIONS);

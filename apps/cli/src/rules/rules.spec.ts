@@ -64,7 +64,7 @@ describe('tocsin rules', () => {
     ]);
     expect(await evaluator.tocsin('rules', 'evaluations', 'None')).toMatchObject({
       code: 1,
-      err: "tocsin: error: no rule is called 'None'\n",
+      err: "tocsin: error: there is no rule named 'None'\n",
     });
   });
 

@@ -19,7 +19,7 @@ import { loadLocalConfig } from '../options/local-config';
 /** Tests who is notified of the alerts that the evaluator has sent. Returns the texts of all failures. */
 export type NotificationTester = (test: RuleTest, sent: readonly AlertsMessage[]) => Promise<readonly string[]>;
 
-/** `path`: of the test file. */
+/** Creates the checker for `exp_notifications` in the test file at `path`. Configuration errors become test failures. */
 export async function openNotificationTester(
   path: string,
   file: RuleTestFile,
@@ -45,7 +45,7 @@ export async function openNotificationTester(
   const receivers = config.receivers.map(({ name }) => name);
   return async (test, sent) => {
     if (test.notifications.length === 0) return [];
-    // Nobody notifies them, so a test that expects no notification would always pass.
+    // Reject unknown receivers, because a test that expects no notification for one would always pass.
     const tested = new Set(test.notifications.map(({ receiver }) => receiver));
     const unknown = [...tested].filter((name) => !receivers.includes(name));
     if (unknown.length > 0) return unknown.map((name) => unknownReceiverText(name, receivers, test.name));
@@ -55,7 +55,7 @@ export async function openNotificationTester(
   };
 }
 
-/** Until the end of the last evaluation interval. */
+/** Builds a simulation scenario from the sent alerts. It runs until the end of the test's last evaluation interval. */
 async function scenarioOf(test: RuleTest, sent: readonly AlertsMessage[], intervalMs: number): Promise<Scenario> {
   const { alertOf } = await import('@tocsin/notifier/ingest/alerts.processor');
   const { startMs } = test;

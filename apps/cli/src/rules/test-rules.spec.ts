@@ -189,7 +189,7 @@ tests: [{input_series: [{series: 'up{job="a"}', values: 1 0x2 1x5}], exp_notific
     expect(err).toContain('          1m30s  chat  firing {alertname="Down", job="a"}\n');
   });
 
-  it('fails for a receiver that does not exist, also if it must not be notified', async () => {
+  it('fails for a receiver that does not exist, even if it must not be notified', async () => {
     const { code, err } = await tocsin('test', 'rules', fileOf('{eval_time: 1m, receiver: chats}'));
     expect({ code, err }).toEqual({
       code: 1,

@@ -7,14 +7,14 @@ import { runRuleTest } from '@tocsin/evaluator/rule-tests/run-rule-test.service'
 import type { ExpressionLanguage } from '@tocsin/evaluator/rules/check-rule-file';
 import type { LoadedRules } from '@tocsin/evaluator/rules/parse-rule-files';
 import { loadRuleTemplates } from '@tocsin/evaluator/rules/rule-texts.loader';
-import { escapeHtml } from '@tocsin/go/text/escape';
 import { matchString } from '@tocsin/go/text/regex';
 import { HTTP_OPTIONS } from '../client/call-api';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
+import { type JunitSuite, junitText } from './junit-report';
 import { type NotificationTester, openNotificationTester } from './test-rule-notifications';
 
-/** Output and exit codes of `promtool test rules`. Format of the files: `docs/testing.md`. */
+/** Runs `tocsin test rules`, with the output and exit codes of `promtool test rules`. */
 export const testRules: RunCommand = async (flags, files, console) => {
   for (const pattern of flags.texts('run')) {
     const compiled = matchString(pattern, '');
@@ -107,49 +107,4 @@ async function runTest(
     debug(`Test ${test.title} finished, took ${(performance.now() - startedMs).toFixed(1)}ms`);
   }
   return failures;
-}
-
-/** The results of a test file. */
-export interface JunitSuite {
-  readonly name: string;
-  readonly startedAt: Date;
-  /** Why no test of the file could run; null: they ran. */
-  readonly error: string | null;
-  readonly cases: readonly { readonly name: string; readonly failures: readonly string[] }[];
-}
-
-/** The format of promtool. Source: Prometheus `util/junitxml`. */
-export function junitText(suites: readonly JunitSuite[]): string {
-  return `<testsuites>${suites.map(suiteText).join('')}</testsuites>`;
-}
-
-function suiteText({ name, startedAt, error, cases }: JunitSuite): string {
-  const failures = cases.reduce((sum, one) => sum + one.failures.length, 0);
-  const attributes = {
-    name,
-    tests: error === null ? cases.length : 1,
-    failures,
-    errors: error === null ? 0 : 1,
-    skipped: 0,
-    timestamp: startedAt.toISOString().slice(0, 19),
-  };
-  const written =
-    error === null
-      ? cases.map(caseText)
-      : [element('testcase', { name: 'unknown' }, element('error', {}, escapeXml(error)))];
-  return element('testsuite', attributes, written.join(''));
-}
-
-function caseText({ name, failures }: JunitSuite['cases'][number]): string {
-  return element('testcase', { name }, failures.map((text) => element('failure', {}, escapeXml(text))).join(''));
-}
-
-function element(name: string, attributes: Readonly<Record<string, string | number>>, content: string): string {
-  const written = Object.entries(attributes).map(([key, value]) => ` ${key}="${escapeXml(String(value))}"`);
-  return `<${name}${written.join('')}>${content}</${name}>`;
-}
-
-/** Characters that XML does not allow, such as the colours of `--diff`, are replaced as in Go. */
-function escapeXml(text: string): string {
-  return escapeHtml(text.replace(/[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]/g, '\ufffd'));
 }

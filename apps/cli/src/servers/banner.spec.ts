@@ -32,9 +32,9 @@ describe('banner', () => {
     }
   });
 
-  it('shows the web page first', () => {
-    expect(banner(FACTS).indexOf('Web page   http://localhost:9093 ')).toBeLessThan(banner(FACTS).indexOf('Evaluator'));
-    expect(banner(FACTS)).toContain('Web page');
+  it('shows the web UI first', () => {
+    expect(banner(FACTS).indexOf('Web UI     http://localhost:9093 ')).toBeLessThan(banner(FACTS).indexOf('Evaluator'));
+    expect(banner(FACTS)).toContain('Web UI');
   });
 
   it.each([
@@ -83,10 +83,10 @@ describe('banner', () => {
   });
 
   it.each([
-    [5, 1, 'It continues with 5 alerts, 1 silence from before.'],
-    [1, 0, 'It continues with 1 alert from before.'],
+    [5, 1, 'Restored 5 alerts and 1 silence from the previous run.'],
+    [1, 0, 'Restored 1 alert from the previous run.'],
     [0, 0, ''],
-  ])('says that it continues with %i alerts and %i silences', (alerts, silences, line) => {
+  ])('says that it restored %i alerts and %i silences', (alerts, silences, line) => {
     expect(banner({ ...FACTS, restored: { alerts, silences } }).split('\n')[2]).toBe(line);
   });
 

@@ -2,11 +2,11 @@ import { hideUrlSecrets } from '@tocsin/config/secret';
 
 interface Facts {
   readonly version: string;
-  /** How the user calls this program, such as `bin/tocsin`. */
+  /** The command with which the user started Tocsin, such as `bin/tocsin`. */
   readonly program: string;
   readonly notifierUrl: string;
   readonly evaluatorUrl: string;
-  /** Several are separated by commas. Null: the built-in metrics source. */
+  /** The datasource URLs, separated by commas. Null if rules query the built-in metrics store. */
   readonly datasourceUrl: string | null;
   /** Whether metrics can be pushed to the evaluator. */
   readonly takesMetrics: boolean;
@@ -17,25 +17,27 @@ interface Facts {
   readonly isSet: (flag: string) => boolean;
 }
 
-/** The shell puts in another value each time. The same alert again would not be notified before `repeat_interval`. */
+/** A shell expression that makes each example alert unique. An identical alert wouldn't notify until `repeat_interval`. */
 const NEW_ID = '$(date +%s%N)';
 
-/** What the quick start prints once all servers run. */
+/** Returns the welcome text that the quick start prints once all servers are running. */
 export function banner(facts: Facts): string {
   const { version, program, notifierUrl, evaluatorUrl, state, isSet } = facts;
   const paragraphs = [
     [`Tocsin ${version} is running. Stop with Ctrl-C. State: ${state}`, ...continuesWith(facts.restored)],
     [
-      `  Web page   ${notifierUrl}  alerts, silences, notifications; Alertmanager's API`,
+      `  Web UI     ${notifierUrl}  alerts, silences, notifications; Alertmanager's API`,
       `  Evaluator  ${evaluatorUrl}  ${evaluates(facts)}`,
     ],
-    isSet('web.listen-address') ? [] : ['Only this machine can open the page. For others: --web.listen-address=:9093'],
+    isSet('web.listen-address')
+      ? []
+      : ['Only this machine can open the web UI. To allow others, add --web.listen-address=:9093'],
     ...(isSet('config.file') ? [] : thingsToTry(facts)),
     ...addressesForCommands(facts),
     isSet('web.config.file')
       ? ['Because of --web.config.file, curl may need --user and --cacert, and `tocsin` a --http.config.file.']
       : [],
-    [`To see the page with a day of alerts and people on call: ${inShell(program)} demo`],
+    [`To explore the web UI with a day of sample alerts and on-call data, run: ${inShell(program)} demo`],
   ];
   return `\n${paragraphs.flatMap((lines) => (lines.length > 0 ? `${lines.join('\n')}\n\n` : [])).join('')}`;
 }
@@ -43,7 +45,7 @@ export function banner(facts: Facts): string {
 function continuesWith({ alerts, silences }: Facts['restored']): string[] {
   const counted = (count: number, noun: string) => (count === 0 ? [] : [`${count} ${noun}${count === 1 ? '' : 's'}`]);
   const parts = [...counted(alerts, 'alert'), ...counted(silences, 'silence')];
-  return parts.length === 0 ? [] : [`It continues with ${parts.join(', ')} from before.`];
+  return parts.length === 0 ? [] : [`Restored ${parts.join(' and ')} from the previous run.`];
 }
 
 function evaluates({ datasourceUrl, takesMetrics }: Facts): string {
@@ -67,7 +69,7 @@ function thingsToTry({ program, notifierUrl, evaluatorUrl, datasourceUrl, takesM
   ];
 }
 
-/** Paths can have spaces. For zsh, the brackets of an IPv6 address are a file pattern. */
+/** Quotes a word for the shell if needed: paths can contain spaces, and zsh treats an IPv6 address's brackets as a glob. */
 function inShell(word: string): string {
   return /^[\w./:@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
@@ -76,7 +78,7 @@ function isUsual(url: string, port: number): boolean {
   return ['localhost', '127.0.0.1', '[::1]'].some((host) => url === `http://${host}:${port}`);
 }
 
-/** By default, commands use the usual ports, where another Alertmanager may run in production. */
+/** Returns a hint if Tocsin isn't on the default ports, where CLI commands could otherwise hit a production Alertmanager. */
 function addressesForCommands({ notifierUrl, evaluatorUrl }: Facts): string[][] {
   if (isUsual(notifierUrl, 9093) && isUsual(evaluatorUrl, 8880)) return [];
   return [

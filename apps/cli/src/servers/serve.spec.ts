@@ -81,7 +81,7 @@ describe('serve', () => {
     expect(log.slice(2)).toEqual(['second', 'tocsin: error: stuck\n', 'first']);
   });
 
-  it('returns at once on a second signal', async () => {
+  it('returns immediately on a second signal', async () => {
     const { signals, exitCode } = serving({ one: never });
     signals.emit('SIGINT');
     await Promise.resolve();
@@ -148,7 +148,7 @@ describe('serve', () => {
     expect(await exitCode).toBe(1);
   });
 
-  it('returns at once if no server has started yet', async () => {
+  it('returns immediately if no server has started yet', async () => {
     const { signals, exitCode } = serving({}, { startRest: never, stopLimitMs: 60_000 });
     signals.emit('SIGTERM');
     expect(await exitCode).toBe(0);

@@ -16,17 +16,17 @@ export interface RunningServer {
  */
 export type Start = (onStarted: (server: RunningServer) => void, stopping: AbortSignal) => Promise<void>;
 
-/** Less than the 30 s after which Kubernetes, and Docker as our files start it, kill a container. */
+/** The shutdown deadline. It is below the 30 seconds after which Kubernetes and our Compose file kill a container. */
 export const STOP_LIMIT_MS = 25_000;
 
-/** Ctrl-C reaches both npm and the program that it has started, and npm passes it on: one signal arrives twice. */
+/** Under `npm start`, Ctrl-C arrives twice, because npm forwards it. Signals this close together count as one. */
 const SAME_SIGNAL_MS = 1_000;
 
 type Signals = Pick<NodeJS.Process, 'on' | 'off'>;
 
 /**
- * Runs servers until SIGTERM or SIGINT, then stops them, the last one first. A second signal aborts at once. SIGHUP
- * reloads. Returns the exit code; throws what `start` throws.
+ * Runs servers until SIGTERM or SIGINT, then stops them in reverse order. A second signal aborts immediately, and SIGHUP
+ * reloads. Returns the exit code, and rethrows errors from `start`.
  */
 export async function serve(
   start: Start,
@@ -56,7 +56,7 @@ export async function serve(
   const onStarted = (server: RunningServer): void => {
     servers.push(server);
     stopping.signal.throwIfAborted();
-    // It may have read its files before the signal.
+    // A SIGHUP arrived while this server was starting, possibly after it had read its files.
     if (mustReload) reload(server, console);
   };
   const stopped = start(onStarted, stopping.signal).then(
@@ -94,9 +94,10 @@ async function stopAll(servers: readonly RunningServer[], console: Console): Pro
   return code;
 }
 
-/** The first signal, and the next one that comes at least `apartMs` later. */
+/** Returns promises for the first stop signal, and for the next one that arrives at least `apartMs` later. */
 function stopSignals(signals: Signals, apartMs: number): [Promise<string>, Promise<string>] {
-  const [first, second] = [Promise.withResolvers<string>(), Promise.withResolvers<string>()];
+  const first = Promise.withResolvers<string>();
+  const second = Promise.withResolvers<string>();
   let firstAtMs: number | null = null;
   for (const signal of ['SIGTERM', 'SIGINT']) {
     signals.on(signal, () => {

@@ -19,12 +19,12 @@ describe('startWebhookServer', () => {
     expect(printed).toContain('to r');
   });
 
-  it.each([['no JSON'], ['{"alerts":3}'], ['[]']])('refuses %s', async (body) => {
+  it.each([['no JSON'], ['{"alerts":3}'], ['[]']])('rejects %s', async (body) => {
     const response = await fetch(await start('127.0.0.1:0'), { method: 'POST', body });
     expect([response.status, printed]).toEqual([400, '']);
   });
 
-  it('answers health checks', async () => expect((await fetch(await start('127.0.0.1:0'))).status).toBe(200));
+  it('responds to health checks', async () => expect((await fetch(await start('127.0.0.1:0'))).status).toBe(200));
 
   it('names the address that is in use', async () => {
     await start('127.0.0.1:0');
@@ -37,7 +37,7 @@ describe('startWebhookServer', () => {
 const text = (body: object) => webhookText(webhookBody.parse(body), '12:00:00');
 
 describe('webhookText', () => {
-  it('does not call alerts resolved that have ended without data', () => {
+  it('does not call alerts resolved that have timed out with no data', () => {
     const alerts = [
       { status: 'resolved', labels: { alertname: 'Full' }, annotations: { tocsin_no_data: 'no data for one hour' } },
       { status: 'resolved', labels: { alertname: 'Slow' }, resolution: '71, threshold 80' },
@@ -87,7 +87,7 @@ describe('webhookText', () => {
     expect(printed).toContain(` ${shown}\n`);
   });
 
-  it('says why somebody is called', () => {
+  it('says why someone is paged', () => {
     expect(text({ why: 'You are on call for db.' }).split('\n')[1]).toBe('  You are on call for db.');
   });
 

@@ -94,7 +94,7 @@ const acknowledgement = z.looseObject({
   unacknowledged: z.number().default(0),
 });
 
-/** The printed fields of Alertmanager's webhook body (version 4), and Tocsin's about people on call. */
+/** The fields of a webhook body that get printed: Alertmanager's (version 4), and Tocsin's on-call additions. */
 export const webhookBody = z.looseObject({
   receiver: z.string().default(''),
   status: z.string().default('firing'),
@@ -107,7 +107,7 @@ export const webhookBody = z.looseObject({
 });
 export type WebhookBody = z.infer<typeof webhookBody>;
 
-/** One line for each alert. */
+/** Formats a webhook as a heading followed by one line per alert. */
 export function webhookText(received: WebhookBody, time: string): string {
   const body = onOneLine(received);
   const isUnknown = body.notification_reason === 'no data';

@@ -3,19 +3,19 @@ import type { Command } from '../command-line/command';
 import { duration, type Flag, optIn, optOut, singleSection, text, texts } from '../command-line/flag';
 import { outputFlag } from '../command-line/text-output';
 
-const LIST_FLAGS: readonly Flag[] = [{ ...optIn('quiet', 'Print ids only.'), short: 'q' }, outputFlag('table')];
+const LIST_FLAGS: readonly Flag[] = [{ ...optIn('quiet', 'Print only the IDs.'), short: 'q' }, outputFlag('table')];
 
 const COMMENT: Flag = { ...text('comment', 'TEXT', 'Why the alerts are silenced.'), short: 'c' };
 
-const END = text('end', 'TIME', 'End time, RFC 3339, instead of --duration.');
+const END = text('end', 'TIME', 'When the silence expires, in RFC 3339 format. Overrides --duration.');
 
 const QUERY: Omit<Command, 'name' | 'summary'> = {
   args: '[MATCHER…]',
   sections: singleSection(
     optIn('expired', 'Show expired silences.'),
-    duration('within', null, 'Only silences expiring (with --expired: expired) within this duration.'),
-    text('created-by', 'TEXT', 'Only silences of this author.'),
-    text('id', 'TEXT', 'Only the silence with this id.'),
+    duration('within', null, 'Show only silences that expire within this duration, or with --expired, that did.'),
+    text('created-by', 'TEXT', 'Show only silences by this author.'),
+    text('id', 'TEXT', 'Show only the silence with this ID.'),
     ...LIST_FLAGS,
     ...ALERTMANAGER_FLAGS,
   ),
@@ -28,14 +28,14 @@ export const SILENCE_COMMANDS: readonly Command[] = [
     args: 'MATCHER…',
     summary: 'Creates a silence.',
     details:
-      'MATCHER: name=value, name!=value, name=~regex or name!~regex. A first argument without an operator is the alertname. Prints the id.',
+      "Prints the silence's ID. Each MATCHER is name=value, name!=value, name=~regex, or name!~regex. A first argument without an operator is the alert name.",
     sections: singleSection(
       COMMENT,
-      { ...duration('duration', '1h', 'Duration.'), short: 'd' },
-      text('start', 'TIME', 'Start time, RFC 3339. Default: now.'),
+      { ...duration('duration', '1h', 'How long the silence lasts.'), short: 'd' },
+      text('start', 'TIME', 'When the silence starts, in RFC 3339 format. Default: now.'),
       END,
-      { ...text('author', 'TEXT', 'Author. Default: the user of the system.'), short: 'a' },
-      texts('annotation', 'NAME=VALUE', 'Annotation of the silence.'),
+      { ...text('author', 'TEXT', 'Author of the silence. Default: your user name.'), short: 'a' },
+      texts('annotation', 'NAME=VALUE', 'Add an annotation to the silence.'),
       optOut('require-comment', 'Fail without --comment.'),
       ...ALERTMANAGER_FLAGS,
     ),
@@ -45,7 +45,7 @@ export const SILENCE_COMMANDS: readonly Command[] = [
     ...QUERY,
     name: 'silence query',
     summary: 'Lists active and pending silences.',
-    details: 'MATCHER: only silences that contain this matcher.',
+    details: 'If you give matchers, it lists only the silences that contain them.',
   },
   {
     name: 'silence update',
@@ -55,7 +55,7 @@ export const SILENCE_COMMANDS: readonly Command[] = [
     sections: singleSection(
       COMMENT,
       { ...duration('duration', null, 'New duration, counted from the start time.'), short: 'd' },
-      text('start', 'TIME', 'Start time, RFC 3339.'),
+      text('start', 'TIME', 'New start time, in RFC 3339 format.'),
       END,
       ...LIST_FLAGS,
       ...ALERTMANAGER_FLAGS,
@@ -74,7 +74,7 @@ export const SILENCE_COMMANDS: readonly Command[] = [
     args: 'FILE…',
     summary: 'Creates or updates the silences in a file.',
     details:
-      'FILE: output of `silence query --output=json` of tocsin or amtool; - for the standard input. Prints the ids. Silences that the server does not have get new ids.',
+      'FILE is the output of `silence query --output=json` from tocsin or amtool, or - for standard input. Prints the IDs. Silences that the server does not already have get new IDs.',
     sections: singleSection(...ALERTMANAGER_FLAGS),
     load: async () => (await import('./silences')).importSilences,
   },
@@ -82,6 +82,6 @@ export const SILENCE_COMMANDS: readonly Command[] = [
     ...QUERY,
     name: 'silence',
     summary: 'Same as `silence query`.',
-    details: 'Except that an alertname must be written alertname=NAME, because a word alone is read as a command.',
+    details: 'To filter by alert name, write alertname=NAME, because a single word is read as a subcommand.',
   },
 ];

@@ -65,7 +65,7 @@ describe('tocsin silence import', () => {
     });
   });
 
-  it.each(['ID  Matchers', '{}', '[null]', '[{"comment":"x"}]'])('refuses %s', async (text) => {
+  it.each(['ID  Matchers', '{}', '[null]', '[{"comment":"x"}]'])('rejects %s', async (text) => {
     const file = fileWith(text);
     expect(await notifier.tocsin('silence', 'import', file)).toEqual({
       code: 1,

@@ -70,7 +70,7 @@ describe('silenceFromArguments', () => {
     [['X', '-cx', '--start=now'], "--start: expected a time such as 2026-01-31T12:00:00Z, got 'now'"],
     [['X', '-cx', '--start=2026-99-01T00:00:00Z'], '--start: expected a time such as'],
     [['X', '-cx', '--annotation=a=~b'], 'annotations must be specified as name=value pairs: a=~b'],
-  ])('refuses %j', (argv, message) => expect(() => silence(...argv)).toThrow(message));
+  ])('rejects %j', (argv, message) => expect(() => silence(...argv)).toThrow(message));
 });
 
 const hourMs = 3_600_000;

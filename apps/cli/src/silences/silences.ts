@@ -10,14 +10,14 @@ import type { FlagValues } from '../command-line/parse-flags';
 import { inputName, readInput } from '../command-line/read-input';
 import { formatOutput, textTable, timeText } from '../command-line/text-output';
 
-/** Source: `amtool silence add`. */
+/** Runs `tocsin silence add`, which works like `amtool silence add`. */
 export const addSilence: RunCommand = async (flags, args, console) => {
   const silence = silenceFromArguments(flags, args, Date.now(), userName());
   console.out(`${await postSilence(flags, silence, console)}\n`);
   return 0;
 };
 
-/** Throws a `UsageError` for invalid arguments. */
+/** Builds a silence from the command line. `user` is the default author. Throws a `UsageError` for invalid arguments. */
 export function silenceFromArguments(
   flags: FlagValues,
   args: readonly string[],
@@ -42,7 +42,7 @@ export function silenceFromArguments(
   };
 }
 
-/** Source: `amtool silence query`. */
+/** Runs `tocsin silence query`, which works like `amtool silence query`. */
 export const querySilences: RunCommand = async (flags, args, console) => {
   const query = new URLSearchParams(
     matchersFromArguments(args).map((matcher): [string, string] => ['filter', formatMatcher(matcher)]),
@@ -55,7 +55,7 @@ export const querySilences: RunCommand = async (flags, args, console) => {
   return 0;
 };
 
-/** Checks the state, too, because Alertmanager may ignore it in the query. */
+/** Applies the filter flags. It checks the state again, because Alertmanager may ignore that part of the query. */
 function isSelected({ id, createdBy, endsAt }: Silence, flags: FlagValues, nowMs: number): boolean {
   const leftMs = Date.parse(endsAt) - nowMs;
   const withinMs = flags.isSet('within') ? flags.durationMs('within') : Infinity;
@@ -67,7 +67,7 @@ function isSelected({ id, createdBy, endsAt }: Silence, flags: FlagValues, nowMs
   );
 }
 
-/** Source: `amtool silence update`. */
+/** Runs `tocsin silence update`, which works like `amtool silence update`. */
 export const updateSilences: RunCommand = async (flags, ids, console) => {
   const updated: Silence[] = [];
   const code = await forEachId(ids, console, async (id) => {
@@ -93,13 +93,13 @@ function updatedSilence(silence: Silence, flags: FlagValues): Silence {
   };
 }
 
-/** Source: `amtool silence expire`. */
+/** Runs `tocsin silence expire`, which works like `amtool silence expire`. */
 export const expireSilences: RunCommand = (flags, ids, console) =>
   forEachId(ids, console, async (id) => {
     await callServer(flags, { method: 'DELETE', path: `${silencePath(id)}${changedBy()}` });
   });
 
-/** Says who changes a silence. Alertmanager ignores the parameter. */
+/** Returns the query string that records who changed a silence. Alertmanager ignores it. */
 function changedBy(): string {
   const name = userName();
   return name === '' ? '' : `?${new URLSearchParams({ changedBy: name })}`;
@@ -109,13 +109,13 @@ function silencePath(id: string): string {
   return `/api/v2/silence/${encodeURIComponent(id)}`;
 }
 
-/** Without the fields that only the server sets. */
+/** Removes the fields that only the server sets. */
 export function postableSilence(silence: Silence): PostableSilence {
   const { status: _, updatedAt: __, changedBy: ___, login: ____, ...postable } = silence;
   return postable;
 }
 
-/** Returns the id, which is a new one if an expired silence was updated. */
+/** Creates or updates a silence, and returns its ID. Updating an expired silence gives it a new ID. */
 export async function postSilence(flags: FlagValues, body: PostableSilence, console: Console): Promise<string> {
   const path = `/api/v2/silences${body.id === undefined ? '' : changedBy()}`;
   const call = { method: 'POST', path, body } as const;
@@ -146,7 +146,9 @@ export const importSilences: RunCommand = async (flags, files, console) => {
   const existing = await callNotifier<Silence[]>(flags, { method: 'GET', path: '/api/v2/silences' });
   const known = new Set(existing.map(({ id }) => id));
   return forEachId([...silences.keys()], console, async (id) => {
-    const { id: _, ...created } = postableSilence(silences.get(id)!);
+    const silence = silences.get(id);
+    if (silence === undefined) return;
+    const { id: _, ...created } = postableSilence(silence);
     console.out(`${await postSilence(flags, known.has(id) ? { ...created, id } : created, console)}\n`);
   });
 };
@@ -165,7 +167,7 @@ function hasId(value: unknown): value is Silence {
   return isRecord(value) && typeof value['id'] === 'string';
 }
 
-/** In the form of `--quiet` and `--output`; the first to expire comes first. */
+/** Formats silences according to `--quiet` and `--output`, sorted by when they expire. */
 export function silencesText(flags: FlagValues, silences: readonly Silence[]): string {
   const sorted = [...silences].sort((a, b) => Date.parse(a.endsAt) - Date.parse(b.endsAt));
   if (flags.isOn('quiet')) return sorted.map(({ id }) => `${id}\n`).join('');

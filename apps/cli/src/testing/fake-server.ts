@@ -17,10 +17,10 @@ export async function tocsinWith(
   return { code, out, err };
 }
 
-/** Stands for a notifier or an evaluator. */
+/** An HTTP server that stands in for a notifier or an evaluator. */
 export class FakeServer {
   readonly requests: { readonly call: string; readonly body: string }[] = [];
-  /** JSON by method and path, such as `GET /x`; `''` is an empty response. Other calls are answered 404. */
+  /** The JSON responses by method and path, such as `GET /x`. `''` gives an empty body, and other requests get a 404. */
   responses: Record<string, unknown> = {};
 
   private constructor(
@@ -29,7 +29,7 @@ export class FakeServer {
     readonly stop: () => void,
   ) {}
 
-  /** `notFound`: body of the 404. */
+  /** Starts a server on a free port. `notFound` is the body of its 404 responses. */
   static async start(notFound = '', urlFlag = 'notifier.url'): Promise<FakeServer> {
     const server = createServer((request, response) => {
       let body = '';

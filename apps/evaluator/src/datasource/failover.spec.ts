@@ -55,7 +55,7 @@ describe('ReplicaOrder', () => {
     expect(order.at(31_000)).toEqual([0, 1]);
   });
 
-  it('restores it at once if the clock was ahead at that failure', () => {
+  it('restores it immediately if the clock was ahead at that failure', () => {
     const order = new ReplicaOrder(2);
     order.failed(0, 86_400_000);
     expect(order.at(0)).toEqual([0, 1]);

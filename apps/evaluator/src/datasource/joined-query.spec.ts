@@ -43,7 +43,7 @@ describe('a joined query', () => {
 const HOUR = 3_600_000;
 const all = ['a', 'b', 'c', 'd', 'e'];
 
-/** The limits of all expressions after a query with them failed and each was queried alone. */
+/** The limits of all expressions after a query with them failed and each was queried separately. */
 function limitsAfter(outcomes: readonly SeparateQueryOutcome[], nowMs = 0): number[] {
   const limits = new JoinLimits();
   limits.onJoinedQueryFailed(all, 0);
@@ -52,7 +52,7 @@ function limitsAfter(outcomes: readonly SeparateQueryOutcome[], nowMs = 0): numb
 }
 
 describe('JoinLimits', () => {
-  it('queries all alone after a failure', () => {
+  it('queries each separately after a failure', () => {
     const limits = new JoinLimits();
     limits.onJoinedQueryFailed(['a', 'b'], 0);
     expect(['a', 'b', 'c'].map((one) => limits.maxJoined(one, 0))).toEqual([1, 1, Infinity]);
@@ -82,7 +82,7 @@ describe('JoinLimits', () => {
     );
   });
 
-  it('forgets expressions that nobody queries any more', () => {
+  it('forgets expressions that are no longer queried', () => {
     const limits = new JoinLimits();
     limits.onJoinedQueryFailed(['edited', 'too'], 0);
     limits.onJoinedQueryFailed(['a', 'b'], HOUR);

@@ -115,7 +115,7 @@ describe('PrometheusClient.queryAll', () => {
     expect(await results).toEqual(eight.map(() => null));
   });
 
-  it('queries a rule alone that takes long, but not one that waited for other queries', async () => {
+  it('queries a slow rule separately, but not one that waited for other queries', async () => {
     let isOverloaded = true;
     const { client, evaluate } = await start(
       (query, clock) => {
@@ -132,7 +132,7 @@ describe('PrometheusClient.queryAll', () => {
     expect(await evaluate(eight)).toEqual([7]);
   });
 
-  it('fails all rules at once if the datasource is unreachable', async () => {
+  it('fails all rules immediately if the datasource is unreachable', async () => {
     const http = { userAgent: 'Tocsin/0', clock: new FakeClock(), environment: {} };
     const client = new PrometheusClient(new DatasourceServers(aDatasource('http://127.0.0.1:1'), http), 2);
     onTestFinished(() => client.close());

@@ -43,7 +43,7 @@ describe('PrometheusClient', () => {
     expect([form.get('query'), form.get('time')]).toEqual(['up{job="a&b"} == 0', '1700000000.25']);
   });
 
-  it.each([405, 501])('asks by GET after a POST was answered %i', async (status) => {
+  it.each([405, 501])('falls back to GET after a POST gets status %i', async (status) => {
     const answer: Answer = (request, response, incoming) => {
       if (request.method === 'GET') return empty(request, response, incoming);
       response.writeHead(status, { allow: 'GET' }).end('method not allowed');
@@ -199,7 +199,7 @@ describe('PrometheusClient', () => {
     [401, 'Unauthorized'],
     [403, '{"message":"forbidden"}'],
     [404, 'default backend - 404'],
-  ])('uses another replica if a proxy answers for one: %i %s', async (status, body) => {
+  ])('uses another replica if a proxy responds in its place: %i %s', async (status, body) => {
     const proxy = await HttpPeer.start((_, response) => {
       response.writeHead(status, { 'content-type': 'text/html' }).end(body);
     });

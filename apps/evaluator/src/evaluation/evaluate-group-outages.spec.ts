@@ -82,7 +82,7 @@ describe('EvaluateGroupService, after outages and crashes,', () => {
     expect(sender.sent).toEqual(['240s A firing']);
   });
 
-  it('excludes an outage from "for" also if the evaluation before it is repeated after it', async () => {
+  it('excludes an outage from "for" even if the evaluation before it is repeated after it', async () => {
     const { service, datasource, clock, sender } = anEvaluator({ resendDelayMs: 600 * MINUTE });
     datasource.answer = () => vector({ host: 'a' });
     const group = aRuleGroup({ rules: [{ forMs: 3 * MINUTE }] });
@@ -99,7 +99,7 @@ describe('EvaluateGroupService, after outages and crashes,', () => {
     expect(sender.sent).toEqual([`${11 * 60}s A firing`]);
   });
 
-  it('excludes an outage from "for" also after another restart', async () => {
+  it('excludes an outage from "for" even after another restart', async () => {
     const disk = memoryStore();
     const sender = new FakeAlertSender();
     const group = aRuleGroup({ rules: [{ forMs: 4 * MINUTE }] });

@@ -37,7 +37,7 @@ describe('missing data', () => {
     expect([health?.lastError, health?.problems?.join() ?? '']).toEqual([error, problem]);
   });
 
-  it('is looked for at once after the clock was ahead', async () => {
+  it('is looked for immediately after the clock was ahead', async () => {
     const datasource = new FakeDatasource();
     const check = new DataCheckService(datasource, new FakeClock());
     const group = aRuleGroup({ rules: [{ expr: 'disk > 1' }] });

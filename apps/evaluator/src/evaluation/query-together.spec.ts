@@ -6,7 +6,7 @@ import { aRuleGroup } from '../testing/a-rule-group';
 import { anEvaluator } from '../testing/an-evaluator';
 import { getRuleHealth } from '../state/rule-state-codec';
 
-/** Like the built-in metrics source. */
+/** Like the built-in metrics store. */
 class FastDatasource extends FakeDatasource {
   readonly together: string[][] = [];
   /** Expressions that find nothing. */
@@ -100,7 +100,7 @@ describe('EvaluateGroupService with a datasource that evaluates groups', () => {
     expect(writer.written.filter((line) => line.endsWith('stale'))).toHaveLength(3);
   });
 
-  it('reports that samples were rejected, also if the rule finds nothing any more', async () => {
+  it('reports that samples were rejected, even if the rule finds nothing any more', async () => {
     const datasource = new FastDatasource();
     datasource.nothing.add('a');
     const writer = new FakeSeriesWriter();

@@ -200,7 +200,7 @@ describe('series of rules', () => {
     expect(group.rules.map(({ id }) => rules[id]?.lastError)).toEqual(['', '']);
   });
 
-  it('are written after a second, also if another rule is slow', async () => {
+  it('are written after a second, even if another rule is slow', async () => {
     const writer = new FakeSeriesWriter();
     const { service, datasource, clock } = anEvaluator({ writer });
     let answer = (_: DatasourceResult): void => undefined;

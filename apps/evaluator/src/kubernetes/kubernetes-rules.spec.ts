@@ -179,7 +179,7 @@ describe('KubernetesRulesService', () => {
     expect(rules()).toEqual(['n/a: 1']);
   });
 
-  it('selects namespaces by their labels, also when these change', async () => {
+  it('selects namespaces by their labels, even when these change', async () => {
     api.applyNamespace('n', { team: 'a' });
     api.applyNamespace('m', {});
     api.apply('n', 'a', 1);

@@ -18,7 +18,7 @@ const rule = (name: string, expr: string): RuleResource => ({
 });
 
 describe('RuleResources', () => {
-  it('keeps the last valid rules of an invalid resource, also after a restart, until it is deleted', async () => {
+  it('keeps the last valid rules of an invalid resource, even after a restart, until it is deleted', async () => {
     let current: readonly RuleResource[] = [];
     const store = new MemoryStore();
     const open = () => {

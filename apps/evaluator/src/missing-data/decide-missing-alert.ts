@@ -53,7 +53,7 @@ export interface Evidence {
 
 export interface EndContext {
   readonly atMs: number;
-  /** How long alerts without data are kept, ms. */
+  /** How long alerts with no data keep firing, ms. */
   readonly graceMs: number;
   /** How long it takes at most until the rule's ranges are full again, ms. */
   readonly refillMs: number;

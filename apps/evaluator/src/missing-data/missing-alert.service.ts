@@ -45,7 +45,7 @@ export const RESOLVE_MISSING_ALERTS: MissingAlertDecider = {
 export interface MissingDataSettings {
   /** The default for `on_no_data`. If null, alerts with no data time out after `noDataGraceMs`. */
   readonly onNoData: MissingDataPolicy | null;
-  /** How long alerts without data are kept, ms. Default 3 600 000. */
+  /** How long alerts with no data keep firing, ms. Default 3 600 000. */
   readonly noDataGraceMs: number;
 }
 

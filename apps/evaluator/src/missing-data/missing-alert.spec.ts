@@ -99,7 +99,7 @@ describe('an alert that leaves the result', () => {
     expect(await ends('mem > 80', target('a', metrics))).toEqual(expected);
   });
 
-  it('goes on if its samples arrive between the query of its rule and the checkQueries', async () => {
+  it('goes on if its samples arrive between the query of its rule and the checks', async () => {
     const through = (source: Datasource): Datasource => {
       let isLate = true;
       return {
@@ -510,14 +510,14 @@ describe('the state "no data"', () => {
     expect(sent).toEqual(['11m a no data: no data from job node since 00:09 UTC']);
   });
 
-  it('does not begin if the datasource resultsByQuery nothing but the rule', async () => {
+  it('does not begin if the datasource supports only the rule query', async () => {
     const through = (source: Datasource): Datasource => ({
       query: (expr, atMs, signal) => source.query(expr === 'mem > 80' ? expr : 'nothing', atMs, signal),
     });
     expect(await ends('mem > 80', target('a', GOES_DOWN), { through })).toEqual(['10m a resolved: no-result']);
   });
 
-  it('begins if the datasource refuses the checkQueries', async () => {
+  it('begins if the datasource rejects the check queries', async () => {
     const through = (source: Datasource): Datasource => ({
       query: async (expr, atMs, signal) =>
         expr.startsWith('topk') && atMs < 900_000

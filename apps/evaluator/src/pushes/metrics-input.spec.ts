@@ -25,7 +25,7 @@ async function serve(response: Partial<ApiResponse> = {}, options: ApiSetup = {}
 /** Random bytes, so that any decoding changes them. */
 const bytes = Buffer.from([0x1f, 0x8b, 0, 0xff, 0xc3, 0x28, 10, 13]);
 
-describe('requests to the metrics source', () => {
+describe('requests to the built-in metrics store', () => {
   it.each([
     ['PUT', '/metrics/job/a/path/%2Fb', 'text/plain; version=0.0.4'],
     ['POST', '/metrics/job@base64/YQ', 'application/x-www-form-urlencoded'],
@@ -52,7 +52,7 @@ describe('requests to the metrics source', () => {
     expect(seen[0]?.body.length).toBe(5_000_000);
   });
 
-  it('are refused if they are larger than 32 MiB', async () => {
+  it('are rejected if they are larger than 32 MiB', async () => {
     await serve();
     const response = await fetch(`${api.url}/api/v1/write`, { method: 'POST', body: Buffer.alloc(33 * 1024 * 1024) });
     expect([response.status, seen]).toEqual([413, []]);
@@ -75,7 +75,7 @@ describe('requests to the metrics source', () => {
     ]);
   });
 
-  it('include those about targets, also if a datasource evaluates the rules', async () => {
+  it('include those about targets, even if a datasource evaluates the rules', async () => {
     await serve({}, { datasource: DATASOURCES.remote });
     await fetch(`${api.url}/api/v1/targets?state=active`);
     expect(seen).toMatchObject([{ path: '/api/v1/targets', search: 'state=active' }]);

@@ -25,7 +25,7 @@ export function sampleQueueContract(name: string, setUp: () => Promise<QueueSetu
     const texts = async (queue: SampleQueue, maxSamples = 100, groupId = 'g') =>
       (await queue.oldest('r', groupId, maxSamples)).map(({ text }) => text);
 
-    it('returns records in order, also after a restart', async () => {
+    it('returns records in order, even after a restart', async () => {
       const { queue } = setup;
       await queue.add([addition('a b'), addition('c'), addition('other', { groupId: 'h' })]);
       await queue.add([addition('d', { samples: 5 })]);
@@ -73,7 +73,7 @@ export function sampleQueueContract(name: string, setUp: () => Promise<QueueSetu
       expect((await texts(queue)).map(([first]) => first)).toEqual(['z']);
     });
 
-    it('makes a list due, also if records are added while it is sent', async () => {
+    it('makes a list due, even if records are added while it is sent', async () => {
       const { queue, due } = setup;
       await queue.add([addition('a')]);
       const { claims } = await due.claim([{ partition: 'r', max: 10 }], 10_000);

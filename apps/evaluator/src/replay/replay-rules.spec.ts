@@ -95,7 +95,7 @@ describe('ReplayRulesService', () => {
   describe('with a rule that cannot be evaluated at minute 30', () => {
     const hour = { toMs: 59 * MINUTE, maxPoints: 1_000 };
     const rejected = { status: 'error', errorType: 'execution', error: 'many-to-many' };
-    /** Gives this answer to all queries that include minute 30. */
+    /** Returns this response for all queries that include minute 30. */
     const answerAtMinute30 = (special: (usual: object) => object) => {
       peer.answer = (request, response) => {
         const form = new URLSearchParams(request.body);

@@ -43,7 +43,9 @@ export function formatTestFailure(failure: RuleTestFailure, name: string, asDiff
       const named = name === '' ? [] : [`    name: ${name},`];
       const isMissing = pairs.some(({ actual }) => actual === null);
       const isUnknown = isMissing && reasons.length === 0;
-      const explained = isUnknown ? [`        No alerting rule is called ${alertname}.`] : reasons.flatMap(reasonLines);
+      const explained = isUnknown
+        ? [`        There is no alerting rule named ${alertname}.`]
+        : reasons.flatMap(reasonLines);
       return [...named, place, ...compared, ...table(pairRows(pairs)), ...explained].join('\n');
     }
   }

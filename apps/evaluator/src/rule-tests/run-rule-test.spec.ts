@@ -161,7 +161,7 @@ describe('formatTestFailure', () => {
     const { texts } = await run([{ alert: 'A', expr: 'up' }], {
       alert_rule_test: [{ alertname: 'B', exp_alerts: [{}] }],
     });
-    expect(texts[0]).toContain('        No alerting rule is called B.');
+    expect(texts[0]).toContain('        There is no alerting rule named B.');
   });
 
   it('shows why an alert does not fire', async () => {

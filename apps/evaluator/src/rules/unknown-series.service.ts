@@ -5,8 +5,10 @@ import type { Datasource } from '../datasource/datasource';
 import type { LocatedRule } from './lint-rules';
 import { ALERT_SERIES } from './rule-group';
 
-/** Finds rules that select series without data in the last hour, such as misspelt names. Series that one of these rules
- *  records are accepted. A failed query is reported, too. */
+/**
+ * Returns a lint error for each selector that matched no series in the last hour, or whose query failed. Skips the series
+ * that one of the rules records.
+ */
 export async function findUnknownSeries(
   rules: readonly LocatedRule[],
   datasource: Datasource,

@@ -139,7 +139,7 @@ describe('GroupSchedulerService', () => {
     }
   });
 
-  it('takes over a group at once if its preferred instance does not respond', async () => {
+  it('takes over a group immediately if its preferred instance does not respond', async () => {
     const group = aRuleGroup();
     const [preferred, other] = instancesFor(group);
     anInstance(preferred); // live, but does not evaluate
@@ -208,13 +208,13 @@ describe('GroupSchedulerService', () => {
     await one.scheduler.apply([slow, quick]);
     await clock.advance(2 * MINUTE);
     expect(evaluationsOf('quick')).toEqual(expected);
-    // After an evaluation, the latest missed one is due at once: 40 s and 80 s after the first.
+    // After an evaluation, the latest missed one is due immediately: 40 s and 80 s after the first.
     expect(evaluationsOf('slow')).toEqual([first, first + 30_000, first + 75_000]);
     expect(await one.metric('prometheus_rule_group_iterations_missed_total')).toEqual([1 + 2, 0]);
     expect(await one.metric('prometheus_rule_group_iterations_total')).toEqual([6, 8]);
   });
 
-  it('evaluates groups at once after a restart if they were due before, and then at their evaluation times', async () => {
+  it('evaluates groups immediately after a restart if they were due before, and then at their evaluation times', async () => {
     const group = aRuleGroup({ intervalMs: 10 * MINUTE });
     const expected = evaluationTimes(group, 3);
     const before = anInstance('one');
@@ -265,7 +265,7 @@ describe('GroupSchedulerService', () => {
     ).toEqual(expected);
   });
 
-  it('cancels a running evaluation when it stops, so that another instance repeats it at once', async () => {
+  it('cancels a running evaluation when it stops, so that another instance repeats it immediately', async () => {
     const group = aRuleGroup();
     const [preferred, other] = instancesFor(group);
     const [evaluationTimeMs = 0] = evaluationTimes(group, 1);

@@ -103,7 +103,7 @@ describe('advanceRule', () => {
       expect([first, second].map(({ state }) => expandAnnotations(state))).toEqual([{ text: '0' }, { text: '60' }]);
     });
 
-    it('has the start of the alert in $activeAt, also after it fired before', () => {
+    it('has the start of the alert in $activeAt, even after it fired before', () => {
       const rule = aRule({ annotations: { text: '{{ $activeAt.Unix }}' } });
       let state: RuleAlerts = NO_ALERTS;
       const texts = [true, true, false, true].map((isSeen, minute) => {

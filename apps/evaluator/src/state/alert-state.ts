@@ -58,7 +58,7 @@ export interface NoDataState {
 /** The decision about an alert that dropped out of the query result: it has resolved, has no data, or has timed out. */
 export type Verdict =
   | { readonly kind: 'over'; readonly resolution: Resolution }
-  /** The alert has no data. `text` is the reason to show, or null if it is too early. `silentJob` is set if a whole job is. */
+  /** The alert has no data. `text` is the reason to show, or null if it is too early. `silentJob` is set if the whole job is silent. */
   | {
       readonly kind: 'doubt';
       readonly doubt: NoDataState;

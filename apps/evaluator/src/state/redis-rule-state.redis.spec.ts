@@ -23,7 +23,7 @@ describe('RedisRuleStateStore', () => {
     expect(leftMs).toBeLessThanOrEqual(GROUP_RETENTION_MS);
   });
 
-  it('does not load a group whose evaluation time is damaged, and replaces it with the next save', async () => {
+  it('does not load a group whose evaluation time is corrupt, and replaces it with the next save', async () => {
     const stateAt = (evaluationTimeMs: number): GroupState => {
       const summary = { intervalMs: 60_000, evaluatedAtMs: evaluationTimeMs, durationMs: 1, rules: {}, orphans: {} };
       return { evaluationTimeMs, summary, alerts: new Map(), series: new Map() };

@@ -95,12 +95,12 @@ describe('system alerts', () => {
     [
       'reads no existing series',
       { answer: (expr) => (expr === 'count(up)' ? vector({ labels: {}, value: 1 }) : vector()) },
-      [[expect.any(Number), 'TocsinRuleReadsNothing', place, reason('cannot fire')]],
+      [[expect.any(Number), 'TocsinRuleReadsNothing', place, reason('can never fire')]],
     ],
     [
       'takes longer than its interval',
       { takesMs: 61_000, answer: (expr) => (expr.startsWith('count') ? vector({ labels: {}, value: 1 }) : vector()) },
-      [[5, 'TocsinRuleGroupOverrunning', ['rules.yml;group'], reason('skipped')]],
+      [[5, 'TocsinRuleGroupOverrunning', ['rules.yml;group'], reason('skipping evaluations')]],
     ],
     [
       'is not evaluated any more',

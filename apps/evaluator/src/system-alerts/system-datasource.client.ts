@@ -17,7 +17,7 @@ export class SystemDatasource implements Datasource {
   constructor(
     private readonly groups: () => readonly RuleGroup[],
     private readonly states: GroupStatesService,
-    /** Null without datasource. */
+    /** Null if there is no datasource. */
     private readonly silentJobs: SilentJobsService | null,
     private readonly clock: Clock,
   ) {
