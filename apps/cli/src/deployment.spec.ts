@@ -8,9 +8,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import { flagsOf } from './command-line/command';
+import { listFlags } from './command-line/command';
 import { parseFlags } from './command-line/parse-flags';
-import { notifierOptions } from './options/notifier-options';
+import { readNotifierOptions } from './options/notifier-options';
 import { COMMANDS } from './run';
 import { STOP_LIMIT_MS } from './servers/serve';
 import { parseCommandLine } from './testing/parse-command-line';
@@ -46,7 +46,7 @@ describe('docker-compose.yml', () => {
 
   it.each(tocsinServices)('gives %s a valid command line', (_, { command, environment = {} }) => {
     const [name, ...argv] = command;
-    const flags = COMMANDS.filter((one) => one.name === name).flatMap(flagsOf);
+    const flags = COMMANDS.filter((one) => one.name === name).flatMap(listFlags);
     expect(parseFlags(flags, argv, environment)).toMatchObject({ ok: true, args: [] });
   });
 
@@ -79,7 +79,7 @@ describe('docker-compose.yml', () => {
   it('gives each notifier all evaluators, so that one can be stopped', () => {
     for (const name of ['notifier-1', 'notifier-2']) {
       const { flags } = parseCommandLine('notifier', services[name]!.command.slice(1));
-      const { evaluator } = notifierOptions(flags, { out: () => {}, err: () => {} });
+      const { evaluator } = readNotifierOptions(flags, { out: () => {}, err: () => {} });
       expect(evaluator()).toEqual(['http://evaluator-1:8880', 'http://evaluator-2:8880']);
     }
   });
@@ -89,7 +89,7 @@ describe('docker-compose.yml', () => {
     (_, service) => {
       const [name, ...argv] = service.command;
       const parsed = parseFlags(
-        COMMANDS.filter((one) => one.name === name).flatMap(flagsOf),
+        COMMANDS.filter((one) => one.name === name).flatMap(listFlags),
         argv,
         service.environment ?? {},
       );
@@ -282,7 +282,7 @@ describe('the files for Kubernetes', () => {
       --log.level=debug --log.format=json --enable-feature=classic-mode --cluster.advertise-address=a
       --cluster.gossip-interval=1s --cluster.pushpull-interval=1s --cluster.peer-timeout=1s --cluster.tls-config=a`;
     const options = (...argv: string[]) =>
-      notifierOptions(parseCommandLine('notifier', argv).flags, { out: () => {}, err: () => {} });
+      readNotifierOptions(parseCommandLine('notifier', argv).flags, { out: () => {}, err: () => {} });
     const argv = `${always} ${others}`.split(/\s+/);
     expect(options(...argv, '--cluster.listen-address=').configFile).toContain('alertmanager.env.yaml');
     // Several replicas.

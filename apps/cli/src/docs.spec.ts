@@ -6,8 +6,8 @@ import { parse } from 'yaml';
 import { deadLinks, leadsNowhere, linksOf, targetOf } from '../../../docs/.vitepress/links';
 import { SECTIONS } from '../../../docs/.vitepress/sections';
 import { MOVED } from '../../../docs/.vitepress/redirects';
-import { flagsOf } from './command-line/command';
-import { environmentVariables } from './command-line/flag';
+import { listFlags } from './command-line/command';
+import { listEnvironmentVariables } from './command-line/flag';
 import { COMMANDS } from './run';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -20,7 +20,7 @@ const pages = (folder: string) =>
 const USER_PAGES = ['docs/', 'docs/reference/', 'docs/reference/receivers/'].flatMap(pages);
 const CONTRIBUTOR_PAGES = ['docs/contributing/', 'docs/contributing/adr/'].flatMap(pages);
 
-const flags = COMMANDS.flatMap(flagsOf);
+const flags = COMMANDS.flatMap(listFlags);
 
 const tableRows = (page: string) =>
   read(page)
@@ -68,7 +68,7 @@ describe('the pages for users', () => {
       'web.enable-remote-write-receiver',
     ];
     const known = [...flags.map(({ name }) => name), ...ofOtherPrograms];
-    const variables = flags.flatMap(environmentVariables);
+    const variables = flags.flatMap(listEnvironmentVariables);
     expect(
       named(/--(?:no-)?([a-z]+\.[a-z0-9.-]*[a-z])(?![\w.-]*[*…])/g).filter((name) => !known.includes(name)),
     ).toEqual([]);
@@ -85,7 +85,7 @@ describe('the pages for users', () => {
       return !COMMANDS.some(
         (command) =>
           words.startsWith(`${command.name} `) &&
-          given.every((name) => flagsOf(command).some((flag) => flag.name === name)),
+          given.every((name) => listFlags(command).some((flag) => flag.name === name)),
       );
     });
     expect(wrong).toEqual([]);

@@ -323,7 +323,7 @@ describe('startEvaluator', () => {
     const warnings: unknown[] = [];
     const log: Log = { ...nullLog, warn: (_, fields) => void warnings.push(fields) };
     const answer = { kind: 'unavailable', reason: 'starting' } as const;
-    const metricsSource: MetricsStore = {
+    const metricsStore: MetricsStore = {
       completeSinceMs: 0,
       configText: '',
       retentionMs: 86_400_000,
@@ -341,7 +341,7 @@ describe('startEvaluator', () => {
     const storage = 'storage: {tsdb: {out_of_order_time_window: 30m, retention: {time: 15d}}}';
     await writeFile(configFile, `scrape_configs: [{job_name: a, scrape_interval: 10m}]\n${storage}`);
     const lookback = expect.stringContaining('"Fewer": looks back 7d5m, but the built-in metrics store') as string;
-    await start({ datasource: null, metricsSource, configFile, log });
+    await start({ datasource: null, metricsStore, configFile, log });
     expect(warnings).toContainEqual({ finding: lookback });
     expect(warnings).toContainEqual({
       finding: expect.stringContaining('series are missing between two scrapes') as string,
@@ -351,7 +351,7 @@ describe('startEvaluator', () => {
     }
     await evaluator?.stop();
     warnings.length = 0;
-    await start({ metricsSource, log });
+    await start({ metricsStore, log });
     expect(warnings).not.toContainEqual({ finding: lookback });
   });
 

@@ -35,7 +35,7 @@ afterEach(async () => {
 });
 
 async function start(options: Partial<EvaluatorOptions>, configText = ''): Promise<void> {
-  const metricsSource: MetricsStore = {
+  const metricsStore: MetricsStore = {
     completeSinceMs: 0,
     retentionMs: Infinity,
     lookbackMs: 300_000,
@@ -54,7 +54,7 @@ async function start(options: Partial<EvaluatorOptions>, configText = ''): Promi
     },
     metrics: async () => '',
   };
-  evaluator = await startEvaluator({ ...DEFAULT_OPTIONS, backend, metricsSource, ...options });
+  evaluator = await startEvaluator({ ...DEFAULT_OPTIONS, backend, metricsStore, ...options });
 }
 
 describe('an evaluator with a built-in metrics store', () => {

@@ -50,7 +50,7 @@ export class EvaluatorRun {
       addsGroupLabel: false,
       ruleLanguage: 'promql',
       datasource: null,
-      metricsSource: run.source(),
+      metricsStore: run.source(),
       datasourcePublicUrl: null,
       rulesPerQuery: 1,
       servesQueries: true,

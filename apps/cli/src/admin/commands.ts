@@ -1,5 +1,5 @@
 import { EVALUATOR_CLIENT_FLAGS, notifierFlags } from '../client/client-flags';
-import { type Command, flagsOf } from '../command-line/command';
+import { type Command, listFlags } from '../command-line/command';
 import { optIn, singleSection, text } from '../command-line/flag';
 import { SERVER_COMMANDS } from '../servers/commands';
 
@@ -7,7 +7,7 @@ const BOTH_SERVERS = [...notifierFlags(), ...EVALUATOR_CLIENT_FLAGS.filter(({ na
 
 /** A restore connects to Redis in the same way as a server. */
 const REDIS_FLAGS = SERVER_COMMANDS.filter(({ name }) => name === 'notifier')
-  .flatMap(flagsOf)
+  .flatMap(listFlags)
   .filter(({ name }) => name.startsWith('redis.') && name !== 'redis.outage-grace');
 
 export const ADMIN_COMMANDS: readonly Command[] = [

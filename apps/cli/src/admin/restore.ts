@@ -15,8 +15,8 @@ import { hasState } from '@tocsin/state/disk/load-state.service';
 import { type Backend, type BackendOptions, openBackend } from '@tocsin/state/instance/backend.client';
 import { shownRedisUrl } from '@tocsin/state/redis/redis-url';
 import { type RunCommand, UsageError } from '../command-line/command';
-import { timeText } from '../command-line/text-output';
-import { backendOptions } from '../servers/platform';
+import { formatUtcTime } from '../command-line/text-output';
+import { readBackendOptions } from '../servers/platform';
 import { describeSnapshot } from './describe-snapshot';
 
 const ENTRY_CHECKS = { ...NOTIFIER_ENTRIES, ...RULE_STATE_ENTRIES, ...PUSHED_GROUP_ENTRIES };
@@ -28,7 +28,7 @@ interface Snapshot extends SnapshotSummary {
 
 export const restore: RunCommand = async (flags, [path = '', extra], console) => {
   if (extra !== undefined) throw new UsageError(`unexpected ${extra}, try --help`);
-  const options = { ...backendOptions(flags), clock: machineClock, log: nullLog };
+  const options = { ...readBackendOptions(flags), clock: machineClock, log: nullLog };
   const file = await open(path).catch((error: unknown) => {
     throw new UsageError(`cannot read ${path}: ${describeFileError(error)}`);
   });
@@ -36,10 +36,10 @@ export const restore: RunCommand = async (flags, [path = '', extra], console) =>
     const snapshot = { ...(await checkSnapshot(file, ENTRY_CHECKS)), file };
     const previous = await (options.redisUrl === null ? restoreToDisk : restoreToRedis)(snapshot, options);
     const place = options.redisUrl === null ? resolve(options.storagePath) : shownRedisUrl(options.redisUrl);
-    const time = timeText(new Date(snapshot.createdAtMs).toISOString());
+    const time = formatUtcTime(new Date(snapshot.createdAtMs).toISOString());
     console.out(`Restored the backup of ${time} to ${place}.\n${describeSnapshot(snapshot)}`);
     if (previous !== null) console.out(`The previous state is in ${previous}.\n`);
-    if (!isOfEvaluator(snapshot)) {
+    if (!isEvaluatorSnapshot(snapshot)) {
       console.out(
         'Start Tocsin and review its silences and acknowledgements: any that were ended since the backup are back.\n',
       );
@@ -55,7 +55,7 @@ export const restore: RunCommand = async (flags, [path = '', extra], console) =>
 /** Returns the file that keeps the previous state, or null if there was none. */
 async function restoreToDisk(snapshot: Snapshot, options: BackendOptions): Promise<string | null> {
   const { storagePath, clock } = options;
-  if (isOfEvaluator(snapshot) && hasState(storagePath)) await protectNotifierState(options);
+  if (isEvaluatorSnapshot(snapshot) && hasState(storagePath)) await protectNotifierState(options);
   return replaceDiskState(storagePath, (store) =>
     writeSnapshot(snapshot, { kind: 'embedded', clock, store, close: async () => {} }, storagePath),
   );
@@ -72,7 +72,7 @@ async function restoreToRedis(snapshot: Snapshot, options: BackendOptions): Prom
     if (backend.kind !== 'redis') throw new Error('expected a connection to Redis');
     const problem = backend.unusableBecause();
     if (problem !== null) throw new Error(`Redis is unavailable: ${describeError(connectionError ?? problem)}`);
-    if (isOfEvaluator(snapshot)) await protectNotifierState(options);
+    if (isEvaluatorSnapshot(snapshot)) await protectNotifierState(options);
     await replaceRedisState(backend, () => writeSnapshot(snapshot, backend, options.storagePath));
     return null;
   } finally {
@@ -80,7 +80,7 @@ async function restoreToRedis(snapshot: Snapshot, options: BackendOptions): Prom
   }
 }
 
-function isOfEvaluator({ countsByKind }: Snapshot): boolean {
+function isEvaluatorSnapshot({ countsByKind }: Snapshot): boolean {
   return !countsByKind.has(HEARTBEAT);
 }
 

@@ -1,14 +1,14 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { FakeServer, tocsin } from '../testing/fake-server';
 import { parseCommandLine } from '../testing/parse-command-line';
-import { alertFromArguments } from './alerts';
+import { parseAlertArguments } from './alerts';
 
 const alert = (...argv: string[]) => {
   const { flags, args } = parseCommandLine('alert add', argv);
-  return alertFromArguments(flags, args);
+  return parseAlertArguments(flags, args);
 };
 
-describe('alertFromArguments', () => {
+describe('parseAlertArguments', () => {
   it.each([
     ['a first word as alertname', ['Disk full', 'a=b'], { alertname: 'Disk full', a: 'b' }],
     ['labels only', ['alertname=X', 'a="b c"'], { alertname: 'X', a: 'b c' }],

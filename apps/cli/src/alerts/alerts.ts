@@ -3,26 +3,26 @@ import { NO_DATA } from '@tocsin/labels/alert';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { callNotifier, callServer } from '../client/call-api';
-import { labelsFromArguments, matchersFromArguments, parsePairs, timeFromFlag } from '../command-line/arguments';
+import { parseLabelArguments, parseMatcherArguments, parsePairs, readTimeFlag } from '../command-line/arguments';
 import type { RunCommand } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { formatOutput, textTable, timeText } from '../command-line/text-output';
+import { formatOutput, formatTable, formatUtcTime } from '../command-line/text-output';
 
 /** Runs `tocsin alert add`, which works like `amtool alert add`. */
-export const alertAdd: RunCommand = async (flags, args, console) => {
-  const alert = alertFromArguments(flags, args);
+export const addAlert: RunCommand = async (flags, args, console) => {
+  const alert = parseAlertArguments(flags, args);
   await callServer(flags, { method: 'POST', path: '/api/v2/alerts', body: [alert] });
   console.out(`Posted the alert ${formatLabelSet(alert.labels)}\n`);
   return 0;
 };
 
 /** Builds an alert for `POST /api/v2/alerts` from the command line. Throws a `UsageError` for invalid arguments. */
-export function alertFromArguments(flags: FlagValues, args: readonly string[]) {
-  const startsAt = timeFromFlag(flags, 'start');
-  const endsAt = timeFromFlag(flags, 'end');
+export function parseAlertArguments(flags: FlagValues, args: readonly string[]) {
+  const startsAt = readTimeFlag(flags, 'start');
+  const endsAt = readTimeFlag(flags, 'end');
   const generatorURL = flags.text('generator-url');
   return {
-    labels: labelsFromArguments(args),
+    labels: parseLabelArguments(args),
     annotations: parsePairs(flags.texts('annotation'), 'annotations'),
     ...(startsAt !== '' && { startsAt }),
     ...(endsAt !== '' && { endsAt }),
@@ -47,7 +47,7 @@ export const queryAlerts: RunCommand = async (flags, args, console) => {
   const query = new URLSearchParams();
   for (const state of STATES) query.set(state, String(isAnyChosen ? flags.isOn(state) : state === 'active'));
   if (flags.isSet('receiver')) query.set('receiver', flags.text('receiver'));
-  for (const matcher of matchersFromArguments(args)) query.append('filter', formatMatcher(matcher));
+  for (const matcher of parseMatcherArguments(args)) query.append('filter', formatMatcher(matcher));
   const alerts = await callNotifier<ListedAlert[]>(flags, { method: 'GET', path: `/api/v2/alerts?${query}` });
   alerts.sort((a, b) => Date.parse(a.startsAt) - Date.parse(b.startsAt));
   console.out(formatOutput(flags, alerts, alertTable));
@@ -58,9 +58,9 @@ export const queryAlerts: RunCommand = async (flags, args, console) => {
 function alertTable(alerts: readonly ListedAlert[]): string {
   const rows = alerts.map(({ labels, annotations, startsAt, status }) => [
     labels['alertname'] ?? '',
-    timeText(startsAt),
+    formatUtcTime(startsAt),
     annotations['summary'] ?? '',
     annotations[NO_DATA] === undefined ? status.state : `${status.state} (no data: ${annotations[NO_DATA]})`,
   ]);
-  return textTable([['Alertname', 'Starts At', 'Summary', 'State'], ...rows]);
+  return formatTable([['Alertname', 'Starts At', 'Summary', 'State'], ...rows]);
 }

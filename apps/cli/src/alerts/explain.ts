@@ -3,10 +3,10 @@ import { describeIntegration } from '@tocsin/api/timeline';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, formatLabelSet, pickLabels } from '@tocsin/labels/label-set';
 import { callNotifier } from '../client/call-api';
-import { labelsFromArguments } from '../command-line/arguments';
+import { parseLabelArguments } from '../command-line/arguments';
 import type { RunCommand } from '../command-line/command';
 import { formatLocalDateTime, formatLocalOffset, formatLocalTime } from '../command-line/local-time';
-import { formatOutput, onOneLine } from '../command-line/text-output';
+import { formatOutput, stripControlCharacters } from '../command-line/text-output';
 
 /** Runs `tocsin explain`. Text has its times in the user's time zone, and JSON is the response of the API. */
 export const explain: RunCommand = async (flags, args, console) => {
@@ -14,12 +14,12 @@ export const explain: RunCommand = async (flags, args, console) => {
   const explanation = await callNotifier<api.Explanation>(flags, {
     method: 'POST',
     path: '/api/tocsin/v1/explain',
-    body: { labels: labelsFromArguments(args), ...(at !== '' && { at }) },
+    body: { labels: parseLabelArguments(args), ...(at !== '' && { at }) },
   });
   const formatAnswer = flags.isOn('verbose') ? formatVerboseExplanation : formatExplanation;
   const format = explanation.matching.length === 0 ? formatAnswer : matchingText;
-  // The sentences are joined first, because `onOneLine` would trim the spaces between their parts.
-  console.out(formatOutput(flags, explanation, () => format(onOneLine(localizeSentences(explanation)))));
+  // The sentences are joined first, because `stripControlCharacters` would trim the spaces between their parts.
+  console.out(formatOutput(flags, explanation, () => format(stripControlCharacters(localizeSentences(explanation)))));
   return 0;
 };
 

@@ -41,7 +41,10 @@ export interface CallOptions {
 }
 
 /** The HTTP settings without `--http.config.file`. Like amtool, the CLI then honors the proxy environment variables. */
-const BY_DEFAULT: HttpConfig = { ...DEFAULT_HTTP_CONFIG, proxy: { ...NO_PROXY_CONFIG, fromEnvironment: true } };
+const DEFAULT_CLIENT_CONFIG: HttpConfig = {
+  ...DEFAULT_HTTP_CONFIG,
+  proxy: { ...NO_PROXY_CONFIG, fromEnvironment: true },
+};
 
 /** The body that Tocsin and Go servers return for an unknown path, such as Tocsin's own API on an Alertmanager. */
 const UNKNOWN_PATH = '404 page not found';
@@ -147,7 +150,7 @@ function toUsageError(
   if (response.status === 401) return new UsageError(describeUnauthorized(url, 'authorization' in headers, options));
   const waitMs = response.status === 429 ? retryAfter(response, machineClock.nowMs()) : null;
   const advice = waitMs === null ? '' : `; try again in ${Math.ceil(waitMs / 1000)} s`;
-  return new UsageError(`${url.origin}: ${statusText(response)}: ${problemOf(response, url)}${advice}`);
+  return new UsageError(`${url.origin}: ${statusText(response)}: ${describeProblem(response, url)}${advice}`);
 }
 
 function describeUnauthorized({ origin }: URL, hasUserInUrl: boolean, options: CallOptions): string {
@@ -161,7 +164,7 @@ function describeUnauthorized({ origin }: URL, hasUserInUrl: boolean, options: C
 async function openClient(file: string) {
   // Imported only if needed, so that other commands start faster.
   const { HttpClient } = await import('@tocsin/http/client/http-client.client');
-  const config = file === '' ? BY_DEFAULT : (await import('./load-http-config')).loadHttpConfig(file);
+  const config = file === '' ? DEFAULT_CLIENT_CONFIG : (await import('./load-http-config')).loadHttpConfig(file);
   try {
     return new HttpClient(config, HTTP_OPTIONS);
   } catch (error) {
@@ -173,7 +176,7 @@ function isHtml(response: HttpResponse): boolean {
   return headerOf(response, 'content-type')?.startsWith('text/html') ?? false;
 }
 
-function problemOf(response: HttpResponse, { pathname }: URL): string {
+function describeProblem(response: HttpResponse, { pathname }: URL): string {
   const byStatus = STATUS_CODES[response.status] ?? 'unknown status';
   if (isHtml(response)) return isSuccess(response.status) ? "got HTML, possibly a proxy's login form" : byStatus;
   if (response.body.trim() === UNKNOWN_PATH) return `this server does not have ${pathname}: check its address`;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { labelsFromArguments } from './arguments';
+import { parseLabelArguments } from './arguments';
 
 const labels = { alertname: 'DiskFull', instance: 'db1' };
 
-describe('labelsFromArguments', () => {
+describe('parseLabelArguments', () => {
   it.each([
     ['an alertname and labels', ['DiskFull', 'instance=db1'], labels],
     ['labels with quotes', ['alertname="DiskFull"', 'instance="db1"'], labels],
@@ -12,12 +12,12 @@ describe('labelsFromArguments', () => {
     ['what other commands print', ['{alertname="DiskFull", instance="db1"}'], labels],
     ['the same without quotes, as the shell splits it', ['{alertname=DiskFull,', 'instance=db1}'], labels],
     ['values with quotes, commas and spaces', ['{alertname="a \\"b\\", c"}'], { alertname: 'a "b", c' }],
-  ])('reads %s', (_, args, expected) => expect(labelsFromArguments(args)).toEqual(expected));
+  ])('reads %s', (_, args, expected) => expect(parseLabelArguments(args)).toEqual(expected));
 
   it.each([
     ['{}', '{}'],
     ['{a="b", c!="d"}', 'c!="d"'],
   ])('rejects %s', (text, wrong) =>
-    expect(() => labelsFromArguments([text])).toThrow(`labels must be specified as name=value pairs: ${wrong}`),
+    expect(() => parseLabelArguments([text])).toThrow(`labels must be specified as name=value pairs: ${wrong}`),
   );
 });

@@ -6,7 +6,7 @@ import { type Console, UsageError } from './command';
 import type { FlagValues } from './parse-flags';
 
 /** Parses labels given as `name=value` arguments or as `{name="value", …}`. A first argument without `=` is the alert name. */
-export function labelsFromArguments(args: readonly string[]): Record<string, string> {
+export function parseLabelArguments(args: readonly string[]): Record<string, string> {
   // The shell splits an unquoted `{a="1", b="2"}` into several arguments.
   const isList = args[0]?.startsWith('{') === true;
   const [first = '', ...others] = (isList ? [args.join(' ')] : args).flatMap(splitList);
@@ -24,7 +24,7 @@ function splitList(text: string): readonly string[] {
  * Parses matcher arguments. A first argument without an operator is the alert name. Unlike amtool, it rejects a first
  * argument that has an operator but is malformed, instead of taking it for an alert name.
  */
-export function matchersFromArguments([first, ...others]: readonly string[]): Matcher[] {
+export function parseMatcherArguments([first, ...others]: readonly string[]): Matcher[] {
   if (first === undefined) return [];
   const hasOperator = /=|!~/.test(first);
   const firstMatcher = hasOperator ? first : `alertname=${quote(first)}`;
@@ -50,7 +50,7 @@ export function parsePairs(texts: readonly string[], what: 'labels' | 'annotatio
 }
 
 /** Validates and returns a flag's RFC 3339 time, unchanged. Returns an empty string if the flag isn't set. */
-export function timeFromFlag(flags: FlagValues, name: string): string {
+export function readTimeFlag(flags: FlagValues, name: string): string {
   const text = flags.text(name);
   const isTime =
     /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/.test(text) && !Number.isNaN(Date.parse(text));
@@ -78,7 +78,7 @@ export async function forEachId(
 }
 
 /** Returns the operating system's user name, or an empty string if there is none, as in some containers. */
-export function userName(): string {
+export function getUserName(): string {
   try {
     return userInfo().username;
   } catch {

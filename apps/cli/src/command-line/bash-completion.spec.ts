@@ -1,20 +1,20 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { COMMANDS } from '../run';
-import { bashCompletion } from './bash-completion';
+import { buildBashCompletion } from './bash-completion';
 
 /** What bash offers for the last word of a line. */
 function complete(line: string): string[] {
   // Bash separates these words.
   const words = line.replace('=', ' = ').split(' ');
-  const script = `${bashCompletion(COMMANDS)}
+  const script = `${buildBashCompletion(COMMANDS)}
 COMP_WORDS=(${words.map((word) => `'${word}'`).join(' ')}) COMP_CWORD=${words.length - 1}
 _tocsin
 echo "\${COMPREPLY[*]}"`;
   return execFileSync('bash', ['-c', script], { encoding: 'utf8' }).trim().split(' ');
 }
 
-describe('bashCompletion', () => {
+describe('buildBashCompletion', () => {
   it.each([
     ['tocsin stan', ['standalone']],
     ['tocsin check ', ['config', 'rules']],

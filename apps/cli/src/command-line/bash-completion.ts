@@ -1,7 +1,7 @@
-import { type Command, flagsOf } from './command';
+import { type Command, listFlags } from './command';
 
 /** Returns a bash script that completes commands and flags, and falls back to file names. */
-export function bashCompletion(commands: readonly Command[]): string {
+export function buildBashCompletion(commands: readonly Command[]): string {
   return `_tocsin() {
   local word=\${COMP_WORDS[COMP_CWORD]} at typed='' words=''
   for ((at = 1; at < COMP_CWORD; at++)); do
@@ -50,7 +50,7 @@ function wordsAfter(commands: readonly Command[]): Candidates {
 function flagsAfter(commands: readonly Command[]): Candidates {
   return new Map(
     commands.flatMap((command) => {
-      const flags = flagsOf(command)
+      const flags = listFlags(command)
         .filter(({ isHidden }) => !isHidden)
         .map(({ name }) => `--${name}`);
       const ofCommand = [`${command.name} `, flags] as const;

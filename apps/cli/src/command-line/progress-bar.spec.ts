@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { progressBar } from '../rules/rules-replay';
+import { createProgressBar } from '../rules/rules-replay';
 
 function drawn(isTTY: boolean): string[] {
   const written: string[] = [];
-  const bar = progressBar({ isTTY, write: (text: unknown) => written.push(String(text)) > 0 });
+  const bar = createProgressBar({ isTTY, write: (text: unknown) => written.push(String(text)) > 0 });
   bar.show(0, 1_000);
   bar.show(1, 1_000);
   bar.show(500, 1_000);
@@ -11,7 +11,7 @@ function drawn(isTTY: boolean): string[] {
   return written;
 }
 
-describe('progressBar', () => {
+describe('createProgressBar', () => {
   it('draws on a terminal, and only changes', () => {
     const [none, half] = ['-'.repeat(30), '#'.repeat(15) + '-'.repeat(15)];
     expect(drawn(true)).toEqual([`\r\u001b[K[${none}] 0%`, `\r\u001b[K[${half}] 50%`, '\r\u001b[K']);

@@ -10,6 +10,6 @@ export async function readInput(file: string): Promise<string> {
   return file === STANDARD_INPUT ? decodeFileText(await buffer(process.stdin)) : readTextFile(file);
 }
 
-export function inputName(file: string): string {
+export function describeInput(file: string): string {
   return file === STANDARD_INPUT ? 'standard input' : file;
 }

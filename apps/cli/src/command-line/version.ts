@@ -18,7 +18,7 @@ export const BUILD: BuildInfo = {
 };
 
 /** Returns the output of `tocsin --version`, in Prometheus's format. */
-export function versionText(build: BuildInfo): string {
+export function formatVersion(build: BuildInfo): string {
   const { version, branch, revision, buildUser, buildDate, runtime, platform, arch } = build;
   const known = (text: string): string => text || 'unknown';
   return [

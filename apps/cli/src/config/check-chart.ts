@@ -1,6 +1,6 @@
 import { runInSlices } from '@tocsin/common/time/slices';
 import { type Manifest, readFilesInManifest, formatResourceName, extractTexts } from '@tocsin/config/manifests';
-import { flagsOf } from '../command-line/command';
+import { listFlags } from '../command-line/command';
 import { parseFlags } from '../command-line/parse-flags';
 import { SERVER_COMMANDS } from '../servers/commands';
 
@@ -36,6 +36,6 @@ function checkFlags(manifest: Manifest): string[] {
   if (command === undefined) return [];
   // Kubernetes replaces `$(NAME)` with an environment variable, whose value is unknown here.
   const literalArgs = args.filter((arg) => !arg.includes('$('));
-  const parsed = parseFlags(flagsOf(command), literalArgs, {});
+  const parsed = parseFlags(listFlags(command), literalArgs, {});
   return parsed.ok ? [] : [`StatefulSet ${formatResourceName(manifest)}: ${parsed.error}`];
 }

@@ -3,17 +3,17 @@ import { nullLog, describeError } from '@tocsin/common/log/log';
 import { formatFindings } from '@tocsin/config/yaml-document';
 import type { LoadedConfig } from '@tocsin/notifier/config/config.loader';
 import type { Console, RunCommand } from '../command-line/command';
-import { inputName, readInput, STANDARD_INPUT } from '../command-line/read-input';
-import { enabledFeatures } from '../options/features';
-import { configOptions } from '../options/local-config';
+import { describeInput, readInput, STANDARD_INPUT } from '../command-line/read-input';
+import { readEnabledFeatures } from '../options/features';
+import { readConfigOptions } from '../options/local-config';
 import { checkPrometheusConfig, isPrometheusConfig } from './check-prometheus-config';
 
 /** Runs `tocsin check config`. The output follows `amtool check-config`, or `promtool check config` for prometheus.yml. */
 export const checkConfig: RunCommand = async (flags, files, console) => {
   const { loadConfigs } = await import('@tocsin/notifier/config/config.loader');
   const { readChartParts } = await import('./check-chart');
-  const { matcherMode } = enabledFeatures(flags);
-  const options = { matcherMode, ...configOptions(flags), isForOtherMachine: true };
+  const { matcherMode } = readEnabledFeatures(flags);
+  const options = { matcherMode, ...readConfigOptions(flags), isForOtherMachine: true };
   const lints = new Set(['duplicate-rules'] as const);
   const checks = {
     language: 'promql',
@@ -26,7 +26,7 @@ export const checkConfig: RunCommand = async (flags, files, console) => {
   } as const;
   let invalid = 0;
   for (const file of files) {
-    const name = inputName(file);
+    const name = describeInput(file);
     // The standard input can be read only once.
     const reading = readInput(file);
     const text = await reading.catch(() => '');

@@ -22,10 +22,10 @@ export function isPrometheusConfig(text: string): boolean {
   const parsed = parseYaml(text);
   if (!parsed.ok) return /^(?:alerting|rule_files|scrape_configs|remote_write):/m.test(text);
   const { document } = parsed;
-  const entriesOf = ({ node, path }: YamlLocation) => (isMap(node) ? document.entries(node, path) : []);
-  return entriesOf(document.root).some(({ key, value }) => {
+  const listEntries = ({ node, path }: YamlLocation) => (isMap(node) ? document.entries(node, path) : []);
+  return listEntries(document.root).some(({ key, value }) => {
     if (key !== 'global') return new RegExp(`^(?:${KEYS})$`).test(key ?? '');
-    return entriesOf(value).some((entry) => new RegExp(`^(?:${GLOBALS})$`).test(entry.key ?? ''));
+    return listEntries(value).some((entry) => new RegExp(`^(?:${GLOBALS})$`).test(entry.key ?? ''));
   });
 }
 
@@ -47,7 +47,7 @@ export async function checkPrometheusConfig(
     lateMs: 0,
   });
   const { ruleFiles, problems, warnings } = loaded.ok
-    ? await namedFiles(loaded.config)
+    ? await checkReferencedFiles(loaded.config)
     : { ruleFiles: [], problems: loaded.errors, warnings: [] };
   if (!loaded.ok || problems.length > 0) {
     console.err(`  FAILED: ${problems.join('\n')}\n\n`);
@@ -63,7 +63,9 @@ export async function checkPrometheusConfig(
 }
 
 /** Finds the rule files, and checks that all referenced files are readable. Files that aren't essential cause `warnings`. */
-async function namedFiles(config: PrometheusConfig): Promise<Record<'ruleFiles' | 'problems' | 'warnings', string[]>> {
+async function checkReferencedFiles(
+  config: PrometheusConfig,
+): Promise<Record<'ruleFiles' | 'problems' | 'warnings', string[]>> {
   const { expandRulePattern } = await import('@tocsin/evaluator/rules/rule-texts.loader');
   const ruleFiles = new Set<string>();
   const problems: string[] = [];
@@ -78,7 +80,7 @@ async function namedFiles(config: PrometheusConfig): Promise<Record<'ruleFiles' 
   const receivers = [...config.alertmanagers, ...config.remoteWrites];
   for (const section of [...receivers, ...(config.scraping?.configs ?? [])]) {
     const { authorization, tls } = section.http;
-    for (const file of secretFilesOf(section.http)) {
+    for (const file of listSecretFiles(section.http)) {
       // A server starts even if a scrape job's files are missing, but `promtool` fails for these three.
       const isNeeded =
         !('jobName' in section) || [authorization?.credentialsFile, tls.certFile, tls.keyFile].includes(file);
@@ -97,7 +99,7 @@ async function namedFiles(config: PrometheusConfig): Promise<Record<'ruleFiles' 
   return { ruleFiles: [...ruleFiles], problems, warnings };
 }
 
-function secretFilesOf({ basicAuth, authorization, oauth2, tls }: HttpConfig): string[] {
+function listSecretFiles({ basicAuth, authorization, oauth2, tls }: HttpConfig): string[] {
   return [
     basicAuth?.usernameFile,
     basicAuth?.passwordFile,

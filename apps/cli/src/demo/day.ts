@@ -34,29 +34,31 @@ export const MINUTE_MS = 60_000;
 export const DAY_MINUTES = 24 * 60;
 
 /** Returns a target's scrape response at `ago` minutes before the start. Null if the target is down then. */
-export function pageOf({ series, downSince = -Infinity }: Target, ago: number): string | null {
+export function renderScrapeResponse({ series, downSince = -Infinity }: Target, ago: number): string | null {
   if (ago <= downSince) return null;
   return series
-    .flatMap((one) => samplesOf(one, ago).map(([labels, value]) => `${one.name}${formatLabelSet(labels)} ${value}\n`))
+    .flatMap((one) =>
+      interpolateSamples(one, ago).map(([labels, value]) => `${one.name}${formatLabelSet(labels)} ${value}\n`),
+    )
     .join('');
 }
 
 /** Returns the samples that a scrape at `ago` minutes before the start would have stored, including `up`. */
-export function scrapeOf(
+export function buildScrapedSamples(
   { job, instance, series, downSince = -Infinity }: Target,
   ago: number,
   atMs: number,
 ): RuleSample[] {
   const isUp = ago > downSince;
   const samples = series.flatMap((one) =>
-    samplesOf(one, ago).map(([labels, value]): RuleSample => {
+    interpolateSamples(one, ago).map(([labels, value]): RuleSample => {
       return { labels: { __name__: one.name, job, instance, ...labels }, value: isUp ? value : 'stale', atMs };
     }),
   );
   return [{ labels: { __name__: 'up', job, instance }, value: Number(isUp), atMs }, ...samples];
 }
 
-function samplesOf({ labels, each = {}, values, noise = 0 }: Series, ago: number): [Labels, number][] {
+function interpolateSamples({ labels, each = {}, values, noise = 0 }: Series, ago: number): [Labels, number][] {
   // Keys that are numbers come in ascending order.
   const times = Object.keys(values).map(Number);
   const before = times.find((time) => time >= ago) ?? times.at(-1)!;
@@ -70,7 +72,7 @@ function samplesOf({ labels, each = {}, values, noise = 0 }: Series, ago: number
 }
 
 /** Returns the minutes to simulate, earliest first: every minute shortly after a change, and every 30 minutes otherwise. */
-export function playedMinutes({ targets, actions }: Day): number[] {
+export function listSimulatedMinutes({ targets, actions }: Day): number[] {
   const changes = targets.flatMap(({ series }) => series.flatMap(({ values }) => Object.keys(values).map(Number)));
   changes.push(...actions.map(({ at }) => at));
   const isPlayed = (ago: number): boolean =>
@@ -79,7 +81,7 @@ export function playedMinutes({ targets, actions }: Day): number[] {
 }
 
 /** Replaces placeholders such as `DAY+2` with dates relative to today, so that the demo's shifts look the same on any day. */
-export function withDates(text: string, nowMs: number): string {
+export function fillInDates(text: string, nowMs: number): string {
   // Sweden writes dates like ISO 8601.
   const dateIn = (days: string) => new Date(nowMs + Number(days) * DAY_MINUTES * MINUTE_MS).toLocaleDateString('sv-SE');
   return text.replace(/DAY([+-]\d+)/g, (_, days: string) => dateIn(days));

@@ -12,7 +12,16 @@ import type { RunningEvaluator } from '@tocsin/evaluator/main';
 import type { RunningMetrics } from '@tocsin/metrics/main';
 import { parse } from 'yaml';
 import type { Console } from '../command-line/command';
-import { type Action, type Day, DAY_MINUTES, MINUTE_MS, pageOf, playedMinutes, scrapeOf, withDates } from './day';
+import {
+  type Action,
+  type Day,
+  DAY_MINUTES,
+  MINUTE_MS,
+  renderScrapeResponse,
+  listSimulatedMinutes,
+  buildScrapedSamples,
+  fillInDates,
+} from './day';
 
 export type Demo = Awaited<ReturnType<typeof openDemo>>;
 
@@ -23,42 +32,44 @@ export type Demo = Awaited<ReturnType<typeof openDemo>>;
 export async function openDemo(example: (name: string) => string, { out }: Console) {
   out('Simulating 24 hours at a made-up company, which takes about 15 seconds. One page fails on purpose.\n');
   const startMs = machineClock.nowMs();
-  const timeOf = (ago: number): number => startMs - ago * MINUTE_MS;
+  const toEpochMs = (ago: number): number => startMs - ago * MINUTE_MS;
   const day = parse(readFileSync(example('day.yml'), 'utf8')) as Day;
-  const proxy = createServer(otherHosts(day, startMs)).listen(0, '127.0.0.1').unref();
+  const proxy = createServer(createFakeHosts(day, startMs)).listen(0, '127.0.0.1').unref();
   await once(proxy, 'listening');
   const proxyUrl = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
-  const folder = mkdtempSync(join(tmpdir(), 'tocsin-demo-'));
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  const directory = mkdtempSync(join(tmpdir(), 'tocsin-demo-'));
+  process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
   for (const name of ['alertmanager.yml', 'oncall.yml', 'prometheus.yml', 'rules.yml']) {
     const text = readFileSync(example(name), 'utf8').replaceAll('DEMO_PROXY', proxyUrl);
-    writeFileSync(join(folder, name), withDates(text, startMs));
+    writeFileSync(join(directory, name), fillInDates(text, startMs));
   }
   // Start two minutes early, so that the first jump of the clock triggers the first evaluations right away.
   const clock = new LateClock((DAY_MINUTES + 2) * MINUTE_MS);
   return {
     clock,
     args: [
-      `--config.file=${join(folder, 'alertmanager.yml')}`,
-      `--oncall.file=${join(folder, 'oncall.yml')}`,
-      `--evaluator.config.file=${join(folder, 'prometheus.yml')}`,
-      `--storage.path=${join(folder, 'data')}`,
+      `--config.file=${join(directory, 'alertmanager.yml')}`,
+      `--oncall.file=${join(directory, 'oncall.yml')}`,
+      `--evaluator.config.file=${join(directory, 'prometheus.yml')}`,
+      `--storage.path=${join(directory, 'data')}`,
       ...['--metrics.retention=2d', '--metrics.out-of-order-window=2d', '--rules.no-data-grace=30d'],
       '--no-metrics.scrape-self',
       // Both would report each jump of the clock.
       ...['--rules.system-alerts=none', '--log.level=error'],
     ],
 
-    async withPast(metrics: RunningMetrics): Promise<RunningMetrics> {
+    async backfillMetrics(metrics: RunningMetrics): Promise<RunningMetrics> {
       for (let ago = DAY_MINUTES; ago > 0; ago -= 60) {
         const hour = Array.from({ length: 60 }, (_, at) => ago - at);
-        await metrics.write(hour.flatMap((at) => day.targets.flatMap((target) => scrapeOf(target, at, timeOf(at)))));
+        await metrics.write(
+          hour.flatMap((at) => day.targets.flatMap((target) => buildScrapedSamples(target, at, toEpochMs(at)))),
+        );
       }
       // Results for times before the first scrapes count as partial, and would never resolve an alert.
       const queryAll: RunningMetrics['queryAll'] = async (...query) => {
-        const answer = await metrics.queryAll(...query);
-        if (answer.kind !== 'done') return answer;
-        return { ...answer, value: answer.value.map((result) => result && { ...result, isPartial: false }) };
+        const response = await metrics.queryAll(...query);
+        if (response.kind !== 'done') return response;
+        return { ...response, value: response.value.map((result) => result && { ...result, isPartial: false }) };
       };
       return { ...metrics, queryAll };
     },
@@ -71,24 +82,24 @@ export async function openDemo(example: (name: string) => string, { out }: Conso
           stopping.throwIfAborted();
         } while (await isBusy(url, evaluator, clock.nowMs()));
       };
-      const minutes = [...playedMinutes(day), -Infinity];
+      const minutes = [...listSimulatedMinutes(day), -Infinity];
       const tenth = Math.ceil(minutes.length / 10);
       for (const [step, ago] of minutes.entries()) {
         if (step % tenth === 0) out(`  ${(step / tenth) * 10} %\n`);
         // The notifier treats a long jump as downtime, and resumes notifying only after its next heartbeat.
-        await moveTo(timeOf(ago) - 2_000);
+        await moveTo(toEpochMs(ago) - 2_000);
         for (const action of day.actions) if (action.at === ago) await act(url, action, clock.nowMs());
-        await moveTo(timeOf(ago));
+        await moveTo(toEpochMs(ago));
       }
     },
   };
 }
 
 /** Returns a proxy handler that impersonates all scrape targets and receivers. */
-function otherHosts({ targets }: Day, startMs: number): RequestListener {
+function createFakeHosts({ targets }: Day, startMs: number): RequestListener {
   return (request, response) => {
     const target = targets.find(({ instance }) => instance === request.headers.host);
-    const page = target && pageOf(target, (startMs - machineClock.nowMs()) / MINUTE_MS);
+    const page = target && renderScrapeResponse(target, (startMs - machineClock.nowMs()) / MINUTE_MS);
     let body = request.url ?? '';
     request.on('data', (chunk: Buffer) => (body += chunk.toString()));
     request.on('end', () => {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { formatFailedNotifications } from './failed-notifications';
-import { onOneLine } from '../command-line/text-output';
+import { stripControlCharacters } from '../command-line/text-output';
 import { FakeServer } from '../testing/fake-server';
 
 const failedNotification = (id: string, givenUpAt: string) => ({
@@ -110,7 +110,9 @@ describe('tocsin failed-notifications', () => {
 describe('formatFailedNotifications', () => {
   it('has one line for each failed notification', () => {
     expect(formatFailedNotifications([])).toBe('No failed notifications.\n');
-    expect(formatFailedNotifications(onOneLine([failedNotification('0123-4567', '2026-01-01T00:00:00.123Z')]))).toBe(
+    expect(
+      formatFailedNotifications(stripControlCharacters([failedNotification('0123-4567', '2026-01-01T00:00:00.123Z')])),
+    ).toBe(
       [
         'ID         INTEGRATION     GROUP                                   FAILED AT             ATTEMPTS  ERROR',
         '0123-4567  team/webhook/0  {alertname="DiskFull", job="db \\"1\\""}  2026-01-01T00:00:00Z  4         unexpected status code 503: busy',

@@ -4,7 +4,7 @@ import { type CliRequest, callNotifier } from '../client/call-api';
 import { forEachId } from '../command-line/arguments';
 import { type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { formatOutput, textTable } from '../command-line/text-output';
+import { formatOutput, formatTable } from '../command-line/text-output';
 
 const PAGE_SIZE = 1_000;
 
@@ -52,7 +52,7 @@ export function formatFailedNotifications(failed: readonly FailedNotification[])
     String(attempts),
     error,
   ]);
-  return textTable([['ID', 'INTEGRATION', 'GROUP', 'FAILED AT', 'ATTEMPTS', 'ERROR'], ...rows]);
+  return formatTable([['ID', 'INTEGRATION', 'GROUP', 'FAILED AT', 'ATTEMPTS', 'ERROR'], ...rows]);
 }
 
 /** Returns all failed notifications, newest first. */

@@ -2,12 +2,12 @@ import type { Schedule, Schedules, Shift } from '@tocsin/api/receivers';
 import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { callNotifier } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
-import { formatOutput, textTable } from '../command-line/text-output';
+import { formatOutput, formatTable } from '../command-line/text-output';
 
 export const showOnCall: RunCommand = async (flags, [name], console) => {
   const { schedules } = await callNotifier<Schedules>(flags, { method: 'GET', path: '/api/tocsin/v1/schedules' });
   if (name === undefined) {
-    console.out(formatOutput(flags, schedules, onCallTable));
+    console.out(formatOutput(flags, schedules, formatOnCallTable));
     return 0;
   }
   const schedule = schedules.find((one) => one.name === name);
@@ -15,33 +15,33 @@ export const showOnCall: RunCommand = async (flags, [name], console) => {
     const names = schedules.map((one) => one.name);
     throw new UsageError(`there is no schedule named '${name}'${didYouMean(name, names)}`);
   }
-  console.out(formatOutput(flags, schedule, shiftTable));
+  console.out(formatOutput(flags, schedule, formatShiftTable));
   return 0;
 };
 
 /** Formats a table of who is on call now and next, with one row per schedule. */
-export function onCallTable(schedules: readonly Schedule[]): string {
+export function formatOnCallTable(schedules: readonly Schedule[]): string {
   if (schedules.length === 0) return 'No schedules.\n';
   const rows = schedules.map(({ name, location, shifts: [current, next] }) => [
     name,
-    personOf(current),
+    describePerson(current),
     until(current, location),
-    next === undefined ? '' : personOf(next),
+    next === undefined ? '' : describePerson(next),
   ]);
-  return textTable([['SCHEDULE', 'ON CALL', 'UNTIL', 'THEN'], ...rows]);
+  return formatTable([['SCHEDULE', 'ON CALL', 'UNTIL', 'THEN'], ...rows]);
 }
 
 /** Formats a table of a schedule's shifts for the next four weeks. */
-export function shiftTable({ location, shifts }: Schedule): string {
+export function formatShiftTable({ location, shifts }: Schedule): string {
   const rows = shifts.map((shift, at) => [
     at === 0 ? 'now' : localTime(shift.from, location),
     until(shift, location),
-    personOf(shift),
+    describePerson(shift),
   ]);
-  return textTable([['FROM', 'UNTIL', 'ON CALL'], ...rows]);
+  return formatTable([['FROM', 'UNTIL', 'ON CALL'], ...rows]);
 }
 
-function personOf(shift: Shift | undefined): string {
+function describePerson(shift: Shift | undefined): string {
   return shift?.person ?? '(no one)';
 }
 

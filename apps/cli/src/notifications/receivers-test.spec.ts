@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { receiverTestText } from './receivers-test';
-import { onOneLine } from '../command-line/text-output';
+import { formatReceiverTest } from './receivers-test';
+import { stripControlCharacters } from '../command-line/text-output';
 import { FakeServer } from '../testing/fake-server';
 
 let notifier: FakeServer;
@@ -85,7 +85,7 @@ describe('tocsin receivers test', () => {
       { ...delivered, outcome: 'delivered' as const, ended: true as const },
       { ...delivered, outcome: 'delivered' as const, degraded: 'template:\n :1' },
     ];
-    expect(receiverTestText(onOneLine({ receiver: 'team', integrations }))).toBe(
+    expect(formatReceiverTest(stripControlCharacters({ receiver: 'team', integrations }))).toBe(
       'ok  team / a/slack/0  12 ms  delivered, resolved sent\n' +
         'ok  team / a/slack/0  12 ms  delivered with the fallback message: template: :1\n',
     );

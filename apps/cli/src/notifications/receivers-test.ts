@@ -2,7 +2,7 @@ import { describeTestResponse, type ReceiverTest, type IntegrationTest } from '@
 import { callNotifier } from '../client/call-api';
 import { parsePairs } from '../command-line/arguments';
 import { type RunCommand, UsageError } from '../command-line/command';
-import { formatOutput, textTable } from '../command-line/text-output';
+import { formatOutput, formatTable } from '../command-line/text-output';
 
 export const testReceiver: RunCommand = async (flags, args, console) => {
   const [name = '', unexpected] = args;
@@ -18,13 +18,13 @@ export const testReceiver: RunCommand = async (flags, args, console) => {
   };
   const path = `/api/tocsin/v1/receivers/${encodeURIComponent(name)}/test`;
   const tested = await callNotifier<ReceiverTest>(flags, { method: 'POST', path, body });
-  console.out(formatOutput(flags, tested, receiverTestText));
+  console.out(formatOutput(flags, tested, formatReceiverTest));
   return tested.integrations.every(({ outcome }) => outcome === 'delivered') ? 0 : 1;
 };
 
 /** Formats the result of a receiver test, with one line per integration. */
-export function receiverTestText({ integrations }: ReceiverTest): string {
-  return textTable(
+export function formatReceiverTest({ integrations }: ReceiverTest): string {
+  return formatTable(
     integrations.map((tested) => [
       tested.outcome === 'delivered' ? 'ok' : 'FAIL',
       tested.integration,

@@ -7,7 +7,7 @@ import { callNotifier } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { formatOutput } from '../command-line/text-output';
 import { BUILD } from '../command-line/version';
-import { loadLocalConfig, refuseAddedFiles } from '../options/local-config';
+import { loadLocalConfig, rejectAddedFiles } from '../options/local-config';
 import { formatSimulation, formatVerboseSimulation } from './simulation-text';
 
 /** Runs `tocsin simulate`: in this process if a configuration is given, otherwise on a notifier with its own configuration. */
@@ -21,7 +21,7 @@ export const simulate: RunCommand = async (flags, args, console) => {
   if (!loaded.ok) throw new UsageError(loaded.error);
   const { config, scenario, body } = loaded.value;
   const configFile = flags.text('config.file') || (config === null ? '' : resolve(dirname(file), config));
-  if (configFile === '') refuseAddedFiles(flags);
+  if (configFile === '') rejectAddedFiles(flags);
   const simulation =
     configFile === ''
       ? await callNotifier<Simulation>(flags, { method: 'POST', path: '/api/tocsin/v1/simulate', body })

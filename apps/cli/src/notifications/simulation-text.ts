@@ -4,8 +4,8 @@ import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duratio
 import { NO_DATA } from '@tocsin/labels/alert';
 import { type Labels, formatLabelSet, labelValue } from '@tocsin/labels/label-set';
 import { formatLocalDateTime, formatLocalOffset } from '../command-line/local-time';
-import { onOneLine, textTable } from '../command-line/text-output';
-import { eventLine } from './timeline';
+import { stripControlCharacters, formatTable } from '../command-line/text-output';
+import { formatEventLine } from './timeline';
 
 /** How many alerts of one name, and how many names, a line lists before it says "and 3 more". */
 const MAX_LISTED = 5;
@@ -43,7 +43,7 @@ export function formatSimulation(simulation: Simulation, { labelSets, showsClock
     row.push(describeContent(notification, varyingByAlertname));
     return row;
   });
-  return textTable(rows);
+  return formatTable(rows);
 }
 
 /** Returns each notification with its reason, group key, and alerts, followed by the raw timeline, whose times are in UTC. */
@@ -58,7 +58,7 @@ export function formatVerboseSimulation({ start, end, notifications, events }: S
     '',
     'Timeline',
   ];
-  return `${lines.join('\n')}\n${events.map((event) => `  ${eventLine(event)}`).join('')}`;
+  return `${lines.join('\n')}\n${events.map((event) => `  ${formatEventLine(event)}`).join('')}`;
 }
 
 function listNotificationDetails(notification: SimulatedNotification, startMs: number): string[] {
@@ -81,7 +81,7 @@ type VaryingLabels = ReadonlyMap<string, readonly string[]>;
 
 function findVaryingLabels(labelSets: readonly Labels[]): VaryingLabels {
   const varyingByAlertname = new Map<string, string[]>();
-  for (const [alertname, sets] of Map.groupBy(onOneLine(labelSets), getAlertname)) {
+  for (const [alertname, sets] of Map.groupBy(stripControlCharacters(labelSets), getAlertname)) {
     const names = new Set(sets.flatMap((labels) => Object.keys(labels)));
     const varying = [...names].filter((name) => new Set(sets.map((labels) => labelValue(labels, name))).size > 1);
     varyingByAlertname.set(alertname, varying.sort());

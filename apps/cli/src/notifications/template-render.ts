@@ -5,7 +5,7 @@ import type { TemplateData } from '@tocsin/notifier/receivers/templates/go-templ
 import type { TemplateLanguage, TemplateLibrary } from '@tocsin/notifier/receivers/templates/templates';
 import { type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { loadLocalConfig, refuseAddedFiles } from '../options/local-config';
+import { loadLocalConfig, rejectAddedFiles } from '../options/local-config';
 
 /** Runs `tocsin template render`, which works like `amtool template render` and needs no server. */
 export const renderTemplate: RunCommand = async (flags, _args, console) => {
@@ -16,13 +16,13 @@ export const renderTemplate: RunCommand = async (flags, _args, console) => {
   if (configFile !== '' && globs.length > 0) {
     throw new UsageError('--config.file and --template.glob cannot be used together');
   }
-  if (configFile === '') refuseAddedFiles(flags);
+  if (configFile === '') rejectAddedFiles(flags);
   const chosen =
     configFile === ''
-      ? await templatesOfGlobs(globs, language || 'go')
-      : await templatesOfConfig(configFile, language, flags);
+      ? await loadGlobTemplates(globs, language || 'go')
+      : await loadConfigTemplates(configFile, language, flags);
   const form = flags.choice<'text' | 'html'>('template.type');
-  const data = await dataOf(flags, globs.length > 0 && chosen.language === 'go');
+  const data = await loadTemplateData(flags, globs.length > 0 && chosen.language === 'go');
   const rendered = chosen.templates[chosen.language].once(data)[form](flags.text('template.text'));
   if (!rendered.ok) throw new UsageError(rendered.error);
   console.out(rendered.text);
@@ -34,26 +34,26 @@ interface Chosen {
   readonly language: TemplateLanguage;
 }
 
-async function templatesOfConfig(file: string, chosen: TemplateLanguage | '', flags: FlagValues): Promise<Chosen> {
+async function loadConfigTemplates(file: string, chosen: TemplateLanguage | '', flags: FlagValues): Promise<Chosen> {
   const config = await loadLocalConfig(file, flags);
   const language = chosen || config.templateLanguage;
   const { withHandlebars } = await import('@tocsin/notifier/receivers/templates/open-templates.loader');
   return { templates: language === 'go' ? config.templates : await withHandlebars(config.templates), language };
 }
 
-async function templatesOfGlobs(globs: readonly string[], language: TemplateLanguage): Promise<Chosen> {
+async function loadGlobTemplates(globs: readonly string[], language: TemplateLanguage): Promise<Chosen> {
   const { openTemplates } = await import('@tocsin/notifier/receivers/templates/open-templates.loader');
   const opened = await openTemplates(globs, language === 'handlebars');
   if (opened.ok) return { templates: opened.templates, language };
   throw new UsageError(opened.errors.map(({ at, message }) => `${globs[at] ?? ''}: ${message}`).join('\n'));
 }
 
-/** Loads `--template.data`, or returns sample data. `isAsAmtool` selects amtool's sample, to give the same output. */
-async function dataOf(flags: FlagValues, isAsAmtool: boolean): Promise<TemplateData> {
+/** Loads `--template.data`, or returns sample data. `usesAmtoolSample` selects amtool's sample, to give the same output. */
+async function loadTemplateData(flags: FlagValues, usesAmtoolSample: boolean): Promise<TemplateData> {
   const file = flags.text('template.data');
   if (file === '') {
     const { amtoolSample, typicalSample } = await import('@tocsin/notifier/receivers/templates/examples');
-    return isAsAmtool ? amtoolSample(machineClock.nowMs()) : typicalSample();
+    return usesAmtoolSample ? amtoolSample(machineClock.nowMs()) : typicalSample();
   }
   const { parseTemplateData } = await import('@tocsin/notifier/explain/templates/template-data.schema');
   const json = await readTextFile(file).catch((error: unknown) => {

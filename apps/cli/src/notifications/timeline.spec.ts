@@ -1,7 +1,7 @@
 import { type TimelinePage } from '@tocsin/api/timeline';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { FakeServer } from '../testing/fake-server';
-import { timelineText } from './timeline';
+import { formatTimeline } from './timeline';
 
 const view: TimelinePage = {
   events: [
@@ -20,13 +20,13 @@ const view: TimelinePage = {
   latest: null,
 };
 
-describe('timelineText', () => {
+describe('formatTimeline', () => {
   it('has one line for each event, oldest first', () => {
-    expect(timelineText(view)).toBe(
+    expect(formatTimeline(view)).toBe(
       '2026-01-05T12:00:00.000Z  received         firing: a\n' +
         '2026-01-05T12:00:10.000Z  delivered        notified r by webhook  {}:{}\n',
     );
-    expect(timelineText({ events: [], next: null, latest: null })).toBe('no events\n');
+    expect(formatTimeline({ events: [], next: null, latest: null })).toBe('no events\n');
   });
 });
 
@@ -38,7 +38,7 @@ describe('tocsin timeline', () => {
   it('filters by its flags', async () => {
     notifier.responses = { 'GET /api/tocsin/v1/timeline?receiver=a+b&kind=verdict&limit=5': view };
     const filters = ['--kind=verdict', '--receiver=a b', '--limit=5'];
-    expect(await notifier.tocsin('timeline', ...filters)).toEqual({ code: 0, out: timelineText(view), err: '' });
+    expect(await notifier.tocsin('timeline', ...filters)).toEqual({ code: 0, out: formatTimeline(view), err: '' });
   });
 
   it('prints an event on one line, whatever people wrote', async () => {

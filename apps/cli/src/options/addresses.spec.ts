@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { parseCommandLine } from '../testing/parse-command-line';
-import { redisOptions } from './addresses';
+import { readRedisOptions } from './addresses';
 
-const options = (...argv: string[]) => redisOptions(parseCommandLine('notifier', argv).flags);
+const options = (...argv: string[]) => readRedisOptions(parseCommandLine('notifier', argv).flags);
 
-describe('redisOptions', () => {
+describe('readRedisOptions', () => {
   it('has certificates for TLS', () => {
     const files = ['--redis.tls-ca-file=ca.crt', '--redis.tls-cert-file=tls.crt', '--redis.tls-key-file=tls.key'];
     expect(options('--redis.url=rediss+sentinel://r/main', ...files)).toMatchObject({

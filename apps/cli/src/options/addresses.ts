@@ -6,33 +6,33 @@ import { UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 
 /** Returns `text` if it is an HTTP or HTTPS URL, and otherwise throws a `UsageError` that names the flag. */
-export function httpUrl(flag: string, text: string): string {
+export function checkHttpUrl(flag: string, text: string): string {
   if (/^https?:\/\//.test(text) && URL.canParse(text)) return text;
   throw new UsageError(`--${flag}: expected a URL such as http://localhost:9090, got '${hideUrlSecrets(text)}'`);
 }
 
 /** Returns a flag's URL without trailing slashes. Null if the flag isn't set. */
-export function optionalUrl(flags: FlagValues, name: string): string | null {
+export function readOptionalUrl(flags: FlagValues, name: string): string | null {
   const text = flags.text(name);
-  return text === '' ? null : httpUrl(name, text).replace(/(?<!\/)\/+$/, '');
+  return text === '' ? null : checkHttpUrl(name, text).replace(/(?<!\/)\/+$/, '');
 }
 
 /** Parses `--web.allowed-origins`, whose values can be repeated or separated by commas. */
-export function allowedOrigins(flags: FlagValues): readonly string[] {
+export function readAllowedOrigins(flags: FlagValues): readonly string[] {
   return flags
     .texts('web.allowed-origins')
     .flatMap((text) => text.split(','))
-    .map((text) => httpUrl('web.allowed-origins', text.trim()));
+    .map((text) => checkHttpUrl('web.allowed-origins', text.trim()));
 }
 
-export function listenAddress(text: string): TcpAddress {
+export function toListenAddress(text: string): TcpAddress {
   const parsed = parseListenAddress(text);
   if (!parsed.ok) throw new UsageError(parsed.error);
   return parsed.address;
 }
 
 /** Reads the `--redis.*` flags. Returns null if Redis isn't configured, and throws a `UsageError` for conflicting flags. */
-export function redisOptions(flags: FlagValues) {
+export function readRedisOptions(flags: FlagValues) {
   const url = flags.text('redis.url');
   if (url === '') return null;
   const tls = {

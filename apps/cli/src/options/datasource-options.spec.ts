@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseFlags } from '../command-line/parse-flags';
-import { datasourceOptions } from './datasource-options';
+import { readDatasourceOptions } from './datasource-options';
 import { DATASOURCE_FLAGS } from './evaluator-flags';
 
 let folder: string;
@@ -20,10 +20,10 @@ function read(...argv: string[]) {
   const at = argv.map((arg) => arg.replace('FOLDER', folder));
   const parsed = parseFlags(DATASOURCE_FLAGS.flags, ['--datasource.url=http://p', ...at], {});
   if (!parsed.ok) throw new Error(parsed.error);
-  return datasourceOptions(parsed.flags);
+  return readDatasourceOptions(parsed.flags);
 }
 
-describe('datasourceOptions', () => {
+describe('readDatasourceOptions', () => {
   it('reads vmalert’s and own spellings, and keeps credentials secret', () => {
     const options = read(
       '-datasource.basicAuth.username=me',

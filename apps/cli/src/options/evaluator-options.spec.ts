@@ -2,11 +2,11 @@ import { resolve } from 'node:path';
 import { ALL_FEATURES, NO_FEATURES } from '@tocsin/promql/features';
 import { describe, expect, it } from 'vitest';
 import { parseCommandLine } from '../testing/parse-command-line';
-import { evaluatorOptions, metricsOptions } from './evaluator-options';
+import { readEvaluatorOptions, readMetricsOptions } from './evaluator-options';
 
-const evaluator = (...argv: string[]) => evaluatorOptions(parseCommandLine('evaluator', argv).flags, '');
+const evaluator = (...argv: string[]) => readEvaluatorOptions(parseCommandLine('evaluator', argv).flags, '');
 
-describe('evaluatorOptions', () => {
+describe('readEvaluatorOptions', () => {
   it('has a datasource only if --datasource.url is set', () => {
     expect(evaluator().datasource).toBeNull();
     expect(evaluator('--datasource.url=http://p:9090').datasource).toMatchObject({
@@ -33,7 +33,7 @@ describe('evaluatorOptions', () => {
       '--evaluator.config.file=p.yml',
       '--rule.file=r.yml',
     ]);
-    expect(evaluatorOptions(flags, 'evaluator.')).toMatchObject({
+    expect(readEvaluatorOptions(flags, 'evaluator.')).toMatchObject({
       listen: [{ port: 1 }],
       configFile: 'p.yml',
       ruleFiles: ['r.yml'],
@@ -47,7 +47,7 @@ describe('evaluatorOptions', () => {
     [['--web.listen-address=127.0.0.1:9093', '--evaluator.web.listen-address=:8880'], [{ port: 8880 }]],
   ])('standalone %j serves the evaluator on %j', (argv, listen) => {
     const { flags } = parseCommandLine('standalone', argv);
-    expect(evaluatorOptions(flags, 'evaluator.').listen).toEqual(listen);
+    expect(readEvaluatorOptions(flags, 'evaluator.').listen).toEqual(listen);
   });
 
   it.each([
@@ -56,7 +56,7 @@ describe('evaluatorOptions', () => {
     [['--web.config.file=notifier.yml', '--evaluator.web.config.file=own.yml'], 'own.yml'],
   ])('standalone %j protects the evaluator with %s', (argv, webConfigFile) => {
     const { flags } = parseCommandLine('standalone', argv);
-    expect(evaluatorOptions(flags, 'evaluator.')).toMatchObject({ webConfigFile });
+    expect(readEvaluatorOptions(flags, 'evaluator.')).toMatchObject({ webConfigFile });
   });
 
   it('has all flags for the status API, without secrets', () => {
@@ -76,9 +76,9 @@ describe('evaluatorOptions', () => {
   });
 });
 
-const options = (...argv: string[]) => metricsOptions(parseCommandLine('evaluator', argv).flags, '');
+const options = (...argv: string[]) => readMetricsOptions(parseCommandLine('evaluator', argv).flags, '');
 
-describe('metricsOptions', () => {
+describe('readMetricsOptions', () => {
   it('has the defaults of Prometheus', () => {
     expect(options()).toMatchObject({
       folder: resolve('data/metrics'),
@@ -112,6 +112,6 @@ describe('metricsOptions', () => {
 
   it('reads the configuration file of the evaluator in standalone', () => {
     const { flags } = parseCommandLine('standalone', ['--config.file=a.yml', '--evaluator.config.file=p.yml']);
-    expect(metricsOptions(flags, 'evaluator.')?.configFile).toBe('p.yml');
+    expect(readMetricsOptions(flags, 'evaluator.')?.configFile).toBe('p.yml');
   });
 });

@@ -17,7 +17,7 @@ const KNOWN: readonly string[] = [
 ];
 
 /** Reads Alertmanager's flag `--enable-feature`. Throws a `UsageError`. */
-export function enabledFeatures(flags: FlagValues) {
+export function readEnabledFeatures(flags: FlagValues) {
   const names = new Set(flags.text('enable-feature').split(',').filter(Boolean));
   const unknown = [...names].find((name) => !KNOWN.includes(name));
   if (unknown !== undefined) throw new UsageError(`unknown option '${unknown}' for --enable-feature`);

@@ -26,7 +26,7 @@ export const LOCAL_CONFIG_FLAGS: readonly Flag[] = [
 ];
 
 /** Reads the values of `CONFIG_FLAGS`. */
-export function configOptions(
+export function readConfigOptions(
   flags: FlagValues,
 ): Required<Pick<ConfigOptions, 'extensionsFile' | 'onCallFile' | 'variables'>> {
   return {
@@ -40,13 +40,13 @@ export function configOptions(
 export async function loadLocalConfig(file: string, flags: FlagValues): Promise<NotifierConfig> {
   const { loadConfig } = await import('@tocsin/notifier/config/config.loader');
   const { formatFindings: findingLines } = await import('@tocsin/config/yaml-document');
-  const loaded = await loadConfig(file, { matcherMode: 'fallback', ...configOptions(flags) });
+  const loaded = await loadConfig(file, { matcherMode: 'fallback', ...readConfigOptions(flags) });
   if (!loaded.ok) throw new UsageError(findingLines(file, loaded.findings));
   return loaded.config;
 }
 
 /** Throws a `UsageError` if `--extensions.file` or `--oncall.file` is set. Call it when there is no `--config.file`. */
-export function refuseAddedFiles(flags: FlagValues): void {
+export function rejectAddedFiles(flags: FlagValues): void {
   const added = [EXTENSIONS_FILE, ONCALL_FILE].find(({ name }) => flags.isSet(name));
   if (added !== undefined) throw new UsageError(`--${added.name} needs a configuration: add --config.file`);
 }

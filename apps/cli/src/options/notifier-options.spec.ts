@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { parseCommandLine } from '../testing/parse-command-line';
-import { notifierOptions } from './notifier-options';
+import { readNotifierOptions } from './notifier-options';
 
 let warnings = '';
 
 function notifier(...argv: string[]) {
   warnings = '';
   const console = { out: () => {}, err: (text: string) => void (warnings += text) };
-  return notifierOptions(parseCommandLine('notifier', argv).flags, console);
+  return readNotifierOptions(parseCommandLine('notifier', argv).flags, console);
 }
 
-describe('notifierOptions', () => {
+describe('readNotifierOptions', () => {
   it('reads addresses to listen on, by default :9093', () => {
     expect(notifier().listen).toEqual([{ host: undefined, port: 9093 }]);
     expect(notifier('--web.listen-address=127.0.0.1:1', '--web.listen-address=[::1]:2').listen).toEqual([

@@ -21,8 +21,8 @@ import type { LabelNameMode } from '@tocsin/labels/label-set';
 import { HTTP_OPTIONS } from '../client/call-api';
 import type { Console, RunCommand } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { inputName, readInput, STANDARD_INPUT } from '../command-line/read-input';
-import { datasourceOptions } from '../options/datasource-options';
+import { describeInput, readInput, STANDARD_INPUT } from '../command-line/read-input';
+import { readDatasourceOptions } from '../options/datasource-options';
 
 /** Runs `tocsin check rules`, with promtool's output and exit codes: 1 for errors, 3 for lint errors with `--lint-fatal`. */
 export const checkRules: RunCommand = async (flags, files, console) => {
@@ -32,7 +32,7 @@ export const checkRules: RunCommand = async (flags, files, console) => {
       nameMode: 'utf8',
       language: flags.choice<ExpressionLanguage>('rule.language'),
       ignoresUnknownFields: flags.isOn('ignore-unknown-fields'),
-      lints: lintsOf(flags, console),
+      lints: parseLints(flags, console),
       datasource,
       // The rules may be for another datasource.
       retentionMs:
@@ -48,7 +48,7 @@ export const checkRules: RunCommand = async (flags, files, console) => {
 
 /** Null if none is configured. */
 async function openDatasource(flags: FlagValues) {
-  const options = datasourceOptions(flags);
+  const options = readDatasourceOptions(flags);
   if (options === null) return null;
   const { DatasourceServers } = await import('@tocsin/evaluator/datasource/datasource-servers.client');
   const { PrometheusClient } = await import('@tocsin/evaluator/datasource/prometheus.client');
@@ -75,7 +75,7 @@ export async function checkRuleFiles(files: readonly string[], checks: RuleCheck
   const all: LocatedRule[] = [];
   let outcome: CheckOutcome = 'valid';
   for (const file of files.length === 0 ? [STANDARD_INPUT] : files) {
-    console.out(`Checking ${inputName(file)}\n`);
+    console.out(`Checking ${describeInput(file)}\n`);
     const checked = await checkOne(file, checks);
     if (checked.problems.length > 0) console.err(`  FAILED:\n${checked.problems.map((line) => `${line}\n`).join('')}`);
     else console.out(`  SUCCESS: ${checked.rules.length} rules found\n`);
@@ -108,7 +108,7 @@ interface CheckedFile {
 
 /** Checks one file. If it holds Kubernetes manifests, it can contain several rule files. */
 async function checkOne(file: string, checks: RuleChecks): Promise<CheckedFile> {
-  const name = inputName(file);
+  const name = describeInput(file);
   const content = file === STANDARD_INPUT ? await readStandardInput() : await readRuleText(file, HTTP_OPTIONS);
   if (!content.ok) return { outcome: 'invalid', problems: [`${name}: ${content.error}`], rules: [] };
   const checked = runToCompletion(extractTexts(content.text, extractRuleTexts)).map((text) =>
@@ -147,7 +147,7 @@ function checkText(name: string, text: TextInFile, checks: RuleChecks): CheckedF
 }
 
 /** Parses `--lint=NAME,…`. Unknown names are a warning, as in promtool. */
-function lintsOf(flags: FlagValues, console: Console): ReadonlySet<RuleLint> {
+function parseLints(flags: FlagValues, console: Console): ReadonlySet<RuleLint> {
   const lints = new Set<RuleLint>();
   for (const name of flags.text('lint').split(',').filter(Boolean)) {
     const known = RULE_LINTS.find((lint) => lint === name);

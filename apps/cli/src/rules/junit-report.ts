@@ -10,7 +10,7 @@ export interface JunitSuite {
 }
 
 /** Formats test results as JUnit XML, as promtool does. Source: Prometheus's `util/junitxml`. */
-export function junitText(suites: readonly JunitSuite[]): string {
+export function formatJunitReport(suites: readonly JunitSuite[]): string {
   return `<testsuites>${suites.map(suiteText).join('')}</testsuites>`;
 }
 

@@ -49,14 +49,18 @@ export async function openNotificationTester(
     const tested = new Set(test.notifications.map(({ receiver }) => receiver));
     const unknown = [...tested].filter((name) => !receivers.includes(name));
     if (unknown.length > 0) return unknown.map((name) => unknownReceiverText(name, receivers, test.name));
-    const notifications = await simulateNotifications(config, await scenarioOf(test, sent, file.intervalMs), metrics);
+    const notifications = await simulateNotifications(
+      config,
+      await buildScenario(test, sent, file.intervalMs),
+      metrics,
+    );
     const differences = findNotificationDifferences(test.notifications, notifications, file.intervalMs);
     return differences.map((difference) => differenceText(difference, notifications, test.name));
   };
 }
 
 /** Builds a simulation scenario from the sent alerts. It runs until the end of the test's last evaluation interval. */
-async function scenarioOf(test: RuleTest, sent: readonly AlertsMessage[], intervalMs: number): Promise<Scenario> {
+async function buildScenario(test: RuleTest, sent: readonly AlertsMessage[], intervalMs: number): Promise<Scenario> {
   const { alertOf } = await import('@tocsin/notifier/ingest/alerts.processor');
   const { startMs } = test;
   const endMs = startMs + (Math.floor(getLastEvalTimeMs(test) / intervalMs) + 1) * intervalMs - 1;

@@ -11,7 +11,7 @@ import { matchString } from '@tocsin/go/text/regex';
 import { HTTP_OPTIONS } from '../client/call-api';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { type JunitSuite, junitText } from './junit-report';
+import { type JunitSuite, formatJunitReport } from './junit-report';
 import { type NotificationTester, openNotificationTester } from './test-rule-notifications';
 
 /** Runs `tocsin test rules`, with the output and exit codes of `promtool test rules`. */
@@ -39,7 +39,7 @@ export const testRules: RunCommand = async (flags, files, console) => {
     console.out('\n');
   }
   const junitFile = flags.text('junit');
-  if (junitFile !== '') await writeFile(junitFile, junitText(suites));
+  if (junitFile !== '') await writeFile(junitFile, formatJunitReport(suites));
   return hasFailed ? 1 : 0;
 };
 

@@ -1,6 +1,6 @@
 import { hideUrlSecrets } from '@tocsin/config/secret';
 
-interface Facts {
+interface BannerFacts {
   readonly version: string;
   /** The command with which the user started Tocsin, such as `bin/tocsin`. */
   readonly program: string;
@@ -21,10 +21,10 @@ interface Facts {
 const NEW_ID = '$(date +%s%N)';
 
 /** Returns the welcome text that the quick start prints once all servers are running. */
-export function banner(facts: Facts): string {
+export function formatBanner(facts: BannerFacts): string {
   const { version, program, notifierUrl, evaluatorUrl, state, isSet } = facts;
   const paragraphs = [
-    [`Tocsin ${version} is running. Stop with Ctrl-C. State: ${state}`, ...continuesWith(facts.restored)],
+    [`Tocsin ${version} is running. Stop with Ctrl-C. State: ${state}`, ...describeRestoredState(facts.restored)],
     [
       `  Web UI     ${notifierUrl}  alerts, silences, notifications; Alertmanager's API`,
       `  Evaluator  ${evaluatorUrl}  ${evaluates(facts)}`,
@@ -32,57 +32,64 @@ export function banner(facts: Facts): string {
     isSet('web.listen-address')
       ? []
       : ['Only this machine can open the web UI. To allow others, add --web.listen-address=:9093'],
-    ...(isSet('config.file') ? [] : thingsToTry(facts)),
-    ...addressesForCommands(facts),
+    ...(isSet('config.file') ? [] : listExampleCommands(facts)),
+    ...listAddressHints(facts),
     isSet('web.config.file')
       ? ['Because of --web.config.file, curl may need --user and --cacert, and `tocsin` a --http.config.file.']
       : [],
-    [`To explore the web UI with a day of sample alerts and on-call data, run: ${inShell(program)} demo`],
+    [`To explore the web UI with a day of sample alerts and on-call data, run: ${quoteForShell(program)} demo`],
   ];
   return `\n${paragraphs.flatMap((lines) => (lines.length > 0 ? `${lines.join('\n')}\n\n` : [])).join('')}`;
 }
 
-function continuesWith({ alerts, silences }: Facts['restored']): string[] {
+function describeRestoredState({ alerts, silences }: BannerFacts['restored']): string[] {
   const counted = (count: number, noun: string) => (count === 0 ? [] : [`${count} ${noun}${count === 1 ? '' : 's'}`]);
   const parts = [...counted(alerts, 'alert'), ...counted(silences, 'silence')];
   return parts.length === 0 ? [] : [`Restored ${parts.join(' and ')} from the previous run.`];
 }
 
-function evaluates({ datasourceUrl, takesMetrics }: Facts): string {
+function evaluates({ datasourceUrl, takesMetrics }: BannerFacts): string {
   if (datasourceUrl !== null) return `evaluates rules on ${hideUrlSecrets(datasourceUrl)}`;
   return takesMetrics ? 'stores metrics and evaluates rules on them' : 'evaluates no rules: no datasource configured';
 }
 
-function thingsToTry({ program, notifierUrl, evaluatorUrl, datasourceUrl, takesMetrics, isSet }: Facts): string[][] {
-  const address = isUsual(notifierUrl, 9093) ? '' : ` --notifier.url=${inShell(notifierUrl)}`;
+function listExampleCommands({
+  program,
+  notifierUrl,
+  evaluatorUrl,
+  datasourceUrl,
+  takesMetrics,
+  isSet,
+}: BannerFacts): string[][] {
+  const address = isDefaultAddress(notifierUrl, 9093) ? '' : ` --notifier.url=${quoteForShell(notifierUrl)}`;
   const alerts = JSON.stringify([{ labels: { alertname: 'HelloTocsin', instance: 'my-machine', id: `'${NEW_ID}'` } }]);
   const hasExampleRule = takesMetrics && datasourceUrl === null && !isSet('evaluator.config.file');
-  const push = `echo 'queue_length 120' | curl --data-binary @- ${inShell(`${evaluatorUrl}/metrics/job/demo`)}`;
+  const push = `echo 'queue_length 120' | curl --data-binary @- ${quoteForShell(`${evaluatorUrl}/metrics/job/demo`)}`;
   return [
     ['Post a first alert from another terminal. Its notification is printed here after five seconds:'],
-    [`  ${inShell(program)} alert add HelloTocsin instance=my-machine id=${NEW_ID}${address}`],
+    [`  ${quoteForShell(program)} alert add HelloTocsin instance=my-machine id=${NEW_ID}${address}`],
     [`With curl, post an alert${hasExampleRule ? ', or push a metric for which the rule QueueTooLong fires' : ''}:`],
     [
-      `  curl -H 'Content-Type: application/json' -d '${alerts}' ${inShell(`${notifierUrl}/api/v2/alerts`)}`,
+      `  curl -H 'Content-Type: application/json' -d '${alerts}' ${quoteForShell(`${notifierUrl}/api/v2/alerts`)}`,
       ...(hasExampleRule ? [`  ${push}`] : []),
     ],
   ];
 }
 
 /** Quotes a word for the shell if needed: paths can contain spaces, and zsh treats an IPv6 address's brackets as a glob. */
-function inShell(word: string): string {
+function quoteForShell(word: string): string {
   return /^[\w./:@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-function isUsual(url: string, port: number): boolean {
+function isDefaultAddress(url: string, port: number): boolean {
   return ['localhost', '127.0.0.1', '[::1]'].some((host) => url === `http://${host}:${port}`);
 }
 
 /** Returns a hint if Tocsin isn't on the default ports, where CLI commands could otherwise hit a production Alertmanager. */
-function addressesForCommands({ notifierUrl, evaluatorUrl }: Facts): string[][] {
-  if (isUsual(notifierUrl, 9093) && isUsual(evaluatorUrl, 8880)) return [];
+function listAddressHints({ notifierUrl, evaluatorUrl }: BannerFacts): string[][] {
+  if (isDefaultAddress(notifierUrl, 9093) && isDefaultAddress(evaluatorUrl, 8880)) return [];
   return [
     ['Other commands, such as `tocsin explain`, need these addresses. Set them first in that terminal:'],
-    [`  export TOCSIN_NOTIFIER_URL=${inShell(notifierUrl)} TOCSIN_EVALUATOR_URL=${inShell(evaluatorUrl)}`],
+    [`  export TOCSIN_NOTIFIER_URL=${quoteForShell(notifierUrl)} TOCSIN_EVALUATOR_URL=${quoteForShell(evaluatorUrl)}`],
   ];
 }

@@ -1,14 +1,14 @@
 import { EventEmitter } from 'node:events';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { serve, type Start } from './serve';
+import { serve, type StartServers } from './serve';
 
 type Stops = Record<string, () => Promise<void>>;
 
 /** Starts `servers`, then waits for `startRest`. `log`: calls to the servers and what is printed. */
-function serving(servers: Stops, { startRest = atOnce as Start, stopLimitMs = 5_000, isBelowNpm = false } = {}) {
+function serving(servers: Stops, { startRest = atOnce as StartServers, stopLimitMs = 5_000, isBelowNpm = false } = {}) {
   const signals = new EventEmitter() as EventEmitter & Pick<NodeJS.Process, 'on' | 'off'>;
   const log: string[] = [];
-  const start: Start = async (onStarted, stopping) => {
+  const start: StartServers = async (onStarted, stopping) => {
     for (const [name, stop] of Object.entries(servers)) {
       onStarted({
         stop: () => {
@@ -57,7 +57,7 @@ describe('serve', () => {
 
   it('reloads a server that was still starting on SIGHUP, because it may have read its files before', async () => {
     let completeStart = () => {};
-    const startRest: Start = async (onStarted) => {
+    const startRest: StartServers = async (onStarted) => {
       await new Promise<void>((resolve) => (completeStart = resolve));
       const reload = async () => {
         log.push('reload late');
@@ -112,7 +112,7 @@ describe('serve', () => {
 
   it('completes a running start before it stops, and starts nothing more', async () => {
     let completeStart = () => {};
-    const startRest: Start = async (onStarted) => {
+    const startRest: StartServers = async (onStarted) => {
       await new Promise<void>((resolve) => (completeStart = resolve));
       onStarted({ stop: async () => void log.push('late') });
       log.push('next start');
@@ -134,7 +134,7 @@ describe('serve', () => {
   });
 
   it('ends a slow start if another one fails', async () => {
-    const startRest: Start = async (onStarted, stopping) => {
+    const startRest: StartServers = async (onStarted, stopping) => {
       const slow = untilAborted(stopping);
       onStarted({ stop: () => slow });
       throw new Error('port taken');

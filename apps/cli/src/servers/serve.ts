@@ -14,7 +14,7 @@ export interface RunningServer {
  * Starts servers one after the other and calls `onStarted` for each. `stopping` is aborted when they have to stop, so that no slow
  * start delays that.
  */
-export type Start = (onStarted: (server: RunningServer) => void, stopping: AbortSignal) => Promise<void>;
+export type StartServers = (onStarted: (server: RunningServer) => void, stopping: AbortSignal) => Promise<void>;
 
 /** The shutdown deadline. It is below the 30 seconds after which Kubernetes and our Compose file kill a container. */
 export const STOP_LIMIT_MS = 25_000;
@@ -29,7 +29,7 @@ type Signals = Pick<NodeJS.Process, 'on' | 'off'>;
  * reloads. Returns the exit code, and rethrows errors from `start`.
  */
 export async function serve(
-  start: Start,
+  start: StartServers,
   console: Console,
   {
     signals = process as Signals,

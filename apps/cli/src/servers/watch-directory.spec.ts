@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { RunningServer, Start } from './serve';
+import type { RunningServer, StartServers } from './serve';
 import { withWatchedDirectory } from './watch-directory';
 
 /** Starts a server whose first `failures` reloads fail. The file `a.yml` changes while the server starts. */
@@ -13,7 +13,7 @@ async function startWatched(failures: number) {
   const clock = new FakeClock(0);
   const servers: RunningServer[] = [];
   let reloads = 0;
-  const start: Start = async (onStarted) => {
+  const start: StartServers = async (onStarted) => {
     onStarted({ stop: async () => {}, reload: async () => ({ ok: ++reloads > failures }) });
     writeFileSync(file, 'new');
   };

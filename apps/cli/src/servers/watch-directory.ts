@@ -4,18 +4,22 @@ import { join } from 'node:path';
 import { ConfigReloader } from '@tocsin/common/lifecycle/config-reloader.service';
 import { type Clock, machineClock } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
-import type { RunningServer, Start } from './serve';
+import type { RunningServer, StartServers } from './serve';
 
 const CHECK_INTERVAL_MS = 5_000;
 
 /**
- * Returns a `Start` whose servers reload whenever a file directly in the directory is added, changed, or removed. An
+ * Returns a `StartServers` whose servers reload whenever a file directly in the directory is added, changed, or removed. An
  * empty `directory` turns this off.
  *
  * A failed reload is retried with backoff, because its cause may be elsewhere, such as a Redis outage. The directory is
  * polled, because Kubernetes updates a mounted Secret by swapping a symbolic link, which file events do not report reliably.
  */
-export function withWatchedDirectory(directory: string, start: Start, clock: Clock = machineClock): Start {
+export function withWatchedDirectory(
+  directory: string,
+  start: StartServers,
+  clock: Clock = machineClock,
+): StartServers {
   if (directory === '') return start;
   return async (onStarted, stopping) => {
     // Hash the files before the servers read them, so that a change during the start causes a reload.

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { startWebhookServer, webhookBody, type WebhookServer, webhookText } from './webhook-printer';
+import { startWebhookServer, webhookBody, type WebhookServer, formatWebhook } from './webhook-printer';
 
 describe('startWebhookServer', () => {
   let server: WebhookServer;
@@ -34,9 +34,9 @@ describe('startWebhookServer', () => {
   });
 });
 
-const text = (body: object) => webhookText(webhookBody.parse(body), '12:00:00');
+const text = (body: object) => formatWebhook(webhookBody.parse(body), '12:00:00');
 
-describe('webhookText', () => {
+describe('formatWebhook', () => {
   it('does not call alerts resolved that have timed out with no data', () => {
     const alerts = [
       { status: 'resolved', labels: { alertname: 'Full' }, annotations: { tocsin_no_data: 'no data for one hour' } },

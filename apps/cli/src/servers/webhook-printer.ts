@@ -8,8 +8,8 @@ import { resolveHost } from '@tocsin/http/server/listener.client';
 import { NO_DATA } from '@tocsin/labels/alert';
 import * as z from 'zod';
 import { type RunCommand, UsageError } from '../command-line/command';
-import { onOneLine } from '../command-line/text-output';
-import { listenAddress } from '../options/addresses';
+import { stripControlCharacters } from '../command-line/text-output';
+import { toListenAddress } from '../options/addresses';
 import { serve } from './serve';
 
 /** Notifications have a few hundred KiB at most. */
@@ -30,8 +30,8 @@ export const webhookPrinter: RunCommand = (flags, _args, console) =>
 
 /** Prints each webhook it receives. */
 export async function startWebhookServer(address: string, print: (text: string) => void): Promise<WebhookServer> {
-  const server = createServer((request, response) => void answer(request, response, print));
-  await listen(server, listenAddress(address), address);
+  const server = createServer((request, response) => void handleRequest(request, response, print));
+  await listen(server, toListenAddress(address), address);
   const bound = server.address() as AddressInfo;
   return {
     address: hostPort(bound.address, bound.port),
@@ -53,13 +53,13 @@ async function listen(server: ReturnType<typeof createServer>, address: TcpAddre
   }
 }
 
-async function answer(request: IncomingMessage, response: ServerResponse, print: (text: string) => void) {
+async function handleRequest(request: IncomingMessage, response: ServerResponse, print: (text: string) => void) {
   if (request.method === 'GET') return end(response, 200, 'OK\n');
   const text = await readBody(request);
   if (text === null) return end(response, 413, 'too large\n');
   const body = webhookBody.safeParse(parseJson(text));
   if (!body.success) return end(response, 400, 'expected the JSON body of an Alertmanager webhook\n');
-  print(webhookText(body.data, new Date().toLocaleTimeString('en-GB')));
+  print(formatWebhook(body.data, new Date().toLocaleTimeString('en-GB')));
   end(response, 200, '');
 }
 
@@ -108,8 +108,8 @@ export const webhookBody = z.looseObject({
 export type WebhookBody = z.infer<typeof webhookBody>;
 
 /** Formats a webhook as a heading followed by one line per alert. */
-export function webhookText(received: WebhookBody, time: string): string {
-  const body = onOneLine(received);
+export function formatWebhook(received: WebhookBody, time: string): string {
+  const body = stripControlCharacters(received);
   const isUnknown = body.notification_reason === 'no data';
   const alerts = body.alerts.map((one) =>
     isUnknown && one.status !== 'firing' && NO_DATA in one.annotations ? { ...one, status: 'unknown' } : one,

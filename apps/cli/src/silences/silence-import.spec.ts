@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { userName } from '../command-line/arguments';
+import { getUserName } from '../command-line/arguments';
 import { FakeServer } from '../testing/fake-server';
 
 const silence = (id: string) => ({
@@ -38,7 +38,7 @@ describe('tocsin silence import', () => {
     const file = fileWith(JSON.stringify([silence('known'), silence('unknown')]));
     notifier.responses = {
       'GET /api/v2/silences': [silence('known')],
-      [`POST /api/v2/silences?${new URLSearchParams({ changedBy: userName() })}`]: { silenceID: 'known' },
+      [`POST /api/v2/silences?${new URLSearchParams({ changedBy: getUserName() })}`]: { silenceID: 'known' },
       'POST /api/v2/silences': { silenceID: 'new' },
     };
     expect(await notifier.tocsin('silence', 'import', file)).toEqual({ code: 0, out: 'known\nnew\n', err: '' });

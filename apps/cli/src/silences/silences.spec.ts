@@ -1,7 +1,7 @@
 import { type Silence } from '@tocsin/api/silences';
 import { userInfo } from 'node:os';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { silenceFromArguments } from './silences';
+import { parseSilenceArguments } from './silences';
 import { FakeServer } from '../testing/fake-server';
 import { parseCommandLine } from '../testing/parse-command-line';
 
@@ -11,10 +11,10 @@ const changedBy = `?${new URLSearchParams({ changedBy: userInfo().username })}`;
 
 function silence(...argv: string[]) {
   const { flags, args } = parseCommandLine('silence add', argv);
-  return silenceFromArguments(flags, args, nowMs, 'me');
+  return parseSilenceArguments(flags, args, nowMs, 'me');
 }
 
-describe('silenceFromArguments', () => {
+describe('parseSilenceArguments', () => {
   it('reads matchers, times and texts', () => {
     const argv = [
       'Disk full',

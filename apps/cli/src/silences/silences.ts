@@ -4,27 +4,27 @@ import { isRecord, parseJson } from '@tocsin/common/json';
 import { matcherFromApi, matcherToApi } from '@tocsin/labels/matchers/api-matcher';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { callNotifier, callServer } from '../client/call-api';
-import { forEachId, matchersFromArguments, parsePairs, timeFromFlag, userName } from '../command-line/arguments';
+import { forEachId, parseMatcherArguments, parsePairs, readTimeFlag, getUserName } from '../command-line/arguments';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { inputName, readInput } from '../command-line/read-input';
-import { formatOutput, textTable, timeText } from '../command-line/text-output';
+import { describeInput, readInput } from '../command-line/read-input';
+import { formatOutput, formatTable, formatUtcTime } from '../command-line/text-output';
 
 /** Runs `tocsin silence add`, which works like `amtool silence add`. */
 export const addSilence: RunCommand = async (flags, args, console) => {
-  const silence = silenceFromArguments(flags, args, Date.now(), userName());
+  const silence = parseSilenceArguments(flags, args, Date.now(), getUserName());
   console.out(`${await postSilence(flags, silence, console)}\n`);
   return 0;
 };
 
 /** Builds a silence from the command line. `user` is the default author. Throws a `UsageError` for invalid arguments. */
-export function silenceFromArguments(
+export function parseSilenceArguments(
   flags: FlagValues,
   args: readonly string[],
   nowMs: number,
   user: string,
 ): PostableSilence {
-  const matchers = matchersFromArguments(args).map(matcherToApi);
+  const matchers = parseMatcherArguments(args).map(matcherToApi);
   const startMs = timeFlagMs(flags, 'start') ?? nowMs;
   const endMs = timeFlagMs(flags, 'end') ?? startMs + durationFlagMs(flags);
   checkOrder(startMs, endMs);
@@ -45,13 +45,13 @@ export function silenceFromArguments(
 /** Runs `tocsin silence query`, which works like `amtool silence query`. */
 export const querySilences: RunCommand = async (flags, args, console) => {
   const query = new URLSearchParams(
-    matchersFromArguments(args).map((matcher): [string, string] => ['filter', formatMatcher(matcher)]),
+    parseMatcherArguments(args).map((matcher): [string, string] => ['filter', formatMatcher(matcher)]),
   );
   for (const state of flags.isOn('expired') ? ['active', 'pending'] : ['expired']) query.set(state, 'false');
   const silences = await callNotifier<Silence[]>(flags, { method: 'GET', path: `/api/v2/silences?${query}` });
   const nowMs = Date.now();
   const selected = silences.filter((silence) => isSelected(silence, flags, nowMs));
-  console.out(silencesText(flags, selected));
+  console.out(formatSilences(flags, selected));
   return 0;
 };
 
@@ -73,9 +73,9 @@ export const updateSilences: RunCommand = async (flags, ids, console) => {
   const code = await forEachId(ids, console, async (id) => {
     const current = await callNotifier<Silence>(flags, { method: 'GET', path: silencePath(id) });
     const silence = updatedSilence(current, flags);
-    updated.push({ ...silence, id: await postSilence(flags, postableSilence(silence), console) });
+    updated.push({ ...silence, id: await postSilence(flags, toPostableSilence(silence), console) });
   });
-  if (updated.length > 0) console.out(silencesText(flags, updated));
+  if (updated.length > 0) console.out(formatSilences(flags, updated));
   return code;
 };
 
@@ -101,7 +101,7 @@ export const expireSilences: RunCommand = (flags, ids, console) =>
 
 /** Returns the query string that records who changed a silence. Alertmanager ignores it. */
 function changedBy(): string {
-  const name = userName();
+  const name = getUserName();
   return name === '' ? '' : `?${new URLSearchParams({ changedBy: name })}`;
 }
 
@@ -110,7 +110,7 @@ function silencePath(id: string): string {
 }
 
 /** Removes the fields that only the server sets. */
-export function postableSilence(silence: Silence): PostableSilence {
+export function toPostableSilence(silence: Silence): PostableSilence {
   const { status: _, updatedAt: __, changedBy: ___, login: ____, ...postable } = silence;
   return postable;
 }
@@ -126,7 +126,7 @@ export async function postSilence(flags: FlagValues, body: PostableSilence, cons
 
 /** Null if the flag is not set. */
 function timeFlagMs(flags: FlagValues, name: string): number | null {
-  const text = timeFromFlag(flags, name);
+  const text = readTimeFlag(flags, name);
   return text === '' ? null : Date.parse(text);
 }
 
@@ -142,24 +142,24 @@ function checkOrder(startMs: number, endMs: number): void {
 
 /** Updates the silences that the server has, and creates the others. Source: `amtool silence import`. */
 export const importSilences: RunCommand = async (flags, files, console) => {
-  const silences = new Map((await Promise.all(files.map(silencesIn))).flat().map((silence) => [silence.id, silence]));
+  const silences = new Map((await Promise.all(files.map(readSilences))).flat().map((silence) => [silence.id, silence]));
   const existing = await callNotifier<Silence[]>(flags, { method: 'GET', path: '/api/v2/silences' });
   const known = new Set(existing.map(({ id }) => id));
   return forEachId([...silences.keys()], console, async (id) => {
     const silence = silences.get(id);
     if (silence === undefined) return;
-    const { id: _, ...created } = postableSilence(silence);
+    const { id: _, ...created } = toPostableSilence(silence);
     console.out(`${await postSilence(flags, known.has(id) ? { ...created, id } : created, console)}\n`);
   });
 };
 
-async function silencesIn(file: string): Promise<readonly Silence[]> {
+async function readSilences(file: string): Promise<readonly Silence[]> {
   const text = await readInput(file).catch((error: unknown) => {
     throw new UsageError(`cannot read ${file}: ${describeFileError(error)}`);
   });
   const silences = parseJson(text);
   if (Array.isArray(silences) && silences.every(hasId)) return silences;
-  throw new UsageError(`${inputName(file)}: expected the output of 'tocsin silence query --output=json'`);
+  throw new UsageError(`${describeInput(file)}: expected the output of 'tocsin silence query --output=json'`);
 }
 
 /** The server checks the other fields. */
@@ -168,7 +168,7 @@ function hasId(value: unknown): value is Silence {
 }
 
 /** Formats silences according to `--quiet` and `--output`, sorted by when they expire. */
-export function silencesText(flags: FlagValues, silences: readonly Silence[]): string {
+export function formatSilences(flags: FlagValues, silences: readonly Silence[]): string {
   const sorted = [...silences].sort((a, b) => Date.parse(a.endsAt) - Date.parse(b.endsAt));
   if (flags.isOn('quiet')) return sorted.map(({ id }) => `${id}\n`).join('');
   return formatOutput(flags, sorted, silenceTable);
@@ -180,11 +180,11 @@ function silenceTable(silences: readonly Silence[]): string {
   const rows = silences.map(({ id, matchers, endsAt, createdBy, comment, login = '' }) => [
     id,
     matchers.map((matcher) => formatMatcher(matcherFromApi(matcher))).join(' '),
-    timeText(endsAt),
+    formatUtcTime(endsAt),
     createdBy,
     comment,
     login,
   ]);
   const hasLogin = silences.some(({ login }) => login !== undefined);
-  return textTable([header, ...rows].map((row) => (hasLogin ? row : row.slice(0, -1))));
+  return formatTable([header, ...rows].map((row) => (hasLogin ? row : row.slice(0, -1))));
 }

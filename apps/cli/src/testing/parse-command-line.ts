@@ -1,4 +1,4 @@
-import { flagsOf } from '../command-line/command';
+import { listFlags } from '../command-line/command';
 import { type FlagValues, parseFlags } from '../command-line/parse-flags';
 import { COMMANDS } from '../run';
 
@@ -9,7 +9,7 @@ export function parseCommandLine(
 ): { readonly flags: FlagValues; readonly args: readonly string[] } {
   const command = COMMANDS.find((one) => one.name === name);
   if (command === undefined) throw new Error(`no command ${name}`);
-  const parsed = parseFlags(flagsOf(command), argv, {});
+  const parsed = parseFlags(listFlags(command), argv, {});
   if (!parsed.ok) throw new Error(parsed.error);
   return parsed;
 }

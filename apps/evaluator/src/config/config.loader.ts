@@ -68,17 +68,17 @@ export class ConfigLoader {
 
   /** Reads the files, and adds the Alertmanagers and remote write targets from the flags to the configuration. */
   async loadFiles(): Promise<LoadedFiles> {
-    const { datasource, metricsSource } = this.sources;
+    const { datasource, metricsStore } = this.sources;
     const loaded = await loadEvaluatorFiles({
       ...this.options,
       http: this.http,
       files: this.ruleFiles,
       alertmanagers: this.options.notifierUrls.map((url) => createAlertmanagerConfig(url, this.options.notifierHttp)),
-      scraping: metricsSource ? 'scrapes' : 'does not scrape',
-      lookbackMs: metricsSource?.lookbackMs ?? Infinity,
-      lateMs: metricsSource?.lateMs ?? Infinity,
+      scraping: metricsStore ? 'scrapes' : 'does not scrape',
+      lookbackMs: metricsStore?.lookbackMs ?? Infinity,
+      lateMs: metricsStore?.lateMs ?? Infinity,
       // The retention of an external datasource is unknown.
-      retentionMs: (datasource === null && metricsSource?.retentionMs) || Infinity,
+      retentionMs: (datasource === null && metricsStore?.retentionMs) || Infinity,
     });
     if (!loaded.ok) return loaded;
     const { config, warnings, ruleFileErrors } = loaded.files;
@@ -105,17 +105,17 @@ export class ConfigLoader {
 
   /** Reloads the built-in metrics store if the file has changed since the store read it. Returns the errors of that reload. */
   private async updateMetricsStore({ config }: EvaluatorFiles): Promise<readonly string[]> {
-    const { metricsSource } = this.sources;
-    if (!metricsSource || metricsSource.configText === config.text) return [];
-    const error = await metricsSource.reload(config.text);
+    const { metricsStore } = this.sources;
+    if (!metricsStore || metricsStore.configText === config.text) return [];
+    const error = await metricsStore.reload(config.text);
     return error === null ? [] : [error];
   }
 
   /** Returns the targets that the evaluator itself sends recorded series to. Empty if the built-in metrics store gets these series,
    *  because the store forwards them. */
   private listRuleTargets(targets: readonly RemoteWriteConfig[]): readonly RemoteWriteConfig[] {
-    const { datasource, metricsSource } = this.sources;
-    if (!metricsSource) return targets;
+    const { datasource, metricsStore } = this.sources;
+    if (!metricsStore) return targets;
     // Both senders export metrics about their targets, so the names must differ.
     return datasource === null ? [] : targets.map((target) => ({ ...target, name: `${target.name}-rules` }));
   }

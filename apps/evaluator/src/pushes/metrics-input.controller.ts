@@ -23,13 +23,13 @@ export class MetricsInputController {
   @All(METRICS_INPUT)
   @RouteFlags({ hasRawBody: true, maxBodyBytes: MAX_METRICS_BYTES })
   write(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return forwardToMetrics(this.datasource.metricsSource, request, reply);
+    return forwardToMetrics(this.datasource.metricsStore, request, reply);
   }
 
   /** Pushgateway's status. */
   @Get('api/v1/status')
   status(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return forwardToMetrics(this.datasource.metricsSource, request, reply);
+    return forwardToMetrics(this.datasource.metricsStore, request, reply);
   }
 }
 
@@ -40,7 +40,7 @@ export class PushServerController {
 
   @All(['metrics', 'api/v1/metrics', '-/healthy', '-/ready'])
   read(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return forwardToMetrics(this.datasource.metricsSource, request, reply);
+    return forwardToMetrics(this.datasource.metricsStore, request, reply);
   }
 }
 
@@ -48,14 +48,14 @@ const IS_OFF = 'the built-in metrics store is off: set --metrics.source=always';
 
 /** Forwards a request to the built-in metrics store and sends its response. Throws a `PrometheusError` if the store is off. */
 export async function forwardToMetrics(
-  metricsSource: MetricsStore | null,
+  metricsStore: MetricsStore | null,
   request: FastifyRequest,
   reply: FastifyReply,
   signal?: AbortSignal,
 ): Promise<void> {
-  if (metricsSource === null) throw new PrometheusError('unavailable', IS_OFF);
+  if (metricsStore === null) throw new PrometheusError('unavailable', IS_OFF);
   const path = pathOf(request);
-  const { status, headers, body } = await metricsSource.handle(
+  const { status, headers, body } = await metricsStore.handle(
     {
       method: request.method,
       path,

@@ -13,13 +13,13 @@ afterEach(() => api.close());
 
 async function serve(response: Partial<ApiResponse> = {}, options: ApiSetup = {}): Promise<void> {
   seen = [];
-  const metricsSource = {
+  const metricsStore = {
     handle: async (request: ApiRequest) => {
       seen.push(request);
       return { status: 200, headers: {}, body: '', ...response };
     },
   } as unknown as MetricsStore;
-  api = await startApi({ metricsSource, ...options });
+  api = await startApi({ metricsStore, ...options });
 }
 
 /** Random bytes, so that any decoding changes them. */
@@ -94,7 +94,7 @@ describe('requests to the built-in metrics store', () => {
   });
 
   it('fail if it is off', async () => {
-    await serve({}, { metricsSource: null });
+    await serve({}, { metricsStore: null });
     const response = await fetch(`${api.url}/metrics/job/a`, { method: 'POST', body: 'a 1\n' });
     expect([response.status, await response.text()]).toEqual([503, expect.stringContaining('--metrics.source=always')]);
   });

@@ -34,7 +34,7 @@ export class ReloadStepsService implements ReloadSteps {
     const alertmanagers = this.alertmanagers.prepare(config.alertmanagers);
     const targets = this.remoteWrite.writer.prepare(config.remoteWrites, config.externalLabels);
     // The built-in metrics store uses the new file from here on, so this is the last step that may fail.
-    const error = (await this.datasource.metricsSource?.reload(config.text)) ?? null;
+    const error = (await this.datasource.metricsStore?.reload(config.text)) ?? null;
     if (error !== null) throw new Error(error);
     return async () => {
       alertmanagers.use();

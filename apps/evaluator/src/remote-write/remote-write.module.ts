@@ -19,8 +19,8 @@ export class RemoteWriteModule implements OnModuleInit {
   async onModuleInit(): Promise<void> {
     const { remoteWrites, externalLabels } = this.active.config;
     await this.remoteWrite.writer.prepare(remoteWrites, externalLabels).use();
-    if (!this.sources.metricsSource) return;
-    this.registry.include(this.sources.metricsSource);
+    if (!this.sources.metricsStore) return;
+    this.registry.include(this.sources.metricsStore);
     // The built-in metrics store also exports this metric. It has no labels, so the two would collide.
     this.registry.removeSingleMetric(remoteWriteMetrics.highest.name);
   }

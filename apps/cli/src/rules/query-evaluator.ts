@@ -5,7 +5,7 @@ import { formatLabelSet } from '@tocsin/labels/label-set';
 import { callEvaluator } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { formatOutput, textTable } from '../command-line/text-output';
+import { formatOutput, formatTable } from '../command-line/text-output';
 
 interface ListedRule {
   readonly group: Pick<RuleGroup, 'id' | 'name' | 'file' | 'interval'>;
@@ -49,7 +49,7 @@ async function loadRules(flags: FlagValues, names: readonly string[]): Promise<L
 const STATES = ['error', 'firing', 'pending', 'unknown', 'ok'] as const;
 
 /** Combines a rule's health and alert state into one word. */
-function stateOf(rule: Rule): (typeof STATES)[number] {
+function getRuleState(rule: Rule): (typeof STATES)[number] {
   if (rule.health === 'err') return 'error';
   if (rule.health === 'unknown') return 'unknown';
   return rule.type === 'alerting' && (rule.state === 'firing' || rule.state === 'pending') ? rule.state : 'ok';
@@ -57,14 +57,18 @@ function stateOf(rule: Rule): (typeof STATES)[number] {
 
 function ruleTable(rules: readonly ListedRule[]): string {
   if (rules.length === 0) return 'No rules.\n';
-  const rows = STATES.flatMap((state) => rules.filter(({ rule }) => stateOf(rule) === state)).map(({ group, rule }) => [
-    rule.type === 'alerting' && rule.inDoubt ? `${stateOf(rule)}, ${rule.inDoubt.alerts} with no data` : stateOf(rule),
-    rule.name,
-    group.name,
-    stateOf(rule) === 'unknown' ? '' : secondsText(rule.evaluationTime),
-    rule.lastError ?? rule.query,
-  ]);
-  return textTable([['STATE', 'RULE', 'GROUP', 'DURATION', 'ERROR OR EXPRESSION'], ...rows]);
+  const rows = STATES.flatMap((state) => rules.filter(({ rule }) => getRuleState(rule) === state)).map(
+    ({ group, rule }) => [
+      rule.type === 'alerting' && rule.inDoubt
+        ? `${getRuleState(rule)}, ${rule.inDoubt.alerts} with no data`
+        : getRuleState(rule),
+      rule.name,
+      group.name,
+      getRuleState(rule) === 'unknown' ? '' : formatSeconds(rule.evaluationTime),
+      rule.lastError ?? rule.query,
+    ],
+  );
+  return formatTable([['STATE', 'RULE', 'GROUP', 'DURATION', 'ERROR OR EXPRESSION'], ...rows]);
 }
 
 function evaluationsText({ group, rule, evaluations }: EvaluatedRule): string {
@@ -73,13 +77,13 @@ function evaluationsText({ group, rule, evaluations }: EvaluatedRule): string {
   const [last] = evaluations;
   if (last === undefined) return `${head}${query}  Not evaluated yet by this evaluator.\n`;
   const rows = evaluations.map(({ time, duration, samples, error = '' }) => {
-    return [time, secondsText(duration), String(samples), error];
+    return [time, formatSeconds(duration), String(samples), error];
   });
-  return `${head}${query}${textTable([['TIME', 'DURATION', 'SAMPLES', 'ERROR'], ...rows])}Repeat the last query: ${last.curl}\n`;
+  return `${head}${query}${formatTable([['TIME', 'DURATION', 'SAMPLES', 'ERROR'], ...rows])}Repeat the last query: ${last.curl}\n`;
 }
 
 /** Formats a duration as in `4ms` or `1.5s`. */
-export function secondsText(seconds: number): string {
+export function formatSeconds(seconds: number): string {
   return seconds < 1 ? `${Math.round(seconds * 1000)}ms` : `${seconds.toFixed(1)}s`;
 }
 
@@ -103,14 +107,14 @@ function ruleFromFlags(flags: FlagValues, expr: string): Readonly<Record<string,
   if (alertFlag !== undefined && !hasText('alert')) throw new UsageError(`--${alertFlag} requires --alert`);
   const rule: Record<string, unknown> = { expr };
   for (const name of ['alert', 'record', 'for']) if (hasText(name)) rule[name] = flags.text(name);
-  if (hasValues('label')) rule['labels'] = pairsOf(flags, 'label');
-  if (hasValues('annotation')) rule['annotations'] = pairsOf(flags, 'annotation');
+  if (hasValues('label')) rule['labels'] = parseTemplatePairs(flags, 'label');
+  if (hasValues('annotation')) rule['annotations'] = parseTemplatePairs(flags, 'annotation');
   if (hasText('at')) rule['time'] = flags.text('at');
   return rule;
 }
 
 /** Parses a flag's `name=value` pairs. The values are templates, so quotes in them are kept. */
-function pairsOf(flags: FlagValues, name: string): Readonly<Record<string, string>> {
+function parseTemplatePairs(flags: FlagValues, name: string): Readonly<Record<string, string>> {
   return Object.fromEntries(
     flags.texts(name).map((text) => {
       const at = text.indexOf('=');
@@ -125,7 +129,7 @@ function triedRuleText(view: TriedRule, hasName: boolean): string {
   const { time, query, sampleCount, samples, warnings, error, evaluationTime } = view;
   const lines = [
     query,
-    `${sampleCount} ${sampleCount === 1 ? 'sample' : 'samples'} at ${time}, in ${secondsText(evaluationTime)}`,
+    `${sampleCount} ${sampleCount === 1 ? 'sample' : 'samples'} at ${time}, in ${formatSeconds(evaluationTime)}`,
     ...samples.map(({ labels, value }) => `  ${formatSeries(labels)}  ${numberText(value)}`),
     ...(samples.length < sampleCount ? [`  and ${sampleCount - samples.length} more`] : []),
     ...warnings.map((warning) => `warning: ${warning}`),
