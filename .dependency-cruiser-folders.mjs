@@ -1,4 +1,5 @@
-// Forbids cycles between directories, even through type-only imports. Tests are exempt, because they combine directories.
+// Forbids cycles between directories, even through type-only imports. Tests are exempt, because they combine
+// directories.
 import config, { TESTS } from './.dependency-cruiser.mjs';
 
 export default {

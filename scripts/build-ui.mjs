@@ -1,4 +1,4 @@
-// Builds the web UI into dist/ui/ and precompresses its files, so that the server doesn't compress them per request.
+// Builds the web UI into dist/ui/ and compresses its files, so that the server does not do that for each request.
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import { build } from 'vite';

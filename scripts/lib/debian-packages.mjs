@@ -1,4 +1,5 @@
-// Downloads Debian's packages and unpacks them into the cache. This needs no root and changes nothing outside the cache.
+// Downloads Debian's packages and unpacks them into the cache. This needs no root and changes nothing outside the
+// cache.
 import {
   existsSync,
   globSync,
@@ -80,7 +81,10 @@ class PrivateApt {
     return run('apt-get', ['--config-file', `${this.#directory}/apt.conf`, '-qq', ...args]);
   }
 
-  /** Downloads and unpacks packages with the dependencies that the system lacks. Returns the error text, or null on success. */
+  /**
+   * Downloads and unpacks packages with the dependencies that the system lacks. Returns the error text, or null on
+   * success.
+   */
   async unpack(packages) {
     const download = await this.get(
       'install',

@@ -8,7 +8,9 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { findProgram } from './program-cache.mjs';
 
-/** Starts a Redis without persistence that is killed on exit. Returns its URL, or undefined if Redis isn't installed. */
+/**
+ * Starts a Redis without persistence that is killed on exit. Returns its URL, or undefined if Redis isn't installed.
+ */
 export async function startRedis() {
   const program = findProgram('redis-server');
   if (program === undefined) return undefined;

@@ -19,7 +19,9 @@ export async function ensureInstalled(directory = root) {
   done('Installed the packages');
 }
 
-/** Probes the registry with a small package, since not all support `npm ping`. An error response counts as reachable. */
+/**
+ * Probes the registry with a small package, since not all support `npm ping`. An error response counts as reachable.
+ */
 async function isRegistryUnreachable(directory) {
   const warn = () => console.log(`\nNo network? The package registry has not responded yet. ${CHECK_NETWORK}`);
   const timer = setTimeout(warn, 5_000);

@@ -21,7 +21,10 @@ import { fail, root, run } from '../lib/process.mjs';
 /** The supported architectures, named as in `process.arch`. */
 export const ARCHITECTURES = ['x64', 'arm64'];
 
-/** Packages that the build does not bundle (scripts/build.mjs, scripts/lib/workers.mjs), or that are found by their path. */
+/**
+ * Packages that the build does not bundle (scripts/build.mjs, scripts/lib/workers.mjs), or that are found by their
+ * path.
+ */
 const RUNTIME_PACKAGES = [
   '@aws-sdk/client-sns',
   '@aws-sdk/credential-providers',
@@ -89,7 +92,9 @@ async function fillCompileCache(directory) {
   execFileSync('chmod', ['-R', 'a+rX', `${directory}/dist/cache`]);
 }
 
-/** Copies the built program, the examples, and the licenses. It omits source maps and the version-specific code cache. */
+/**
+ * Copies the built program, the examples, and the licenses. It omits source maps and the version-specific code cache.
+ */
 export function copyProgram(directory) {
   cpSync(`${root}dist`, `${directory}/dist`, {
     recursive: true,

@@ -16,7 +16,9 @@ const REPRODUCIBLE_OPTIONS = [
   `--mtime=@${commitTime()}`,
 ];
 
-/** Packs the application into `tocsin-VERSION-linux-ARCHITECTURE.tar.gz`, whose directory contains the command `tocsin`. */
+/**
+ * Packs the application into `tocsin-VERSION-linux-ARCHITECTURE.tar.gz`, whose directory contains the command `tocsin`.
+ */
 export async function buildArchive(application, architecture, output) {
   const name = `tocsin-${manifest.version}-linux-${architecture}`;
   const path = `${output}/${name}.tar.gz`;

@@ -8,7 +8,9 @@ import { manifest } from './application.mjs';
 /** Debian's names of the architectures. */
 const DEBIAN_ARCHITECTURES = { x64: 'amd64', arm64: 'arm64' };
 
-/** The systemd services, each with its own state directory. `tocsin` conflicts with the others, since they share ports. */
+/**
+ * The systemd services, each with its own state directory. `tocsin` conflicts with the others, since they share ports.
+ */
 const SERVICES = [
   {
     name: 'tocsin',

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 const source = fileURLToPath(new URL('..', import.meta.url));
 const mantine = dirname(createRequire(import.meta.url).resolve('@mantine/core/styles.css'));
 
-/** Names of the components that the page imports. */
+/** Names of the components that the web UI imports. */
 function usedComponents(): string[] {
   const files = readdirSync(source, { recursive: true }).map((file) => join(source, String(file)));
   const texts = files.filter((file) => file.endsWith('.tsx')).map((file) => readFileSync(file, 'utf8'));

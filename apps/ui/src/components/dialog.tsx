@@ -37,7 +37,8 @@ export function useSending() {
   const isShown = useRef(true);
   useEffect(() => () => void (isShown.current = false), []);
 
-  // `formatFailure` formats the error. `isToast` is true if the user has left the dialog, so the error appears as a toast.
+  // `formatFailure` formats the error. `isToast` is true if the user has left the dialog, so the error appears as a
+  // toast.
   const send = async (change: () => Promise<void>, formatFailure: (reason: string, isToast: boolean) => string) => {
     setSending(true);
     setFailure('');

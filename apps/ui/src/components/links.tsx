@@ -4,7 +4,9 @@ export function toSafeUrl(text: string): string | null {
   return new URL(text.trim()).href;
 }
 
-/** Returns whether a URL probably works only inside the cluster: a bare host name, loopback, or a Kubernetes service. */
+/**
+ * Returns whether a URL probably works only inside the cluster: a bare host name, loopback, or a Kubernetes service.
+ */
 export function isInternalUrl(url: string): boolean {
   const { hostname } = new URL(url);
   return hostname !== location.hostname && /^[\w-]+$|^127\.|\.svc(?:\.|$)/.test(hostname);

@@ -37,7 +37,7 @@ export function useExplanation(labels: Labels, { atMs = null, isExact = true }: 
   });
 }
 
-/** Refetches the explanation whenever the alert changes, so that it never contradicts the live state. */
+/** Reloads the explanation whenever the alert changes, so that it never contradicts the live state. */
 export function useCurrentExplanation(alert: Alert | undefined): void {
   const queries = useQueryClient();
   useEffect(() => {

@@ -29,7 +29,9 @@ export function useFacets(listed: Listed): readonly Facet[] {
   return counted.facets;
 }
 
-/** Counts label values. A label that the filter selects is counted without that filter, so its other values stay listed. */
+/**
+ * Counts label values. A label that the filter selects is counted without that filter, so its other values stay listed.
+ */
 async function countFacets({ alerts, all, terms, groups, nowMs }: Listed, signal: AbortSignal): Promise<Facet[]> {
   const countInBatches = async (some: readonly Alert[]) => {
     const counts = new Map<string, Map<string, number>>();

@@ -25,7 +25,9 @@ export const DEFAULT_RANGE = '1h';
 /** The approximate number of points per series, which is enough for a wide screen. */
 const POINTS = 300;
 
-/** Returns a range that ends at `endMs`, aligned to a step of whole seconds so that a refresh doesn't make it flicker. */
+/**
+ * Returns a range that ends at `endMs`, aligned to a step of whole seconds so that a refresh doesn't make it flicker.
+ */
 export function createTimeRange(rangeMs: number, endMs: number): TimeRange {
   const stepMs = Math.max(1, Math.round(rangeMs / POINTS / 1_000)) * 1_000;
   const end = Math.floor(endMs / stepMs) * stepMs;

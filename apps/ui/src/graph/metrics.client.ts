@@ -41,7 +41,9 @@ export async function queryNumber(expr: string, atMs: number, signal: AbortSigna
   return data?.resultType === 'vector' && data.result.length > 0 ? Number(data.result[0]?.value?.[1]) : null;
 }
 
-/** Finds when an expression last had a result, in epoch ms and to within five minutes. Null if not in the past 15 days. */
+/**
+ * Finds when an expression last had a result, in epoch ms and to within five minutes. Null if not in the past 15 days.
+ */
 export async function findLastSeenMs(expr: string, atMs: number, signal: AbortSignal): Promise<number | null> {
   for (const steps of ['10m:1s', '6h:30s', '15d:5m']) {
     const seconds = await queryNumber(`max(last_over_time(timestamp(${expr})[${steps}]))`, atMs, signal);
@@ -70,7 +72,9 @@ export function useLastPushes(isEnabled = true): readonly LastPush[] {
   return useApi<readonly LastPush[]>('tocsin/v1/pushes', options).data ?? NONE;
 }
 
-/** Returns a text such as "last pushed 3 days ago" if the alert's metrics are pushed and overdue, and null otherwise. */
+/**
+ * Returns a text such as "last pushed 3 days ago" if the alert's metrics are pushed and overdue, and null otherwise.
+ */
 export function useLastPushed(labels: Labels): string | null {
   const pushes = useLastPushes(labels['job'] !== undefined);
   const late = useMemo(() => findLatePush(labels, pushes), [labels, pushes]);

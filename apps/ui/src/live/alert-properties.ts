@@ -51,7 +51,9 @@ export function isActive(alert: Alert, groups: ReadonlyMap<string, Group>): bool
   return getInactiveReason(alert, groups) === null;
 }
 
-/** Caches the last result of `listActiveAlerts`, because the menu, the favicon, and the list all call it on each update. */
+/**
+ * Caches the last result of `listActiveAlerts`, because the menu, the favicon, and the list all call it on each update.
+ */
 let activeCache: (Pick<Snapshot, 'alerts' | 'groups'> & { readonly active: readonly Alert[] }) | undefined;
 
 /** Returns the alerts that are neither acknowledged nor suppressed. The same snapshot yields the same array. */

@@ -28,7 +28,9 @@ export function formatDay(ms: number, zone: Zone, parts: Intl.DateTimeFormatOpti
 
 const WHOLE_DAY = { weekday: 'short', day: 'numeric', month: 'short' } as const;
 
-/** Formats a time as `09:00` today, `Mon 09:00` within a week, or `Mon 4 Jan 09:00`. "Tomorrow" is ambiguous at night. */
+/**
+ * Formats a time as `09:00` today, `Mon 09:00` within a week, or `Mon 4 Jan 09:00`. "Tomorrow" is ambiguous at night.
+ */
 export function formatDayAndTime(ms: number, nowMs: number, zone: Zone): string {
   const day = Math.floor(getDayPosition(midnights(nowMs, zone, 7), ms));
   const date = day === 0 ? '' : formatDay(ms, zone, day < 7 ? { weekday: 'short' } : WHOLE_DAY);

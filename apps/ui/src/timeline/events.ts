@@ -32,7 +32,9 @@ interface FoldedEvent<Event> {
 /** How many distinct messages can alternate and still be folded. A failing receiver alternates between two. */
 const MAX_ALTERNATING = 3;
 
-/** Collapses repeated messages, so that a failing receiver doesn't drown out other events. Both lists are newest first. */
+/**
+ * Collapses repeated messages, so that a failing receiver doesn't drown out other events. Both lists are newest first.
+ */
 export function foldRepeated<Event extends { readonly at: string; readonly message: string }>(
   events: readonly Event[],
 ): FoldedEvent<Event>[] {

@@ -122,7 +122,9 @@ function mergeSpans(spans: readonly Period[]): Period[] {
   return result;
 }
 
-/** Returns the periods when silences matched the alert. Times in `current` override those `recorded` in the timeline. */
+/**
+ * Returns the periods when silences matched the alert. Times in `current` override those `recorded` in the timeline.
+ */
 export function listSilencedSpans(
   recorded: readonly SilenceDetail[],
   { silencedBy }: Pick<Explanation, 'silencedBy'>,

@@ -176,7 +176,9 @@ function PagedPeople({ alert }: { alert: Alert }) {
   );
 }
 
-/** Shows who was notified and why. For a resolved alert that the notifier has dropped, it shows the timeline instead. */
+/**
+ * Shows who was notified and why. For a resolved alert that the notifier has dropped, it shows the timeline instead.
+ */
 function Notifications({ alert: { fingerprint, labels }, isResolved }: { alert: Alert; isResolved: boolean }) {
   const query = useExplanation(labels);
   const { data, error } = query;
@@ -194,7 +196,9 @@ function Routing({ alert }: { alert: Alert }) {
   );
 }
 
-/** Graphs the alert's series. Renders nothing for an alert from another Prometheus, whose metrics may differ from ours. */
+/**
+ * Graphs the alert's series. Renders nothing for an alert from another Prometheus, whose metrics may differ from ours.
+ */
 function AlertGraph({ alert, isResolved }: { alert: Alert; isResolved: boolean }) {
   const { labels, startsAt } = alert;
   const endMs = useAlertEnd(alert, isResolved);

@@ -11,7 +11,9 @@ import { listFiringPeriods, type ReceivedEvent, type SilenceEvent } from './firi
 
 const RETRY_MS = 3_000;
 
-/** Fetches a resolved alert's last state from the timeline. Returns null if there is none, and undefined while loading. */
+/**
+ * Fetches a resolved alert's last state from the timeline. Returns null if there is none, and undefined while loading.
+ */
 export function useEndedAlert(fingerprint: string, isResolved = true): EndedAlert | null | undefined {
   const endIn = (pages: readonly TimelinePage[]): EndedAlert | null => {
     const details = pages.flatMap(({ events }) =>

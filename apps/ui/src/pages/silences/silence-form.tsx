@@ -30,7 +30,9 @@ import classes from './silence-form.module.css';
 // Load RE2 up front, because the form validates regexes as the user types.
 await loadRegexEngine();
 
-/** Creates or edits a silence. `createDraft` supplies the content, unless this browser has an unsaved draft for the URL. */
+/**
+ * Creates or edits a silence. `createDraft` supplies the content, unless this browser has an unsaved draft for the URL.
+ */
 export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
   const [address] = useState(() => location.hash);
   const key = `tocsin.draft ${address}`;
