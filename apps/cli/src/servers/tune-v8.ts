@@ -1,5 +1,6 @@
 import type { EventEmitter } from 'node:events';
 import { setFlagsFromString } from 'node:v8';
+import { runWithoutHeapFlag } from '@tocsin/common/lifecycle/heap.client';
 
 /** Whether the process runs a notifier, which allocates in bursts, or only an evaluator, which allocates evenly. */
 export type AllocationPattern = 'bursts' | 'even';
@@ -24,7 +25,7 @@ const FLAGS = [
  */
 export function tuneV8(pattern: AllocationPattern): void {
   // The launcher saves the cache when it gets this event, so the flags must not have changed yet.
-  (process as EventEmitter).emit('tocsin:started');
+  runWithoutHeapFlag(() => (process as EventEmitter).emit('tocsin:started'));
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT[pattern]}`);
   for (const flag of FLAGS) setFlagsFromString(flag);
 }

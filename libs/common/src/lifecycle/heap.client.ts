@@ -17,9 +17,21 @@ const MIB = 1_024 * 1_024;
 const SEMI_SPACES = 3;
 const MAX_DEFAULT_SEMI_SPACE_BYTES = 64 * MIB;
 
+/** Without this flag, V8 ends the process at 80% if collections take most of the time, as during a storm of alerts. */
+const KEEP_COLLECTING_FLAG = '--no-detect-ineffective-gcs-near-heap-limit';
+
+let isHeapOpen = false;
+
+/** Runs `work` without the V8 flag that `openHeap` sets. The next start would reject code that was cached with it. */
+export function runWithoutHeapFlag(work: () => void): void {
+  setFlagsFromString('--detect-ineffective-gcs-near-heap-limit');
+  work();
+  if (isHeapOpen) setFlagsFromString(KEEP_COLLECTING_FLAG);
+}
+
 export function openHeap(): Heap {
-  // V8 would otherwise end the process at 80% if collections take most of the time, as they do during a storm of alerts.
-  setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
+  setFlagsFromString(KEEP_COLLECTING_FLAG);
+  isHeapOpen = true;
   const flags = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ');
   let collect: (() => void) | undefined;
   return {
