@@ -18,7 +18,7 @@ afterEach(() => started.stopAll());
 const shown = ({ sentence, errors = [] }: ExplanationSentence): string =>
   [sentence, ...errors.map((error) => `\`${error}\``)].join('<br>');
 
-describe('the answer to "Why was I (not) notified?"', () => {
+describe('the explanation for "Why was I (not) notified?"', () => {
   it.each(NOTIFICATIONS)('$what', async ({ config = {}, steps, at, state, answer }) => {
     const run = await NotifierRun.start(started, configOf(config));
     for (const step of steps) await step(run);
@@ -34,7 +34,7 @@ describe('the answer to "Why was I (not) notified?"', () => {
   });
 });
 
-describe('the answer to "Who is woken, and when?"', () => {
+describe('the explanation for "Who is paged, and when?"', () => {
   it.each(ON_CALL)('$what', async ({ steps, alice, bob }) => {
     const run = await NotifierRun.start(started, onCallConfig);
     for (const step of steps) await step(run);
@@ -46,7 +46,7 @@ describe('the answer to "Who is woken, and when?"', () => {
   });
 });
 
-describe('the answer after the end of a shift', () => {
+describe('the explanation after the end of a shift', () => {
   const config = (url: string): string => `${onCallConfig(url).replace(/steps:[^]*$/, '')}
     steps: [{ notify: [schedule: db] }]
 schedules: { db: { rotations: [{ people: [alice, bob], start: 2026-01-05 11:00, shift: 2h }] } }
@@ -58,7 +58,7 @@ schedules: { db: { rotations: [{ people: [alice, bob], start: 2026-01-05 11:00, 
       ', receiver: bob',
       'No one is on call in schedule db. Notified at 12:00:30. bob was paged at 12:00:30; no escalation steps are left.',
     ],
-  ])('says that nobody is on call%s', async (others, answer) => {
+  ])('says that no one is on call%s', async (others, answer) => {
     const withGap = (url: string) =>
       config(url).replace('2026-01-05', '2027-01-05').replace('schedule: db', `$&${others}`);
     const run = await NotifierRun.start(started, withGap);
@@ -83,7 +83,7 @@ schedules: { db: { rotations: [{ people: [alice, bob], start: 2026-01-05 11:00, 
   });
 });
 
-describe('the answer for a new alert', () => {
+describe('the explanation for a new alert', () => {
   it('names the end of the acknowledgement of another one, if it is sent then', async () => {
     const run = await NotifierRun.start(started, configOf({ webhook: 'send_acknowledgements: true' }));
     const steps = [fires({ alertname: 'DiskSlow' }), passes('1m'), acknowledges('2m'), passes('1m'), fires()];
@@ -97,8 +97,8 @@ describe('the answer for a new alert', () => {
   });
 });
 
-describe('the answer to "Who is woken, and when?" while the alert is pending', () => {
-  it('says who is notified only if nobody acknowledges', async () => {
+describe('the explanation for "Who is paged, and when?" while the alert is pending', () => {
+  it('says who is notified only if no one acknowledges', async () => {
     const run = await EvaluatorRun.start(started, onCallConfig);
     await play(run, { metrics: [['disk is full', 3]] });
     const { answers } = await explain(run.notifier);
@@ -109,7 +109,7 @@ describe('the answer to "Who is woken, and when?" while the alert is pending', (
   });
 });
 
-describe('the answer to "Is it firing?"', () => {
+describe('the explanation for "Is it firing?"', () => {
   it.each(RULES)('$what', async (situation) => {
     const run = await EvaluatorRun.start(started);
     await play(run, situation);
@@ -118,7 +118,7 @@ describe('the answer to "Is it firing?"', () => {
   });
 });
 
-describe('the answer to "Is it firing?" after a change of its rule', () => {
+describe('the explanation for "Is it firing?" after a change of its rule', () => {
   const rules = readFileSync('test/in-process/explain/rules.yml', 'utf8');
 
   it.each(RULE_CHANGES)('$what', async ({ edit: [before, after], after: [returned, minutes], firing }) => {
@@ -158,7 +158,7 @@ describe('an alert whose data is missing', () => {
     return events.map(({ message }) => message).reverse();
   };
 
-  it('is in doubt, and resolves with its value when the data is back', async () => {
+  it('has no data, and resolves with its value when the data is back', async () => {
     const run = await NotifierRun.start(started, configOf({}));
     await send(run, 240_000);
     await send(run, 240_000, 'target db1 is down');
@@ -177,7 +177,7 @@ describe('an alert whose data is missing', () => {
   it.each([
     ['no data for one hour: nobody knows whether this goes on', 'No data for one hour'],
     ['target db1 is down', 'No data (target db1 is down)'],
-  ])('is not called resolved if it ends with "%s"', async (noData, start) => {
+  ])('is not described as resolved if it ends with "%s"', async (noData, start) => {
     const run = await NotifierRun.start(started, configOf({}));
     await send(run, 240_000);
     await send(run, 0, noData);
@@ -301,7 +301,7 @@ describe('the alert that is meant', () => {
       'Not firing: the rule QueueFull has other labels, {severity="critical", team="storage"}.',
     ],
     ['an unknown name', { alertname: 'DiskFul' }, 'Not firing: the evaluator has no rule DiskFul.'],
-  ])('is not known, but the answer names %s', async (_, labels, sentence) => {
+  ])('is not known, but the explanation names %s', async (_, labels, sentence) => {
     const run = await EvaluatorRun.start(started);
     await fires({ alertname: 'DiskFull', instance: 'db3', team: 'web' })(run.notifier);
     await fires(db2)(run.notifier);
@@ -313,7 +313,7 @@ describe('docs/reference/explanations.md', () => {
   const page = readFileSync('docs/reference/explanations.md', 'utf8');
 
   // If it fails, copy the expected table to the page.
-  it('shows these answers', () => {
+  it('shows these explanations', () => {
     const rows = NOTIFICATIONS.map(({ what, answer }) => `| ${what} | ${answer} |`);
     expect(tableBelow(page, 'Notifications')).toBe(rows.join('\n'));
     const onCallRows = ON_CALL.map(({ what, alice, bob }) => `| ${what} | ${alice} | ${bob} |`);

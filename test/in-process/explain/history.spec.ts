@@ -17,7 +17,7 @@ describe('the history', () => {
       return [`${alerts.length} ${alerts[0]?.labels['alertname']} ×${times}`, outcome, ...to.sort()].join(', ');
     });
 
-  it('has one row for an alert that came and went, with its calls and who acknowledged it', async () => {
+  it('has one row for a flapping alert, with its pages and who acknowledged it', async () => {
     const run = await NotifierRun.start(started, onCallConfig);
     const first = [fires(), passes('11m'), resolves, passes('3h')];
     for (const step of [...first, fires(), passes('8m'), acknowledges(), resolves, passes('1h')]) await step(run);
@@ -42,7 +42,7 @@ describe('the history', () => {
     ]);
   });
 
-  it('joins alerts of one name, says why nobody was notified, and can be filtered', async () => {
+  it('joins alerts of one name, says why no one was notified, and can be filtered', async () => {
     const run = await NotifierRun.start(started, configOf({ route: 'group_by: [alertname]' }));
     const slow = ['a', 'b'].map((instance) => fires({ alertname: 'Slow', instance }));
     const fails = [receiverBehaves({ kind: 'status', status: 404 }), fires({ alertname: 'Lost' })];

@@ -1,7 +1,7 @@
 import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import { fires, isSilenced, passes, resolves, type Step } from './situation';
 
-/** A situation of two people on call, and the answers for them. */
+/** A situation of two people on call, and the explanations for them. */
 export interface OnCallSituation {
   readonly what: string;
   readonly steps: readonly Step[];

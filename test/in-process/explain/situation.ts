@@ -5,7 +5,7 @@ import { UNTIL_RESOLVED } from '@tocsin/api/silences';
 import { type SinkBehaviour } from '../../support/webhook-sink';
 import { type NotifierRun } from '../support/notifier-run';
 
-/** A situation that users ask about, and the answer that they get. */
+/** A situation that users ask about, and the explanation that they get. */
 export interface Situation {
   readonly what: string;
   /** Settings that differ from the defaults. */

@@ -156,7 +156,7 @@ describe('a link of a notification', () => {
     expect(html).toContain('Last value <b>0.021</b>. Threshold 0.03 (dashed line).');
   });
 
-  it('withdraws the acknowledgement of who got it, but not that of somebody else', async () => {
+  it('removes the acknowledgement of its recipient, but not that of someone else', async () => {
     const withdraw = `${linkOf('acknowledge')}?do=withdraw`;
     acknowledgedBy = 'bob';
     expect(await call('GET', withdraw)).toBe('200 Already acknowledged by bob [Unacknowledge]');
@@ -182,7 +182,7 @@ describe('a link of a notification', () => {
     expect(acknowledged).toEqual(['other: db1', `${GROUP}: db1`]);
   });
 
-  it('does not replace the acknowledgement of somebody else', async () => {
+  it('does not replace the acknowledgement of someone else', async () => {
     acknowledgedBy = 'alice';
     expect(await call('POST', linkOf('acknowledge'))).toBe('200 Already acknowledged by alice');
     expect(acknowledgedBy).toBe('alice');

@@ -267,7 +267,7 @@ describe('ExplainService', () => {
     );
   });
 
-  it('treats an alert as resolved from its end, also if the timeline cannot be read', async () => {
+  it('treats an alert as resolved from its end, even if the timeline cannot be read', async () => {
     await receive(critical, startMs + 60_000);
     await advance(10_000);
     clock.set(startMs + 60_000);

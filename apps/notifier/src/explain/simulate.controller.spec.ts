@@ -127,7 +127,7 @@ describe('POST /api/tocsin/v1/simulate', () => {
     });
   });
 
-  it('refuses simulations if too many are waiting', async () => {
+  it('rejects simulations if too many are waiting', async () => {
     const bodies = Array.from({ length: 30 }, () => post({ alerts, duration: '30d' }));
     const statuses = (await Promise.all(bodies)).map(({ status }) => status).sort();
     expect(statuses[0]).toBe(200);

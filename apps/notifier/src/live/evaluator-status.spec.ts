@@ -36,7 +36,7 @@ async function shown() {
   return service.current();
 }
 
-/** The times of all strips that a page shows while it is open for so long. */
+/** The times of all banners that the web UI shows while it is open for this long. */
 async function stripsDuring(ms: number): Promise<string[]> {
   const times = new Set<string | undefined>();
   for (let passed = 0; passed < ms; passed += 5_000) {
@@ -47,7 +47,7 @@ async function stripsDuring(ms: number): Promise<string[]> {
 }
 
 describe('EvaluatorStatusService', () => {
-  it('asks for the jobs without data only while a page is open', async () => {
+  it('asks for the jobs without data only while the web UI is open', async () => {
     await clock.advance(MINUTE);
     expect([...paths]).toEqual(['-/healthy']);
     expect(await shown()).toEqual({ jobsWithoutData });

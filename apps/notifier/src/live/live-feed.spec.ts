@@ -118,7 +118,7 @@ function retry(isLasting: boolean): void {
   failures = { ...NO_FAILURES, groups: new Map(Array.from(groups.groups(), ({ id }) => [id, retried])) };
 }
 
-/** Somebody acknowledges the only group. */
+/** Someone acknowledges the only group. */
 function acknowledge(changes: Partial<AcknowledgementFields> = {}): void {
   for (const { id: groupId } of groups.groups()) {
     const row = anAcknowledgement({ groupId, atMs: 5, alerts: { a: clock.nowMs() }, ...changes });
@@ -245,7 +245,7 @@ describe('LiveFeedService', () => {
     expect(client.changes()).toMatchObject([{ scheduleGaps, warnings: [] }]);
   });
 
-  it('sends changes at once after the clock was ahead', async () => {
+  it('sends changes immediately after the clock was ahead', async () => {
     const wall = new AdjustableClock(clock, 86_400_000);
     feed = createFeed('here', wall);
     const client = await openClient();
@@ -256,7 +256,7 @@ describe('LiveFeedService', () => {
     expect(client.changes()).toMatchObject([{ alerts: [{ fingerprint: 'a' }] }]);
   });
 
-  it('does not call an alert undelivered if another integration was notified of it', async () => {
+  it('does not mark an alert as undelivered if another integration was notified of it', async () => {
     receive('a');
     fail('a');
     expect((await openClient()).changes()).toEqual([

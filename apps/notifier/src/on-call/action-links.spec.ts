@@ -53,11 +53,11 @@ describe('readLink', () => {
     ['a link without its alerts', token.slice(0, 28) + token.slice(-16)],
     ['a longer one', `${token}AAAA`],
     ...Array.from({ length: 47 }, (_, at): [string, string] => [`a change of byte ${at}`, changed(at)]),
-  ])('refuses %s', (_, text) => {
+  ])('rejects %s', (_, text) => {
     expect(readLink(text, 'key', NOW_MS)).toEqual({ ok: false, reason: 'invalid' });
   });
 
-  it('refuses a link from its end on', () => {
+  it('rejects a link once it has expired', () => {
     expect(readLink(token, 'key', LINK.endsAtMs - 1).ok).toBe(true);
     expect(readLink(token, 'key', LINK.endsAtMs)).toEqual({ ok: false, reason: 'expired' });
   });

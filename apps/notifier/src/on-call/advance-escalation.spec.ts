@@ -22,7 +22,7 @@ const at = (minute: number, more: Partial<EscalationInput> = {}): EscalationInpu
   ...more,
 });
 
-/** Looks at the escalation each minute, and lists who is paged. Everybody learns at once that the alert has resolved. */
+/** Looks at the escalation each minute, and lists who is paged. Everyone is notified immediately that the alert has resolved. */
 function play(minutes: number, firingAt: (minute: number) => boolean, more: Partial<EscalationInput> = {}): string[] {
   let escalation: Escalation | null = null;
   const pages: string[] = [];
@@ -50,7 +50,7 @@ describe('advanceEscalation', () => {
     expect(play(300, always)).toEqual(['0 alice: step', '10 bob: step', '250 alice: repeat']);
   });
 
-  it('pages the next person as soon as the first one cannot be reached', () => {
+  it('pages the next person as soon as the first one is unreachable', () => {
     expect(play(300, always, failed('alice'))).toEqual([
       '0 alice: step',
       '1 bob: nobody reached before',
@@ -58,7 +58,7 @@ describe('advanceEscalation', () => {
     ]);
   });
 
-  it('starts again ten minutes after a last step that has reached nobody', () => {
+  it('starts again ten minutes after a last step in which everyone is unreachable', () => {
     expect(play(35, always, failed('bob'))).toEqual([
       '0 alice: step',
       '10 bob: step',
@@ -67,7 +67,7 @@ describe('advanceEscalation', () => {
     ]);
   });
 
-  it('pages the receiver of the group if nobody can be reached, and tries again every ten minutes', () => {
+  it('pages the receiver of the group if everyone is unreachable, and tries again every ten minutes', () => {
     expect(play(30, always, failed('alice', 'bob'))).toEqual([
       '0 alice: step',
       '1 bob: nobody reached before',
@@ -79,14 +79,14 @@ describe('advanceEscalation', () => {
     ]);
   });
 
-  it('skips a step in which nobody is on call', () => {
+  it('skips a step in which no one is on call', () => {
     const [first, second] = steps;
     expect(play(30, always, { steps: [{ ...first!, names: [], people: [] }, second!] })).toEqual([
       '0 bob: nobody reached before',
     ]);
   });
 
-  it('waits for the time of a first step that does not begin at once', () => {
+  it('waits for the time of a first step that does not begin immediately', () => {
     expect(play(60, always, { steps: steps.slice(1) })).toEqual(['10 bob: step']);
   });
 
@@ -101,7 +101,7 @@ describe('advanceEscalation', () => {
     ]);
   });
 
-  it('forgets that nobody could be reached when the alerts have resolved', () => {
+  it('forgets that everyone was unreachable when the alerts have resolved', () => {
     let escalation: Escalation | null = null;
     const look = (minute: number, open: EscalationInput['open']): number | undefined => {
       ({ escalation } = advanceEscalation(escalation, at(minute, { open, ...failed('alice', 'bob') })));

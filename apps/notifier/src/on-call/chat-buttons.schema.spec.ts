@@ -18,7 +18,7 @@ describe('identifyChatUser', () => {
     expect(identifyChatUser('slack', { id: 'U024BE7LH', name: 'robert' }, config)).toBe('bob');
   });
 
-  it('shows that it comes from the chat, so that nobody can act as another person', () => {
+  it('shows that it comes from the chat, so that no one can act as another person', () => {
     expect(identifyChatUser('telegram', { id: '99', name: 'bob' }, config)).toBe('bob (Telegram)');
     expect(identifyChatUser('slack', { id: '4242', name: 'bob' }, config)).toBe('bob (Slack)');
     expect(identifyChatUser('slack', { id: 'U7', name: 'db-slack' }, config)).toBe('db-slack (Slack)');
@@ -62,7 +62,7 @@ describe('a request from Slack', () => {
     ['no signature', { 'x-slack-signature': undefined }, BODY],
     ['a short signature', { 'x-slack-signature': 'v0=a2' }, BODY],
     ['another version', { 'x-slack-signature': SIGNATURE.replace('v0', 'v1') }, BODY],
-  ])('is refused with %s', (_, headers, body) => {
+  ])('is rejected with %s', (_, headers, body) => {
     expect(authenticate(headers, body)).toContain('signature');
   });
 

@@ -36,7 +36,7 @@ function current(
 }
 
 describe('CurrentAcknowledgements', () => {
-  it('says who acknowledged an alert, and in which groups somebody did', () => {
+  it('says who acknowledged an alert, and in which groups someone did', () => {
     const acknowledgements = current({ by: 'bob', alerts: { a: 1_000 } });
     expect(acknowledgements.ofAlert(alerts.get('a')!, 'g')).toMatchObject({ by: 'bob' });
     expect(acknowledgements.ofAlert(alerts.get('b')!, 'g')).toBeNull();

@@ -46,7 +46,7 @@ describe('createAcknowledgementCleanup', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('keeps a withdrawn acknowledgement for a while, for notifiers that work alone', async () => {
+  it('keeps an unacknowledgement for a while, for notifiers in outage mode', async () => {
     await save({ changedAtMs: clock.nowMs() + HOUR_MS, alerts: {} });
     service.start();
     await clock.advance(5 * HOUR_MS);

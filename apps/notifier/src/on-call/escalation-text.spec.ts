@@ -19,7 +19,7 @@ const onCallWarnings = (...args: Parameters<typeof findScheduleGaps>) =>
   findScheduleGaps(...args).map(describeScheduleGap);
 
 describe('findScheduleGaps', () => {
-  it('names each schedule of a policy in which nobody is on call, once', () => {
+  it('names each schedule of a policy in which no one is on call, once', () => {
     const late = startingIn(69 * HOUR_MS);
     expect(onCallWarnings([notifying(late, aSchedule('web')), notifying(late)], NOW_MS)).toEqual([
       'No one is on call in schedule db until Mon 09:00 UTC.',

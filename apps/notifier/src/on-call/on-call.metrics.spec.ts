@@ -11,7 +11,7 @@ describe('onCallMetrics', () => {
     expect(documentedMetrics('Notifier, on call')).toEqual(Object.values(onCallMetrics).map(toMetricDocRow));
   });
 
-  it('say in which schedules of the running configuration nobody is on call', async () => {
+  it('say in which schedules of the running configuration no one is on call', async () => {
     const registry = new MetricsRegistry(false);
     const active = { config: { schedules: [aSchedule('db', { startLocalMs: 1_000 }), aSchedule('web')] } };
     let nowMs = 999;

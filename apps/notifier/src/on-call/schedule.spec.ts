@@ -68,7 +68,7 @@ overrides:
     ['tokyo-office', '01:00, shift: 8h', '01-08 01:00', 'alice null bob null carol null alice null bob null'],
     ['first-of-month', '00:00, shift: 1d', '02-01 00:00', 'alice null'],
     ['first-of-month', '00:00, shift: 1d', '03-01 00:00', 'bob null'],
-  ])('gives nobody a turn in which the rotation never applies: %s, %s', (interval, start, from, people) => {
+  ])('skips a shift in which the rotation never applies: %s, %s', (interval, start, from, people) => {
     const rotation = `people: [alice, bob, carol], start: 2026-01-05 ${start}, active_time_intervals: [${interval}]`;
     const fromMs = Date.parse(`2026-${from.replace(' ', 'T')}+01:00`);
     const to = new Date(fromMs + 10 * 86_400_000).toISOString();
@@ -76,7 +76,7 @@ overrides:
     expect(found.map((shift) => shift.split(' ')[0]).join(' ')).toMatch(new RegExp(`^${people}`));
   });
 
-  it('counts turns in the same way whichever times were asked for before', () => {
+  it('counts shifts in the same way whichever times were asked for before', () => {
     const text = `location: America/New_York
 rotations: [{people: [alice, bob, carol], start: 2024-01-01 09:00, shift: 5h, active_time_intervals: [workdays]}]`;
     const used = scheduleOf(text);
@@ -142,7 +142,7 @@ rotations: [{people: [alice, bob, carol], start: 2024-01-01 09:00, shift: 5h, ac
       'rotations: [{people: [alice]}]\noverrides: [{person: bob, start: 2026-01-02, end: 2026-01-01}]',
       'the override ends before it starts',
     ],
-  ])('refuses %j', (text, message) => {
+  ])('rejects %j', (text, message) => {
     const parsed = parseYaml(text);
     const decoded = parsed.ok && decodeDocument(parsed.document, schedule);
     expect(decoded && !decoded.ok && decoded.findings.map((finding) => finding.message)).toEqual([message]);

@@ -17,7 +17,7 @@ describe('a request from Telegram', () => {
     ['no token, if the secret is the word "undefined"', undefined, 'undefined'],
     ['an empty token, also if the secret is empty', '', ''],
     ['several tokens', ['a', 'b'], 'a,b'],
-  ])('is refused with %s', (_, given, secret) => {
+  ])('is rejected with %s', (_, given, secret) => {
     expect(authenticate(given, secret)).toContain('secret token');
   });
 });

@@ -45,7 +45,7 @@ describe('matchRoutes', () => {
     expect(matchRoutes(tree, labels).map((matched) => matched.receiver)).toEqual(receivers);
   });
 
-  it('returns each matching route, also if they have the same receiver', () => {
+  it('returns each matching route, even if they have the same receiver', () => {
     const twice = buildRouteTree(
       route({}, [
         route({ receiver: 'a', matchers: 'x="1"', continue: true }),

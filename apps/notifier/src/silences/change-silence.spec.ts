@@ -102,7 +102,7 @@ describe('who changed a silence', () => {
     expect(expireSilence(changed, nowMs)).not.toHaveProperty('changedBy');
   });
 
-  it('is nobody for a new silence', () => {
+  it('is absent for a new silence', () => {
     expect(planSilence(fields, null, 'new', nowMs, 'bob').silence).not.toHaveProperty('changedBy');
   });
 });

@@ -45,7 +45,7 @@ function open() {
 }
 
 describe('LastMatchesService', () => {
-  it('returns new matches at once and saves them within a minute', async () => {
+  it('returns new matches immediately and saves them within a minute', async () => {
     const { clock, store, service, deleteSilence } = open();
     service.suppressed([by('a', 'b'), by('a'), { kind: 'mute_time_interval', names: ['c'] }], 1);
     service.suppressed([by('b')], 2);

@@ -36,7 +36,7 @@ describe('narrowEventToAlert', () => {
     expect(messageOf({ ...sent, detail: { resolved: ['c'] } }, 'c')).toContain('(r): resolved, fallback');
   });
 
-  it('does not call an alert resolved that was sent without data', () => {
+  it('does not describe an alert that timed out with no data as resolved', () => {
     const message = 'notified x (r): 1 firing, 1 resolved, 1 timed out with no data';
     const sent = { kind: 'delivered' as const, message, detail: { resolved: ['b', 'c'], noData: ['c'] } };
     expect([messageOf(sent), messageOf(sent, 'c')]).toEqual([
@@ -148,7 +148,7 @@ describe('buildReceivedEvents', () => {
     ]);
   });
 
-  it('ignores refused writes', () => {
+  it('ignores rejected writes', () => {
     const [event] = buildReceivedEvents([store('a', later, null), store('b', later, null)], ['fp-a'], nowMs);
     expect(event?.fingerprints).toEqual(['fp-b']);
   });

@@ -15,7 +15,7 @@ describeTimelineStore('embedded', async () => {
 });
 
 describe('DiskTimeline', () => {
-  it('returns events also if the commit fails', async () => {
+  it('returns events even if the commit fails', async () => {
     const store = new MemoryStore();
     store.committed = () => Promise.reject(new Error('the disk is full'));
     const timeline = open(store);

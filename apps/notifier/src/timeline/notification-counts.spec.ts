@@ -11,7 +11,7 @@ const event = (atMs: number, kind: 'delivered' | 'dead-letter', detail: object =
 });
 
 describe('notificationCounts', () => {
-  it('counts notifications by hour, also if their events are not in order', () => {
+  it('counts notifications by hour, even if their events are not in order', () => {
     const events = [
       event(2 * HOUR_MS, 'delivered'),
       event(HOUR_MS + 1, 'dead-letter', { attempts: 5 }),

@@ -74,7 +74,7 @@ describe('TimelineService', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('stores full batches at once', async () => {
+  it('stores full batches immediately', async () => {
     record(...upTo(600));
     await clock.advance(0);
     expect(messages().map(({ length }) => length)).toEqual([256, 256, 88]);
@@ -178,7 +178,7 @@ describe('TimelineQueriesService', () => {
     expect(pages).toEqual([['6', '5'], ['4', '3'], ['2', '1'], []]);
   });
 
-  it('returns only events since an earlier answer, which can have been empty', async () => {
+  it('returns only events since an earlier response, which may have been empty', async () => {
     record(1);
     const { events, latest } = await query({ group: 'g' });
     expect(events).toEqual([]);

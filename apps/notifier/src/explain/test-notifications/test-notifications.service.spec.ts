@@ -116,7 +116,7 @@ describe('TestNotificationsService', () => {
     expect(await serviceWith([]).send('team', request)).toEqual({ kind: 'unknown integration', known: [] });
   });
 
-  it('allows three tests at once, then one every 20 s', async () => {
+  it('allows a burst of three tests, then one every 20 s', async () => {
     const service = serviceWith([integration()]);
     const send = async (count: number) => {
       const results = await Promise.all(Array.from({ length: count }, () => service.send('team', request)));

@@ -140,7 +140,7 @@ describe('DeliverDueService', () => {
     expect(fixture.summaries()).toEqual(['firing a', 'resolved a']);
   });
 
-  it('sends one resolved notification if it learns late that the first one is recorded, with `on_muted: close`', async () => {
+  it('sends one resolved notification if it finds out late that the first one is recorded, with `on_muted: close`', async () => {
     begin({}, { groupIntervalMs: 5_000, onMuted: 'close' });
     const write = fixture.records.write.bind(fixture.records);
     fixture.answer = async () => {

@@ -69,7 +69,7 @@ describe('decideDeliveryStep', () => {
     );
   });
 
-  it('sends an acknowledgement or a call, unless an older attempt has made it unnecessary', () => {
+  it('sends an acknowledgement or a page, unless an older attempt has made it unnecessary', () => {
     const acknowledgement = { by: 'bob', atMs: NOW - 20, note: '', untilMs: null };
     const alert = notifiedAlert('a');
     const stepFor = (pending: Partial<PendingNotification>, lastNotified: object) =>
@@ -162,7 +162,7 @@ describe('decideDeliveryStep', () => {
 });
 
 describe('applyDelivery', () => {
-  it('remembers on which alerts somebody works as far as the receiver knows, which still knows all alerts', () => {
+  it('records which acknowledgements the receiver was told about, and keeps its list of firing alerts', () => {
     const acknowledged = { c: NOW - 30 };
     const lastNotified = { sequence: 1, atMs: 1, firing: ['a'], resolved: ['b'], open: ['a', 'c'], acknowledged };
     const unreported = { reason: 'acknowledged' as const, acknowledged: { a: NOW - 20 } };
@@ -194,7 +194,7 @@ describe('applyDelivery', () => {
     });
   });
 
-  it('keeps alerts open that a notifier which worked alone sent as firing at the same time', () => {
+  it('keeps alerts open that a notifier in outage mode sent as firing at the same time', () => {
     const lastNotified = { sequence: 2, atMs: NOW - 5, firing: ['a'], resolved: [] };
     const record = recordWith(pendingOf(3), lastNotified);
     const resolved = pendingOf(2, notifiedAlert('a', 9));
@@ -395,7 +395,7 @@ describe('afterDelivery with `on_muted: close`', () => {
     expect(applyDelivery(recorded, sent, NOW)).toEqual(recorded);
   });
 
-  it('replaces another notification with the same number, which was sent before by a notifier that worked alone', () => {
+  it('replaces another notification with the same number, which was sent before by a notifier in outage mode', () => {
     const sent = { ...pendingOf(1, notifiedAlert('b'), notifiedAlert('a', 9)), onMuted: 'close' as const };
     expect(applyDelivery({ ...NO_RECORD, lastNotified }, sent, NOW + 1).lastNotified).toMatchObject({
       firing: ['b'],
@@ -440,7 +440,7 @@ describe('afterFailure without response', () => {
       firing: [],
       open: ['a'],
     });
-    // Later than before, so that other notifiers learn of it.
+    // Later than before, so that other notifiers adopt it.
     expect(after(closing(notifiedAlert('b')), unconfirmed, notifiedOf('a'))).toMatchObject({
       atMs: 2,
       firing: ['a'],
@@ -455,7 +455,7 @@ describe('afterFailure without response', () => {
     });
   });
 
-  it('does not count them as open if the receiver has learned of their end since', () => {
+  it('does not count them as open if the receiver has been notified of their end since', () => {
     const sent = closing(notifiedAlert('a'));
     const { decidedAtMs, sequence } = sent;
     const resolvedAt = (atMs: number) => {
@@ -465,7 +465,7 @@ describe('afterFailure without response', () => {
     expect(after(sent, unconfirmed, resolvedAt(NOW))).toEqual(resolvedAt(NOW));
   });
 
-  it('counts them as open also if the notification was replaced', () => {
+  it('counts them as open even if the notification was replaced', () => {
     const sent = closing(notifiedAlert('a'));
     const { next } = applyFailure({ ...NO_RECORD, isCancelled: true }, sent, unconfirmed, NOW, 0.5);
     expect(next).toMatchObject({ isCancelled: true, lastNotified: { open: ['a'] } });
