@@ -45,7 +45,7 @@ async function start(receivers: (services: FakeServices) => object[], inStep: st
     resolve: (...instances: string[]) => send(instances, 0),
     loseData: (...instances: string[]) => send(instances, 0, { tocsin_no_data: 'target is down' }),
     acknowledge: (instance?: string) => acknowledgement('POST', instance),
-    withdraw: () => acknowledgement('DELETE'),
+    unacknowledge: () => acknowledgement('DELETE'),
   };
 }
 
@@ -157,7 +157,7 @@ describe('what arrives at each service', () => {
     await record(run.resolve('db2'));
     await record(run.acknowledge());
     await run.notifier.pass(3 * INTERVAL_MS);
-    await record(run.withdraw());
+    await record(run.unacknowledge());
     await record(run.resolve('db1'));
     // Otherwise it would be one problem that comes and goes.
     await run.notifier.pass(4 * INTERVAL_MS);
@@ -222,7 +222,7 @@ describe('an emergency of Pushover', () => {
     await run.notifier.start();
     await run.resolve('db3');
     expect(users(run.services)).toEqual([]);
-    await run.withdraw();
+    await run.unacknowledge();
     await run.loseData('db1', 'db2');
     expect(users(run.services)).toEqual(['bob']);
     await run.fire('db1');
@@ -285,7 +285,7 @@ describe("Slack's update_message", () => {
     await run.acknowledge('db1');
     await run.acknowledge('db2');
     await run.resolve('db2');
-    await run.withdraw();
+    await run.unacknowledge();
     await run.acknowledge();
     const shown = run.services.requests.map(({ body }) => {
       const { ts = 'new', attachments } = JSON.parse(body) as { ts?: string; attachments: Record<string, string>[] };

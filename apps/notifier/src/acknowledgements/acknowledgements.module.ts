@@ -56,9 +56,10 @@ class InjectedLinkParts implements LinkedActionsParts {
   readonly findLastDecidedAtMs = (groupId: string, receiver: string) =>
     this.groups.findLastDecidedAtMs(groupId, receiver);
   readonly group = (id: string) => this.groups.group(id);
-  readonly notifiedOf = (groupId: string, receiver: string) => this.groups.notifiedOf(groupId, receiver);
+  readonly listNotifiedAlerts = (groupId: string, receiver: string) =>
+    this.groups.listNotifiedAlerts(groupId, receiver);
   readonly firingAgain = (groupId: string, receiver: string) => this.groups.firingAgain(groupId, receiver);
-  readonly groupsOf = (alert: StoredAlert) => this.active.groups.groupsOf(alert);
+  readonly listGroupsForAlert = (alert: StoredAlert) => this.active.groups.listGroupsForAlert(alert);
   readonly acknowledgedAt = (nowMs: number) => this.current.at(nowMs);
   readonly receivers = () => this.active.config.receivers.map(({ name }) => name);
 

@@ -120,7 +120,7 @@ export class GroupsController {
     body: 'Unacknowledgement',
     errors: { 404: 'There is no such acknowledgement.' },
   })
-  async withdraw(
+  async unacknowledge(
     @Param('id') id: string,
     @QueryOf() { by, of }: Query,
     @Body(new BodyPipe(unacknowledgement, { isOptional: true }))
@@ -132,7 +132,7 @@ export class GroupsController {
     if (!request.body && (Number(length) > 0 || encoding !== undefined)) {
       throw badRequest('the body needs the header Content-Type: application/json');
     }
-    const result = await this.acknowledgements.withdraw(id, requesterOf(request, by) ?? '', {
+    const result = await this.acknowledgements.unacknowledge(id, requesterOf(request, by) ?? '', {
       of: typeof of === 'string' ? of : null,
       alerts: alerts && new Set(alerts),
     });
@@ -153,14 +153,14 @@ function toProblemError(id: string, reason: RejectionReason): ProblemError {
 /** Yields the JSON of `FiringGroups` group by group. */
 function* groupsJson(
   found: QueryResults<GroupWithAlerts>,
-  acknowledgements: Pick<CurrentAcknowledgements, 'ofAlert'>,
+  acknowledgements: Pick<CurrentAcknowledgements, 'findForAlert'>,
 ): Generator<string> {
   yield '{"groups":';
   yield* listJson(found, (item) => {
     const { id, route, labels } = item.group;
     const given = new Map<AcknowledgementSummary, number>();
     for (const { alert } of item.alerts) {
-      const acknowledgement = acknowledgements.ofAlert(alert, id);
+      const acknowledgement = acknowledgements.findForAlert(alert, id);
       if (acknowledgement !== null) given.set(acknowledgement, (given.get(acknowledgement) ?? 0) + 1);
     }
     const group: FiringGroup = {

@@ -66,7 +66,7 @@ beforeEach(async () => {
     alerts: { values: () => firing.values() },
     findLastDecidedAtMs: async () => NOW_MS,
     group: (id) => (id === GROUP ? ({ members: firing } as never) : null),
-    notifiedOf: async (_, receiver) => new Set(receiver === 'bob' ? ['db1'] : []),
+    listNotifiedAlerts: async (_, receiver) => new Set(receiver === 'bob' ? ['db1'] : []),
     firingAgain: async () => again,
     acknowledgements: {
       acknowledge: async (id, { by }, { alerts, replaces } = {}) => {
@@ -75,13 +75,13 @@ beforeEach(async () => {
         acknowledgedBy = fasterBy ?? by;
         return { by: acknowledgedBy, atMs: NOW_MS, note: '', untilMs: NOW_MS + 7_200_000 } as AcknowledgedAlerts;
       },
-      withdraw: async (_, __, { of } = {}) => {
+      unacknowledge: async (_, __, { of } = {}) => {
         if (acknowledgedBy === of) acknowledgedBy = null;
         return 'not acknowledged';
       },
     },
     acknowledgedAt: () => ({
-      ofAlert: () =>
+      findForAlert: () =>
         acknowledgedBy === null ? null : { by: acknowledgedBy, atMs: NOW_MS - 720_000, note: '', untilMs: null },
     }),
     silences: {
@@ -92,7 +92,7 @@ beforeEach(async () => {
       },
     },
     areSuppressed: () => silenced.length > 0,
-    groupsOf: () => [{ id: GROUP }, { id: 'other' }],
+    listGroupsForAlert: () => [{ id: GROUP }, { id: 'other' }],
     silencedUntilMs: () => silencedUntilMs,
     receivers: () => receivers,
     clock: { nowMs: () => NOW_MS },

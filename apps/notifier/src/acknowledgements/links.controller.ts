@@ -31,19 +31,22 @@ export class LinksController {
 
   @Get(':token')
   async show(@Param('token') token: string, @Res() reply: FastifyReply): Promise<void> {
-    await this.answer(reply, await this.actions.look(token));
+    await this.sendScreen(reply, await this.actions.look(token));
   }
 
   @Head(':token')
   async check(@Param('token') token: string, @Res() reply: FastifyReply): Promise<void> {
-    await this.answer(reply, await this.actions.look(token));
+    await this.sendScreen(reply, await this.actions.look(token));
   }
 
   /** The token authorizes the request, so other origins, such as ntfy's web app, may send it. */
   @Post(':token')
   @RouteFlags({ hasOwnPermission: true })
   async act(@Param('token') token: string, @Query('do') what: unknown, @Res() reply: FastifyReply): Promise<void> {
-    await this.answer(reply, await this.actions[what === 'withdraw' ? 'withdraw' : 'act'](token));
+    await this.sendScreen(
+      reply,
+      await (what === 'withdraw' ? this.actions.unacknowledge(token) : this.actions.act(token)),
+    );
   }
 
   /** Handles a button press in Slack. The body limit is high because Slack includes the whole message. */
@@ -75,7 +78,7 @@ export class LinksController {
       case 'something else':
         return void reply.status(200).send();
       case 'pressed':
-        return void reply.status(200).send(result.answer(formatChatReply(result.state, this.clock.nowMs())));
+        return void reply.status(200).send(result.buildReply(formatChatReply(result.state, this.clock.nowMs())));
     }
   }
 
@@ -90,7 +93,7 @@ export class LinksController {
     }
   }
 
-  private async answer(reply: FastifyReply, state: LinkState): Promise<void> {
+  private async sendScreen(reply: FastifyReply, state: LinkState): Promise<void> {
     const nonce = randomBytes(16).toString('base64url');
     const [first] = 'alerts' in state ? state.alerts : [];
     const graph = first === undefined ? null : await this.loadGraph(first);

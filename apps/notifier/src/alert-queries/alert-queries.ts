@@ -11,7 +11,7 @@ import type { Receiver } from '../receivers/receiver.schema';
 /** The in-memory state that alert queries search. */
 export interface AlertQuerySource {
   readonly alerts: AlertView;
-  readonly groups: Pick<GroupIndex, 'groups' | 'groupsOf' | 'members'>;
+  readonly groups: Pick<GroupIndex, 'groups' | 'listGroupsForAlert' | 'members'>;
   readonly receivers: readonly Receiver[];
   readonly suppression: Suppression;
 }
@@ -167,5 +167,5 @@ function receiverTest(receivers: readonly Receiver[], filter: AlertFilter): ((na
 
 /** Returns an alert's receivers in route order. */
 function listReceivers({ groups }: AlertQuerySource, alert: StoredAlert): string[] {
-  return groups.groupsOf(alert).map(({ route }) => route.receiver);
+  return groups.listGroupsForAlert(alert).map(({ route }) => route.receiver);
 }

@@ -53,12 +53,15 @@ export class OnCallController {
   async incidents(): Promise<api.Incidents> {
     const { active, clock } = this;
     const policies = active.config.escalationPolicies;
-    const all = [...active.groups.groups()].filter(({ route }) => policies.has(route.receiver));
+    const all = [...active.groups.groups()].flatMap(({ id, route }) => {
+      const policy = policies.get(route.receiver);
+      return policy === undefined ? [] : [{ id, policy }];
+    });
     const groups = all.slice(0, MAX_ESCALATIONS);
     const loaded = await this.records.load(groups.map(({ id }) => id));
-    const incidents = groups.map(({ id, route }) => {
+    const incidents = groups.map(({ id, policy }) => {
       const escalation = loaded.records.get(id)?.get(ESCALATION)?.escalation ?? null;
-      const text = describeEscalation(escalation, resolveSteps(policies.get(route.receiver)!, clock.nowMs()));
+      const text = describeEscalation(escalation, resolveSteps(policy, clock.nowMs()));
       const called = text.map((part) =>
         typeof part === 'string' ? part : 'atMs' in part ? { time: formatRfc3339Millis(part.atMs) } : '',
       );

@@ -60,17 +60,17 @@ export class DatasourceClient {
     const queries = buildDataQueries(rule, labels);
     if (queries === null) return null;
     const { counts, down, values } = queries;
-    const answers = [...counts.values(), down].map(async (query) => [query, await this.query(query)] as const);
+    const pendingResults = [...counts.values(), down].map(async (query) => [query, await this.query(query)] as const);
     // This query evaluates the whole expression and may time out. The result then simply has no values.
     if (values !== null)
-      answers.push(
+      pendingResults.push(
         this.query(values).then(
           (series) => [values, series] as const,
           () => [values, []],
         ),
       );
     try {
-      const results = new Map(await Promise.all(answers));
+      const results = new Map(await Promise.all(pendingResults));
       return readRuleData(queries, (query) => results.get(query) ?? []);
     } catch (error) {
       return { kind: 'failed', reason: describeError(error) };
@@ -118,9 +118,9 @@ export class DatasourceClient {
 
   private async ask<Data>(path: string, params: Record<string, string>, timeoutMs: number): Promise<Data> {
     const search = new URLSearchParams({ ...params, timeout: `${timeoutMs / 1_000}s` });
-    const answer = readResponseData<Data>(await this.evaluator.get(`api/v1/${path}?${search}`, timeoutMs));
-    if (answer.kind !== 'data') throw new Error(answer.kind === 'failed' ? answer.reason : answer.kind);
-    return answer.data;
+    const parsed = readResponseData<Data>(await this.evaluator.get(`api/v1/${path}?${search}`, timeoutMs));
+    if (parsed.kind !== 'data') throw new Error(parsed.kind === 'failed' ? parsed.reason : parsed.kind);
+    return parsed.data;
   }
 
   private async query(query: string): Promise<readonly Series[]> {

@@ -61,16 +61,16 @@ export function readResponseData<Data>(
   response: EvaluatorResponse,
 ): { readonly kind: 'data'; readonly data: Data } | Exclude<EvaluatorResponse, { kind: 'response' }> {
   if (response.kind !== 'response') return response;
-  const answer = parseJsonObject(response.body) as PrometheusResponse<Data> | null;
-  if (answer?.status === 'success') return { kind: 'data', data: answer.data };
-  return { kind: 'failed', reason: answer?.error ?? `it responded with status ${response.status}` };
+  const parsed = parseJsonObject(response.body) as PrometheusResponse<Data> | null;
+  if (parsed?.status === 'success') return { kind: 'data', data: parsed.data };
+  return { kind: 'failed', reason: parsed?.error ?? `it responded with status ${response.status}` };
 }
 
 /** Parses a response of `/api/v1/rules`, and separates the rules that can produce an alert with these labels. */
 export function readRules(response: EvaluatorResponse, labels: Labels): RuleLookup {
-  const answer = readResponseData<Rules>(response);
-  if (answer.kind !== 'data') return answer;
-  const rules = answer.data.groups.flatMap(({ interval, rules }) =>
+  const parsed = readResponseData<Rules>(response);
+  if (parsed.kind !== 'data') return parsed;
+  const rules = parsed.data.groups.flatMap(({ interval, rules }) =>
     rules.flatMap((rule) =>
       rule.type === 'alerting' ? [{ ...rule, interval, alerts: rule.alerts?.map(withSentLabels) ?? null }] : [],
     ),

@@ -151,11 +151,10 @@ export function describeSuppressions(
   { timeMute }: Pick<GroupTrace, 'timeMute'>,
 ): Sentence | null {
   const longest = findLongestSilence(silences);
-  const reasons = [
-    ...(inhibition === null ? [] : [inhibitedText(inhibition, labels)]),
-    ...(timeMute === null ? [] : [mutedText(timeMute, nowMs)]),
-    ...(longest === undefined ? [] : [silencedText(longest, nowMs)]),
-  ];
+  const reasons: Sentence[] = [];
+  if (inhibition !== null) reasons.push(inhibitedText(inhibition, labels));
+  if (timeMute !== null) reasons.push(mutedText(timeMute, nowMs));
+  if (longest !== undefined) reasons.push(silencedText(longest, nowMs));
   return reasons.length === 0 ? null : joinSentences(reasons, '; also ');
 }
 

@@ -32,9 +32,9 @@ export function explainDelivery(
   integration: IntegrationTrace,
 ): DeliveryExplanation {
   const { alert, nowMs } = explanation;
-  const answer = describeDelivery(explanation, group, integration);
+  const delivery = describeDelivery(explanation, group, integration);
   const hint = alert === null ? '' : describeFlapping('The alert', countRecentFirings(alert, nowMs));
-  return hint === '' ? answer : { ...answer, sentence: sentence`${answer.sentence} ${hint}` };
+  return hint === '' ? delivery : { ...delivery, sentence: sentence`${delivery.sentence} ${hint}` };
 }
 
 function describeDelivery(
@@ -57,11 +57,11 @@ function describeDelivery(
   const undelivered = explainPendingDelivery(subject);
   if (undelivered !== null) return undelivered;
   if (!isFiring) return explainResolvedAlert(subject);
-  const answer = explainFiringAlert(subject);
-  if (group.uncovered.length === 0 || suppression !== null) return answer;
+  const delivery = explainFiringAlert(subject);
+  if (group.uncovered.length === 0 || suppression !== null) return delivery;
   return {
-    ...answer,
-    sentence: sentence`No one is on call in schedule ${group.uncovered.join(', ')}. ${answer.sentence}`,
+    ...delivery,
+    sentence: sentence`No one is on call in schedule ${group.uncovered.join(', ')}. ${delivery.sentence}`,
   };
 }
 

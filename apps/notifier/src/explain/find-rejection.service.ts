@@ -65,6 +65,6 @@ async function queryEvents(
   filter: Partial<TimelineQuery>,
 ): Promise<TimelineEvent[]> {
   const question = { ...ANY_EVENT, matchers: [], limit: 1, before: null, after: null, ...filter };
-  const answer = await history.query(question).catch(() => null);
-  return answer?.events.map(({ event }) => event) ?? [];
+  const result = await history.query(question).catch(() => null);
+  return result?.events.map(({ event }) => event) ?? [];
 }

@@ -31,9 +31,9 @@ export class SimulateController {
   })
   @Header('Content-Type', 'application/json; charset=utf-8')
   async post(@Body(new BodyPipe(z.unknown())) scenario: unknown): Promise<string> {
-    const answer = await this.preview.simulate(scenario ?? null, this.clock.nowMs());
-    if (!answer.ok) throw badRequest(answer.error);
-    return answer.json;
+    const parsed = await this.preview.simulate(scenario ?? null, this.clock.nowMs());
+    if (!parsed.ok) throw badRequest(parsed.error);
+    return parsed.json;
   }
 }
 

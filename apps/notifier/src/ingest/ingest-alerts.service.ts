@@ -88,7 +88,7 @@ export class IngestAlertsService {
     const arms = new Map<string, Arm>();
     for (const write of writes) {
       if (write.kind !== 'store') continue;
-      for (const { id, route } of groups.groupsOf(write.alert)) {
+      for (const { id, route } of groups.listGroupsForAlert(write.alert)) {
         // The first alert of a group decides when it is flushed first. Source: Alertmanager.
         if (arms.has(id)) continue;
         const dueMs = getFirstFlushMs(write.alert, route, nowMs);

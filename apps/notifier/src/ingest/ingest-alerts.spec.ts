@@ -39,7 +39,7 @@ function setUp(limit: number | null = null) {
           onRefused: (alerts) => void refused.push(...alerts.map(({ labels }) => labels['x'] ?? '')),
         },
   );
-  const groupOf = (labels: Labels) => groups.groupsOf(anAlertWith(labels))[0]?.id;
+  const groupOf = (labels: Labels) => groups.listGroupsForAlert(anAlertWith(labels))[0]?.id;
   return { alertStore, clock, service, groupOf, partition: routes.partition, events, refused };
 }
 

@@ -101,7 +101,7 @@ export class EvaluatorStatusService {
 
   private async askStatus(): Promise<EvaluationStatus> {
     const response = await this.parts.evaluator.get('api/tocsin/v1/rules/status', EVALUATOR_TIMEOUT_MS);
-    const answer = readResponseData<EvaluationStatus>(response);
-    return answer.kind === 'data' ? answer.data : ALL_EVALUATED;
+    const parsed = readResponseData<EvaluationStatus>(response);
+    return parsed.kind === 'data' ? parsed.data : ALL_EVALUATED;
   }
 }

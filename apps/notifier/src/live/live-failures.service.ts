@@ -106,7 +106,7 @@ export class LiveFailuresService {
     const { records } = await this.records.load(ids);
     const groups = new Map<string, GroupFailures>();
     for (const [id, ofGroup] of records) {
-      const failures = this.failuresOf(ofGroup);
+      const failures = this.summarizeFailures(ofGroup);
       if (failures.integrations.length + failures.retrying.length > 0 || failures.unreached) groups.set(id, failures);
     }
     return { count: next === null ? entries.length : await this.records.failedCount(), groupIds, groups };
@@ -120,7 +120,7 @@ export class LiveFailuresService {
     return fewestFirst.flat().slice(0, MAX_MARKED);
   }
 
-  private failuresOf(records: ReadonlyMap<string, NotificationRecord>): GroupFailures {
+  private summarizeFailures(records: ReadonlyMap<string, NotificationRecord>): GroupFailures {
     const integrations: string[] = [];
     const retrying: string[] = [];
     let retriedSinceMs = Infinity;

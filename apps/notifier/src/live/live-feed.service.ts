@@ -99,7 +99,7 @@ export class LiveFeedService {
 
   private async *eventsFor(client: LiveClient, lastId: string | null): AsyncGenerator<string> {
     try {
-      client.version = this.versionOf(lastId);
+      client.version = this.readVersion(lastId);
       yield formatHelloEvent(this.snapshot, client.version !== null, this.clock.nowMs());
       do {
         const { version } = this.snapshot;
@@ -119,7 +119,7 @@ export class LiveFeedService {
   /** Yields the events that lead from version `from` to `version`, or the whole snapshot if `from` is null. */
   private async *changesTo(version: number, from: number | null): AsyncGenerator<string> {
     if (this.latest?.from === from && this.latest.to === version) return yield* this.latest.texts;
-    const events = formatEventsSince(this.snapshot, from, this.idOf(version), this.clock.nowMs());
+    const events = formatEventsSince(this.snapshot, from, this.toEventId(version), this.clock.nowMs());
     for (;;) {
       await this.waitForPart();
       const event = events.next();
@@ -142,14 +142,14 @@ export class LiveFeedService {
     if (this.clients.delete(client)) this.emptySinceMs = this.clock.nowMs();
   }
 
-  private idOf(version: number): string {
+  private toEventId(version: number): string {
     return `${this.name}-${version}`;
   }
 
   /** Returns the snapshot version in an event ID, or null if the client can't resume from it. */
-  private versionOf(lastId: string | null): number | null {
+  private readVersion(lastId: string | null): number | null {
     const version = Number(/(?<!\d)\d+$/.exec(lastId ?? '')?.[0]);
-    return lastId === this.idOf(version) && this.snapshot.knows(version) ? version : null;
+    return lastId === this.toEventId(version) && this.snapshot.knows(version) ? version : null;
   }
 
   private updateAt(atMs: number): void {
@@ -189,7 +189,7 @@ export class LiveFeedService {
     if (!Array.from(this.clients).some(({ version }) => version === from)) return null;
     const to = this.snapshot.version;
     const texts: string[] = [];
-    for (const text of formatEventsSince(this.snapshot, from, this.idOf(to), this.clock.nowMs())) {
+    for (const text of formatEventsSince(this.snapshot, from, this.toEventId(to), this.clock.nowMs())) {
       texts.push(text);
       await pause();
     }

@@ -37,7 +37,7 @@ beforeEach(() => {
   alerts = new Map();
   silences = new Map();
   acknowledgements = new Map();
-  groups = groupsOf('team');
+  groups = listGroupsForAlert('team');
   suppression = {};
   failures = NO_FAILURES;
   redisUnavailableSinceMs = null;
@@ -47,7 +47,7 @@ beforeEach(() => {
 afterEach(() => feed.stop());
 
 /** The groups of the current alerts. */
-function groupsOf(receiver: string): GroupIndex {
+function listGroupsForAlert(receiver: string): GroupIndex {
   return new GroupIndex(buildRouteTree(aRoute({ receiver, groupBy: ['alertname'] })), alerts.values());
 }
 
@@ -355,11 +355,11 @@ describe('LiveFeedService', () => {
     const client = await openClient();
     client.events();
     // A reload routes the alerts again, and a notifier that was without Redis reads them again.
-    groups = groupsOf('team');
+    groups = listGroupsForAlert('team');
     receive('a', { annotations: {} });
     await clock.advance(10_000);
     expect(client.events()).toEqual([]);
-    groups = groupsOf('other team');
+    groups = listGroupsForAlert('other team');
     await clock.advance(10_000);
     expect(client.changes()).toMatchObject([{ groups: [{ receiver: 'other team' }] }]);
   });

@@ -22,10 +22,10 @@ import { LiveItems } from './live-items';
 /** The in-memory state from which a `LiveSnapshot` is updated. */
 export interface LiveSource {
   readonly alerts: AlertView;
-  readonly groups: Pick<GroupIndex, 'groups' | 'groupsOf' | 'members'>;
+  readonly groups: Pick<GroupIndex, 'groups' | 'listGroupsForAlert' | 'members'>;
   readonly silences: SilenceView;
   readonly suppression: Suppression;
-  readonly acknowledgements: Pick<CurrentAcknowledgements, 'isEmpty' | 'ofAlert'>;
+  readonly acknowledgements: Pick<CurrentAcknowledgements, 'isEmpty' | 'findForAlert'>;
   readonly failures: LiveFailures;
   /** When Redis became unavailable, epoch ms. Null if it is available or not used. */
   readonly redisUnavailableSinceMs: number | null;
@@ -128,7 +128,7 @@ function* currentAlerts(source: LiveSource, nowMs: number): Generator<[string, L
   const { alerts, groups: index, suppression, failures } = source;
   for (const alert of alerts.values()) {
     if (alert.endsAtMs < nowMs) continue;
-    const groups = index.groupsOf(alert);
+    const groups = index.listGroupsForAlert(alert);
     const silencedBy = suppression.silencedBy(alert);
     const inhibitedBy = suppression.inhibitedBy(alert)?.fingerprint ?? null;
     const isUndelivered = hasFailedEverywhere(alert.fingerprint, groups, failures);
@@ -144,7 +144,7 @@ function collectAcknowledgements(
 ): LiveAlert['acknowledgements'] {
   if (acknowledgements.isEmpty) return NO_ACKNOWLEDGEMENTS;
   const found = groups.flatMap(({ id }) => {
-    const acknowledgement = acknowledgements.ofAlert(alert, id);
+    const acknowledgement = acknowledgements.findForAlert(alert, id);
     return acknowledgement === null ? [] : [[id, acknowledgement] as const];
   });
   return found.length === 0 ? NO_ACKNOWLEDGEMENTS : new Map(found);

@@ -148,7 +148,7 @@ function makeMoves(start: Escalation, now: EscalationInput): AdvancedEscalation 
       }
       case 'restart':
         // No one has acknowledged anything so far, so the first step doesn't wait again.
-        escalation = { ...escalation, startMs: nowMs - steps[0]!.afterMs, step: null };
+        escalation = { ...escalation, startMs: nowMs - (steps[0]?.afterMs ?? 0), step: null };
         break;
       case 'page': {
         for (const name of move.names) pages.set(name, move.reason);

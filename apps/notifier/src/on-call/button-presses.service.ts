@@ -24,7 +24,7 @@ interface ButtonPressesParts {
 
 type PressResult =
   | { readonly kind: 'not configured' | 'refused' | 'something else' }
-  | { readonly kind: 'pressed'; readonly state: LinkState; readonly answer: (text: string) => object };
+  | { readonly kind: 'pressed'; readonly state: LinkState; readonly buildReply: (text: string) => object };
 
 /** Authenticates button presses from Slack and Telegram, and performs their action. */
 export class ButtonPressesService {
@@ -51,6 +51,6 @@ export class ButtonPressesService {
     const press = APIS[chat].read(request.body);
     if (press === null) return { kind: 'something else' };
     const state = await actions.act(press.token, identifyChatUser(chat, press.user, people));
-    return { kind: 'pressed', state, answer: press.answer };
+    return { kind: 'pressed', state, buildReply: press.buildReply };
   }
 }

@@ -38,9 +38,9 @@ function current(
 describe('CurrentAcknowledgements', () => {
   it('says who acknowledged an alert, and in which groups someone did', () => {
     const acknowledgements = current({ by: 'bob', alerts: { a: 1_000 } });
-    expect(acknowledgements.ofAlert(alerts.get('a')!, 'g')).toMatchObject({ by: 'bob' });
-    expect(acknowledgements.ofAlert(alerts.get('b')!, 'g')).toBeNull();
-    expect(acknowledgements.ofAlert(alerts.get('a')!, 'other')).toBeNull();
+    expect(acknowledgements.findForAlert(alerts.get('a')!, 'g')).toMatchObject({ by: 'bob' });
+    expect(acknowledgements.findForAlert(alerts.get('b')!, 'g')).toBeNull();
+    expect(acknowledgements.findForAlert(alerts.get('a')!, 'other')).toBeNull();
     expect(acknowledgements.appliesIn('g')).toBe(true);
     expect(acknowledgements.appliesIn('other')).toBe(false);
   });
@@ -62,14 +62,14 @@ describe('CurrentAcknowledgements', () => {
       note: 'looking at it',
       untilMs: Date.UTC(2026, 0, 1, 1),
     };
-    expect(acknowledgements.ofAlert(alerts.get('b')!, 'g')).toEqual(expected);
-    expect(acknowledgements.ofAlert(alerts.get('a')!, 'g')).toBeNull();
+    expect(acknowledgements.findForAlert(alerts.get('b')!, 'g')).toEqual(expected);
+    expect(acknowledgements.findForAlert(alerts.get('a')!, 'g')).toBeNull();
     expect(acknowledgements.appliesIn('g')).toBe(true);
   });
 
   it('gives a silence until resolved no other end', () => {
     const acknowledgements = current(null, 'b', 'ACK! looking', 'ACK!', UNTIL_RESOLVED);
-    expect(acknowledgements.ofAlert(alerts.get('b')!, 'g')).toMatchObject({ by: 'karma', untilMs: null });
+    expect(acknowledgements.findForAlert(alerts.get('b')!, 'g')).toMatchObject({ by: 'karma', untilMs: null });
   });
 
   it.each([

@@ -21,6 +21,7 @@ export interface PolicyFields extends RepeatSettings {
   readonly acknowledgeTimeoutMs: number | null;
 }
 
+/** A step of an escalation policy as written in the file. */
 export interface StepFields {
   readonly afterMs: number;
   readonly notify: readonly StepTarget[];

@@ -17,15 +17,15 @@ export type TimedText = readonly (string | { readonly atMs: number } | { readonl
  */
 export function describeEscalation(escalation: Escalation | null, steps: readonly ResolvedStep[]): TimedText {
   if (escalation === null) return [];
-  const called = sortPagesByTime(escalation).flatMap(([name, { atMs, outcome }], at) => {
+  const paged = sortPagesByTime(escalation).flatMap(([name, { atMs, outcome }], at) => {
     const failed = outcome?.kind === 'failed' ? [' (failed', { error: outcome.error }, ')'] : [];
     return [`${at === 0 ? '' : ', '}${name}${at === 0 ? ' was paged' : ''} at `, { atMs }, ...failed];
   });
   const coming = findNextStep(escalation, steps);
-  if (coming === null) return [...called, called.length === 0 ? 'no one is on call' : '; no escalation steps are left'];
+  if (coming === null) return [...paged, paged.length === 0 ? 'no one is on call' : '; no escalation steps are left'];
   const { next, dueMs } = coming;
-  const start = called.length === 0 ? '' : '; ';
-  return [...called, `${start}next: ${next.names.join(', ') || 'no one on call'} at `, { atMs: dueMs }];
+  const start = paged.length === 0 ? '' : '; ';
+  return [...paged, `${start}next: ${next.names.join(', ') || 'no one on call'} at `, { atMs: dueMs }];
 }
 
 /** A past or upcoming page of an escalation. The values of `state` are part of the API. */
@@ -38,11 +38,11 @@ export interface PageTrace {
 /** Returns who was paged, oldest first, followed by the people of the next step. */
 export function listPages(escalation: Escalation | null, steps: readonly ResolvedStep[]): PageTrace[] {
   if (escalation === null) return [];
-  const calls = sortPagesByTime(escalation).map(([name, { atMs, outcome }]): PageTrace => {
+  const past = sortPagesByTime(escalation).map(([name, { atMs, outcome }]): PageTrace => {
     return { name, atMs, state: outcome?.kind === 'failed' ? 'not reached' : 'called' };
   });
   const coming = findNextStep(escalation, steps);
-  return calls.concat(coming?.next.names.map((name) => ({ name, atMs: coming.dueMs, state: 'next' })) ?? []);
+  return past.concat(coming?.next.names.map((name) => ({ name, atMs: coming.dueMs, state: 'next' })) ?? []);
 }
 
 /** Joins the parts with times in UTC, such as `alice was paged at 03:00; next: bob at 03:10 (UTC)`. */
@@ -86,25 +86,27 @@ export function describePageReason(name: string, context: PageContext): string {
   const others = sortPagesByTime(escalation).filter(([other]) => other !== name && people.has(other));
   const before = others.filter(([, { atMs }]) => atMs < nowMs);
   const reaction = isAnyAcknowledged ? '' : ' and has not acknowledged';
-  const called = before
+  const paged = before
     .slice(-MAX_SHOWN)
     .map(([other, { atMs, outcome }]) =>
       outcome?.kind === 'accepted'
         ? `${capitalizeName(other)} was paged at ${time(atMs)}${reaction}.`
         : `${capitalizeName(other)} is unreachable${outcome === null ? '' : ` (${outcome.error})`}.`,
     );
-  return [duties.length === 0 ? [] : `You are on call for ${duties.join(' and ')}.`, ...reasonOf()].flat().join(' ');
+  return [duties.length === 0 ? [] : `You are on call for ${duties.join(' and ')}.`, ...describeReason()]
+    .flat()
+    .join(' ');
 
-  function reasonOf(): string[] {
+  function describeReason(): string[] {
     switch (reason) {
       case 'repeat':
         return [`No one has acknowledged it since ${time(escalation.startMs)}.`];
       case 'new alerts':
         return [];
       case 'nobody reached':
-        return [`No one ${before.length === 0 ? 'is on call' : 'on call is reachable'}.`, ...called];
+        return [`No one ${before.length === 0 ? 'is on call' : 'on call is reachable'}.`, ...paged];
       default:
-        return called;
+        return paged;
     }
   }
 }

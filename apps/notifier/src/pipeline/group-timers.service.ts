@@ -79,7 +79,7 @@ export class GroupTimersService {
 
   private restarted(groups: readonly GroupRef[], nowMs: number, mode: Arm['mode']): readonly Arm[] {
     const { partition } = this.active.config.routes;
-    return groups.map((group) => ({ partition, id: group.id, dueMs: this.dueOf(group, nowMs), mode }));
+    return groups.map((group) => ({ partition, id: group.id, dueMs: this.getFirstDueMs(group, nowMs), mode }));
   }
 
   private async missing(groups: readonly GroupRef[], nowMs: number): Promise<readonly Arm[]> {
@@ -95,7 +95,7 @@ export class GroupTimersService {
     return [...this.restarted(unset, nowMs, 'keep'), ...late];
   }
 
-  private dueOf(group: GroupRef, nowMs: number): number {
+  private getFirstDueMs(group: GroupRef, nowMs: number): number {
     let dueMs = nowMs + group.route.groupWaitMs;
     for (const fingerprint of this.active.groups.members(group.id)) {
       const alert = this.alertStore.alerts.get(fingerprint);

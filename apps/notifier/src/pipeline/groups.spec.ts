@@ -21,7 +21,7 @@ describe('GroupIndex', () => {
   it('puts an alert into a group of each matching route, in the order of routes', () => {
     const index = new GroupIndex(tree);
     const labels = { alertname: 'A', severity: 'page', each: 'yes' };
-    expect(index.groupsOf(aStoredAlert(labels)).map(({ key }) => key)).toEqual([
+    expect(index.listGroupsForAlert(aStoredAlert(labels)).map(({ key }) => key)).toEqual([
       '{}/{severity="page"}:{alertname="A"}',
       '{}/{each="yes"}:{alertname="A", each="yes", severity="page"}',
     ]);
@@ -30,7 +30,7 @@ describe('GroupIndex', () => {
   it('keeps the order of members until one is added', () => {
     const [a, b, c] = ['a', 'b', 'c'].map((x) => aStoredAlert({ one: 'yes', x }));
     const index = new GroupIndex(tree, [b!, a!]);
-    const id = index.groupsOf(a!)[0]!.id;
+    const id = index.listGroupsForAlert(a!)[0]!.id;
     expect(index.isInOrder(id)).toBe(false);
     index.keepOrder(id, [a!, b!]);
     expect([index.isInOrder(id), ...index.members(id)]).toEqual([true, a!.fingerprint, b!.fingerprint]);
@@ -48,7 +48,7 @@ describe('GroupIndex', () => {
     ['makes one group for `[]`', { one: 'yes', alertname: 'A' }, {}],
     ['uses all labels for `...`', { each: 'yes', b: '1' }, { each: 'yes', b: '1' }],
   ])('groups by the labels of `group_by`: %s', (_, labels, expected) => {
-    const groups = new GroupIndex(tree).groupsOf(aStoredAlert(labels));
+    const groups = new GroupIndex(tree).listGroupsForAlert(aStoredAlert(labels));
     expect(groups.map((group) => group.labels)).toEqual([expected]);
   });
 
@@ -60,14 +60,14 @@ describe('GroupIndex', () => {
       { alertname: 'A,', job: '1:B' },
       { job: 'A' },
       { alertname: 'A' },
-    ].map((labels) => index.groupsOf(aStoredAlert(labels))[0]?.id);
+    ].map((labels) => index.listGroupsForAlert(aStoredAlert(labels))[0]?.id);
     expect(new Set(ids).size).toBe(5);
   });
 
   it('has a group while it has members', () => {
     const index = new GroupIndex(tree);
     const alert = aStoredAlert({ alertname: 'A' });
-    const [group] = index.groupsOf(alert);
+    const [group] = index.listGroupsForAlert(alert);
     expect(index.group(group!.id)).toBeUndefined();
 
     index.apply([{ fingerprint: alert.fingerprint, before: null, after: alert }]);
@@ -90,7 +90,7 @@ describe('GroupIndex', () => {
   it('settles an alert in one group and keeps it in the others', () => {
     const alert = aStoredAlert({ alertname: 'A', severity: 'page', each: 'yes' });
     const index = new GroupIndex(tree, [alert]);
-    const [first, second] = index.groupsOf(alert);
+    const [first, second] = index.listGroupsForAlert(alert);
     index.apply([{ fingerprint: alert.fingerprint, before: alert, after: { ...alert, settledIn: [first!.id] } }]);
     expect([...index.groups()]).toEqual([second]);
     expect(index.isMember(alert.fingerprint)).toBe(true);
@@ -101,8 +101,8 @@ describe('GroupIndex', () => {
 
   it('returns the same object for all alerts of a group', () => {
     const index = new GroupIndex(tree);
-    const [a] = index.groupsOf(aStoredAlert({ alertname: 'A', x: '1' }));
-    const [b] = index.groupsOf(aStoredAlert({ alertname: 'A', x: '2' }));
+    const [a] = index.listGroupsForAlert(aStoredAlert({ alertname: 'A', x: '1' }));
+    const [b] = index.listGroupsForAlert(aStoredAlert({ alertname: 'A', x: '2' }));
     expect(a).toBe(b);
   });
 
@@ -114,7 +114,7 @@ describe('GroupIndex', () => {
         for (const { labels, change, settled } of changes) {
           const id = fingerprint(labels);
           const before = alertStore.get(id) ?? null;
-          const groups = index.groupsOf(aStoredAlert(labels));
+          const groups = index.listGroupsForAlert(aStoredAlert(labels));
           const settledIn = groups.filter((_, at) => settled[at]).map((group) => group.id);
           const after = change === 'forget' ? null : { ...aStoredAlert(labels), settledIn };
           if (after === null) alertStore.delete(id);

@@ -5,6 +5,7 @@ import { Platform } from '@tocsin/state/instance/platform';
 import { TimelineMetrics } from '../timeline/timeline.service';
 import { type MetricFeatures, NotifierMetrics } from './notifier.metrics';
 
+/** The command-line settings that add optional labels to metrics. */
 export abstract class MetricsOptions {
   /** Source: `--enable-feature`. */
   abstract readonly features: MetricFeatures;

@@ -112,11 +112,11 @@ export class NotifierMetrics {
   }
 
   decided(integration: WithReceiver, verdict: NotifyVerdict): void {
-    if (verdict !== 'none' && verdict !== 'muted') this.all.notifications.inc(this.labelsOf(integration));
+    if (verdict !== 'none' && verdict !== 'muted') this.all.notifications.inc(this.toLabels(integration));
   }
 
   attempted(integration: WithReceiver, outcome: DeliveryOutcome, durationMs: number): void {
-    const labels = this.labelsOf(integration);
+    const labels = this.toLabels(integration);
     this.all.requests.inc(labels);
     this.all.latency.observe(labels, durationMs / 1000);
     if (asksToWait(outcome)) return;
@@ -132,7 +132,7 @@ export class NotifierMetrics {
   }
 
   failedPermanently(integration: WithReceiver, reason: FailureReason): void {
-    this.all.notificationsFailed.inc({ ...this.labelsOf(integration), reason });
+    this.all.notificationsFailed.inc({ ...this.toLabels(integration), reason });
     this.all.failedPermanently.inc({ integration: integration.kind });
   }
 
@@ -146,7 +146,7 @@ export class NotifierMetrics {
     // Series with a receiver label can't be created until the configuration is loaded.
     if (this.features.receiverNameInMetrics) {
       for (const { name, integrations } of receivers)
-        for (const { kind } of integrations) this.createAttemptSeries(this.labelsOf({ kind, receiver: name }));
+        for (const { kind } of integrations) this.createAttemptSeries(this.toLabels({ kind, receiver: name }));
     }
     metrics.ignoredSettings.set(config.lint.filter(({ code }) => code === 'setting-ignored').length);
     metrics.configHash.set(config.hash);
@@ -182,7 +182,7 @@ export class NotifierMetrics {
     }
   }
 
-  private labelsOf({ kind, receiver }: WithReceiver): { integration: string; receiver_name?: string } {
+  private toLabels({ kind, receiver }: WithReceiver): { integration: string; receiver_name?: string } {
     return this.features.receiverNameInMetrics ? { integration: kind, receiver_name: receiver } : { integration: kind };
   }
 

@@ -23,13 +23,13 @@ export class ReceiverHealthService {
     const { config, integrations } = this.active;
     const receivers = config.receivers.map(async ({ name }) => {
       const policy = config.escalationPolicies.get(name);
-      const statuses = await Promise.all(integrations.ofReceiver(name).map((one) => this.statusOf(one)));
+      const statuses = await Promise.all(integrations.ofReceiver(name).map((one) => this.getStatus(one)));
       return { name, integrations: statuses, ...(policy && { escalation: policy.steps.map(stepJson) }) };
     });
     return { receivers: await Promise.all(receivers) };
   }
 
-  private async statusOf({ key, kind, sendResolved }: Integration): Promise<api.Integration> {
+  private async getStatus({ key, kind, sendResolved }: Integration): Promise<api.Integration> {
     const waiting = await this.deliveryQueue.size([key]);
     // This is null if this notifier hasn't used the integration since it started.
     const gate = this.deliverer.gateState(key);

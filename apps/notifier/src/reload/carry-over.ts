@@ -24,7 +24,7 @@ export interface Move {
 /** Returns one entry for each group of `next` that gets alerts from a group of `previous` for which `isWanted` is true. */
 export function findMoves(
   previous: Pick<GroupIndex, 'groups' | 'group' | 'members'>,
-  next: Pick<GroupIndex, 'groupsOf'>,
+  next: Pick<GroupIndex, 'listGroupsForAlert'>,
   alerts: Pick<AlertView, 'get'>,
   isWanted: (source: GroupRef) => boolean,
 ): Move[] {
@@ -33,7 +33,7 @@ export function findMoves(
     if (!isWanted(source)) continue;
     for (const fingerprint of previous.members(source.id)) {
       const alert = alerts.get(fingerprint);
-      for (const target of alert === undefined ? [] : next.groupsOf(alert)) {
+      for (const target of alert === undefined ? [] : next.listGroupsForAlert(alert)) {
         if (target.route.receiver !== source.route.receiver || previous.members(target.id).has(fingerprint)) continue;
         const alertsBySource = getOrAdd(sourcesByTarget, target, () => new Map<string, Set<string>>());
         getOrAdd(alertsBySource, source.id, () => new Set<string>()).add(fingerprint);

@@ -29,7 +29,7 @@ function stored(fingerprint: string): StoredAlert {
   };
 }
 
-const notifiedOf = (...firing: string[]): NotificationRecord => ({
+const listNotifiedAlerts = (...firing: string[]): NotificationRecord => ({
   ...NO_RECORD,
   revision: 4,
   sequence: 50,
@@ -55,7 +55,7 @@ describe('RemovedGroupsService', () => {
     onDone.mockClear();
     carryOver.mockClear();
     instances = [{ name: 'me', address: 'me:1', details: { config: '8' } }];
-    records = new Map([['default/webhook/0', { ...notifiedOf('a'), pending: {} as PendingNotification }]]);
+    records = new Map([['default/webhook/0', { ...listNotifiedAlerts('a'), pending: {} as PendingNotification }]]);
     writes = [];
     partitions = [];
     events = [];
@@ -113,7 +113,7 @@ describe('RemovedGroupsService', () => {
   it('cancels pending notifications without sending a resolved one, and deletes the due times', async () => {
     run();
     await clock.advance(0);
-    expect(written()).toEqual([notifiedOf('a')]);
+    expect(written()).toEqual([listNotifiedAlerts('a')]);
     expect(writes[0]?.arms).toEqual([]);
     expect(expired).toHaveLength(1);
     expect(partitions).toEqual(['old', 'gone/webhook/0']);

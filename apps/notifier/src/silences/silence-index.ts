@@ -73,7 +73,7 @@ export class SilenceIndex<Owner> {
   private bestKey(matchers: readonly LazyMatcher[]): IndexKey | null {
     let best: { key: IndexKey; load: number } | null = null;
     for (const key of matchers.flatMap(possibleKeys)) {
-      const load = (key.kind === 'tested' ? TEST_PENALTY : 0) + (this.labels.get(key.name)?.loadOf(key) ?? 0);
+      const load = (key.kind === 'tested' ? TEST_PENALTY : 0) + (this.labels.get(key.name)?.estimateCost(key) ?? 0);
       if (best === null || load < best.load) best = { key, load };
     }
     return best?.key ?? null;
@@ -126,8 +126,8 @@ class LabelIndex<Entry> {
   }
 
   /** Estimated cost of a look-up for the entries that are stored under this key. */
-  loadOf(key: IndexKey): number {
-    return key.kind === 'tested' ? this.tested.length * TEST_COST : this[key.kind].loadOf(key.texts);
+  estimateCost(key: IndexKey): number {
+    return key.kind === 'tested' ? this.tested.length * TEST_COST : this[key.kind].estimateCost(key.texts);
   }
 
   add(key: IndexKey, entry: Entry): void {
@@ -204,7 +204,7 @@ class TextIndex<Entry> {
   }
 
   /** How many entries a look-up of one of these texts returns at most. */
-  loadOf(texts: Iterable<string>): number {
+  estimateCost(texts: Iterable<string>): number {
     return Math.max(0, ...Array.from(texts, (text) => this.byText.get(text)?.length ?? 0));
   }
 

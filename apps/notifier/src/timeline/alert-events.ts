@@ -102,11 +102,11 @@ const MAX_DESCRIBED = 256;
 
 /**
  * Returns the timeline events for a batch of writes to the alert store, one for each kind of change and reason.
- * `refused` has the fingerprints of the writes that the store rejected. Refreshes cause no event.
+ * `rejected` has the fingerprints of the writes that the store rejected. Refreshes cause no event.
  */
 export function buildReceivedEvents(
   writes: readonly AlertWrite[],
-  refused: readonly string[],
+  rejected: readonly string[],
   nowMs: number,
 ): TimelineEvent[] {
   const changed: Record<Change, Alert[]> = {
@@ -117,7 +117,7 @@ export function buildReceivedEvents(
     changed: [],
     ended: [],
   };
-  const isRejected = refused.length === 0 ? () => false : (fingerprint: string) => refused.includes(fingerprint);
+  const isRejected = rejected.length === 0 ? () => false : (fingerprint: string) => rejected.includes(fingerprint);
   for (const write of writes) {
     if (write.kind !== 'store' || isRejected(write.alert.fingerprint)) continue;
     if (!isRepeatedEnd(write, nowMs)) changed[classifyChange(write, nowMs)].push(write.alert);

@@ -67,8 +67,7 @@ export interface RouteTest {
 }
 
 export type ParsedRouteTests =
-  | { ok: true; /** Null: not set. */ config: string | null; tests: readonly RouteTest[] }
-  | { ok: false; errors: readonly InputError[] };
+  { ok: true; config: string | null; tests: readonly RouteTest[] } | { ok: false; errors: readonly InputError[] };
 
 /** Parses the content of a file for `tocsin test routes`. */
 export function parseRouteTests(content: unknown): ParsedRouteTests {

@@ -2,6 +2,7 @@ import type { Labels } from '@tocsin/labels/label-set';
 import { hasLabels } from '../../evaluator/rule-lookup';
 import type { ExpectedGroup, ExpectedNotification, RouteTest } from './route-test.schema';
 
+/** An alert group that the alerts of a route test ended up in. */
 export interface ActualGroup {
   readonly receiver: string;
   readonly labels: Labels;
@@ -31,6 +32,7 @@ export interface Difference<Expected, Actual> {
   readonly extra: readonly Actual[];
 }
 
+/** The missing and unexpected items of a route test. All lists are empty if it passes. */
 export interface RouteTestDifferences {
   readonly receivers: Difference<string, string>;
   readonly groups: Difference<ExpectedGroup, ActualGroup>;

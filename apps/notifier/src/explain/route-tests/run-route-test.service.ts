@@ -24,7 +24,7 @@ function routeAlerts(config: NotifierConfig, scenario: Scenario): ActualGroup[] 
   const alerts = new Map(scenario.alerts.map(({ alert }) => [alert.fingerprint, alert]));
   const groups = new Map<GroupRef, ActualGroup & { alerts: ActualGroup['alerts'][number][] }>();
   for (const alert of alerts.values()) {
-    for (const ref of index.groupsOf(alert)) {
+    for (const ref of index.listGroupsForAlert(alert)) {
       const group = groups.get(ref) ?? { receiver: ref.route.receiver, labels: ref.labels, alerts: [] };
       group.alerts.push(alert.labels);
       groups.set(ref, group);

@@ -166,8 +166,7 @@ export const scenarioFile = z.strictObject({
 });
 
 export type ParsedScenario =
-  | { ok: true; /** Null: not set. */ config: string | null; scenario: Scenario }
-  | { ok: false; errors: readonly InputError[] };
+  { ok: true; config: string | null; scenario: Scenario } | { ok: false; errors: readonly InputError[] };
 
 /** Parses the content of a file for `tocsin simulate`, or the body of a request. */
 export function parseScenario(content: unknown, nowMs: number): ParsedScenario {

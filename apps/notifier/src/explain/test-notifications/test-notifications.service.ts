@@ -25,6 +25,7 @@ export type ReceiverTestResult =
   | { readonly kind: 'rate limited'; readonly retryAfterMs: number }
   | { readonly kind: 'done'; readonly integrations: readonly IntegrationTestResult[] };
 
+/** The result of sending a test notification to one integration. */
 export interface IntegrationTestResult {
   /** `receiver/kind/index`. */
   readonly integration: string;

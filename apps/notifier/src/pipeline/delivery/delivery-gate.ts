@@ -228,7 +228,7 @@ export class DeliveryGates {
     if (this.gates.size > integrations.length) this.deleteUnused();
     for (const integration of integrations) {
       const { key } = integration;
-      const { max, retryAtMs, isRateLimited } = this.gateOf(key).capacity(this.limitsOf(integration), nowMs);
+      const { max, retryAtMs, isRateLimited } = this.getGate(key).capacity(this.getLimits(integration), nowMs);
       if (max > 0) capacities.push({ partition: key, max });
       if (retryAtMs !== null) this.onCapacity(retryAtMs);
       if (isRateLimited) this.onRateLimited(integration);
@@ -237,8 +237,8 @@ export class DeliveryGates {
   }
 
   enter(integrationKey: string, nowMs: number): AdmittedDelivery {
-    const gate = this.gateOf(integrationKey);
-    const pass = gate.enter(this.limitsOf(this.active.integrations.byKey(integrationKey)), nowMs);
+    const gate = this.getGate(integrationKey);
+    const pass = gate.enter(this.getLimits(this.active.integrations.byKey(integrationKey)), nowMs);
     return {
       attempted: (outcome, atMs) => gate.attempted(pass, outcome, atMs),
       leave: () => {
@@ -260,18 +260,18 @@ export class DeliveryGates {
   /** Returns the state of an integration's gate, or null if it hasn't been used since the start. */
   state(integrationKey: string, nowMs: number): GateState | null {
     return (
-      this.gates.get(integrationKey)?.state(this.limitsOf(this.active.integrations.byKey(integrationKey)), nowMs) ??
+      this.gates.get(integrationKey)?.state(this.getLimits(this.active.integrations.byKey(integrationKey)), nowMs) ??
       null
     );
   }
 
-  private limitsOf(integration: Integration | undefined): DeliveryLimits {
+  private getLimits(integration: Integration | undefined): DeliveryLimits {
     const limits = integration?.limits ?? DEFAULT_LIMITS;
     // This runs for every delivery, so count the notifiers only if there is a rate to share.
     return limits.rate === null ? limits : shareLimits(limits, this.notifierCount());
   }
 
-  private gateOf(integrationKey: string): DeliveryGate {
+  private getGate(integrationKey: string): DeliveryGate {
     return getOrAdd(this.gates, integrationKey, () => new DeliveryGate());
   }
 

@@ -425,7 +425,7 @@ describe('afterFailure without response', () => {
   } as const;
   const refused = { kind: 'retryable', reason: 'serverError', message: 'unexpected status code 503' } as const;
   const closing = (...alerts: NotifiedAlert[]) => ({ ...pendingOf(2, ...alerts), onMuted: 'close' as const });
-  const notifiedOf = (...firing: string[]) => ({ sequence: 1, atMs: 1, firing, resolved: [], open: firing });
+  const listNotifiedAlerts = (...firing: string[]) => ({ sequence: 1, atMs: 1, firing, resolved: [], open: firing });
   const after = (
     sent: PendingNotification,
     outcome: typeof unconfirmed | typeof refused,
@@ -441,7 +441,7 @@ describe('afterFailure without response', () => {
       open: ['a'],
     });
     // Later than before, so that other notifiers adopt it.
-    expect(after(closing(notifiedAlert('b')), unconfirmed, notifiedOf('a'))).toMatchObject({
+    expect(after(closing(notifiedAlert('b')), unconfirmed, listNotifiedAlerts('a'))).toMatchObject({
       atMs: 2,
       firing: ['a'],
       open: ['a', 'b'],
@@ -449,7 +449,7 @@ describe('afterFailure without response', () => {
   });
 
   it('sends alerts that may have been sent as resolved again if they are firing', () => {
-    expect(after(closing(notifiedAlert('a', 9)), unconfirmed, notifiedOf('a'))).toMatchObject({
+    expect(after(closing(notifiedAlert('a', 9)), unconfirmed, listNotifiedAlerts('a'))).toMatchObject({
       firing: [],
       open: ['a'],
     });

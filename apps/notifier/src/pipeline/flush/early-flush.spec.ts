@@ -76,7 +76,7 @@ describe('decideEarlyFlushStep', () => {
     ...NO_SUPPRESSION,
     silencedBy: ({ fingerprint }) => (names.includes(fingerprint) ? ['1'] : []),
   });
-  const notifiedOf = (sequence: number, ...firing: string[]): NotificationRecord => ({
+  const listNotifiedAlerts = (sequence: number, ...firing: string[]): NotificationRecord => ({
     ...NO_RECORD,
     sequence,
     lastNotified: { sequence, atMs: sequence, firing, resolved: [] },
@@ -111,12 +111,12 @@ describe('decideEarlyFlushStep', () => {
     ['does nothing if the alert has resolved', step({ members: [stored('a', NOW)] }), { kind: 'wait', nextMs: null }],
     [
       'does nothing if the receiver knows the alert',
-      step({}, notifiedOf(reasonAtMs - 1, 'a')),
+      step({}, listNotifiedAlerts(reasonAtMs - 1, 'a')),
       { kind: 'wait', nextMs: null },
     ],
     [
       'does nothing if a flush has notified since',
-      step({}, notifiedOf(reasonAtMs, 'b')),
+      step({}, listNotifiedAlerts(reasonAtMs, 'b')),
       { kind: 'wait', nextMs: null },
     ],
     ['waits for a regular flush that is near', step({ regularMs: NOW + 5_000 }), { kind: 'wait', nextMs: NOW + 5_001 }],

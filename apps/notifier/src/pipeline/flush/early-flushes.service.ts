@@ -106,13 +106,13 @@ export class EarlyFlushesService {
   }
 
   silencesChanged(changes: readonly SilenceChange[]): void {
-    const ended = changes.flatMap(({ id, before, after }) => this.endOf(id, before, after));
+    const ended = changes.flatMap(({ id, before, after }) => this.findEarlyEnd(id, before, after));
     if (ended.length > 0) void this.armAll(ended);
   }
 
   alertsChanged(changes: readonly AlertChange[]): void {
-    for (const { before, after } of changes) if (before !== null && after === null) this.forgetGroupsOf(before);
-    const ended = changes.flatMap(({ fingerprint, before, after }) => this.endOf(fingerprint, before, after));
+    for (const { before, after } of changes) if (before !== null && after === null) this.forgetDeletedGroups(before);
+    const ended = changes.flatMap(({ fingerprint, before, after }) => this.findEarlyEnd(fingerprint, before, after));
     if (ended.length > 0) void this.armAll(ended);
     const endedByData = changes.flatMap((change) => this.findEndByData(change));
     if (endedByData.length > 0) void this.armAll(endedByData);
@@ -121,7 +121,7 @@ export class EarlyFlushesService {
   }
 
   /** Forgets the groups that no longer exist after this alert was deleted. */
-  private forgetGroupsOf({ settledIn }: StoredAlert): void {
+  private forgetDeletedGroups({ settledIn }: StoredAlert): void {
     for (const id of settledIn) if (this.parts.active.groups.group(id) === undefined) this.suppressedIn.delete(id);
   }
 
@@ -131,7 +131,7 @@ export class EarlyFlushesService {
     const ended = new Map<GroupRef, number>();
     for (const { before, after } of changes) {
       if (before === null || after === null || after.endsAtMs >= before.endsAtMs) continue;
-      for (const group of active.groups.groupsOf(after)) {
+      for (const group of active.groups.listGroupsForAlert(after)) {
         if (group.route.resolvedWaitMs !== null) ended.set(group, Math.max(after.endsAtMs, ended.get(group) ?? 0));
       }
     }
@@ -145,7 +145,7 @@ export class EarlyFlushesService {
   }
 
   /** Returns the new end of a silence or source alert if it suppresses any group and now ends earlier. */
-  private endOf(
+  private findEarlyEnd(
     suppressor: string,
     before: { readonly endsAtMs: number } | null,
     after: { readonly endsAtMs: number } | null,
@@ -166,7 +166,7 @@ export class EarlyFlushesService {
 
   /** Returns the ids of the groups in which the alert was inhibited at the last flush. */
   private findGroupsInhibiting(alert: StoredAlert): ReadonlySet<string> {
-    const groupIds = this.parts.active.groups.groupsOf(alert).map(({ id }) => id);
+    const groupIds = this.parts.active.groups.listGroupsForAlert(alert).map(({ id }) => id);
     return new Set(groupIds.filter((id) => this.suppressedIn.get(id)?.get(alert.fingerprint)?.kind === 'inhibition'));
   }
 

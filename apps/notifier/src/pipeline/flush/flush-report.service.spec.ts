@@ -9,7 +9,10 @@ import { aRoute } from '../../testing/a-config';
 import { GroupIndex } from '../groups';
 import { buildFlushEvents, type GroupFlush, createSuppressorNames } from './flush-report.service';
 
-const [group] = new GroupIndex(buildRouteTree(aRoute())).groupsOf({ fingerprint: 'a', labels: { alertname: 'A' } });
+const [group] = new GroupIndex(buildRouteTree(aRoute())).listGroupsForAlert({
+  fingerprint: 'a',
+  labels: { alertname: 'A' },
+});
 const silenced = (id: string): SuppressedBy => ({ kind: 'silence', ids: [id] });
 
 function events(

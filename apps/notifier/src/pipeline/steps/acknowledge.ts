@@ -92,8 +92,8 @@ export function listReportedAcknowledgements(
     const atMs = acknowledged.get(alert)?.atMs;
     return atMs === undefined ? [] : [[alert.fingerprint, atMs] as const];
   });
-  const learned = [...taken, ...outdated.map(({ fingerprint }) => [fingerprint, null] as const)];
-  return learned.length === 0 ? undefined : Object.fromEntries<number | null>(learned);
+  const reported = [...taken, ...outdated.map(({ fingerprint }) => [fingerprint, null] as const)];
+  return reported.length === 0 ? undefined : Object.fromEntries<number | null>(reported);
 }
 
 /** Turns the draft into an acknowledgement update. Resolved alerts are left for the next notification. */
