@@ -236,7 +236,7 @@ describe('acknowledging', () => {
     });
     for (const name of ['HighLoad, node 4', 'DiskFull']) {
       await button(`Acknowledge ${name}`).click();
-      // Only the first time: in the dialog, then in a note.
+      // The error appears in the dialog the first time, and in a toast after that.
       if (name !== 'DiskFull') {
         await page.getByLabel('Your name').fill('jane');
         await page.keyboard.press('Enter');

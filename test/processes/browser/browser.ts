@@ -4,7 +4,7 @@ import { type Browser, type BrowserContextOptions, chromium, type Page } from 'p
 
 const NAMES = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
 
-/** Without requests to the browser's vendor. */
+/** These flags keep the browser from contacting its vendor. */
 const FLAGS = [
   '--disable-gpu',
   '--no-first-run',

@@ -62,7 +62,7 @@ describe('a link to an alert that has resolved', () => {
     const fingerprint = await fingerprintOf('Gone');
     await postAlerts(notifier.url, asResolved([gone]));
     const { page } = await openPage(browser, `${notifier.url}/#/status`);
-    // The page repeats a request once in any case.
+    // The web UI always retries a request once.
     await page.route('**/timeline?kind=received*', (route) => route.abort(), { times: 2 });
     await page.goto(`${notifier.url}/#/alerts?alert=${fingerprint}`);
     await panel(page).getByRole('heading', { name: 'Gone', exact: true }).waitFor();

@@ -70,7 +70,7 @@ describe('tocsin demo', () => {
       await page.goto(`${url}/#/${address}`);
       await page.getByText(text).first().waitFor();
       await page.evaluate('new Promise((painted) => requestAnimationFrame(() => requestAnimationFrame(painted)))');
-      // The part of the screen that has moved, times how far.
+      // The layout shift score is the fraction of the screen that moved, times the distance.
       expect(await page.evaluate<number>('moved'), address).toBeLessThan(0.01);
     }
     await page.context().close();

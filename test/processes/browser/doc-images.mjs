@@ -11,11 +11,11 @@ const DIRECTORY = fileURLToPath(new URL('../../../docs/images/', import.meta.url
 const QUALITY = 85;
 const PHONE = { width: 390, height: 844, scale: 2 };
 
-/** A time zone in which it is three in the morning. The signs of these names are the wrong way round. */
+/** A time zone in which it is three in the morning. The sign in an `Etc/GMT` name is inverted. */
 const hoursBehind = ((new Date().getUTCHours() - 3 + 35) % 24) - 11;
 const TIME_ZONE = `Etc/GMT${hoursBehind < 0 ? '' : '+'}${hoursBehind}`;
 
-/** `prepare`: what to do once the page is open. */
+/** Lists the screenshots to take. `prepare` runs after the screen has opened. */
 async function pageImages(url) {
   const get = async (path) => (await fetch(`${url}/api/${path}`)).json();
   const [{ fingerprint }] = await get('v2/alerts?filter=alertname=KubePersistentVolumeFillingUp');
@@ -41,7 +41,7 @@ async function pageImages(url) {
   ];
 }
 
-/** Resolves with the address of the page when the demo has played its day. */
+/** Starts the demo, and resolves with the web UI's URL once the demo has replayed its day. */
 function startDemo() {
   const ports = ['--web.listen-address=127.0.0.1:0', '--evaluator.web.listen-address=127.0.0.1:0'];
   const urls = [

@@ -75,7 +75,7 @@ describe('an alert whose notification is retried', () => {
 });
 
 describe('a schedule in which no one is on call', () => {
-  it('is named at the top of every page', async () => {
+  it('is named at the top of every screen', async () => {
     await open('#/history');
     await page.getByRole('alert').getByText('No one is on call in schedule db.').waitFor();
     await checkLayout(page, 'nobody on call');
@@ -110,7 +110,7 @@ describe('an alert about a failing rule', () => {
     const response = await fetch(`${tocsin.evaluatorUrl}/api/v1/rules?rule_name[]=ReplicationLagHigh`);
     const { data } = (await response.json()) as Extract<PrometheusResponse<Rules>, { status: 'success' }>;
     const [group] = data.groups;
-    // As the evaluator sends it after five minutes.
+    // Send the alert that the evaluator would send after five minutes.
     const place = {
       rule: 'ReplicationLagHigh',
       rule_group: `${group!.file};${group!.name}`,
@@ -149,7 +149,7 @@ describe('the history of a receiver that rejects everything', () => {
 });
 
 describe('an alert for which all calls fail', () => {
-  it('is named at the top of every page', async () => {
+  it('is named at the top of every screen', async () => {
     await postAlerts(tocsin.url, [anAlert({ alertname: 'CartSlow', severity: 'warning', team: 'shop' })]);
     await open('#/silences');
     await page.getByRole('alert').getByText('Everyone on call is unreachable for CartSlow.').waitFor();

@@ -87,7 +87,7 @@ describe('the history', () => {
   });
 
   it.each([390, 1360])('says who was paged last night after two clicks, at a width of %i', async (width) => {
-    // There it is between 03:00 and 04:00 now.
+    // In this time zone, it is now between 03:00 and 04:00.
     const hours = ((new Date().getUTCHours() + 11) % 24) - 14;
     const options = { timezoneId: `Etc/GMT${hours < 0 ? '' : '+'}${hours}`, viewport: { width, height: 844 } };
     const night = (await openPage(browser, `${notifier.url}/#/alerts`, options)).page;

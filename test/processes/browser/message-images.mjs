@@ -26,7 +26,7 @@ const STYLE = `
 
 const page = (...sections) => `<!DOCTYPE html><meta charset="utf-8"><style>${STYLE}</style>${sections.join('')}`;
 
-/** `url`: of the demo. */
+/** Renders the built-in notification templates with the demo at `url`. */
 export async function messageImages(url) {
   const firing = async (alertname) => {
     const alerts = await (await fetch(`${url}/api/v2/alerts?filter=alertname=${alertname}`)).json();

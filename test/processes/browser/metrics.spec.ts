@@ -78,7 +78,7 @@ describe('the query page', () => {
     await fetch(group, { method: 'POST', body: 'gone_ratio 1\n' });
     await page.goto(`${tocsin.url}/#/query?view=table&expr=gone_ratio`);
     await page.getByRole('listitem').waitFor();
-    // Its last value is looked for in steps of a second.
+    // The web UI searches for the last value in steps of one second.
     await page.waitForTimeout(1_000);
     await fetch(group, { method: 'DELETE' });
     const answers = {

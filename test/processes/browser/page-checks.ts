@@ -54,7 +54,7 @@ export async function saveScreenshot(page: Page, name: string): Promise<void> {
   await page.screenshot({ path: `${directory}/${name}.png` });
 }
 
-/** Checks the page on each screen. `name`: of what it shows. */
+/** Checks the layout at each screen size. `name` labels the screenshots. */
 export async function checkLayout(page: Page, name: string): Promise<void> {
   // The desktop comes last, for the rest of the test.
   for (const [screen, { colorScheme, viewport }] of SCREENS.toReversed()) {
@@ -66,7 +66,7 @@ export async function checkLayout(page: Page, name: string): Promise<void> {
   }
 }
 
-/** How much wider than the window the page is, px. */
+/** Returns how many pixels wider the document is than the window. */
 export function horizontalOverflow(page: Page): Promise<number> {
   return page.evaluate<number>('document.documentElement.scrollWidth - innerWidth');
 }

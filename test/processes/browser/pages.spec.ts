@@ -383,7 +383,7 @@ describe('all pages', () => {
   });
 });
 
-/** Size of a file with gzip, bytes. */
+/** Returns the gzipped size of a file in bytes. */
 async function gzipBytes(url: string): Promise<number> {
   const response = await fetch(url, { headers: { 'accept-encoding': 'gzip' } });
   expect(response.headers.get('content-encoding'), url).toBe('gzip');
