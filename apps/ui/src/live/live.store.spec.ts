@@ -4,7 +4,7 @@ import { LiveStore } from './live.store';
 let connections: ReadableStreamDefaultController<Uint8Array>[];
 let visibilityChanged: () => void;
 let page: { hidden: boolean; addEventListener: (name: string, listener: () => void) => void };
-/** DeliveryExplanations a request for events. The signal ends the response, too. */
+/** Responds to a request for events. The signal ends the response, too. */
 let connect: (signal: AbortSignal) => Promise<Response>;
 
 beforeEach(() => {

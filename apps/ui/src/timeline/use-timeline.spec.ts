@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { timelineOptions } from './use-timeline';
 
 let requested: string[];
-/** DeliveryExplanations by the parameters that they are for. */
+/** The responses, keyed by their query string. */
 let responses: Record<string, TimelinePage>;
 
 beforeEach(() => {
