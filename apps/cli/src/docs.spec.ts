@@ -128,6 +128,14 @@ describe('examples/monitoring/rules.yml', () => {
   });
 });
 
+describe('examples/rules/rules.yml', () => {
+  it('has the rules of docs/alerting-rules.md', () => {
+    const blocks = read('docs/alerting-rules.md').matchAll(/^```yaml\n(groups:.*?)^```/gms);
+    const documented = Array.from(blocks, ([, text = '']) => parse(text) as { groups: unknown[] });
+    expect(parse(read('examples/rules/rules.yml'))).toEqual({ groups: documented.flatMap(({ groups }) => groups) });
+  });
+});
+
 describe('the sidebar', () => {
   it('has every page, and no others', () => {
     const listed = SECTIONS.flatMap((section) => Object.keys(section.pages).map((name) => `docs/${name}.md`));

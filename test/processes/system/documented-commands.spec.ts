@@ -24,9 +24,6 @@ const notInstalled = ['ansible-playbook', 'terraform'].filter((name) => spawnSyn
 /** `packages.spec.ts` runs its commands. */
 const NEEDS_PACKAGES = 'docs/install.md';
 
-/** Its output is about an alert that `explain.spec.ts` sets up. */
-const OTHER_OUTPUT = 'docs/explain.md';
-
 /** One reader follows these in this order, and never deletes a file or a state directory. */
 const TUTORIALS = ['README.md', 'docs/quick-start.md', 'docs/first-alert.md'];
 
@@ -37,6 +34,9 @@ const TUTORIALS = ['README.md', 'docs/quick-start.md', 'docs/first-alert.md'];
 const STARTS_EMPTY = /in an empty directory/i;
 const START = 'tocsin standalone --config.file=alertmanager.yml --evaluator.config.file=prometheus.yml';
 
+const COPY_TO_ETC =
+  'for name in alertmanager prometheus tocsin; do mkdir -p /etc/$name; cp -r *.yml rules /etc/$name; done';
+
 /** What pages expect besides. */
 const BEFORE: Readonly<Record<string, string>> = {
   'docs/paging.md': 'mkdir -p /etc/tocsin',
@@ -44,9 +44,9 @@ const BEFORE: Readonly<Record<string, string>> = {
     mkdir manifests
     printf 'apiVersion: monitoring.coreos.com/v1\\nkind: PrometheusRule\\nmetadata: { name: a }\\nspec:\\n' > manifests/a.yaml
     sed 's/^/  /' ${ROOT}examples/testing/rules.yml >> manifests/a.yaml`,
-  'docs/migrating.md': `
-    for name in alertmanager prometheus tocsin; do mkdir -p /etc/$name; cp -r *.yml rules /etc/$name; done
+  'docs/migrating.md': `${COPY_TO_ETC}
     echo '  - { name: db-team, webhook_configs: [{ url: "http://localhost:9100" }] }' >> /etc/alertmanager/alertmanager.yml`,
+  'docs/migrating-rules.md': COPY_TO_ETC,
 };
 
 const otherPages = ['docs/', 'docs/reference/', 'docs/reference/receivers/']
@@ -58,9 +58,7 @@ const canRun = (command: string) =>
   !notInstalled.some((name) => command.includes(name));
 
 function stepsToRun(page: string): Step[] {
-  return stepsOf(readFileSync(ROOT + page, 'utf8'))
-    .filter((step) => step.kind !== 'command' || canRun(step.text))
-    .map((step) => (page === OTHER_OUTPUT && step.kind === 'command' ? { ...step, output: [] } : step));
+  return stepsOf(readFileSync(ROOT + page, 'utf8')).filter((step) => step.kind !== 'command' || canRun(step.text));
 }
 
 const started = new Started();

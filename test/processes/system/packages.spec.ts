@@ -201,6 +201,24 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
     expect(output).toMatch(/msg="State restored" alerts=[1-9].*\n$/);
   });
 
+  it('the unit file of docs/first-alert.md starts at boot and restarts after a crash', async () => {
+    const commands = commandsOf('docs/first-alert.md', '7. Keep it running after a reboot');
+    const output = await system.boot(`
+      tar -xf /packages/tocsin-*-linux-*.tar.gz
+      ln -s /tocsin-*/tocsin /usr/local/bin/
+      mkdir /alerts
+      cd /alerts
+      echo '{ route: { receiver: a }, receivers: [{ name: a }] }' > alertmanager.yml
+      touch prometheus.yml
+      ${commands.join('\n').replaceAll(/^sudo /gm, '')}
+      until tocsin alert add First 2> /dev/null; do sleep 0.2; done
+      systemctl kill --signal=KILL --kill-who=main tocsin
+      until tocsin alert add Second 2> /dev/null; do sleep 0.2; done
+      tocsin alert query
+      ls /etc/systemd/system/multi-user.target.wants`);
+    expect(output).toMatch(/First[^]*Second[^]*First[^]*tocsin\.service/);
+  });
+
   it("the commands of docs/migrating.md replace Debian's Alertmanager by the service", async () => {
     const output = await system.boot(`
       mkdir -p /etc/prometheus /var/lib/prometheus/alertmanager

@@ -23,8 +23,10 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
   const [web, smtp, prometheus, sentinel] = [await freePort(), await freePort(), await freePort(), await freePort()];
 
   // A node exporter, and each receiver that takes HTTP.
-  const webServer = createServer(({ url }, response) => {
-    response.setHeader('content-type', 'text/plain').end(url === '/metrics' ? NODE_METRICS : 'ok');
+  const webServer = createServer(({ url = '' }, response) => {
+    if (url.startsWith('/ntfy'))
+      response.setHeader('content-type', 'application/json').end('{"id":"1","event":"message"}');
+    else response.setHeader('content-type', 'text/plain').end(url === '/metrics' ? NODE_METRICS : 'ok');
   }).listen(web, '127.0.0.1');
   const mailServer = new SMTPServer({
     disabledCommands: ['STARTTLS'],
@@ -59,7 +61,11 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
 
   const standIns: StandIn[] = [
     [/localhost:9100/g, `127.0.0.1:${web}`],
-    [/https:\/\/(hooks\.slack\.com|hc-ping\.com)/g, `http://127.0.0.1:${web}`],
+    [/https:\/\/(hooks\.slack\.com|hooks\.example\.com|hc-ping\.com)/g, `http://127.0.0.1:${web}`],
+    [
+      '  smtp_from: alerts@example.com\n',
+      `  smtp_from: alerts@example.com\n  ntfy_api_url: http://127.0.0.1:${web}/ntfy\n`,
+    ],
     ['smtp.example.com:587', `127.0.0.1:${smtp}\n  smtp_require_tls: false`],
     [/(localhost|prometheus):9090|victoria-metrics:8428/g, `127.0.0.1:${prometheus}`],
     ['https://tocsin.example.org', 'http://localhost'],
@@ -70,10 +76,7 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
     ['ansible-playbook ', 'ansible-playbook -e ansible_python_interpreter={{ansible_playbook_python}} '],
     // Only so that the test need not wait for minutes.
     ['_interval: 15s', '_interval: 2s'],
-    [
-      '  group_by: [alertname]\nreceivers',
-      '  group_by: [alertname]\n  group_wait: 1s\n  group_interval: 3s\nreceivers',
-    ],
+    ['route:\n  receiver: me\n', 'route:\n  receiver: me\n  group_wait: 1s\n  group_interval: 3s\n'],
   ];
   return { standIns, mails };
 }
