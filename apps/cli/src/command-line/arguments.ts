@@ -5,7 +5,10 @@ import { parseMatcher, parseMatchers } from '@tocsin/labels/matchers/parse-match
 import { type Console, UsageError } from './command';
 import type { FlagValues } from './parse-flags';
 
-/** Parses labels given as `name=value` arguments or as `{name="value", …}`. A first argument without `=` is the alert name. */
+/**
+ * Parses labels given as `name=value` arguments or as `{name="value", …}`. A first argument without `=` is the alert
+ * name.
+ */
 export function parseLabelArguments(args: readonly string[]): Record<string, string> {
   // The shell splits an unquoted `{a="1", b="2"}` into several arguments.
   const isList = args[0]?.startsWith('{') === true;
@@ -58,7 +61,9 @@ export function readTimeFlag(flags: FlagValues, name: string): string {
   throw new UsageError(`--${name}: expected a time such as 2026-01-31T12:00:00Z, got '${text}'`);
 }
 
-/** Runs `act` for each ID, printing each `UsageError` and continuing. Returns the exit code, which is 1 if any failed. */
+/**
+ * Runs `act` for each ID, printing each `UsageError` and continuing. Returns the exit code, which is 1 if any failed.
+ */
 export async function forEachId(
   ids: readonly string[],
   console: Console,

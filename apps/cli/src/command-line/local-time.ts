@@ -15,7 +15,9 @@ export function formatLocalDateTime(ms: number): string {
   return `${weekday} ${formatLocalDate(ms)} ${formatLocalClock(ms)}`;
 }
 
-/** Returns a time for a sentence: `12:00:30` or `12:00`, with the date in front unless it is the same day as `nowMs`. */
+/**
+ * Returns a time for a sentence: `12:00:30` or `12:00`, with the date in front unless it is the same day as `nowMs`.
+ */
 export function formatLocalTime(ms: number, nowMs: number): string {
   const clock = formatLocalClock(ms).replace(/:00$/, '');
   const date = formatLocalDate(ms);

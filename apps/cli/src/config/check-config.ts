@@ -8,7 +8,9 @@ import { readEnabledFeatures } from '../options/features';
 import { readConfigOptions } from '../options/local-config';
 import { checkPrometheusConfig, isPrometheusConfig } from './check-prometheus-config';
 
-/** Runs `tocsin check config`. The output follows `amtool check-config`, or `promtool check config` for prometheus.yml. */
+/**
+ * Runs `tocsin check config`. The output follows `amtool check-config`, or `promtool check config` for prometheus.yml.
+ */
 export const checkConfig: RunCommand = async (flags, files, console) => {
   const { loadConfigs } = await import('@tocsin/notifier/config/config.loader');
   const { readChartParts } = await import('./check-chart');

@@ -62,7 +62,10 @@ export async function checkPrometheusConfig(
   return checkRuleFiles(ruleFiles, { ...checks, nameMode: loaded.config.nameMode });
 }
 
-/** Finds the rule files, and checks that all referenced files are readable. Files that aren't essential cause `warnings`. */
+/**
+ * Finds the rule files, and checks that all referenced files are readable. Files that aren't essential cause
+ * `warnings`.
+ */
 async function checkReferencedFiles(
   config: PrometheusConfig,
 ): Promise<Record<'ruleFiles' | 'problems' | 'warnings', string[]>> {

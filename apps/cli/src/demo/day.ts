@@ -71,7 +71,9 @@ function interpolateSamples({ labels, each = {}, values, noise = 0 }: Series, ag
   });
 }
 
-/** Returns the minutes to simulate, earliest first: every minute shortly after a change, and every 30 minutes otherwise. */
+/**
+ * Returns the minutes to simulate, earliest first: every minute shortly after a change, and every 30 minutes otherwise.
+ */
 export function listSimulatedMinutes({ targets, actions }: Day): number[] {
   const changes = targets.flatMap(({ series }) => series.flatMap(({ values }) => Object.keys(values).map(Number)));
   changes.push(...actions.map(({ at }) => at));
@@ -80,7 +82,10 @@ export function listSimulatedMinutes({ targets, actions }: Day): number[] {
   return Array.from({ length: DAY_MINUTES + 1 }, (_, at) => DAY_MINUTES - at).filter(isPlayed);
 }
 
-/** Replaces placeholders such as `DAY+2` with dates relative to today, so that the demo's shifts look the same on any day. */
+/**
+ * Replaces placeholders such as `DAY+2` with dates relative to today, so that the demo's shifts look the same on any
+ * day.
+ */
 export function fillInDates(text: string, nowMs: number): string {
   // Sweden writes dates like ISO 8601.
   const dateIn = (days: string) => new Date(nowMs + Number(days) * DAY_MINUTES * MINUTE_MS).toLocaleDateString('sv-SE');

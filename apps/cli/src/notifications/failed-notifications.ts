@@ -34,7 +34,9 @@ export const retryFailedNotifications: RunCommand = async (flags, ids, console) 
   return 0;
 };
 
-/** Runs `tocsin failed-notifications dismiss`. The exit code is 1 if an ID is unknown; the others are still dismissed. */
+/**
+ * Runs `tocsin failed-notifications dismiss`. The exit code is 1 if an ID is unknown; the others are still dismissed.
+ */
 export const dismissFailedNotifications: RunCommand = (flags, ids, console) =>
   forEachId(ids, console, async (id) => {
     await request(flags, 'DELETE', `/${encodeURIComponent(id)}`);
@@ -67,7 +69,9 @@ async function loadAll(flags: FlagValues): Promise<FailedNotification[]> {
   return all.sort((a, b) => (a.givenUpAt < b.givenUpAt ? 1 : -1));
 }
 
-/** Sends a request to the API for failed notifications, which keeps its released path. `rest` is appended to that path. */
+/**
+ * Sends a request to the API for failed notifications, which keeps its released path. `rest` is appended to that path.
+ */
 function request<Response>(flags: FlagValues, method: CliRequest['method'], rest: string): Promise<Response> {
   return callNotifier<Response>(flags, { method, path: `/api/tocsin/v1/dead-letters${rest}` });
 }

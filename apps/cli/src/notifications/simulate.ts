@@ -10,7 +10,10 @@ import { BUILD } from '../command-line/version';
 import { loadLocalConfig, rejectAddedFiles } from '../options/local-config';
 import { formatSimulation, formatVerboseSimulation } from './simulation-text';
 
-/** Runs `tocsin simulate`: in this process if a configuration is given, otherwise on a notifier with its own configuration. */
+/**
+ * Runs `tocsin simulate`: in this process if a configuration is given, otherwise on a notifier with its own
+ * configuration.
+ */
 export const simulate: RunCommand = async (flags, args, console) => {
   const [file = '', unexpected] = args;
   if (unexpected !== undefined) throw new UsageError(`unexpected ${unexpected}: expected one file`);

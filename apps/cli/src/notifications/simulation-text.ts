@@ -46,7 +46,10 @@ export function formatSimulation(simulation: Simulation, { labelSets, showsClock
   return formatTable(rows);
 }
 
-/** Returns each notification with its reason, group key, and alerts, followed by the raw timeline, whose times are in UTC. */
+/**
+ * Returns each notification with its reason, group key, and alerts, followed by the raw timeline, whose times are in
+ * UTC.
+ */
 export function formatVerboseSimulation({ start, end, notifications, events }: Simulation): string {
   const startMs = Date.parse(start);
   const endMs = Date.parse(end);

@@ -48,7 +48,9 @@ async function loadGlobTemplates(globs: readonly string[], language: TemplateLan
   throw new UsageError(opened.errors.map(({ at, message }) => `${globs[at] ?? ''}: ${message}`).join('\n'));
 }
 
-/** Loads `--template.data`, or returns sample data. `usesAmtoolSample` selects amtool's sample, to give the same output. */
+/**
+ * Loads `--template.data`, or returns sample data. `usesAmtoolSample` selects amtool's sample, to give the same output.
+ */
 async function loadTemplateData(flags: FlagValues, usesAmtoolSample: boolean): Promise<TemplateData> {
   const file = flags.text('template.data');
   if (file === '') {

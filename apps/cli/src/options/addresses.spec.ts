@@ -16,7 +16,7 @@ describe('readRedisOptions', () => {
 
   it.each([
     [['--redis.url=rediss://r', '--redis.tls-cert-file=a'], /must be used together/],
-    [['--redis.url=redis://r', '--redis.tls-ca-file=a'], /^--redis\.tls-ca-file needs .* rediss/],
+    [['--redis.url=redis://r', '--redis.tls-ca-file=a'], /^--redis\.tls-ca-file requires TLS; use a rediss/],
     [['--redis.url=redis://:a@r', '--redis.password-file=a'], /remove one of them/],
     [['--redis.url=redis://r', '--redis.sentinel-password=a'], /requires Sentinel/],
   ])('rejects %j', (argv, reason) => {

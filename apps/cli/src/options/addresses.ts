@@ -31,7 +31,9 @@ export function toListenAddress(text: string): TcpAddress {
   return parsed.address;
 }
 
-/** Reads the `--redis.*` flags. Returns null if Redis isn't configured, and throws a `UsageError` for conflicting flags. */
+/**
+ * Reads the `--redis.*` flags. Returns null if Redis isn't configured, and throws a `UsageError` for conflicting flags.
+ */
 export function readRedisOptions(flags: FlagValues) {
   const url = flags.text('redis.url');
   if (url === '') return null;

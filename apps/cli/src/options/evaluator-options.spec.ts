@@ -81,7 +81,7 @@ const options = (...argv: string[]) => readMetricsOptions(parseCommandLine('eval
 describe('readMetricsOptions', () => {
   it('has the defaults of Prometheus', () => {
     expect(options()).toMatchObject({
-      folder: resolve('data/metrics'),
+      directory: resolve('data/metrics'),
       configFile: null,
       retentionMs: 86_400_000,
       queries: { timeoutMs: 120_000, maxConcurrency: 20, maxSamples: 50_000_000, lookbackMs: 300_000 },

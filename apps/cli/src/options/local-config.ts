@@ -4,7 +4,10 @@ import { UsageError } from '../command-line/command';
 import { type Flag, optIn, text } from '../command-line/flag';
 import type { FlagValues } from '../command-line/parse-flags';
 
-/** Returns `--config.file` for commands that load a file themselves. It ignores `TOCSIN_CONFIG_FILE`, which is for servers. */
+/**
+ * Returns `--config.file` for commands that load a file themselves. It ignores `TOCSIN_CONFIG_FILE`, which is for
+ * servers.
+ */
 export function localConfigFlag(help: string): Flag {
   return { ...text('config.file', 'PATH', help), isCommandLineOnly: true };
 }

@@ -24,7 +24,10 @@ import type { FlagValues } from '../command-line/parse-flags';
 import { describeInput, readInput, STANDARD_INPUT } from '../command-line/read-input';
 import { readDatasourceOptions } from '../options/datasource-options';
 
-/** Runs `tocsin check rules`, with promtool's output and exit codes: 1 for errors, 3 for lint errors with `--lint-fatal`. */
+/**
+ * Runs `tocsin check rules`, with promtool's output and exit codes: 1 for errors, 3 for lint errors with
+ * `--lint-fatal`.
+ */
 export const checkRules: RunCommand = async (flags, files, console) => {
   const datasource = await openDatasource(flags);
   try {

@@ -19,7 +19,9 @@ import { loadLocalConfig } from '../options/local-config';
 /** Tests who is notified of the alerts that the evaluator has sent. Returns the texts of all failures. */
 export type NotificationTester = (test: RuleTest, sent: readonly AlertsMessage[]) => Promise<readonly string[]>;
 
-/** Creates the checker for `exp_notifications` in the test file at `path`. Configuration errors become test failures. */
+/**
+ * Creates the checker for `exp_notifications` in the test file at `path`. Configuration errors become test failures.
+ */
 export async function openNotificationTester(
   path: string,
   file: RuleTestFile,

@@ -17,7 +17,9 @@ interface BannerFacts {
   readonly isSet: (flag: string) => boolean;
 }
 
-/** A shell expression that makes each example alert unique. An identical alert wouldn't notify until `repeat_interval`. */
+/**
+ * A shell expression that makes each example alert unique. An identical alert wouldn't notify until `repeat_interval`.
+ */
 const NEW_ID = '$(date +%s%N)';
 
 /** Returns the welcome text that the quick start prints once all servers are running. */
@@ -76,7 +78,9 @@ function listExampleCommands({
   ];
 }
 
-/** Quotes a word for the shell if needed: paths can contain spaces, and zsh treats an IPv6 address's brackets as a glob. */
+/**
+ * Quotes a word for the shell if needed: paths can contain spaces, and zsh treats an IPv6 address's brackets as a glob.
+ */
 function quoteForShell(word: string): string {
   return /^[\w./:@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
@@ -85,7 +89,10 @@ function isDefaultAddress(url: string, port: number): boolean {
   return ['localhost', '127.0.0.1', '[::1]'].some((host) => url === `http://${host}:${port}`);
 }
 
-/** Returns a hint if Tocsin isn't on the default ports, where CLI commands could otherwise hit a production Alertmanager. */
+/**
+ * Returns a hint if Tocsin isn't on the default ports, where CLI commands could otherwise hit a production
+ * Alertmanager.
+ */
 function listAddressHints({ notifierUrl, evaluatorUrl }: BannerFacts): string[][] {
   if (isDefaultAddress(notifierUrl, 9093) && isDefaultAddress(evaluatorUrl, 8880)) return [];
   return [

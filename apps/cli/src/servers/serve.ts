@@ -11,8 +11,8 @@ export interface RunningServer {
 }
 
 /**
- * Starts servers one after the other and calls `onStarted` for each. `stopping` is aborted when they have to stop, so that no slow
- * start delays that.
+ * Starts servers one after the other and calls `onStarted` for each. `stopping` is aborted when they have to stop, so
+ * that no slow start delays that.
  */
 export type StartServers = (onStarted: (server: RunningServer) => void, stopping: AbortSignal) => Promise<void>;
 
@@ -25,8 +25,8 @@ const SAME_SIGNAL_MS = 1_000;
 type Signals = Pick<NodeJS.Process, 'on' | 'off'>;
 
 /**
- * Runs servers until SIGTERM or SIGINT, then stops them in reverse order. A second signal aborts immediately, and SIGHUP
- * reloads. Returns the exit code, and rethrows errors from `start`.
+ * Runs servers until SIGTERM or SIGINT, then stops them in reverse order. A second signal aborts immediately, and
+ * SIGHUP reloads. Returns the exit code, and rethrows errors from `start`.
  */
 export async function serve(
   start: StartServers,

@@ -9,11 +9,12 @@ import type { RunningServer, StartServers } from './serve';
 const CHECK_INTERVAL_MS = 5_000;
 
 /**
- * Returns a `StartServers` whose servers reload whenever a file directly in the directory is added, changed, or removed. An
- * empty `directory` turns this off.
+ * Returns a `StartServers` whose servers reload whenever a file directly in the directory is added, changed, or
+ * removed. An empty `directory` turns this off.
  *
  * A failed reload is retried with backoff, because its cause may be elsewhere, such as a Redis outage. The directory is
- * polled, because Kubernetes updates a mounted Secret by swapping a symbolic link, which file events do not report reliably.
+ * polled, because Kubernetes updates a mounted Secret by swapping a symbolic link, which file events do not report
+ * reliably.
  */
 export function withWatchedDirectory(
   directory: string,

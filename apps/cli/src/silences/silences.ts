@@ -17,7 +17,9 @@ export const addSilence: RunCommand = async (flags, args, console) => {
   return 0;
 };
 
-/** Builds a silence from the command line. `user` is the default author. Throws a `UsageError` for invalid arguments. */
+/**
+ * Builds a silence from the command line. `user` is the default author. Throws a `UsageError` for invalid arguments.
+ */
 export function parseSilenceArguments(
   flags: FlagValues,
   args: readonly string[],

@@ -20,7 +20,9 @@ export async function tocsinWith(
 /** An HTTP server that stands in for a notifier or an evaluator. */
 export class FakeServer {
   readonly requests: { readonly call: string; readonly body: string }[] = [];
-  /** The JSON responses by method and path, such as `GET /x`. `''` gives an empty body, and other requests get a 404. */
+  /**
+   * The JSON responses by method and path, such as `GET /x`. `''` gives an empty body, and other requests get a 404.
+   */
   responses: Record<string, unknown> = {};
 
   private constructor(

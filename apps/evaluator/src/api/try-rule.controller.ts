@@ -14,7 +14,10 @@ import { type TriedRule, TryRuleClient } from './try-rule.client';
 const text = (description: string) => ({ type: 'string', description });
 const labels = { type: 'object', additionalProperties: { type: 'string' } };
 
-/** The JSON Schema of a rule in a request. The decoder of rule files validates the rule, so that it gives the same errors. */
+/**
+ * The JSON Schema of a rule in a request. The decoder of rule files validates the rule, so that it gives the same
+ * errors.
+ */
 const RULE_BODY = {
   type: 'object',
   properties: {

@@ -33,7 +33,9 @@ export abstract class ConfigOptions extends RuleSources {
 /** The log message of all warnings about files and resources. */
 const WARNING = 'Configuration has warnings';
 
-/** Reads the configuration file, the rule files, and the rules in the Kubernetes cluster, at startup and on each reload. */
+/**
+ * Reads the configuration file, the rule files, and the rules in the Kubernetes cluster, at startup and on each reload.
+ */
 @Injectable()
 export class ConfigLoader {
   private readonly ruleFiles: RuleFiles;
@@ -49,7 +51,10 @@ export class ConfigLoader {
     this.ruleFiles = new RuleFiles(saved.ofFiles);
   }
 
-  /** Loads everything. Throws an error that lists all problems if a file is invalid and the last valid rules can't replace it. */
+  /**
+   * Loads everything. Throws an error that lists all problems if a file is invalid and the last valid rules can't
+   * replace it.
+   */
   async loadAtStart(): Promise<ActiveFiles> {
     const loaded = await this.loadFiles();
     const errors = loaded.ok ? await this.updateMetricsStore(loaded.files) : loaded.errors;
@@ -103,7 +108,10 @@ export class ConfigLoader {
     return resources;
   }
 
-  /** Reloads the built-in metrics store if the file has changed since the store read it. Returns the errors of that reload. */
+  /**
+   * Reloads the built-in metrics store if the file has changed since the store read it. Returns the errors of that
+   * reload.
+   */
   private async updateMetricsStore({ config }: EvaluatorFiles): Promise<readonly string[]> {
     const { metricsStore } = this.sources;
     if (!metricsStore || metricsStore.configText === config.text) return [];
@@ -111,8 +119,10 @@ export class ConfigLoader {
     return error === null ? [] : [error];
   }
 
-  /** Returns the targets that the evaluator itself sends recorded series to. Empty if the built-in metrics store gets these series,
-   *  because the store forwards them. */
+  /**
+   * Returns the targets that the evaluator itself sends recorded series to. Empty if the built-in metrics store gets
+   * these series, because the store forwards them.
+   */
   private listRuleTargets(targets: readonly RemoteWriteConfig[]): readonly RemoteWriteConfig[] {
     const { datasource, metricsStore } = this.sources;
     if (!metricsStore) return targets;

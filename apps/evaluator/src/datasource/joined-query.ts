@@ -4,8 +4,8 @@ import type { Sample } from './datasource';
 const MARK = '__tocsin_rule__';
 
 /**
- * Joins several expressions into one query with `or`. Each expression's series get a different `MARK` label, which stops
- * `or` from dropping series that have the same labels as an earlier one.
+ * Joins several expressions into one query with `or`. Each expression's series get a different `MARK` label, which
+ * stops `or` from dropping series that have the same labels as an earlier one.
  */
 export function joinExpressions(expressions: readonly string[]): string {
   return expressions.map((expr, at) => `label_replace((${expr}), "${MARK}", "${at}", "", ".*")`).join(' or ');
@@ -43,8 +43,9 @@ interface FailedQuery {
 }
 
 /**
- * What is known about joining an expression. After a joined query fails, each expression is a `suspect` until a separate
- * query shows whether it was the `cause`. The state is `alone` if the expression's result is too large to join.
+ * What is known about joining an expression. After a joined query fails, each expression is a `suspect` until a
+ * separate query shows whether it was the `cause`. The state is `alone` if the expression's result is too large to
+ * join.
  */
 type JoinState =
   | { readonly kind: 'suspect' | 'cause' | 'innocent'; readonly failed: FailedQuery; readonly sinceMs: number }
@@ -57,7 +58,9 @@ export type SeparateQueryOutcome = 'cause' | 'innocent' | 'unknown';
 export class JoinLimits {
   private readonly states = new Map<string, JoinState>();
 
-  /** Returns the most expressions that a query containing this one may have. 1 means that it must be queried separately. */
+  /**
+   * Returns the most expressions that a query containing this one may have. 1 means that it must be queried separately.
+   */
   maxJoined(expression: string, nowMs: number): number {
     const state = this.getState(expression, nowMs);
     if (state === null) return Infinity;

@@ -1,9 +1,13 @@
 import { isRecord, parseJson } from '@tocsin/common/json';
 import type { DatasourceServers } from './datasource-servers.client';
 
-/** What a Prometheus says about the scrape pools in its configuration. Prometheus names each pool after its `job_name`. */
+/**
+ * What a Prometheus says about the scrape pools in its configuration. Prometheus names each pool after its `job_name`.
+ */
 export interface ScrapePoolsApi {
-  /** Returns the names of the pools. `unsupported` if the server lacks the endpoint, and `failed` if it is unavailable. */
+  /**
+   * Returns the names of the pools. `unsupported` if the server lacks the endpoint, and `failed` if it is unavailable.
+   */
   listPools(signal: AbortSignal): Promise<readonly string[] | 'unsupported' | 'failed'>;
   /** Returns the distinct `job` labels of a pool's targets, which relabeling can change. Null if the request fails. */
   listJobs(pool: string, signal: AbortSignal): Promise<readonly string[] | null>;

@@ -49,7 +49,10 @@ export class DataCheckService {
     return !(await this.hasSeries(evaluation, rule, result));
   }
 
-  /** Returns whether any series that the rule reads exists. If the check is slow, returns the result of the previous one. */
+  /**
+   * Returns whether any series that the rule reads exists. If the check is slow, returns the result of the previous
+   * one.
+   */
   async hasSeries(evaluation: GroupEvaluation, rule: Rule, result: QueryVector): Promise<boolean> {
     if (result.seriesFetched !== undefined) return result.seriesFetched > 0;
     if (rule.reads === null || rule.reads.length === 0) return true;
@@ -59,7 +62,10 @@ export class DataCheckService {
     return !this.rulesWithoutSeries.has(rule);
   }
 
-  /** Returns whether `expr` finds any series, and updates `rulesWithoutSeries`, even if the evaluation has stopped waiting. */
+  /**
+   * Returns whether `expr` finds any series, and updates `rulesWithoutSeries`, even if the evaluation has stopped
+   * waiting.
+   */
   private async checkSeries(evaluation: GroupEvaluation, rule: Rule, expr: string): Promise<boolean> {
     const { group, signal } = evaluation;
     const counted = await this.query(expr, getQueryTimeMs(evaluation), signal, group.queryExtras);

@@ -14,8 +14,10 @@ function longestGap(sentIn: readonly number[]): number {
   return Math.max(...sentIn.slice(1).map((minute, at) => minute - (sentIn[at] ?? 0)));
 }
 
-/** Evaluates a group every minute. The clock is ahead by `aheadMs` in minutes 3 to 5. Returns the outcomes, and the real minutes in
- *  which alerts were sent. */
+/**
+ * Evaluates a group every minute. The clock is ahead by `aheadMs` in minutes 3 to 5. Returns the outcomes, and the real
+ * minutes in which alerts were sent.
+ */
 async function play(aheadMs: number, restart: boolean, forMs = 0) {
   const disk = memoryStore();
   const sender = new FakeAlertSender();

@@ -6,7 +6,9 @@ export interface RuleEvaluation extends GroupTimes, RuleOutcome {
   readonly query: string;
 }
 
-/** The timing of a group evaluation. Rules with an empty result have no timing of their own, and report these values. */
+/**
+ * The timing of a group evaluation. Rules with an empty result have no timing of their own, and report these values.
+ */
 interface GroupTimes {
   readonly evaluationTimeMs: number;
   /** The evaluation time minus the query offset of the group, epoch ms. */
@@ -77,7 +79,9 @@ function removeOthers(outcomes: Map<string, unknown>, rules: RuleGroup['rules'])
 
 const NUMBERS = ['evaluationTimeMs', 'startedAtMs', 'durationMs', 'sampleCount'] as const;
 
-/** A ring buffer of outcomes. It packs the numbers into a typed array to save memory when there are thousands of rules. */
+/**
+ * A ring buffer of outcomes. It packs the numbers into a typed array to save memory when there are thousands of rules.
+ */
 class RecentOutcomes {
   private readonly numbers = new Float64Array(KEPT_EVALUATIONS * NUMBERS.length);
   /** Empty until the rule fails. */

@@ -36,7 +36,9 @@ export class GroupSeriesWriter {
     if (rejection != null) this.problems.set(ruleId, rejection);
   }
 
-  /** Writes a rule's series. If a later rule reads them, waits until they can be queried; otherwise only buffers them. */
+  /**
+   * Writes a rule's series. If a later rule reads them, waits until they can be queried; otherwise only buffers them.
+   */
   async add(series: RuleSeries, { isRead, isDuplicate }: SeriesUse): Promise<void> {
     if (isDuplicate) this.findDuplicates(series);
     if (series.samples.length === 0) return;
@@ -51,7 +53,9 @@ export class GroupSeriesWriter {
     await Promise.all(this.writes);
   }
 
-  /** Detects conflicting samples. The store can't, because they look the same as an evaluation repeated after a crash. */
+  /**
+   * Detects conflicting samples. The store can't, because they look the same as an evaluation repeated after a crash.
+   */
   private findDuplicates({ ruleId, samples }: RuleSeries): void {
     for (const { labels, value } of samples) {
       if (value === 'stale') continue;

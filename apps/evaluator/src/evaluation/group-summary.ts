@@ -41,8 +41,8 @@ export function summarizeEvaluation(
 }
 
 /**
- * Returns the rules that weren't in the group at its last evaluation, and whose alerts therefore need restoring. Returns
- * all rules if the state is a copy (`isCopy`), because a copy may lack the latest alerts.
+ * Returns the rules that weren't in the group at its last evaluation, and whose alerts therefore need restoring.
+ * Returns all rules if the state is a copy (`isCopy`), because a copy may lack the latest alerts.
  */
 export function listNewRules({ rules }: RuleGroup, prev: GroupState | null): readonly Rule[] {
   return prev === null || prev.isCopy ? rules : rules.filter(({ id }) => !wasEvaluated(prev.summary, id));
@@ -111,8 +111,8 @@ function quietRules({ rules }: RuleGroup, health: Readonly<Record<string, RuleHe
 }
 
 /**
- * Returns the time up to which the last evaluation counts toward `for`: one interval, or the evaluation's duration if that
- * was longer. This keeps a slow datasource from delaying alerts.
+ * Returns the time up to which the last evaluation counts toward `for`: one interval, or the evaluation's duration if
+ * that was longer. This keeps a slow datasource from delaying alerts.
  */
 export function getCoveredUntilMs(
   { evaluationTimeMs, summary }: GroupState,

@@ -16,8 +16,10 @@ export interface RuleOrder {
 export interface SeriesUse {
   /** Whether a later rule may read them. */
   readonly isRead: boolean;
-  /** Whether another recording rule may write the same ones, because it has the same name and labels. False for alerts: they only
-   *  share `ALERTS_FOR_STATE`, and both are sent. */
+  /**
+   * Whether another recording rule may write the same ones, because it has the same name and labels. False for alerts:
+   * they only share `ALERTS_FOR_STATE`, and both are sent.
+   */
   readonly isDuplicate: boolean;
 }
 

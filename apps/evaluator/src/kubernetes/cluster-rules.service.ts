@@ -29,8 +29,10 @@ const NO_CLUSTER: ClusterRules = {
   stop: async () => {},
 };
 
-/** Waits for the first list of resources. Throws if it does not arrive and no rules were saved, because starting without them would
- *  resolve their alerts. */
+/**
+ * Waits for the first list of resources. Throws if it does not arrive and no rules were saved, because starting without
+ * them would resolve their alerts.
+ */
 export async function openClusterRules(
   { kubernetes, stopping }: ClusterOptions,
   saved: ValidRulesService,

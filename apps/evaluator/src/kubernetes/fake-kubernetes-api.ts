@@ -20,8 +20,8 @@ interface Watcher {
 }
 
 /**
- * Lists and watches resources as the Kubernetes API does: one version for all changes, lists in parts, `410 Gone` for versions that were
- * forgotten, bookmarks. Supports label selectors of the form `name=value`.
+ * Lists and watches resources as the Kubernetes API does: one version for all changes, lists in parts, `410 Gone` for
+ * versions that were forgotten, bookmarks. Supports label selectors of the form `name=value`.
  */
 export class FakeKubernetesApi {
   /** Paths and parameters of all requests. */
@@ -101,7 +101,9 @@ export class FakeKubernetesApi {
     for (const { response } of this.watchers) send(response, 'ERROR', { kind: 'Status', code, message });
   }
 
-  /** Ends all watches, either cleanly (as after `timeoutSeconds`) or by dropping the connection in the middle of a line. */
+  /**
+   * Ends all watches, either cleanly (as after `timeoutSeconds`) or by dropping the connection in the middle of a line.
+   */
   endWatches(gracefully: boolean): void {
     for (const { response } of this.watchers) {
       if (gracefully) response.end();

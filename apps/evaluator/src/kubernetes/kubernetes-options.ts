@@ -19,7 +19,9 @@ export interface KubernetesOptions {
 /** Files that Kubernetes adds to each container. */
 const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-/** Returns the in-cluster API address and service account credentials. Null if the process isn't running in Kubernetes. */
+/**
+ * Returns the in-cluster API address and service account credentials. Null if the process isn't running in Kubernetes.
+ */
 export function findClusterApi(environment: NodeJS.ProcessEnv): Pick<KubernetesOptions, 'url' | 'http'> | null {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = '443' } = environment;
   if (!host) return null;

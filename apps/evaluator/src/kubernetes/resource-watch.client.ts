@@ -41,8 +41,8 @@ export interface WatchOptions {
 type WatchEnd = { readonly kind: 'ended' | 'expired' } | { readonly kind: 'failed'; readonly reason: string };
 
 /**
- * Keeps a copy of a collection of the Kubernetes API: lists it once, then follows its changes. While the API is unavailable, the copy
- * stays as it is.
+ * Keeps a copy of a collection of the Kubernetes API: lists it once, then follows its changes. While the API is
+ * unavailable, the copy stays as it is.
  */
 export class ResourceWatch {
   private current: Map<string, Resource> | null = null;

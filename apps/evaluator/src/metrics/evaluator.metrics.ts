@@ -262,8 +262,8 @@ export function toGroupLabel(group: RuleGroup): { rule_group: string } {
 const PROMETHEUS = '3.16.0';
 
 /**
- * Returns the compatible Prometheus version, with Tocsin's version as semver build metadata. Clients such as Grafana enable
- * features based on it.
+ * Returns the compatible Prometheus version, with Tocsin's version as semver build metadata. Clients such as Grafana
+ * enable features based on it.
  */
 export function toPrometheusVersion(ownVersion: string): string {
   return `${PROMETHEUS}+tocsin.${ownVersion}`;

@@ -3,7 +3,9 @@ import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
 import type { Datasource } from '../datasource/datasource';
 import type { Rule, RuleGroup } from '../rules/rule-group';
 
-/** The longest time that an evaluation waits for a check. It waits a quarter of the group's interval if that is shorter. */
+/**
+ * The longest time that an evaluation waits for a check. It waits a quarter of the group's interval if that is shorter.
+ */
 const MAX_WAIT_MS = 1_000;
 
 /** The most queries that one `limitCheckQueries` function runs at the same time. */
@@ -30,8 +32,8 @@ interface LateCheck<Result> {
 /**
  * Runs checks of a rule's data so that they do not hold up the other rules of its group.
  *
- * The next rules start immediately. A slow check continues in the background, and a later evaluation gets its result. Each rule has at
- * most one check running.
+ * The next rules start immediately. A slow check continues in the background, and a later evaluation gets its result.
+ * Each rule has at most one check running.
  */
 export class BackgroundChecks<Result extends object | boolean> {
   private readonly lateChecksByRule = new WeakMap<Rule, LateCheck<Result>>();
@@ -39,7 +41,8 @@ export class BackgroundChecks<Result extends object | boolean> {
   constructor(private readonly clock: Clock) {}
 
   /**
-   * Returns the result of `check`, or that of a check that an earlier evaluation started. Null if the result is not available yet.
+   * Returns the result of `check`, or that of a check that an earlier evaluation started. Null if the result is not
+   * available yet.
    *
    * Rejects if the check rejects.
    */
@@ -69,7 +72,10 @@ export class BackgroundChecks<Result extends object | boolean> {
   }
 }
 
-/** Returns a `query` function that uses at most a quarter of the datasource's concurrency, so that checks that hang don't block rules. */
+/**
+ * Returns a `query` function that uses at most a quarter of the datasource's concurrency, so that checks that hang
+ * don't block rules.
+ */
 export function limitCheckQueries(datasource: Datasource): Datasource['query'] {
   const share = Math.floor((datasource.maxConcurrency ?? Infinity) / 4);
   const limit = new ConcurrencyLimit(Math.max(1, Math.min(share, MAX_CONCURRENT_QUERIES)));

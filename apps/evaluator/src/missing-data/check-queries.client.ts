@@ -15,7 +15,9 @@ export interface CheckSources {
   readonly scrapePools: RemovedJobs;
 }
 
-/** Runs the queries of the missing-data checks in one evaluation. Sends each only once, even if several rules need it. */
+/**
+ * Runs the queries of the missing-data checks in one evaluation. Sends each only once, even if several rules need it.
+ */
 export class CheckQueries {
   readonly datasource: Datasource;
   readonly scrapePools: RemovedJobs;
@@ -35,7 +37,10 @@ export class CheckQueries {
     this.send = query ?? datasource.query.bind(datasource);
   }
 
-  /** Runs a query, or returns no series for null. Rejects with `CheckQueryError` if the query fails or its result is partial. */
+  /**
+   * Runs a query, or returns no series for null. Rejects with `CheckQueryError` if the query fails or its result is
+   * partial.
+   */
   async ask(expression: string | null, atMs = this.atMs): Promise<SeriesByLabels> {
     if (expression === null) return NO_SAMPLES;
     const key = `${atMs} ${expression}`;

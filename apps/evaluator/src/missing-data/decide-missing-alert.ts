@@ -8,11 +8,11 @@ import { describeValue } from './describe-value';
 /** A scrape target whose series have stopped getting new samples. */
 export interface SilentTarget {
   /**
-   * The source is unavailable if it is `down` (its `up` or a check of its exporter is 0), `late` (it hasn't been scraped recently), or
-   * `silent` (it has stopped sending without being removed).
+   * The source is unavailable if it is `down` (its `up` or a check of its exporter is 0), `late` (it hasn't been
+   * scraped recently), or `silent` (it has stopped sending without being removed).
    *
-   * The series has ended for good with `series-gone` (the source still sends other series), `target-removed` (its scraper no longer has the
-   * target), and `no-source` (no label names a source).
+   * The series has ended for good with `series-gone` (the source still sends other series), `target-removed` (its
+   * scraper no longer has the target), and `no-source` (no label names a source).
    */
   readonly why: 'down' | 'late' | 'silent' | 'series-gone' | 'target-removed' | 'no-source';
   /** '' if the series have no such label. */
@@ -64,13 +64,19 @@ export interface EndContext {
   readonly isRuleChanged: boolean;
 }
 
-/** How long a source may be late before its alerts say that they have no data. A `late` target may just have a long scrape interval. */
+/**
+ * How long a source may be late before its alerts say that they have no data. A `late` target may just have a long
+ * scrape interval.
+ */
 const USUAL_DELAY_MS = 120_000;
 
 /** A pause of this length between two results of a rule counts as an outage of Tocsin or the datasource. */
 const OUTAGE_MS = 180_000;
 
-/** Decides whether an alert that is missing in its rule's result has ended. It has, unless a source of its series is unavailable. */
+/**
+ * Decides whether an alert that is missing in its rule's result has ended. It has, unless a source of its series is
+ * unavailable.
+ */
 export function decideMissingAlert(alert: MissingAlert, evidence: Evidence, context: EndContext): Verdict {
   const { atMs, refillMs } = context;
   const { silent, value } = evidence;
@@ -96,10 +102,11 @@ export function decideMissingAlert(alert: MissingAlert, evidence: Evidence, cont
 }
 
 /**
- * Returns the targets that keep an alert from resolving: those that are unavailable, and those whose series have only just gone.
+ * Returns the targets that keep an alert from resolving: those that are unavailable, and those whose series have only
+ * just gone.
  *
- * A series must be gone in two evaluations. Remote write can deliver `up` before the other series of the same scrape, and a scrape can
- * finish between two queries.
+ * A series must be gone in two evaluations. Remote write can deliver `up` before the other series of the same scrape,
+ * and a scrape can finish between two queries.
  */
 export function listHoldingTargets(alert: MissingAlert, silent: readonly SilentTarget[], atMs: number): SilentTarget[] {
   const { doubt, isPending } = alert;
@@ -125,14 +132,20 @@ export function hasEnded(target: SilentTarget): boolean {
 
 type GraceContext = Pick<EndContext, 'atMs' | 'graceMs'>;
 
-/** Returns the verdict for an alert without data, which times out after the grace period. `text` is the reason to show, or null for none. */
+/**
+ * Returns the verdict for an alert without data, which times out after the grace period. `text` is the reason to show,
+ * or null for none.
+ */
 export function holdWithoutData(text: string | null, doubt: NoDataState, { atMs, graceMs }: GraceContext): Verdict {
   // One failed scrape is not worth mentioning.
   if (atMs <= doubt.sinceMs) return { kind: 'doubt', doubt, text: null };
   return atMs - doubt.sinceMs < graceMs ? { kind: 'doubt', doubt, text } : toTimedOutVerdict(graceMs);
 }
 
-/** Returns the verdict for an alert whose check is still running. The alert stays as the `last` check left it, if there was one. */
+/**
+ * Returns the verdict for an alert whose check is still running. The alert stays as the `last` check left it, if there
+ * was one.
+ */
 export function holdUntilChecked(doubt: NoDataState, last: Verdict | undefined, context: GraceContext): Verdict {
   const isOverdue = context.atMs - doubt.sinceMs >= USUAL_DELAY_MS;
   const verdict = holdWithoutData(isOverdue ? 'its data has not been checked yet' : null, doubt, context);
@@ -183,9 +196,11 @@ function toResolution(
     if (ended === undefined) return { because: 'no-result' };
     return { because: ended.why === 'target-removed' ? 'target-removed' : 'series-gone' };
   }
-  // This is usually 0 / 0 in a ratio without requests. The source is available, so the alert resolves, but people should see why.
+  // This is usually 0 / 0 in a ratio without requests. The source is available, so the alert resolves, but people
+  // should see why.
   if (Number.isNaN(value)) return { because: 'no-result', value: 'the value is NaN' };
-  // If the value still exceeds the threshold, something else in the expression resolved the alert, so don't show the value.
+  // If the value still exceeds the threshold, something else in the expression resolved the alert, so don't show the
+  // value.
   if (!compared?.isNormal(value)) return { because: 'no-result' };
   return { because: 'no-result', value: describeValue(value, compared.threshold, annotations) };
 }

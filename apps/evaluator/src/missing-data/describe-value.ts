@@ -11,8 +11,9 @@ const HUMANIZED_VALUE = /\{\{-? *(?:(?:\$value|\.Value) *\| *(humanize\w+)|(huma
 /**
  * Returns the reason why an alert resolved, such as "the value is now 71, threshold 80".
  *
- * If the rule's annotations show `$value` as a percentage, a binary size, or a duration, the numbers are formatted the same way, so that
- * "3.9% free" isn't followed by "0.9107". `threshold` is null if the rule doesn't compare the value with a constant.
+ * If the rule's annotations show `$value` as a percentage, a binary size, or a duration, the numbers are formatted the
+ * same way, so that "3.9% free" isn't followed by "0.9107". `threshold` is null if the rule doesn't compare the value
+ * with a constant.
  */
 export function describeValue(value: number, threshold: number | null, annotations: Labels): string {
   const format = findFormat(annotations);

@@ -31,7 +31,10 @@ export interface MissingAlertsContext {
 
 /** Decides whether alerts that dropped out of their rule's result have resolved, or merely have no data. */
 export interface MissingAlertDecider {
-  /** Returns the rule's `on_no_data`, or the global default. Null if alerts with no data time out after the grace period. */
+  /**
+   * Returns the rule's `on_no_data`, or the global default. Null if alerts with no data time out after the grace
+   * period.
+   */
   getNoDataPolicy(rule: AlertingRule): MissingDataPolicy | null;
   decide(missingContext: MissingAlertsContext): Promise<Verdicts>;
 }
@@ -63,7 +66,9 @@ export interface MissingAlertParts {
 /** Alerts that were last seen within the same window of this length are checked with the same queries. */
 const TOGETHER_MS = 600_000;
 
-/** The verdict about an alert. It no longer applies once the alert has been back in the result, which changes `seenMs`. */
+/**
+ * The verdict about an alert. It no longer applies once the alert has been back in the result, which changes `seenMs`.
+ */
 interface CheckedAlert {
   readonly seenMs: number;
   readonly verdict: Verdict;
@@ -91,7 +96,10 @@ export class MissingAlertService implements MissingAlertDecider {
     return missingData.onNoData ?? this.parts.settings.onNoData;
   }
 
-  /** Returns a verdict for each missing alert, or none if they resolve as in Prometheus. An alert stays as it is during a slow check. */
+  /**
+   * Returns a verdict for each missing alert, or none if they resolve as in Prometheus. An alert stays as it is during
+   * a slow check.
+   */
   async decide(missingContext: MissingAlertsContext): Promise<Verdicts> {
     const { evaluation, rule, missing } = missingContext;
     const inputs = this.getNoDataPolicy(rule) === 'resolve' ? null : this.getInputs(rule);
@@ -174,7 +182,9 @@ export class MissingAlertService implements MissingAlertDecider {
     }
   }
 
-  /** Returns how long the rule's alerts may have no data before they time out. Infinity with an explicit `on_no_data`. */
+  /**
+   * Returns how long the rule's alerts may have no data before they time out. Infinity with an explicit `on_no_data`.
+   */
   private getGraceMs(rule: AlertingRule): number {
     return this.getNoDataPolicy(rule) === null ? this.parts.settings.noDataGraceMs : Infinity;
   }
@@ -207,13 +217,19 @@ function findNoDataState(state: TrackedAlert['state']): NoDataState | undefined 
   return state.phase === 'resolved' ? undefined : state.doubt;
 }
 
-/** Returns when an alert was last seen and when it went missing. If it was in the previous result, it went missing in this evaluation. */
+/**
+ * Returns when an alert was last seen and when it went missing. If it was in the previous result, it went missing in
+ * this evaluation.
+ */
 function getNoDataState({ state }: TrackedAlert, { evaluation, previousMs }: MissingAlertsContext): NoDataState {
   const sinceMs = evaluation.evaluationTimeMs;
   return findNoDataState(state) ?? { seenMs: previousMs, sinceMs, backSinceMs: null, endingTargets: 0 };
 }
 
-/** The labels that the alert had in the result. After a restart, those that the rule overwrites are unknown and left out. */
+/**
+ * The labels that the alert had in the result. After a restart, those that the rule overwrites are unknown and left
+ * out.
+ */
 function labelsOfResult(rule: AlertingRule, { labels, annotationSource }: TrackedAlert): Labels {
   if (annotationSource !== null) return withoutName(annotationSource.labels);
   return createLabels(

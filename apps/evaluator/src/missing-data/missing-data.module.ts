@@ -9,7 +9,10 @@ import { DatasourceService } from '../datasource/datasource.service';
 import { ScrapePoolsClient } from '../datasource/scrape-pools.client';
 import { NO_REMOVED_JOBS, RemovedJobs, ScrapePoolsService } from './scrape-pools.service';
 
-/** Follows the scrape pools of a remote datasource. Every evaluator does this, because any of them may get any rule group. */
+/**
+ * Follows the scrape pools of a remote datasource. Every evaluator does this, because any of them may get any rule
+ * group.
+ */
 @Module({
   imports: [DatasourceModule],
   providers: [factory({ provide: RemovedJobs, inject: [DatasourceService, Platform], useFactory: createRemovedJobs })],

@@ -47,8 +47,9 @@ export interface ScrapePoolsParts {
 /**
  * Remembers the scrape pools of the datasource, to tell a removed job from a dead sender.
  *
- * Prometheus writes no stale markers for a job that is removed from its configuration, so the samples of both end in the same way. The
- * difference is that Prometheus used to list the pool of the removed job. It never listed the job of a sender.
+ * Prometheus writes no stale markers for a job that is removed from its configuration, so the samples of both end in
+ * the same way. The difference is that Prometheus used to list the pool of the removed job. It never listed the job of
+ * a sender.
  */
 export class ScrapePoolsService implements RemovedJobs {
   private pools: PoolsByName = new Map();

@@ -48,7 +48,10 @@ function createStore(): StoredMap<string> {
   return diskMap(memory, memory.textTable('scrape-pools'));
 }
 
-/** Returns the part of an evaluator that follows the pools. `listRemoved` lets time pass, and returns the names of the removed jobs. */
+/**
+ * Returns the part of an evaluator that follows the pools. `listRemoved` lets time pass, and returns the names of the
+ * removed jobs.
+ */
 function createEvaluator(peers: readonly HttpPeer[], store = createStore(), datasourceKey = 'prometheus') {
   const clock = new FakeClock();
   const options = aDatasource(...peers.map((peer) => peer.origin()));

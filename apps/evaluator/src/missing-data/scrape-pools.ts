@@ -16,7 +16,10 @@ export type RemovalTimesByJob = ReadonlyMap<string, number>;
 /** How long a removed pool is remembered. This matches how far back Tocsin searches for the end of an `up` series. */
 const REMOVED_RETENTION_MS = 7 * 86_400_000;
 
-/** Returns the known pools after the datasource has listed `listed`. The others count as removed, and are forgotten after a week. */
+/**
+ * Returns the known pools after the datasource has listed `listed`. The others count as removed, and are forgotten
+ * after a week.
+ */
 export function updatePools(known: PoolsByName, listed: ReadonlySet<string>, nowMs: number): Map<string, KnownPool> {
   const pools = new Map<string, KnownPool>();
   for (const [name, pool] of known) {

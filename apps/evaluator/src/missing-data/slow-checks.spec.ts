@@ -22,7 +22,10 @@ interface Scenario {
   readonly untilMinute: number;
 }
 
-/** Evaluates a group each minute. Returns the changes that it sends, and the longest time that the query of a rule has waited. */
+/**
+ * Evaluates a group each minute. Returns the changes that it sends, and the longest time that the query of a rule has
+ * waited.
+ */
 async function play({ rules, metrics, checkQueryMs, untilMinute }: Scenario) {
   const clock = new FakeClock(0);
   const series = Object.entries(metrics).map(([name, values]) => `${name}{job="node",instance="a"} ${values}`);
@@ -111,7 +114,8 @@ describe('the result of a slow check', () => {
   });
 
   it('does not resolve an alert that was back in the result while the check ran', async () => {
-    // The first check finds a normal value, but finishes only after the alert has returned and its target has gone down.
+    // The first check finds a normal value, but finishes only after the alert has returned and its target has gone
+    // down.
     const metrics = { mem: '90 70 90 stale', up: '1 1 1 0x20' };
     const { changes } = await play({ ...slow, metrics, checkQueryMs: 50_000 });
     expect(changes.filter((change) => change.includes('ended'))).toEqual([]);

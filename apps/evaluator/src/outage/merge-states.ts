@@ -14,7 +14,9 @@ export interface MergeContext {
 /** One of two states of a rule group. */
 interface Side {
   readonly evaluationTimeMs: number;
-  /** If the other state has the same alert starting by this time, it is one continuous alert that was just noticed late. */
+  /**
+   * If the other state has the same alert starting by this time, it is one continuous alert that was just noticed late.
+   */
   readonly knownUntilMs: number;
 }
 
@@ -26,8 +28,8 @@ const RETURN_MS = 10_000;
 /**
  * Merges the state that this evaluator built up in outage mode with the state in Redis.
  *
- * The later state is not always the better one. Either may come from an evaluator that started during the outage or right after it,
- * and that has seen its alerts for the first time.
+ * The later state is not always the better one. Either may come from an evaluator that started during the outage or
+ * right after it, and that has seen its alerts for the first time.
  */
 export function mergeStates(own: GroupState, stored: GroupState | null, context: MergeContext): GroupState {
   if (stored === null) return withAlerts(own, own.alerts);
@@ -59,8 +61,8 @@ export function mergeStates(own: GroupState, stored: GroupState | null, context:
 }
 
 /**
- * Returns a state that is newer than both inputs, so that every evaluator loads it. Marks all alerts as unsent, because the
- * notifiers may have missed them during the outage.
+ * Returns a state that is newer than both inputs, so that every evaluator loads it. Marks all alerts as unsent, because
+ * the notifiers may have missed them during the outage.
  */
 function withAlerts(state: GroupState, alerts: ReadonlyMap<string, RuleAlerts>): GroupState {
   const unsent = (alert: TrackedAlert): TrackedAlert =>
@@ -72,7 +74,10 @@ function withAlerts(state: GroupState, alerts: ReadonlyMap<string, RuleAlerts>):
   return { ...state, evaluationTimeMs: state.evaluationTimeMs + 1, alerts: new Map(rules) };
 }
 
-/** Returns whether the later state never saw an alert that it lacks. Had it resolved the alert, it would still retain it. */
+/**
+ * Returns whether the later state never saw an alert that it lacks. Had it resolved the alert, it would still retain
+ * it.
+ */
 function wasUnknown({ state }: TrackedAlert, laterByMs: number): boolean {
   return state.phase !== 'pending' && laterByMs < RESOLVED_RETENTION_MS;
 }

@@ -40,8 +40,8 @@ export interface SwitchedGroupsOptions {
 /**
  * The due times and states of rule groups: in Redis, or during an outage in memory (ADR 6).
  *
- * Groups move one by one, when the scheduler arms or claims them. The group is not being evaluated then, so no evaluation begins in one
- * place and ends in the other.
+ * Groups move one by one, when the scheduler arms or claims them. The group is not being evaluated then, so no
+ * evaluation begins in one place and ends in the other.
  */
 export class SwitchedGroups implements GroupStores {
   /** The in-memory stores. Outside of outage mode, they hold a periodic copy of the states in Redis. */
@@ -144,7 +144,9 @@ export class SwitchedGroups implements GroupStores {
     return this.options.shared;
   }
 
-  /** Makes one call for the groups in memory and one for those in Redis. Returns the results in the order of `items`. */
+  /**
+   * Makes one call for the groups in memory and one for those in Redis. Returns the results in the order of `items`.
+   */
   private async ask<Item, Result>(
     items: readonly Item[],
     getGroupId: (item: Item) => string,

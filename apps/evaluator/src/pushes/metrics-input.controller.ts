@@ -12,8 +12,8 @@ import { PrometheusErrorFilter } from '../web/prometheus-api.decorator';
 const MAX_METRICS_BYTES = 32 * MIB;
 
 /**
- * Forwards pushes and remote writes to the built-in metrics store, which does all validation. See `pushing/push.handler.ts`
- * and `receiving/remote-write.handler.ts` there.
+ * Forwards pushes and remote writes to the built-in metrics store, which does all validation. See
+ * `pushing/push.handler.ts` and `receiving/remote-write.handler.ts` there.
  */
 @Controller()
 @UseFilters(PrometheusErrorFilter)
@@ -46,7 +46,10 @@ export class PushServerController {
 
 const IS_OFF = 'the built-in metrics store is off: set --metrics.source=always';
 
-/** Forwards a request to the built-in metrics store and sends its response. Throws a `PrometheusError` if the store is off. */
+/**
+ * Forwards a request to the built-in metrics store and sends its response. Throws a `PrometheusError` if the store is
+ * off.
+ */
 export async function forwardToMetrics(
   metricsStore: MetricsStore | null,
   request: FastifyRequest,

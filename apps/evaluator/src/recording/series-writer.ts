@@ -4,13 +4,16 @@ import type { SampleValue } from '@tocsin/remote-write/write-request';
 /** Writes the series of rules: recorded ones, `ALERTS` and `ALERTS_FOR_STATE`. */
 export interface SeriesWriter {
   /**
-   * Writes a batch. The samples of a rule group are sent in the order they were written. Returns failures instead of throwing.
+   * Writes a batch. The samples of a rule group are sent in the order they were written. Returns failures instead of
+   * throwing.
    *
-   * In mode `queued`, it resolves once the samples are durable. In mode `written`, it waits until they can be queried, which
-   * later rules of the group may depend on.
+   * In mode `queued`, it resolves once the samples are durable. In mode `written`, it waits until they can be queried,
+   * which later rules of the group may depend on.
    */
   write(batch: SeriesBatch, mode: 'queued' | 'written', signal: AbortSignal): Promise<WriteResult>;
-  /** Returns, once, why the target rejected a rule's queued samples. Writers that report all errors in `write` omit it. */
+  /**
+   * Returns, once, why the target rejected a rule's queued samples. Writers that report all errors in `write` omit it.
+   */
   takeRejection?(groupId: string, ruleId: string): string | null;
 }
 

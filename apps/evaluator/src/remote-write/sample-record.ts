@@ -67,7 +67,9 @@ interface SampleOfRule extends EncodedSample {
   readonly atMs: number;
 }
 
-/** Converts a batch to queue records for one target, oldest first. `dropped` counts the series that relabeling drops. */
+/**
+ * Converts a batch to queue records for one target, oldest first. `dropped` counts the series that relabeling drops.
+ */
 export function toSampleAdditions(
   target: SeriesEncoder,
   { groupId, rules }: SeriesBatch,

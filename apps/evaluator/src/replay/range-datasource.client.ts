@@ -21,8 +21,8 @@ interface Window {
 /**
  * A datasource that serves instant queries, made in ascending order of time, from cached range queries.
  *
- * One bad step fails a whole range query, so after a failure the range shrinks, down to a single instant query. Ranges start
- * short and grow with each success, so a rule that always fails costs only one query per evaluation.
+ * One bad step fails a whole range query, so after a failure the range shrinks, down to a single instant query. Ranges
+ * start short and grow with each success, so a rule that always fails costs only one query per evaluation.
  */
 export class RangeDatasource implements Datasource {
   private readonly windows = new Map<string, Window>();

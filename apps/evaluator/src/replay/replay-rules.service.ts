@@ -25,7 +25,9 @@ export interface ReplayOptions {
   readonly fromMs: number;
   readonly toMs: number;
   readonly datasource: DatasourceOptions;
-  /** The remote write targets. If there are none, nothing is written, and rules see only the series that already exist. */
+  /**
+   * The remote write targets. If there are none, nothing is written, and rules see only the series that already exist.
+   */
   readonly remotes: readonly RemoteWriteConfig[];
   readonly externalLabels: Labels;
   /** The maximum number of steps in one range query. */

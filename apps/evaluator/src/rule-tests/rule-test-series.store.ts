@@ -58,7 +58,10 @@ export class RuleTestSeries implements SeriesWriter {
   }
 }
 
-/** Appends a sample. Returns Prometheus's error text if it is rejected, and null if it was added or is an exact duplicate. */
+/**
+ * Appends a sample. Returns Prometheus's error text if it is rejected, and null if it was added or is an exact
+ * duplicate.
+ */
 function append(samples: SampleColumns, timeMs: number, value: number | 'stale'): string | null {
   const last = samples.length - 1;
   const lastMs = last < 0 ? -Infinity : samples.timesMs[last]!;

@@ -15,7 +15,8 @@ import type {
 import type { AlertTexts } from './rule-test.schema';
 
 /**
- * Formats a test failure as promtool does, and adds a table of the differences and the reason why an alert isn't firing.
+ * Formats a test failure as promtool does, and adds a table of the differences and the reason why an alert isn't
+ * firing.
  *
  * `name` is the test's name, or empty if it has none. `asDiff` selects the format of `--diff`.
  */
@@ -151,7 +152,10 @@ const MAX_LENGTH = 40;
 /** How much is shown around the difference in longer ones. */
 const AROUND = 12;
 
-/** Quotes two strings for side-by-side display, trimming the common prefix and suffix of long ones. Null is shown as `-`. */
+/**
+ * Quotes two strings for side-by-side display, trimming the common prefix and suffix of long ones. Null is shown as
+ * `-`.
+ */
 export function formatDifference(a: string | null, b: string | null): [a: string, b: string] {
   if (a === null || b === null || Math.max(a.length, b.length) <= MAX_LENGTH) return [shown(a), shown(b)];
   const shorter = Math.min(a.length, b.length);

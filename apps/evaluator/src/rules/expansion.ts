@@ -22,7 +22,9 @@ export interface TemplateQueryResults {
   get(expression: string): TemplateQueryResult | undefined;
 }
 
-/** Returns the error for a failed `query` call in a template. Strips the HTTP API's prefix, to match Prometheus's text. */
+/**
+ * Returns the error for a failed `query` call in a template. Strips the HTTP API's prefix, to match Prometheus's text.
+ */
 export function toTemplateQueryFailure(reason: string): FunctionFailure {
   return new FunctionFailure(reason.replace(/^bad_data: invalid parameter "query": /, ''));
 }
@@ -41,7 +43,10 @@ export interface ExpansionContext {
   readonly sampleCount: number;
 }
 
-/** Expanded labels or annotations. `isCacheable` is true if they depend only on the sample, not on the time, and can be cached. */
+/**
+ * Expanded labels or annotations. `isCacheable` is true if they depend only on the sample, not on the time, and can be
+ * cached.
+ */
 export interface ExpandedTexts {
   readonly texts: Labels;
   readonly isCacheable: boolean;
@@ -64,7 +69,9 @@ export interface ExpansionCount {
   failed: number;
 }
 
-/** Expands the templates of one rule in one evaluation, and supplies template functions with query results and the time. */
+/**
+ * Expands the templates of one rule in one evaluation, and supplies template functions with query results and the time.
+ */
 export class Expansion implements PrometheusInputs {
   /** Queries of templates without result yet. If there are any, the expanded texts are not valid. */
   readonly pendingQueries = new Set<string>();

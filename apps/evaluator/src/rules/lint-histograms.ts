@@ -10,7 +10,10 @@ const NATIVE_ONLY: ReadonlyMap<string, string> = new Map([
   ['histogram_stdvar', 'histogram_quantile with NAME_bucket'],
 ]);
 
-/** Explains why an expression can't work with the built-in metrics store, which has only classic histograms. Null if it can. */
+/**
+ * Explains why an expression can't work with the built-in metrics store, which has only classic histograms. Null if it
+ * can.
+ */
 export function findHistogramProblem(node: Expression): string | null {
   if (node.kind === 'vectorSelector') return boundProblem(node);
   if (node.kind === 'call' && node.name.startsWith('absent')) return null;
@@ -35,7 +38,9 @@ function boundProblem({ name, matchers }: VectorSelector): string | null {
   return `le="${whole.value}" finds no histogram that is scraped or pushed, as in Prometheus 3: write le="${whole.value}.0"`;
 }
 
-/** Whether the result may have the label `le`. Recording rules can give buckets any name, but usually one with a colon. */
+/**
+ * Whether the result may have the label `le`. Recording rules can give buckets any name, but usually one with a colon.
+ */
 function mayHaveBuckets(node: Expression): boolean {
   switch (node.kind) {
     case 'matrixSelector':

@@ -91,8 +91,10 @@ function lacksSeverity({ kind, labels }: LocatedRule): boolean {
   return kind === 'alerting' && (labelValue(labels, 'severity') ?? '') === '';
 }
 
-/** Whether a template prints the value. Conditions and comparisons such as `{{ if gt $value 90.0 }}` are no problem: their results
- *  rarely change. */
+/**
+ * Whether a template prints the value. Conditions and comparisons such as `{{ if gt $value 90.0 }}` are no problem:
+ * their results rarely change.
+ */
 function printsValue(template: string): boolean {
   const actions = Array.from(template.matchAll(/\{\{-?([^{}]*)\}\}/g), ([, action = '']) => action.trim());
   return actions.some((action) => /(?:^|[\s(])(?:\$value|\.Value)\b/.test(action) && !NOT_PRINTED.test(action));

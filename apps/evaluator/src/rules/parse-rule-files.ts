@@ -168,8 +168,8 @@ const DOCUMENT = /^(?:---|\.\.\.)/m;
 /**
  * Splits a rule file into files with one group each. Returns null unless `groups` is a plain block list.
  *
- * The YAML syntax tree of thousands of rules takes more memory than the compiled rules. After splitting, each group's tree
- * can be freed before the next group is parsed.
+ * The YAML syntax tree of thousands of rules takes more memory than the compiled rules. After splitting, each group's
+ * tree can be freed before the next group is parsed.
  */
 export function splitGroups(text: string): readonly string[] | null {
   const [start, indentation = ''] = START.exec(text) ?? [];

@@ -10,11 +10,16 @@ export interface RuleLoadOptions extends RuleParseOptions {
   readonly http: HttpClientOptions;
 }
 
-/** The result of a load. If it is `ok` but has `errors`, the files are invalid and the last valid rules were loaded instead. */
+/**
+ * The result of a load. If it is `ok` but has `errors`, the files are invalid and the last valid rules were loaded
+ * instead.
+ */
 type LoadedRuleFiles = LoadedRules & { readonly errors: readonly string[] };
 
-/** Reads rule files from paths, patterns and URLs; reports the errors of all files. If one is invalid at the start, the last
- *  valid rules of all files are used. Later, loading fails, and the caller continues with the rules it has. */
+/**
+ * Reads rule files from paths, patterns and URLs; reports the errors of all files. If one is invalid at the start, the
+ * last valid rules of all files are used. Later, loading fails, and the caller continues with the rules it has.
+ */
 export class RuleFiles {
   private readonly parsed = new ParsedRuleFiles();
   private isStarted = false;

@@ -48,7 +48,10 @@ export async function expandRulePattern(pattern: string): Promise<string[]> {
   return globFilesDeep(pattern);
 }
 
-/** Returns a file's name for the API, metrics, and alerts. Hides secrets in URLs, and numbers URLs that then look the same. */
+/**
+ * Returns a file's name for the API, metrics, and alerts. Hides secrets in URLs, and numbers URLs that then look the
+ * same.
+ */
 function toDisplayName(file: string, others: ReadonlyMap<string, RuleText>): string {
   if (!isRuleUrl(file)) return file;
   const name = hideUrlSecrets(file.replace(/^(https?:\/\/)[^/?#]*@/, '$1'));

@@ -6,8 +6,8 @@ import type { LocatedRule } from './lint-rules';
 import { ALERT_SERIES } from './rule-group';
 
 /**
- * Returns a lint error for each selector that matched no series in the last hour, or whose query failed. Skips the series
- * that one of the rules records.
+ * Returns a lint error for each selector that matched no series in the last hour, or whose query failed. Skips the
+ * series that one of the rules records.
  */
 export async function findUnknownSeries(
   rules: readonly LocatedRule[],

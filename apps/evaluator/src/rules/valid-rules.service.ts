@@ -69,7 +69,10 @@ export class ValidRulesService {
     }
   }
 
-  /** Saves the rules again if the store is empty. It never overwrites, because another evaluator may have saved newer ones. */
+  /**
+   * Saves the rules again if the store is empty. It never overwrites, because another evaluator may have saved newer
+   * ones.
+   */
   private async saveIfLost(): Promise<void> {
     if (this.latest !== null && (await this.store.all()).size === 0) this.save(this.latest.valid, this.latest.invalid);
   }

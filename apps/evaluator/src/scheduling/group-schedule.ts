@@ -9,8 +9,8 @@ export interface Schedule {
 }
 
 /**
- * Returns a group's schedule. Unless `eval_offset` is set, the phase is a hash of the file and name, so all instances agree
- * on it and groups are spread over the interval.
+ * Returns a group's schedule. Unless `eval_offset` is set, the phase is a hash of the file and name, so all instances
+ * agree on it and groups are spread over the interval.
  */
 export function getSchedule(group: Pick<RuleGroup, 'file' | 'name' | 'intervalMs' | 'evalOffsetMs'>): Schedule {
   const { intervalMs, evalOffsetMs } = group;
@@ -35,7 +35,10 @@ export function countMissedEvaluations({ intervalMs }: Schedule, dueMs: number, 
   return Math.max(0, Math.floor((evaluationTimeMs - dueMs) / intervalMs));
 }
 
-/** The key in `Instance.details` for the time since which the instance's built-in metrics store has no gaps, in epoch ms. */
+/**
+ * The key in `Instance.details` for the time since which the instance's built-in metrics store has no gaps, in epoch
+ * ms.
+ */
 export const METRICS_SINCE = 'metricsSinceMs';
 
 /** More history than this makes no difference when choosing an instance, ms. */
@@ -45,8 +48,8 @@ const LONGEST_RANGE_MS = 24 * 3_600_000;
 const MAX_DIFFERENCE_MS = 30 * 60_000;
 
 /**
- * Returns the instance that gets the first chance to claim a group, chosen among those with the longest metrics history.
- * It uses rendezvous hashing, so when an instance joins or leaves, only its own share of the groups moves.
+ * Returns the instance that gets the first chance to claim a group, chosen among those with the longest metrics
+ * history. It uses rendezvous hashing, so when an instance joins or leaves, only its own share of the groups moves.
  */
 export function choosePreferredInstance(groupId: string, live: readonly Instance[], nowMs: number): string | null {
   let best: string | null = null;
@@ -60,7 +63,9 @@ export function choosePreferredInstance(groupId: string, live: readonly Instance
   return best;
 }
 
-/** Filters out instances with a short history, on which a rule like `increase(errors[1h]) > 5` would wrongly resolve. */
+/**
+ * Filters out instances with a short history, on which a rule like `increase(errors[1h]) > 5` would wrongly resolve.
+ */
 function withLongestHistory(live: readonly Instance[], nowMs: number): readonly Instance[] {
   const sinceMs = ({ details }: Instance): number => {
     return Math.max(Number(details?.[METRICS_SINCE] ?? 0), nowMs - LONGEST_RANGE_MS);

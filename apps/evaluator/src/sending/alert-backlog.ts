@@ -25,7 +25,9 @@ export function toWaitingAlerts(message: AlertsMessage, isQueued: boolean, nowMs
   });
 }
 
-/** Returns the alert to send now. Extends a firing alert's end time by the delay, so that waiting doesn't resolve it. */
+/**
+ * Returns the alert to send now. Extends a firing alert's end time by the delay, so that waiting doesn't resolve it.
+ */
 export function toDelayedMessage(
   { alert, evaluationTimeMs }: Pick<WaitingAlert, 'alert' | 'evaluationTimeMs'>,
   nowMs: number,

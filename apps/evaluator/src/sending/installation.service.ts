@@ -12,11 +12,17 @@ export interface InstallationParts {
   readonly toSentKey: (labels: Labels) => string;
 }
 
-/** Uses the shared state in Redis to tell which alerts in an HTTP backlog still have to be sent, and to which endpoints (ADR 28). */
+/**
+ * Uses the shared state in Redis to tell which alerts in an HTTP backlog still have to be sent, and to which endpoints
+ * (ADR 28).
+ */
 export class InstallationService {
   constructor(private readonly parts: InstallationParts) {}
 
-  /** Returns whether a value of `CONSUMER_HEADER` names a notifier that reads this evaluator's queue. False if Redis fails. */
+  /**
+   * Returns whether a value of `CONSUMER_HEADER` names a notifier that reads this evaluator's queue. False if Redis
+   * fails.
+   */
   async isQueueConsumer(header: string): Promise<boolean> {
     try {
       return await this.parts.isNotifierLive(decodeURIComponent(header));
@@ -25,7 +31,10 @@ export class InstallationService {
     }
   }
 
-  /** Returns the alerts that must no longer be sent, because a later evaluation on any evaluator has replaced them. Never rejects. */
+  /**
+   * Returns the alerts that must no longer be sent, because a later evaluation on any evaluator has replaced them.
+   * Never rejects.
+   */
   async listSuperseded(waiting: readonly WaitingAlert[]): Promise<WaitingAlert[]> {
     const { states, hasGroup, toSentKey } = this.parts;
     const waitingByGroup = Map.groupBy(waiting, ({ ruleGroupId }) => ruleGroupId);

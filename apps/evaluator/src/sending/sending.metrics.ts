@@ -42,7 +42,10 @@ export class SendingMetrics implements OnModuleInit {
     this.metrics.all.alertmanagers.set(this.alertmanagers.count + (isCountedSeparately ? 1 : 0));
   }
 
-  /** An evaluator that only sends to other Alertmanagers has no one to read its queue, which must not look like a problem. */
+  /**
+   * An evaluator that only sends to other Alertmanagers has no one to read its queue, which must not look like a
+   * problem.
+   */
   private async expectsNotifier(): Promise<boolean> {
     const { backend } = this.platform;
     if (!this.sender.sendsToOwnNotifiers) return false;
@@ -52,7 +55,9 @@ export class SendingMetrics implements OnModuleInit {
   }
 }
 
-/** Returns whether a notifier has ever used this Redis and prefix: only notifiers write the epoch. False if Redis fails. */
+/**
+ * Returns whether a notifier has ever used this Redis and prefix: only notifiers write the epoch. False if Redis fails.
+ */
 async function hasEpoch({ redis, keys, clock }: RedisBackend): Promise<boolean> {
   const reading = redis.commands.exists(keys.epoch()).catch(() => 0);
   return (await resultWithin(clock, SCRAPE_TIMEOUT_MS, reading)) === 1;

@@ -43,7 +43,9 @@ export interface Firing {
   readonly doubt?: NoDataState | undefined;
 }
 
-/** The state of an alert that dropped out of the result because its data is missing. The alert stays pending or firing. */
+/**
+ * The state of an alert that dropped out of the result because its data is missing. The alert stays pending or firing.
+ */
 export interface NoDataState {
   /** The time of the last evaluation that had the alert in its result. */
   readonly seenMs: number;
@@ -51,14 +53,20 @@ export interface NoDataState {
   readonly sinceMs: number;
   /** When the data came back, while the expression's ranges are still refilling. Null otherwise. */
   readonly backSinceMs: number | null;
-  /** How many of its targets were `series-gone` at the last evaluation. That must be seen twice before the alert resolves. */
+  /**
+   * How many of its targets were `series-gone` at the last evaluation. That must be seen twice before the alert
+   * resolves.
+   */
   readonly endingTargets: number;
 }
 
 /** The decision about an alert that dropped out of the query result: it has resolved, has no data, or has timed out. */
 export type Verdict =
   | { readonly kind: 'over'; readonly resolution: Resolution }
-  /** The alert has no data. `text` is the reason to show, or null if it is too early. `silentJob` is set if the whole job is silent. */
+  /**
+   * The alert has no data. `text` is the reason to show, or null if it is too early. `silentJob` is set if the whole
+   * job is silent.
+   */
   | {
       readonly kind: 'doubt';
       readonly doubt: NoDataState;

@@ -2,7 +2,9 @@
 export abstract class OutageMode {
   /** Whether Redis passed the last check. Always true without Redis. */
   abstract readonly isAvailable: boolean;
-  /** Whether the evaluator is in outage mode. False during the grace period, although Redis is already unavailable then. */
+  /**
+   * Whether the evaluator is in outage mode. False during the grace period, although Redis is already unavailable then.
+   */
   abstract readonly isInOutageMode: boolean;
   /** When outage mode began, in epoch ms. Null if the evaluator is not in outage mode. */
   abstract readonly outageModeSinceMs: number | null;

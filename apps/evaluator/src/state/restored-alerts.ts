@@ -5,8 +5,8 @@ import type { AlertingRule } from '../rules/rule-group';
 import { type Firing, toLabelsKey, type RuleAlerts, type TrackedAlert } from './alert-state';
 
 /**
- * Candidate alerts recovered from `ALERTS_FOR_STATE`, by rule ID. A candidate is adopted only if it is in the rule's current
- * result, because the others may belong to other groups or servers.
+ * Candidate alerts recovered from `ALERTS_FOR_STATE`, by rule ID. A candidate is adopted only if it is in the rule's
+ * current result, because the others may belong to other groups or servers.
  */
 export type RestoredAlerts = ReadonlyMap<string, RuleAlerts>;
 

@@ -8,8 +8,8 @@ interface EvaluatedState {
 }
 
 /**
- * Rewinds a group's state as if its last evaluation had been at `atMs`, for use after the system clock was set back. All
- * timestamps after `atMs` move by the same amount.
+ * Rewinds a group's state as if its last evaluation had been at `atMs`, for use after the system clock was set back.
+ * All timestamps after `atMs` move by the same amount.
  */
 export function rewindState<State extends EvaluatedState>(state: State, atMs: number): State {
   const byMs = state.evaluationTimeMs - atMs;

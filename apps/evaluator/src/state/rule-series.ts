@@ -91,7 +91,9 @@ function getSeriesLabels(labels: Labels, kind: keyof SeriesLabels): Labels {
   return (series[kind] ??= { ...labels, __name__: 'ALERTS', alertstate: kind });
 }
 
-/** Returns the `ALERTS` and `ALERTS_FOR_STATE` samples of an evaluation, with stale markers for the series that ended. */
+/**
+ * Returns the `ALERTS` and `ALERTS_FOR_STATE` samples of an evaluation, with stale markers for the series that ended.
+ */
 export function buildAlertSamples(prev: RuleAlerts, next: RuleAlerts, atMs: number): SeriesSample[] {
   const samples: SeriesSample[] = [];
   for (const { labels, state } of next.values()) {

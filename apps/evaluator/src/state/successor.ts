@@ -23,7 +23,9 @@ export class Successors {
     getOrAdd(same.byValues, values, () => []).push(labels);
   }
 
-  /** Returns the most similar alert that has the same name and differs only in its rule's labels. Null if there is none. */
+  /**
+   * Returns the most similar alert that has the same name and differs only in its rule's labels. Null if there is none.
+   */
   find(labels: Labels): Labels | null {
     let best: Labels | null = null;
     let mostEqual = -1;
@@ -44,8 +46,8 @@ function toValuesKey(labels: Labels, names: readonly string[]): string {
 }
 
 /**
- * Returns whether a missing rule was relabeled rather than removed, that is, whether a new rule with the same name appeared
- * when it went missing. `summary` is from the previous evaluation.
+ * Returns whether a missing rule was relabeled rather than removed, that is, whether a new rule with the same name
+ * appeared when it went missing. `summary` is from the previous evaluation.
  */
 export function wasRelabelled(
   ruleId: string,

@@ -99,7 +99,10 @@ export function parseSystemAlerts(text: string): ChosenAlerts {
 
 const INTERVAL_MS = 30_000;
 
-/** Removes `reason` from the alert's labels, so that a change of reason doesn't create a new alert. Annotations still see it. */
+/**
+ * Removes `reason` from the alert's labels, so that a change of reason doesn't create a new alert. Annotations still
+ * see it.
+ */
 const LABELS = { reason: '' };
 
 /** Creates the rule group that contains the selected built-in alerts. */

@@ -1,4 +1,7 @@
-/** The paths that accept pushes and remote writes, as used by Pushgateway, Prometheus, Cortex, Mimir, and hosted services. */
+/**
+ * The paths that accept pushes and remote writes, as used by Pushgateway, Prometheus, Cortex, Mimir, and hosted
+ * services.
+ */
 export const METRICS_INPUT = [
   'metrics/*',
   'api/v2/metrics/*',

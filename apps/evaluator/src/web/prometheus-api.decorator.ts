@@ -27,7 +27,10 @@ export class PrometheusErrorFilter implements ExceptionFilter {
   }
 }
 
-/** Responds in the format of Prometheus' HTTP API. A handler returns the `data` of the response, or throws a `PrometheusError`. */
+/**
+ * Responds in the format of Prometheus' HTTP API. A handler returns the `data` of the response, or throws a
+ * `PrometheusError`.
+ */
 export function PrometheusApi(): ClassDecorator & MethodDecorator {
   return applyDecorators(UseInterceptors(EnvelopeInterceptor), UseFilters(PrometheusErrorFilter));
 }

@@ -6,7 +6,10 @@ import { ActiveFiles } from '../config/evaluator-files.loader';
 import { DatasourceChoice } from '../datasource/open-datasource.client';
 import { openWeb, WebOptions, WebService } from './web.service';
 
-/** Opens the evaluator's ports. The factory injects `ActiveFiles`, so no port opens until the configuration has been checked. */
+/**
+ * Opens the evaluator's ports. The factory injects `ActiveFiles`, so no port opens until the configuration has been
+ * checked.
+ */
 @Module({
   imports: [ConfigModule],
   providers: [
