@@ -35,9 +35,9 @@ async function get<Data>({ evaluatorUrl }: Tocsin, path: string): Promise<Data> 
 
 async function waitForOutageMode(isInOutageMode: boolean, evaluators: readonly Tocsin[]): Promise<void> {
   for (const evaluator of evaluators) {
-    await waitFor(`an evaluator that ${isInOutageMode ? 'works alone' : 'uses Redis'}`, async () => {
+    await waitFor(`an evaluator that ${isInOutageMode ? 'is in outage mode' : 'uses Redis'}`, async () => {
       const response = await fetch(`${evaluator.evaluatorUrl}/-/ready`);
-      return (await response.text()).includes('evaluated all rules alone') === isInOutageMode && response.ok;
+      return (await response.text()).includes('has been in outage mode') === isInOutageMode && response.ok;
     });
     const status = await get<EvaluationStatus>(evaluator, '/api/tocsin/v1/rules/status');
     expect(status.aloneSince !== undefined).toBe(isInOutageMode);
@@ -67,7 +67,7 @@ async function startSurroundings() {
 }
 
 describe.concurrent('evaluators without Redis', () => {
-  it('evaluate all rules alone, whatever is wrong with Redis, and share them again afterwards', async () => {
+  it('evaluate all rules in outage mode, whatever is wrong with Redis, and share them again afterwards', async () => {
     const { server, redis, sink, datasource, problems, notified, untilNotified } = await startSurroundings();
     const store = await started.add(RemoteStore.start());
     const ruleFile = (await started.add(new TempDirectory())).write(
