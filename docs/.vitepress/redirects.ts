@@ -31,6 +31,18 @@ export const MOVED: Readonly<Record<string, string>> = {
   'testing-routes': 'testing.md',
   'testing-rules': 'testing.md',
   ui: 'web-ui.md',
+  // The alerts of version 0.3 link to these headings.
+  'explaining#the-timeline': 'explain.md#read-the-timeline',
+  'oncall#who-is-called': 'reference/oncall-yml.md#escalation-details',
+  'operations#a-cluster': 'high-availability.md',
+  'operations#damaged-state': 'backup.md#recover-from-corrupt-state',
+  'operations#failed-notifications': 'receivers.md#handle-failed-notifications',
+  'operations#failures': 'reference/failures.md',
+  'operations#one-configuration-for-all-notifiers': 'reference/failures.md#configuration-in-a-cluster',
+  'operations#redis-outages': 'high-availability.md#redis-outages',
+  'operations#test-receivers-and-templates': 'receivers.md#send-a-test-notification',
+  'storage#limits': 'metrics-storage.md#limit-cardinality',
+  'storage#when-something-fails': 'reference/metrics-store.md#when-something-fails',
 };
 
 /** New paths by old path, for directories whose pages kept their names. */

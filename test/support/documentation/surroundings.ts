@@ -22,10 +22,9 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
   const mails: string[] = [];
   const [web, smtp, prometheus, sentinel] = [await freePort(), await freePort(), await freePort(), await freePort()];
 
-  // A node exporter, and each receiver that takes HTTP.
-  const webServer = createServer(({ url = '' }, response) => {
-    if (url.startsWith('/ntfy'))
-      response.setHeader('content-type', 'application/json').end('{"id":"1","event":"message"}');
+  // This server stands in for a node exporter, ntfy, and every other receiver that takes HTTP.
+  const webServer = createServer(({ url }, response) => {
+    if (url === '/') response.setHeader('content-type', 'application/json').end('{"id":"1","event":"message"}');
     else response.setHeader('content-type', 'text/plain').end(url === '/metrics' ? NODE_METRICS : 'ok');
   }).listen(web, '127.0.0.1');
   const mailServer = new SMTPServer({
@@ -62,10 +61,7 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
   const standIns: StandIn[] = [
     [/localhost:9100/g, `127.0.0.1:${web}`],
     [/https:\/\/(hooks\.slack\.com|hooks\.example\.com|hc-ping\.com)/g, `http://127.0.0.1:${web}`],
-    [
-      '  smtp_from: alerts@example.com\n',
-      `  smtp_from: alerts@example.com\n  ntfy_api_url: http://127.0.0.1:${web}/ntfy\n`,
-    ],
+    ['  smtp_from: alerts@example.com\n', `  smtp_from: alerts@example.com\n  ntfy_api_url: http://127.0.0.1:${web}\n`],
     ['smtp.example.com:587', `127.0.0.1:${smtp}\n  smtp_require_tls: false`],
     [/(localhost|prometheus):9090|victoria-metrics:8428/g, `127.0.0.1:${prometheus}`],
     ['https://tocsin.example.org', 'http://localhost'],
