@@ -157,7 +157,7 @@ export interface Shift {
 
 /** The response to `GET /api/tocsin/v1/incidents`: the groups whose receiver has an escalation policy. */
 export interface Incidents {
-  /** `group`: its ID. `called`: who was called and who is next, as a text with times. Empty while no step runs. */
+  /** `group`: its ID. `called`: who was paged and who is next, as a text with times. Empty while no step runs. */
   readonly incidents: readonly { readonly group: string; readonly called: readonly (string | { time: string })[] }[];
   /** The number of groups that were left out of the list. */
   readonly more: number;

@@ -90,7 +90,7 @@ describe('the explanation for a new alert', () => {
     for (const step of steps) await step(run);
     const { answers } = await explain(run);
     expect(answers.map(({ sentence }) => sentence)).toEqual([
-      'Will be notified at 12:03, in 1m (the acknowledgement of another alert ends then).',
+      'Will be notified at 12:03, in 1m (the acknowledgement of another alert times out then).',
     ]);
     await passes('1m')(run);
     expect(run.notifications.at(-1)).toBe('180s firing DiskFull, DiskSlow');
