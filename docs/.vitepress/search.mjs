@@ -9,6 +9,8 @@ export const searchOptions = {
   combineWith: 'AND',
   prefix: true,
   fuzzy: 0.2,
+  // A near match must not outrank an exact one: "severity" is one letter away from "security".
+  weights: { fuzzy: 0.05, prefix: 0.4 },
   boost: { title: 4, text: 2, titles: 1 },
   // Guides come before the reference, and the top of a page before its sections.
   boostDocument: (id, term, { titles }) => (id.includes('/reference/') ? 0.5 : 1) * (titles.length === 0 ? 2 : 1),
@@ -54,6 +56,11 @@ const EXPECTED = {
   ingress: 'kubernetes',
   'getting started': 'quick-start',
   migrate: 'migrating',
+  'alert fatigue': 'reducing-noise',
+  'disaster recovery': 'backup',
+  'capacity planning': 'sizing',
+  rollback: 'upgrading',
+  sharding: 'sizing',
 };
 
 /** A sentence for each term that leads to another page in the built website. */
