@@ -1,8 +1,8 @@
 import { setMaxListeners } from 'node:events';
-import { Log } from '@tocsin/common/log/log';
+import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { RemoteWriteTarget } from '@tocsin/remote-write/remote-write-target.service';
-import { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
+import type { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { type DueQueue, LEASE_MS, type PartitionCapacity, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
 import { DueRunner, type LeasedClaim } from '@tocsin/state/due-queue/due-runner.service';
 import type { Rejection, SampleQueue } from './sample-queue';
