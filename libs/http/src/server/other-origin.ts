@@ -68,14 +68,25 @@ export function mayBeRebound(
   allowed: () => readonly string[],
   hosts: readonly string[] | null,
 ): boolean {
-  // Go's client sends exactly this, so Prometheus, amtool, and Grafana work under any name. Browsers don't, and scripts
-  // cannot set it.
-  if (hosts === null || headers.host === undefined || headers['accept-encoding'] === 'gzip') return false;
+  if (hosts === null || headers.host === undefined || isKnownProgram(headers)) return false;
   const url = URL.parse(`http://${headers.host}`);
   if (url === null) return true;
   if (!canBeRebound(url, hosts)) return false;
   const allowedHosts = allowed().flatMap((one) => URL.parse(one)?.hostname ?? []);
   return canBeRebound(url, allowedHosts);
+}
+
+/**
+ * Returns whether a request comes from Tocsin or from Go's HTTP client, which Prometheus, amtool, and Grafana use.
+ *
+ * Browsers send neither form of `Accept-Encoding`, and scripts cannot change that header. A caching proxy can, but it
+ * passes on the `Accept-Language` that browsers add to every request.
+ */
+function isKnownProgram(headers: RequestHeaders): boolean {
+  if (headers['accept-language'] !== undefined) return false;
+  const encoding = headers['accept-encoding'];
+  if (encoding !== undefined) return encoding === 'gzip';
+  return String(headers['user-agent']).startsWith('Tocsin/');
 }
 
 /** Whether one of the URLs has this origin. */
