@@ -23,16 +23,6 @@ groups:
           description: It still uses the previous configuration. To see the errors, check the log or run "tocsin check config" and "tocsin check rules".
           documentation: docs/reference/failures.md
 
-      - alert: TocsinSettingsIgnored
-        # It matches any job, because prometheus-operator names the job after Alertmanager.
-        expr: tocsin_config_ignored_settings > 0
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: '{{ $labels.instance }} ignores {{ $value }} settings of the on-call file or the extensions'
-          description: They refer to a receiver, route, or time interval that alertmanager.yml no longer has, so people may not be paged. Search the log for "setting-ignored".
-          documentation: docs/kubernetes.md#when-a-team-deletes-its-alertmanagerconfig
-
       - alert: TocsinStateUnavailable
         # Without Redis, TocsinWorksAlone fires.
         expr: tocsin_state_available{job=~".*tocsin.*"} == 0 unless tocsin_outage_mode == 1

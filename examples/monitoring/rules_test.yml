@@ -7,7 +7,6 @@ tests:
     input_series:
       - { series: 'up{job="tocsin", instance="a"}', values: 1x30 }
       - { series: 'alertmanager_config_last_reload_successful{job="tocsin", instance="a"}', values: 1x30 }
-      - { series: 'tocsin_config_ignored_settings{job="tocsin", instance="a"}', values: 0x30 }
       - { series: 'prometheus_config_last_reload_successful{job="tocsin", instance="a"}', values: 1x30 }
       - { series: 'tocsin_state_available{job="tocsin", instance="a"}', values: 1x30 }
       - { series: 'tocsin_outage_mode{job="tocsin", instance="a"}', values: 0x30 }
@@ -117,7 +116,6 @@ tests:
         expr: count by (alertname) (ALERTS{alertstate="firing"})
         exp_samples:
           - { labels: '{alertname="TocsinConfigurationInvalid"}', value: 2 }
-          - { labels: '{alertname="TocsinSettingsIgnored"}', value: 1 }
           - { labels: '{alertname="TocsinStateUnavailable"}', value: 1 }
           - { labels: '{alertname="TocsinStateDamaged"}', value: 1 }
           - { labels: '{alertname="TocsinClockSetBack"}', value: 2 }

@@ -8,6 +8,7 @@ import { fingerprint } from '@tocsin/labels/fingerprint';
 import { labelValue } from '@tocsin/labels/label-set';
 import type { AlertView } from '../alerts/alert-store';
 import type { AlertIntake } from './ingest-spans.service';
+import { createOwnAlert } from './own-alert';
 import type { RejectedAlertsService } from './rejected-alerts.service';
 
 /** The heap is full if more than this share of it is in use after a full collection. */
@@ -153,23 +154,13 @@ export class HeapLimitService {
     const { intake, hostname, clock } = this.parts;
     const nowMs = clock.nowMs();
     const labels = toAlertLabels(hostname);
-    const alert: Alert = {
-      fingerprint: fingerprint(labels),
-      labels,
-      annotations: {
-        summary: `The notifier on ${hostname} is low on memory and rejects new alerts`,
-        description:
-          'No one is notified of new alerts. Existing alerts still update and resolve. ' +
-          'Stop the source of the flood of alerts, or restart Tocsin with more memory.',
-      },
-      generatorURL: '',
-      startsAtMs: Math.min(this.episode.startsAtMs, nowMs),
-      endsAtMs,
-      updatedAtMs: nowMs,
-      timeout: false,
-      startsAtOffsetMin: 0,
-      endsAtOffsetMin: 0,
+    const annotations = {
+      summary: `The notifier on ${hostname} is low on memory and rejects new alerts`,
+      description:
+        'No one is notified of new alerts. Existing alerts still update and resolve. ' +
+        'Stop the source of the flood of alerts, or restart Tocsin with more memory.',
     };
+    const alert = createOwnAlert({ labels, annotations, startsAtMs: this.episode.startsAtMs, endsAtMs }, nowMs);
     await intake.ingest([alert], nowMs, 'the notifier');
   }
 }

@@ -73,7 +73,7 @@ import { RejectedAlertsService } from './rejected-alerts.service';
       },
     }),
   ],
-  exports: [AlertsProcessor, EndedOnArrivalService, RejectedAlertsService],
+  exports: [AlertIntake, AlertsProcessor, EndedOnArrivalService, RejectedAlertsService],
 })
 export class IngestModule {
   constructor(private readonly heapLimit: HeapLimitService) {}

@@ -9,6 +9,7 @@ import { AlertStore } from '../alerts/alert-store';
 import { StateConnection } from '../cluster/state-connection';
 import { ConfigSource } from '../config/config-source.service';
 import { ConfigModule } from '../config/config.module';
+import { IngestModule } from '../ingest/ingest.module';
 import { DeliveryQueue, FlushQueue } from '../notifications/due-queues';
 import { NotificationLog } from '../notifications/notification-log';
 import { OnCallModule } from '../on-call/on-call.module';
@@ -24,6 +25,7 @@ import { CarryOverService } from './carry-over.service';
 import { type ConfigReloadParts, ConfigReloadService } from './config-reload.service';
 import { ConfigSyncService } from './config-sync.service';
 import { ConfigController } from './config.controller';
+import { IgnoredSettingsAlertService } from './ignored-settings-alert.service';
 import { RemovedGroupsService } from './removed-groups.service';
 import { type UsedConfigsParts, UsedConfigsService } from './used-configs.service';
 import { DiskUsedConfigs, RedisUsedConfigs, UsedConfigs } from './used-configs.store';
@@ -74,6 +76,7 @@ class InjectedReloadParts implements ConfigReloadParts {
     private readonly usedConfigs: UsedConfigsService,
     private readonly earlyFlushes: EarlyFlushesService,
     private readonly deliverer: DeliverDueService,
+    private readonly ignoredSettingsAlert: IgnoredSettingsAlertService,
   ) {
     this.mode = toReloadMode(options);
   }
@@ -82,17 +85,20 @@ class InjectedReloadParts implements ConfigReloadParts {
   readonly onRemoved: ConfigReloadParts['onRemoved'] = (removed) => this.usedConfigs.reloaded(removed);
   readonly onReloaded: ConfigReloadParts['onReloaded'] = () => {
     this.deliverer.cancelOutdatedAttempts();
+    // A reload must not wait for a store that is unavailable.
+    void this.ignoredSettingsAlert.update();
     return this.earlyFlushes.rememberAll();
   };
 }
 
 /** Replaces the active configuration, and moves groups from previous configurations to it. */
 @Module({
-  imports: [ConfigModule, DispatchModule, OnCallModule, TimelineModule],
+  imports: [ConfigModule, DispatchModule, IngestModule, OnCallModule, TimelineModule],
   controllers: [ConfigController],
   providers: [
     CarryOverService,
     ConfigSyncService,
+    IgnoredSettingsAlertService,
     InjectedReloadParts,
     InjectedUsedConfigsParts,
     factory({ provide: UsedConfigs, inject: [Platform, UnreadableRows], useFactory: openUsedConfigs }),
