@@ -4,6 +4,9 @@ import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import type { Silence } from '@tocsin/api/silences';
 import { tocsin } from '@tocsin/cli/testing/fake-server';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
+import { aclRules, RESTORE_RULES } from '@tocsin/state/redis/needed-commands';
+import { RedisServer } from '@tocsin/state/testing/redis-server';
+import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it } from 'vitest';
 import { getAlerts, postAlerts } from '../support/alertmanager-api';
 import { anAlert, asResolved } from '../support/alerts';
@@ -102,6 +105,15 @@ class Installation {
     return alert;
   }
 
+  /** Moves the clock in steps that are too short to count as downtime. */
+  async runFor(durationMs: number): Promise<void> {
+    const { notifier } = this;
+    for (let passedMs = 0; passedMs < durationMs; passedMs += 10_000) {
+      notifier.clock.move(10_000);
+      await waitFor('a heartbeat', async () => notifier.clock.nowMs() - (await notifier.lastHeartbeatMs()) < 5_000);
+    }
+  }
+
   resolve(...alerts: ReturnType<typeof anAlert>[]): Promise<void> {
     return postAlerts(this.notifier.url, asResolved(alerts, this.notifier.clock.nowMs()));
   }
@@ -179,15 +191,26 @@ describe.each(STORES)('a backup of %s', (store) => {
     await source.fire('Later');
     await waitForSent(3);
     await source.fire('Back');
-    for (let seconds = 0; seconds < 130; seconds += 10) {
-      source.notifier.clock.move(10_000);
-      await waitFor(
-        'a heartbeat',
-        async () => source.notifier.clock.nowMs() - (await source.notifier.lastHeartbeatMs()) < 5_000,
-      );
-    }
+    await source.runFor(4 * MINUTE_MS - 10_000);
     await waitForSent(5);
     expect(listSent().slice(2).sort()).toEqual(['firing Back', 'firing Later', 'resolved Over']);
+  });
+
+  it('holds an end from the backup while the alert may be pending again, unless its sender repeats it', async () => {
+    const { file, source, listSent, waitForSent } = await setUp(store, '1h');
+    const ended = asResolved([await source.fire('Pending'), await source.fire('Over')], Date.now() + 1);
+    await waitForSent(2);
+    await postAlerts(source.notifier.url, ended);
+    await source.backUp(file);
+
+    await source.restore(file, 10 * MINUTE_MS);
+    await postAlerts(source.notifier.url, ended.slice(1));
+    await source.runFor(3 * MINUTE_MS);
+    await waitForSent(3);
+    await source.fire('Pending');
+    await source.runFor(10_000);
+    await waitForSent(4);
+    expect(listSent().slice(2)).toEqual(['resolved Over', 'firing Pending']);
   });
 
   it('is not restored while Tocsin is running', async () => {
@@ -275,6 +298,45 @@ describe.each(STORES)('a backup of %s', (store) => {
       ).toEqual([]);
     }
   }, 300_000);
+});
+
+describe('tocsin restore', () => {
+  it('replaces the state in a Redis Cluster, on the shard that has it', async () => {
+    const nodes = [];
+    for (const slots of [
+      [0, 8_191],
+      [8_192, 16_383],
+    ]) {
+      const server = await started.add(RedisServer.start(['cluster-enabled yes', 'cluster-announce-ip 127.0.0.1']));
+      const admin = new Redis(server.url, { enableReadyCheck: false });
+      await started.add({ stop: async () => admin.disconnect() });
+      await admin.call('CLUSTER', 'ADDSLOTSRANGE', ...slots);
+      await admin.call('CLUSTER', 'MEET', '127.0.0.1', (nodes[0]?.server ?? server).port);
+      nodes.push({ server, admin });
+    }
+    for (const { admin } of nodes) {
+      await waitFor('the cluster', async () => String(await admin.call('CLUSTER', 'INFO')).includes('state:ok'));
+    }
+    await expectRestoreTo(`redis+cluster://${nodes.map(({ server }) => `127.0.0.1:${server.port}`).join(',')}`);
+  });
+
+  it('replaces the state in the master of a Sentinel, with only the documented permissions', async () => {
+    const rules = [...aclRules('tocsin'), ...RESTORE_RULES].join(' ');
+    const master = await started.add(RedisServer.start([`user limited on >secret ${rules}`]));
+    const monitor = `sentinel monitor main 127.0.0.1 ${master.port} 1`;
+    const sentinel = await started.add(RedisServer.start([monitor], ['--sentinel']));
+    await expectRestoreTo(`redis+sentinel://limited:secret@127.0.0.1:${sentinel.port}/main`);
+  });
+
+  async function expectRestoreTo(url: string): Promise<void> {
+    const file = (await started.add(new TempDirectory())).file('backup');
+    const installation = await Installation.start(webhookConfig('http://127.0.0.1:1/'), { url, prefix: 'tocsin' });
+    await installation.silence('Earlier');
+    await installation.backUp(file);
+    await installation.silence('Later');
+    await installation.restore(file);
+    expect(await installation.listSilences()).toEqual(['Earlier']);
+  }
 });
 
 describe('tocsin backup', () => {

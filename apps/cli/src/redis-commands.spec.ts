@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { aclRules, CLUSTER_RULES } from '@tocsin/state/redis/needed-commands';
+import { aclRules, CLUSTER_RULES, RESTORE_RULES } from '@tocsin/state/redis/needed-commands';
 import { Redis } from 'ioredis';
 import { describe, expect, it } from 'vitest';
 
@@ -45,7 +45,9 @@ const inCode = new Set(
     .getBuiltinCommands()
     .filter((name) => called.includes(name) && name !== 'exec' && !OPTIONAL.includes(name)),
 );
-const needed = aclRules('tocsin').flatMap((rule) => (rule.startsWith('+') ? [rule.slice(1)] : []));
+const needed = [...aclRules('tocsin'), ...RESTORE_RULES].flatMap((rule) =>
+  rule.startsWith('+') ? [rule.slice(1)] : [],
+);
 
 describe('aclRules', () => {
   it('allow every command in a Lua command', () => {
@@ -69,6 +71,7 @@ describe('aclRules', () => {
     const quoted = aclRules('tocsin').map((rule) => (rule.startsWith('+') ? rule : `'${rule}'`));
     expect(page).toContain(`\nredis-cli ACL SETUSER tocsin on '>PASSWORD' ${quoted.join(' ')}\n`);
     expect(page).toContain(`\`${CLUSTER_RULES.join(' ')}\``);
+    expect(page).toContain(`\`${RESTORE_RULES.join(' ')}\``);
   });
 
   it('take a prefix literally', () => {

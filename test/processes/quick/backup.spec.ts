@@ -1,11 +1,14 @@
 import { lstatSync, readdirSync } from 'node:fs';
-import { afterEach, describe, expect, it } from 'vitest';
+import { tocsin as runInThisProcess } from '@tocsin/cli/testing/fake-server';
+import { machineClock } from '@tocsin/common/time/clock';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { RunningProcess } from '../../support/process';
 import { startRedis } from '../../support/redis';
 import { Started } from '../../support/started';
 import { TempDirectory } from '../../support/temp-directory';
 import { PROGRAM, startStandalone, type Tocsin } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
+import { gist, WebhookSink } from '../../support/webhook-sink';
 
 const started = new Started();
 afterEach(() => started.stopAll());
@@ -67,6 +70,33 @@ describe('tocsin backup and tocsin restore', () => {
     expect(await run('restore', backup, `--storage.path=${folder.file('data')}`)).toMatchObject({ code: 0 });
     expect(listShared(folder)).toEqual([]);
     expect(await readState(await started.add(startStandalone({ ...options, folder })))).toEqual(state);
+  });
+
+  it('page for an alert of an old backup that has resolved since and is firing again', async () => {
+    const sink = await started.add(WebhookSink.start());
+    const config = `
+route: { receiver: team, group_by: [alertname], group_wait: 0s, group_interval: 1s }
+receivers: [{ name: team, webhook_configs: [{ url: "${sink.url}" }] }]
+`;
+    const flags = [...FLAGS, '--rules.alert.resend-delay=1s'];
+    const tocsin = await started.add(startStandalone({ config, rules: RULES, flags }));
+    const listSent = () => sink.accepted.map((arrival) => gist(arrival));
+    await waitFor('the first notification', () => listSent().length === 1);
+    const backup = tocsin.folder.file('backup');
+    expect(await run('backup', backup, `--notifier.url=${tocsin.url}`)).toMatchObject({ code: 0 });
+    tocsin.writeRules(RULES.replace('vector(1)', 'vector(1) > 1'));
+    await fetch(`${tocsin.evaluatorUrl}/-/reload`, { method: 'POST' });
+    await waitFor('the resolution', () => listSent().length === 2);
+    await tocsin.kill();
+
+    const later = vi.spyOn(machineClock, 'nowMs').mockReturnValue(Date.now() + 3_600_000);
+    const restored = await runInThisProcess('restore', backup, `--storage.path=${tocsin.folder.file('data')}`);
+    later.mockRestore();
+    expect(restored).toMatchObject({ code: 0 });
+    tocsin.writeRules(RULES);
+    await tocsin.restart();
+    await waitFor('the second page', () => listSent().length === 3);
+    expect(listSent()).toEqual(['firing Slow', 'resolved Slow', 'firing Slow']);
   });
 });
 

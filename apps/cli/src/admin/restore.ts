@@ -43,6 +43,7 @@ export const restore: RunCommand = async (flags, [path = '', extra], console) =>
       console.out(
         'Start Tocsin and review its silences and acknowledgements: any that were ended since the backup are back.\n',
       );
+      console.out('If you have run "tocsin links revoke" since the backup, run it again.\n');
     }
     return 0;
   } catch (error) {
@@ -99,7 +100,7 @@ async function writeSnapshot({ file, createdAtMs }: Snapshot, backend: Backend, 
   const pushed = openPushedGroupWriters(backend, join(storagePath, 'metrics'));
   const notifier = createNotifierWriters(openRestorePorts(backend), createdAtMs);
   try {
-    await writeEntries(file, { ...notifier, ...createRuleStateWriters(backend), ...pushed.writers });
+    await writeEntries(file, { ...notifier, ...createRuleStateWriters(backend, createdAtMs), ...pushed.writers });
   } finally {
     await pushed.close();
   }

@@ -3,10 +3,15 @@ import type { EntryChecks, EntryWriters, SnapshotEntry } from '@tocsin/state/bac
 import { committedIfPossible } from '@tocsin/state/disk/disk-table';
 import { RedisDueQueue } from '@tocsin/state/due-queue/redis-due-queue';
 import type { Backend, RedisBackend } from '@tocsin/state/instance/backend.client';
+import type { TrackedAlert } from './alert-state';
 import { DiskRuleStateStore, readStoredGroups } from './disk-rule-state.store';
 import { EVALUATION_PARTITION, EVALUATIONS_QUEUE } from './evaluation-queue-names';
 import { RedisRuleStateStore } from './redis-rule-state.store';
+import { decodeRule, encodeRuleState } from './rule-state-codec';
 import type { StoredGroup } from './rule-state.store';
+
+/** A snapshot that is restored within this time counts as a planned move, which must not page anyone again, ms. */
+const PLANNED_MOVE_MS = 15 * 60_000;
 
 /**
  * Decodes the entry of a rule group. `pairs` has the ID and the state of each rule. Evaluators check these texts when
@@ -45,16 +50,48 @@ async function* readGroupsInRedis({ redis, keys, clock }: RedisBackend): AsyncGe
  *
  * The groups are not scheduled. If the rule files have another path on the new machine, the old groups would otherwise
  * count as removed, and their alerts would resolve.
+ *
+ * Unless the snapshot is recent, its firing alerts count as new. See `restartFiringAlerts`.
  */
-export function createRuleStateWriters(backend: Backend): EntryWriters<typeof RULE_STATE_ENTRIES> {
+export function createRuleStateWriters(
+  backend: Backend,
+  snapshotAtMs: number,
+): EntryWriters<typeof RULE_STATE_ENTRIES> {
   const store =
     backend.kind === 'embedded'
       ? new DiskRuleStateStore(backend.store, backend.clock)
       : new RedisRuleStateStore(backend.redis, backend.keys);
+  const isPlannedMove = backend.clock.nowMs() - snapshotAtMs < PLANNED_MOVE_MS;
   return {
     'rule-group': async (batch) => {
       const groups = batch.map(RULE_STATE_ENTRIES['rule-group']);
+      for (const { change } of isPlannedMove ? [] : groups) {
+        for (const [ruleId, stored] of change.written) {
+          change.written.set(ruleId, restartFiringAlerts(stored, snapshotAtMs + 1));
+        }
+      }
       await Promise.all(groups.map(({ groupId, change }) => store.save(groupId, change)));
     },
   };
+}
+
+/**
+ * Returns a stored rule whose firing alerts start at `firedAtMs`.
+ *
+ * An alert may have resolved after the snapshot and be firing again, and the evaluator cannot see that. With its old
+ * start, the notifier would take it for the occurrence that was already notified and acknowledged, and page no one.
+ */
+function restartFiringAlerts(stored: string, firedAtMs: number): string {
+  let alerts: Map<string, TrackedAlert>;
+  try {
+    alerts = new Map(decodeRule(stored).alerts);
+  } catch {
+    // The evaluator reports an unreadable rule when it loads the group.
+    return stored;
+  }
+  for (const [key, alert] of alerts) {
+    if (alert.state.phase === 'firing') alerts.set(key, { ...alert, state: { ...alert.state, firedAtMs } });
+  }
+  // Series and the times of sending are stored without alerts, and encoding would drop them.
+  return alerts.size === 0 ? stored : encodeRuleState(alerts);
 }

@@ -78,6 +78,9 @@ const NEEDED_COMMANDS = [
 /** Needed, but not part of the check: a connection that subscribes may not be able to run other commands. */
 const SUBSCRIPTIONS = ['subscribe', 'unsubscribe'];
 
+/** Only `tocsin restore` needs these. A server's user doesn't get them, because they list the keys of other users. */
+export const RESTORE_RULES = ['+scan'];
+
 /** The client needs these, too, for a Redis Cluster. */
 export const CLUSTER_RULES = ['+cluster|slots', '+info'];
 

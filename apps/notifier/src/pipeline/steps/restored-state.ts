@@ -12,13 +12,22 @@ type RecordsByIntegration = ReadonlyMap<string, NotificationRecord>;
  */
 const CONFIRMATION_WAIT_MS = 120_000;
 
+/** The longest `for` that a sender is given to report an alert again, ms. */
+const MAX_PENDING_MS = 3_600_000;
+
 /**
  * Returns whether an alert is resolved according to a backup only. It may have fired again since, so its end must not
  * be sent yet.
+ *
+ * A restored evaluator starts `for` over, and sends nothing in the meantime. An alert can only have fired again if its
+ * `for` is shorter than the time from its end to the start, so the wait is longer by that time. A sender that repeats
+ * the end shows that the alert isn't pending.
  */
 export function isUnconfirmedEnd(alert: StoredAlert, startedAtMs: number, nowMs: number): boolean {
   if (alert.snapshotAtMs === undefined || !isResolved(alert, nowMs)) return false;
-  return Math.abs(nowMs - startedAtMs) < CONFIRMATION_WAIT_MS;
+  const isRepeated = alert.updatedAtMs >= startedAtMs;
+  const pendingMs = isRepeated ? 0 : Math.min(Math.max(startedAtMs - alert.endsAtMs, 0), MAX_PENDING_MS);
+  return Math.abs(nowMs - startedAtMs) < CONFIRMATION_WAIT_MS + pendingMs;
 }
 
 /**
