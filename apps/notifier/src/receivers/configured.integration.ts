@@ -13,11 +13,12 @@ import { NotificationFacts } from './templates/notification-facts';
 import { renderMessage } from './templates/rendering';
 import { wantsAcknowledgements } from './webhook/webhook.schema';
 
-/** Errors may contain the whole response of a receiver, such as the web page of a proxy. They are stored with each notification, and shown
- *  to people. */
+/** An error can contain a receiver's whole response, such as a proxy's HTML. Tocsin stores and displays errors. */
 const MAX_ERROR_LENGTH = 1_000;
 
-/** Builds an integration with the code of its kind. Throws if a file that it needs cannot be used. */
+/**
+ * Builds a sendable integration from its settings and its kind's sender. Throws if a file that it needs is unusable.
+ */
 export function buildIntegration(
   receiver: string,
   configured: IntegrationConfig,
@@ -93,7 +94,9 @@ function withShortErrors(
   return { ...outcome, message: `${message} (fallback message: ${excerpt(templateError, MAX_ERROR_LENGTH)})` };
 }
 
-/** The message that replaces the templates for an acknowledgement or an end without data. Null: the templates are used. */
+/**
+ * Returns the built-in message for an acknowledgement or a no-data timeout, or null if the configured templates apply.
+ */
 function builtInMessage({ isForPrograms, incidents }: KindTraits, facts: NotificationFacts): FallbackMessage | null {
   if (isForPrograms) return null;
   if (facts.state === 'unknown') return unknownMessage(facts);
@@ -102,13 +105,16 @@ function builtInMessage({ isForPrograms, incidents }: KindTraits, facts: Notific
     : acknowledgedMessage(facts);
 }
 
-/** With them, anybody can acknowledge and silence the alerts. Some receivers repeat in an error what they got. */
+/**
+ * Returns the tokens of the notification's links and buttons. They must be redacted from errors, which can echo the
+ * request, because anyone who has them can acknowledge and silence the alerts.
+ */
 function actionSecrets(notification: Notification): string[] {
   const { links, buttons } = notification.alarmActions ?? notification;
   return Object.values({ ...links, ...buttons }).map((text: string) => text.slice(text.lastIndexOf('/') + 1));
 }
 
-/** The integrations of a configuration. */
+/** The integrations of one configuration, which can be looked up by key or by receiver. */
 export class IntegrationRegistry {
   private readonly integrationsByKey: ReadonlyMap<string, Integration>;
   private readonly integrationsByReceiver: ReadonlyMap<string, readonly Integration[]>;
@@ -130,7 +136,7 @@ export class IntegrationRegistry {
     return this.integrationsByKey.get(key);
   }
 
-  /** Why a configured integration could not be built; null: it was built, or is not configured. */
+  /** Returns why a configured integration could not be built. Null if it was built or isn't configured. */
   buildError(key: string): string | null {
     return this.unusable.get(key) ?? null;
   }
@@ -139,7 +145,7 @@ export class IntegrationRegistry {
     return this.integrationsByReceiver.get(name) ?? [];
   }
 
-  /** Closes all connections, after the notifications that are being sent. */
+  /** Waits for the notifications in flight, then closes all connections. */
   async close(): Promise<void> {
     await Promise.all(this.integrations.map((integration) => integration.close()));
   }

@@ -10,7 +10,7 @@ import type { TemplateLanguage } from './templates/templates';
 export interface ReceiverFields {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** Null: that of `global`. */
+  /** Null if the receiver inherits `global.template_language`. */
   readonly templateLanguage: TemplateLanguage | null;
   readonly entries: EntriesByKind;
 }
@@ -18,7 +18,7 @@ export interface ReceiverFields {
 /** Null for an entry that is null, undefined for one with errors. Neither occurs in a valid file. */
 export type EntriesByKind = { readonly [K in Kind]: readonly (Written[K] | null | undefined)[] };
 
-/** Required and not empty. */
+/** Decodes the name of a receiver, which is required and must not be empty. */
 const receiverName: Decoder<string> = {
   ...string,
   decode: (place, context) => {
@@ -58,12 +58,12 @@ export const receiver: Decoder<ReceiverFields> = {
   },
 };
 
-/** The key of the entries of a kind. */
+/** Returns the YAML key that lists a kind's integrations, such as `slack_configs`. */
 export function sectionOf(kind: Kind): `${Kind}_configs` {
   return `${kind}_configs`;
 }
 
-/** The kinds of which a receiver has entries: one or two of many. */
+/** Returns the kinds for which a receiver has at least one entry. */
 export function usedKinds(entries: EntriesByKind): Kind[] {
   return integrationKinds.filter((kind) => entries[kind].length > 0);
 }
@@ -105,12 +105,12 @@ export function compileReceiver(receiver: ReceiverFields, global: GlobalConfig):
   });
 }
 
-/** `global` with the template language of the receiver. */
+/** Returns the `global` settings that the receiver inherits, with its own `template_language` if it has one. */
 export function globalFor({ templateLanguage }: ReceiverFields, global: GlobalConfig): GlobalConfig {
   return templateLanguage === null ? global : { ...global, template_language: templateLanguage };
 }
 
-/** See `resolvePaths`. */
+/** Resolves relative file paths in the receiver's `http_config` and `oauth2` sections against a directory. */
 export function resolveReceiverFiles(receiver: ReceiverFields, folder: string): ReceiverFields {
   const resolved = usedKinds(receiver.entries).map((kind) => [kind, resolveEntries(kind, receiver.entries, folder)]);
   return { ...receiver, entries: { ...receiver.entries, ...Object.fromEntries(resolved) } };
@@ -129,6 +129,7 @@ function compileEntries<K extends Kind>(kind: K, entries: EntriesByKind, global:
   });
 }
 
+/** A validated receiver whose integrations include the settings that they inherit from `global`. */
 export interface Receiver {
   readonly name: string;
   /** Always contains `name`. */

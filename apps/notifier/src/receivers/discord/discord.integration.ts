@@ -17,7 +17,7 @@ export async function send(config: DiscordConfig, attempt: HttpAttempt): Promise
 
 const COLORS = { red: 0x992d22, blue: 0x439fe0, green: 0x2ecc71, grey: 0x808080 };
 
-/** No push or desktop notification. Source: Discord, message flags. */
+/** The flag that turns off push and desktop notifications for a message. Source: Discord, message flags. */
 const SUPPRESS_NOTIFICATIONS = 4096;
 
 /** Source: limits of Discord. */
@@ -28,7 +28,7 @@ const RULES = {
 } satisfies Record<string, FieldRules>;
 const MAX_USERNAME = 80;
 
-/** Source: Alertmanager, `discord`. */
+/** Builds the request body. Source: Alertmanager, `discord`. */
 export function discordMessage(config: DiscordConfig, rendering: Rendering): object {
   const { facts } = rendering;
   return {
@@ -47,7 +47,9 @@ export function discordMessage(config: DiscordConfig, rendering: Rendering): obj
   };
 }
 
-/** Undefined: the name of the webhook. Discord rejects messages under its own name. */
+/**
+ * Returns the sender name, or undefined to use the webhook's default. Discord rejects names that contain its brands.
+ */
 function usernameOf({ username }: DiscordConfig): string | undefined {
   return /discord|clyde/i.test(username) ? undefined : omitEmpty(truncateRunes(username, MAX_USERNAME));
 }

@@ -4,7 +4,7 @@ export interface MailAddress {
   readonly address: string;
 }
 
-/** Contains at least one address. */
+/** The result of parsing an address list. On success, it contains at least one address. */
 export type MailAddresses =
   { readonly ok: true; readonly addresses: readonly MailAddress[] } | { readonly ok: false; readonly error: string };
 
@@ -18,7 +18,7 @@ export function parseAddresses(text: string): MailAddresses {
   return tolerant.ok ? tolerant : exact;
 }
 
-/** Source: RFC 5322, `address-list`. Empty list elements are ignored, as in Go's `mail.ParseAddressList`. */
+/** Parses an RFC 5322 `address-list` strictly. Ignores empty list elements, like Go's `mail.ParseAddressList`. */
 export function parseExactly(text: string): MailAddresses {
   const tokens = tokensOf(text);
   if (tokens === null) return { ok: false, error: `mail: invalid address list: ${JSON.stringify(text)}` };
@@ -29,7 +29,7 @@ export function parseExactly(text: string): MailAddresses {
 function withQuotedNames(tokens: readonly Token[]): Token[] {
   const comma: Token = { kind: 'special', text: ',' };
   const corrected: Token[] = [];
-  /** Elements without an address: probably the beginning of a name. */
+  /** The elements so far that have no address. They are probably the start of a display name that contains a comma. */
   let names: string[] = [];
   for (const element of elementsOf(tokens)) {
     const nameEnd = element.findIndex(({ kind }) => kind === 'special');
@@ -43,7 +43,7 @@ function withQuotedNames(tokens: readonly Token[]): Token[] {
       corrected.push(...element, comma);
     }
   }
-  // They are addresses without a domain.
+  // Leftover elements are addresses without a domain, which the parser then rejects.
   return [...corrected, ...names.map((text): Token => ({ kind: 'atom', text }))];
 }
 
@@ -66,7 +66,7 @@ function parseTokens(tokens: readonly Token[]): MailAddresses {
   }
 }
 
-/** Caught in `parseAddresses`. */
+/** A syntax error in an address list. `parseTokens` turns it into an error result. */
 class AddressError extends Error {}
 
 interface Token {
@@ -76,7 +76,7 @@ interface Token {
 
 const WORD = /[ \t\r\n]+|"((?:[^"\\]|\\.)*)"|(\[[^[\]\\\s]*\])|([<>,:;@])|([^\s\x00-\x1f\x7f()<>[\]:;@\\,"]+)|(\()/y;
 
-/** Null: the text contains an invalid character. */
+/** Splits an address list into tokens. Null if it contains an invalid character or an unclosed comment. */
 function tokensOf(text: string): Token[] | null {
   const tokens: Token[] = [];
   let at = 0;
@@ -95,7 +95,7 @@ function tokensOf(text: string): Token[] | null {
   return tokens;
 }
 
-/** Comments may be nested. -1: the comment is not closed. */
+/** Returns the index after the comment that begins at `start`, or -1 if it isn't closed. Comments can be nested. */
 function afterComment(text: string, start: number): number {
   let depth = 0;
   for (let at = start; at < text.length; at++) {
@@ -111,7 +111,7 @@ class Reader {
 
   constructor(private readonly tokens: readonly Token[]) {}
 
-  /** Undefined at the end. */
+  /** The next token, or undefined at the end of the input. */
   get next(): Token | undefined {
     return this.tokens[this.at];
   }
@@ -144,10 +144,13 @@ function readList(reader: Reader, inGroup: boolean): MailAddress[] {
   }
 }
 
-/** One address, or those of a group. */
+/** Reads one address, or all addresses of a group such as `Ops: a@example.org, b@example.org;`. */
 function readAddress(reader: Reader, inGroup: boolean): MailAddress[] {
   const words: Token[] = [];
-  while (reader.next?.kind === 'atom' || reader.next?.kind === 'quoted') words.push(reader.take()!);
+  for (let word = reader.next; word?.kind === 'atom' || word?.kind === 'quoted'; word = reader.next) {
+    words.push(word);
+    reader.take();
+  }
   const name = words.map(({ text }) => text).join(' ');
   if (reader.skip('<')) {
     const address = readAddrSpec(reader, reader.take());

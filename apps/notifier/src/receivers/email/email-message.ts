@@ -7,14 +7,14 @@ import type { Rendering } from '../templates/rendering';
 import { type MailAddresses, parseAddresses, parseExactly } from './email-addresses';
 import type { EmailConfig } from './email.schema';
 
-/** A mail and its SMTP envelope. */
+/** A rendered email and its SMTP envelope. */
 export interface Mail {
   readonly ok: true;
   readonly from: string;
   readonly to: readonly string[];
   /** Headers and body. */
   readonly text: string;
-  /** The `Message-Id` of the first mail since the group began to fire. */
+  /** The `Message-Id` of the first email since the group began to fire. */
   readonly thread: string;
 }
 
@@ -28,7 +28,7 @@ const ADDRESS_HEADERS: ReadonlySet<string> = new Set(['From', 'To', 'Cc', 'Reply
 /** Configured headers that are never sent. Every recipient would see the first two (RFC 5322, 3.6.3), and Tocsin writes the others itself. */
 const IGNORED_HEADERS: ReadonlySet<string> = new Set(['Bcc', 'Resent-Bcc', 'Content-Type', 'Mime-Version']);
 
-/** Headers such as `X-Priority`. */
+/** Matches headers that mark an email as urgent, such as `X-Priority`. */
 const URGENCY = /(?:Priority|Importance)$/;
 
 const DEFAULT_SUBJECT = '{{ template "email.default.subject" . }}';
@@ -36,7 +36,7 @@ const DEFAULT_SUBJECT = '{{ template "email.default.subject" . }}';
 /** Prevents out-of-office replies (RFC 3834). Only people get this header, because help desks drop emails that have it. */
 const HEADERS_FOR_PEOPLE = { 'Auto-Submitted': 'auto-generated' };
 
-/** Fails if an address is invalid. Source: Alertmanager, `email`. */
+/** Renders an email with its envelope. Returns an error if an address is invalid. Source: Alertmanager, `email`. */
 export function emailMessage(
   config: EmailConfig,
   rendering: Rendering,
@@ -65,19 +65,19 @@ export function emailMessage(
     if (IGNORED_HEADERS.has(name)) return [];
     const value = rendering.text(template, name === 'Subject' ? 'subject' : URGENCY.test(name) ? 'tone' : undefined);
     if (value !== '' || (fallback === null && facts.hasConfiguredTone)) return [headerLine(name, value.trim())];
-    // The template of the header failed.
+    // The value is empty because its template failed or doesn't apply. Only `From` and `To` are still sent.
     const address = name === 'From' ? sender : name === 'To' ? recipients : '';
     return address === '' ? [] : [headerLine(name, address.trim())];
   });
   const id = messageId(config, facts, origin.hostname);
   const root = threadRoot(config, facts, origin.nowMs);
-  // Cannot occur in a part: in quoted-printable, a hexadecimal digit follows each `=`.
+  // The boundary can't occur in a part, because quoted-printable puts a hexadecimal digit after each `=`.
   const boundary = `=_${sha256([id, origin.nowMs])}`;
+  if (!('Message-Id' in configured)) headers.push(`Message-Id: ${id}`);
+  if (root !== null) headers.push(`References: ${root}`, `In-Reply-To: ${root}`);
+  if (!('Date' in configured)) headers.push(`Date: ${dateHeader(origin.nowMs)}`);
   const text = [
     ...headers,
-    ...('Message-Id' in configured ? [] : [`Message-Id: ${id}`]),
-    ...(root === null ? [] : [`References: ${root}`, `In-Reply-To: ${root}`]),
-    ...('Date' in configured ? [] : [`Date: ${dateHeader(origin.nowMs)}`]),
     `Content-Type: multipart/alternative; boundary="${boundary}"`,
     'MIME-Version: 1.0',
     '',
@@ -94,7 +94,7 @@ export function emailMessage(
   return { ok: true, from: only, to: addressesOf(to), text: text.join('\r\n'), thread: root ?? id };
 }
 
-/** The preferred part comes last. A fallback message has only a text. */
+/** Renders the MIME parts, with the preferred one last. A fallback message has only a plain-text part. */
 function partsOf(config: EmailConfig, rendering: Rendering): (readonly [type: string, body: string])[] {
   if (rendering.fallback !== null) return [['text/plain', rendering.fallback.body]];
   const html = rendering.html(config.html);
@@ -104,7 +104,7 @@ function partsOf(config: EmailConfig, rendering: Rendering): (readonly [type: st
 
 const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'", nbsp: ' ' };
 
-/** What a reader sees of a page, with the addresses of its links. */
+/** Converts HTML to plain text, with the URL of each link after its label. */
 function textOfHtml(html: string): string {
   let text = '';
   let link = '';
@@ -127,7 +127,7 @@ function textOfHtml(html: string): string {
     .replace(/&(?:#(\d{1,6}|x[\da-f]{1,5})|([a-z]{2,4}));/gi, character);
 }
 
-/** The same in each attempt to send the notification, so that mailboxes recognize duplicates. */
+/** Returns a `Message-Id` that stays the same across retries, so that mailboxes can drop duplicates. */
 function messageId(config: EmailConfig, facts: NotificationFacts, hostname: string): string {
   const { receiver, alerts, notification } = facts;
   const { groupKey, sequence, reason } = notification;
@@ -164,7 +164,7 @@ function addressesOf(parsed: MailAddresses): string[] {
   return parsed.ok ? parsed.addresses.map(({ address }) => address) : [];
 }
 
-/** Source: Go `time.RFC1123Z`. */
+/** Formats the `Date` header like Go's `time.RFC1123Z`. */
 function dateHeader(nowMs: number): string {
   return new Date(nowMs).toUTCString().replace('GMT', '+0000');
 }
@@ -176,7 +176,7 @@ function sha256(content: unknown): string {
 /** Maximum number of notifications remembered. */
 const MAX_NOTIFICATIONS = 1_000;
 
-/** The default `repeat_interval`, ms. */
+/** How long rejected recipients are remembered. It equals the default `repeat_interval`. */
 const REMEMBERED_MS = 4 * 3_600_000;
 
 interface Remembered {
@@ -189,7 +189,7 @@ interface Remembered {
 export class RejectedRecipients {
   private readonly remembered = new Map<string, Remembered>();
 
-  /** The recipients that have not received the notification. */
+  /** Returns the recipients that have not received the notification yet. */
   remaining(facts: NotificationFacts, recipients: readonly string[], nowMs: number): readonly string[] {
     const known = this.remembered.size > 0 ? this.remembered.get(keyOf(facts)) : undefined;
     if (known === undefined || hasPassed(REMEMBERED_MS, known.sinceMs, nowMs)) return recipients;
@@ -209,7 +209,10 @@ export class RejectedRecipients {
   }
 }
 
-/** Identifies the state of a group's alerts, not a notification: each flush creates a new notification. */
+/**
+ * Hashes the group and the state of its alerts. The notification can't be the key, because each flush creates a new
+ * one.
+ */
 function keyOf({ notification: { groupKey }, alerts }: NotificationFacts): string {
   const reported = alerts.map(({ fingerprint, startsAtMs, endsAtMs }) => [fingerprint, startsAtMs, endsAtMs]);
   return sha256([groupKey, reported]);

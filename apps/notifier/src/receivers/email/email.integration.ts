@@ -23,7 +23,7 @@ import { type Reach, SmtpFailure, SmtpSession } from './smtp-session.client';
 /** Sends emails by SMTP. Each email has its own connection, as in Alertmanager, because idle connections count toward a server's limit. */
 export class EmailSender implements Sender {
   private readonly recipients = new RejectedRecipients();
-  /** Only fetches tokens. Null: there is no `oauth2`. */
+  /** The client that fetches OAuth 2 tokens. Null unless `oauth2` is configured. */
   private readonly oauth2: HttpClient | null;
   private tls: TlsOptions | null = null;
 
@@ -34,7 +34,7 @@ export class EmailSender implements Sender {
     this.oauth2 = config.oauth2 && new HttpClient(config.oauth2, context);
   }
 
-  /** Several mails can wait for the same token, so its request does not end with the signal. */
+  /** Sends one email. An abort doesn't cancel the token request, because other emails may be waiting for that token. */
   send(attempt: Attempt): Promise<DeliveryOutcome> {
     const outcome = this.deliver(attempt);
     return this.oauth2 === null ? outcome : untilAborted(attempt.signal, outcome);
@@ -66,8 +66,9 @@ export class EmailSender implements Sender {
       const { message, replyCode } = error instanceof SmtpFailure ? error : new SmtpFailure(String(error), 0);
       const failure = { reason: smtpReason(replyCode), message: redact(message, secretsOf(credentials)) };
       if (failure.reason === 'authError') this.oauth2?.token?.invalidate();
-      // Without a reply, the server may have accepted the mail.
-      return { kind: 'retryable', ...failure, ...(isSending && replyCode === 0 ? { mayBeDelivered: true } : {}) };
+      // If the connection broke before the final reply, the server may have accepted the email.
+      const mayBeDelivered = isSending && replyCode === 0;
+      return { kind: 'retryable', ...failure, ...(mayBeDelivered && { mayBeDelivered }) };
     } finally {
       await session?.quit();
     }
@@ -79,7 +80,7 @@ export class EmailSender implements Sender {
 
   private async credentials(from: string): Promise<SmtpCredentials> {
     const { authUsername: username, authIdentity: identity } = this.config;
-    // Only the login that the server offers needs its secret, so an error is kept until then.
+    // An unreadable secret matters only if the server offers the mechanism that needs it, so the error is deferred.
     const unreadable = (error: NotSent): Credential => ({ ok: false, error: error.message });
     const read = (text: string): Credential => ({ ok: true, text });
     const password = await settingOf(this.config, 'authPassword').then(read, unreadable);
@@ -90,7 +91,7 @@ export class EmailSender implements Sender {
     return { username, identity, password, secret, ...(token && { token, username: username || from }) };
   }
 
-  /** Read for each mail, so that a missing file does not prevent the start. */
+  /** Reads the TLS files when an email is sent, so that a missing file doesn't prevent startup. Throws `NotSent`. */
   private currentTls(): TlsConnect {
     try {
       this.tls ??= new TlsOptions(this.config.tls);

@@ -37,14 +37,14 @@ export const email = integrationSettings({
     authSecret: secretText('auth_secret'),
     authSecretFile: file('auth_secret_file'),
     authIdentity: text('auth_identity'),
-    /** Replaces password and secret. */
+    /** If set, Tocsin logs in with an OAuth 2 token instead of the password or secret. */
     oauth2: oauth2Field,
     headers: textMap('headers'),
     html: text('html', DEFAULT_EMAIL_HTML),
     text: text('text'),
     requireTls: flagOrUnset('require_tls'),
     tls: tls('tls_config'),
-    /** Null: depends on the port. */
+    /** Null if unset, in which case only port 465 uses implicit TLS. */
     forceImplicitTls: flagOrUnset('force_implicit_tls'),
     threading: subsection('threading', {
       enabled: flag('enabled'),
@@ -64,7 +64,7 @@ export const email = integrationSettings({
     oauth2:
       own.oauth2 ??
       (hasEither(own, 'authPassword') || hasEither(own, 'authSecret') ? null : (global.smtp_oauth2 ?? global.oauth2)),
-    // The default mail in Handlebars has a text part, too.
+    // Unlike the Go default, the default Handlebars email has its own text part.
     text: own.text === '' && global.template_language === 'handlebars' ? HANDLEBARS_EMAIL_TEXT : own.text,
     from: firstSet(own.from, global.smtp_from),
     hello: firstSet(own.hello, global.smtp_hello),

@@ -20,7 +20,7 @@ const PORTS: ReadonlyMap<string, number> = new Map([
   ['submissions', 465],
 ]);
 
-/** For an unknown name: the connection fails. */
+/** The port for an unknown service name. Connecting to it fails. */
 const NO_PORT = -1;
 
 export function smtpServer(
@@ -39,16 +39,16 @@ export function smtpServer(
   };
 }
 
-/** A password or secret. */
+/** A password or CRAM-MD5 secret, or the error from reading its file. */
 export type Credential = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly error: string };
 
 export interface SmtpCredentials {
   readonly username: string;
   readonly identity: string;
   readonly password: Credential;
-  /** For CRAM-MD5. */
+  /** The shared secret for CRAM-MD5. */
   readonly secret: Credential;
-  /** An access token of OAuth 2. With it, no password is sent. */
+  /** An OAuth 2 access token. If it is set, the password is never sent. */
   readonly token?: string;
 }
 
@@ -56,7 +56,7 @@ export type SmtpLogin =
   | { readonly ok: true; readonly mechanism: 'CRAM-MD5' | 'PLAIN' | 'LOGIN' | 'XOAUTH2'; readonly secret: string }
   | { readonly ok: false; readonly error: string };
 
-/** The mechanisms in the response to EHLO; null: it offers no authentication. */
+/** Parses the authentication mechanisms from an EHLO response. Null if the server doesn't offer `AUTH`. */
 export function offeredMechanisms(ehlo: string): readonly string[] | null {
   const line = /^250[ -]AUTH(?:[ =]|$)(.*)$/im.exec(ehlo);
   return line === null ? null : (line[1]?.trim().split(/\s+/) ?? []);
@@ -93,7 +93,7 @@ export function isLocalhost(host: string): boolean {
   return host === 'localhost' || host === '127.0.0.1' || host === '::1';
 }
 
-/** The secrets and their encoded forms, to be redacted in error messages. */
+/** Lists the secrets and their base64 forms, so that they can be redacted from error messages. */
 export function secretsOf(credentials: SmtpCredentials): string[] {
   const texts = [credentials.password, credentials.secret].flatMap((credential) =>
     credential.ok && credential.text !== '' ? [credential.text] : [],
@@ -102,10 +102,10 @@ export function secretsOf(credentials: SmtpCredentials): string[] {
   return texts.flatMap((text) => [text, Buffer.from(text).toString('base64'), initialResponse(credentials, text)]);
 }
 
-/** Source: RFC 4954. */
+/** The SMTP reply codes that mean failed authentication. Source: RFC 4954. */
 const AUTH_CODES: ReadonlySet<number> = new Set([530, 534, 535, 538]);
 
-/** `replyCode`: 0 without a reply. */
+/** Maps an SMTP reply code to the `reason` label of the failure metrics. The code is 0 if the server didn't reply. */
 export function smtpReason(replyCode: number): FailureReason {
   if (AUTH_CODES.has(replyCode)) return 'authError';
   if (replyCode >= 500) return 'clientError';

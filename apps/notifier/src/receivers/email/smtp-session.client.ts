@@ -20,7 +20,7 @@ import {
 export class SmtpFailure extends Error {
   constructor(
     message: string,
-    /** 0 without a reply. */
+    /** The three-digit SMTP reply code, or 0 if the server didn't reply. */
     readonly replyCode: number,
   ) {
     super(message);
@@ -33,7 +33,7 @@ export interface SmtpResult {
   readonly reply: string;
   /** The recipients that the server rejected. */
   readonly addresses: readonly string[];
-  /** Null: no address was rejected. */
+  /** The error for the first rejected recipient. Null if the server accepted all of them. */
   readonly failure: SmtpFailure | null;
 }
 
@@ -43,7 +43,7 @@ const CLOSE_TIMEOUT_MS = 1_000;
 /** The longest delay that a timer accepts. Nodemailer's own timeouts can't be turned off, but only the attempt's signal should apply. */
 const NO_TIMEOUT_MS = 2 ** 31 - 1;
 
-/** An authenticated connection. */
+/** An open SMTP connection that has finished TLS negotiation and login. */
 export class SmtpSession {
   private reject: ((error: Error) => void) | null = null;
   private isClosed = false;
@@ -60,7 +60,7 @@ export class SmtpSession {
     connection.on('end', () => fail(new Error('connection closed')));
   }
 
-  /** Rejects with `SmtpFailure` or `EgressRefused`; with any error if it is aborted. */
+  /** Connects and logs in. Rejects with `SmtpFailure` or an egress error, or with any error after an abort. */
   static async open(
     server: SmtpServer,
     tls: TlsConnect,
@@ -68,7 +68,7 @@ export class SmtpSession {
     signal: AbortSignal,
     reach: Reach = {},
   ): Promise<SmtpSession> {
-    // Imported for the first mail.
+    // Nodemailer is loaded lazily, when the first email is sent.
     const { default: Connection } = await import('nodemailer/lib/smtp-connection');
     const socket = await smtpSocket(server, tls, reach, signal).catch((error: unknown) => {
       throw error instanceof EgressRefused ? error : failureOf(connectStep(server), error);
@@ -111,9 +111,9 @@ export class SmtpSession {
     }
   }
 
-  /** Sends a mail. `onSending` is called when the server starts to receive its text. */
+  /** Sends an email. Calls `onSending` when the server starts to receive the message body. */
   async send(mail: Mail, to: readonly string[], signal: AbortSignal, onSending: () => void): Promise<SmtpResult> {
-    // Read after the server has accepted the addresses.
+    // Nodemailer reads this stream only after the server has accepted the recipients.
     const text = Readable.from(
       (function* () {
         onSending();
@@ -232,13 +232,13 @@ interface SmtpDetails {
 }
 
 export interface Reach {
-  /** Hosts that mail servers may have. Default: all. */
+  /** Restricts which mail server addresses Tocsin may connect to. By default, all are allowed. */
   readonly egress?: EgressPolicy;
-  /** Default: that of all connections. */
+  /** Resolves host names. Defaults to the resolver that all outgoing connections share. */
   readonly lookup?: LookupFunction;
 }
 
-/** The certificate is checked for the host name, not for the IP address. */
+/** Adds the server name, so that the certificate is verified against the host name instead of the IP address. */
 function tlsFor({ host }: SmtpServer, tls: TlsConnect): TlsConnect {
   return isIP(host) === 0 ? { servername: host, ...tls } : tls;
 }

@@ -14,7 +14,7 @@ import type { IncidentioConfig } from './incidentio.schema';
 /** Sends to an alert source of incident.io. */
 export async function send(config: IncidentioConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
   const url = await settingOf(config, 'url');
-  // Empty: authorization by `http_config`.
+  // The token is empty if `http_config` provides the authorization.
   const token = await settingOf(config, 'alertSourceToken');
   const shown = attempt.facts.limitedTo(config.maxAlerts);
   const truncated = attempt.facts.alerts.length - shown.alerts.length;
@@ -26,17 +26,23 @@ export async function send(config: IncidentioConfig, attempt: HttpAttempt): Prom
   });
 }
 
-/** Bytes. Source: limit of incident.io. */
+/** The largest request body that incident.io accepts. */
 const MAX_BYTES = 512 * 1024;
 
-/** Characters of all annotations of an alert. They can be in the message twice, with six bytes each. */
+/**
+ * The character budget for one alert's annotations. They can appear twice, at up to six bytes per character in JSON.
+ */
 const MAX_ANNOTATIONS = 32 * 1024;
 
-/** Characters of all metadata. */
+/** The character budget that all metadata values share. */
 const MAX_METADATA = 16 * 1024;
 
-/** The message of webhooks. If it is too large, it lists only the first alert, but the other fields still refer to all alerts.
- *  `truncated`: number of omitted alerts. Source: Alertmanager, `incidentio`. */
+/**
+ * Builds the request body in the webhook format. If it is too large, it lists only the first alert, but the other
+ * fields still refer to all alerts. `truncated` is the number of alerts that `max_alerts` dropped.
+ *
+ * Source: Alertmanager, `incidentio`.
+ */
 export function incidentioMessage(
   config: Pick<IncidentioConfig, 'metadata'>,
   rendering: Rendering,
@@ -44,7 +50,7 @@ export function incidentioMessage(
 ): string {
   const { fallback } = rendering;
   const { alerts, state } = rendering.facts;
-  // What has ended without data stays open.
+  // An alert that timed out with no data is sent as firing, so that it stays open in incident.io.
   const facts = rendering.facts.withAlerts(
     alerts.map((one) => (isNotifiedAsUnknown(one) ? { ...one, endsAtMs: 0 } : one)),
   );

@@ -16,11 +16,11 @@ export const incidentio = integrationSettings({
     urlFile: file('url_file'),
     alertSourceToken: secretText('alert_source_token'),
     alertSourceTokenFile: file('alert_source_token_file'),
-    /** Maximum number of alerts in a message; 0: all. */
+    /** The maximum number of alerts in a message, or 0 for no limit. */
     maxAlerts: count('max_alerts'),
-    /** Of an attempt, ms; 0: that of `delivery`. */
+    /** The timeout of one delivery attempt. If it is 0, `delivery.timeout` applies. */
     timeoutMs: timeoutMs('timeout'),
-    /** Templates. */
+    /** Each value is a template. */
     metadata: textMap('metadata'),
   },
   checks: ({ httpConfig, ...own }) => {
@@ -34,7 +34,7 @@ export const incidentio = integrationSettings({
         'cannot specify alert_source_token or alert_source_token_file when using http_config.authorization',
       ],
       [
-        // Not required without an own `http_config`.
+        // An entry that inherits the global `http_config` doesn't need a token.
         httpConfig !== null && !hasAuthorization && !hasToken,
         'at least one of alert_source_token, alert_source_token_file or http_config.authorization must be configured',
       ],

@@ -11,7 +11,7 @@ import type { NotificationFacts } from '../templates/notification-facts';
 import type { Rendering } from '../templates/rendering';
 import type { JiraConfig } from './jira.schema';
 
-/** Characters. Source: limits of Jira. */
+/** Jira's field limits, in characters. */
 const MAX_LENGTH = { summary: 255, description: 32_767, label: 255 };
 const WIKI: FieldRules = { max: MAX_LENGTH.description, escape: wikiText };
 
@@ -44,22 +44,20 @@ export function withoutFields(
   return { fields: rejected.includes('labels') ? rest.set('labels', [alertLabel(facts)]) : rest };
 }
 
-/** The issue of a group. Source: Alertmanager, `jira`. */
+/** Renders the Jira issue for an alert group. Source: Alertmanager, `jira`. */
 export function jiraIssue(config: JiraConfig, rendering: Rendering): JiraIssue {
   const { facts } = rendering;
   const project = rendering.required(config.project, 'project');
   const labels = config.labels.map((label) => labelOf(rendering.text(label))).filter((label) => label !== '');
-  // Not truncated: it would be the name of another priority, or of none. Without the field, Jira accepts the issue.
+  // The priority isn't truncated, because that would change its name. If it is empty, the field is omitted.
   const priority = oneLine(rendering.text(config.priority));
   const description = descriptionOf(config, rendering);
-  const fields = new Map<string, unknown>([
-    ['summary', summaryOf(config, rendering)],
-    ...(description === undefined ? [] : [['description', description] as const]),
-    ['issuetype', { name: omitEmpty(rendering.required(config.issueType, 'issue_type')) }],
-    ['labels', [...labels, alertLabel(facts)].sort(compareBytes)],
-    ...(priority === '' ? [] : [['priority', { name: priority }] as const]),
-    ['project', { key: project }],
-  ]);
+  const fields = new Map<string, unknown>([['summary', summaryOf(config, rendering)]]);
+  if (description !== undefined) fields.set('description', description);
+  fields.set('issuetype', { name: omitEmpty(rendering.required(config.issueType, 'issue_type')) });
+  fields.set('labels', [...labels, alertLabel(facts)].sort(compareBytes));
+  if (priority !== '') fields.set('priority', { name: priority });
+  fields.set('project', { key: project });
   const ownFields = Object.entries(config.fields).map(
     ([name, value]) => [name, rendering.requiredValue(value, `field ${quote(name)}`)] as const,
   );
@@ -87,7 +85,7 @@ function summaryOf({ summary }: JiraConfig, rendering: Rendering): string {
   return truncateRunes(line, MAX_LENGTH.summary);
 }
 
-/** Undefined: none. Version 3 of the API requires a document. */
+/** Renders the description as text or, for API version 3, as an Atlassian document. Undefined if it is empty. */
 function descriptionOf({ description, apiUrl }: JiraConfig, rendering: Rendering): unknown {
   const text = rendering.text(description.template, 'body');
   const truncated = truncateRunes(text, MAX_LENGTH.description);
@@ -104,7 +102,7 @@ function isVersion3(apiUrl: string): boolean {
   return URL.canParse(apiUrl) && /\/3\/*$/.test(new URL(apiUrl).pathname);
 }
 
-/** A paragraph for each line. Source: Atlassian Document Format. */
+/** Converts text to the Atlassian Document Format, with one paragraph for each line. */
 function documentOf(text: string): object {
   const paragraphs = text.split('\n').map((line) => ({
     type: 'paragraph',
@@ -154,11 +152,13 @@ function jqlOf(config: JiraConfig, facts: NotificationFacts, project: string): s
 
 export interface FoundIssue {
   readonly key: string;
-  /** Null: the issue has no status. */
+  /** Whether the issue's status is in Jira's "done" category. Null if the issue has no status. */
   readonly isDone: boolean | null;
 }
 
-/** The first issue in a response. Null: no issue; undefined: the response is not valid. */
+/**
+ * Returns the first issue in a search response. Null if there is none, and undefined if the body isn't a JSON object.
+ */
 export function foundIssue(body: string): FoundIssue | null | undefined {
   const issues = parseJsonObject(body)?.['issues'];
   if (!Array.isArray(issues)) return parseJsonObject(body) === null ? undefined : null;
@@ -177,14 +177,14 @@ export function fieldErrors(body: string): ReadonlyMap<string, string> {
   return new Map(Object.entries(errors).map(([name, error]) => [name, String(error)]));
 }
 
-/** The name of the transition to apply; '' for none. */
+/** Returns the name of the transition that reopens or resolves the issue, or '' if none is needed. */
 export function nextTransition(config: JiraConfig, { isDone }: FoundIssue, isFiring: boolean): string {
   if (isDone === null) return '';
   if (isFiring) return isDone ? config.reopenTransition : '';
   return isDone ? '' : config.resolveTransition;
 }
 
-/** Undefined: the issue has no transition with this name. */
+/** Finds the ID of a transition in Jira's response. Undefined if the issue has no transition with this name. */
 export function transitionId(body: string, name: string): string | undefined {
   const transitions = parseJsonObject(body)?.['transitions'];
   if (!Array.isArray(transitions)) return undefined;

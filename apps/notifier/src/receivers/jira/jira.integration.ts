@@ -42,7 +42,7 @@ class RequestFailed extends NotSent {
   fieldErrors: ReadonlyMap<string, string> = new Map();
 }
 
-/** The requests of one attempt. Methods throw `NotSent`. */
+/** The Jira API client for one delivery attempt. Its methods throw `NotSent` if a request fails. */
 class Jira {
   constructor(
     private readonly config: JiraConfig,
@@ -85,7 +85,7 @@ class Jira {
     return this.request(method, jiraUrl(this.config, path), { body: encodeJson(body) }, failed);
   }
 
-  /** Returns the body of the response. `failed` begins the error message. */
+  /** Sends a request and returns the response body. `failed` is the prefix of the error message. */
   private async request(method: string, url: string, options: ReceiverRequest, failed: string): Promise<string> {
     // Transitions are found by name, so the language must not depend on the user.
     const headers = { ...JSON_HEADERS, 'accept-language': 'en' };

@@ -17,7 +17,7 @@ import { type ConfigOf, integrationSettings } from '../settings/integration-sett
 
 export interface JiraField {
   readonly template: string;
-  /** Whether updates of the issue include the field; null: yes. */
+  /** Whether Tocsin overwrites the field when it updates the issue. Null if unset, which counts as true. */
   readonly enableUpdate: boolean | null;
 }
 
@@ -56,7 +56,7 @@ export const jira = integrationSettings({
 
 export type JiraConfig = ConfigOf<typeof jira>;
 
-/** A template, or a section with `template` and `enable_update`. */
+/** Defines a setting that accepts either a template or a section with `template` and `enable_update`. */
 function issueField(key: string, fallback: string): Field<JiraField> {
   const fields = { template: text('template', fallback), enableUpdate: flagOrUnset('enable_update') };
   const long = section(fields);

@@ -15,7 +15,7 @@ export async function send(config: MattermostConfig, attempt: HttpAttempt): Prom
   return inChannel(message.channel, await sendJson(attempt, url, message));
 }
 
-/** Source: limits of Mattermost for posts. The parts of attachments share a larger one. */
+/** Mattermost's limits for posts, in characters. The parts of an attachment share a larger limit. */
 const RULES = {
   text: { max: 16_383, escape: markdownText },
   other: { max: 4000, escape: markdownText },
@@ -23,10 +23,13 @@ const RULES = {
 
 const PRIORITIES: ReadonlySet<string> = new Set(['urgent', 'important', 'standard']);
 
-/** The request body. Without attachments the settings of the integration make one. Source: Alertmanager, `mattermost`. */
+/**
+ * Builds the request body. If no `attachments` are configured, the top-level settings form one. Source: Alertmanager,
+ * `mattermost`.
+ */
 export function mattermostMessage(config: MattermostConfig, rendering: Rendering): ChatMessage {
   const { text, link } = optionalFields(rendering, RULES.other);
-  // A fallback message has no texts for them.
+  // A fallback message omits the configured attachments, because it has no text for them.
   const attachments = rendering.fallback === null ? config.attachments : [];
   const isSingle = attachments.length === 0;
   return {
@@ -65,7 +68,7 @@ function attachmentOf(attachment: MattermostConfig['attachments'][number], rende
   };
 }
 
-/** Mattermost rejects other combinations. */
+/** Renders the post's priority. Drops the options that Mattermost rejects for that priority level. */
 function priorityOf({ priority }: MattermostConfig, rendering: Rendering): object | undefined {
   if (priority === null || priority.priority === '' || !rendering.facts.hasConfiguredTone) return undefined;
   const wanted = rendering.text(priority.priority).toLowerCase();

@@ -19,7 +19,7 @@ export async function send(config: MsteamsConfig, attempt: HttpAttempt): Promise
 
 const COLORS = { red: '8C1A1A', blue: '439FE0', green: '2DC72D', grey: '808080' };
 
-/** The request body. Source: Alertmanager, `msteams`. */
+/** Builds the request body, a message card. Source: Alertmanager, `msteams`. */
 export function msteamsMessage({ title, summary, text }: MsteamsConfig, rendering: Rendering): object {
   return {
     '@context': 'http://schema.org/extensions',

@@ -15,7 +15,7 @@ export async function send(config: Msteamsv2Config, attempt: HttpAttempt): Promi
 
 const COLORS = { red: 'Attention', blue: 'Accent', green: 'Good', grey: 'Default' };
 
-/** The request body: an adaptive card. Source: Alertmanager, `msteamsv2`. */
+/** Builds the request body, an adaptive card. Source: Alertmanager, `msteamsv2`. */
 export function msteamsv2Message({ title, text }: Msteamsv2Config, rendering: Rendering): object {
   const content = {
     $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',

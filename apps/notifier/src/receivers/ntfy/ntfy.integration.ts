@@ -30,15 +30,17 @@ export async function send(config: NtfyConfig, attempt: HttpAttempt): Promise<De
   });
 }
 
-/** ntfy answers with the message. A web page is from another server, or from a login in front of ntfy. */
+/** Checks a 2xx response. ntfy returns JSON, so HTML must come from another server or from a login proxy. */
 function successOutcome({ body }: HttpResponse): DeliveryOutcome {
   const error = refusalIn(body) ?? (/^\s*\{/.test(body) ? null : `not an ntfy server: ${truncateRunes(body, 200)}`);
   if (error === null) return DELIVERED;
   return retryable(`unexpected response: ${error}`);
 }
 
-/** Bytes. ntfy refuses a request of 8 192 bytes, longer titles and longer tags. It turns a message of 4 096 bytes into an
- *  attachment, which nobody reads at night. The other limits leave room for the message. */
+/**
+ * Size limits. ntfy rejects requests of 8,192 bytes or more, and longer titles and tags. It turns a message of 4,096
+ * bytes into an attachment, which is easy to miss. The limits for links and actions leave room for the message.
+ */
 const MAX_BYTES = { request: 8_191, message: 4_095, title: 1_024, tags: 512, link: 1_024, actions: 3_072 };
 
 const TITLE: FieldRules = { max: MAX_BYTES.title, cut: truncateJson };
@@ -60,7 +62,7 @@ export interface NtfyAction {
   readonly url?: string | undefined;
   /** Remove the notification after a successful action. */
   readonly clear?: boolean | undefined;
-  /** Default POST. */
+  /** The HTTP method. Defaults to POST. */
   readonly method?: string | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: string | undefined;
@@ -70,7 +72,7 @@ export interface NtfyAction {
 export interface NtfyMessage {
   readonly topic: string;
   readonly title: string | undefined;
-  /** 1 to 5. */
+  /** From 1 (lowest) to 5 (urgent). */
   readonly priority: number | undefined;
   readonly tags: readonly string[] | undefined;
   readonly click: string | undefined;
@@ -80,7 +82,7 @@ export interface NtfyMessage {
   readonly message: string;
 }
 
-/** The request body. The buttons for the alerts come before the configured actions: ntfy shows three in all. */
+/** Builds the request body. The acknowledge and silence buttons come first, because ntfy allows only three actions. */
 export function ntfyMessage(config: NtfyConfig, rendering: Rendering): NtfyMessage {
   const { links } = rendering.facts.notification;
   const icon = rendering.text(config.icon).trim();
@@ -89,7 +91,7 @@ export function ntfyMessage(config: NtfyConfig, rendering: Rendering): NtfyMessa
     title: omitEmpty(oneLine(renderField(rendering, config.title, TITLE, 'subject'))),
     ...toneOf(config, rendering),
     click: omitEmpty(linkOf(rendering.text(config.click))),
-    // ntfy refuses a message with another icon, also with `HTTPS://`.
+    // ntfy rejects the message unless the icon URL starts with a lowercase `http://` or `https://`.
     icon: /^https?:\/\//.test(icon) ? omitEmpty(linkOf(icon)) : undefined,
     // A fallback message is plain text.
     markdown: config.markdown && rendering.fallback === null ? (true as const) : undefined,
@@ -118,7 +120,7 @@ function priorityOf({ priority }: NtfyConfig, rendering: Rendering): number | un
   return rendering.facts.status === 'firing' ? URGENT : LOW;
 }
 
-/** They act at once, and remove the notification if that was successful. */
+/** Builds the acknowledge and silence buttons. They need no confirmation, and clear the notification on success. */
 function buttonsFor(links: ActionUrls | undefined): NtfyAction[] {
   if (links === undefined) return [];
   return [
@@ -140,25 +142,29 @@ function linkOf(url: string): string {
 function configuredActions({ actions }: NtfyConfig, rendering: Rendering): NtfyAction[] {
   return actions.flatMap(({ action, label, url, clear, method, headers, body, extras }) => {
     const texts = { label, url, body };
-    const rendered = mapValues(texts, (source) => rendering.text(source).trim());
-    // For example the URL of a runbook that the alerts do not have.
-    const isIncomplete = Object.entries(texts).some(([name, source]) => source !== '' && rendered[name] === '');
+    const rendered = {
+      label: rendering.text(label).trim(),
+      url: rendering.text(url).trim(),
+      body: rendering.text(body).trim(),
+    };
+    // An action is dropped if a template renders as empty, such as the runbook URL of alerts that have none.
+    const isIncomplete = (['label', 'url', 'body'] as const).some((name) => texts[name] !== '' && rendered[name] === '');
     if (isIncomplete) return [];
     const button = {
       action: action as NtfyAction['action'],
-      label: oneLine(rendered['label']!),
+      label: oneLine(rendered.label),
       clear: omitEmpty(clear),
-      url: omitEmpty(rendered['url']),
+      url: omitEmpty(rendered.url),
       method: omitEmpty(method),
       headers: mapValues(headers, (value) => value.reveal()),
-      body: omitEmpty(rendered['body']),
+      body: omitEmpty(rendered.body),
       extras: mapValues(extras, (source) => rendering.text(source)),
     };
     return [button];
   });
 }
 
-/** ntfy refuses a message with more actions. */
+/** Keeps the actions that fit ntfy's limits on count and size. ntfy would otherwise reject the message. */
 function fitting(actions: readonly NtfyAction[]): NtfyAction[] {
   const fit: NtfyAction[] = [];
   for (const action of actions) {

@@ -22,7 +22,7 @@ const TOPIC = /^[-\w]{1,64}$/;
 /** Source: ntfy, `actionsMax`. */
 export const MAX_ACTIONS = 3;
 
-/** Often credentials for the server that a button calls. */
+/** The headers of an HTTP action. They are secret, because they often hold credentials for the action's server. */
 const secretHeaders: Field<Readonly<Record<string, Secret>>> = {
   key: 'headers',
   decoder: withDefault(map(secret), {}),
@@ -41,7 +41,7 @@ const actions = subsections(
     url: text('url'),
     /** Remove the notification after a successful action. */
     clear: flag('clear'),
-    /** '': POST. */
+    /** The HTTP method. If it is empty, ntfy uses POST. */
     method: text('method'),
     headers: secretHeaders,
     body: text('body'),
@@ -63,14 +63,14 @@ export const ntfy = integrationSettings({
   fields: {
     httpConfig: httpConfigField,
     apiUrl: { ...url('api_url'), decoder: ntfyServerOr('') },
-    /** Secret, because everybody who knows the topic can read its messages, unless the server restricts access. */
+    /** The topic is a secret, because anyone who knows it can read its messages, unless the server restricts access. */
     topic: secretText('topic'),
     token: secretText('token'),
     tokenFile: file('token_file'),
     title: text('title', '{{ template "ntfy.default.title" . }}'),
     message: text('message', '{{ template "ntfy.default.message" . }}'),
     priority: text('priority', '{{ template "ntfy.default.priority" . }}'),
-    /** Separated by commas. */
+    /** A template that renders a comma-separated list. */
     tags: text('tags', '{{ template "ntfy.default.tags" . }}'),
     click: text('click', '{{ template "ntfy.default.click" . }}'),
     icon: text('icon'),

@@ -31,13 +31,13 @@ const RULES = {
   entity: { max: 512 },
   note: { max: 25_000 },
 } satisfies Record<string, FieldRules>;
-/** Of the display name of a user. */
+/** The maximum length of a user's display name. */
 const MAX_USER = 100;
 const MAX_TAGS = 20;
 const MAX_ACTIONS = 10;
-/** Of a tag or an action. */
+/** The maximum length of one tag or action. */
 const MAX_ITEM = 50;
-/** Names and values together. */
+/** The maximum total length of all names and values in `details`. */
 const MAX_DETAILS = 8000;
 
 export interface OpsgenieRequest {
@@ -46,7 +46,10 @@ export interface OpsgenieRequest {
   readonly body: object;
 }
 
-/** The requests to send, in this order. Source: Alertmanager, `opsgenie`. */
+/**
+ * Builds the API requests for a notification, in the order in which they must be sent. Source: Alertmanager,
+ * `opsgenie`.
+ */
 export function opsgenieRequests(config: OpsgenieConfig, rendering: Rendering): readonly OpsgenieRequest[] {
   const { keyHash: alias, news, suppression, unnoticed, notification } = rendering.facts;
   const alertUrl = (path: string): string =>
@@ -79,7 +82,7 @@ export function opsgenieRequests(config: OpsgenieConfig, rendering: Rendering): 
   };
   const requests: OpsgenieRequest[] = [{ method: 'POST', url: joinUrl(config.apiUrl, 'v2/alerts'), body }];
   if (unnoticed !== '') {
-    // Then Opsgenie notifies as for a new alert. Creating an acknowledged one again notifies nobody.
+    // Opsgenie doesn't notify anyone when an acknowledged alert is created again, so unacknowledge it first.
     requests.unshift(action('unacknowledge', { source, note: truncateRunes(unnoticed, RULES.note.max) }));
   }
   if (!config.updateAlerts) return requests;
@@ -106,7 +109,9 @@ function withinTotal(details: ReadonlyMap<string, string>): ReadonlyMap<string, 
   return cut;
 }
 
-/** Undefined: the default of Opsgenie, which rejects other values. */
+/**
+ * Renders the priority. Opsgenie accepts only P1 to P5, so anything else gives undefined, which selects its default.
+ */
 function priorityOf({ priority }: OpsgenieConfig, rendering: Rendering): string | undefined {
   const text = rendering.text(priority).trim().toUpperCase();
   return /^P[1-5]$/.test(text) ? text : undefined;
@@ -118,8 +123,10 @@ function itemsOf(text: string, maxItems: number): string[] {
     .map((item) => truncateRunes(item, MAX_ITEM));
 }
 
-/** Several for the type `teams`; none if all fields are empty. Alertmanager renders the names of teams twice, which would
- *  run templates in labels. */
+/**
+ * Renders one entry of `responders`. The type `teams` expands to several responders, and an empty entry to none. Unlike
+ * Alertmanager, Tocsin doesn't render team names twice, which would run templates contained in labels.
+ */
 function respondersOf(responder: OpsgenieResponder, rendering: Rendering): object[] {
   const [id, name, username, type] = [responder.id, responder.name, responder.username, responder.type].map((source) =>
     rendering.required(source, 'responders'),

@@ -9,7 +9,7 @@ import { LINK, renderField, truncateBytes, truncateRunes } from '../templates/fi
 import type { Rendering } from '../templates/rendering';
 import type { PagerdutyConfig } from './pagerduty.schema';
 
-/** The Events API v1 has no other URL. */
+/** The URL of the Events API v1, which can't be configured. */
 const V1_URL = 'https://events.pagerduty.com/generic/2010-04-15/create_event.json';
 
 /** The differences between the two Events APIs. They use different status codes for too many requests. Source: Alertmanager. */
@@ -29,7 +29,7 @@ export async function send(config: PagerdutyConfig, attempt: HttpAttempt, v1Url 
   const describeError: DescribeError = ({ body }) => errorMembers(body, ['message'], ',');
   const options = { secrets: [key], retryCodes, describeError };
   const outcome = await sendInOrder(events, (event) => sendJson(attempt, isV1 ? v1Url : config.url, event, options));
-  // Only the 403 of the Events API v1 is retried.
+  // A retryable 403 can only come from the Events API v1, where it means rate limiting.
   const isLimited = outcome.kind === 'retryable' && outcome.reason === 'authError';
   return isLimited ? { ...outcome, reason: 'rateLimited' } : outcome;
 }
@@ -37,12 +37,12 @@ export async function send(config: PagerdutyConfig, attempt: HttpAttempt, v1Url 
 /** Source: limits of PagerDuty, as in Alertmanager. */
 const MAX_SUMMARY_LENGTH = 1024;
 const MAX_EVENT_BYTES = 512_000;
-/** Of class, component, group, source, client and the texts of links. */
+/** The maximum length of class, component, group, source, client, and link labels. */
 const MAX_OTHER_LENGTH = 1024;
 
 const SEVERITIES: ReadonlySet<string> = new Set(['critical', 'error', 'warning', 'info']);
 
-/** Encoded as JSON, a character has at most six bytes. */
+/** Keeps the fallback text within the event size limit, even if JSON escaping makes it six times as long. */
 const MAX_FALLBACK_BYTES = 50_000;
 
 /** Replaces details that are too large. */
@@ -50,7 +50,7 @@ const TOO_LARGE = 'Custom details have been removed because the original event e
 
 type Details = ReadonlyMap<string, unknown>;
 
-/** The events of a notification, in this order. */
+/** Builds the JSON bodies for the Events API v2, in the order in which they must be sent. */
 export function eventsV2(config: PagerdutyConfig, routingKey: string, rendering: Rendering): readonly string[] {
   const end = { routing_key: routingKey, dedup_key: rendering.facts.keyHash, event_action: 'resolve' };
   return afterEnd(end, eventV2(config, routingKey, rendering), rendering);
@@ -62,7 +62,10 @@ export function eventsV1(config: PagerdutyConfig, serviceKey: string, rendering:
   return afterEnd(end, eventV1(config, serviceKey, rendering), rendering);
 }
 
-/** An acknowledged incident notifies nobody. After its end, the same event opens another one. */
+/**
+ * Puts the resolve event `end` first if the incident is acknowledged but has unacknowledged alerts. PagerDuty doesn't
+ * page for an acknowledged incident, so Tocsin resolves it and lets `event` open a new one.
+ */
 function afterEnd(end: object, event: string, { facts }: Rendering): readonly string[] {
   return facts.unnoticed === '' ? [event] : [encodeJson(end), event];
 }
@@ -125,7 +128,7 @@ function severityOf({ severity }: PagerdutyConfig, rendering: Rendering): string
 
 function actionOf({ facts }: Rendering): 'trigger' | 'acknowledge' | 'resolve' {
   if (facts.notification.acknowledgement !== undefined) return 'acknowledge';
-  // With the key of an open incident, a trigger only adds to its log.
+  // A no-data timeout is sent as a trigger, which only adds a log entry to the open incident.
   return facts.status === 'firing' || facts.state === 'unknown' ? 'trigger' : 'resolve';
 }
 
@@ -133,7 +136,7 @@ function summaryOf({ description }: PagerdutyConfig, rendering: Rendering): stri
   return truncateRunes(rendering.text(description, 'subject'), MAX_SUMMARY_LENGTH);
 }
 
-/** The names of details are not templates; names within their values are. */
+/** Renders `details`. Top-level keys are not templates, but keys nested in their values are. */
 function detailsOf({ details }: PagerdutyConfig, rendering: Rendering): Details {
   const rendered = Object.entries(details).map(([name, value]) => [name, rendering.value(value)] as const);
   return new Map([...rendered.filter(([, value]) => value !== undefined), ...fallbackDetails(rendering)]);

@@ -2,7 +2,7 @@ import { anyMap, file, httpConfigField, secretText, subsections, text, timeoutMs
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
 import { isSet, atMostOne, firstSet } from '../settings/checks';
 
-/** Added to `details`. */
+/** The entries that `details` has unless the configuration overrides them. */
 const DEFAULT_DETAILS = {
   firing: '{{ .Alerts.Firing | toJson }}',
   resolved: '{{ .Alerts.Resolved | toJson }}',
@@ -17,10 +17,10 @@ export const pagerduty = integrationSettings({
   incidents: 'acknowledged',
   fields: {
     httpConfig: httpConfigField,
-    /** Events API v1. */
+    /** The integration key for the Events API v1. */
     serviceKey: secretText('service_key'),
     serviceKeyFile: file('service_key_file'),
-    /** Events API v2. */
+    /** The integration key for the Events API v2. */
     routingKey: secretText('routing_key'),
     routingKeyFile: file('routing_key_file'),
     url: url('url'),
@@ -42,7 +42,7 @@ export const pagerduty = integrationSettings({
     class: text('class'),
     component: text('component'),
     group: text('group'),
-    /** Of an attempt, ms; 0: that of `delivery`. */
+    /** The timeout of one delivery attempt. If it is 0, `delivery.timeout` applies. */
     timeoutMs: timeoutMs('timeout'),
   },
   checks: (own) => [

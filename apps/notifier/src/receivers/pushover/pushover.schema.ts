@@ -30,7 +30,7 @@ export const pushover = integrationSettings({
     priority: text('priority', DEFAULT_PRIORITY),
     retryMs: goDurationMs('retry', 60_000),
     expireMs: goDurationMs('expire', 3_600_000),
-    /** 0: none. */
+    /** How long until Pushover deletes the message. If it is 0, the message never expires. */
     ttlMs: goDurationMs('ttl', 0),
     html: flag('html'),
     monospace: flag('monospace'),

@@ -33,7 +33,7 @@ const RULES = {
   other: { max: 4000 },
 } satisfies Record<string, FieldRules>;
 
-/** The request body. Source: Alertmanager, `rocketchat`. */
+/** Builds the request body. Source: Alertmanager, `rocketchat`. */
 export function rocketchatMessage(config: RocketchatConfig, rendering: Rendering): ChatMessage {
   const { text, link } = optionalFields(rendering, RULES.other);
   return {
@@ -47,7 +47,7 @@ export function rocketchatMessage(config: RocketchatConfig, rendering: Rendering
 
 function attachment(config: RocketchatConfig, rendering: Rendering): object {
   const { text, link, table } = optionalFields(rendering, RULES.other);
-  // In a fallback message they could be invalid.
+  // A fallback message omits the configured actions, because a failed template could make them invalid.
   const actions = rendering.fallback === null ? config.actions : [];
   return {
     title: text(config.title, 'subject', RULES.title),

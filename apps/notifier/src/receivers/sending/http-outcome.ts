@@ -10,8 +10,12 @@ import {
 import type { DeliveryOutcome, FailureReason } from '../../notifications/delivery';
 import { DELIVERED, rejected } from './sender';
 
-/** The outcome of a request. A status of 5xx or in `retryCodes` is retried, any other than 2xx is final. Source: Alertmanager.
- *  Tocsin only: a 429 or another temporary error that says when to try again is retried then. */
+/**
+ * Classifies an HTTP result as delivered, retryable, or rejected. As in Alertmanager, 2xx is a success, 5xx and
+ * `retryCodes` are retried, and any other status is final.
+ *
+ * Unlike Alertmanager, Tocsin also retries a 429 or another temporary error if the response says when to try again.
+ */
 export function httpOutcome(
   result: HttpResult,
   nowMs: number,
@@ -20,7 +24,7 @@ export function httpOutcome(
 ): DeliveryOutcome {
   if (result.kind === 'error') {
     const { code, message, isSent } = result;
-    // The host is not allowed: a retry would have the same result.
+    // The egress policy blocks the host, so a retry would fail in the same way.
     if (code === 'refused') return rejected(message);
     return { kind: 'retryable', reason: errorReasons[code], message, ...(isSent && { mayBeDelivered: true }) };
   }
@@ -36,17 +40,19 @@ export function httpOutcome(
   return { kind: 'retryable', ...failure, ...(retryAfterMs !== null && { retryAfterMs }) };
 }
 
-/** For receivers whose response body does not matter: a success counts even if the rest of the response was lost. A retry would
- *  notify twice. Source: Alertmanager, `Retrier.Check`. */
+/**
+ * Classifies a result like `httpOutcome`, but counts a 2xx status as delivered even if reading the body failed, because
+ * a retry would notify twice. Source: Alertmanager, `Retrier.Check`.
+ */
 export const statusOutcome: typeof httpOutcome = (result, ...rest) => {
   if (result.kind === 'error' && result.status !== undefined && isSuccess(result.status)) return DELIVERED;
   return httpOutcome(result, ...rest);
 };
 
-/** Returns the error message in a response; '' if there is none, then the whole response is shown. */
+/** Extracts the error message from a response. If it returns '', the whole response body is shown. */
 export type DescribeError = (response: HttpResponse) => string;
 
-/** Request Timeout, Locked, Too Early. */
+/** The 4xx statuses that are temporary: Request Timeout, Locked, and Too Early. */
 const TEMPORARY: ReadonlySet<number> = new Set([408, 423, 425]);
 
 const NO_CODES: ReadonlySet<number> = new Set();
@@ -84,13 +90,15 @@ export function parseJsonObject(text: string): JsonObject | null {
   return isRecord(value) ? value : null;
 }
 
-/** A member that is a string; '' if there is none. */
+/** Returns the named member if it is a string, and '' otherwise. */
 export function stringMember(object: JsonObject, name: string): string {
   const value = object[name];
   return typeof value === 'string' ? value : '';
 }
 
-/** The error in a JSON response: these members and the list `errors`, as far as it has them. '' if it has none. */
+/**
+ * Joins the named members and the `errors` list of a JSON response into one message. Returns '' if it has none of them.
+ */
 export function errorMembers(body: string, names: readonly string[], listSeparator: string): string {
   const json = parseJsonObject(body) ?? {};
   const parts = [...names.map((name) => stringMember(json, name)), stringList(json, 'errors').join(listSeparator)];
@@ -103,7 +111,7 @@ export function stringList(object: JsonObject, name: string): string[] {
   return Array.isArray(value) ? value.filter((item) => typeof item === 'string') : [];
 }
 
-/** What incoming webhooks of Slack answer instead of `ok`, such as `channel_is_archived`. */
+/** Matches the error codes that Slack's incoming webhooks return instead of `ok`, such as `channel_is_archived`. */
 const ERROR_CODE =
   /^(?:(?:no|invalid|missing|too_many)_\w+|\w+_(?:archived|denied|disabled|error|expired|failed|inactive|limited|not_found|prohibited|revoked|too_long))$/i;
 
@@ -128,12 +136,12 @@ function isRefusal(json: JsonObject): boolean {
   const state = json['result'] ?? json['status'];
   if (typeof state === 'string') return /^(?:error|fail(?:ed|ure)?)$/i.test(state);
   const codes = [json['status'], json['errcode'], json['code']];
-  // Most chats write 0 for success, some 1 or 200.
+  // Successful responses use the code 0, 1, or 200, depending on the chat service.
   if (codes.some((code) => typeof code === 'number' && (code < 0 || code >= 400))) return true;
   return isSet(json['error']) || isSet(json['errors']);
 }
 
-/** Some answers always have an `error`, which is null, false or empty if there is none. */
+/** Returns whether an `error` member reports an error. Some services always send it, as null, false, or empty. */
 function isSet(error: unknown): boolean {
   return typeof error === 'object' && error !== null ? Object.keys(error).length > 0 : Boolean(error);
 }

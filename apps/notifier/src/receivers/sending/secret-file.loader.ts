@@ -4,13 +4,17 @@ import { readTextFile } from '@tocsin/config/text-file.loader';
 import { keyOf } from '../settings/checks';
 import { NotSent, retryable } from './sender';
 
-/** The setting `name` of an integration, or the content of its `…File`. Throws `NotSent` if that cannot be read. */
+/**
+ * Returns the setting `name`, or the content of the file in `<name>File` if that is set. Throws `NotSent` if the file
+ * is unreadable or empty.
+ */
 export async function settingOf<Name extends string>(
   config: Readonly<Record<NoInfer<Name>, Secret | string | number> & Record<`${NoInfer<Name>}File`, string>>,
   name: Name,
   whiteSpace?: 'trim' | 'keep',
 ): Promise<string> {
-  const [value, file] = [config[name] as Secret | string | number, config[`${name}File`] as string];
+  const value = config[name] as Secret | string | number;
+  const file = config[`${name}File`] as string;
   return readSetting(
     typeof value === 'number' ? String(value) : value,
     file,
@@ -19,8 +23,11 @@ export async function settingOf<Name extends string>(
   );
 }
 
-/** A setting that is configured directly or in a file. The file is read for each notification, so changes take effect at once.
- *  `field` is the name of the file's setting, for messages. Alertmanager trims most files, but not all. Throws `NotSent`. */
+/**
+ * Returns `value`, or the content of `file` if that is set. The file is read for each notification, so changes take
+ * effect immediately. `field` names the setting in error messages. Like Alertmanager, Tocsin trims most files, but not
+ * all. Throws `NotSent`.
+ */
 export async function readSetting(
   value: Secret | string,
   file: string,
@@ -30,7 +37,7 @@ export async function readSetting(
   if (file === '') return typeof value === 'string' ? value : value.reveal();
   const unreadable = (reason: string): NotSent => new NotSent(retryable(`read ${field} ${file}: ${reason}`));
   const text = await readTextFile(file).catch((error: unknown) => Promise.reject(unreadable(describeFileError(error))));
-  // Possibly another process is just writing it.
+  // Another process may be in the middle of writing the file, so this error is retried.
   if (text.trim() === '') throw unreadable('it is empty');
   return whiteSpace === 'trim' ? text.trim() : text;
 }

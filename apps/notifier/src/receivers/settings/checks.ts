@@ -4,7 +4,7 @@ import type { Rules } from '@tocsin/http/client/tls-config.schema';
 /** Checks of a section, in the order in which their messages are reported. */
 export type Checks = Rules;
 
-/** A text, a secret or a file name. Empty: not set. */
+/** A string, secret, or file name. An empty value means that the setting isn't set. */
 type Setting = string | Secret;
 
 export function isSet(value: Setting): boolean {
@@ -22,12 +22,12 @@ function valueAndFile<Name extends string>(own: ValueAndFile<Name>, name: Name):
   return [own[name], own[`${name}File`] as string];
 }
 
-/** `api_key` for `apiKey`. */
+/** Converts a property name such as `apiKey` to its YAML key, `api_key`. */
 export function keyOf(name: string): string {
   return name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 }
 
-/** Whether the value or its file is set. */
+/** Returns whether the setting is configured, either inline or through its `_file` variant. */
 export function hasEither<Name extends string>(own: ValueAndFile<NoInfer<Name>>, name: Name): boolean {
   return valueAndFile(own, name).some(isSet);
 }

@@ -26,11 +26,11 @@ import { tlsConfig, violations } from '@tocsin/http/client/tls-config.schema';
 import type { Checks } from './checks';
 import { hostPort as hostPortDecoder, secretUrl as secretUrlDecoder, urlOr } from './url.schema';
 
-/** A field of the configuration file. */
+/** A setting of the configuration file: its YAML key, how to decode it, and how the status API shows it. */
 export interface Field<T> {
   readonly key: string;
   readonly decoder: Decoder<T>;
-  /** The value for the shown configuration; undefined: the field is omitted. */
+  /** Returns the value as the status API shows it, or undefined to omit the field. */
   show(value: T): unknown;
 }
 
@@ -43,91 +43,92 @@ export function field<T>(key: string, decoder: Decoder<T>, show: (value: T) => u
   return { key, decoder, show };
 }
 
-/** A field that Alertmanager does not have. */
+/** Marks a field as a Tocsin extension that Alertmanager doesn't have. */
 export function tocsinField<T>(of: Field<T>): Field<T> {
   return { ...of, decoder: tocsinOnly(of.decoder) };
 }
 
-/** A section with these fields. */
+/** Creates the decoder for a YAML mapping with these fields. `checks` validates the decoded values together. */
 export function section<F extends FieldTable>(
   fields: F,
   checks: (values: ValuesOf<F>) => Checks = () => [],
 ): Decoder<ValuesOf<F>> {
-  const names = Object.keys(fields);
+  const entries = Object.entries(fields);
   const decoders = Object.fromEntries(Object.values(fields).map(({ key, decoder }) => [key, decoder]));
   return custom(object(decoders), (raw, report) => {
-    const values = Object.fromEntries(names.map((name) => [name, raw[fields[name]!.key]])) as ValuesOf<F>;
+    const values = Object.fromEntries(entries.map(([name, { key }]) => [name, raw[key]])) as ValuesOf<F>;
     const errors = violations(checks(values));
     for (const error of errors) report(error);
     return errors.length === 0 ? values : undefined;
   });
 }
 
+/** Returns a section as the status API shows it, by YAML key and without the omitted fields. */
 export function sectionView<F extends FieldTable>(fields: F, values: ValuesOf<F>): ConfigView {
   const shown = Object.entries(fields).map(([name, field]) => [field.key, field.show(values[name])] as const);
   return Object.fromEntries(shown.filter(([, value]) => value !== undefined));
 }
 
-/** A text or template. Omitted if it is empty by default. */
+/** Defines a string or template field. The status API omits it if both its value and its default are empty. */
 export function text(key: string, fallback = ''): Field<string> {
   return field(key, withDefault(string, fallback), (value) => (value === '' && fallback === '' ? undefined : value));
 }
 
-/** A file name; '' for none. */
+/** Defines a file name field, which is '' if unset. */
 export const file: (key: string) => Field<string> = text;
 
-/** A secret text; empty for none. */
+/** Defines a secret field, which is empty if unset. */
 export function secretText(key: string): Field<Secret> {
   return field(key, secret, (value) => value.toString() || undefined);
 }
 
-/** A secret HTTP URL; empty for none. */
+/** Defines a secret HTTP URL field, which is empty if unset. */
 export function secretUrl(key: string): Field<Secret> {
   return field(key, secretUrlDecoder, (value) => value.toString() || undefined);
 }
 
-/** An HTTP URL; '' for none. Omitted if it is `omitted`. */
+/** Defines an HTTP URL field, which is '' if unset. The status API omits it if it equals `omitted`. */
 export function url(key: string, omitted = ''): Field<string> {
   return field(key, urlOr(''), (value) => (value === '' || value === omitted ? undefined : hideUrlSecrets(value)));
 }
 
-/** `host:port`; '' for none. */
+/** Defines a `host:port` field, which is '' if unset. */
 export function hostPort(key: string): Field<string> {
   return field(key, hostPortDecoder, (value) => value || undefined);
 }
 
-/** Omitted if it is false by default. */
+/** Defines a boolean field. The status API omits it if both its value and its default are false. */
 export function flag(key: string, fallback = false): Field<boolean> {
   return field(key, withDefault(bool, fallback), (value) => (value || fallback ? value : undefined));
 }
 
-/** Default false; never omitted. */
+/** Defines a boolean field that defaults to false and that the status API always shows. */
 export function shownFlag(key: string): Field<boolean> {
   return field(key, withDefault(bool, false), (value) => value);
 }
 
-/** Null: not set. */
+/** Defines a boolean field that is null if unset. */
 export function flagOrUnset(key: string): Field<boolean | null> {
   return field(key, orNull(bool), (value) => value ?? undefined);
 }
 
-/** A non-negative integer; default 0. */
+/** Defines a non-negative integer field that defaults to 0. */
 export function count(key: string): Field<number> {
   return field(key, withDefault(uint, 0), (value) => value);
 }
 
-/** 0 for none. */
+/** Defines an integer field, which is 0 if unset. */
 export function integer(key: string, decoder: Decoder<number>): Field<number> {
   return field(key, withDefault(decoder, 0), (value) => value || undefined);
 }
 
-/** A Go duration, ms; 0 for none. Negative durations count as 0. */
+/** Defines a Go duration field in milliseconds. It is 0 if unset or negative. */
 export function timeoutMs(key: string): Field<number> {
   const decoder = custom(goDuration, (ms) => Math.max(0, ms));
   return field(key, withDefault(decoder, 0), (ms) => (ms === 0 ? undefined : formatDurationMs(ms)));
 }
 
-/** A Go duration with units, ms. */
+/** Defines a Go duration field in milliseconds. The YAML value must have a unit. */
 export function goDurationMs(key: string, fallbackMs: number): Field<number> {
   const decoder = custom(string, (value, report) => {
     const parsed = parseDurationMs(value);
@@ -138,7 +139,7 @@ export function goDurationMs(key: string, fallbackMs: number): Field<number> {
   );
 }
 
-/** A Prometheus duration, ms; default 0. */
+/** Defines a Prometheus duration field in milliseconds, which defaults to 0. */
 export function durationMs(key: string): Field<number> {
   return field(key, withDefault(duration, 0), (ms) => (ms === 0 ? undefined : formatPrometheusDuration(ms)));
 }
@@ -155,12 +156,12 @@ export function anyMap(key: string): Field<Readonly<Record<string, unknown>>> {
   return field(key, withDefault(map(any), {}), sorted);
 }
 
-/** Any value; null for none. */
+/** Defines a field that accepts any YAML value and is null if unset. */
 export function anything(key: string): Field<unknown> {
   return field(key, withDefault(any, null), (value) => value ?? undefined);
 }
 
-/** Null: the section is absent. */
+/** Defines a nested section, which is null if absent. */
 export function subsection<F extends FieldTable>(
   key: string,
   fields: F,
@@ -171,7 +172,7 @@ export function subsection<F extends FieldTable>(
   );
 }
 
-/** A list of sections. */
+/** Defines a list of nested sections, which is empty if absent. */
 export function subsections<F extends FieldTable>(
   key: string,
   fields: F,
@@ -183,27 +184,27 @@ export function subsections<F extends FieldTable>(
   );
 }
 
-/** Null: the `http_config` of `global`. */
+/** The `http_config` of an integration. Null if the integration inherits the one in `global`. */
 export const httpConfigField: Field<HttpConfig | null> = field('http_config', orNull(httpConfig), (value) =>
   value === null ? undefined : httpConfigView(value),
 );
 
-/** How to get tokens for a mail server: an `http_config` that has nothing but `oauth2`. Null: none. */
+/** The `oauth2` section for a mail server, decoded as an `http_config` that has only `oauth2`. Null if unset. */
 export const oauth2Field: Field<HttpConfig | null> = tocsinField(
   field('oauth2', orNull(onlyOAuth2), (value) => (value === null ? undefined : httpConfigView(value)['oauth2'])),
 );
 
-/** Null: the `smtp_tls_config` of `global`. */
+/** Defines a TLS section. Null if the integration inherits `global.smtp_tls_config`. */
 export function tls(key: string): Field<TlsConfig | null> {
   return field(key, orNull(tlsConfig), (value) => (value === null ? undefined : shownTlsConfig(value)));
 }
 
-/** Null when absent or null. */
+/** Wraps a decoder so that an absent or null value decodes to null. */
 export function orNull<T>(of: Decoder<T>): Decoder<T | null> {
   return withDefault(nullAs(null, of), null);
 }
 
-/** Sorted by key, as Go encodes maps. */
+/** Sorts a map by key, as Go does when it encodes one. Undefined if the map is empty. */
 function sorted(map: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> | undefined {
   const entries = Object.entries(map).sort(([a], [b]) => compareBytes(a, b));
   return entries.length > 0 ? Object.fromEntries(entries) : undefined;

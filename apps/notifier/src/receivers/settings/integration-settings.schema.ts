@@ -25,7 +25,7 @@ import {
 } from './field.schema';
 import type { GlobalConfig } from './global.schema';
 
-/** Secrets for request signatures. Two allow to replace a secret without rejected requests. */
+/** The secrets that sign outgoing requests. With two of them, a secret can be rotated without rejected requests. */
 export interface Signing {
   readonly secrets: readonly Secret[];
   /** File names; the files are read for each request. */
@@ -38,7 +38,7 @@ const secrets = field<readonly Secret[]>('secrets', withDefault(list(secret), []
   values.length > 0 ? values.map(String) : undefined,
 );
 
-/** The section `signing` of an HTTP integration (Tocsin only). Null: requests are not signed. */
+/** The `signing` section of an HTTP integration (Tocsin only). Null if requests aren't signed. */
 const signingField: Field<Signing | null> = subsection(
   'signing',
   { secrets, secretFiles: texts('secret_files') },
@@ -60,7 +60,7 @@ export interface IntegrationSettings<Written, Config> {
   readonly entries: Decoder<readonly (Written | null | undefined)[]>;
   inherit(written: Written, global: GlobalConfig): Inherited<Config>;
   errorsOfNull(global: GlobalConfig): readonly string[];
-  /** Makes the file names of `http_config` and `oauth2` relative to this folder. */
+  /** Resolves relative file paths in `http_config` and `oauth2` against this directory. */
   resolveFiles(written: Written, folder: string): Written;
   /** The entry as the status API shows it. */
   view(written: Written, global: GlobalConfig): ConfigView;
@@ -74,19 +74,24 @@ export type ConfigOf<S> = S extends IntegrationSettings<infer _Written, infer Co
 /** An entry as written in the file. */
 export type WrittenOf<S> = S extends IntegrationSettings<infer Written, infer _Config> ? Written : never;
 
-/** How a kind differs from a chat, which gets a short built-in message for an acknowledgement or an end without data. */
+/**
+ * The ways in which a kind of integration differs from a chat, which is the default. A chat gets a short built-in
+ * message for an acknowledgement or a no-data timeout.
+ */
 export interface KindTraits extends Pick<Integration, 'isRinging'> {
-  /** It opens one incident or ticket for a group. `acknowledged`: that is acknowledged there, too. `updated`: it knows only firing
-   *  and resolved alerts, so an acknowledgement is sent as the usual message. */
+  /**
+   * Set if the service opens one incident or ticket for each group. With `acknowledged`, Tocsin acknowledges that
+   * incident, too. With `updated`, the service has no such state, so an acknowledgement is sent as the usual message.
+   */
   readonly incidents?: 'acknowledged' | 'updated';
-  /** Programs read it, so it always gets the usual data, with Alertmanager's two statuses. */
+  /** Set if programs read the messages. They always get the usual data, with only the statuses firing and resolved. */
   readonly isForPrograms?: true;
-  /** Alertmanager does not have it. */
+  /** Set if Alertmanager doesn't have this kind of integration. */
   readonly isTocsinOnly?: true;
 }
 
 interface SettingsSpec<F extends FieldTable, P extends object> extends KindTraits {
-  /** As in `NAME_configs`, in metrics and in keys. */
+  /** The name of the kind, as it appears in `NAME_configs`, in metrics, and in integration keys. */
   readonly name: string;
   /** Default of `send_resolved`. */
   readonly sendResolved: boolean;
@@ -97,15 +102,15 @@ interface SettingsSpec<F extends FieldTable, P extends object> extends KindTrait
   inherit?(written: Written<F>, global: GlobalConfig): P;
   /** Checks of an entry with the inherited values. */
   checksWithGlobal?(config: Complete<F, P>): Checks;
-  /** Changes the configuration that the sender gets, but not the one that is shown. */
+  /** Applies final changes to the configuration that the sender gets. The status API doesn't show them. */
   finish?(config: Complete<F, P>): Complete<F, P>;
-  /** A null entry is read as one without fields. Default: it is an error. */
+  /** Whether a null list entry counts as an entry without fields. By default, it is an error. */
   readonly mayBeNull?: boolean;
-  /** Default true: file names in `http_config` are relative to the folder of the configuration. */
+  /** Whether file paths in `http_config` are relative to the configuration file's directory. Defaults to true. */
   readonly resolvesFiles?: boolean;
-  /** Default true: an inherited `http_config` is shown in the entry. */
+  /** Whether the status API shows an inherited `http_config` in the entry. Defaults to true. */
   readonly showsGlobalHttp?: boolean;
-  /** Default true if there is an `http_config`: requests can be signed. */
+  /** Whether the kind accepts a `signing` section. Defaults to true if it has an `http_config`. */
   readonly signs?: boolean;
 }
 
@@ -125,6 +130,7 @@ const sendResolvedField: Field<boolean> = { key: 'send_resolved', decoder: bool,
 /** Fields of all integrations. `send_resolved` is shown first, the others, which only Tocsin has, last. */
 const commonFields = { sendResolved: sendResolvedField, onMuted: onMutedField, delivery: deliveryField };
 
+/** Builds the schema of one kind of integration, adding the fields that all kinds share, such as `send_resolved`. */
 export function integrationSettings<F extends FieldTable, P extends object = object>(
   spec: SettingsSpec<F, P>,
 ): IntegrationSettings<Written<F>, Complete<F, P>> {
@@ -186,7 +192,7 @@ function httpConfigOf(written: object, key = 'httpConfig'): HttpConfig | null {
   return (written as Record<string, HttpConfig | null>)[key] ?? null;
 }
 
-/** The `timeout` that some kinds have, as in Alertmanager. It has precedence over that of `delivery`. */
+/** Returns the entry's own `timeout`, which some kinds have in Alertmanager. It overrides `delivery.timeout`. */
 function timeoutOf(written: object): DeliverySettings {
   const { timeoutMs = 0 } = written as { timeoutMs?: number };
   return timeoutMs > 0 ? { attemptTimeoutMs: timeoutMs } : {};

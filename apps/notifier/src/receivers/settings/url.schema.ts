@@ -8,7 +8,7 @@ export function urlOr(fallback: string): Decoder<string> {
   return withDefault(nullAs('', httpUrl), fallback);
 }
 
-/** The same for an ntfy server. Its web page has URLs with a topic. */
+/** Decodes the URL of an ntfy server like `urlOr`. It rejects a path, because users tend to paste a topic's URL. */
 export function ntfyServerOr(fallback: string): Decoder<string> {
   const server = custom(httpUrl, (url, report) =>
     new URL(url).pathname === '/' ? url : report('the URL of an ntfy server has no path: set the topic separately'),

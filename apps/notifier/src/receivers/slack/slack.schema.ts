@@ -19,7 +19,7 @@ import {
 import { NEWER_DEFAULTS } from '../settings/global.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
 
-/** Messages can be updated only if they were posted here. */
+/** The Web API method that posts a message. Only messages posted through it can be edited later. */
 export const POST_MESSAGE = 'https://slack.com/api/chat.postMessage';
 
 const fields = subsections(
@@ -67,7 +67,7 @@ export const slack = integrationSettings({
   mayBeNull: true,
   fields: {
     httpConfig: httpConfigField,
-    // Alertmanager refuses `update_message` with a hidden URL, and this one is no secret.
+    // This URL isn't a secret. It is shown because Alertmanager rejects `update_message` with a hidden URL.
     apiUrl: {
       ...secretUrl('api_url'),
       show: (url: Secret) => (url.reveal() === POST_MESSAGE ? POST_MESSAGE : url.toString() || undefined),
@@ -100,7 +100,7 @@ export const slack = integrationSettings({
     updateMessage: flag('update_message'),
     /** Later notifications of a group are replies to the message of the first one. */
     postUpdatesToThread: flag('post_updates_to_thread'),
-    /** Of an attempt, ms; 0: that of `delivery`. */
+    /** The timeout of one delivery attempt. If it is 0, `delivery.timeout` applies. */
     timeoutMs: timeoutMs('timeout'),
     /** Older name of `post_updates_to_thread`. */
     thread: tocsinField(flag('thread')),
@@ -123,7 +123,7 @@ export const slack = integrationSettings({
     const isIndependent = hasToken || own.httpConfig?.authorization != null || isSet(own.apiUrl);
     const appToken = isIndependent ? own.appToken : global.slack_app_token;
     const appTokenFile = isIndependent ? own.appTokenFile : global.slack_app_token_file;
-    // Then messages are posted to `app_url`.
+    // With an app token, messages go to `app_url`, so `api_url` is cleared.
     if (isSet(appToken) || isSet(appTokenFile)) {
       return { actions, postUpdatesToThread, appUrl, appToken, appTokenFile, apiUrl: new Secret(''), apiUrlFile: '' };
     }
@@ -139,7 +139,7 @@ export const slack = integrationSettings({
   checksWithGlobal(config) {
     const hasToken = hasEither(config, 'appToken');
     const hasAddress = hasEither(config, 'apiUrl');
-    // Its response does not identify the message.
+    // An incoming webhook doesn't return the message's ID, so Tocsin can't edit the message or reply to it.
     const isWebhook = hasAddress && isIncomingWebhook(config);
     const needsApp = (option: string): string =>
       `${option} can only be used with bot tokens. api_url must be set to ${POST_MESSAGE}`;
@@ -170,7 +170,9 @@ interface SlackAccess {
   readonly apiUrl: Secret;
 }
 
-/** It sends to the channel for which it was created. */
+/**
+ * Returns whether the integration posts to an incoming webhook, which always sends to the channel it was created for.
+ */
 export function isIncomingWebhook({ appToken, appTokenFile, apiUrl }: SlackAccess): boolean {
   return !isSet(appToken) && !isSet(appTokenFile) && ![POST_MESSAGE, HIDDEN].includes(apiUrl.reveal());
 }

@@ -4,7 +4,7 @@ import { type HttpFailure, isSuccess } from '@tocsin/http/client/http-result';
 /** For requests without a signal, such as those for credentials. */
 const TIMEOUT_MS = 30_000;
 
-/** There was no response. */
+/** The error for a request to AWS that got no response. */
 export class SnsTransportError extends Error {
   constructor(readonly failure: HttpFailure) {
     super(failure.message);
@@ -28,7 +28,10 @@ export class SnsHttp {
 
   constructor(private readonly http: HttpClient) {}
 
-  /** Rejects with an `SnsTransportError` if there is no response, and with an `Error` if the response is a web page. */
+  /**
+   * Sends a request. Rejects with `SnsTransportError` if there is no response, and with `Error` if the response is
+   * HTML.
+   */
   async handle(request: SdkRequest, { abortSignal }: { abortSignal?: unknown } = {}) {
     const headers = lowerCase(request.headers);
     const result = await this.http.request(request.method, urlOf(request), {
@@ -38,7 +41,7 @@ export class SnsHttp {
       secrets: [headers['authorization'] ?? '', headers['x-amz-security-token'] ?? ''],
     });
     if (result.kind === 'error') throw new SnsTransportError(result);
-    // The SDK would take a web page that happens to be valid XML for a success.
+    // The SDK would treat HTML that happens to be valid XML as a success.
     if (isSuccess(result.status) && /<html[\s>]/i.test(result.body))
       throw new Error('expected a response from AWS, got a web page, perhaps the login of a proxy');
     const received = Object.entries(result.headers).map(([name, value = '']) => [name, String(value)] as const);

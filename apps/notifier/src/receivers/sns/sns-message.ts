@@ -3,20 +3,24 @@ import { oneLine, truncateRunes } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
 import type { SnsConfig } from './sns.schema';
 
-/** Message with attributes. Source: limits of SNS. */
+/** The largest message that SNS accepts, including its attributes. */
 const MAX_BYTES = 256 * 1024;
 const MAX_SMS_BYTES = 1600;
 const MAX_SUBJECT_LENGTH = 99;
 const MAX_ATTRIBUTE_NAME = 256;
 
 export interface SnsMessage {
-  /** '': the default URL of the region. */
+  /** The SNS endpoint, or '' to use the region's default. */
   readonly apiUrl: string;
   readonly input: PublishCommandInput;
 }
 
-/** `deduplicationId`: for FIFO topics, which drop messages with the same one. Alertmanager has one for each group, so SNS drops every
- *  notification within five minutes of another. Source: Alertmanager, `sns`. */
+/**
+ * Builds the input of the SNS `Publish` request. Source: Alertmanager, `sns`.
+ *
+ * FIFO topics drop messages that repeat a `deduplicationId` within five minutes. Alertmanager uses one ID per group and
+ * so loses notifications; Tocsin uses one per notification.
+ */
 export function snsMessage(config: SnsConfig, rendering: Rendering, deduplicationId: string): SnsMessage {
   const topic = rendering.required(config.topicArn, 'topic_arn');
   const phone = rendering.required(config.phoneNumber, 'phone_number');
@@ -29,19 +33,19 @@ export function snsMessage(config: SnsConfig, rendering: Rendering, deduplicatio
   // Keeps the messages of a group in order.
   const fifo = { MessageGroupId: rendering.facts.keyHash, MessageDeduplicationId: deduplicationId };
   if (isTruncated) attributes.set('truncated', 'true');
-  return {
-    apiUrl: rendering.required(config.apiUrl, 'api_url'),
-    input: {
-      ...(topic !== '' && { TopicArn: topic, ...(topic.endsWith('.fifo') && fifo) }),
-      ...(phone !== '' && { PhoneNumber: phone }),
-      ...(target !== '' && { TargetArn: target }),
-      ...(config.subject !== '' && subject !== '' && { Subject: subject }),
-      Message: isTruncated ? firstBytes(message, phone === '' ? MAX_BYTES - sizeOf(attributes) : maxBytes) : message,
-      MessageAttributes: Object.fromEntries(
-        [...attributes].map(([name, value]) => [name, { DataType: 'String', StringValue: value } as const]),
-      ),
-    },
+  const apiUrl = rendering.required(config.apiUrl, 'api_url');
+  const input: PublishCommandInput = {
+    Message: isTruncated ? firstBytes(message, phone === '' ? MAX_BYTES - sizeOf(attributes) : maxBytes) : message,
+    MessageAttributes: Object.fromEntries(
+      [...attributes].map(([name, value]) => [name, { DataType: 'String', StringValue: value } as const]),
+    ),
   };
+  if (topic !== '') input.TopicArn = topic;
+  if (topic.endsWith('.fifo')) Object.assign(input, fifo);
+  if (phone !== '') input.PhoneNumber = phone;
+  if (target !== '') input.TargetArn = target;
+  if (config.subject !== '' && subject !== '') input.Subject = subject;
+  return { apiUrl, input };
 }
 
 /** SNS rejects messages with a subject that is too long or has several lines. */
@@ -56,7 +60,7 @@ function attributesOf({ attributes }: SnsConfig, rendering: Rendering): Map<stri
     const text = /^AWS\..*PRIORITY$/.test(name) ? rendering.text(value, 'tone') : render(value);
     return [attributeName(render(name)), text.toWellFormed()] as const;
   });
-  // SNS rejects empty ones.
+  // SNS rejects attributes with an empty name or value.
   return new Map(made.filter(([name, value]) => name !== '' && value !== ''));
 }
 
@@ -73,7 +77,7 @@ function sizeOf(attributes: ReadonlyMap<string, string>): number {
   return [...attributes].reduce((size, pair) => size + Buffer.byteLength(`${pair.join('')}String`), 0);
 }
 
-/** Without `…`, as in Alertmanager. */
+/** Truncates text to `limit` bytes of UTF-8 without adding an ellipsis, as Alertmanager does. */
 function firstBytes(text: string, limit: number): string {
   return text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(Math.max(0, limit))).read);
 }

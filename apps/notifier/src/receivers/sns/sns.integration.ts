@@ -20,7 +20,7 @@ import { SnsHttp, SnsTransportError } from './sns-http.client';
 import { snsMessage, type SnsMessage } from './sns-message';
 import type { SnsConfig } from './sns.schema';
 
-/** Codes for too many requests. Their status is 400. */
+/** Matches the AWS error names for throttling. They come with status 400 instead of 429. */
 const THROTTLED = /throttl|toomanyrequests|requestlimitexceeded|slowdown/i;
 
 /** Publishes messages with AWS SNS. Its SDK is loaded for the first one. */
@@ -60,7 +60,7 @@ export class SnsSender implements Sender {
     return DELIVERED;
   }
 
-  /** The next message uses new credentials. */
+  /** Discards the SDK client, so that the next message loads fresh credentials. */
   private reset(): void {
     this.client?.sns.destroy();
     this.client = null;
@@ -105,8 +105,9 @@ export class SnsSender implements Sender {
     if (status !== undefined && isSuccess(status))
       return retryable(`the response with status ${status} is not from SNS`);
     if (status !== undefined) {
-      // Source: Alertmanager, `sns`: the status code decides.
-      const [headers, body] = [$response?.headers ?? {}, (error as Error).message];
+      // As in Alertmanager, the status code decides whether to retry.
+      const headers = $response?.headers ?? {};
+      const body = (error as Error).message;
       const response = { kind: 'response', status, headers, body, truncated: false } as const;
       if (!THROTTLED.test(name)) return httpOutcome(response, nowMs);
       const outcome = httpOutcome(response, nowMs, new Set([status]));
@@ -134,7 +135,7 @@ interface SdkError {
   readonly $response?: { readonly statusCode?: number; readonly headers?: Readonly<Record<string, string>> };
 }
 
-/** The configured credentials, or those of the configured role. Null: the SDK looks for credentials. */
+/** Returns the configured credentials or those of the configured role. Null leaves it to the SDK's default chain. */
 async function credentialsOf(
   { accessKey, secretKey, roleArn, externalId }: NonNullable<SnsConfig['sigv4']>,
   clientConfig: { readonly requestHandler: SnsHttp; readonly maxAttempts: number },

@@ -10,7 +10,7 @@ export const sns = integrationSettings({
   fields: {
     httpConfig: httpConfigField,
     apiUrl: text('api_url'),
-    /** Null: the SDK looks for credentials, for example in environment variables. */
+    /** Null if unset, in which case the SDK finds credentials itself, for example in environment variables. */
     sigv4: subsection(
       'sigv4',
       {
@@ -20,7 +20,7 @@ export const sns = integrationSettings({
         profile: text('profile'),
         roleArn: text('role_arn'),
         externalId: text('external_id'),
-        // Allowed, but without effect in Alertmanager, too.
+        // Like Alertmanager, Tocsin accepts the following settings but ignores them.
         useFipsStsEndpoint: flag('use_fips_sts_endpoint'),
         serviceName: text('service_name'),
         sessionName: text('session_name'),

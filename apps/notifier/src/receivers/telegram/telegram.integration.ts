@@ -41,16 +41,16 @@ export async function send(config: TelegramConfig, attempt: HttpAttempt): Promis
   const last = rejectedMarkup === null ? result : await post(messageAfter(rejectedMarkup));
   const outcome = telegramOutcome(last, attempt.nowMs());
   if (outcome.kind !== 'delivered' || last.kind !== 'response') return outcome;
-  // An acknowledgement is a reply to the latest alarm. The response may be truncated, but begins with the ID.
+  // Store the message ID, so that an acknowledgement can reply to it. Even a truncated response contains the ID.
   const [, id] = /"message_id":\s*(\d+)/.exec(last.body) ?? [];
   const alarm = id !== undefined && attempt.facts.hasConfiguredTone && { receiverData: { messageId: Number(id) } };
   return { ...outcome, ...alarm, ...(rejectedMarkup !== null && { degraded: rejectedMarkup }) };
 }
 
-/** Visible characters. Source: limit of Telegram, as in Alertmanager. */
+/** Telegram's limit on the visible characters of a message, as in Alertmanager. */
 const MAX_LENGTH = 4096;
 
-/** Of a text with its markup. Source: as above. */
+/** Telegram's limit on the size of a message including its markup. */
 const MAX_BYTES = 32_768;
 
 /** The request body. After Telegram rejected the markup, `rejectedMarkup` is its error, and the message has no markup.
@@ -78,7 +78,7 @@ export function telegramMessage(
   return new Map(Object.entries(parameters).filter(([name, value]) => name === 'text' || value !== ''));
 }
 
-/** The buttons below the message. '' for none. */
+/** Builds the inline keyboard with the acknowledge and silence buttons, as JSON. Returns '' if there are no buttons. */
 function keyboard({ buttons }: Notification): string {
   if (buttons === undefined) return '';
   const row = [
@@ -113,14 +113,14 @@ function visibleText(html: string): string {
   return html.replace(/<[^<>]*>/g, '').replace(/&(?:lt|gt|amp|quot|#\d+|#x[\da-fA-F]+);?/g, '-');
 }
 
-/** As much of the text as fits, with the link that acknowledges. */
+/** Truncates a plain-text message to Telegram's limit, while keeping the link to acknowledge. */
 function plainText(text: string, link: string | undefined): { text: string; parseMode: string } {
   const cut = truncateRunes(text, MAX_LENGTH);
   const end = link === undefined || cut.includes(link) ? '' : `\n\nAcknowledge: ${link}`;
   return { text: truncateRunes(text, MAX_LENGTH - end.length) + end, parseMode: '' };
 }
 
-/** Parses the content of a chat ID file. Null: not a number. */
+/** Normalizes a chat ID. Null if the text isn't an integer. */
 export function chatIdOf(text: string): string | null {
   return /^[+-]?\d{1,19}$/.test(text) ? String(BigInt(text.replace('+', ''))) : null;
 }
@@ -134,7 +134,7 @@ export function telegramOutcome(result: HttpResult, nowMs: number): DeliveryOutc
   return retryable(`error response from Telegram: ${error}`);
 }
 
-/** Null: Telegram did not reject the markup. */
+/** Returns the error message if Telegram couldn't parse the message's markup, and null for any other result. */
 export function markupError(result: HttpResult): string | null {
   const description = descriptionOf(result);
   const isRejected = result.kind === 'response' && result.status === 400 && /can't parse entities/i.test(description);

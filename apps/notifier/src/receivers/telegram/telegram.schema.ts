@@ -12,15 +12,15 @@ export const telegram = integrationSettings({
     apiUrl: url('api_url'),
     botToken: secretText('bot_token'),
     botTokenFile: file('bot_token_file'),
-    /** 0: `chatIdFile` is used. */
+    /** The ID is 0 if it comes from `chatIdFile`. */
     chatId: integer('chat_id', int),
     chatIdFile: file('chat_id_file'),
-    /** 0: none. */
+    /** The forum topic to post in, or 0 for the main chat. */
     messageThreadId: integer('message_thread_id', int),
     message: text('message', '{{ template "telegram.default.message" . }}'),
     disableNotifications: flag('disable_notifications'),
     parseMode: text('parse_mode', 'HTML'),
-    /** Of an attempt, ms; 0: that of `delivery`. */
+    /** The timeout of one delivery attempt. If it is 0, `delivery.timeout` applies. */
     timeoutMs: timeoutMs('timeout'),
   },
   checks: (own) => [

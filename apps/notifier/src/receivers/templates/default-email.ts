@@ -59,7 +59,7 @@ const BUTTON =
 
 const BOTH = '{{ if and .Alerts.Firing .Alerts.Resolved }}<tr><td style="padding:0 0 20px"><hr></td></tr>{{ end }}';
 
-/** The frame of mails in both template languages, up to the first row of the sheet. */
+/** Returns the opening HTML that the emails of both template languages share, up to the first table row. */
 export const pageStart = (title: string, style: string, radiusPx: number): string => `<!DOCTYPE html>
 <html lang="en">
 <head>

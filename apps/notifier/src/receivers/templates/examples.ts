@@ -12,14 +12,15 @@ import {
 import { notificationData, type TemplateAlert, type TemplateData } from './go-template-data';
 import { commonPairs, NotificationFacts } from './notification-facts';
 
+/** An alert that a user supplies to preview a template or to send a test notification. */
 export interface ExampleAlert {
   readonly labels: Labels;
   readonly annotations: Labels;
-  /** Null: depends on `endsAtMs`. */
+  /** Null if the status should be derived from `endsAtMs`. */
   readonly status: 'firing' | 'resolved' | null;
-  /** Epoch ms; null: now. */
+  /** Epoch milliseconds. Null if the alert starts now. */
   readonly startsAtMs: number | null;
-  /** Epoch ms; null: none, or now for a resolved alert. */
+  /** Epoch milliseconds. Null if the alert has no end time; a resolved alert then ends now. */
   readonly endsAtMs: number | null;
   readonly generatorURL: string;
 }
@@ -27,13 +28,13 @@ export interface ExampleAlert {
 /** Alerts to try templates with. */
 export interface ExampleGroup {
   readonly alerts: readonly ExampleAlert[];
-  /** Null: the labels that all alerts share. */
+  /** Null to group by the labels that all alerts share. */
   readonly groupLabels: Labels | null;
-  /** Null: depends on the alerts. */
+  /** Null if the reason should be derived from the alerts. */
   readonly reason: NotifyReason | null;
 }
 
-/** An alert that no sender has sent. By default it fires, and has no annotations. */
+/** Creates a synthetic alert for previews and tests. By default, it is firing and has no annotations. */
 export function madeUpAlert(
   fields: Pick<NotifiedAlert, 'labels' | 'startsAtMs'> & Partial<NotifiedAlert>,
 ): NotifiedAlert {
@@ -41,7 +42,7 @@ export function madeUpAlert(
   return { ...defaults, version: 1, ...fields, fingerprint: fields.fingerprint ?? fingerprint(fields.labels) };
 }
 
-/** By default, the first notification of these alerts. */
+/** Creates a synthetic notification. By default, it is the group's first one. */
 export function madeUpNotification(
   fields: Pick<Notification, 'alerts' | 'groupLabels'> & Partial<Notification>,
 ): Notification {
@@ -49,6 +50,7 @@ export function madeUpNotification(
   return { reason, sequence: 1, groupKey: '{}:{}', routeLabels: {}, receiverData: {}, previous: null, ...fields };
 }
 
+/** Turns user-supplied example alerts into a notification, filling in missing times, group labels, and the reason. */
 export function exampleNotification(group: ExampleGroup, nowMs: number): Notification {
   const alerts = group.alerts.map(({ status, startsAtMs, endsAtMs, ...fields }) => {
     const endMs = endsAtMs ?? nowMs;
@@ -62,7 +64,7 @@ export function exampleNotification(group: ExampleGroup, nowMs: number): Notific
   return madeUpNotification({ alerts, groupLabels, sequence: nowMs, ...(reason !== null && { reason }) });
 }
 
-/** A notification with the alerts of a file, for Handlebars templates, whose data have more fields. */
+/** Converts Go template data from a file into a notification, because Handlebars templates need the derived fields. */
 export function notificationFactsOf(data: TemplateData): NotificationFacts {
   const msOf = (instant: Instant): number => Number(toEpochNs(instant) / 1_000_000n);
   const alerts = data.alerts.map(({ status, startsAt, endsAt, ...fields }) => {
@@ -73,16 +75,18 @@ export function notificationFactsOf(data: TemplateData): NotificationFacts {
   return new NotificationFacts(notification, data.receiver, data.externalUrl);
 }
 
-/** Notifications to test the templates of a configuration with. */
+/** Returns typical and edge-case notifications against which a configuration's templates are checked. */
 export function typicalGroups(receiver: string, externalUrl: string): readonly TypicalGroup[] {
-  return cases.map(({ description, ...fields }) => {
+  return cases.map((example) => toTypicalGroup(example, receiver, externalUrl));
+  }
+  
+  function toTypicalGroup({ description, ...fields }: TypicalCase, receiver: string, externalUrl: string): TypicalGroup {
     const notification = madeUpNotification({ ...fields, groupKey: '{}:{alertname="TemplateCheck"}' });
     return { description, facts: new NotificationFacts(notification, receiver, externalUrl) };
-  });
-}
+  }
 
 export interface TypicalGroup {
-  /** `a firing group`, for messages. */
+  /** Names the case in error messages, such as `a firing group`. */
   readonly description: string;
   readonly facts: NotificationFacts;
 }
@@ -101,12 +105,16 @@ const resolved = { endsAtMs: START_MS + 3_600_000 };
 const many = Array.from({ length: 100 }, (_, at) => alert({ labels: { ...LABELS, instance: `host-${at}:9100` } }));
 const unicode: Labels = { alertname: 'Überlauf 💾', 'ключ.name': '"<&>\u2028\\' };
 
-const cases: readonly (Parameters<typeof madeUpNotification>[0] & { description: string })[] = [
-  {
-    description: 'a firing group',
-    alerts: [alert(), alert({ labels: { ...LABELS, instance: 'b' } })],
-    groupLabels: group,
-  },
+type TypicalCase = Parameters<typeof madeUpNotification>[0] & { description: string };
+
+const firingGroup: TypicalCase = {
+  description: 'a firing group',
+  alerts: [alert(), alert({ labels: { ...LABELS, instance: 'b' } })],
+  groupLabels: group,
+};
+
+const cases: readonly TypicalCase[] = [
+  firingGroup,
   { description: 'a resolved group', alerts: [alert(resolved)], groupLabels: group },
   { description: 'a group with firing and resolved alerts', alerts: [alert(), alert(resolved)], groupLabels: group },
   { description: 'a group of 100 alerts', alerts: many, groupLabels: group },
@@ -128,13 +136,15 @@ const cases: readonly (Parameters<typeof madeUpNotification>[0] & { description:
   },
 ];
 
-/** The default data of `template render`. */
-export const typicalSample = () => notificationData(typicalGroups('receiver', 'https://example.com')[0]!.facts);
+/** Returns the default data of `tocsin template render`, which is a firing group. */
+export function typicalSample(): TemplateData {
+  return notificationData(toTypicalGroup(firingGroup, 'receiver', 'https://example.com').facts);
+}
 
 const commonLabels = numbered('commonlabel');
 const commonAnnotations = numbered('commonannotation');
 
-/** Source: `amtool template render`, which has the same values, even the status `alertstatus`. */
+/** Returns the same sample data as `amtool template render`, including its placeholder status `alertstatus`. */
 export function amtoolSample(nowMs: number): TemplateData {
   const alert = (at: number, minutes: number, labels: Labels, annotations: Labels): TemplateAlert => ({
     status: STATUS,

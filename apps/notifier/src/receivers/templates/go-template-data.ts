@@ -86,7 +86,7 @@ const FIELDS: Parameters<typeof structType<TemplateData>>[1] = {
   ExternalURL: { type: STRING, jsonName: 'externalURL', get: ({ externalUrl }) => externalUrl },
 };
 
-/** Tocsin only. Methods, because fields would be in the JSON of the data. */
+/** Tocsin's additions to the template data. They are methods, because fields would change the output of `toJson`. */
 const METHODS: Parameters<typeof structType<TemplateData>>[2] = {
   GroupReceiver: textMethod(({ facts, receiver }) => (facts ? quoteMeta(facts.groupReceiver) : receiver)),
   GroupFilter: textMethod(({ groupLabels }) => formatLabelMatchers(groupLabels)),
@@ -108,10 +108,12 @@ function textMethod(textOf: (data: TemplateData) => string | undefined) {
   return method(signature([], STRING), (data: TemplateData) => textOf(data) ?? '');
 }
 
+/** Wraps template data as the Go value that templates see as `.`. */
 export function dataValue(data: TemplateData): Value {
   return new GoStruct(data.facts ? DATA_POINTER : DATA, data);
 }
 
+/** Converts a notification to Alertmanager's template data. As there, the receiver name is regex-escaped. */
 export function notificationData(facts: NotificationFacts): TemplateData {
   const { status, commonLabels, commonAnnotations, externalUrl } = facts;
   const { reason, groupLabels, routeLabels } = facts.notification;

@@ -14,17 +14,17 @@ import { dataValue, notificationData, type TemplateData } from './go-template-da
 import { NotificationFacts } from './notification-facts';
 import type { Rendered, RouteLabelOf, TemplateLibrary, TemplateRun, Templates } from './templates';
 
-/** More than in any configuration, but URLs in files can change. */
+/** The size of the compiled template cache. It needs a bound because templated URLs in files can change at any time. */
 const MAX_COMPILED = 5_000;
 
-/** For templates from API clients, which must not delay notifications. */
+/** The lower execution limit for templates from API clients, which must not delay notifications. */
 const UNTRUSTED: Limits = { ...DEFAULT_LIMITS, maxSteps: 500_000 };
 
 /** Go templates with the functions and built-in templates of Alertmanager. */
 export class GoTemplates implements Templates {
   private readonly text: CompiledTemplates;
   private readonly html: CompiledTemplates;
-  /** For the notification that is being rendered. */
+  /** Looks up the route labels of the notification that is being rendered. */
   private routeLabel: RouteLabelOf = () => NO_LABEL;
 
   constructor(nowMs: () => number) {
@@ -54,7 +54,8 @@ export class GoTemplates implements Templates {
 
   once(input: NotificationFacts | TemplateData): TemplateRun {
     const fields = input instanceof NotificationFacts ? notificationData(input) : input;
-    const [data, routeLabel] = [dataValue(fields), labelsIn(fields.routeLabels)];
+    const data = dataValue(fields);
+    const routeLabel = labelsIn(fields.routeLabels);
     return {
       text: (source) => this.render(this.text.set.compile(source), data, routeLabel, new Budget(UNTRUSTED)),
       html: (source) => this.render(this.html.set.compile(source), data, routeLabel, new Budget(UNTRUSTED)),
@@ -68,7 +69,7 @@ export class GoTemplates implements Templates {
 
   private render(compiled: CompileResult, data: Value, routeLabel: RouteLabelOf, budget?: Budget): Rendered {
     if (!compiled.ok) return { ok: false, error: compiled.error.message };
-    // Route labels can be templates, which are rendered while another template is.
+    // A route label can itself be a template, so this method is reentrant and must restore the previous lookup.
     const previous = this.routeLabel;
     this.routeLabel = routeLabel;
     try {
@@ -86,7 +87,9 @@ class CompiledTemplates {
 
   constructor(private readonly options: TemplateSetOptions) {}
 
-  /** Created when it is first needed: parsing the built-in templates takes a tenth of the time that a small file is checked. */
+  /**
+   * The template set. It is created lazily, because parsing the built-in templates slows down checking a small file.
+   */
   get set(): TemplateSet {
     if (this.opened !== null) return this.opened;
     const set = new TemplateSet(this.options);
@@ -103,7 +106,7 @@ function labelsIn(routeLabels: Labels): RouteLabelOf {
   return (name) => ({ ok: true, text: labelValue(routeLabels, name) ?? '' });
 }
 
-/** For configurations without Handlebars templates: the package is not loaded. */
+/** A stand-in whose templates always fail. It avoids loading Handlebars for configurations that don't use it. */
 export const NO_HANDLEBARS: Templates = {
   of: () => ({ text: () => NOT_LOADED, html: () => NOT_LOADED }),
   once: () => ({ text: () => NOT_LOADED, html: () => NOT_LOADED }),
@@ -112,6 +115,7 @@ const NOT_LOADED = { ok: false, error: 'handlebars: not loaded' } as const;
 
 let builtIn: TemplateLibrary | undefined;
 
+/** Returns a shared library with only the built-in Go templates. Handlebars isn't loaded. */
 export function builtInTemplates(): TemplateLibrary {
   return (builtIn ??= { go: new GoTemplates(() => machineClock.nowMs()), handlebars: NO_HANDLEBARS });
 }

@@ -2,11 +2,11 @@ import { quoteMeta } from '@tocsin/go/text/quote';
 import { formatLabelMatchers } from '@tocsin/labels/matchers/matcher';
 import type { NotificationFacts } from './notification-facts';
 
-/** Links to the web page. */
+/** The links from a notification to the web UI. */
 export interface GroupLinks {
-  /** All alerts of the receiver. */
+  /** Opens all alerts of the receiver. */
   readonly alerts: string;
-  /** Those of the group, or its past alerts when all have resolved. If the notification is about one alert, that is open. */
+  /** Opens the group's alerts, or its past alerts once all have resolved. A single alert opens with its details. */
   readonly group: string;
 }
 
@@ -18,7 +18,8 @@ export function groupLinks({
   // As in Alertmanager's links, the receiver is a regular expression.
   const alerts = `${externalUrl}/#/alerts?receiver=${urlPart(quoteMeta(groupReceiver))}`;
   const filter = formatLabelMatchers(notification.groupLabels);
-  const only = notification.alerts.length === 1 ? `&alert=${notification.alerts[0]!.fingerprint}` : '';
+  const [first] = notification.alerts;
+  const only = first !== undefined && notification.alerts.length === 1 ? `&alert=${first.fingerprint}` : '';
   return { alerts, group: `${alerts}${filter === '' ? '' : `&filter=${urlPart(filter)}`}${only}` };
 }
 
@@ -41,7 +42,7 @@ export function urlPart(text: string): string {
   return encodeURIComponent(text).replace(/[()]/g, percentEncode);
 }
 
-/** For URLs in text that is escaped for a chat: a backslash before `_` would break the link. */
+/** Percent-encodes the Markdown characters in a URL. Escaping them with a backslash would break the link. */
 export function withoutMarkup(url: string): string {
   return url.replace(/[_*~]/g, percentEncode);
 }

@@ -9,10 +9,13 @@ import {
 import { hashGroupKey } from '../../routing/route';
 import { namesOf } from './alert-texts';
 
-/** `unknown`: it has ended without data. */
+/** The status of an alert in a message. `unknown` means that it timed out with no data. */
 export type AlertStatus = 'firing' | 'resolved' | 'unknown';
 
-/** What a notification has to say. `unacknowledged`: nobody works on the alerts any more. `unknown`: they have ended without data. */
+/**
+ * The type of a notification, which templates see as `.News`. `call` is a page, `unacknowledged` means that an
+ * acknowledgement no longer applies, and `unknown` means that the alerts timed out with no data.
+ */
 export type NotificationType = 'call' | 'update' | 'acknowledged' | 'unacknowledged' | 'resolved' | 'unknown';
 
 /** A notification with the values that messages and templates derive from it. Each is computed at its first use. */
@@ -28,7 +31,7 @@ export class NotificationFacts {
     readonly receiver: string,
     /** Without a trailing slash. */
     readonly externalUrl: string,
-    /** The status of alerts that have ended without data. Programs behind webhooks know only Alertmanager's two. */
+    /** The status to report for alerts that timed out with no data. Webhook consumers expect firing or resolved. */
     private readonly unknownAs: AlertStatus = 'unknown',
     /** The facts of the whole notification, if these have only some of its alerts. */
     private readonly whole?: NotificationFacts,
@@ -37,13 +40,15 @@ export class NotificationFacts {
     this.status = this.firing.length > 0 ? 'firing' : 'resolved';
   }
 
-  /** The receiver of the group's route, which the web page can filter by. */
+  /** The receiver of the group's route, which the web UI can filter by. */
   get groupReceiver(): string {
     return this.notification.groupReceiver ?? this.receiver;
   }
 
-  /** The status, but `resolved` only if the problem is over. Otherwise `unknown` if alerts have ended without data, or how they are
-   *  suppressed. */
+  /**
+   * A more precise `status`. It is `resolved` only after a real recovery, `unknown` after a no-data timeout, and the
+   * kind of suppression if the alerts are sent as resolved because they are suppressed.
+   */
   get state(): AlertStatus | SuppressionNote['kind'] {
     const { suppression, reason } = this.notification;
     return suppression?.kind ?? (this.status === 'resolved' && reason === 'no data' ? 'unknown' : this.status);
@@ -56,7 +61,7 @@ export class NotificationFacts {
     if (this.status === 'resolved') return this.state === 'unknown' ? 'unknown' : 'resolved';
     const hasNew = reason === 'first notification' || reason === 'new alerts added';
     const isGivenUp = this.firing.some((one) => !one.acknowledgedBy && previous?.acknowledged?.[one.fingerprint]);
-    // A later step of a policy calls with the reason `not acknowledged`, too.
+    // Later steps of an escalation policy also page with the reason `not acknowledged`.
     if (!hasNew && (isGivenUp || (reason === 'not acknowledged' && loudness !== 'call'))) return 'unacknowledged';
     return loudness === 'call' || (hasNew && !this.isQuiet) ? 'call' : 'update';
   }
@@ -65,26 +70,31 @@ export class NotificationFacts {
     return this.notification.acknowledgement !== undefined || this.notification.reason === 'acknowledged';
   }
 
-  /** Whether somebody works on each of the firing alerts. */
+  /** Whether every firing alert is acknowledged. */
   get isTaken(): boolean {
     const { acknowledgement } = this.notification;
     if (acknowledgement !== undefined) return acknowledgement.unacknowledged === undefined;
     return this.status === 'firing' && this.firing.every(({ acknowledgedBy }) => acknowledgedBy !== undefined);
   }
 
-  /** Whether it should arrive without sound. After an end without data, somebody has to look. */
+  /** Whether the message should arrive without sound. A no-data timeout is audible, because someone has to check. */
   get isQuiet(): boolean {
     return (
       this.isAcknowledgement || this.isTaken || (this.notification.loudness === 'quiet' && this.state !== 'unknown')
     );
   }
 
-  /** Whether mentions, emojis, sounds and priorities of the configuration apply. They are written for an alarm and its end. */
+  /**
+   * Whether the configured mentions, emojis, sounds, and priorities apply. Users write them for firing and resolved
+   * alerts, so they don't apply to acknowledged alerts or no-data timeouts.
+   */
   get hasConfiguredTone(): boolean {
     return !this.isAcknowledgement && !this.isTaken && this.state !== 'unknown';
   }
 
-  /** The colour of the alerts' state: nobody works on them, somebody does, they are over, or nobody knows. */
+  /**
+   * The message color: red for firing, blue for acknowledged, green for resolved, and gray for no data or suppressed.
+   */
   get color(): 'red' | 'blue' | 'green' | 'grey' {
     if (this.status === 'firing') return this.isTaken ? 'blue' : 'red';
     return this.state === 'resolved' ? 'green' : 'grey';
@@ -101,9 +111,13 @@ export class NotificationFacts {
     return suppression === undefined ? '' : suppressionText(suppression);
   }
 
-  /** Why the receiver is called, or `Not acknowledged` if it is notified again because nobody works on the alerts. Then on which of them
-   *  somebody works: `Acknowledged by alice: DiskFull db1; by bob: DiskFull db2`. If the receiver is notified only of that, with the note
-   *  instead: `Acknowledged by bob: looking at it`. Otherwise ''. */
+  /**
+   * The line about acknowledgements in a message, or '' if there is nothing to say.
+   *
+   * - For an acknowledgement itself: `Acknowledged by bob: looking at it`.
+   * - Otherwise, why the person is paged, then `Acknowledged by alice: DiskFull db1; by bob: DiskFull db2`.
+   * - For a reminder about unacknowledged alerts: `Not acknowledged`.
+   */
   get acknowledgement(): string {
     const { acknowledgement, reason, why = '' } = this.notification;
     if (acknowledgement !== undefined) {
@@ -116,15 +130,17 @@ export class NotificationFacts {
     return `${why} Acknowledged ${texts.join('; ')}`.trim().replace(/\s+/g, ' ');
   }
 
-  /** On which of the alerts nobody works, if the receiver has one incident for all, and that is acknowledged there:
-   *  `Not acknowledged: DiskFull db2`. Such an incident notifies nobody of them. Otherwise ''. */
+  /**
+   * A line such as `Not acknowledged: DiskFull db2` if the group's incident in a service such as PagerDuty is
+   * acknowledged although these alerts are not. That service would page no one for them. Otherwise ''.
+   */
   get unnoticed(): string {
     if (this.notification.previous?.acknowledged === undefined) return '';
     const names = this.namesOfFiring(undefined);
     return names === '' ? '' : `Not acknowledged: ${names}`.replace(/\s+/g, ' ');
   }
 
-  /** `by`: who works on them. */
+  /** Lists the firing alerts that `by` acknowledged, or the unacknowledged ones if `by` is undefined. */
   private namesOfFiring(by: string | undefined): string {
     return namesOf(this.firing.filter(({ acknowledgedBy }) => acknowledgedBy === by)).join(', ');
   }
@@ -146,7 +162,7 @@ export class NotificationFacts {
     return (this.cachedKeyHash ??= hashGroupKey(this.notification.groupKey));
   }
 
-  /** The notification with its first `maxAlerts` alerts only; 0: with all. */
+  /** Returns these facts with only the first `maxAlerts` alerts. A limit of 0 keeps all of them. */
   limitedTo(maxAlerts: number): NotificationFacts {
     if (maxAlerts === 0 || this.alerts.length <= maxAlerts) return this;
     return this.withAlerts(this.alerts.slice(0, maxAlerts));
@@ -157,7 +173,10 @@ export class NotificationFacts {
     return new NotificationFacts({ ...notification, alerts }, receiver, externalUrl, unknownAs, this);
   }
 
-  /** For a message that replaces the alarm: an acknowledgement with all alerts that the receiver knows, and the links for them. */
+  /**
+   * Returns the facts for editing the original firing message after an acknowledgement. They have all alerts that the
+   * integration was notified of, and the links for those alerts.
+   */
   asAlarm(): NotificationFacts {
     const { acknowledgement, alarmActions, ...rest } = this.notification;
     const known = acknowledgement?.knownAlerts;
@@ -178,16 +197,16 @@ export function commonPairs(sets: readonly Labels[]): Labels {
   return createLabels(common);
 }
 
-/** `2026-02-03 14:30 UTC` */
+/** Formats epoch milliseconds as `2026-02-03 14:30 UTC`. */
 export function minuteText(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }
 
-/** `silenced by jane until 2026-02-03 14:30 UTC: moving eu1` */
+/** Describes a suppression in one line, such as `silenced by jane until 2026-02-03 14:30 UTC: moving eu1`. */
 export function suppressionText({ kind, by, comment, untilMs }: SuppressionNote): string {
   const author = by === '' ? '' : ` by ${by}`;
   const end = untilMs === null ? '' : ` until ${minuteText(untilMs)}`;
   const why = comment.trim() === '' ? '' : `: ${comment}`;
-  // Titles and headings may contain the text.
+  // The result must be a single line, because titles and headings can contain it.
   return `${kind}${author}${end}${why}`.replace(/\s+/g, ' ').trim();
 }

@@ -8,6 +8,7 @@ import { readTextFile } from '@tocsin/config/text-file.loader';
 import { GoTemplates, NO_HANDLEBARS } from './go-templates';
 import type { TemplateLibrary } from './templates';
 
+/** A template file that one of the `templates` patterns matched. */
 export interface TemplateFile {
   readonly path: string;
   /** The base name. Templates can be called by it. */
@@ -58,8 +59,10 @@ export async function openTemplates(
   return errors.length > 0 ? { ok: false, errors } : buildTemplates(files, usesHandlebars);
 }
 
-/** The built-in templates and those of files. The name of a Handlebars template is its file name without `.hbs`. `usesHandlebars`: load
- *  the package even if there are no such files. */
+/**
+ * Compiles the built-in templates and the given files. A Handlebars template is named after its file, without `.hbs`.
+ * `usesHandlebars` loads Handlebars even if there are no such files.
+ */
 export async function buildTemplates(
   files: readonly TemplateFile[],
   usesHandlebars: boolean,
@@ -80,14 +83,14 @@ export async function buildTemplates(
   return errors.length > 0 ? { ok: false, errors } : { ok: true, templates: { go, handlebars }, files };
 }
 
-/** The same templates with Handlebars, even if the configuration does not use it. */
+/** Returns the library with Handlebars loaded, even if the configuration doesn't use it. */
 export async function withHandlebars(library: TemplateLibrary): Promise<TemplateLibrary> {
   if (library.handlebars !== NO_HANDLEBARS) return library;
   const { HbsTemplates } = await import('./handlebars/hbs-templates');
   return getOrAdd(librariesWithHandlebars, library, () => ({ ...library, handlebars: new HbsTemplates([], nowMs) }));
 }
 
-/** Creating Handlebars is expensive, and the template page of the UI needs it at every change of the text. */
+/** Creating a Handlebars engine is expensive, and the web UI's template editor needs one after every keystroke. */
 const librariesWithHandlebars = new WeakMap<TemplateLibrary, TemplateLibrary>();
 
 function nowMs(): number {

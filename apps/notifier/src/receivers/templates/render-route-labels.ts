@@ -3,7 +3,7 @@ import type { NotificationFacts } from './notification-facts';
 import type { Rendered, Templates } from './templates';
 
 export interface RenderedLabels {
-  /** Without labels that failed. */
+  /** The labels that rendered successfully. */
   readonly labels: Labels;
   readonly failed: readonly { readonly name: string; readonly error: string }[];
 }
@@ -33,6 +33,7 @@ export function renderRouteLabels(labels: Labels, facts: NotificationFacts, temp
   };
 }
 
+/** Returns whether any label value contains a template. */
 export function haveTemplates(labels: Labels): boolean {
   return Object.values(labels).some((value) => value.includes('{{'));
 }

@@ -6,21 +6,26 @@ import { readYaml, renderValue } from './render-value';
 import { redactTemplateError } from './template-errors';
 import type { Rendered, TemplateForm, TemplateRun, Templates } from './templates';
 
-/** What a setting is for, so that something built in can replace it: a part of the fallback message, the `color` of a message in a chat,
- *  or its `tone`: mentions, emojis, sounds and priorities. Addresses, names and links are never replaced. */
+/**
+ * The role of a setting, which decides what built-in value can replace it: a part of the fallback message, the `color`
+ * of a chat message, or its `tone` (mentions, emojis, sounds, and priorities). Addresses, names, and links are never
+ * replaced.
+ */
 export type FallbackPart = keyof FallbackMessage | 'color' | 'tone';
 
 const BLUE = '#439fe0';
 const GREY = '#808080';
 
 export type RenderResult<T> =
-  /** `degraded`: why it is a fallback message; null: it is the configured one. */
+  /** `degraded` is the error that caused a fallback message, or null if the configured templates worked. */
   | { readonly ok: true; readonly message: T; readonly degraded: string | null }
-  /** A fallback message is not possible either. */
+  /** Even the fallback message failed. */
   | { readonly ok: false; readonly error: string };
 
-/** Creates a message with `make`. If that fails, usually because of a template, a fallback message is created, so that the alert is
- *  notified and the error is seen. `builtIn`: the text to use in place of the templates. */
+/**
+ * Builds a message with `make`. If that throws, usually because of a template, it builds a fallback message instead, so
+ * that both the alert and the error reach someone. If `builtIn` is given, it replaces the templates from the start.
+ */
 export function renderMessage<T>(
   facts: NotificationFacts,
   templates: Templates,
@@ -44,7 +49,7 @@ export function renderMessage<T>(
   return configured.ok ? configured : fallBack(configured.error);
 }
 
-/** If the data cannot be created, that is the error of each template. */
+/** Prepares the template data. If that throws, every template of the returned run fails with that error. */
 function runOrFailing(templates: Templates, facts: NotificationFacts): TemplateRun {
   try {
     return templates.of(facts);
@@ -63,7 +68,9 @@ export class Rendering {
     private readonly run: () => TemplateRun,
   ) {}
 
-  /** `part` replaces the template in a fallback message. Without it, a template that fails there gives ''. */
+  /**
+   * Renders a text template. In a fallback message, `part` replaces it; without `part`, a failing template gives ''.
+   */
   text(source: string, part?: FallbackPart): string {
     return this.builtIn(part) ?? this.optional(source, 'text');
   }
@@ -74,7 +81,7 @@ export class Rendering {
     return builtIn === undefined ? this.optional(source, 'html') : escapeHtml(builtIn);
   }
 
-  /** What replaces a setting. Undefined: nothing. */
+  /** Returns the built-in value that replaces a setting with this role, or undefined if its template applies. */
   builtIn(part: FallbackPart | undefined): string | undefined {
     const { facts } = this;
     if (part === 'tone') return facts.hasConfiguredTone ? undefined : '';
@@ -82,12 +89,12 @@ export class Rendering {
     return part && this.fallback?.[part];
   }
 
-  /** For a setting without which nothing can be sent, such as a URL. `what` is its name in the error message. */
+  /** Renders an essential setting such as a URL. It throws even in a fallback message, naming the setting as `what`. */
   required(source: string, what: string): string {
     return this.render(source, 'text', (error) => `failed to template ${what}: ${error}`);
   }
 
-  /** As `required`. Errors do not show the template. */
+  /** Renders like `required`, but keeps the template's text out of error messages. */
   secret(source: string, what: string): string {
     return this.render(source, 'text', (error) => `failed to template ${what}: ${redactTemplateError(error)}`);
   }
@@ -124,7 +131,7 @@ export class Rendering {
     return source.includes('{{') ? (this.orOmitted(() => this.render(source, form)) ?? '') : source;
   }
 
-  /** In a fallback message, what fails is undefined. */
+  /** Runs `render`. In a fallback message, it returns undefined instead of throwing. */
   private orOmitted<T>(render: () => T): T | undefined {
     if (this.fallback === null) return render();
     // These templates may be why earlier attempts did not finish.

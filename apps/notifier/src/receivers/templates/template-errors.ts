@@ -7,16 +7,20 @@ import { UTC } from '@tocsin/go/time/zone';
 
 const goFunctionsOnly = new TemplateSet();
 
-/** Why Go's parser rejects a template; null: it is valid. Alertmanager's own functions are not defined here. Source:
- *  Alertmanager, `SecretTemplateURL`. */
+/**
+ * Returns the error from Go's template parser, or null if the template is valid. Alertmanager's own functions count as
+ * undefined here. Source: Alertmanager, `SecretTemplateURL`.
+ */
 export function templateSyntaxError(text: string): string | null {
   if (!text.includes('{{')) return null;
   const compiled = goFunctionsOnly.compile(text);
   return compiled.ok ? null : compiled.error.message;
 }
 
-/** What to write instead of a function that does not exist; '' for other errors. The name of a label, or a variable of Ansible or
- *  Helm, is read as that of a function. */
+/**
+ * Returns a hint to append to a "function not defined" error, or '' for other errors. The usual cause is a bare label
+ * name, or an Ansible or Helm variable that wasn't expanded.
+ */
 export function functionAdvice(error: string): string {
   const [found, name] = /function (?:"(\w+)"|<secret>) not defined/.exec(error) ?? [];
   if (found === undefined) return '';
@@ -33,11 +37,11 @@ const FUNCTIONS: ReadonlySet<string> = new Set(
   Object.keys(createAlertmanagerFunctions({ now: () => instantFromMs(0, UTC), routeLabel: () => '' })),
 );
 
-/** What follows `did you mean` is a name of ours. */
+/** Matches quoted text. Text after `did you mean` is Tocsin's own suggestion, so it isn't secret. */
 const QUOTED = /(did you mean |or use )?("(?:[^"\\]|\\.)*"|`[^`]*`|'(?:[^'\\]|\\.)*')/g;
 const HIDDEN = '<secret>';
 
-/** `QUOTED` needs quadratic time. */
+/** Longer errors are hidden entirely, because matching `QUOTED` takes quadratic time. */
 const MAX_LENGTH = 2_000;
 
 /** Errors of Handlebars that quote all parts of the template, except for the line with the error at the end. */

@@ -6,27 +6,29 @@ export type TemplateLanguage = 'go' | 'handlebars';
 
 export const TEMPLATE_LANGUAGES: readonly TemplateLanguage[] = ['go', 'handlebars'];
 
-/** The templates of a configuration. */
+/** The compiled templates of a configuration, for each template language. */
 export interface TemplateLibrary {
   readonly go: Templates;
   readonly handlebars: Templates;
 }
 
-/** Source: Alertmanager, `template.Template`. */
+/** A template engine with the built-in and user-defined templates. Source: Alertmanager, `template.Template`. */
 export interface Templates {
-  /** Renders templates of the configuration for a notification. Their data are created once. `routeLabel` returns the route's
-   *  labels; default: those of the notification. */
+  /**
+   * Prepares the template data of a notification once, for rendering configured templates. `routeLabel` looks up route
+   * labels, and defaults to those of the notification.
+   */
   of(facts: NotificationFacts, routeLabel?: RouteLabelOf): TemplateRun;
   /** Renders templates that are not in the configuration. They are not cached, and their run time is limited. */
   once(data: NotificationFacts | TemplateData): TemplateRun;
-  /** The text of a template from the user's files. Undefined: it is built in, or does not exist. */
+  /** Returns the source of a template from the user's files. Undefined if it is built in or doesn't exist. */
   ownText?(name: string): string | undefined;
 }
 
 /** Returns a label of the route; '' if the route does not have it. */
 export type RouteLabelOf = (name: string) => Rendered;
 
-/** `html`: values are escaped. */
+/** The output format of a template. With `html`, inserted values are escaped. */
 export type TemplateForm = 'text' | 'html';
 
 /** Renders templates with the data of one notification. */
@@ -42,5 +44,5 @@ export interface TemplateRun {
 export type RenderedValue =
   { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly error: string };
 
-/** Errors begin with their position: `template: NAME:LINE:COL: …`. */
+/** A rendered template, or an error that starts with its position, such as `template: NAME:LINE:COL: …`. */
 export type Rendered = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly error: string };

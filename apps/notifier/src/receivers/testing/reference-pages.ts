@@ -21,7 +21,7 @@ export interface Row {
   readonly key: string;
   readonly type: string;
   readonly byDefault: string;
-  /** Empty: nobody has written it yet. */
+  /** Empty if no one has described the setting yet. */
   readonly meaning: string;
   /** The setting of `global` from which it inherits. */
   readonly inherits: string | undefined;
@@ -111,7 +111,7 @@ function rowsOf({ section: root, kind, includes = () => true }: Table, written: 
       const [, , writtenType = '', writtenDefault = '', meaning = ''] =
         lines.find((cells) => cells[1] === `\`${path}\``) ?? [];
       const inherits = kind && prefix === '' ? nameInGlobal(kind, key) : undefined;
-      // Decoders know neither which texts are templates, nor what is required or computed later: there the page counts.
+      // Decoders can't tell which strings are templates, or what is required or computed later, so the table decides.
       const type = typeOf(setting, key, writtenType.includes('template') ? 'template' : 'text');
       const byDefault = inherits ? inheritedDefault(inherits) : (defaultOf(setting) ?? (writtenDefault || '–'));
       const row = { path, section, key, type, byDefault, meaning, inherits };
@@ -177,7 +177,7 @@ function plural(type: string): string {
   return type.includes(' of ') ? type.replace(' of ', 's of ') : `${type}s`;
 }
 
-/** Of a text that the decoder checks. */
+/** Finds the format of a string setting, such as `URL`, by trying sample values on its decoder. */
 function formatOf(setting: Setting, otherwise: string): string {
   const accepts = (text: string) => decode(setting, JSON.stringify(text)) !== undefined;
   if (accepts('any text') || otherwise === 'template') return otherwise;

@@ -23,7 +23,7 @@ const RULES = { message: { max: 20_480 }, other: { max: 1024 } } satisfies Recor
 /** Message types of firing alerts. */
 const TYPES: readonly string[] = ['INFO', 'WARNING', 'CRITICAL'];
 
-/** The request bodies, in this order. */
+/** Builds the request bodies, in the order in which they must be sent. */
 export function victoropsMessages(
   config: VictoropsConfig,
   rendering: Rendering,
@@ -31,7 +31,7 @@ export function victoropsMessages(
   const message = victoropsMessage(config, rendering);
   const { unnoticed, keyHash } = rendering.facts;
   if (unnoticed === '') return [message];
-  // An acknowledged incident notifies nobody. After its end, the same message opens another one.
+  // VictorOps doesn't page for an acknowledged incident, so Tocsin resolves it and lets the message open a new one.
   const end = { message_type: 'RECOVERY', entity_id: keyHash, state_message: unnoticed };
   return [new Map(Object.entries(end)), message];
 }

@@ -14,10 +14,10 @@ export async function send(config: WebexConfig, attempt: HttpAttempt): Promise<D
   return sendJson(attempt, config.apiUrl, message, { retryCodes: RETRY_429 });
 }
 
-/** Bytes. Source: limit of Webex, as in Alertmanager. */
+/** Webex's message limit in bytes, as in Alertmanager. */
 const MARKDOWN: FieldRules = { max: 7439, cut: truncateBytes, escape: markdownText };
 
-/** The request body. Source: Alertmanager, `webex`. */
+/** Builds the request body. Source: Alertmanager, `webex`. */
 export function webexMessage({ message, roomId }: WebexConfig, rendering: Rendering): object {
   const markdown = renderField(rendering, message, MARKDOWN, 'body');
   return {

@@ -41,15 +41,14 @@ export const webhook = integrationSettings({
   isForPrograms: true,
   fields: {
     httpConfig: httpConfigField,
-    /** '': `urlFile` is used. */
+    /** Empty if the URL comes from `urlFile`. */
     url,
-    /** '': none. */
     urlFile: file('url_file'),
-    /** Maximum number of alerts in a message; 0: no limit. */
+    /** The maximum number of alerts in a message, or 0 for no limit. */
     maxAlerts: count('max_alerts'),
-    /** Of an attempt, ms; 0: that of `delivery`. */
+    /** The timeout of one delivery attempt. If it is 0, `delivery.timeout` applies. */
     timeoutMs: timeoutMs('timeout'),
-    /** Replaces the default message; null: none. */
+    /** A custom request body that replaces the default one. Null if unset. */
     payload: anything('payload'),
     /** Null if it isn't set, in which case `payload` decides: see `wantsAcknowledgements`. */
     sendAcknowledgements: tocsinField(flagOrUnset('send_acknowledgements')),

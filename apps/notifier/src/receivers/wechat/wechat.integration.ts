@@ -20,11 +20,13 @@ export async function send(config: WechatConfig, attempt: HttpAttempt): Promise<
     body: wechatMessage(config, rendering),
   }));
   const tokens = getOrAdd(tokensOfIntegration, config, () => new Map<string, CachedToken>());
-  const [key, nowMs] = [JSON.stringify(client), attempt.nowMs()];
+  const key = JSON.stringify(client);
+  const nowMs = attempt.nowMs();
   let cached = tokens.get(key);
   if (cached === undefined || nowMs - cached.receivedMs > TOKEN_LIFETIME_MS) {
     if (tokens.size >= MAX_TOKENS) tokens.clear();
-    tokens.set(key, (cached = { token: await requestToken(config, attempt, client), receivedMs: nowMs }));
+    cached = { token: await requestToken(config, attempt, client), receivedMs: nowMs };
+    tokens.set(key, cached);
   }
   const { token } = cached;
   return sendJson(attempt, joinUrl(config.apiUrl, 'message/send', { access_token: token }), body, {
@@ -42,7 +44,7 @@ interface WechatClient {
 
 interface CachedToken {
   readonly token: string;
-  /** -Infinity: WeChat has rejected it. */
+  /** When the token was fetched. It is set to -Infinity when WeChat rejects the token, which forces a refresh. */
   receivedMs: number;
 }
 
@@ -50,7 +52,7 @@ const tokensOfIntegration = new WeakMap<WechatConfig, Map<string, CachedToken>>(
 const TOKEN_LIFETIME_MS = 2 * 3_600_000;
 const MAX_TOKENS = 32;
 
-/** Throws `NotSent` if WeChat gives none. */
+/** Fetches an access token. Throws `NotSent` if WeChat doesn't return one. */
 async function requestToken(config: WechatConfig, attempt: HttpAttempt, { secret, corpId }: WechatClient) {
   const url = joinUrl(config.apiUrl, 'gettoken', { corpid: corpId, corpsecret: secret });
   const result = await attempt.request('GET', url, { isReadOnly: true, secrets: [secret] });
@@ -65,10 +67,10 @@ async function requestToken(config: WechatConfig, attempt: HttpAttempt, { secret
   throw new NotSent(rejected(message));
 }
 
-/** Bytes. Source: limit of WeChat. It truncates longer texts and rejects longer Markdown. */
+/** WeChat's message limit in bytes. It truncates longer text and rejects longer Markdown. */
 const CONTENT: FieldRules = { max: 2048, cut: truncateBytes };
 
-/** The request body. Source: Alertmanager, `wechat`. */
+/** Builds the request body. Source: Alertmanager, `wechat`. */
 export function wechatMessage(config: WechatConfig, rendering: Rendering): object {
   const content = renderField(rendering, config.message, CONTENT, 'body');
   // A fallback message is plain text.
@@ -89,7 +91,7 @@ export function wechatMessage(config: WechatConfig, rendering: Rendering): objec
 /** Error codes for expired or invalid tokens. Source: WeChat, global error codes. */
 const EXPIRED_TOKEN: ReadonlySet<number> = new Set([40_014, 42_001]);
 
-/** WeChat is busy, or got too many requests. Source: WeChat, global error codes. */
+/** The error codes that mean that WeChat is busy or rate limiting. Source: WeChat, global error codes. */
 const BUSY: ReadonlySet<unknown> = new Set([-1, 45_009, 45_011, 45_033]);
 
 /** The outcome of a response with status 2xx to a message. */

@@ -8,7 +8,7 @@ export interface ReceivedMail {
   readonly text: string;
   /** The host name in the greeting of the client. */
   readonly hello: string;
-  /** With TLS. */
+  /** Whether the connection used TLS. */
   readonly secure: boolean;
   readonly user: string;
 }
@@ -25,7 +25,7 @@ export class SmtpPeer {
       authOptional: true,
       allowInsecureAuth: true,
       closeTimeout: 10,
-      // Greets at once, not after an answer of the name server.
+      // Without this, the greeting would wait for a DNS response.
       disableReverseLookup: true,
       onConnect: (_, done) => {
         this.connections++;
@@ -53,7 +53,7 @@ export class SmtpPeer {
     this.server.on('error', () => {});
   }
 
-  /** Without TLS unless it has a certificate. */
+  /** Starts a server on a free port. It offers STARTTLS only if `options` has a key. */
   static async start(options: SMTPServerOptions = {}): Promise<SmtpPeer> {
     const hasTls = options.key !== undefined;
     const peer = new SmtpPeer({ ...(!hasTls && { disabledCommands: ['STARTTLS'] }), ...options });
@@ -66,10 +66,10 @@ export class SmtpPeer {
     return (this.server.server.address() as AddressInfo).port;
   }
 
-  /** Throws unless there is exactly one email. */
+  /** The only received email. Throws unless there is exactly one. */
   get only(): ReceivedMail {
     const [mail] = this.mails;
-    if (mail === undefined || this.mails.length > 1) throw new Error(`${this.mails.length} mails`);
+    if (mail === undefined || this.mails.length > 1) throw new Error(`${this.mails.length} emails`);
     return mail;
   }
 

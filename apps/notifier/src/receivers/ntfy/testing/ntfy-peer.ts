@@ -3,7 +3,7 @@ import { omitEmpty } from '@tocsin/go/encoding/json';
 import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { NTFY_ERRORS, type NtfyError, publish, type PublishedMessage } from './ntfy-publish';
 
-/** Who may write to which topics. */
+/** An account on the fake ntfy server, and the topics that it may publish to. */
 export interface NtfyUser {
   readonly name: string;
   readonly password: string;
@@ -21,14 +21,14 @@ export interface ShownNotification extends PublishedMessage {
 /** An ntfy server on 127.0.0.1 to which messages can be published as JSON, and the phones that get them. */
 export class NtfyPeer {
   readonly notifications: ShownNotification[] = [];
-  /** Requests that are accepted before the limit of the visitor is reached. */
+  /** How many more requests the server accepts before it responds with 429. */
   remainingRequests = Number.POSITIVE_INFINITY;
-  /** Topics for which it answers with 404. */
+  /** Topics for which the server responds with 404. */
   readonly deletedTopics = new Set<string>();
 
   private constructor(
     readonly http: HttpPeer,
-    /** Empty: everybody may write to all topics. */
+    /** If there are no users, anyone may publish to any topic. */
     private readonly users: readonly NtfyUser[],
   ) {}
 
@@ -81,13 +81,13 @@ export class NtfyPeer {
       .end(`${JSON.stringify(shown(id, published.message))}\n`);
   }
 
-  /** Null: anonymous. */
+  /** Returns the user that an `Authorization` header identifies. Null if the request is anonymous. */
   private userOf(authorization = ''): NtfyUser | 'unknown' | null {
     const [, scheme = '', value = ''] = /^(basic|bearer) +(.*)$/i.exec(authorization) ?? [];
     if (this.users.length === 0 || scheme === '') return null;
     const isBearer = scheme.toLowerCase() === 'bearer';
     const [name, password] = isBearer ? ['', value] : Buffer.from(value, 'base64').toString().split(':');
-    // As the password of nobody, a token works with basic authentication, too.
+    // ntfy also accepts a token as the basic authentication password with an empty user name.
     const found = this.users.find((user) =>
       name === '' ? user.token === password : user.name === name && user.password === password,
     );
@@ -100,7 +100,7 @@ function refuse(response: ServerResponse, error: NtfyError): void {
   response.writeHead(error.http, { 'content-type': 'application/json' }).end(`${JSON.stringify(error)}\n`);
 }
 
-/** The answer to a published message. */
+/** Builds ntfy's response to a published message. */
 function shown(id: string, { contentType, actions, ...fields }: PublishedMessage): object {
   const set = Object.entries(fields).map(([name, value]) => [name, omitEmpty(value)] as const);
   return {

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-/** What ntfy answers to a refused request. Source: ntfy, `errHTTP`. */
+/** The body of ntfy's response to a rejected request. Source: ntfy, `errHTTP`. */
 export interface NtfyError {
   readonly code: number;
   readonly http: number;

@@ -26,11 +26,11 @@ const message = z.object({ channel: z.string(), attachments: z.array(attachment)
 /** A message as the people in a channel see it. */
 export interface SlackMessage extends z.infer<typeof message> {
   readonly ts: string;
-  /** A response to a press has taken its place. */
+  /** Whether the response to a button press has replaced this message. */
   isReplaced: boolean;
 }
 
-/** What a press led to: the status of the app's request URL, and what only this user reads. */
+/** The result of a button press: the HTTP status from the app, and the reply that only this user sees. */
 export interface SlackPress {
   readonly status: number;
   readonly shown: string | null;
@@ -39,7 +39,7 @@ export interface SlackPress {
 export interface PressOptions {
   /** How old the request is when it arrives, ms. Default 0. */
   readonly ageMs?: number;
-  /** Default: that of the app. */
+  /** Defaults to the app's signing secret. */
   readonly signingSecret?: string;
 }
 
@@ -47,7 +47,7 @@ export interface PressOptions {
 export class SlackPeer {
   readonly messages: SlackMessage[] = [];
   readonly signingSecret = 'a-signing-secret';
-  /** To which the app wants to have its interactions posted. */
+  /** The URL to which Slack posts button presses. */
   requestUrl = '';
 
   private constructor(
@@ -61,7 +61,7 @@ export class SlackPeer {
     return peer;
   }
 
-  /** Of `chat.postMessage`. */
+  /** The URL of `chat.postMessage`. */
   get url(): string {
     return `${this.http.origin()}/api/chat.postMessage`;
   }

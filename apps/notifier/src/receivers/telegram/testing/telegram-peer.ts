@@ -17,10 +17,10 @@ export interface TelegramMessage {
   readonly buttons: readonly { readonly text: string; readonly callback_data: string }[];
 }
 
-/** What a press led to: the status of the webhook, and what the user reads. */
+/** The result of a button press: the HTTP status from the webhook, and the reply that the user sees. */
 export interface TelegramPress {
   readonly status: number;
-  /** Null: the button shows that it is waiting. */
+  /** Null if there was no valid reply, which leaves the button spinning. */
   readonly shown: string | null;
 }
 

@@ -8,7 +8,7 @@ export function formatInZone(ms: number, format: string, zone: string): string {
   return formatDate(instantFromMs(ms, zoneOf(zone)), format);
 }
 
-/** There are about 600 zones, but upper and lower case do not matter, and names can come from alerts. */
+/** The size of the zone cache. It needs a bound because names are case-insensitive and can come from alerts. */
 const MAX_ZONES = 1_000;
 const zoneOf = memoize(MAX_ZONES, (name: string): Zone => {
   const loaded = loadZone(name);
@@ -53,7 +53,7 @@ export function formatDate(instant: Instant, format: string): string {
   );
 }
 
-/** As layouts of Go. */
+/** The named standard formats, as Go time layouts. */
 const STANDARDS: Readonly<Record<string, string>> = {
   RFC3339: '2006-01-02T15:04:05Z07:00',
   ISO8601: '2006-01-02T15:04:05Z07:00',
@@ -62,14 +62,14 @@ const STANDARDS: Readonly<Record<string, string>> = {
   RFC2822: 'Mon, 02 Jan 2006 15:04:05 -0700',
 };
 
-/** Only layouts of Go contain digits. Some formats contain an offset as text: `HH:mm (UTC+1)`. */
+/** Returns whether a format is a Go layout. Digits suggest one, but can also be literal text, as in `HH:mm (UTC+1)`. */
 function isGoLayout(format: string): boolean {
   const words = format.replace(/\[[^\][]*\]/g, '');
   if (/2006|0?3:04|15:04|\b(?:Jan|January|Mon|Monday)\b/.test(words)) return true;
   return /[1-6]/.test(words) && !/YY|yy|M|DD|dd|HH|hh|H:|h:/.test(words);
 }
 
-/** What Go's layouts call them. */
+/** Maps Moment and Java format tokens to Go time layouts. */
 const TOKENS: Readonly<Record<string, string>> = {
   YYYY: '2006',
   yyyy: '2006',
@@ -91,7 +91,7 @@ const TOKENS: Readonly<Record<string, string>> = {
   ss: '05',
   T: 'T',
   XXX: 'Z07:00',
-  // Alone, or at the end of a word: `h:mmA`.
+  // These letters are tokens only on their own or at the end of a word, as in `h:mmA`.
   M: '1',
   D: '2',
   d: '2',
@@ -119,7 +119,7 @@ const TOKENS: Readonly<Record<string, string>> = {
 const LONG_TOKEN =
   /YYYY|yyyy|YY|yy|MMMM|MMM|MM|DDDD|DD|Do|dddd|ddd|dd|EEEE|EEE|HH|hh|mm|SSS|ss|XXX|ZZ|LTS|LT|L{2,4}|l{2,4}|T/g;
 
-/** What Go's layouts call them. */
+/** Maps `strftime` letters to Go time layouts. */
 const STRFTIME: Readonly<Record<string, string>> = {
   Y: '2006',
   y: '06',
@@ -151,7 +151,7 @@ const STRFTIME: Readonly<Record<string, string>> = {
   c: 'Mon Jan _2 15:04:05 2006',
 };
 
-/** Undefined: there is no such letter. */
+/** Formats one `strftime` directive. Undefined if the letter is unknown. */
 function strftimeText(instant: Instant, letter: string): string | undefined {
   if (letter === 's') return tokenText(instant, 'X');
   if (letter === 'k') return tokenText(instant, 'H');

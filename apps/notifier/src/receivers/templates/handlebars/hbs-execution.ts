@@ -3,20 +3,20 @@ import Handlebars from 'handlebars';
 import { type Helper, OPTIONS } from './hbs-helpers';
 import { hasName, isEmpty, textOf } from './hbs-values';
 
-/** A mistake in a template. Its message begins with the place. */
+/** An error in a Handlebars template. Its message starts with the position. */
 export class HbsMistake extends Error {
-  /** `place`: `LINE:COLUMN`, in a partial after its name. */
+  /** `place` is `LINE:COLUMN`, or `NAME:LINE:COLUMN` in a partial. */
   constructor(place: string, reason: string) {
     super(`handlebars:${place}: ${reason}`);
   }
 }
 
-/** What templates and helpers call while a template is being rendered. */
+/** The state of the current rendering, which compiled templates and helpers share. */
 export class HbsExecution {
   budget = new HbsBudget();
   /** The last value that was written, which is not always a text. */
   written: unknown;
-  /** The last result of the helper `json`. Other texts can come from alerts, and are no lists or objects. */
+  /** The last result of the `json` helper. Other strings can come from alerts, so they must not be parsed as JSON. */
   json: unknown;
 
   start(): void {
@@ -25,7 +25,7 @@ export class HbsExecution {
     this.json = undefined;
   }
 
-  /** The value of a name in `owner`. An absent value has no parts, but every name must exist. */
+  /** Looks up `name` in `owner`. Returns undefined if `owner` is absent, and throws if the name is unknown. */
   find(owner: unknown, name: string, place: string): unknown {
     if (owner === undefined || owner === null) return undefined;
     if (Object.hasOwn(owner, name)) return (owner as Record<string, unknown>)[name];
@@ -46,11 +46,11 @@ export function unknownName(kind: '' | 'helper ' | 'option ', name: string, know
   return `there is no ${kind}"${name}"${similar === null ? '' : `; did you mean "${similar}"?`}`;
 }
 
-/** Iterations of `each` and calls of partials. */
+/** The maximum number of `each` iterations and partial calls in one rendering. */
 const MAX_ITERATIONS = 100_000;
-/** Characters in the result. */
+/** The maximum number of characters in the result. */
 export const MAX_LENGTH = 4_000_000;
-/** Calls of helpers. */
+/** The maximum number of helper calls in one rendering. */
 const MAX_CALLS = 1_000_000;
 /** Characters processed by helpers, loops and partials. */
 const MAX_PROCESSED = 8 * MAX_LENGTH;
@@ -70,21 +70,21 @@ class HbsBudget {
     if (++this.calls > MAX_CALLS) throw new Error(`exceeded ${MAX_CALLS} calls of helpers`);
   }
 
-  /** If possible, call it before the text is created. */
+  /** Charges characters to the budget. Where possible, call it before building the string. */
   countCharacters(characters: number): void {
     this.processed += characters;
     if (this.processed > MAX_PROCESSED) throw new Error(`exceeded ${MAX_LENGTH} characters`);
   }
 }
 
-/** The run time of the Handlebars parser is quadratic in these. */
+/** Limits on the constructs for which the Handlebars parser needs quadratic time. */
 const SYNTAX_LIMITS: readonly (readonly [name: string, pattern: RegExp, max: number])[] = [
   ['blocks', /\{\{~?(?:[#^]|\s*else\b)/g, 1_000],
   ['parentheses', /\(/g, 1_000],
   ['expressions', /\{\{/g, 5_000],
 ];
 
-/** Checks templates from API clients before they are parsed. Null: within the limits. */
+/** Checks a template from an API client before it is parsed. Returns an error, or null if it is within the limits. */
 export function syntaxLimitError(source: string): string | null {
   for (const [name, pattern, max] of SYNTAX_LIMITS) {
     if ((source.match(pattern)?.length ?? 0) > max) return `handlebars: exceeded ${max} ${name}`;
@@ -112,7 +112,7 @@ interface CallOptions {
   inverse?(context: unknown): string;
 }
 
-/** Counts what a helper does, and adds the place to its errors. */
+/** Wraps a helper so that its work counts toward the budget and its errors include the position in the template. */
 export function calledHelper(name: string, helper: Helper, execution: HbsExecution): Handlebars.HelperDelegate {
   return function (this: object, ...args: unknown[]) {
     const { hash, loc, fn, inverse } = args.pop() as CallOptions;
@@ -178,7 +178,7 @@ interface SourceLocation {
   readonly start: { readonly line: number; readonly column: number };
 }
 
-/** `LINE:COLUMN`, in a partial after its name. */
+/** Formats a position as `LINE:COLUMN`, or as `NAME:LINE:COLUMN` in a partial. */
 function placeOf({ source, start }: SourceLocation): string {
   return [source, start.line, start.column].filter((part) => part !== undefined).join(':');
 }
@@ -194,7 +194,7 @@ class HbsCompiler extends JavaScriptCompiler {
     if (type !== 'context' && type !== 'data') return super.nameLookup(parent, name, type);
     const { currentLocation } = this.source;
     const place = currentLocation === undefined ? '' : placeOf(currentLocation);
-    // `../` can lead nowhere.
+    // `../` can go above the root context, which gives undefined.
     const owner = String(parent).startsWith('depths[') ? [parent, ' ?? {}'] : parent;
     return [`${EXECUTION}.find(`, owner, `, ${JSON.stringify(name)}, ${JSON.stringify(place)})`];
   }
@@ -209,7 +209,7 @@ class HbsCompiler extends JavaScriptCompiler {
     super.appendEscaped();
   }
 }
-// Handlebars creates the generators of blocks with it.
+// Handlebars uses this property to create the code generators of nested blocks.
 Object.assign(HbsCompiler.prototype, { compiler: HbsCompiler });
 
 /** Makes `engine` compile with `HbsCompiler`. */

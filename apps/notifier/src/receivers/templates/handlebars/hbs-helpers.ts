@@ -3,11 +3,13 @@ import { httpUrl } from '../links';
 import { formatInZone } from './date-format';
 import { DATE_FORMAT, HbsDuration, HbsTime, isEmpty, numberIn, pairsOf, textOf } from './hbs-values';
 
-/** `this` has the named values, as in `format="HH:mm"`. Throws if a value is not possible. */
+/**
+ * A template helper. `this` holds its named arguments, such as `format="HH:mm"`. It throws if an argument is invalid.
+ */
 export type Helper = (this: Options, ...values: readonly unknown[]) => unknown;
 
 type Options = Readonly<Record<string, unknown>>;
-/** Only `date` has some. */
+/** The named arguments that helpers accept. Only `date` uses them. */
 export const OPTIONS: readonly string[] = ['format', 'zone'];
 
 /** All helpers except those of Handlebars itself. A parameter without a default must be given. */
@@ -56,7 +58,7 @@ function isAbsent(value: unknown): boolean {
   return value === undefined || value === null || value === '';
 }
 
-/** Labels are texts, but are compared with numbers, too. */
+/** Compares two values. Label values are strings, so a numeric string equals the same number. */
 function isEqual(a: unknown, b: unknown): boolean {
   if (typeof a === typeof b && typeof a !== 'object') return a === b;
   const number = numberIn(a);
@@ -66,7 +68,7 @@ function isEqual(a: unknown, b: unknown): boolean {
 /** Smaller numbers are seconds, as in annotations with the value of `timestamp()`. */
 const FIRST_MS = 1e11;
 
-/** ms since 1970 of a time, also of a text with one. */
+/** Converts a time, a number, or a date string to epoch milliseconds. Throws if the value isn't a valid time. */
 function timeOf(value: unknown): number {
   const number = numberIn(value) ?? (typeof value === 'string' ? Date.parse(value) : Number.NaN);
   const isInSeconds = !(value instanceof HbsTime) && Math.abs(number) < FIRST_MS && numberIn(value) !== null;

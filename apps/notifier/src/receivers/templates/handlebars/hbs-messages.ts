@@ -1,11 +1,11 @@
-/** How a chat or a plain text is written. */
+/** The markup dialect of a chat service, or plain text. */
 interface Markup {
-  /** Helper that writes values of alerts as plain text. '': none is needed. */
+  /** The name of the helper that escapes alert values, or '' if no escaping is needed. */
   readonly escape: string;
   readonly bold: (text: string) => string;
-  /** '': links are not shown with each alert. */
+  /** Formats a link. It returns '' if the dialect shows no links for individual alerts. */
   readonly link: (text: string, url: string) => string;
-  /** Between the lines of a paragraph. */
+  /** The separator between the lines of a paragraph. */
   readonly newLine: string;
 }
 
@@ -29,7 +29,7 @@ const MAX_LISTED = 20;
 const MAX_TITLE = 100;
 const MAX_DESCRIPTION = { single: 1500, several: 300 };
 
-/** For an alert that has ended. */
+/** The words before the duration of an alert that is no longer firing. */
 export const ENDED_AFTER = '{{#if (eq status "unknown")}}ended{{else}}resolved{{/if}} after';
 export const TIME = `({{#if (or (eq status "firing") @root.suppression)}}for{{else}}${ENDED_AFTER}{{/if}} {{duration}})`;
 
@@ -40,7 +40,7 @@ function value({ escape }: Markup, text: string): string {
   return escape === '' ? `{{${text}}}` : `{{${escape} ${text.includes(' ') ? `(${text})` : text}}}`;
 }
 
-/** Title, description and links. */
+/** Builds the template for one alert with its title, description, and links. */
 function detailedAlert(markup: Markup): string {
   const { bold, link, newLine } = markup;
   const description = (length: number): string => value(markup, `truncate description ${length}`);
@@ -70,7 +70,7 @@ function alertLine(markup: Markup): string {
   return `${markup.escape === 'slackText' ? '•' : '-'} ${title} ${TIME}${note}${details && ` ${details}`}\n`;
 }
 
-/** Without a heading if all alerts belong to it, and the title of the message says the same. */
+/** Builds the template for one list of alerts. It omits the heading if that would only repeat the message's title. */
 function section(markup: Markup, heading: string, list: string): string {
   const needsHeading = list === 'new' || list === 'resolved' ? `(lt (count ${list}) (count alerts))` : list;
   const more = `(gt (count ${list}) ${MAX_LISTED})`;

@@ -18,7 +18,7 @@ import {
 } from './hbs-execution';
 import { HELPERS } from './hbs-helpers';
 
-/** More than in any configuration, but URLs in files can change. */
+/** The size of the compiled template cache. It needs a bound because templated URLs in files can change at any time. */
 const MAX_COMPILED = 5_000;
 
 type Run = (data: HbsData) => string;
@@ -58,7 +58,7 @@ export class HbsTemplates implements Templates {
     return engine;
   }
 
-  /** Null: the text can be parsed. */
+  /** Returns the syntax error of a template, or null if it is valid. */
   syntaxError(text: string, name: string): string | null {
     try {
       this.engines.text.precompile(text, this.options('text'));
@@ -139,7 +139,9 @@ const KNOWN_HELPERS = {
   ...{ log: false, helperMissing: false, blockHelperMissing: false },
 } as CompileOptions['knownHelpers'] & object;
 
-/** `{{count firing}}` alone is a number, and `{{labels.ticket}}` a text, whatever it contains. */
+/**
+ * Gives a rendered value its type: a lone `{{count firing}}` is a number, but `{{labels.ticket}}` is always a string.
+ */
 function valueOf(text: string, { written, json }: HbsExecution): unknown {
   const isOther = typeof written === 'number' || typeof written === 'boolean';
   if (isOther && String(written) === text) return written;

@@ -6,7 +6,7 @@ import { formatInZone } from './date-format';
 
 export const DATE_FORMAT = 'YYYY-MM-DD HH:mm:ss ZZ';
 
-/** A time. As text it is for people, in JSON for programs. */
+/** A time in template data. It renders in a readable format, and as RFC 3339 in JSON. */
 export class HbsTime {
   constructor(readonly ms: number) {}
 
@@ -63,7 +63,7 @@ export function textOf(value: unknown): string {
   return typeof name === 'string' && typeof own === 'string' ? `${name}=${own}` : JSON.stringify(value);
 }
 
-/** Null: it is not a number, and not a text with one. Times and durations are ms. */
+/** Converts a number or numeric string to a number, and a time or duration to milliseconds. Null for anything else. */
 export function numberIn(value: unknown): number | null {
   if (value instanceof HbsTime || value instanceof HbsDuration) return value.ms;
   const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
@@ -75,7 +75,7 @@ export interface Pair {
   readonly value: unknown;
 }
 
-/** `alertname` first, then by name. */
+/** Lists labels as name-value pairs, with `alertname` first and the rest sorted by name. */
 export function pairsOf(labels: object): Pair[] {
   const rank = (name: string): number => (name === 'alertname' ? 0 : 1);
   return Object.entries(labels)
