@@ -21,10 +21,12 @@ export abstract class WebOptions {
   abstract readonly getConcurrency: number;
   /** The time limit of a request, ms. Null if there is none. Source: `--web.timeout`. */
   abstract readonly webTimeoutMs: number | null;
-  /** Other origins whose pages may change something. Default: none. Source: `--web.allowed-origins`. */
+  /** Other origins from which browsers may send write requests. Default: none. Source: `--web.allowed-origins`. */
   abstract readonly allowedOrigins?: readonly string[];
-  /** Returns whether pages of an origin may use the API, without the browser's saved credentials. Default: none may. Source:
-   *  `--web.cors.origin`. */
+  /**
+   * Returns whether CORS lets an origin use the API, without the browser's saved credentials. By default, no origin
+   * may. Source: `--web.cors.origin`.
+   */
   abstract readonly allowsCors?: (origin: string) => boolean;
 }
 
@@ -51,7 +53,7 @@ export class HttpServerService {
     const server = await HttpServer.attach(app, this.createServerOptions());
     this.server = server;
     for (const listener of this.ports.listeners) server.serve(listener);
-    this.platform.log.info('Web page available', { url: this.urls.external });
+    this.platform.log.info('Web UI available', { url: this.urls.external });
     return localUrl(server.scheme, this.ports.address) + this.urls.routePrefix;
   }
 

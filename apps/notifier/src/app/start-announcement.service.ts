@@ -26,7 +26,10 @@ export class StartAnnouncementService {
     private readonly clock: Clock,
   ) {}
 
-  /** A crash leaves no event, so the start says since when no notifier was running. `downSinceMs` is null if there was no downtime. */
+  /**
+   * Records the start, and joins the cluster. A crash leaves no stop event, so the start event names the beginning of
+   * the downtime, `downSinceMs`, which is null if there was none.
+   */
   async announce(downSinceMs: number | null): Promise<void> {
     this.hasStarted = true;
     this.record('started', downSinceMs === null ? '' : `; none was running since ${formatRfc3339Millis(downSinceMs)}`);

@@ -7,7 +7,7 @@ import type { QueueStatus } from '@tocsin/state/queue/queue-status.client';
 import { StateConnection } from './state-connection';
 import type { StateStatus } from './state-status';
 
-/** What all notifiers of an installation share. */
+/** Serves the status of the cluster: its notifiers, their connection to Redis, and the alert queue. */
 @Controller('api/tocsin/v1')
 export class ClusterController {
   constructor(private readonly connection: StateConnection) {}
@@ -20,7 +20,7 @@ export class ClusterController {
   }
 }
 
-/** `registry`: null while the notifier starts. `state`: null without Redis. */
+/** Builds the response of `GET /cluster`. `registry` is null during startup, and `state` is null without Redis. */
 export function clusterJson(
   registry: InstanceRegistry | null,
   state: StateStatus | null,

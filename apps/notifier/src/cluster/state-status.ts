@@ -1,20 +1,20 @@
-/** The shared state, as this notifier sees it. */
+/** The status of this notifier's connection to the shared state in Redis. */
 export interface StateStatus {
-  /** See `StatePhase`. */
+  /** The phase of the connection, where `alone` means outage mode; see `StatePhase`. */
   readonly phase: 'starting' | 'shared' | 'restoring' | 'alone';
   /** Start of this phase, epoch ms. */
   readonly sinceMs: number;
-  /** Whether Redis answered the last check. */
+  /** Whether Redis responded to the last health check. */
   readonly isAvailable: boolean;
-  /** When Redis last answered, epoch ms. Null: never. */
+  /** When Redis last responded, in epoch ms. Null if it never has. */
   readonly reachedAtMs: number | null;
-  /** Epoch of the Redis in use. Empty: none yet. */
+  /** The ID of the Redis data set in use, which changes if Redis loses its data. Empty until the first connection. */
   readonly epoch: string;
   /** Entries of the change stream that the replica had not applied yet at the last check. */
   readonly replicaLag: number;
 }
 
-/** Epoch ms. Null: Redis is available, or not used. */
+/** Returns since when Redis has been unavailable, in epoch ms. Null if it is available or not used. */
 export function unavailableSinceMs(status: StateStatus | null): number | null {
   return status === null || status.isAvailable ? null : (status.reachedAtMs ?? status.sinceMs);
 }

@@ -23,8 +23,6 @@ export async function buildIntegrations(
   outgoing: OutgoingContext,
 ): Promise<IntegrationRegistry> {
   const { receivers, routes, escalationPolicies, schedules, templates } = config;
-  const kinds = new Set(receivers.flatMap(({ integrations }) => integrations.map(({ kind }) => kind)));
-  const senders = new Map(await Promise.all([...kinds].map(async (kind) => [kind, await importSender(kind)] as const)));
   const used = new Set([...routes.byId.values()].map(({ receiver }) => receiver));
   for (const name of [...escalationPolicies.values()].flatMap(listStepTargets)) used.add(name);
   for (const name of schedules.flatMap(listSchedulePeople)) used.add(name);
@@ -36,8 +34,9 @@ export async function buildIntegrations(
       const integration = applyPageLayout(configured, name, config);
       const context = { ...outgoing, templates: templates[integration.config.templateLanguage] };
       const { kind, index } = integration;
+      const sender = await importSender(kind);
       try {
-        built.push(buildIntegration(name, integration, context, senders.get(kind)!));
+        built.push(buildIntegration(name, integration, context, sender));
       } catch (error) {
         const { message } = error as Error;
         unusable.set(integrationKey(name, kind, index), message);

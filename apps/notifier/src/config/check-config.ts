@@ -25,7 +25,7 @@ interface ValidConfig {
   readonly ok: true;
   readonly file: ConfigFile;
   readonly document: YamlDocument;
-  /** For example matchers that the older syntax reads differently. */
+  /** Warnings about valid settings, such as matchers that the classic syntax reads differently. */
   readonly warnings: readonly YamlFinding[];
   /** The errors that `ignoresConflicts` let pass. `file` does not contain their settings. */
   readonly ignored: readonly LintFinding[];
@@ -39,7 +39,9 @@ interface InvalidConfig {
 
 export type CheckedConfig = (ValidConfig & { readonly lint: readonly LintFinding[] }) | InvalidConfig;
 
-/** Checks the text of an `alertmanager.yml`. */
+/**
+ * Parses, validates, and lints the text of an `alertmanager.yml`. It reads no files, and returns errors as findings.
+ */
 export function* checkConfig(text: string, matcherMode: MatcherMode, form: ConfigForm = {}): Sliced<CheckedConfig> {
   const read = yield* decodeConfig(text, matcherMode, form);
   if (!read.ok) return read;
@@ -57,12 +59,12 @@ export function* checkConfig(text: string, matcherMode: MatcherMode, form: Confi
   return { ...read, lint: lint.sort(comparePositions) };
 }
 
-/** What a text contains in addition to an `alertmanager.yml`: see `withFiles`. */
+/** The options for parsing a configuration text, including which other files `withFiles` appended to it. */
 export interface ConfigForm {
   /** Names of the other files, as `inFile` returns them. See `addExtensions` and `addOnCall`. Default: none. */
   readonly extensionsFile?: string | null;
   readonly onCallFile?: string | null;
-  /** Values for references such as `${NAME}`. Null: they are ordinary text. */
+  /** The values for references such as `${NAME}`. If null, the references are treated as ordinary text. */
   readonly variables?: Variables | null;
   /** Whether to leave out the settings that are ignorable (see `ConfigError`) instead of failing. Default false. */
   readonly ignoresConflicts?: boolean;
@@ -70,7 +72,7 @@ export interface ConfigForm {
   readonly inFile?: ParseOptions['inFile'];
 }
 
-/** As `checkConfig`, without lint warnings. */
+/** Parses and validates like `checkConfig`, but doesn't lint. */
 export function* decodeConfig(
   text: string,
   matcherMode: MatcherMode,
@@ -94,8 +96,10 @@ export function* decodeConfig(
   return { ok: false, findings: errors.map((error) => explained(error, variables !== null)) };
 }
 
-/** The document of an added file. Empty ones do not count, such as that behind a `---` at the end. Like Alertmanager, we read one
- *  document of a file; but people in a second one would not be notified, so it is an error. */
+/**
+ * Returns the YAML document of an appended file, ignoring empty ones such as after a trailing `---`. A second document
+ * is an error, because it would be ignored and the people in it would never be paged.
+ */
 function contentOf(
   file: string | null,
   parsed: readonly ParsedYaml[],
@@ -111,7 +115,7 @@ function contentOf(
 
 const FURTHER_DOCUMENT = 'only one document of this file is read: remove the line "---" above, and write each key once';
 
-/** Says what to do about a variable that was not replaced. */
+/** Adds a suggested fix to a finding about a variable that wasn't expanded. */
 function explained(finding: YamlFinding, isReplacing: boolean): YamlFinding {
   if (isReplacing) {
     const message = unmaskReferences(finding.message);
@@ -149,7 +153,7 @@ function* readDocuments(
   const errors: ConfigError[] = [...misplaced, ...decoding.findings(), ...checkSections(decoding, people)];
   const isIgnored = ({ isIgnorable = false }: ConfigError): boolean => ignoresConflicts && isIgnorable;
   const invalid = errors.filter((error) => !isIgnored(error));
-  // A value without its variable, or with its quotes, is often invalid, too.
+  // A missing or wrongly quoted variable often makes its value invalid, too. Report only the cause.
   const others = invalid.filter(
     (finding) => !ofVariables.some((one) => one.isCause && comparePositions(one, finding) === 0),
   );

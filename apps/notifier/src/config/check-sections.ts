@@ -10,11 +10,13 @@ import { globalConfig, type GlobalConfig, NEWER_DEFAULTS } from '../receivers/se
 import { isIncomingWebhook } from '../receivers/slack/slack.schema';
 import type { ConfigError } from './ignored-settings';
 
-/** Checks that concern several sections. They use the document instead of decoded values, so an invalid field does not hide
- *  other errors. */
+/**
+ * Returns the errors that involve several sections, such as a route with an undefined receiver. The checks read the
+ * YAML document instead of decoded values, so that one invalid field doesn't hide other errors.
+ */
 export function checkSections(
   decoding: DecodeContext,
-  /** The receivers that are people. Null: unknown, because the file was written by `printConfig`. */
+  /** The names of the receivers that are people. Null if that is unknown, as in the output of `printConfig`. */
   people: readonly string[] | null = null,
 ): ConfigError[] {
   const { document } = decoding;
@@ -37,7 +39,7 @@ export function checkSections(
   return [...checks.findings, ...checkReceivers(decoding, people ?? [])];
 }
 
-/** `KEY` and `KEY_file` cannot be set together. */
+/** The `global` settings that can't be set together with their `_file` variant. */
 const exclusive = Object.keys(getFieldDecoders(globalConfig)).filter(
   (key) => `${key}_file` in getFieldDecoders(globalConfig),
 );
@@ -47,7 +49,7 @@ function isSlackAppUrl(url: string, appUrl: string): boolean {
   return url !== '' && (url === HIDDEN || url === (appUrl || NEWER_DEFAULTS.slack_app_url));
 }
 
-/** Ignores values of a wrong type, which are reported elsewhere. */
+/** The cross-section checks of one document. They skip values of the wrong type, which the decoders report. */
 class SectionChecks {
   readonly findings: ConfigError[] = [];
   private readonly intervalNames = new Set<string>();
@@ -101,7 +103,7 @@ class SectionChecks {
     }
   }
 
-  /** The names in escalation policies and schedules. */
+  /** Checks that the people, receivers, and schedules that policies and schedules refer to exist. */
   checkOnCall(people: readonly string[] | null): void {
     const receivers = this.receiverNames.map(({ name }) => name);
     const schedules = this.document.entriesAt(this.document.root, 'schedules');
@@ -171,7 +173,7 @@ class SectionChecks {
     this.report(place, `undefined receiver ${quote(name)} used in route`);
   }
 
-  /** Names must be unique in both lists together. */
+  /** Checks that names are unique across `time_intervals` and `mute_time_intervals`. */
   checkIntervalNames(): void {
     for (const kind of ['mute time interval', 'time interval']) {
       for (const interval of this.document.itemsAt(this.document.root, `${kind.replaceAll(' ', '_')}s`)) {
@@ -224,7 +226,7 @@ function checkReceivers(decoding: DecodeContext, people: readonly string[]): Yam
     const report = (kind: Kind, index: number, message: string): void => {
       findings.push(document.finding(['receivers', at, sectionOf(kind), index], message));
     };
-    // Messages to this contact would not reach the person.
+    // An incoming webhook ignores the channel, so a page to this Slack contact would go to the wrong place.
     for (const [index, entry] of people.includes(fields.name) ? fields.entries.slack.entries() : []) {
       const inherited = entry && settings.slack.inherit(entry, global);
       const isIgnored = inherited?.ok === true && isIncomingWebhook(inherited.config);

@@ -9,12 +9,14 @@ import type { NotifierConfig } from './notifier-config';
 /** The validated configuration, or all errors in it. */
 export type LoadResult = { ok: true; config: NotifierConfig } | { ok: false; error: string };
 
+/** The origin of the notifier's configuration, which startup and every reload read from. */
 export abstract class ConfigSource {
   abstract load(): Promise<LoadResult>;
   /** Throws if an integration cannot be created, such as for a missing certificate. The message is for the operator. */
   abstract buildIntegrations(config: NotifierConfig): Promise<IntegrationRegistry>;
 }
 
+/** Creates a source that reads the configuration from disk, and logs its warnings on every load. */
 export function configFileSource(
   file: string,
   options: ConfigOptions,

@@ -19,6 +19,7 @@ import { lintTemplates } from './lint-templates';
 import type { LintFinding, NotifierConfig } from './notifier-config';
 import type { ConfigFile } from './notifier-config.schema';
 
+/** The result of loading a configuration: the compiled configuration with its warnings, or its errors. */
 export type LoadedConfig =
   | { ok: true; config: NotifierConfig; warnings: readonly YamlFinding[] }
   /** All errors, in the order of the file. */
@@ -27,11 +28,11 @@ export type LoadedConfig =
 /** How an `alertmanager.yml` is read. */
 export interface ConfigOptions extends ConfigForm {
   readonly matcherMode: MatcherMode;
-  /** Changes the text of these files before it is read. Default: nothing. */
+  /** Transforms the text of the files before it is parsed. By default, the text is unchanged. */
   readonly editConfig?: (text: string) => string;
-  /** The file is only checked here, and used on another machine with other files. Default false. */
+  /** Whether the file will be deployed on another machine, so that the files it refers to may be missing here. */
   readonly isForOtherMachine?: boolean;
-  /** See `ReadableText`: then receivers may use templates that are defined elsewhere. Default false. */
+  /** Whether the text is only part of a configuration, so that it may use templates defined elsewhere. */
   readonly isPart?: boolean;
   /**
    * The files that are deployed together with the configuration, by name. They provide its templates, and its on-call
@@ -57,7 +58,7 @@ function unreadable(error: unknown, file?: string): LoadedConfig {
   return { ok: false, findings: [{ line, column, path: [], message, ...(file !== undefined && { file }) }] };
 }
 
-/** Checks the text of an `alertmanager.yml` and its template files. `folder`: see `resolvePaths`. */
+/** Validates the text of an `alertmanager.yml` and loads its template files. Relative paths start at `folder`. */
 export async function readConfig(text: string, folder: string, options: ConfigOptions): Promise<LoadedConfig> {
   const siblings = options.siblings ?? new Map<string, string>();
   const findSibling = (pattern: RegExp) => [...siblings.keys()].find((name) => pattern.test(name)) ?? null;
@@ -80,7 +81,7 @@ export async function readConfig(text: string, folder: string, options: ConfigOp
 
 /** A configuration in a file. */
 export interface ConfigInFile {
-  /** The resource of Kubernetes that contains it. Empty for an `alertmanager.yml`. */
+  /** The name of the Kubernetes resource that contains the configuration. Empty for a plain `alertmanager.yml`. */
   readonly name: string;
   readonly loaded: LoadedConfig;
 }
@@ -111,7 +112,7 @@ export async function loadConfigs(
   return configs;
 }
 
-/** `text`: with those of the other files. */
+/** Validates and compiles a configuration. `text` already has the on-call file and the extensions appended. */
 async function readTexts(text: string, folder: string, options: ConfigOptions): Promise<LoadedConfig> {
   const { matcherMode, variables = null, isForOtherMachine = false, isPart = false } = options;
   const checked = await runInSlices(checkConfig(text, matcherMode, options));
@@ -129,7 +130,7 @@ async function readTexts(text: string, folder: string, options: ConfigOptions): 
   const config = compileConfig(file, effective, checked.lint, opened.templates, opened.files);
   const nowMs = Date.now();
   for (const schedule of config.schedules) {
-    // The first call counts the turns of years.
+    // The first lookup counts through years of shifts, so do it now instead of during a flush.
     findShift(schedule, nowMs);
     await pause();
   }
@@ -149,7 +150,7 @@ async function readTexts(text: string, folder: string, options: ConfigOptions): 
 }
 
 function usesHandlebars({ global, receivers, people }: ConfigFile): boolean {
-  // See `applyPageLayout`.
+  // Email pages use a Handlebars layout; see `applyPageLayout`.
   if (receivers.some(({ name, entries }) => entries.email.length > 0 && people.includes(name))) return true;
   return [global.template_language, ...receivers.map(({ templateLanguage }) => templateLanguage)].includes(
     'handlebars',
@@ -162,14 +163,17 @@ export interface AddedFile {
   readonly text: string;
 }
 
-/** Puts other files behind `alertmanager.yml`, each as a further document. So each value keeps its own position. */
+/** Appends other files to `alertmanager.yml` as further YAML documents, so that every value has a unique position. */
 export function withFiles(main: string, added: readonly Pick<AddedFile, 'text'>[]): string {
   return [main, ...added.map(({ text }) => text)].join(SEPARATOR);
 }
 
 const SEPARATOR = '\n---\n';
 
-/** Turns positions in the text of `withFiles` into those in the files. `inMain`: the same for the main text alone. */
+/**
+ * Returns a function that maps a position in the output of `withFiles` back to its file. `inMain` further maps
+ * positions in the main text.
+ */
 export function positionInFile(
   main: string,
   added: readonly AddedFile[],
@@ -192,7 +196,7 @@ const SIMILAR = /\.(?:tmpl|tpl|gotmpl|template|hbs|handlebars)$/;
 
 export interface MissingTemplates {
   readonly findings: readonly LintFinding[];
-  /** Because files are missing, templates that receivers use may be, too. */
+  /** Whether missing files could explain why a template is undefined, which then needn't be reported as well. */
   readonly explainsUndefined: boolean;
 }
 

@@ -36,7 +36,7 @@ interface BuiltConfig {
 export class InitialConfig {
   constructor(private built: BuiltConfig | null) {}
 
-  /** Hands the configuration over, so that its memory can be freed after a reload. Throws if it is called twice. */
+  /** Returns the configuration and drops the reference, so that a reload can free it. Throws if it is called twice. */
   take(): BuiltConfig {
     const { built } = this;
     if (built === null) throw new Error('the initial configuration was already taken; inject ActiveConfig instead');

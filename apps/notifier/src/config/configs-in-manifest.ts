@@ -28,7 +28,7 @@ import { isMap, isScalar, isSeq } from 'yaml';
 import { POST_MESSAGE } from '../receivers/slack/slack.schema';
 import { configDecoder } from './notifier-config.schema';
 
-/** The configurations for Alertmanager in a manifest for Kubernetes. */
+/** Extracts the Alertmanager configurations from a Kubernetes Secret, ConfigMap, or `AlertmanagerConfig`. */
 export function configsInManifest(manifest: Manifest): TextInFile[] {
   if (manifest.kind === 'AlertmanagerConfig') return [configOfResource(manifest)];
   const isHolder = manifest.kind === 'Secret' || manifest.kind === 'ConfigMap';
@@ -40,10 +40,10 @@ function isConfig(key: string, text: string): boolean {
   return /^alertmanager.*\.ya?ml(?:\.gz)?$/.test(key) || /^["']?route["']?:/m.test(text);
 }
 
-/** Stands for values in Secrets and in `global`. It is valid as a URL, also for Slack's `update_message`, which allows no other one. */
+/** The placeholder for values from Secrets and `global`. It is the only URL that Slack's `update_message` accepts. */
 const UNKNOWN = POST_MESSAGE;
 
-/** What receivers may inherit. It belongs to another resource, so it is assumed to exist. */
+/** Placeholder `global` settings. The real ones are in another resource, so Tocsin assumes that they exist. */
 const GLOBAL = {
   slack_api_url: UNKNOWN,
   smtp_smarthost: 'mail.example.com:587',
@@ -103,7 +103,7 @@ function configOfResource(manifest: Manifest): TextInFile {
   return { name: resource, ok: true, text, inFile, notes: conversion.notes(), isPart: true };
 }
 
-/** Fields whose names differ by more than how they are written. */
+/** The resource fields whose name in `alertmanager.yml` isn't just the snake_case form. */
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   sourceMatch: 'source_matchers',
   targetMatch: 'target_matchers',
@@ -113,20 +113,20 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
   pagerDutyLinkConfigs: 'links',
 };
 
-/** The same where `alertmanager.yml` has no field with the first name: links of PagerDuty, and Discord. */
+/** Renames that apply only if the section has no field with the original name, as in PagerDuty links and Discord. */
 const NAMES_IN_PLACES: Readonly<Record<string, string>> = { alt: 'text', apiURL: 'webhook_url' };
 
-/** The operator writes them to files, whose names do not matter here. */
+/** The TLS references that the operator writes to files. The conversion skips them, because it can't check them. */
 const TLS_FILES: ReadonlySet<string> = new Set(['ca', 'cert', 'keySecret']);
 
-/** Where names of receivers and time intervals are. */
+/** Matches the paths of receiver and time interval names, which get the resource's prefix. */
 const NAMES =
   /^(?:receivers|(?:mute_)?time_intervals)\.name$|^route(?:\.routes)*\.(?:receiver|(?:mute|active)_time_intervals)$/;
 
 /** Converts the fields of a resource to those of `alertmanager.yml`, whose decoder knows their names and types. */
 class Conversion {
   readonly findings: YamlFinding[] = [];
-  /** Where values are that are in other resources, by `NAME/KEY`. */
+  /** The positions of references to Secrets and ConfigMaps, by `NAME/KEY`. */
   private readonly references = new Map<string, YamlLocation>();
 
   constructor(
@@ -141,7 +141,7 @@ class Conversion {
     return [{ ...this.document.position(first.offset), path: first.path, message }];
   }
 
-  /** `path`: keys from the root, without indexes. */
+  /** Converts one value of the resource. `path` is its dotted key path from the root, without list indexes. */
   convert(place: YamlLocation, decoder: Decoder<unknown> | undefined, path = ''): PlacedValue {
     const { node, offset } = place;
     const shape = shapeOf(decoder);
@@ -194,7 +194,9 @@ class Conversion {
     return value ? [{ key, keyOffset: item.offset, value: this.convert(value, undefined) }] : [];
   }
 
-  /** The text that `alertmanager.yml` has instead of an object. */
+  /**
+   * Converts an object such as a matcher or Secret reference to the string that `alertmanager.yml` has in its place.
+   */
   private textOf(place: YamlLocation, path: string): string {
     const text = (key: string): string => this.document.textAt(place, key);
     if (path.endsWith('matchers')) {
@@ -206,7 +208,7 @@ class Conversion {
     return UNKNOWN;
   }
 
-  /** `place`: names a key of a Secret, or contains a map that names one of a Secret or ConfigMap. */
+  /** Records a reference to a Secret or ConfigMap key. `place` is either the selector or a map that wraps it. */
   private noteReference(place: YamlLocation): void {
     const inside = ['secret', 'configMap'].map((kind) => this.document.at(place, kind));
     const reference = inside.find((found) => found !== undefined) ?? place;
@@ -215,14 +217,14 @@ class Conversion {
   }
 }
 
-/** The shape of a recursive type, and the first of several. */
+/** Returns a decoder's shape. It resolves recursive types, and picks the first of several alternatives. */
 function shapeOf(decoder: Decoder<unknown> | undefined): Shape | undefined {
   const shape = decoder?.shape;
   if (shape?.kind === 'later') return shapeOf(shape.of());
   return shape?.kind === 'one of' ? shapeOf(shape.of[0]) : shape;
 }
 
-/** The field for `apiURL` is `api_url`. */
+/** Finds the `alertmanager.yml` field for a key of the resource, such as `api_url` for `apiURL`. */
 function fieldNamed(key: string, fields: Readonly<Record<string, unknown>>): string | undefined {
   if (key.includes('_')) return undefined;
   const same = Object.keys(fields).find((field) => field.replaceAll('_', '') === key.toLowerCase());

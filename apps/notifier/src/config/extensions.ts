@@ -10,8 +10,10 @@ import { combineMatchers, type MatcherOptions } from '../routing/matchers.schema
 import type { ConfigError } from './ignored-settings';
 import { configDecoder } from './notifier-config.schema';
 
-/** Adds the settings of the file with extensions to `alertmanager.yml`, as if they were written there. So they are decoded,
- *  checked and shown like all others. */
+/**
+ * Merges the extensions file into the `alertmanager.yml` document, so that the usual code validates and shows its
+ * settings. Returns the conflicts that it finds.
+ */
 export function addExtensions(main: YamlDocument, extensions: YamlDocument, matcherMode: MatcherMode): ConfigError[] {
   const { node } = extensions.root;
   if (node === null || !isMap(main.root.node)) return [];
@@ -62,7 +64,10 @@ class Merge {
     }
   }
 
-  /** A map has settings for all integrations of a kind. Only kinds that Alertmanager does not have can be lists of new integrations. */
+  /**
+   * Applies a map of settings to all integrations of a kind. A list adds new integrations, but only of Tocsin's own
+   * kinds.
+   */
   private addIntegrations(receiver: YamlLocation, setting: Pair, settings: YamlLocation | undefined): void {
     const key = nameOf(setting);
     const integrations = this.main.itemsAt(receiver, key);
@@ -89,7 +94,7 @@ class Merge {
     }
   }
 
-  /** A setting in both files is an error. */
+  /** Adds the settings to each target, and reports those that the main file already sets. */
   addSettings(targets: readonly YamlLocation[], settings: readonly Pair[]): void {
     for (const target of targets) {
       if (!isMap(target.node)) continue;
@@ -143,7 +148,13 @@ class Merge {
 }
 
 function isSame(a: readonly Matcher[], b: readonly Matcher[]): boolean {
-  return a.length === b.length && a.every((matcher, at) => compareMatchers(matcher, b[at]!) === 0);
+  return (
+    a.length === b.length &&
+    a.every((matcher, at) => {
+      const other = b[at];
+      return other !== undefined && compareMatchers(matcher, other) === 0;
+    })
+  );
 }
 
 function nameOf({ key }: Pair): string {
@@ -154,7 +165,7 @@ function settingsOf(place: YamlLocation | undefined, except: readonly string[] =
   return isMap(place?.node) ? place.node.items.filter((setting) => !except.includes(nameOf(setting))) : [];
 }
 
-/** The form of the file with extensions, for its JSON Schema. `addExtensions` reads the file. */
+/** Describes the extensions file, only for generating its JSON Schema. `addExtensions` does the actual reading. */
 export function extensionsForm(options: MatcherOptions): Decoder<unknown> {
   const { route, receivers, ...others } = getFieldDecoders(configDecoder(options));
   const ofReceiver = Object.entries(getFieldDecoders(receivers)).map(([key, field]): [string, Decoder<unknown>] => {

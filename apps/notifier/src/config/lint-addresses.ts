@@ -13,7 +13,10 @@ import type { TemplateFile } from '../receivers/templates/open-templates.loader'
 import type { TemplateLanguage, TemplateLibrary } from '../receivers/templates/templates';
 import type { LintCode, LintFinding, NotifierConfig } from './notifier-config';
 
-/** Finds addresses of mails, webhooks and chats that nothing can be sent to. Templates count if their text is the same for all alerts. */
+/**
+ * Finds email addresses and webhook URLs that can't work. It checks a template only if it renders the same for all
+ * alerts.
+ */
 export function lintAddresses(
   { receivers, templates, templateFiles }: Pick<NotifierConfig, 'receivers' | 'templates' | 'templateFiles'>,
   document: YamlDocument,
@@ -40,7 +43,9 @@ interface Problem {
   readonly message: string;
 }
 
-/** `known`: the text of a template if it is the same for all alerts. */
+/**
+ * Returns the address problems of one integration. `known` renders a template if its result doesn't depend on alerts.
+ */
 function problemsOf({ kind, config }: IntegrationConfig, known: (text: string) => string): Problem[] {
   if (kind === 'email') return problemsOfMail({ ...config, to: known(config.to), from: known(config.from) });
   if (kind === 'slack') return wrongService(config.apiUrl.reveal(), 'api_url', NOT_FOR_SLACK);
@@ -50,7 +55,7 @@ function problemsOf({ kind, config }: IntegrationConfig, known: (text: string) =
   return [...problemsOfUrl(url), ...(config.payload === null ? wrongService(url, 'url', NOT_FOR_WEBHOOKS) : [])];
 }
 
-/** Hosts and paths that refuse every message, and what to do instead. */
+/** Patterns of URLs that reject every message from a kind of integration, each with advice for the user. */
 type WrongServices = readonly (readonly [RegExp, string])[];
 
 const ALERTS_API = /\/api\/v2\/alerts\/?$|:9093\/(?:api\/v1\/alerts\/?)?$/;
@@ -67,11 +72,11 @@ const NOT_FOR_TEAMS: WrongServices = [
 ];
 
 const NOT_FOR_WEBHOOKS: WrongServices = [
-  [ALERTS_API, "is Alertmanager's own API, which refuses notifications: write the URL of the service to notify"],
-  [/^hooks\.slack\.com\/services\//, 'is a webhook of Slack, which refuses this format: use slack_configs'],
-  [DISCORD, 'is a webhook of Discord, which refuses this format: use discord_configs'],
-  [CONNECTOR, 'is a webhook of Teams, which refuses this format: use msteamsv2_configs with the URL of a workflow'],
-  [/^chat\.googleapis\.com\//, 'is a webhook of Google Chat, which refuses this format: add a payload'],
+  [ALERTS_API, "is Alertmanager's own API, which rejects notifications: write the URL of the service to notify"],
+  [/^hooks\.slack\.com\/services\//, 'is a webhook of Slack, which rejects this format: use slack_configs'],
+  [DISCORD, 'is a webhook of Discord, which rejects this format: use discord_configs'],
+  [CONNECTOR, 'is a webhook of Teams, which rejects this format: use msteamsv2_configs with the URL of a workflow'],
+  [/^chat\.googleapis\.com\//, 'is a webhook of Google Chat, which rejects this format: add a payload'],
 ];
 
 function wrongService(text: string, key: string, services: WrongServices): Problem[] {
@@ -80,7 +85,7 @@ function wrongService(text: string, key: string, services: WrongServices): Probl
   return advice === undefined ? [] : [{ code: 'address-invalid', field: [key], message: `this URL ${advice}` }];
 }
 
-/** Only a template can give an invalid URL: others were checked. The message does not contain the URL, which is secret. */
+/** Checks a templated webhook URL; the decoder has checked plain ones. The message omits the URL, which is secret. */
 function problemsOfUrl(url: string): Problem[] {
   const begin = isTemplate(url) ? url.slice(0, url.indexOf('{{')) : url;
   const isPossible = isTemplate(url) && (/^https?:\/\//i.test(begin) || 'https://'.startsWith(begin.toLowerCase()));
@@ -106,13 +111,13 @@ function problemsOfMail(config: EmailConfig): Problem[] {
   const copies = ['Cc', 'Bcc'].flatMap((name): Problem[] => {
     const missing = addressesIn(headers[name] ?? '').filter((address) => !recipients.has(address));
     if (missing.length === 0 || isTemplate(to)) return [];
-    const message = `${name} sends no mail to ${missing.join(', ')}: add all recipients to "to"`;
+    const message = `${name} sends no email to ${missing.join(', ')}: add all recipients to "to"`;
     return [{ code: 'copy-not-sent', field: ['headers', name], message }];
   });
   return [...invalid, ...copies];
 }
 
-/** Null: the addresses are valid, or unknown. */
+/** Returns what is wrong with an address list. Null if it is valid, or if a template or variable prevents the check. */
 function addressProblem(text: string): string | null {
   // `findPlaceholders` reports variables.
   if (isTemplate(text) || text.includes('${')) return null;
@@ -122,7 +127,7 @@ function addressProblem(text: string): string | null {
   if (parseAddresses(text).ok) {
     return `Alertmanager cannot read ${quote(text)}: separate addresses by commas, and quote names that contain one, ${example}`;
   }
-  return `no mail can be sent with the address ${quote(text)} (${exact.error}): write a list ${example}`;
+  return `no email can be sent with the address ${quote(text)} (${exact.error}): write a list ${example}`;
 }
 
 function addressesIn(text: string): string[] {
@@ -141,7 +146,7 @@ function placeOf(document: YamlDocument, entry: YamlPath, field: YamlPath, prefi
   return isInherited ? ['global', `${prefix}_${field.join('_')}`] : path;
 }
 
-/** Finds out what templates give if that is the same for all alerts. */
+/** A renderer for templates whose result doesn't depend on the alerts. */
 class FixedTexts {
   private readonly ofFiles: readonly string[];
 
@@ -152,7 +157,7 @@ class FixedTexts {
     this.ofFiles = files.flatMap(({ text }) => wordsIn(text));
   }
 
-  /** Null: the text depends on the alerts, or the template fails. */
+  /** Returns the template's constant result. Null if the result depends on the alerts, or if the template fails. */
   of(source: string, language: TemplateLanguage, receiver: string): string | null {
     if (!source.includes('{{')) return source;
     const groups = typicalGroups(receiver, 'http://notifier.example').map(({ facts }) => facts);
@@ -171,7 +176,7 @@ class FixedTexts {
   }
 }
 
-/** Names of labels can contain dots and dashes. */
+/** Returns every word of a template that could be a label name, including names with dots and dashes. */
 function wordsIn(text: string): string[] {
   return [...(text.match(/\w+/g) ?? []), ...(text.match(/[\w.-]+/g) ?? [])];
 }

@@ -29,7 +29,7 @@ export function lintTemplates(config: NotifierConfig, document: YamlDocument, fi
   return findings;
 }
 
-/** Errors of both languages about the call of an unknown template. */
+/** Matches the errors of both template languages for a call to an undefined template. */
 const UNDEFINED = /template "[^"]*" not defined|partial \S+ could not be found/;
 
 function findText(document: YamlDocument, place: YamlLocation, text: string): YamlLocation | undefined {
@@ -43,8 +43,10 @@ function findText(document: YamlDocument, place: YamlLocation, text: string): Ya
 
 const EXTERNAL_URL = 'http://notifier.example';
 
-/** Returns a function that finds the first error of a template: `template: NAME:LINE:COL: … (on a resolved group)`. It renders equal
- *  templates only once, and those that differ only in their texts, too. */
+/**
+ * Returns a function that finds the first error of a template, such as `template: NAME:LINE:COL: … (on a resolved
+ * group)`. Results are cached, even across templates that differ only in their literal text.
+ */
 function errorFinder({ templates, templateFiles }: NotifierConfig) {
   const known = new Map<string, string | null>();
 
@@ -70,13 +72,15 @@ function errorFinder({ templates, templateFiles }: NotifierConfig) {
   return errorOf;
 }
 
-/** As most default values do. */
+/** Returns whether a template only calls a built-in one, as the defaults of most settings do. */
 function callsBuiltIn(source: string): boolean {
   const [, name] = /^\{\{ template "([\w.]+)" \. \}\}$/.exec(source) ?? [];
   return name !== undefined && DEFAULT_TEMPLATES.includes(`{{ define "${name}" }}`);
 }
 
-/** Only the parts in braces: the texts between them cause no errors, except in HTML. */
+/**
+ * Strips the literal text from a template, keeping its `{{ }}` actions. HTML is kept whole, because its text matters.
+ */
 function withoutTexts({ source, form }: Template): string {
   return form === 'html' ? source : (source.match(/\{\{.*?(?:\}\}+|$)/gs) ?? [source]).join('\n');
 }
@@ -84,14 +88,14 @@ function withoutTexts({ source, form }: Template): string {
 interface Template {
   readonly source: string;
   readonly form: TemplateForm;
-  /** Then it must not appear in messages. */
+  /** Whether the source is a secret, which error messages must not quote. */
   readonly isSecret: boolean;
 }
 
 /** Settings that are not templates, even if they contain `{{`. */
 const NOT_TEMPLATES: ReadonlySet<string> = new Set(['httpConfig', 'oauth2', 'signing', 'limits', 'tls', 'sigv4']);
 
-/** Includes templates within lists and maps. */
+/** Lists all templates in an integration's settings, including those nested in lists and maps. */
 export function templatesOf({ kind, config }: IntegrationConfig): Template[] {
   const found: Template[] = [];
   for (const [field, value] of Object.entries(config)) {

@@ -13,11 +13,11 @@ import { planRecords, unexpiredSilences } from './plan-import';
 import { readNflogSnapshot, readSilenceSnapshot } from './snapshot';
 
 export interface ImportOptions {
-  /** Folder that may contain the files of an Alertmanager. Null if there is none. Source: `--storage.path`. */
+  /** The directory that may contain Alertmanager's files. Null if there is none. Source: `--storage.path`. */
   readonly folder: string | null;
-  /** Where the silences come from if there are no such files. Default: nowhere. */
+  /** The running Alertmanagers to fetch silences from if the directory has no files. */
   readonly peers?: Pick<PeerSilencesClient, 'hasPeers' | 'read'>;
-  /** `begun` or `done`. An import that was interrupted can be repeated safely. */
+  /** The stored progress, `begun` or `done`. An interrupted import can safely be repeated. */
   readonly progress: StoredText;
   /** Whether the installation has no alerts and silences yet. */
   readonly isUnused: () => boolean;
@@ -33,9 +33,9 @@ export interface ImportOptions {
 interface ImportReport {
   silences: number;
   notifications: number;
-  /** Already written by another instance or an interrupted import. */
+  /** The number of entries that another instance or an interrupted import had already written. */
   known: number;
-  /** Alertmanager would have deleted them by now. */
+  /** The number of entries that were skipped because Alertmanager would have deleted them by now. */
   expired: number;
   /** Notifications whose group or integration does not exist in the configuration. */
   unmapped: number;
@@ -49,7 +49,7 @@ const MAX_WRITES = 64;
 const MAX_LINES = 10;
 
 /**
- * Imports silences and the notification log of the Alertmanager that used this folder before, once.
+ * Imports, only once, the silences and notification log of the Alertmanager that used this directory before.
  *
  * It must run after the state was restored and before the first flush, so that notifications that Alertmanager has sent
  * are not repeated. Entries that cannot be read are logged and skipped.
@@ -57,7 +57,7 @@ const MAX_LINES = 10;
 export class ImportAlertmanagerService {
   constructor(private readonly options: ImportOptions) {}
 
-  /** Never throws: the notifier also works without the imported state. */
+  /** Runs the import unless it is already done. Never throws, because the notifier also works without it. */
   async run(): Promise<void> {
     const { progress, folder, log } = this.options;
     if (folder === null && !this.options.peers?.hasPeers) return;
@@ -131,8 +131,10 @@ export class ImportAlertmanagerService {
     return written;
   }
 
-  /** Without a limit, as Alertmanager loads its silences. Returns the number of written silences. Those that another instance
-   *  has written in the meantime are skipped. */
+  /**
+   * Writes silences, skipping those that another instance wrote first, and returns how many it wrote. Like Alertmanager
+   * at startup, it ignores the limits on silences.
+   */
   private async writeSilences(silences: readonly Silence[]): Promise<number> {
     const writes = silences.map((silence) => ({ kind: 'store', expectedVersion: 0, row: silence }) as const);
     if ((await this.options.silences.write(writes)) === 'written') return silences.length;
@@ -186,7 +188,7 @@ function countChanges(groups: readonly { readonly changes: readonly unknown[] }[
   return groups.reduce((sum, { changes }) => sum + changes.length, 0);
 }
 
-/** The files in Alertmanager's `--storage.path`. Null: there is no such file. */
+/** The contents of the files in Alertmanager's `--storage.path`. A missing or unreadable file is null. */
 interface SnapshotFiles {
   readonly silences: Uint8Array | null;
   readonly nflog: Uint8Array | null;

@@ -33,7 +33,7 @@ export abstract class StorageOptions extends RetentionOptions {
 
 type DiskPorts = ReturnType<typeof openDiskPorts>;
 
-/** A directory is not imported into a Redis that was still in use this long after the directory was, ms. */
+/** A directory counts as outdated, and isn't imported, if Redis was still in use this long after its last use. */
 const OUTDATED_AFTER_MS = 86_400_000;
 
 /** Moves the state of a notifier that ran without Redis into Redis. */
@@ -101,7 +101,7 @@ export class ImportNotifierService {
         folder,
         silences: left,
         stopped: formatRfc3339Millis(lastUsedMs),
-        hint: 'to copy them, start a notifier without Redis on this folder, and use "tocsin silence query --output=json" and "tocsin silence import"',
+        hint: 'to copy them, start a notifier without Redis on this directory, and use "tocsin silence query --output=json" and "tocsin silence import"',
       },
     );
   }
@@ -175,13 +175,13 @@ function openProgress(backend: Backend): StoredText {
   return redisText(backend.redis.commands, backend.keys.importProgress());
 }
 
-/** They say under which ids the groups of the folder are stored. */
+/** Copies the stored configurations, which hold the route IDs that the imported groups are stored under. */
 async function moveUsedConfigs(from: UsedConfigs, to: UsedConfigs): Promise<void> {
   const known = new Set((await to.all()).map(({ hash }) => hash));
   for (const config of await from.all()) if (!known.has(config.hash)) await to.remember(config);
 }
 
-/** Otherwise, a later start without Redis would bring back silences that have been expired, and alerts that have been resolved. */
+/** Clears the imported state from disk, so that a later start without Redis can't revive stale silences and alerts. */
 async function removeState(ports: DiskPorts, clock: Clock): Promise<void> {
   const { alertStore, rows, records } = ports;
   const forgets = Array.from(alertStore.alerts.values(), (alert): AlertWrite => ({

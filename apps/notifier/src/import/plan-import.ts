@@ -7,7 +7,7 @@ import { groupId, type Route, groupRoutesByKey, type RouteTree } from '../routin
 import type { Silence } from '../silences/silence';
 import type { SavedNotification, SavedSilence } from './snapshot';
 
-/** Silences that Alertmanager would not have deleted yet. */
+/** Returns the silences that are still within Alertmanager's retention, even if they have ended. */
 export function unexpiredSilences(saved: readonly SavedSilence[], nowMs: number): Silence[] {
   return saved.filter(({ expiresAtMs }) => expiresAtMs > nowMs).map(({ silence }) => silence);
 }
@@ -99,12 +99,12 @@ export class GroupKeyLookup {
   }
 }
 
-/** Whether the route groups by these labels. If not, the key comes from an older configuration. */
+/** Returns whether the route groups by these labels. If not, the key comes from an older configuration. */
 function isGrouping({ groupBy }: Route, labels: Labels): boolean {
   return groupBy === 'all' || Object.keys(labels).every((name) => groupBy.includes(name));
 }
 
-/** Parses `{name="value", …}` as written by `formatLabelSet`. Null: invalid. */
+/** Parses `{name="value", …}` as written by `formatLabelSet`. Null if the text is malformed. */
 export function parseLabelSet(text: string): Labels | null {
   if (text === '{}') return NO_LABELS;
   if (!text.startsWith('{')) return null;

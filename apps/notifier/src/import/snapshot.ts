@@ -11,7 +11,10 @@ export interface Snapshot<Item> {
   readonly faults: readonly string[];
 }
 
-/** Reads all entries, the later one if two have the same key. If `read` throws a `WireError`, the entry is skipped. */
+/**
+ * Reads all entries of a snapshot file. The last entry for a key wins. If `read` throws a `WireError`, the entry is
+ * skipped.
+ */
 export function readSnapshot<Item>(
   file: Uint8Array,
   read: (entry: WireMessage) => { key: string; item: Item },
@@ -73,7 +76,9 @@ function readSilence(message: WireMessage): Silence {
   };
 }
 
-/** Field 11 contains several sets since 0.32; field 2 then repeats the first. */
+/**
+ * Reads a silence's matchers. Since Alertmanager 0.32, field 11 can hold several sets, and field 2 repeats the first.
+ */
 function readMatcherSets(message: WireMessage): SilenceMatcher[][] {
   const sets = message.has(11) ? message.messages(11).map((set) => set.messages(1)) : [message.messages(2)];
   return sets.map((set) => {
@@ -110,7 +115,7 @@ export interface SavedNotification {
   /** `receiver/kind/index`. */
   readonly integration: string;
   readonly atMs: number;
-  /** xxHash64 of the labels, 16 hex digits. */
+  /** The firing alerts, each as the xxHash64 of its labels in 16 hexadecimal digits. */
   readonly firing: readonly string[];
   readonly resolved: readonly string[];
   /** Data that the integration needs for the next notification, such as the Slack message to update. */

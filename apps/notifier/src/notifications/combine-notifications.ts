@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type DeliveredNotification, openFingerprints } from './notification-record';
 
-/** Whether `notification` was decided after `other`. The one that was accepted later may be the older one: its notifier was suspended
- *  meanwhile. */
+/**
+ * Returns whether `notification` was decided after `other`. Delivery times only break ties, because a suspended
+ * notifier can deliver an older notification later.
+ */
 export function isLater(notification: DeliveredNotification, other: DeliveredNotification | null): boolean {
   if (other === null) return true;
   const { atMs, sequence } = notification;
@@ -10,9 +12,10 @@ export function isLater(notification: DeliveredNotification, other: DeliveredNot
 }
 
 /**
- * Combines two notifications of a group that were sent independently. The receiver got both. If one was decided before the
- * other was accepted, it is unknown in which order. Then an alert that fires in only one of them counts as open and not as
- * firing, so that the next notification says which of them is true.
+ * Merges two notifications for a group that different notifiers delivered independently.
+ *
+ * If their deliveries overlapped, the order in which the receiver got them is unknown. An alert that fires in only
+ * one of them then counts as open but not firing, so that the next notification sends its real state.
  *
  * Returns `later` itself if the earlier one adds nothing.
  */
@@ -22,7 +25,7 @@ export function combineNotifications(
 ): DeliveredNotification {
   const mentioned = new Set([...later.firing, ...later.resolved, ...openFingerprints(later)]);
   const isNew = (fingerprint: string): boolean => !mentioned.has(fingerprint);
-  // A sequence is the time of the decision.
+  // The sequence number is the time of the decision, so it can be compared with a delivery time.
   const isOrderKnown = later.sequence > earlier.atMs;
   const maybeResolved = new Set(isOrderKnown ? [] : [...notFiring(earlier), ...notFiring(later)]);
   const firing = [...later.firing, ...earlier.firing.filter(isNew)].filter((one) => !maybeResolved.has(one));
@@ -33,15 +36,15 @@ export function combineNotifications(
     firing.length === later.firing.length &&
     resolved.length === later.resolved.length &&
     open.length === openFingerprints(later).length;
-  // Of two different notifications with the same time, neither is later: replicas would keep the one they know.
+  // If two different notifications have the same time, each replica would keep its own, so the tie must be broken.
   const isTie = !isLater(later, earlier) && !isDeepStrictEqual(later, earlier);
   if (addsNothing && !isTie) return later;
   const hasOpen = later.open !== undefined || earlier.open !== undefined || open.length > firing.length;
-  // Later than both, so that it replaces them in the replicas of all notifiers.
+  // The result is newer than both inputs, so that it replaces them in the replicas of all notifiers.
   return { ...later, atMs: later.atMs + 1, firing, resolved, ...(hasOpen && { open }) };
 }
 
-/** Alerts that the receiver may consider resolved. */
+/** Returns the fingerprints of the alerts that the receiver may consider resolved. */
 function notFiring(notification: DeliveredNotification): string[] {
   const firing = new Set(notification.firing);
   return [...notification.resolved, ...openFingerprints(notification)].filter((one) => !firing.has(one));

@@ -1,7 +1,7 @@
 import { DueQueue } from '@tocsin/state/due-queue/due-queue';
 
-/** When each group is flushed next. */
+/** The queue that holds the time of each alert group's next flush. */
 export abstract class FlushQueue extends DueQueue {}
 
-/** When each pending notification is attempted next. */
+/** The queue that holds the time of each pending notification's next delivery attempt. */
 export abstract class DeliveryQueue extends DueQueue {}

@@ -1,8 +1,8 @@
 /**
  * How far the steps of an escalation policy have run for one group, and who was paged.
  *
- * It lists no alerts. What a person knows is read from what was delivered to them: see `page-outcomes.ts`. An alert is *open* while
- * it fires and is neither suppressed nor acknowledged.
+ * It lists no alerts: `page-outcomes.ts` derives those from the notifications that each person received. An alert is
+ * *open* while it fires and is neither suppressed nor acknowledged.
  *
  *   an alert is open           no alert is open          after 15 minutes
  *  ─────────────────▶ running ─────────────────▶ paused ─────────────────▶ (ended)
@@ -19,7 +19,7 @@ export interface Escalation {
   readonly pages: Readonly<Record<string, Page>>;
   /** When the last open alert stopped being open, epoch ms. Absent while the steps run. */
   readonly pausedSinceMs?: number;
-  /** When it turned out that no one is reachable, epoch ms. Absent if someone is. */
+  /** When Tocsin found that everyone is unreachable, in epoch ms. Absent while someone is reachable. */
   readonly unreachedMs?: number;
 }
 

@@ -5,18 +5,18 @@ import type { DeliveredNotification, NotifiedAlert, PendingNotification, Receive
 
 /** One entry of a receiver's `<kind>_configs`. */
 export interface Integration {
-  /** `webhook`, `email`, …: the label `integration` of Alertmanager's metrics. */
+  /** The kind, such as `webhook` or `email`. It is the `integration` label of Alertmanager's metrics. */
   readonly kind: string;
   readonly receiver: string;
   /** Position in its `<kind>_configs`. */
   readonly index: number;
-  /** `receiver/kind/index`: its identity in notification records, due queue and timeline. */
+  /** The key `receiver/kind/index`, which identifies the integration in records, queues, and the timeline. */
   readonly key: string;
   readonly sendResolved: boolean;
-  /** Null: the route's setting applies. */
+  /** The integration's own `on_muted`. Null if the route's setting applies. */
   readonly onMuted: OnMuted | null;
   readonly limits: DeliveryLimits;
-  /** Its messages list only so many alerts. 0: all. */
+  /** The maximum number of alerts that a message lists, or 0 for no limit. */
   readonly maxAlerts: number;
   /** True for a webhook that has not asked for acknowledgements. It is notified as if there were none. */
   readonly ignoresAcknowledgements?: boolean;
@@ -25,10 +25,12 @@ export interface Integration {
   /** Returns whether `lastNotified` keeps ringing at the receiver until another request stops it. `notify` is then called when the alerts
    *  resolve, even with `send_resolved: false`. Absent if the receiver never rings like that. */
   readonly isRinging?: ((lastNotified: DeliveredNotification | null) => boolean) | undefined;
-  /** Sends one notification. Errors of receiver and network are outcomes, not exceptions. Ends when `signal` aborts.
-   *  `onResponse` is called with the response to each request that sends something. */
+  /**
+   * Makes one delivery attempt, which ends when `signal` aborts. Receiver and network errors are returned, not thrown.
+   * `onResponse` gets the response to each request that isn't read-only.
+   */
   notify(notification: Notification, signal: AbortSignal, onResponse?: OnResponse): Promise<DeliveryOutcome>;
-  /** Closes connections, after the notifications that are being sent. */
+  /** Waits for the notifications in flight, then closes the connections. */
   close(): Promise<void>;
 }
 
@@ -43,7 +45,7 @@ export interface ReceiverResponse {
 
 export type OnResponse = (response: ReceiverResponse) => void;
 
-/** See `Integration.key`. */
+/** Returns the key `receiver/kind/index`, such as `team/slack/0`, which identifies an integration in stored state. */
 export function integrationKey(receiver: string, kind: string, index: number): string {
   return `${receiver}/${kind}/${index}`;
 }
@@ -53,37 +55,49 @@ export interface Notification extends Pick<
   PendingNotification,
   'reason' | 'suppression' | 'acknowledgement' | 'loudness' | 'why'
 > {
-  /** Grows with each notification of this group and integration. Retries have the same number: it makes the idempotency
-   *  key. */
+  /**
+   * Increases with each notification of this group and integration. Retries keep the number, so the idempotency key is
+   * derived from it.
+   */
   readonly sequence: number;
   readonly groupKey: string;
-  /** The receiver of the group's route. Absent: that of the integration, which is another one for steps of an escalation policy. */
+  /** The receiver of the group's route, if an escalation step notifies a different receiver. Absent otherwise. */
   readonly groupReceiver?: string;
   /** Present if the integration is a contact of a person in the on-call file. */
   readonly isForPerson?: true;
   readonly groupLabels: Labels;
   readonly routeLabels: Labels;
-  /** In flush order, except that an escalation puts news first. Without resolved alerts if the integration has `send_resolved: false`. */
+  /**
+   * The alerts in flush order, except that a page lists new alerts first. With `send_resolved: false`, resolved alerts
+   * are omitted.
+   */
   readonly alerts: readonly NotifiedAlert[];
   /** What the integration returned with the previous notification. Empty for a first notification. */
   readonly receiverData: ReceiverData;
   readonly previous: DeliveredNotification | null;
-  /** Absent if nothing fires, somebody has acknowledged, nobody could open them, or the message has buttons instead. */
+  /**
+   * The links to acknowledge or silence. Absent if nothing fires, the alerts are acknowledged, the recipient couldn't
+   * open the links, or the message has buttons instead.
+   */
   readonly links?: ActionUrls;
   /** Present if the chat reports who presses a button of the message. */
   readonly buttons?: ActionTokens;
-  /** If only some alerts are acknowledged: the actions for the others. A message that replaces the alarm must keep them. */
+  /** The actions for the remaining alerts after a partial acknowledgement. An edit of the firing message keeps them. */
   readonly alarmActions?: Pick<Notification, 'links' | 'buttons'>;
   /** Send the fallback message, without rendering templates: they may be why earlier attempts never finished. */
   readonly useFallback?: true;
 }
 
-/** Links that act on the alerts of a notification with one tap. `GET` shows a page with a button, `POST` acts. */
+/**
+ * One-tap links that act on a notification's alerts. `GET` shows a confirmation screen, and `POST` performs the action.
+ */
 export interface ActionUrls {
   readonly acknowledge: string;
-  /** For an hour. */
+  /** Silences the alerts for an hour. */
   readonly silence: string;
 }
 
-/** What the chat sends back when somebody presses a button: the last part of the URLs above. At most 64 characters. */
+/**
+ * The tokens that a chat sends back when someone presses a button: the last segment of each URL, up to 64 characters.
+ */
 export type ActionTokens = ActionUrls;

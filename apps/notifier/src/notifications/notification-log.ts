@@ -11,58 +11,63 @@ export abstract class NotificationLog {
    *  succeed, or none does. */
   abstract write(writes: readonly RecordWrite[]): Promise<readonly RecordWriteResult[]>;
 
-  /** Lets the records of these groups expire at `expiresAtMs`, at the latest after the retention of the log. A later write
-   *  cancels that, except with `keepsExpiry`. */
+  /**
+   * Schedules the deletion of these groups' records for `expiresAtMs`, capped by the log's retention. A later write
+   * cancels the deletion, unless it sets `keepsExpiry`.
+   */
   abstract expire(groups: readonly { groupId: string; expiresAtMs: number }[]): Promise<void>;
 }
 
 export interface LoadedRecords {
+  /** The position of the alert store's change stream when the records were read. */
   position: number;
   /** By group id, then integration key. Groups without records have an empty map. */
   records: ReadonlyMap<string, ReadonlyMap<string, NotificationRecord>>;
 }
 
+/** An atomic change to the notification records of one group. */
 export interface RecordWrite {
   groupId: string;
-  /** The claim of the writer. If another instance has claimed the same work since, the write is refused
-   *  as `lost`. */
+  /** The writer's claim on a queue entry. If another instance has taken the entry over, the write fails as `lost`. */
   fence: Fence | null;
   changes: readonly RecordChange[];
-  /** Due times in the queue `deliveries`. */
+  /** The delivery attempts to schedule together with the write. */
   arms: readonly Arm[];
-  /** The records of the group expire at the same time as before. */
+  /** If set, the write doesn't cancel a scheduled deletion of the group's records. */
   keepsExpiry?: true;
 }
 
+/** A fencing token: the queue claim that a writer must still hold for its write to succeed. */
 export interface Fence {
   queue: 'groups' | 'deliveries';
   claim: Claim;
-  /** Next due time: the write completes the claim. Null: it does not. */
+  /** The entry's next due time, if the write also completes the claim. Null if the writer keeps the claim. */
   next: NextDue | null;
 }
 
+/** A compare-and-set update of one integration's notification record. */
 export interface RecordChange {
   integration: string;
   expectedRevision: number;
-  /** It is stored with revision `expectedRevision + 1`. */
+  /** The new record, which is stored with revision `expectedRevision + 1`. */
   record: NotificationRecord;
 }
 
-/** `conflict`: a record had another revision. */
+/** The result of a write: `lost` if another instance took over the claim, `conflict` if a record's revision changed. */
 export type RecordWriteResult = 'written' | 'lost' | 'conflict';
 
 /** Finds the notification records with a failed notification without loading all records. */
 export abstract class FailedNotificationIndex {
-  /** At most `limit` entries, starting after `cursor`. '' is the first page. */
+  /** Returns up to `limit` entries after `cursor`. Pass '' to start at the beginning. */
   abstract failedNotifications(limit: number, cursor: string): Promise<FailedNotificationPage>;
 
-  /** May include expired records for a while. */
+  /** Counts the failed notifications. The count may include expired records for a while. */
   abstract failedCount(): Promise<number>;
 }
 
 export interface FailedNotificationPage {
   readonly entries: readonly FailedNotificationEntry[];
-  /** Cursor of the next page. Null: this is the last one. */
+  /** The cursor for the next request. Null if there are no more entries. */
   readonly next: string | null;
 }
 
@@ -73,17 +78,17 @@ export interface FailedNotificationEntry {
   readonly failed: FailedNotification;
 }
 
-/** Id for API and command line: group id and a short hash of the integration. */
+/** Returns a failed notification's ID for the API and CLI: the group ID and a short hash of the integration key. */
 export function failedNotificationId(groupId: string, integration: string): string {
   return `${groupId}-${createHash('sha256').update(integration).digest('hex').slice(0, 8)}`;
 }
 
-/** The group id in the id of a failed notification. '' if the id is invalid. */
+/** Extracts the group ID from a failed notification's ID. Returns '' if the ID is malformed. */
 export function groupOfFailedNotification(id: string): string {
   return id.slice(0, Math.max(0, id.lastIndexOf('-')));
 }
 
-/** Key in the index. */
+/** Returns the key under which `FailedNotificationIndex` lists a failed notification. */
 export function failedNotificationKey(groupId: string, integration: string): string {
   return `${groupId} ${integration}`;
 }

@@ -3,11 +3,16 @@ import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { OnMuted } from '../routing/route';
 import type { Escalation } from './escalation';
 
-/** Why a notification is sent. Source: Alertmanager's dedup stage. Ours are `muted by …` (with `on_muted: close`),
- *  `acknowledged` (somebody works on the alerts) and `not acknowledged` (nobody does
- *  any more, or an escalation policy notifies again), and `no data` (in place of `… alerts resolved`, if alerts have ended
- *  without data). Route labels are rendered with `unknown`, because that happens
- *  before the decision. */
+/**
+ * Why a notification is sent. The values follow Alertmanager's dedup stage, and Tocsin adds these:
+ *
+ * - `muted by …`: suppressed alerts are sent as resolved because of `on_muted: close`.
+ * - `acknowledged`: someone acknowledged the alerts.
+ * - `not acknowledged`: the acknowledgement no longer applies, or an escalation policy pages again.
+ * - `no data`: replaces `… alerts resolved` if the alerts timed out with no data.
+ *
+ * Route labels are rendered before the reason is known, so their templates see `unknown`.
+ */
 export type NotifyReason =
   | 'first notification'
   | 'new alerts added'
@@ -24,17 +29,19 @@ export type NotifyReason =
  *  of the group are suppressed). */
 export type NotifyVerdict = NotifyReason | 'none' | 'muted';
 
-/** What one integration was notified of about one group, and what is still to be sent. */
+/** The notification state of one group and one integration: what was last delivered, and what is pending. */
 export interface NotificationRecord {
-  /** Incremented by every write. A write names the revision it is based on. 0: not stored yet. */
+  /** The version for optimistic locking, which every write increments. It is 0 for a record that isn't stored yet. */
   readonly revision: number;
-  /** Of the latest notification that was decided. It only grows, and is never below the time of the decision in ms. */
+  /** The sequence number of the latest decided notification. It only grows, and is at least the decision time in ms. */
   readonly sequence: number;
   readonly lastNotified: DeliveredNotification | null;
   readonly pending: PendingNotification | null;
-  /** The pending notification was cancelled, but an attempt to send it may still be under way. Until a deliverer that
-   *  holds the lease has cleared this flag, no alert of the group is settled: the receiver may still get the
-   *  notification, and then needs a resolved one. */
+  /**
+   * Set if the pending notification was canceled while an attempt may still be in flight. The receiver may still get it
+   * and then needs a resolved notification, so the group keeps its alerts until the delivery worker that holds the
+   * lease clears this flag.
+   */
   readonly isCancelled: boolean;
   readonly lastFailed: FailedNotification | null;
   /** Only in the record `ESCALATION` of a group with an escalation policy. Absent if there is no escalation. */
@@ -45,25 +52,31 @@ export interface NotificationRecord {
 export interface DeliveredNotification {
   readonly sequence: number;
   readonly atMs: number;
-  /** Fingerprints. */
+  /** The fingerprints of the alerts that were firing. */
   readonly firing: readonly string[];
-  /** Fingerprints, also if the integration has `send_resolved: false`. */
+  /** The fingerprints of the alerts that had resolved, even if the integration has `send_resolved: false`. */
   readonly resolved: readonly string[];
-  /** Fingerprints of the open alerts: sent as firing in any notification, and not as resolved since. Absent: the same
-   *  as `firing`. */
+  /**
+   * The fingerprints of the open alerts, which were sent as firing at some point and not as resolved since. Defaults to
+   * `firing`.
+   */
   readonly open?: readonly string[];
   /** When the receiver was last sent something, if that was not at `atMs`: all alerts had resolved and the integration has
    *  `send_resolved: false`, or it is unknown whether the first notification arrived. */
   readonly sentAtMs?: number;
-  /** The alerts on which somebody works, as far as the receiver knows: `atMs` of their acknowledgements by fingerprint. If it has one
-   *  incident for all alerts: only while that is acknowledged there. Absent: none. */
+  /**
+   * The acknowledgements that the receiver was notified of: their times by alert fingerprint. For a service with one
+   * incident per group, it is set only while that incident is acknowledged. Absent if there are none.
+   */
   readonly acknowledged?: Readonly<Record<string, number>>;
-  /** Alerts that have ended without data since the first notification, and have not fired since: their names by fingerprint. They have
-   *  left the group, but because of them the end of the other alerts is sent as `no data`. Absent: none. */
+  /**
+   * The names, by fingerprint, of the alerts that timed out with no data and haven't fired again. They have left the
+   * group, but because of them its last notification says `no data` instead of resolved. Absent if there are none.
+   */
   readonly withoutData?: Readonly<Record<string, string>>;
-  /** `calledAtMs` of the last call that the receiver accepted. Absent: there was none. */
+  /** The `calledAtMs` of the last page that the receiver accepted. Absent if there was none. */
   readonly calledAtMs?: number;
-  /** Why it was a fallback message. Absent: it was the configured one. */
+  /** The error that caused a fallback message. Absent if the configured message was sent. */
   readonly degraded?: string;
   /** The record was imported from Alertmanager's notification log: the lists may contain its label hashes, too. */
   readonly hashing?: 'xxhash';
@@ -75,8 +88,10 @@ export interface DeliveredNotification {
   readonly receiverData?: ReceiverData;
 }
 
-/** Ids of messages and threads at the receiver. The keys are Alertmanager's, so that its notification log can be
- *  imported. */
+/**
+ * The IDs of messages and threads in the receiving service. The keys are Alertmanager's, so that its notification log
+ * can be imported.
+ */
 export type ReceiverData = Readonly<Record<string, string | number>>;
 
 /** A notification that was decided, but not accepted by its receiver yet. */
@@ -84,15 +99,15 @@ export interface PendingNotification {
   readonly sequence: number;
   readonly reason: NotifyReason;
   readonly decidedAtMs: number;
-  /** After this time it counts as failed, see `isOverdue`. */
+  /** The notification fails if it isn't delivered by this time; see `isOverdue`. */
   readonly deadlineMs: number;
   /** Failed attempts so far. */
   readonly attempts: number;
-  /** Further attempts that the receiver answered with a request to wait, because of its rate limit. Absent: none. */
+  /** The number of attempts that the receiver rate limited. They aren't counted in `attempts`. Defaults to 0. */
   readonly waits?: number;
-  /** Of the last failed attempt or request to wait. */
+  /** The error of the last failed or rate-limited attempt. Null if there was none. */
   readonly lastError: string | null;
-  /** In flush order, except that an escalation puts news first. */
+  /** The alerts in flush order, except that a page lists new alerts first. */
   readonly alerts: readonly NotifiedAlert[];
   /** Absent if nothing in the group is suppressed. */
   readonly withheld?: WithheldAlerts;
@@ -101,62 +116,73 @@ export interface PendingNotification {
   readonly suppression?: SuppressionNote;
   /** Only if the reason is `acknowledged`. Then `alerts` are those that fire. */
   readonly acknowledgement?: NotifiedAcknowledgement;
-  /** What the receiver learns about acknowledgements: see `DeliveredNotification`. Null: nobody works on the alert any more. If the
-   *  receiver believes that somebody does, it must learn that. */
+  /**
+   * The acknowledgement times that this notification reports, by fingerprint; see `DeliveredNotification`. Null marks
+   * an alert that is no longer acknowledged, which a receiver that saw the acknowledgement must be told.
+   */
   readonly acknowledged?: Readonly<Record<string, number | null>>;
-  /** Only for people and receivers in the steps of an escalation policy. Absent: as loud as the receiver is configured. */
+  /**
+   * Set only for recipients of an escalation policy. If absent, the receiver's own sound and priority settings apply.
+   */
   readonly loudness?: Loudness;
-  /** Why somebody is called: `You are on call for db. Alice was paged at 03:02 UTC and has not acknowledged.` */
+  /** Why the person is paged: `You are on call for db. Alice was paged at 03:02 UTC and has not acknowledged.` */
   readonly why?: string;
-  /** When the call was decided, also if this notification has replaced the first one for it, epoch ms. Absent: it is no call. */
+  /**
+   * When the page was decided, in epoch ms. A notification that replaces the page keeps this time. Absent for updates.
+   */
   readonly calledAtMs?: number;
   readonly group: NotifiedGroup;
 }
 
-/** `call`: it is meant to wake somebody. `quiet`: it can wait until they look, as can an acknowledgement or the end
- *  of the alerts. */
+/** `call` is a page, which is meant to wake someone. `quiet` is an update that can wait, such as an acknowledgement. */
 export type Loudness = 'call' | 'quiet';
 
-/** Who works on the alerts, for people. */
+/** An acknowledgement as notifications show it: who acknowledged the alerts, when, and with what note. */
 export interface AcknowledgementSummary {
   /** The name of a person in the on-call file, or what a user entered. */
   readonly by: string;
   readonly atMs: number;
-  /** '' for none. */
+  /** The person's comment, or '' if there is none. */
   readonly note: string;
-  /** Null: until the alerts resolve. */
+  /** When the acknowledgement times out, in epoch ms. Null if it lasts until the alerts resolve. */
   readonly untilMs: number | null;
 }
 
+/** The acknowledgement that a notification announces, with the context that its message needs. */
 export interface NotifiedAcknowledgement extends AcknowledgementSummary {
-  /** Labels of the other alerts of the group that fire: nobody works on them. Absent: there are none. */
+  /** The labels of the group's firing alerts that remain unacknowledged. Absent if there are none. */
   readonly unacknowledged?: readonly Labels[];
-  /** All firing alerts that the receiver knows. Absent: those of the notification. */
+  /** All firing alerts that the receiver was notified of. Defaults to the alerts of this notification. */
   readonly knownAlerts?: readonly NotifiedAlert[];
 }
 
-/** Why alerts that still fire are sent as resolved (`on_muted: close`), for people. */
+/** The explanation that a message gives when firing alerts are sent as resolved because of `on_muted: close`. */
 export interface SuppressionNote {
   readonly kind: 'silenced' | 'inhibited' | 'muted';
-  /** Author of the silence, alertname of the source alert, or names of the time intervals. */
+  /** The silence's author, the inhibiting alert's name, or the names of the time intervals. */
   readonly by: string;
-  /** Of the silence. */
+  /** The silence's comment. It is empty for the other kinds. */
   readonly comment: string;
-  /** When it ends as far as known, epoch ms; null: unknown. */
+  /** When the suppression is expected to end, in epoch ms. Null if that is unknown. */
   readonly untilMs: number | null;
 }
 
 /** Alerts of the group that are not in the notification, because they are suppressed. */
 export interface WithheldAlerts {
   readonly firing: boolean;
-  /** Fingerprints of the firing ones that are open. Absent: none, or `on_muted: close`, which keeps its own list. */
+  /**
+   * The fingerprints of suppressed alerts that the receiver has as firing. Absent if there are none, and with
+   * `on_muted: close`, which keeps its own list.
+   */
   readonly open?: readonly string[];
-  /** Resolved ones. They leave the group when the notification is delivered, without ever being sent as resolved.
-   *  Source: Alertmanager's flush. */
+  /**
+   * The suppressed alerts that have resolved. As in Alertmanager, they leave the group once the notification is
+   * delivered, and are never sent as resolved.
+   */
   readonly ended: readonly Pick<NotifiedAlert, 'fingerprint' | 'version' | 'endsAtMs'>[];
 }
 
-/** The group as of the decision. */
+/** A snapshot of the alert group from the time when the notification was decided. */
 export interface NotifiedGroup {
   readonly receiver: string;
   /** Alertmanager's group key. */
@@ -169,25 +195,26 @@ export interface NotifiedGroup {
   readonly revision: number;
 }
 
-/** An alert as of the decision. */
+/** A snapshot of an alert from the time when the notification was decided. */
 export interface NotifiedAlert extends NotifiedFields {
   readonly fingerprint: string;
-  /** 0 while it fires. */
+  /** When the alert ended, in epoch ms, or 0 if it is firing. */
   readonly endsAtMs: number;
   /** It still fires, and is sent as resolved because it is suppressed (`on_muted: close`). */
   readonly muted?: true;
-  /** Who works on it. Absent: nobody, or it is sent as resolved. */
+  /** Who acknowledged the alert. Absent if it is unacknowledged or sent as resolved. */
   readonly acknowledgedBy?: string;
-  /** Why it has resolved. Absent: it fires, it has ended without data, or no more is known than that it is over. */
+  /** Why the alert resolved. Absent if it is firing, if it timed out with no data, or if no reason is known. */
   readonly resolution?: NotifiedResolution;
   /** Version in the alert store, so that exactly this state of the alert is settled. */
   readonly version: number;
 }
 
+/** The reason that a notification gives for why an alert resolved. */
 export interface NotifiedResolution {
-  /** `71, threshold 80`, `its series is gone`, … */
+  /** A phrase such as `the value is now 71, threshold 80`. */
   readonly text: string;
-  /** Its sender has not said so. For example, the alert has timed out. */
+  /** Set if the notifier inferred the reason, such as a timeout, instead of getting it from the alert's sender. */
   readonly isInferred?: true;
 }
 
@@ -196,7 +223,7 @@ export function isNotifiedAsFiring({ endsAtMs }: Pick<NotifiedAlert, 'endsAtMs'>
   return endsAtMs === 0;
 }
 
-/** Whether a notification says that the alert has ended without data: nobody knows whether its problem is over. */
+/** Returns whether a notification reports that the alert timed out with no data, so that its problem may persist. */
 export function isNotifiedAsUnknown(alert: NotifiedAlert): boolean {
   return !isNotifiedAsFiring(alert) && alert.muted !== true && labelValue(alert.annotations, NO_DATA) !== undefined;
 }
@@ -208,13 +235,16 @@ export interface FailedNotification extends Pick<NotifiedGroup, 'receiver' | 'gr
   readonly atMs: number;
   readonly attempts: number;
   readonly error: string;
-  /** Those that failed before it since the last one that the receiver accepted. Absent: none. */
+  /** How many notifications failed before this one since the last delivery, and since when. Absent if none did. */
   readonly earlier?: { readonly count: number; readonly sinceMs: number };
 }
 
-/** Stands for an integration in the record that contains the escalation of a group. The list of failed notifications shows it. */
+/**
+ * The placeholder integration key of the record that holds a group's escalation. Users see it in failed notifications.
+ */
 export const ESCALATION = 'people on call';
 
+/** The empty record of an integration that hasn't been notified about the group yet. */
 export const NO_RECORD: NotificationRecord = {
   revision: 0,
   sequence: 0,
@@ -227,16 +257,19 @@ export const NO_RECORD: NotificationRecord = {
 /** Sequence number of `unreadableRecord`. */
 const UNREADABLE = -1;
 
-/** Stands for a stored record that cannot be read. Only its revision is known, so that the next write replaces it. */
+/**
+ * Creates a placeholder for a corrupt stored record. It keeps only the revision, so that the next write can replace it.
+ */
 export function unreadableRecord(revision: number): NotificationRecord {
   return { ...NO_RECORD, revision, sequence: UNREADABLE };
 }
 
+/** Returns whether the record is a placeholder for a stored record that couldn't be decoded. */
 export function isUnreadable({ sequence }: NotificationRecord): boolean {
   return sequence === UNREADABLE;
 }
 
-/** Fingerprints of the alerts that the receiver believes to be firing. */
+/** Returns the fingerprints of the alerts that the receiver was notified of as firing, and not as resolved since. */
 export function openFingerprints(lastNotified: DeliveredNotification | null): readonly string[] {
   return lastNotified === null ? [] : (lastNotified.open ?? lastNotified.firing);
 }
@@ -250,8 +283,10 @@ export function isStillDue(record: NotificationRecord, resolved: ReadonlySet<str
   return open.some((fingerprint) => resolved.has(fingerprint));
 }
 
-/** Sequence numbers follow the clock, so that they also grow if a record is lost and created again. The last notification may have a higher
- *  one than the record: it was sent by a notifier that worked alone, whose clock was ahead. */
+/**
+ * Returns the sequence number for the next notification. Numbers follow the clock, so they grow even if a record is
+ * lost. The last notification can be ahead of the record if a notifier with a fast clock sent it in outage mode.
+ */
 export function nextSequence({ sequence, lastNotified }: NotificationRecord, nowMs: number): number {
   return Math.max(sequence + 1, (lastNotified?.sequence ?? 0) + 1, nowMs);
 }
@@ -261,25 +296,29 @@ export function isOverdue(pending: PendingNotification, heldBackUntilMs: number,
   return nowMs >= pending.deadlineMs && !wasHeldBack(pending, heldBackUntilMs);
 }
 
-/** Whether a notification had to wait for a rate limit, and no attempt has failed. This is no failure, so it is sent after its deadline,
- *  too. `heldBackUntilMs`: see `DeliveryGate`. */
+/**
+ * Returns whether only rate limiting has delayed a notification. That isn't a failure, so the notification is sent even
+ * after its deadline. For `heldBackUntilMs`, see `DeliveryGate`.
+ */
 export function wasHeldBack({ attempts, decidedAtMs }: PendingNotification, heldBackUntilMs: number): boolean {
   return attempts === 0 && heldBackUntilMs > decidedAtMs;
 }
 
-/** Whether the notifier stopped before the notification was tried, or during an attempt, and started again after its deadline. It has not
- *  failed: the next flush decides again. An attempt may have succeeded. */
+/**
+ * Returns whether a notification's deadline passed while the notifier was down, before any attempt had a result. It
+ * doesn't count as failed, because an attempt may have succeeded; the next flush decides again.
+ */
 export function isInterrupted(pending: PendingNotification, startedAtMs: number, nowMs: number): boolean {
   // If the clock was set back since the start, all deadlines are before that time.
   return isUntried(pending) && pending.deadlineMs < Math.min(startedAtMs, nowMs);
 }
 
-/** Whether the outcome of no attempt is known. */
+/** Returns whether no delivery attempt has finished yet. */
 export function isUntried({ attempts, waits = 0 }: PendingNotification): boolean {
   return attempts + waits === 0;
 }
 
-/** The record after its pending notification has failed permanently. */
+/** Returns the record with its pending notification turned into a failed notification. */
 export function failPending(
   record: NotificationRecord,
   pending: PendingNotification,
@@ -294,15 +333,15 @@ export function failPending(
     count: (before.earlier?.count ?? 0) + 1,
     sinceMs: before.earlier?.sinceMs ?? before.atMs,
   };
-  const lastFailed = {
-    ...{ sequence, reason, atMs: nowMs, attempts, error, receiver, groupKey, groupLabels },
-    ...(earlier && { earlier }),
-  };
+  const failed = { sequence, reason, atMs: nowMs, attempts, error, receiver, groupKey, groupLabels };
+  const lastFailed = earlier === null ? failed : { ...failed, earlier };
   return { ...record, pending: null, lastFailed };
 }
 
-/** When the record of a group without alerts may be deleted. Until then it prevents a repeated notification if the
- *  group comes back. Source: Alertmanager, `nflog` expiry. */
+/**
+ * Returns when the records of an empty group may be deleted. Until then, they prevent a duplicate notification if the
+ * group comes back. Source: Alertmanager, `nflog` expiry.
+ */
 export function recordExpiryMs(nowMs: number, route: RouteIntervals): number {
   return nowMs + 2 * Math.max(route.repeatIntervalMs, route.groupIntervalMs);
 }
@@ -316,8 +355,8 @@ const RESOLVED_RESEND_MS = 15 * 60_000;
 /**
  * Returns the time until which the records of an empty group must be kept, whatever its `repeat_interval` is.
  *
- * After an end without data, an acknowledged incident stays open at the receiver. The record must remember the acknowledgement;
- * otherwise the next alert of the group would join that incident and page no one.
+ * After a no-data timeout, an acknowledged incident stays open at the receiver. The record must remember the
+ * acknowledgement; otherwise the next alert of the group would join that incident and page no one.
  *
  * If alerts resolved while they were suppressed, the receiver still has them as firing. The record must remember that while Prometheus
  * sends them again; otherwise the resolved notification would be lost.
@@ -329,7 +368,7 @@ export function earliestExpiryMs(nowMs: number, records: Iterable<NotificationRe
   return nowMs;
 }
 
-/** The same as `recordExpiryMs` if the group's route is unknown: the latest time of all routes. */
+/** Returns the latest `recordExpiryMs` of all routes, for a group whose route is unknown. */
 export function latestRecordExpiryMs(nowMs: number, routes: Iterable<RouteIntervals>): number {
   return Math.max(...Array.from(routes, (route) => recordExpiryMs(nowMs, route)));
 }

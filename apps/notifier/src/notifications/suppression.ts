@@ -2,6 +2,7 @@ import type { Labels } from '@tocsin/labels/label-set';
 import type { Route } from '../routing/route';
 import type { SuppressionNote } from './notification-record';
 
+/** The parts of an alert that silences and inhibition rules need. */
 export interface LabelledAlert {
   readonly fingerprint: string;
   readonly labels: Labels;
@@ -14,7 +15,7 @@ export interface Inhibitor {
   readonly fingerprint: string;
   /** Index of the rule in the file. */
   readonly rule: number;
-  /** `#1` for the first rule if it has no name. */
+  /** The rule's `name`, or its position such as `#1` if it has none. */
   readonly ruleName: string;
 }
 
@@ -30,24 +31,28 @@ export type SuppressedBy = Inhibitor | TimeMute | { readonly kind: 'silence'; re
 
 export type MutedRoute = Pick<Route, 'muteTimeIntervals' | 'activeTimeIntervals'>;
 
-/** Inhibition, time intervals and silences at one instant. All look-ups are in memory. */
+/** A snapshot of inhibitions, time intervals, and silences at one instant. All lookups are in memory. */
 export interface Suppression {
   inhibitedBy(alert: LabelledAlert): Inhibitor | null;
-  /** Null: the route is not muted. */
+  /** Returns the time intervals that mute the route, or null if it isn't muted. */
   timeMute(route: MutedRoute): TimeMute | null;
-  /** Ids of the active silences that match. */
+  /** Returns the IDs of the active silences that match the alert. */
   silencedBy(alert: LabelledAlert): readonly string[];
-  /** The first time at which this reason does not apply any more, epoch ms, if nothing changes: a silence can be extended,
-   *  and a source alert is sent again before its end. Infinity: not before `untilMs`. */
+  /**
+   * Returns when this suppression ends, in epoch ms, or Infinity if it lasts until `untilMs`. The time is only an
+   * estimate, because a silence can be extended and an inhibiting alert can keep firing.
+   */
   endMs(by: SuppressedBy, route: MutedRoute, untilMs: number): number;
-  /** For a notification that sends suppressed alerts as resolved. */
+  /** Builds the explanation for a notification that sends suppressed alerts as resolved. */
   describe(by: SuppressedBy, route: MutedRoute): SuppressionNote;
   /** Whether one of the silences is an acknowledgement, see `isAcknowledgingSilence`. */
   isAcknowledgement(by: SuppressedBy): boolean;
 }
 
-/** The suppressed alerts by fingerprint. Source: the order of Alertmanager's stages: inhibition, active time intervals, mute
- *  time intervals, silences. */
+/**
+ * Returns why each suppressed alert is suppressed, by fingerprint. The first cause wins, in the order of Alertmanager's
+ * stages: inhibition, active time intervals, mute time intervals, silences.
+ */
 export function findSuppressed<Alert extends LabelledAlert>(
   alerts: readonly Alert[],
   route: MutedRoute,
@@ -70,13 +75,13 @@ function suppressedBy(alert: LabelledAlert, timeMute: TimeMute | null, suppressi
   return ids.length === 0 ? null : { kind: 'silence', ids };
 }
 
-/** Readable names for a timeline event. */
+/** Lookups that turn alert fingerprints and silence IDs into readable names for the timeline. */
 export interface SuppressorNames {
   alert(fingerprint: string): string;
   silence(id: string): string;
 }
 
-/** For people: `silenced by 3f2c… (jane: moving eu1)`. */
+/** Describes why an alert is suppressed, such as `silenced by 3f2c… (jane: moving eu1)`. */
 export function suppressionText(by: SuppressedBy, names: SuppressorNames): string {
   switch (by.kind) {
     case 'inhibition':
@@ -90,8 +95,10 @@ export function suppressionText(by: SuppressedBy, names: SuppressorNames): strin
   }
 }
 
-/** What follows `muted by` in the reason of a notification (`on_muted: close`). It is stored and sent to receivers: do not
- *  change it. */
+/**
+ * Formats the part after `muted by` in a notification's reason (`on_muted: close`). Don't change the wording, because
+ * it is stored and sent to receivers.
+ */
 export function suppressorText(by: SuppressedBy): string {
   switch (by.kind) {
     case 'inhibition':

@@ -58,7 +58,10 @@ export class CarryOverService {
     });
   }
 
-  /** A conflict needs no retry: another notifier has copied the same records, or has flushed the group. */
+  /**
+   * Copies notification records to new groups. A conflict isn't retried: another notifier copied them or flushed the
+   * group.
+   */
   private async copyRecords(moves: readonly Move[]): Promise<void> {
     if (moves.length === 0) return;
     const groupIds = new Set(moves.flatMap(({ target, alertsBySource }) => [target.id, ...alertsBySource.keys()]));

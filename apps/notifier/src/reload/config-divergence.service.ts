@@ -5,11 +5,13 @@ import type { Instance } from '@tocsin/state/instance/instance-registry';
 import type { NotifierConfig } from '../config/notifier-config';
 import type { Timeline } from '../timeline/timeline-event';
 
-/** Longer than a reload takes to reach all notifiers. */
+/** How often configurations are compared. It is longer than a reload usually takes to reach all notifiers. */
 const CHECK_INTERVAL_MS = 15_000;
 
-/** Reports when the notifiers of a cluster start or stop to run different configurations, and finds those that use other ids for the same
- *  routes. */
+/**
+ * Creates the task that logs when the notifiers of a cluster start or stop running different configurations. It calls
+ * `onOtherIds` if a notifier runs the same configuration with different route IDs.
+ */
 export function comparisonOfConfigs(
   instances: () => readonly Instance[],
   own: () => Pick<NotifierConfig, 'hash' | 'routes'>,

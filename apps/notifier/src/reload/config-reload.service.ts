@@ -30,21 +30,21 @@ export interface ConfigReloadParts {
   readonly timeline: Timeline;
   /** `restart timers` is Alertmanager's behavior. Source: `--dispatch.restart-timers-on-reload`. */
   readonly mode: 'keep timers' | 'restart timers';
-  /** See `UsedConfigsService`. */
+  /** Gives the routes of a new configuration the IDs that they had before; see `UsedConfigsService`. */
   readonly withKeptIds: (config: NotifierConfig) => Promise<NotifierConfig>;
   readonly onRemoved: (removed: Omit<RemovedByReload, 'onDone'>) => void;
   /** Called at the end of each successful reload. */
   readonly onReloaded: () => Promise<void>;
 }
 
-/** Due times copied in one command. */
+/** The maximum number of due times that one command copies. */
 const MAX_BATCH = 1_000;
 
 /**
- * Replaces the running configuration. Everything that can fail is done first; then all parts are replaced at once.
+ * Replaces the running configuration atomically, after all steps that can fail have succeeded.
  *
- * Groups keep their timers if their route is the same, but do not wait for longer than it says now. Groups of new routes wait for
- * `group_wait`.
+ * A group whose route is unchanged keeps its timer, shortened if the route's intervals are now shorter. Groups of new
+ * routes wait for `group_wait`.
  */
 export class ConfigReloadService {
   private readonly reloads: ConfigReloader<LoadResult>;
@@ -54,7 +54,7 @@ export class ConfigReloadService {
     this.reloads = new ConfigReloader(() => this.reloadOnce(), parts.clock);
   }
 
-  /** If there is any error, the running configuration stays. */
+  /** Reloads the configuration files. After any error, it returns the error and keeps the running configuration. */
   reload(): Promise<LoadResult> {
     return this.reloads.reload();
   }
@@ -64,7 +64,7 @@ export class ConfigReloadService {
     return this.reloads.stop();
   }
 
-  /** Runs one change of the running configuration after the other. Reloads are such changes, too. */
+  /** Runs `change` after all earlier changes to the running configuration, including reloads, have finished. */
   inTurn<T>(change: () => Promise<T>): Promise<T> {
     const changed = this.lastChange.then(change);
     this.lastChange = changed.catch(() => undefined);
@@ -193,15 +193,16 @@ export async function copyTimers(queue: DueQueue, from: RouteTree, to: RouteTree
 
 /** The parts of a previous configuration that the running one may lack. */
 export interface ReplacedConfig {
-  /** Null: only the ids of its routes were replaced. */
+  /** Null if the configuration is the same and only its route IDs changed. */
   readonly hash: number | null;
-  /** Of the due queue `groups`. */
+  /** The partition of the flush queue that held its group timers. */
   readonly partition: string;
   readonly groups: GroupIndex;
-  /** Keys. */
+  /** The keys of its integrations. */
   readonly integrations: readonly string[];
 }
 
+/** Lists the groups, integrations, and queue partition that the previous configuration had and the active one lacks. */
 export function removedByReload(
   previous: ReplacedConfig,
   active: Pick<ActiveConfig, 'config' | 'groups' | 'integrations'>,
@@ -210,7 +211,7 @@ export function removedByReload(
     configHash: previous.hash,
     partition: previous.partition === active.config.routes.partition ? null : previous.partition,
     previousGroups: previous.groups,
-    // Also with the same routes: in another order, they may take other alerts.
+    // Check groups even if the routes are the same, because reordered routes can match different alerts.
     groups: [...previous.groups.groups()].filter(({ id }) => active.groups.group(id) === undefined),
     integrations: previous.integrations.filter((key) => active.integrations.byKey(key) === undefined),
   };

@@ -15,7 +15,7 @@ import { listSpans } from '../time-intervals/interval-spans';
 import { listActiveIntervals, type TimeIntervals, findTimeMute } from '../time-intervals/time-interval';
 import { toIntervalView } from '../time-intervals/time-interval.schema';
 
-/** The running configuration. */
+/** Serves the running configuration, its lint warnings, and its routing tree. */
 @Controller('api/tocsin/v1')
 export class ConfigController {
   constructor(

@@ -34,7 +34,7 @@ export class UsedConfigsService {
 
   constructor(private readonly parts: UsedConfigsParts) {}
 
-  /** Call it before groups without timer get a new one. */
+  /** Adopts the stored route IDs and the groups of earlier configurations. Call it before groups get new timers. */
   async start(): Promise<void> {
     const { store, active, log } = this.parts;
     try {
@@ -53,8 +53,10 @@ export class UsedConfigsService {
     }
   }
 
-  /** Call it when another state is in use, or another notifier uses other ids. If Redis was unavailable at the start, the previous
-   *  configurations are not known yet. */
+  /**
+   * Reads the stored route IDs again. Call it after switching to the shared state, which may have been unavailable at
+   * startup, or when another notifier uses different IDs.
+   */
   async update(): Promise<void> {
     const { active, timers, earlyFlushes } = this.parts;
     const { config, groups } = active;
@@ -67,7 +69,7 @@ export class UsedConfigsService {
     await earlyFlushes.rememberAll();
   }
 
-  /** The new configuration with the ids of routes that the notifiers know. Does not throw. */
+  /** Returns the new configuration with the route IDs that the notifiers already use. Never throws. */
   async withKeptIds(config: NotifierConfig): Promise<NotifierConfig> {
     const { store, active } = this.parts;
     const running = active.config.routes;
@@ -83,13 +85,13 @@ export class UsedConfigsService {
     return { ...config, routes };
   }
 
-  /** Call it after each reload. */
+  /** Stores the new configuration and schedules the cleanup of what it removed. Call it after each reload. */
   reloaded(removed: Omit<RemovedByReload, 'onDone'>): void {
     this.parts.store.remember(this.running()).catch((error: unknown) => this.warn(error));
     this.add(removed);
   }
 
-  /** The running configuration. Undefined before the start: its routes may not have the stored ids yet. */
+  /** Returns the running configuration, or undefined until `start` has given its routes the stored IDs. */
   private knownConfig(): NotifierConfig | undefined {
     return this.hasStarted ? this.parts.active.config : undefined;
   }
@@ -138,7 +140,7 @@ export class UsedConfigsService {
 
   private warn(error: unknown): void {
     this.parts.log.warn(
-      'Ids of routes cannot be read or stored: after the next change, receivers may be notified again',
+      'Cannot read or store route IDs; receivers may be notified again after the next configuration change',
       { err: describeError(error) },
     );
   }
@@ -146,9 +148,11 @@ export class UsedConfigsService {
 
 type RoutedConfig = Pick<NotifierConfig, 'hash' | 'routes'>;
 
-/** The routes of a configuration with the ids that the notifiers of the installation use for them. If none has used the
- *  configuration yet, routes keep the ids that they have in `running` and in the other ones, or else had in `retired`.
- *  Throws if these cannot be read. */
+/**
+ * Returns a configuration's routes with the IDs that the cluster already uses for them. If the configuration is new,
+ * each route takes its ID from `running`, another stored configuration, or `retired`, in that order. Throws if the
+ * store can't be read.
+ */
 export async function routesWithKeptIds(
   store: Pick<UsedConfigs, 'all'>,
   { hash, routes }: RoutedConfig,
@@ -158,7 +162,7 @@ export async function routesWithKeptIds(
   const used = await store.all();
   const same = treesOf(used.filter((config) => config.hash === hash));
   if (same.length > 0) return keepRouteIds(routes, same);
-  // In the same order on all notifiers.
+  // Sort by hash, so that every notifier picks the same IDs.
   const others = used.filter((config) => config.hash !== running?.hash).sort((a, b) => a.hash - b.hash);
   const earlier = [...(running ? [running.routes] : []), ...treesOf(others)];
   return keepRouteIds(routes, earlier, retired);

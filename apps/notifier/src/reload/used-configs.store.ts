@@ -4,14 +4,14 @@ import type { RedisClient } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import type { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 
-/** What a restart with another configuration needs to know of the previous one. Contains no secrets. */
+/** The stored summary of a configuration, which a restart with a changed one compares against. It has no secrets. */
 export interface UsedConfig {
   readonly hash: number;
   /** Routing tree, encoded by `encodeRoutes`. */
   readonly routes: string;
-  /** `RouteTree.idByHash` without ids that are the hash. Absent: all are. */
+  /** The entries of `RouteTree.idByHash` whose ID differs from the hash. Absent if there are none. */
   readonly keptIds?: Readonly<Record<string, string>>;
-  /** Keys. */
+  /** The keys of its integrations. */
   readonly integrations: readonly string[];
 }
 

@@ -5,16 +5,17 @@ import type { Labels } from '@tocsin/labels/label-set';
 /** Label sets are immutable, so their JSON is cached. */
 const labelsJsonCache = new WeakMap<Labels, string>();
 
-/** Labels or annotations as Go's `json.Marshal` writes them: sorted, and safe inside HTML. */
+/** Encodes labels or annotations like Go's `json.Marshal`: with sorted keys, and with HTML characters escaped. */
 export function labelsJson(labels: Labels): string {
   return getOrAdd(labelsJsonCache, labels, () => escapeJson(encodeStringMap(labels)));
 }
 
+/** Encodes a value as JSON with `<`, `>`, and `&` escaped, as Go's `json.Marshal` does. */
 export function htmlSafeJson(value: unknown): string {
   return escapeJson(JSON.stringify(value));
 }
 
-/** A list, item by item. `jsonOf` returns the text of an item, or its pieces. */
+/** Streams a JSON array in chunks. An undefined item yields an empty chunk, which lets a long search pause. */
 export function* listJson<Item>(
   found: Iterable<Item | void>,
   jsonOf: (item: Item) => string | Generator<string>,

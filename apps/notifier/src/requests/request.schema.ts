@@ -1,6 +1,9 @@
 import * as z from 'zod';
 
-/** A query parameter that may be given once; null without it. `parse` returns null for an invalid value. */
+/**
+ * Creates the schema of a non-repeatable query parameter, which is null if absent. `parse` returns null to reject a
+ * value.
+ */
 export function parameter<Value>(expected: string, parse: (text: string) => Value | null) {
   return z
     .string('given more than once')

@@ -2,6 +2,7 @@ import { AppError } from '@tocsin/common/errors/app-error';
 import { type ListenAddress, parseExternalUrl } from '@tocsin/http/server/listen-address';
 import { type Platform } from '@tocsin/state/instance/platform';
 
+/** The flags that set where the notifier listens, and under which URL clients reach it. */
 export abstract class AddressOptions {
   /** Source: `--web.listen-address`. */
   abstract readonly listen: readonly ListenAddress[];
@@ -13,7 +14,7 @@ export abstract class AddressOptions {
 
 /** The URLs at which this notifier can be reached. */
 export class ServerUrls {
-  /** Without a trailing slash. */
+  /** The external URL for links in notifications, without a trailing slash. */
   external = '';
   /** Path prefix of all routes, without a trailing slash. */
   routePrefix = '';

@@ -2,7 +2,7 @@ import { counter, DEFAULT_BUCKETS, gauge, histogram, summary } from '@tocsin/com
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 
 const GOSSIP = 'Always 0: there is no gossip.';
-const SNAPSHOT = 'Always 0: changes are saved at once, there are no snapshots.';
+const SNAPSHOT = 'Always 0: changes are saved immediately, so there are no snapshots.';
 const NFLOG = 'Always 0: notification records are stored in another way.';
 
 /** Metrics of Alertmanager that have no counterpart here. They exist because dashboards and alerting rules use them. */
@@ -76,7 +76,7 @@ export const alwaysZeroMetrics = {
   ),
 } as const;
 
-/** Registers them with the value 0. */
+/** Registers the Alertmanager metrics that Tocsin doesn't use, with all their label values set to 0. */
 export function registerAlwaysZeroMetrics(registry: MetricsRegistry): void {
   const metrics = registerMetrics(registry, alwaysZeroMetrics);
   for (const stage of ['index', 'load_snapshot']) metrics.silencesCompileErrors.inc({ stage }, 0);

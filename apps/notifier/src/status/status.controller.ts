@@ -17,7 +17,7 @@ import { ActiveConfig } from '../pipeline/active-config';
 import { toAlertmanagerVersion } from '../pipeline/alertmanager-version';
 import document from './openapi.json';
 
-/** The notifier and its API. */
+/** Serves the notifier's status and the OpenAPI document of API v2. */
 @Controller('api/v2')
 export class StatusController {
   constructor(
@@ -46,7 +46,7 @@ export class StatusController {
     } satisfies api.Status);
   }
 
-  /** Alertmanager has this document, but does not serve it. */
+  /** Serves the OpenAPI document. Alertmanager has the same document, but doesn't serve it. */
   @Get('openapi.json')
   openApi(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
     const serverUrl = pathOf(request).replace(/\/openapi\.json\/?$/, '');
@@ -55,7 +55,7 @@ export class StatusController {
   }
 }
 
-/** All live notifiers are peers, and never `settling`. `instances`: null while the notifier starts. */
+/** Builds the `cluster` member of the status, with all live notifiers as peers. `instances` is null during startup. */
 function clusterJson(instances: InstanceRegistry | null): api.Status['cluster'] {
   if (instances === null) return { peers: [], status: 'disabled' };
   const peers = instances.live().map(({ name, address }) => ({ address, name }));

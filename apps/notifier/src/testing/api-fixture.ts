@@ -127,7 +127,11 @@ export class ApiFixture {
       },
       build,
       startedAtMs: Date.UTC(2025, 11, 31),
-      instances: () => this.instances && { self: this.instances[0]!, live: () => this.instances! },
+      instances: () => {
+        const live = this.instances ?? [];
+        const [self] = live;
+        return self === undefined ? null : { self, live: () => live };
+      },
       routeLabelsOf: (...args) => this.routeLabelsOf(...args),
     });
   }

@@ -30,7 +30,7 @@ import type { OpenTracer } from './tracing.service';
 
 export interface OtlpTracerContext extends Pick<HttpClientOptions, 'userAgent' | 'clock' | 'environment' | 'egress'> {
   readonly version: string;
-  /** Unique among the processes of the installation. */
+  /** The name of this process, which is unique in the cluster. */
   readonly instance: string;
   readonly log: Log;
 }
@@ -73,7 +73,7 @@ export function openOtlpTracer(config: TracingConfig, context: OtlpTracerContext
   return Object.assign(tracer, {
     async stop(limitMs: number): Promise<boolean> {
       const limit = new AbortController();
-      // The exporter has logged the reason.
+      // The error can be dropped, because the exporter has already logged it.
       const flushed = provider.shutdown().then(
         () => true,
         () => false,

@@ -2,7 +2,10 @@ import type { ClientSpans } from '@tocsin/http/client/http-client.client';
 import type { ServerSpans } from '@tocsin/http/server/http-server.service';
 import { formatTraceparent, parseTraceparent, type Tracing } from './tracer';
 
-/** Spans of requests to paths below `below` (`/prefix/api/`). They continue the trace of the client. */
+/**
+ * Creates the hook that traces incoming requests whose route starts with `below`. Its spans continue the client's
+ * trace.
+ */
 export function serverSpans(tracing: Tracing, below: string): ServerSpans {
   return {
     begin({ method, route, headers }) {
@@ -27,7 +30,7 @@ export function serverSpans(tracing: Tracing, below: string): ServerSpans {
   };
 }
 
-/** Spans of outgoing requests, which pass the trace on. They contain only the host, because URLs can be secret. */
+/** Creates the hook that traces outgoing requests and propagates the trace. Spans omit the URL, which can be secret. */
 export function clientSpans(tracing: Tracing): ClientSpans {
   return {
     around({ method, host }, send) {

@@ -11,28 +11,30 @@ export interface SpanRef {
 
 export type SpanAttributes = Readonly<Record<string, string | number | boolean | string[]>>;
 
+/** The options for starting a span. */
 export interface SpanStart {
   readonly name: string;
   readonly kind: 'internal' | 'server' | 'client' | 'producer';
   readonly attributes?: SpanAttributes;
-  /** Null: the span starts a new trace. Default: the current span. */
+  /** Defaults to the current span. Null starts a new trace. */
   readonly parent?: SpanRef | null;
   /** Other spans that caused this one. */
   readonly links?: readonly SpanRef[];
-  /** Epoch ms. Default: now. */
+  /** The start time in epoch ms. Defaults to now. */
   readonly startMs?: number;
 }
 
+/** A running span. It is exported only after `end` is called. */
 export interface Span {
   readonly ref: SpanRef;
-  /** False: attributes would be discarded. */
+  /** False if the span isn't sampled, in which case computing attributes is wasted work. */
   readonly isRecording: boolean;
   set(attributes: SpanAttributes): void;
   /** Marks the span as failed. The message must not contain secrets. */
   fail(message: string): void;
   /** Runs `work` with this span as the current one, so that its spans become children. */
   within<T>(work: () => T): T;
-  /** Default of `atMs`: now. */
+  /** Ends the span at `atMs`, in epoch ms, which defaults to now. */
   end(atMs?: number): void;
 }
 
@@ -41,20 +43,20 @@ export interface Tracer {
   begin(start: SpanStart): Span;
   /** Runs `work` in a span, which fails if `work` throws. */
   run<T>(start: SpanStart, work: (span: Span) => Promise<T>): Promise<T>;
-  /** The current span. */
+  /** Returns the span that the calling code runs in, or null if there is none. */
   current(): SpanRef | null;
 }
 
-/** A reload may switch tracing on and off. */
+/** A holder for the current tracer. Read `tracer` on each use, because a reload can turn tracing on or off. */
 export interface Tracing {
-  /** Null: it is off. */
+  /** Null while tracing is off. */
   readonly tracer: Tracer | null;
 }
 
 const FORMAT = /^([0-9a-f]{2})-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})(-.*)?$/;
 const SAMPLED = 1;
 
-/** Parses a `traceparent` header. Null: missing or invalid. Source: W3C Trace Context. */
+/** Parses a W3C Trace Context `traceparent` header. Null if it is missing or invalid. */
 export function parseTraceparent(header: string | string[] | undefined): SpanRef | null {
   if (typeof header !== 'string') return null;
   const [, version = '', traceId = '', spanId = '', flags = '', rest] = FORMAT.exec(header) ?? [];
@@ -67,7 +69,7 @@ export function formatTraceparent({ traceId, spanId, isSampled }: SpanRef): stri
   return `00-${traceId}-${spanId}-${isSampled ? '01' : '00'}`;
 }
 
-/** Maximum number of groups. The oldest ones are removed. */
+/** The maximum number of groups that `TraceCauses` tracks. The oldest are evicted first. */
 const MAX_GROUPS = 10_000;
 /** Maximum number of requests for one group. */
 const MAX_REQUESTS = 8;
@@ -102,7 +104,9 @@ export class TraceCauses {
     setNewest(this.flushes, MAX_GROUPS, groupId, by);
   }
 
-  /** The flush that created the current notifications of a group. Null: another instance did it. */
+  /**
+   * Returns the span of the flush that created a group's current notifications. Null if another instance flushed it.
+   */
   flushOf(groupId: string): SpanRef | null {
     return this.flushes.get(groupId) ?? null;
   }

@@ -23,11 +23,11 @@ const isGzip = custom(withDefault(string, ''), (type, report) =>
 
 const fields = {
   clientType: field('client_type', withDefault(clientType, 'grpc' as const), (type) => type),
-  /** `host:port`. */
+  /** The collector's address, as `host:port`. */
   endpoint: field('endpoint', endpoint, (text) => text),
-  /** Share of new traces that is sent, 0 … 1. */
+  /** The fraction of new traces that are sampled, from 0 to 1. */
   samplingFraction: field('sampling_fraction', withDefault(float, 0), (share) => (share === 0 ? undefined : share)),
-  /** Without TLS. */
+  /** Whether to connect without TLS. */
   insecure: flag('insecure'),
   tls: field<TlsConfig | null>(
     'tls_config',
@@ -38,7 +38,7 @@ const fields = {
     Object.keys(all).length > 0 ? headersView(all) : undefined,
   ),
   gzip: field('compression', isGzip, (gzip) => (gzip ? 'gzip' : undefined)),
-  /** Timeout of an export, ms; 0: the default of the client. */
+  /** The timeout of one export. If it is 0, the default of 10 seconds applies. */
   timeoutMs: durationMs('timeout'),
 };
 
@@ -47,7 +47,7 @@ export type TracingConfig = ValuesOf<typeof fields>;
 
 export const tracing: Decoder<TracingConfig | undefined> = optional(section(fields));
 
-/** The section in the shown configuration. */
+/** Returns the `tracing` section as the status API shows it. */
 export function tracingView(config: TracingConfig): ConfigView {
   return sectionView(fields, config);
 }

@@ -24,7 +24,9 @@ export class TracingService implements Tracing {
     private readonly log: Log,
   ) {}
 
-  /** Replaces the tracer if `build` succeeds, which creates the other parts of a new configuration. Otherwise the old one stays. */
+  /**
+   * Runs `build`, which creates the rest of a new configuration, and switches to the new tracer only if that succeeds.
+   */
   async replaceWith<T>(config: TracingConfig | null, build: () => Promise<T>): Promise<T> {
     const key = keyOf(config);
     if (key === this.key) return build();
@@ -53,8 +55,10 @@ export class TracingService implements Tracing {
   }
 }
 
-/** Equal for equal configurations, including secrets. Certificate files are not compared, since they are reloaded on
- *  change. */
+/**
+ * Returns a string that is equal for equal configurations, including their secrets. It ignores the contents of
+ * certificate files, which are reloaded when they change.
+ */
 function keyOf(config: TracingConfig | null): string {
   return JSON.stringify(config, function (this: Record<string, unknown>, name, value: unknown) {
     // `value` is the result of `Secret.toJSON`, which hides the secret.

@@ -19,7 +19,7 @@ export const httpMetrics = {
   inFlight: gauge('alertmanager_http_requests_in_flight', 'GET requests in progress.', ['method']),
   refused: counter(
     'alertmanager_http_concurrency_limit_exceeded_total',
-    'GET requests refused because of --web.get-concurrency.',
+    'GET requests rejected because of --web.get-concurrency.',
     ['method'],
   ),
 } as const;
@@ -46,7 +46,7 @@ export class HttpMetrics {
     };
   }
 
-  /** `handler`: pattern of the path. Empty: there is none. */
+  /** Records a finished request. `handler` is the route's path pattern, or '' if no route matched. */
   answered({ handler, method, status, durationMs, responseBytes }: AnsweredRequest): void {
     const labels = { handler: handler.replace(/:(\w+)/g, '{$1}'), method: method.toLowerCase() };
     this.metrics.duration.observe({ ...labels, code: status }, durationMs / 1000);

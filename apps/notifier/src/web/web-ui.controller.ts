@@ -13,7 +13,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 interface PageFile {
   readonly body: Buffer;
   readonly type: string;
-  /** Null: not compressed. */
+  /** The `Content-Encoding` of `body`. Null if it isn't compressed. */
   readonly encoding: 'br' | 'gzip' | null;
 }
 
@@ -28,20 +28,20 @@ const COMPRESSED = [
   ['gzip', '.gz'],
 ] as const;
 
-/** The files of the web page, which the build puts next to the program. */
+/** The static files of the web UI, which the build puts next to the program. */
 export class WebUiFiles {
   private names: Promise<ReadonlySet<string>> | null = null;
   private readonly read = new Map<string, Promise<Buffer>>();
 
   constructor(private readonly folder = fileURLToPath(new URL('./ui/', import.meta.url))) {}
 
-  /** `index.html`; null: the page was not built. */
+  /** Returns the contents of `index.html`, or null if the web UI wasn't built. */
   async index(): Promise<string | null> {
     const names = await this.list();
     return names.has('index.html') ? (await this.load('index.html')).toString('utf8') : null;
   }
 
-  /** `accepts`: encodings that the client supports. Null: no such file. */
+  /** Returns an asset, compressed with one of the encodings in `accepts` if possible. Null if there is no such file. */
   async asset(name: string, accepts: ReadonlySet<string>): Promise<PageFile | null> {
     const names = await this.list();
     const type = types[name.slice(name.lastIndexOf('.') + 1)];
@@ -54,7 +54,7 @@ export class WebUiFiles {
     return { body: await this.load(name), type, encoding: null };
   }
 
-  /** Only files in this list are read, so that a path cannot lead to other folders. */
+  /** Lists the files that may be served. Checking names against this list prevents path traversal. */
   private list(): Promise<ReadonlySet<string>> {
     this.names ??= readdir(this.folder).then(
       (names) => new Set(names),
@@ -68,17 +68,17 @@ export class WebUiFiles {
   }
 }
 
-/** The page for clients that are not browsers. */
+/** The name, version, and links that `GET /` shows to clients other than browsers. */
 export abstract class PageHome implements Home {
   abstract readonly name: string;
   abstract readonly version: string;
   abstract readonly links: Home['links'];
 }
 
-/** Placeholder in the built page for the nonce of its styles. */
+/** The placeholder in `index.html` for the Content Security Policy nonce of its styles. */
 const NONCE_PLACEHOLDER = '__NONCE__';
 
-/** `GET /`: the web page for browsers. Other clients, or all if the page was not built, get a list of links. */
+/** Serves the web UI to browsers. Other clients get a list of links, as do browsers if the web UI wasn't built. */
 @Controller()
 export class PageController {
   constructor(
@@ -93,7 +93,7 @@ export class PageController {
     if (index === null) {
       void reply.headers(pageHeaders(null)).send(homePage(this.home, path));
     } else if (!path.endsWith('/')) {
-      // The page has relative URLs, so that it works behind any proxy.
+      // The web UI uses relative URLs so that it works behind any proxy, and those need the trailing slash.
       void reply.redirect(`./${path.slice(path.lastIndexOf('/') + 1)}/`, 302);
     } else {
       const nonce = randomBytes(16).toString('base64url');
@@ -119,13 +119,15 @@ export class PageController {
   }
 }
 
-/** Whether a browser opens the page. `amtool`, Prometheus and `curl` do not accept HTML by name. */
+/** Returns whether the client asks for HTML. Browsers do, but `amtool`, Prometheus, and `curl` don't. */
 function wantsPage(accept: string | undefined): boolean {
   return (accept ?? '').toLowerCase().includes('text/html');
 }
 
-/** The policy only allows scripts from this server, so that labels cannot inject any. `styleNonce`: allows the page to add style
- *  sheets; null: the page has neither scripts nor styles. */
+/**
+ * Returns the headers of an HTML response. The policy allows only this server's scripts, so labels can't inject any.
+ * `styleNonce` lets the web UI add style sheets; null forbids both scripts and styles.
+ */
 function pageHeaders(styleNonce: string | null): Readonly<Record<string, string>> {
   const policy =
     styleNonce === null

@@ -5,9 +5,9 @@ export interface ReceivedSpan {
   readonly spanId: string;
   readonly parentSpanId: string;
   readonly attributes: Record<string, unknown>;
-  /** Span IDs. */
+  /** The IDs of the linked spans. */
   readonly links: readonly string[];
-  /** Message of a failed span. Null: not failed. */
+  /** The error message. Null if the span didn't fail. */
   readonly failure: string | null;
 }
 

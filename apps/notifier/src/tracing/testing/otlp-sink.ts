@@ -16,13 +16,13 @@ export interface ReceivedExport {
   readonly batch: ReceivedBatch;
 }
 
-/** An HTTP or gRPC status. 'plain': HTTP status 404 without gRPC. Null: no answer. */
+/** An HTTP or gRPC status to respond with. `plain` is an HTTP 404 without a gRPC status, and null sends no response. */
 type Answer = number | 'plain' | null;
 
 /** A collector on 127.0.0.1 that keeps all exports. */
 export class OtlpSink {
   readonly exports: ReceivedExport[] = [];
-  /** Answers to the next exports. Later ones are accepted. */
+  /** The responses to the next exports. Once the list is empty, exports are accepted. */
   readonly answers: Answer[] = [];
   /** Message for gRPC errors. */
   message = 'not%20now';

@@ -11,8 +11,8 @@ import { SmtpPeer } from './smtp-peer';
 /** A canary secret that must never appear in a delivery outcome. */
 export const SECRET = 'canary-0123456789';
 
-/** The response of a raw server to a line; null: none. */
 /** Returns a raw test server's response to a line, or null to send nothing. */
+export type RawResponse = (line: string, socket: Socket) => string | null;
 
 /** Creates servers and integrations, which are closed after each test. */
 export function emailTest() {
