@@ -74,7 +74,7 @@ describe('start', () => {
       `msg="Completed loading of configuration file" file=alertmanager.yml receivers=1 routes=1`,
       `msg="Listening on" address=${address}`,
       `msg="TLS is disabled." http2=false address=${address}`,
-      expect.stringMatching(/^msg="Web page available" url=http:\/\/\S+:\d+$/),
+      expect.stringMatching(/^msg="Web UI available" url=http:\/\/\S+:\d+$/),
       expect.stringMatching(/^msg="State restored" alerts=0 silences=0 groups=0 durationMs=\d+$/),
       'msg="Shutting down" signal=SIGTERM',
       'msg="Notifier stopped"',

@@ -67,7 +67,7 @@ describe('loadConfig with valid files', () => {
     expect(texts(loaded.ok ? loaded.warnings : loaded.findings)).toEqual(expected);
   });
 
-  it('warns of a schedule in which nobody is on call now', async () => {
+  it('warns of a schedule in which no one is on call now', async () => {
     const text = `route: {receiver: a}
 receivers: [{name: a, webhook_configs: [url: http://a.test]}]
 schedules: {db: {rotations: [{people: [a], start: 2099-01-05}]}}

@@ -1,23 +1,24 @@
 import { dirname } from 'node:path';
 import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { pause, runInSlices } from '@tocsin/common/time/slices';
-import { diagnoseUnmatchedPattern } from '@tocsin/config/file-pattern.loader';
 import { EncodingError } from '@tocsin/config/file-text';
 import { extractTexts } from '@tocsin/config/manifests';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import { expandReferences } from '@tocsin/config/variables';
-import { comparePositions, type Position, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
+import { comparePositions, type Position, type YamlFinding } from '@tocsin/config/yaml-document';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { findShift } from '../on-call/schedule';
-import { openTemplates, type TemplateFile } from '../receivers/templates/open-templates.loader';
+import { openTemplates } from '../receivers/templates/open-templates.loader';
 import { checkConfig, type ConfigForm } from './check-config';
 import { compileConfig, resolvePaths } from './compile-config';
 import { configsInManifest } from './configs-in-manifest';
 import { lintAddresses } from './lint-addresses';
-import { lintNobodyNotified, lintSchedules } from './lint-config';
+import { lintNobodyNotified } from './lint-config';
+import { lintSchedules } from './lint-schedules';
 import { lintTemplates } from './lint-templates';
-import type { LintFinding, NotifierConfig } from './notifier-config';
+import type { NotifierConfig } from './notifier-config';
 import type { ConfigFile } from './notifier-config.schema';
+import { lintTemplateFiles } from './template-files.loader';
 
 /** The result of loading a configuration: the compiled configuration with its warnings, or its errors. */
 export type LoadedConfig =
@@ -192,31 +193,3 @@ export function positionInFile(
   };
 }
 
-const SIMILAR = /\.(?:tmpl|tpl|gotmpl|template|hbs|handlebars)$/;
-
-export interface MissingTemplates {
-  readonly findings: readonly LintFinding[];
-  /** Whether missing files could explain why a template is undefined, which then needn't be reported as well. */
-  readonly explainsUndefined: boolean;
-}
-
-/** Finds patterns in `templates` that match no file. */
-export async function lintTemplateFiles(
-  patterns: readonly string[],
-  files: readonly TemplateFile[],
-  document: YamlDocument,
-  place: { readonly directory: string; readonly isForOtherMachine: boolean },
-): Promise<MissingTemplates> {
-  const matched = new Set(files.map(({ at }) => at));
-  const except = new Set(files.map(({ path }) => path));
-  const findings: LintFinding[] = [];
-  let explainsUndefined = false;
-  for (const [at, pattern] of patterns.entries()) {
-    if (matched.has(at)) continue;
-    const reason = await diagnoseUnmatchedPattern(pattern, { ...place, similar: SIMILAR, except });
-    if (reason.kind !== 'may be intended') explainsUndefined = true;
-    if (reason.kind !== 'mistake') continue;
-    findings.push({ ...document.finding(['templates', at], reason.message), code: 'file-missing' });
-  }
-  return { findings, explainsUndefined };
-}

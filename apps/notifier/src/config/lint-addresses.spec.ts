@@ -17,10 +17,10 @@ async function findingsOf(entries: readonly string[], from = 'alarms@example.com
 }
 
 describe('lintAddresses', () => {
-  it('finds addresses that no mail can be sent to or from, with their place', async () => {
+  it('finds addresses that no email can be sent to or from, with their place', async () => {
     expect(await findingsOf(['to: root', 'to: a@', '{to: a@x.org, from: "a@x.org, b@x.org"}'])).toEqual([
-      expect.stringMatching(/^6:9 address-invalid no mail can be sent with the address "root" \(mail: missing '@'/),
-      expect.stringMatching(/^7:9 address-invalid no mail can be sent with the address "a@" \(mail: no domain/),
+      expect.stringMatching(/^6:9 address-invalid no email can be sent with the address "root" \(mail: missing '@'/),
+      expect.stringMatching(/^7:9 address-invalid no email can be sent with the address "a@" \(mail: no domain/),
       '8:25 address-invalid "a@x.org, b@x.org" must be only one address',
     ]);
   });
@@ -35,14 +35,14 @@ describe('lintAddresses', () => {
 
   it('finds copies that are not sent', async () => {
     expect(await findingsOf(['{to: a@x.org, headers: {bcc: "B <b@x.org>", Cc: A@x.org}}'])).toEqual([
-      expect.stringContaining('copy-not-sent Bcc sends no mail to b@x.org: add all recipients to "to"'),
+      expect.stringContaining('copy-not-sent Bcc sends no email to b@x.org: add all recipients to "to"'),
     ]);
   });
 
   it('finds invalid addresses that templates give for all alerts', async () => {
     const gives = (text: string): string => `to: '{{ if true }}${text}{{ end }}'`;
     expect(await findingsOf([gives('root'), gives('a@x.org'), "to: '{{ .CommonLabels.owner }}@'"])).toEqual([
-      expect.stringMatching(/^6:9 address-invalid no mail can be sent with the address "root"/),
+      expect.stringMatching(/^6:9 address-invalid no email can be sent with the address "root"/),
     ]);
   });
 

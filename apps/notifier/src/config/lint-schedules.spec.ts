@@ -2,7 +2,7 @@ import { runToCompletion } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { checkConfig } from './check-config';
 import { compileConfig } from './compile-config';
-import { lintSchedules } from './lint-config';
+import { lintSchedules } from './lint-schedules';
 
 /** On a Tuesday at noon. */
 const NOW_MS = Date.parse('2026-12-22T12:00:00Z');
@@ -49,8 +49,8 @@ describe('lintSchedules', () => {
       '',
       'until 2027-01-01 00:00, from 2027-01-02 00:00: add a rotation without active_time_intervals at the end',
     ],
-  ])('says when nobody is on call: %s, overrides [%s]', (rotations, overrides, times) => {
-    expect(lint(rotations, overrides)).toEqual(times === null ? [] : [`schedule "db": nobody is on call ${times}`]);
+  ])('says when no one is on call: %s, overrides [%s]', (rotations, overrides, times) => {
+    expect(lint(rotations, overrides)).toEqual(times === null ? [] : [`schedule "db": no one is on call ${times}`]);
   });
 
   it('finds a schedule that nobody uses', () => {

@@ -1,5 +1,6 @@
 import type { AlertStore } from '../alerts/alert-store';
-import { type TraceCauses, type Tracing } from '../tracing/tracer';
+import { type Tracing } from '../tracing/tracer';
+import { type TraceCauses } from '../tracing/trace-causes';
 import { type IngestAlertsService } from './ingest-alerts.service';
 
 /** Stores incoming alerts. It is `IngestAlertsService`, wrapped in a span. */

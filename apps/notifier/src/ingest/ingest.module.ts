@@ -10,7 +10,7 @@ import { ActiveConfig } from '../pipeline/active-config';
 import { NotifierMetrics } from '../pipeline/notifier.metrics';
 import { Timeline } from '../timeline/timeline-event';
 import { TimelineModule, TimelineOptions } from '../timeline/timeline.module';
-import { TraceCauses } from '../tracing/tracer';
+import { TraceCauses } from '../tracing/trace-causes';
 import { TracingModule } from '../tracing/tracing.module';
 import { TracingService } from '../tracing/tracing.service';
 import { AlertLimitService } from './alert-limit.service';

@@ -18,7 +18,7 @@ import { SilenceStore } from '../silences/silence-store';
 import { SilencesModule } from '../silences/silences.module';
 import { Timeline } from '../timeline/timeline-event';
 import { TimelineModule } from '../timeline/timeline.module';
-import { TraceCauses } from '../tracing/tracer';
+import { TraceCauses } from '../tracing/trace-causes';
 import { TracingModule } from '../tracing/tracing.module';
 import { TracingService } from '../tracing/tracing.service';
 import { ActiveConfig } from './active-config';

@@ -1,6 +1,7 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import type { SuppressedBy } from '../notifications/suppression';
-import { type SpanAttributes, type TraceCauses, type Tracing } from '../tracing/tracer';
+import { type SpanAttributes, type Tracing } from '../tracing/tracer';
+import { type TraceCauses } from '../tracing/trace-causes';
 import type { AroundAttempt } from './delivery/deliver-due.service';
 import { type FlushReportService, type GroupFlush } from './flush/flush-report.service';
 

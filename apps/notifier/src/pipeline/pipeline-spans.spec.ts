@@ -7,7 +7,7 @@ import type { DeliveryOutcome } from '../notifications/delivery';
 import type { Notification } from '../notifications/integration';
 import { anIntegration } from '../testing/a-config';
 import { aRef, FakeTracer } from '../tracing/testing/fake-tracer';
-import { TraceCauses } from '../tracing/tracer';
+import { TraceCauses } from '../tracing/trace-causes';
 import type { Delivery } from './delivery/delivery-report.service';
 import type { GroupFlush } from './flush/flush-report.service';
 import { traceAttempts, traceFlushReports } from './pipeline-spans.service';

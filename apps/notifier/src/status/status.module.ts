@@ -2,7 +2,8 @@ import { Module, type OnModuleInit } from '@nestjs/common';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { IngestModule } from '../ingest/ingest.module';
 import { registerAlwaysZeroMetrics } from './always-zero.metrics';
-import { StatusController, V1RemovedController } from './status.controller';
+import { StatusController } from './status.controller';
+import { V1RemovedController } from './v1-removed.controller';
 
 /** Serves the parts of Alertmanager's API and metrics that belong to no feature. */
 @Module({ imports: [IngestModule], controllers: [StatusController, V1RemovedController] })

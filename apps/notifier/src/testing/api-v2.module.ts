@@ -25,7 +25,8 @@ import { SilencesController } from '../silences/silences.controller';
 import { SilencesService } from '../silences/silences.service';
 import { aSilencesService } from '../silences/testing/a-silences-service';
 import { ActiveRouting } from '../silences/silence-warnings';
-import { StatusController, V1RemovedController } from '../status/status.controller';
+import { StatusController } from '../status/status.controller';
+import { V1RemovedController } from '../status/v1-removed.controller';
 import { NO_SUPPRESSION } from './no-suppression';
 
 export interface ApiFakes {

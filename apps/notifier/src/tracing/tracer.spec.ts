@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { aRef } from './testing/fake-tracer';
-import { formatTraceparent, parseTraceparent, TraceCauses } from './tracer';
+import { formatTraceparent, parseTraceparent } from './tracer';
+import { TraceCauses } from './trace-causes';
 
 const trace = '4bf92f3577b34da6a3ce929d0e0e4736';
 const span = '00f067aa0ba902b7';

@@ -4,7 +4,7 @@ import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Platform } from '@tocsin/state/instance/platform';
 import { OutgoingContext } from '../receivers/sending/sender';
 import { ServerUrlsModule } from '../server-urls/server-urls.module';
-import { TraceCauses } from './tracer';
+import { TraceCauses } from './trace-causes';
 import { TracingService } from './tracing.service';
 
 /** Provides the tracer of the active configuration, and remembers which requests caused a flush. */

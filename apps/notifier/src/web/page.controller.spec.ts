@@ -6,7 +6,8 @@ import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { PageController, WebUiFiles, PageHome } from './web-ui.controller';
+import { PageController, PageHome } from './web-ui.controller';
+import { WebUiFiles } from './web-ui-files.loader';
 
 let folder: string;
 let server: HttpServer;

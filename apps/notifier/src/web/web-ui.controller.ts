@@ -1,72 +1,12 @@
 import { randomBytes } from 'node:crypto';
-import { readdir, readFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
 import { Controller, Get, Param, Req, Res } from '@nestjs/common';
-import { getOrAdd } from '@tocsin/common/collections';
 import { pathOf } from '@tocsin/http/server/error.filter';
 import { type Home, homePage } from '@tocsin/http/server/http-base.module';
 import { ProblemError } from '@tocsin/http/server/http.errors';
 import { acceptedValues } from '@tocsin/http/server/negotiation';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-
-interface PageFile {
-  readonly body: Buffer;
-  readonly type: string;
-  /** The `Content-Encoding` of `body`. Null if it isn't compressed. */
-  readonly encoding: 'br' | 'gzip' | null;
-}
-
-const types: Readonly<Record<string, string>> = {
-  js: 'text/javascript; charset=utf-8',
-  css: 'text/css; charset=utf-8',
-  svg: 'image/svg+xml',
-};
-
-const COMPRESSED = [
-  ['br', '.br'],
-  ['gzip', '.gz'],
-] as const;
-
-/** The static files of the web UI, which the build puts next to the program. */
-export class WebUiFiles {
-  private names: Promise<ReadonlySet<string>> | null = null;
-  private readonly read = new Map<string, Promise<Buffer>>();
-
-  constructor(private readonly folder = fileURLToPath(new URL('./ui/', import.meta.url))) {}
-
-  /** Returns the contents of `index.html`, or null if the web UI wasn't built. */
-  async index(): Promise<string | null> {
-    const names = await this.list();
-    return names.has('index.html') ? (await this.load('index.html')).toString('utf8') : null;
-  }
-
-  /** Returns an asset, compressed with one of the encodings in `accepts` if possible. Null if there is no such file. */
-  async asset(name: string, accepts: ReadonlySet<string>): Promise<PageFile | null> {
-    const names = await this.list();
-    const type = types[name.slice(name.lastIndexOf('.') + 1)];
-    if (!names.has(name) || type === undefined) return null;
-    for (const [encoding, ending] of COMPRESSED) {
-      if (accepts.has(encoding) && names.has(name + ending)) {
-        return { body: await this.load(name + ending), type, encoding };
-      }
-    }
-    return { body: await this.load(name), type, encoding: null };
-  }
-
-  /** Lists the files that may be served. Checking names against this list prevents path traversal. */
-  private list(): Promise<ReadonlySet<string>> {
-    this.names ??= readdir(this.folder).then(
-      (names) => new Set(names),
-      () => new Set(),
-    );
-    return this.names;
-  }
-
-  private load(name: string): Promise<Buffer> {
-    return getOrAdd(this.read, name, () => readFile(this.folder + name));
-  }
-}
+import { WebUiFiles } from './web-ui-files.loader';
 
 /** The name, version, and links that `GET /` shows to clients other than browsers. */
 export abstract class PageHome implements Home {

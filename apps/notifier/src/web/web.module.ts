@@ -8,7 +8,8 @@ import { hostPort } from '@tocsin/http/server/listen-address';
 import { AddressOptions, ServerUrls } from '../server-urls/server-urls';
 import { ServerUrlsModule } from '../server-urls/server-urls.module';
 import { HttpMetrics } from './http.metrics';
-import { PageController, WebUiFiles, PageHome } from './web-ui.controller';
+import { PageController, PageHome } from './web-ui.controller';
+import { WebUiFiles } from './web-ui-files.loader';
 
 const HOME_LINKS = ['-/ready', 'metrics', 'api/v2/status', 'api/v2/openapi.json'];
 

@@ -3,7 +3,8 @@ import { aNotification, aNotifiedAlert, manyAlerts } from '../../notifications/i
 import { NotificationFacts } from '../templates/notification-facts';
 import { BROKEN, fakeTemplates } from '../templates/testing/fake-templates';
 import { configOf, rendered } from '../testing/built-integration';
-import { emailMessage, RejectedRecipients } from './email-message';
+import { emailMessage } from './email-message';
+import { RejectedRecipients } from './rejected-recipients';
 
 const global = { smtp_smarthost: 'mail.test:25', smtp_from: 'tocsin@x.org' };
 const origin = { nowMs: Date.UTC(2026, 7, 1, 23, 30), hostname: 'host.test' };

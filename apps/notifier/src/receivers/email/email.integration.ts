@@ -15,7 +15,8 @@ import {
   type Sender,
   untilAborted,
 } from '../sending/sender';
-import { emailMessage, RejectedRecipients } from './email-message';
+import { emailMessage } from './email-message';
+import { RejectedRecipients } from './rejected-recipients';
 import type { EmailConfig } from './email.schema';
 import { type Credential, secretsOf, type SmtpCredentials, smtpReason, smtpServer } from './smtp-auth';
 import { type Reach, SmtpFailure, SmtpSession } from './smtp-session.client';
