@@ -1,6 +1,6 @@
 import { aNotification, aNotifiedAlert } from '@tocsin/notifier/notifications/integration.contract';
 import type { NotifiedAlert } from '@tocsin/notifier/notifications/notification-record';
-import { slackMessage } from '@tocsin/notifier/receivers/slack/slack.integration';
+import { buildSlackMessage } from '@tocsin/notifier/receivers/slack/slack.integration';
 import { GoTemplates } from '@tocsin/notifier/receivers/templates/go-templates';
 import { NotificationFacts } from '@tocsin/notifier/receivers/templates/notification-facts';
 import { type Rendering, renderMessage } from '@tocsin/notifier/receivers/templates/rendering';
@@ -21,8 +21,12 @@ const written = configOf('slack', {
 });
 
 const MESSAGES: readonly { name: string; alerts: number; make: Make }[] = [
-  { name: 'Slack, 3 alerts', alerts: 3, make: (rendering) => slackMessage(slack, rendering, null) },
-  { name: 'Slack with custom text, 3 alerts', alerts: 3, make: (rendering) => slackMessage(written, rendering, null) },
+  { name: 'Slack, 3 alerts', alerts: 3, make: (rendering) => buildSlackMessage(slack, rendering, null) },
+  {
+    name: 'Slack with custom text, 3 alerts',
+    alerts: 3,
+    make: (rendering) => buildSlackMessage(written, rendering, null),
+  },
   { name: 'HTML of a mail, 3 alerts', alerts: 3, make: mail },
   { name: 'HTML of a mail, 100 alerts', alerts: 100, make: mail },
 ];

@@ -58,12 +58,12 @@ export class ModelReloads {
       onReloaded: () => earlyFlushes.rememberAll(),
     });
     connection.stateSwitch.onSwitch((_, after) => {
-      if (after === connection.shared) void this.reloader.inTurn(() => usedConfigs.update());
+      if (after === connection.shared) void this.reloader.runExclusively(() => usedConfigs.update());
     });
   }
 
   start(): Promise<void> {
-    return this.reloader.inTurn(() => this.usedConfigs.start());
+    return this.reloader.runExclusively(() => this.usedConfigs.start());
   }
 
   async reload(config: NotifierConfig): Promise<boolean> {
@@ -71,9 +71,9 @@ export class ModelReloads {
     return (await this.reloader.reload()).ok;
   }
 
-  /** Changes to the stored route IDs, as `comparisonOfConfigs` does when notifiers with the same configuration use different ones. */
+  /** Changes to the stored route IDs, as `createConfigComparisonTask` does when notifiers with the same configuration use different ones. */
   useStoredIds(): Promise<void> {
-    return this.reloader.inTurn(() => this.usedConfigs.update());
+    return this.reloader.runExclusively(() => this.usedConfigs.update());
   }
 }
 

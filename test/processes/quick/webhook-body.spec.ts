@@ -6,7 +6,7 @@ import type { Labels } from '@tocsin/labels/label-set';
 import type { NotifiedAlert } from '@tocsin/notifier/notifications/notification-record';
 import { compareFlushOrder } from '@tocsin/notifier/pipeline/groups';
 import { NotificationFacts } from '@tocsin/notifier/receivers/templates/notification-facts';
-import { alertsMessage } from '@tocsin/notifier/receivers/webhook/webhook.integration';
+import { encodeAlertsMessage } from '@tocsin/notifier/receivers/webhook/webhook.integration';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Alertmanager } from '../../support/alertmanager';
 import { postAlerts } from '../../support/alertmanager-api';
@@ -80,7 +80,7 @@ function ours(
   const facts = new NotificationFacts(notification, context.receiver, context.externalUrl);
   const shown = facts.limitedTo(context.maxAlerts);
   const truncated = frozen.length - shown.alerts.length;
-  const body = alertsMessage(shown, { version: '4', truncated, fallback: null });
+  const body = encodeAlertsMessage(shown, { version: '4', truncated, fallback: null });
   return body.replace('"notification_reason":"first notification",', '').replace('"routeLabels":{},', '');
 }
 

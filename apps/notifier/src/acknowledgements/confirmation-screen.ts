@@ -5,9 +5,9 @@ import type { StoredAlert } from '../alerts/alert-store';
 import type { AlertGraph } from '../evaluator/datasource.client';
 import type { LinkedAction } from '../on-call/action-links';
 import type { LinkState } from '../on-call/linked-actions.service';
-import { alertTarget } from '../receivers/templates/alert-texts';
+import { getAlertTarget } from '../receivers/templates/alert-texts';
 import { httpUrl } from '../receivers/templates/links';
-import { minuteText } from '../receivers/templates/notification-facts';
+import { formatUtcMinute } from '../receivers/templates/notification-facts';
 import { renderGraph } from './render-graph';
 
 /** The HTTP response for a link in a notification. */
@@ -148,7 +148,7 @@ function getContent(state: LinkState, nowMs: number): Content {
     case 'done': {
       const { by, alerts } = state;
       if (state.action === 'silence') {
-        const text = `By ${by}, until ${minuteText(state.untilMs)}. Only these alerts:`;
+        const text = `By ${by}, until ${formatUtcMinute(state.untilMs)}. Only these alerts:`;
         return { status: 200, title: 'Silenced for 1 h', text, alerts };
       }
       const text = state.areSuppressed
@@ -168,12 +168,12 @@ function namesText(alerts: readonly StoredAlert[]): string {
 }
 
 function formatAlertName({ labels }: StoredAlert): string {
-  return [labelValue(labels, 'alertname') ?? '', alertTarget(labels)].filter(Boolean).join(' ');
+  return [labelValue(labels, 'alertname') ?? '', getAlertTarget(labels)].filter(Boolean).join(' ');
 }
 
 function alertHtml({ labels, annotations, startsAtMs }: StoredAlert, nowMs: number): string {
   const duration = formatPrometheusDuration(Math.max(1, Math.floor((nowMs - startsAtMs) / 60_000)) * 60_000);
-  const place = [alertTarget(labels), `firing for ${duration}`].filter(Boolean).join(' · ');
+  const place = [getAlertTarget(labels), `firing for ${duration}`].filter(Boolean).join(' · ');
   const summary = labelValue(annotations, 'summary') ?? '';
   return `<b>${escapeHtml(labelValue(labels, 'alertname') ?? '')}</b><small>${escapeHtml(place)}</small>${escapeHtml(summary)}`;
 }

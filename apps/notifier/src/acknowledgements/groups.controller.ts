@@ -16,10 +16,10 @@ import type { AcknowledgementSummary } from '../notifications/notification-recor
 import { normalizeNote } from '../on-call/acknowledgement';
 import { AcknowledgementsService, type RejectionReason } from '../on-call/acknowledgements.service';
 import type { CurrentAcknowledgements } from '../on-call/current-acknowledgements';
-import { listJson } from '../requests/json-text';
+import { streamJsonArray } from '../requests/json-text';
 import type { Query } from '../requests/query.schema';
 import { BodyPipe, type Parsed } from '../requests/request.pipe';
-import { nameText, requesterOf } from '../requests/requester';
+import { sanitizeName, describeRequester } from '../requests/requester';
 import { toAcknowledgementJson } from './acknowledgement-json';
 import { CurrentAcknowledgementsService } from './current-acknowledgements.service';
 
@@ -40,7 +40,7 @@ const end = z.string().transform((text, context): End => {
 
 /** Body of `POST /api/tocsin/v1/groups/{id}/acknowledgement`. */
 const newAcknowledgement = z.strictObject({
-  by: z.string().transform(nameText).refine(Boolean, 'expected who acknowledges the alerts'),
+  by: z.string().transform(sanitizeName).refine(Boolean, 'expected who acknowledges the alerts'),
   note: z.string().transform(normalizeNote).default(''),
   until: end.nullable().default(null),
   alerts: z.array(z.string()).nullable().default(null),
@@ -100,7 +100,7 @@ export class GroupsController {
     const nowMs = this.clock.nowMs();
     const untilMs = until && (until.kind === 'at' ? until.ms : nowMs + until.ms);
     if (untilMs !== null && untilMs <= nowMs) throw badRequest('until: expected a time in the future');
-    const person = requesterOf(request, by) ?? by;
+    const person = describeRequester(request, by) ?? by;
     const options = { alerts: alerts && new Set(alerts), replaces };
     const result = await this.acknowledgements.acknowledge(id, { by: person, note, untilMs }, options);
     if (typeof result === 'string') throw toProblemError(id, result);
@@ -132,7 +132,7 @@ export class GroupsController {
     if (!request.body && (Number(length) > 0 || encoding !== undefined)) {
       throw badRequest('the body needs the header Content-Type: application/json');
     }
-    const result = await this.acknowledgements.unacknowledge(id, requesterOf(request, by) ?? '', {
+    const result = await this.acknowledgements.unacknowledge(id, describeRequester(request, by) ?? '', {
       of: typeof of === 'string' ? of : null,
       alerts: alerts && new Set(alerts),
     });
@@ -156,7 +156,7 @@ function* groupsJson(
   acknowledgements: Pick<CurrentAcknowledgements, 'findForAlert'>,
 ): Generator<string> {
   yield '{"groups":';
-  yield* listJson(found, (item) => {
+  yield* streamJsonArray(found, (item) => {
     const { id, route, labels } = item.group;
     const given = new Map<AcknowledgementSummary, number>();
     for (const { alert } of item.alerts) {

@@ -1,5 +1,11 @@
 import { type Matcher, compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
-import { lastOf, type MatcherParsing, parseBoolean, parseMatcherList, type Query } from '../requests/query.schema';
+import {
+  getLastValue,
+  type MatcherParsing,
+  parseBoolean,
+  parseMatcherList,
+  type Query,
+} from '../requests/query.schema';
 import type { AlertFilter } from './alert-queries';
 
 /** Parses the parameters of `GET /alerts` and `GET /alerts/groups`. Only the latter uses `muted`. Throws a `ProblemError`. */
@@ -10,7 +16,7 @@ export function parseAlertFilter(query: Query, parsing: MatcherParsing): AlertFi
     inhibited: parseBoolean(query['inhibited']),
     muted: parseBoolean(query['muted']),
     matchers: parseMatcherList(query['filter'], parsing),
-    receiver: parseReceiver(lastOf(query['receiver'])),
+    receiver: parseReceiver(getLastValue(query['receiver'])),
     receiverMatchers: parseReceiverMatchers(query, parsing),
   };
 }

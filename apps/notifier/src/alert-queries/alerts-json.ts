@@ -4,7 +4,7 @@ import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { serializePublicTexts } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { Receiver } from '../receivers/receiver.schema';
-import { htmlSafeJson, labelsJson, listJson } from '../requests/json-text';
+import { encodeHtmlSafeJson, encodeLabelsJson, streamJsonArray } from '../requests/json-text';
 import type { AlertStatus, AlertWithReceivers, QueryResults, GroupWithAlerts } from './alert-queries';
 
 /** Serializes labels as Go serializes a map, sorted by the bytes of the names. */
@@ -25,7 +25,7 @@ function textJson(text: string): string {
  * Alertmanager, only the content of alerts is escaped for HTML.
  */
 export function* serializeAlerts(found: QueryResults<AlertWithReceivers>): Generator<string> {
-  yield* listJson(found, (item) => alertJson(item, []));
+  yield* streamJsonArray(found, (item) => alertJson(item, []));
   yield '\n';
 }
 
@@ -34,10 +34,10 @@ export function* serializeGroups(
   found: QueryResults<GroupWithAlerts>,
   routeLabelsOf: (group: GroupWithAlerts) => Labels,
 ): Generator<string> {
-  yield* listJson(found, function* (item) {
+  yield* streamJsonArray(found, function* (item) {
     const { group, mutedBy, alerts } = item;
     yield '{"alerts":';
-    yield* listJson(alerts, (alert) => alertJson(alert, mutedBy));
+    yield* streamJsonArray(alerts, (alert) => alertJson(alert, mutedBy));
     const name = textJson(group.route.receiver);
     const labels = mapJson(routeLabelsOf(item));
     yield `,"labels":${mapJson(group.labels)},"receiver":{"name":${name}},"routeLabels":${labels}}`;
@@ -50,18 +50,18 @@ function alertJson({ alert, receivers, status }: AlertWithReceivers, mutedBy: re
   const { fingerprint } = alert;
   const names = receivers.map((name) => `{"name":${sharedTextJson(name)}}`);
   return (
-    `{"annotations":${labelsJson(alert.annotations)},"endsAt":"${timeText(alert.endsAtMs, alert.endsAtOffsetMin)}",` +
+    `{"annotations":${encodeLabelsJson(alert.annotations)},"endsAt":"${timeText(alert.endsAtMs, alert.endsAtOffsetMin)}",` +
     `"fingerprint":"${fingerprint}","receivers":[${names.join(',')}],` +
     `"startsAt":"${timeText(alert.startsAtMs, alert.startsAtOffsetMin)}","status":${statusJson(status, mutedBy)},` +
     `"updatedAt":"${timeText(alert.updatedAtMs, 0)}"${serializePublicTexts(alert, 'omit empty', sharedTextJson)},` +
-    `"labels":${labelsJson(alert.labels)}}`
+    `"labels":${encodeLabelsJson(alert.labels)}}`
   );
 }
 
 function statusJson({ silencedBy, inhibitedBy }: AlertStatus, mutedBy: readonly string[]): string {
   if (silencedBy.length === 0 && inhibitedBy === null && mutedBy.length === 0) return ACTIVE;
   const inhibitors = inhibitedBy === null ? [] : [inhibitedBy];
-  return htmlSafeJson({ inhibitedBy: inhibitors, mutedBy, silencedBy, state: 'suppressed' });
+  return encodeHtmlSafeJson({ inhibitedBy: inhibitors, mutedBy, silencedBy, state: 'suppressed' });
 }
 
 const ACTIVE = '{"inhibitedBy":[],"mutedBy":[],"silencedBy":[],"state":"active"}';
@@ -75,7 +75,7 @@ export function* serializeReceivers(receivers: readonly Pick<Receiver, 'name' | 
 /** Many alerts share texts, such as the URL of their rule and the names of receivers. */
 const MAX_CACHED = 1_000;
 
-const sharedTextJson = memoize<string, string>(MAX_CACHED, htmlSafeJson);
+const sharedTextJson = memoize<string, string>(MAX_CACHED, encodeHtmlSafeJson);
 
 const utcText = memoize(MAX_CACHED, (ms: number) => formatRfc3339Millis(ms));
 

@@ -10,7 +10,7 @@ import { isLinkPath } from '../on-call/action-links';
 import { AddressOptions, ServerUrls } from '../server-urls/server-urls';
 import { WebAccess } from '../server-urls/server-urls.module';
 import { StateReadiness } from '../state/state-readiness.service';
-import { serverSpans } from '../tracing/spans.service';
+import { createServerSpans } from '../tracing/spans.service';
 import { TracingService } from '../tracing/tracing.service';
 import { API_BASE } from '../web/api-base';
 import { HttpMetrics } from '../web/http.metrics';
@@ -78,7 +78,7 @@ export class HttpServerService {
       // Without an external URL, people may open the web UI under any name.
       hosts: externalUrl ? readOwnHosts([externalUrl], this.platform.hostname) : null,
       checksHostOfReads: true,
-      spans: serverSpans(this.tracing, `${urls.routePrefix}/api/`),
+      spans: createServerSpans(this.tracing, `${urls.routePrefix}/api/`),
       unavailableBecause: this.readiness.apiUnavailableBecause,
       rejections: watchAlertRequests(this.rejectedAlerts),
       observe: (request) => metrics.answered(request),

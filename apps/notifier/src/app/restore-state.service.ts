@@ -23,7 +23,7 @@ export class RestoreStateService {
     private readonly configSync: ConfigSyncService,
     private readonly timers: GroupTimersService,
     private readonly earlyFlushes: EarlyFlushesService,
-    private readonly outageGuard: DowntimeRecoveryService,
+    private readonly downtimeRecovery: DowntimeRecoveryService,
     private readonly readiness: StateReadiness,
     private readonly connection: StateConnection,
     private readonly announcement: StartAnnouncementService,
@@ -38,9 +38,9 @@ export class RestoreStateService {
     await this.configSync.restore();
     await this.timers.start();
     await this.earlyFlushes.rememberAll();
-    await this.outageGuard.start();
+    await this.downtimeRecovery.start();
     this.readiness.stateRestored();
-    await this.announcement.announce(this.outageGuard.outageSinceMs);
+    await this.announcement.announce(this.downtimeRecovery.outageSinceMs);
   }
 
   @OnStop('workers', 'group timers')
@@ -49,7 +49,7 @@ export class RestoreStateService {
   }
 
   @OnStop('workers', 'outage guard')
-  stopOutageGuard(): Promise<void> {
-    return this.outageGuard.stop();
+  stopDowntimeRecovery(): Promise<void> {
+    return this.downtimeRecovery.stop();
   }
 }

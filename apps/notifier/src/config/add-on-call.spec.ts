@@ -4,7 +4,7 @@ import { formatFinding } from '@tocsin/config/yaml-document';
 import { describe, expect, it } from 'vitest';
 import { checkConfig } from './check-config';
 import { compileConfig } from './compile-config';
-import { positionInFile, withFiles } from './config.loader';
+import { createPositionMapper, withFiles } from './config.loader';
 import type { NotifierConfig } from './notifier-config';
 
 const MAIN = `global:
@@ -23,7 +23,7 @@ function read(onCall: string, extensions = '---\n# none') {
     { file: 'oncall.yml', text: onCall },
   ];
   const text = withFiles(MAIN, added);
-  const inFile = positionInFile(MAIN, added);
+  const inFile = createPositionMapper(MAIN, added);
   return {
     text,
     checked: runToCompletion(

@@ -4,7 +4,7 @@ import { listStepTargets } from '../on-call/escalation-policy';
 import { listSchedulePeople } from '../on-call/schedule';
 import { buildIntegration, IntegrationRegistry } from '../receivers/configured.integration';
 import { importSender } from '../receivers/integration-kinds';
-import { sectionOf } from '../receivers/receiver.schema';
+import { toSectionKey } from '../receivers/receiver.schema';
 import type { OutgoingContext } from '../receivers/sending/sender';
 import type { NotifierConfig } from './notifier-config';
 import { applyPageLayout } from './page-layout';
@@ -40,7 +40,8 @@ export async function buildIntegrations(
       } catch (error) {
         const { message } = error as Error;
         unusable.set(integrationKey(name, kind, index), message);
-        if (used.has(name)) errors.push(`receiver ${JSON.stringify(name)}, ${sectionOf(kind)}[${index}]: ${message}`);
+        if (used.has(name))
+          errors.push(`receiver ${JSON.stringify(name)}, ${toSectionKey(kind)}[${index}]: ${message}`);
       }
     }
   }

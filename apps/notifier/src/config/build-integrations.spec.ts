@@ -55,13 +55,13 @@ receivers:
 
   it('returns a registry by receiver and by key', async () => {
     const registry = await build(text);
-    expect(registry.ofReceiver('team')).toMatchObject([
+    expect(registry.listForReceiver('team')).toMatchObject([
       { receiver: 'team', kind: 'webhook', index: 0, sendResolved: true },
       { receiver: 'team', kind: 'webhook', index: 1, sendResolved: false },
     ]);
-    expect(registry.ofReceiver('silent')).toEqual([]);
-    expect(registry.ofReceiver('unused')).toEqual([]);
-    expect(registry.byKey('team/webhook/1')).toBe(registry.ofReceiver('team')[1]);
+    expect(registry.listForReceiver('silent')).toEqual([]);
+    expect(registry.listForReceiver('unused')).toEqual([]);
+    expect(registry.byKey('team/webhook/1')).toBe(registry.listForReceiver('team')[1]);
     expect(registry.byKey('team/webhook/2')).toBeUndefined();
   });
 
@@ -80,7 +80,7 @@ receivers:
     on_muted: ignore
     delivery: {timeout: 3s}
 `);
-    expect(mixed.ofReceiver('team')).toMatchObject([
+    expect(mixed.listForReceiver('team')).toMatchObject([
       {
         key: 'team/pagerduty/0',
         kind: 'pagerduty',

@@ -13,7 +13,7 @@ import {
 } from '@tocsin/config/variables';
 import { comparePositions, type YamlDocument, type YamlFinding, type YamlPath } from '@tocsin/config/yaml-document';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
-import { addOnCall, explainContact, peopleIn, withResolvedForSteps } from './add-on-call';
+import { addOnCall, explainContact, listPeopleNames, withResolvedForSteps } from './add-on-call';
 import { checkSections } from './check-sections';
 import { addExtensions } from './extensions';
 import { type ConfigError, dropMissingReferences } from './ignored-settings';
@@ -80,8 +80,8 @@ export function* decodeConfig(
 ): Sliced<ValidConfig | InvalidConfig> {
   const masked = variables === null ? text : maskReferences(text);
   const [main, ...others] = yield* parseYamlDocuments(masked, { ...(inFile && { inFile }) });
-  const extensions = contentOf(extensionsFile, others);
-  const onCall = contentOf(onCallFile, others);
+  const extensions = findDocument(extensionsFile, others);
+  const onCall = findDocument(onCallFile, others);
   const invalid = [...(main.ok ? [] : main.findings), ...extensions.findings, ...onCall.findings];
   const read =
     !main.ok || invalid.length > 0
@@ -100,7 +100,7 @@ export function* decodeConfig(
  * Returns the YAML document of an appended file, ignoring empty ones such as after a trailing `---`. A second document
  * is an error, because it would be ignored and the people in it would never be paged.
  */
-function contentOf(
+function findDocument(
   file: string | null,
   parsed: readonly ParsedYaml[],
 ): { readonly document: YamlDocument | null; readonly findings: readonly YamlFinding[] } {
@@ -148,7 +148,7 @@ function* readDocuments(
   const warnings: YamlFinding[] = [];
   const onWarning = (path: YamlPath, message: string): void => void warnings.push(document.finding(path, message));
   const decoding = new DecodeContext(document);
-  const people = onCall === null ? null : peopleIn(onCall);
+  const people = onCall === null ? null : listPeopleNames(onCall);
   const file = yield* decodeInSlices(configDecoder({ matcherMode, onWarning }), decoding);
   const errors: ConfigError[] = [...misplaced, ...decoding.findings(), ...checkSections(decoding, people)];
   const isIgnored = ({ isIgnorable = false }: ConfigError): boolean => ignoresConflicts && isIgnorable;

@@ -5,7 +5,13 @@ import { getSourceText, type YamlDocument, type YamlFinding, type YamlLocation }
 import { quote } from '@tocsin/go/text/quote';
 import { isMap, isScalar, isSeq } from 'yaml';
 import { type Kind, settings, type Written } from '../receivers/integration-kinds';
-import { globalFor, receiver, type ReceiverFields, sectionOf, usedKinds } from '../receivers/receiver.schema';
+import {
+  getInheritedGlobal,
+  receiver,
+  type ReceiverFields,
+  toSectionKey,
+  usedKinds,
+} from '../receivers/receiver.schema';
 import { globalConfig, type GlobalConfig, NEWER_DEFAULTS } from '../receivers/settings/global.schema';
 import { isIncomingWebhook } from '../receivers/slack/slack.schema';
 import type { ConfigError } from './ignored-settings';
@@ -222,9 +228,9 @@ function checkReceivers(decoding: DecodeContext, people: readonly string[]): Yam
   const findings: YamlFinding[] = [];
   for (const [at, fields] of receivers.entries()) {
     if (fields === undefined) continue;
-    const global = globalFor(fields, decoded.global);
+    const global = getInheritedGlobal(fields, decoded.global);
     const report = (kind: Kind, index: number, message: string): void => {
-      findings.push(document.finding(['receivers', at, sectionOf(kind), index], message));
+      findings.push(document.finding(['receivers', at, toSectionKey(kind), index], message));
     };
     // An incoming webhook ignores the channel, so a page to this Slack contact would go to the wrong place.
     for (const [index, entry] of people.includes(fields.name) ? fields.entries.slack.entries() : []) {
@@ -243,7 +249,7 @@ function checkReceivers(decoding: DecodeContext, people: readonly string[]): Yam
 
 function entryErrors<K extends Kind>(kind: K, entry: Written[K] | null | undefined, global: GlobalConfig) {
   if (entry === undefined) return [];
-  if (entry === null) return settings[kind].errorsOfNull(global);
+  if (entry === null) return settings[kind].listNullEntryErrors(global);
   const inherited = settings[kind].inherit(entry, global);
   return inherited.ok ? [] : inherited.errors;
 }

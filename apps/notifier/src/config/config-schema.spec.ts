@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { onCallForm } from '../on-call/people.schema';
 import { descriptionOf } from '../receivers/testing/reference-pages';
 import { checkConfig } from './check-config';
-import { extensionsForm } from './extensions';
+import { createExtensionsDecoder } from './extensions';
 import { configDecoder } from './notifier-config.schema';
 
 const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
@@ -47,7 +47,7 @@ describe('the JSON Schema of alertmanager.yml', () => {
 
 describe('the JSON Schema of the file with extensions', () => {
   const extensions = buildJsonSchema(
-    extensionsForm(options),
+    createExtensionsDecoder(options),
     "Tocsin's own settings, for --extensions.file",
     descriptionOf,
   );

@@ -17,7 +17,7 @@ export abstract class ConfigSource {
 }
 
 /** Creates a source that reads the configuration from disk, and logs its warnings on every load. */
-export function configFileSource(
+export function createConfigFileSource(
   file: string,
   options: ConfigOptions,
   context: OutgoingContext,

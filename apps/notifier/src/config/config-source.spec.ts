@@ -2,15 +2,15 @@ import { fileURLToPath } from 'node:url';
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { describe, expect, it } from 'vitest';
 import type { OutgoingContext } from '../receivers/sending/sender';
-import { configFileSource } from './config-source.service';
+import { createConfigFileSource } from './config-source.service';
 
-describe('configFileSource', () => {
+describe('createConfigFileSource', () => {
   it('logs lint warnings when it loads the file', async () => {
     const logged: unknown[] = [];
     const log: Log = { ...nullLog, warn: (_, fields) => void logged.push(fields) };
     const file = fileURLToPath(new URL('./testdata/good/lint-warnings.yml', import.meta.url));
     const context = {} as OutgoingContext;
-    await configFileSource(file, { matcherMode: 'fallback' }, context, log).load();
+    await createConfigFileSource(file, { matcherMode: 'fallback' }, context, log).load();
     expect(logged).toMatchObject([
       {
         file,

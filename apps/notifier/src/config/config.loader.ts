@@ -11,9 +11,9 @@ import { findShift } from '../on-call/schedule';
 import { openTemplates } from '../receivers/templates/open-templates.loader';
 import { checkConfig, type ConfigForm } from './check-config';
 import { compileConfig, resolvePaths } from './compile-config';
-import { configsInManifest } from './configs-in-manifest';
+import { extractManifestConfigs } from './configs-in-manifest';
 import { lintAddresses } from './lint-addresses';
-import { lintNobodyNotified } from './lint-config';
+import { lintNoIntegrations } from './lint-config';
 import { lintSchedules } from './lint-schedules';
 import { lintTemplates } from './lint-templates';
 import type { NotifierConfig } from './notifier-config';
@@ -59,8 +59,8 @@ function unreadable(error: unknown, file?: string): LoadedConfig {
   return { ok: false, findings: [{ line, column, path: [], message, ...(file !== undefined && { file }) }] };
 }
 
-/** Validates the text of an `alertmanager.yml` and loads its template files. Relative paths start at `folder`. */
-export async function readConfig(text: string, folder: string, options: ConfigOptions): Promise<LoadedConfig> {
+/** Validates the text of an `alertmanager.yml` and loads its template files. Relative paths start at `directory`. */
+export async function readConfig(text: string, directory: string, options: ConfigOptions): Promise<LoadedConfig> {
   const siblings = options.siblings ?? new Map<string, string>();
   const findSibling = (pattern: RegExp) => [...siblings.keys()].find((name) => pattern.test(name)) ?? null;
   const extensionsFile = options.extensionsFile ?? findSibling(/^extensions\.ya?ml$/);
@@ -75,9 +75,9 @@ export async function readConfig(text: string, folder: string, options: ConfigOp
       return unreadable(error, file);
     }
   }
-  const inFile = positionInFile(text, added, options.inFile);
+  const inFile = createPositionMapper(text, added, options.inFile);
   const { editConfig = (all: string) => all } = options;
-  return readTexts(editConfig(withFiles(text, added)), folder, { ...options, extensionsFile, onCallFile, inFile });
+  return readTexts(editConfig(withFiles(text, added)), directory, { ...options, extensionsFile, onCallFile, inFile });
 }
 
 /** A configuration in a file. */
@@ -90,7 +90,7 @@ export interface ConfigInFile {
 /** Reads and checks all configurations in a file: an `alertmanager.yml`, or manifests for Kubernetes. */
 export async function loadConfigs(
   read: () => Promise<string>,
-  folder: string,
+  directory: string,
   options: ConfigOptions,
 ): Promise<ConfigInFile[]> {
   let text: string;
@@ -100,26 +100,26 @@ export async function loadConfigs(
     return [{ name: '', loaded: unreadable(error) }];
   }
   const configs: ConfigInFile[] = [];
-  for (const found of await runInSlices(extractTexts(text, configsInManifest))) {
+  for (const found of await runInSlices(extractTexts(text, extractManifestConfigs))) {
     const { name } = found;
     if (!found.ok) {
       configs.push({ name, loaded: found });
       continue;
     }
     const { inFile, notes = [], isPart = false, siblings = new Map() } = found;
-    const loaded = await readConfig(found.text, folder, { ...options, isPart, siblings, ...(inFile && { inFile }) });
+    const loaded = await readConfig(found.text, directory, { ...options, isPart, siblings, ...(inFile && { inFile }) });
     configs.push({ name, loaded: loaded.ok ? { ...loaded, warnings: [...notes, ...loaded.warnings] } : loaded });
   }
   return configs;
 }
 
 /** Validates and compiles a configuration. `text` already has the on-call file and the extensions appended. */
-async function readTexts(text: string, folder: string, options: ConfigOptions): Promise<LoadedConfig> {
+async function readTexts(text: string, directory: string, options: ConfigOptions): Promise<LoadedConfig> {
   const { matcherMode, variables = null, isForOtherMachine = false, isPart = false } = options;
   const checked = await runInSlices(checkConfig(text, matcherMode, options));
   if (!checked.ok) return checked;
   const { document, warnings } = checked;
-  const file = resolvePaths(checked.file, folder);
+  const file = resolvePaths(checked.file, directory);
   const opened = await openTemplates(file.templates, usesHandlebars(file), options.siblings);
   if (!opened.ok) {
     return {
@@ -136,7 +136,7 @@ async function readTexts(text: string, folder: string, options: ConfigOptions): 
     await pause();
   }
   const missing = await lintTemplateFiles(file.templates, opened.files, document, {
-    directory: folder,
+    directory,
     isForOtherMachine,
   });
   const lint = [
@@ -144,7 +144,7 @@ async function readTexts(text: string, folder: string, options: ConfigOptions): 
     ...missing.findings,
     ...lintTemplates(config, document, !missing.explainsUndefined && !isPart),
     ...lintAddresses(config, document),
-    ...(isPart ? [] : lintNobodyNotified(config, document)),
+    ...(isPart ? [] : lintNoIntegrations(config, document)),
     ...(await runInSlices(lintSchedules(config, document, nowMs))),
   ].sort(comparePositions);
   return { ok: true, config: { ...config, lint }, warnings };
@@ -175,7 +175,7 @@ const SEPARATOR = '\n---\n';
  * Returns a function that maps a position in the output of `withFiles` back to its file. `inMain` further maps
  * positions in the main text.
  */
-export function positionInFile(
+export function createPositionMapper(
   main: string,
   added: readonly AddedFile[],
   inMain: (at: Position) => Position = (at) => at,
@@ -192,4 +192,3 @@ export function positionInFile(
     return start === undefined ? inMain(at) : { ...at, file: start.file, line: at.line - start.lines };
   };
 }
-

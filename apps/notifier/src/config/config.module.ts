@@ -7,10 +7,10 @@ import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { IntegrationRegistry } from '../receivers/configured.integration';
 import { OutgoingContext } from '../receivers/sending/sender';
 import { ServerUrlsModule } from '../server-urls/server-urls.module';
-import { clientSpans } from '../tracing/spans.service';
+import { createClientSpans } from '../tracing/spans.service';
 import { TracingModule } from '../tracing/tracing.module';
 import { TracingService } from '../tracing/tracing.service';
-import { configFileSource, ConfigSource } from './config-source.service';
+import { createConfigFileSource, ConfigSource } from './config-source.service';
 import type { NotifierConfig } from './notifier-config';
 
 export abstract class ConfigFileOptions {
@@ -67,7 +67,12 @@ function createConfigSource(
   tracing: TracingService,
   log: Log,
 ): ConfigSource {
-  const files = configFileSource(options.configFile, options, { ...outgoing, spans: clientSpans(tracing) }, log);
+  const files = createConfigFileSource(
+    options.configFile,
+    options,
+    { ...outgoing, spans: createClientSpans(tracing) },
+    log,
+  );
   return {
     load: () => files.load(),
     buildIntegrations: (config) => tracing.replaceWith(config.tracing, () => files.buildIntegrations(config)),

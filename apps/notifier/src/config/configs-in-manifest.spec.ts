@@ -4,7 +4,7 @@ import { formatFinding } from '@tocsin/config/yaml-document';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { loadConfigs } from './config.loader';
-import { configsInManifest } from './configs-in-manifest';
+import { extractManifestConfigs } from './configs-in-manifest';
 
 const load = (text: string, options = {}) =>
   loadConfigs(async () => text, '/', { matcherMode: 'fallback', isForOtherMachine: true, ...options });
@@ -98,7 +98,7 @@ describe('an AlertmanagerConfig', () => {
   - name: nights
     timeIntervals: [{times: [{startTime: '22:00', endTime: '24:00'}], daysOfMonth: [{start: 1, end: 5}, {start: -1}]}]
 `),
-      configsInManifest,
+      extractManifestConfigs,
     );
     const [config] = runToCompletion(texts);
     if (!config?.ok) throw new Error(JSON.stringify(config));

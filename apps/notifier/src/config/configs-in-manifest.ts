@@ -29,8 +29,8 @@ import { POST_MESSAGE } from '../receivers/slack/slack.schema';
 import { configDecoder } from './notifier-config.schema';
 
 /** Extracts the Alertmanager configurations from a Kubernetes Secret, ConfigMap, or `AlertmanagerConfig`. */
-export function configsInManifest(manifest: Manifest): TextInFile[] {
-  if (manifest.kind === 'AlertmanagerConfig') return [configOfResource(manifest)];
+export function extractManifestConfigs(manifest: Manifest): TextInFile[] {
+  if (manifest.kind === 'AlertmanagerConfig') return [convertResource(manifest)];
   const isHolder = manifest.kind === 'Secret' || manifest.kind === 'ConfigMap';
   const configs = isHolder ? extractManifestFiles(manifest, isConfig) : [];
   return configs.map((config) => (config.ok ? { ...config, siblings: readFilesInManifest(manifest) } : config));
@@ -63,7 +63,7 @@ const GLOBAL = {
  *
  * Source: `pkg/alertmanager/amcfg.go` of prometheus-operator, for v1alpha1 and v1beta1.
  */
-function configOfResource(manifest: Manifest): TextInFile {
+function convertResource(manifest: Manifest): TextInFile {
   const { document, place, name } = manifest;
   const namespace = manifest.namespace || 'default';
   const spec = document.at(place, 'spec') ?? place;
@@ -178,7 +178,7 @@ class Conversion {
       }
       const name = fieldNamed(key, fields);
       if (name === undefined) {
-        const message = describeUnknownField(key, Object.keys(fields).map(inCamelCase), []);
+        const message = describeUnknownField(key, Object.keys(fields).map(toCamelCase), []);
         this.findings.push({ ...this.document.position(keyOffset), path: value.path, message });
         return [];
       }
@@ -231,6 +231,6 @@ function fieldNamed(key: string, fields: Readonly<Record<string, unknown>>): str
   return [OTHER_NAMES[key], same, NAMES_IN_PLACES[key]].find((name) => name !== undefined && name in fields);
 }
 
-function inCamelCase(field: string): string {
+function toCamelCase(field: string): string {
   return field.replace(/_(\w)/g, (_, letter: string) => letter.toUpperCase());
 }

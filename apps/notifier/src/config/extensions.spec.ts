@@ -2,7 +2,7 @@ import { runToCompletion } from '@tocsin/common/time/slices';
 import { formatFinding } from '@tocsin/config/yaml-document';
 import { describe, expect, it } from 'vitest';
 import { checkConfig } from './check-config';
-import { positionInFile, withFiles } from './config.loader';
+import { createPositionMapper, withFiles } from './config.loader';
 import type { ConfigFile } from './notifier-config.schema';
 import { printConfig } from './print-config';
 
@@ -25,7 +25,7 @@ receivers:
 
 function read(extensions: string) {
   const added = [{ file: 'tocsin.yml', text: extensions }];
-  const inFile = positionInFile(MAIN, added);
+  const inFile = createPositionMapper(MAIN, added);
   return runToCompletion(checkConfig(withFiles(MAIN, added), 'fallback', { extensionsFile: 'tocsin.yml', inFile }));
 }
 

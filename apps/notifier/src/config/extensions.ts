@@ -22,11 +22,11 @@ export function addExtensions(main: YamlDocument, extensions: YamlDocument, matc
   const merge = new Merge(main, matcherMode);
   const global = main.at(main.root, 'global');
   for (const setting of node.items) {
-    const key = nameOf(setting);
+    const key = getKeyName(setting);
     const value = main.at(extensions.root, key);
     if (key === 'receivers') merge.addToReceivers(value);
     else if (key === 'routes') merge.addToRoutes(value);
-    else if (key === 'global' && isMap(global?.node)) merge.addSettings([global], settingsOf(value));
+    else if (key === 'global' && isMap(global?.node)) merge.addSettings([global], listSettings(value));
     else merge.addSettings([main.root], [setting]);
   }
   return merge.findings;
@@ -56,8 +56,8 @@ class Merge {
         this.reportIgnorable(entry, `no receiver is called ${quote(name)}${didYouMean(name, receivers.keys())}`);
         continue;
       }
-      for (const setting of settingsOf(entry, ['name'])) {
-        const key = nameOf(setting);
+      for (const setting of listSettings(entry, ['name'])) {
+        const key = getKeyName(setting);
         if (key.endsWith('_configs')) this.addIntegrations(receiver, setting, this.main.at(entry, key));
         else this.addSettings([receiver], [setting]);
       }
@@ -69,13 +69,13 @@ class Merge {
    * kinds.
    */
   private addIntegrations(receiver: YamlLocation, setting: Pair, settings: YamlLocation | undefined): void {
-    const key = nameOf(setting);
+    const key = getKeyName(setting);
     const integrations = this.main.itemsAt(receiver, key);
     if (settings === undefined) return;
     if (integrations.length === 0 && getFieldDecoders(receiverDecoder)[key]?.isTocsinOnly && isSeq(settings.node))
       this.addSettings([receiver], [setting]);
     else if (integrations.length === 0) this.reportIgnorable(settings, `the receiver has no ${key}`);
-    else if (isMap(settings.node)) this.addSettings(integrations, settingsOf(settings));
+    else if (isMap(settings.node)) this.addSettings(integrations, listSettings(settings));
     else this.report(settings, `expected a map: its settings apply to all ${key} of the receiver`);
   }
 
@@ -90,7 +90,7 @@ class Merge {
         this.reportIgnorable(entry, `no route has receiver ${quote(receiver)}${suffix}`);
       }
       const places = found.map(({ place }) => place);
-      this.addSettings(places, settingsOf(entry, ['receiver', 'matchers']));
+      this.addSettings(places, listSettings(entry, ['receiver', 'matchers']));
     }
   }
 
@@ -100,11 +100,11 @@ class Merge {
       if (!isMap(target.node)) continue;
       const present = new Map(this.main.entriesAt(target).map((entry) => [entry.key, entry.keyOffset]));
       for (const setting of settings) {
-        const other = present.get(nameOf(setting));
+        const other = present.get(getKeyName(setting));
         if (other === undefined) target.node.items.push(setting);
         else {
           const { line } = this.main.position(other);
-          const message = `${quote(nameOf(setting))} is already set in line ${line} of the main file`;
+          const message = `${quote(getKeyName(setting))} is already set in line ${line} of the main file`;
           this.reportIgnorable({ ...target, offset: getStartOffset(setting.key) }, message);
         }
       }
@@ -157,16 +157,16 @@ function isSame(a: readonly Matcher[], b: readonly Matcher[]): boolean {
   );
 }
 
-function nameOf({ key }: Pair): string {
+function getKeyName({ key }: Pair): string {
   return isScalar(key) ? getSourceText(key) : '';
 }
 
-function settingsOf(place: YamlLocation | undefined, except: readonly string[] = []): Pair[] {
-  return isMap(place?.node) ? place.node.items.filter((setting) => !except.includes(nameOf(setting))) : [];
+function listSettings(place: YamlLocation | undefined, except: readonly string[] = []): Pair[] {
+  return isMap(place?.node) ? place.node.items.filter((setting) => !except.includes(getKeyName(setting))) : [];
 }
 
 /** Describes the extensions file, only for generating its JSON Schema. `addExtensions` does the actual reading. */
-export function extensionsForm(options: MatcherOptions): Decoder<unknown> {
+export function createExtensionsDecoder(options: MatcherOptions): Decoder<unknown> {
   const { route, receivers, ...others } = getFieldDecoders(configDecoder(options));
   const ofReceiver = Object.entries(getFieldDecoders(receivers)).map(([key, field]): [string, Decoder<unknown>] => {
     if (!key.endsWith('_configs')) return [key, field];

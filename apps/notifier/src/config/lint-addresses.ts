@@ -5,9 +5,9 @@ import { checkHttpUrl } from '@tocsin/http/client/url.schema';
 import { parseAddresses, parseExactly } from '../receivers/email/email-addresses';
 import type { EmailConfig } from '../receivers/email/email.schema';
 import type { IntegrationConfig } from '../receivers/integration-kinds';
-import { sectionOf } from '../receivers/receiver.schema';
+import { toSectionKey } from '../receivers/receiver.schema';
 import { hasEither } from '../receivers/settings/checks';
-import { typicalGroups } from '../receivers/templates/examples';
+import { listTypicalGroups } from '../receivers/templates/examples';
 import { NotificationFacts } from '../receivers/templates/notification-facts';
 import type { TemplateFile } from '../receivers/templates/open-templates.loader';
 import type { TemplateLanguage, TemplateLibrary } from '../receivers/templates/templates';
@@ -26,9 +26,9 @@ export function lintAddresses(
   for (const [at, { name, templateLanguage, integrations }] of receivers.entries()) {
     const known = (text: string): string => texts.of(text, templateLanguage, name) ?? text;
     for (const integration of integrations) {
-      const entry = ['receivers', at, sectionOf(integration.kind), integration.index];
-      for (const { code, field, message } of problemsOf(integration, known)) {
-        const path = placeOf(document, entry, field, integration.kind === 'email' ? 'smtp' : integration.kind);
+      const entry = ['receivers', at, toSectionKey(integration.kind), integration.index];
+      for (const { code, field, message } of findProblems(integration, known)) {
+        const path = findPath(document, entry, field, integration.kind === 'email' ? 'smtp' : integration.kind);
         // Several integrations can inherit the same value.
         findings.set(JSON.stringify([path, message]), { ...document.finding(path, message), code });
       }
@@ -46,13 +46,13 @@ interface Problem {
 /**
  * Returns the address problems of one integration. `known` renders a template if its result doesn't depend on alerts.
  */
-function problemsOf({ kind, config }: IntegrationConfig, known: (text: string) => string): Problem[] {
-  if (kind === 'email') return problemsOfMail({ ...config, to: known(config.to), from: known(config.from) });
+function findProblems({ kind, config }: IntegrationConfig, known: (text: string) => string): Problem[] {
+  if (kind === 'email') return findEmailProblems({ ...config, to: known(config.to), from: known(config.from) });
   if (kind === 'slack') return wrongService(config.apiUrl.reveal(), 'api_url', NOT_FOR_SLACK);
   if (kind === 'msteams') return wrongService(config.webhookUrl.reveal(), 'webhook_url', NOT_FOR_TEAMS);
   if (kind !== 'webhook') return [];
   const url = known(config.url.reveal());
-  return [...problemsOfUrl(url), ...(config.payload === null ? wrongService(url, 'url', NOT_FOR_WEBHOOKS) : [])];
+  return [...findUrlProblems(url), ...(config.payload === null ? wrongService(url, 'url', NOT_FOR_WEBHOOKS) : [])];
 }
 
 /** Patterns of URLs that reject every message from a kind of integration, each with advice for the user. */
@@ -86,7 +86,7 @@ function wrongService(text: string, key: string, services: WrongServices): Probl
 }
 
 /** Checks a templated webhook URL; the decoder has checked plain ones. The message omits the URL, which is secret. */
-function problemsOfUrl(url: string): Problem[] {
+function findUrlProblems(url: string): Problem[] {
   const begin = isTemplate(url) ? url.slice(0, url.indexOf('{{')) : url;
   const isPossible = isTemplate(url) && (/^https?:\/\//i.test(begin) || 'https://'.startsWith(begin.toLowerCase()));
   const checked = checkHttpUrl(begin);
@@ -94,7 +94,7 @@ function problemsOfUrl(url: string): Problem[] {
   return [{ code: 'address-invalid', field: ['url'], message: `the template gives an invalid URL: ${checked.error}` }];
 }
 
-function problemsOfMail(config: EmailConfig): Problem[] {
+function findEmailProblems(config: EmailConfig): Problem[] {
   const { to, from, headers, authUsername, oauth2 } = config;
   const invalid = Object.entries({ to, from }).flatMap(([name, text]): Problem[] => {
     const problem = addressProblem(text);
@@ -140,7 +140,7 @@ function isTemplate(text: string): boolean {
 }
 
 /** The path of a value, or of the setting in `global` from which it is inherited. */
-function placeOf(document: YamlDocument, entry: YamlPath, field: YamlPath, prefix: string): YamlPath {
+function findPath(document: YamlDocument, entry: YamlPath, field: YamlPath, prefix: string): YamlPath {
   const path = [...entry, ...field];
   const isInherited = document.findOffset(path) === document.findOffset(entry);
   return isInherited ? ['global', `${prefix}_${field.join('_')}`] : path;
@@ -160,7 +160,7 @@ class FixedTexts {
   /** Returns the template's constant result. Null if the result depends on the alerts, or if the template fails. */
   of(source: string, language: TemplateLanguage, receiver: string): string | null {
     if (!source.includes('{{')) return source;
-    const groups = typicalGroups(receiver, 'http://notifier.example').map(({ facts }) => facts);
+    const groups = listTypicalGroups(receiver, 'http://notifier.example').map(({ facts }) => facts);
     // An alert with all labels and annotations that the templates can refer to.
     const labels = Object.fromEntries([...this.ofFiles, ...wordsIn(source)].map((name) => [name, 'any value']));
     const [{ notification }] = groups as [NotificationFacts];

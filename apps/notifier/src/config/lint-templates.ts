@@ -2,10 +2,10 @@ import { Secret } from '@tocsin/config/secret';
 import { getSourceText, type YamlDocument, type YamlLocation } from '@tocsin/config/yaml-document';
 import { isScalar } from 'yaml';
 import type { IntegrationConfig } from '../receivers/integration-kinds';
-import { type Receiver, sectionOf } from '../receivers/receiver.schema';
+import { type Receiver, toSectionKey } from '../receivers/receiver.schema';
 import { DEFAULT_TEMPLATES } from '../receivers/templates/default-templates';
-import { typicalGroups } from '../receivers/templates/examples';
-import { functionAdvice, redactTemplateError } from '../receivers/templates/template-errors';
+import { listTypicalGroups } from '../receivers/templates/examples';
+import { suggestFunctionFix, redactTemplateError } from '../receivers/templates/template-errors';
 import type { TemplateForm } from '../receivers/templates/templates';
 import type { LintFinding, NotifierConfig } from './notifier-config';
 
@@ -16,12 +16,13 @@ export function lintTemplates(config: NotifierConfig, document: YamlDocument, fi
   const errorOf = errorFinder(config);
   for (const [at, receiver] of config.receivers.entries()) {
     for (const integration of receiver.integrations) {
-      const path = ['receivers', at, sectionOf(integration.kind), integration.index];
-      for (const template of templatesOf(integration)) {
+      const path = ['receivers', at, toSectionKey(integration.kind), integration.index];
+      for (const template of listTemplates(integration)) {
         const error = errorOf(template, receiver);
         if (error === null || (!findsUndefined && UNDEFINED.test(error))) continue;
-        const offset = findText(document, document.findClosest(path), template.source)?.offset ?? document.findOffset(path);
-        const message = `template error, the fallback message would be sent: ${error}${functionAdvice(error)}`;
+        const offset =
+          findText(document, document.findClosest(path), template.source)?.offset ?? document.findOffset(path);
+        const message = `template error, the fallback message would be sent: ${error}${suggestFunctionFix(error)}`;
         findings.push({ ...document.position(offset), path, code: 'template-fails', message });
       }
     }
@@ -62,7 +63,7 @@ function errorFinder({ templates, templateFiles }: NotifierConfig) {
     if (templateFiles.length === 0 && receiver.templateLanguage === 'go' && callsBuiltIn(source)) return null;
     const actions = withoutTexts(template);
     if (actions !== source && errorOf({ ...template, source: actions }, receiver) === null) return null;
-    for (const { description, facts } of typicalGroups(receiver.name, EXTERNAL_URL)) {
+    for (const { description, facts } of listTypicalGroups(receiver.name, EXTERNAL_URL)) {
       const rendered = templates[receiver.templateLanguage].of(facts)[form](source);
       if (!rendered.ok) return `${isSecret ? redactTemplateError(rendered.error) : rendered.error} (on ${description})`;
     }
@@ -96,7 +97,7 @@ interface Template {
 const NOT_TEMPLATES: ReadonlySet<string> = new Set(['httpConfig', 'oauth2', 'signing', 'limits', 'tls', 'sigv4']);
 
 /** Lists all templates in an integration's settings, including those nested in lists and maps. */
-export function templatesOf({ kind, config }: IntegrationConfig): Template[] {
+export function listTemplates({ kind, config }: IntegrationConfig): Template[] {
   const found: Template[] = [];
   for (const [field, value] of Object.entries(config)) {
     if (!NOT_TEMPLATES.has(field)) addTemplates(found, value, isHtml(kind, field, config) ? 'html' : 'text');

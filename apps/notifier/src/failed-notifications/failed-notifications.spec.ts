@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { failedNotificationId } from '../notifications/notification-log';
+import { toFailedNotificationId } from '../notifications/notification-log';
 import { BUSY, DELIVERED, DeliveryFixture } from '../pipeline/delivery/testing/delivery-fixture';
 
 const KEY = 'team/webhook/0';
@@ -17,7 +17,7 @@ const REJECTED = { kind: 'rejected', reason: 'clientError', message: 'unexpected
 
 async function ids(): Promise<string[]> {
   const { entries } = await fixture.failedNotifications.list(100, '');
-  return entries.map(({ groupId, integration }) => failedNotificationId(groupId, integration));
+  return entries.map(({ groupId, integration }) => toFailedNotificationId(groupId, integration));
 }
 
 /** The receiver rejects the notifications of these alerts, and accepts all later ones. Returns the ids. */

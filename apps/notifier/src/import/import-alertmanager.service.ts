@@ -100,7 +100,7 @@ export class ImportAlertmanagerService {
     const count = await this.writeInBatches(missing);
     await progress.write('done');
     log.info('Imported silences from --cluster.peer', { silences: count });
-    const message = `Imported from a running Alertmanager: ${countOf(count, 'silence', 'silences')}`;
+    const message = `Imported from a running Alertmanager: ${formatCount(count, 'silence', 'silences')}`;
     timeline.record({ atMs: nowMs, kind: 'system', message, detail: { silences: count } });
   }
 
@@ -172,15 +172,15 @@ export class ImportAlertmanagerService {
       atMs: clock.nowMs(),
       kind: 'system',
       message:
-        `Imported from Alertmanager: ${countOf(counts.silences, 'silence', 'silences')}, ` +
-        `${countOf(counts.notifications, 'notification log entry', 'notification log entries')}; ` +
+        `Imported from Alertmanager: ${formatCount(counts.silences, 'silence', 'silences')}, ` +
+        `${formatCount(counts.notifications, 'notification log entry', 'notification log entries')}; ` +
         `${faults.length} unreadable, ${counts.unmapped} without a matching group`,
       detail: { ...counts, faults: faults.slice(0, MAX_LINES) },
     });
   }
 }
 
-function countOf(count: number, one: string, many: string): string {
+function formatCount(count: number, one: string, many: string): string {
   return `${count} ${count === 1 ? one : many}`;
 }
 

@@ -9,7 +9,7 @@ import { DowntimeRecoveryService } from '../alerts/downtime-recovery.service';
 import { LinkKeyService, openDiskLinkKey } from '../on-call/link-key.store';
 import { ActiveConfig } from '../pipeline/active-config';
 import { GroupIndex } from '../pipeline/groups';
-import { routesWithKeptIds } from '../reload/used-configs.service';
+import { loadRoutesWithKeptIds } from '../reload/used-configs.service';
 import { DiskUsedConfigs, UsedConfigs } from '../reload/used-configs.store';
 import { RetentionOptions } from '../shared-rows/retention-options';
 import { getSilenceState } from '../silences/silence';
@@ -110,7 +110,7 @@ export class ImportNotifierService {
     await guard.stop();
     const replica = new NotificationReplica();
     await new ReplicatedNotificationLog(ports.records, replica, () => undefined).load([...ports.records.groupIds()]);
-    const routes = await routesWithKeptIds(this.usedConfigs, active.config);
+    const routes = await loadRoutesWithKeptIds(this.usedConfigs, active.config);
     const config = { ...active.config, routes };
     const index = new GroupIndex(routes, ports.alertStore.alerts.values());
     const groups = knownGroups({ config, groups: index }, this.options.dataRetentionMs);
@@ -120,8 +120,6 @@ export class ImportNotifierService {
     return new MergeBackService(this.target, replica, () => groups, clock).mergeBack(local, true);
   }
 }
-
-
 
 /** Copies the stored configurations, which hold the route IDs that the imported groups are stored under. */
 async function moveUsedConfigs(from: UsedConfigs, to: UsedConfigs): Promise<void> {

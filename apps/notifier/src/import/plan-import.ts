@@ -48,7 +48,7 @@ export function planRecords(
     if (groupIds.length === 0) unmapped.push(notification);
     for (const groupId of groupIds) {
       const group = getOrAdd(groups, groupId, () => ({ groupId, changes: [], expiresAtMs }));
-      group.changes.push(recordOf(notification, nowMs));
+      group.changes.push(toRecordChange(notification, nowMs));
       group.expiresAtMs = Math.max(group.expiresAtMs, expiresAtMs);
     }
   }
@@ -59,7 +59,7 @@ export function planRecords(
   };
 }
 
-function recordOf(
+function toRecordChange(
   { integration, atMs, firing, resolved, receiverData }: SavedNotification,
   nowMs: number,
 ): RecordChange {

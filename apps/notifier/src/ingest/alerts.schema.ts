@@ -15,7 +15,7 @@ import {
 } from '@tocsin/labels/label-set';
 import { swapNoDataNames } from '@tocsin/labels/stored-annotations';
 import { resolutionSchema } from '@tocsin/state/queue/alerts.queue';
-import { postedValue, unreadable, wrongType } from '../requests/posted-body.schema';
+import { readPostedJson, unreadable, createWrongTypeError } from '../requests/posted-body.schema';
 
 export interface PostedAlerts {
   readonly alerts: readonly Alert[];
@@ -45,8 +45,8 @@ export interface PostDefaults {
  * This is the hottest code of the notifier, so it is written by hand and reads the body in one pass.
  */
 export function* parsePostedAlerts(body: JsonBody | undefined, defaults: PostDefaults): Sliced<PostedAlerts> {
-  const items = postedValue('alerts', body) ?? [];
-  if (!Array.isArray(items)) throw wrongType('alerts', items, 'value of type models.PostableAlerts');
+  const items = readPostedJson('alerts', body) ?? [];
+  if (!Array.isArray(items)) throw createWrongTypeError('alerts', items, 'value of type models.PostableAlerts');
   return yield* new PostReader(defaults).read(items);
 }
 
@@ -82,7 +82,7 @@ class PostReader {
     if (item instanceof TooLongElement)
       return void this.invalid.push({ labels: null, reason: `alert ${at} is ${item.reason}` });
     if (typeof item !== 'object' || Array.isArray(item))
-      throw wrongType('alerts', item, 'value of type models.PostableAlert');
+      throw createWrongTypeError('alerts', item, 'value of type models.PostableAlert');
     const fields = fieldsOf(item as Record<string, unknown>);
     const posted = readTexts(fields.annotations, '.annotations') ?? NO_LABELS;
     const annotations = isFromOldEvaluator(item) ? swapNoDataNames({ annotations: posted }).annotations : posted;
@@ -136,7 +136,7 @@ class PostReader {
 
   private readTime(value: unknown, field: string): Instant {
     if (value === undefined || value === null) return null;
-    if (typeof value !== 'string') throw wrongType('alerts', value, `struct field ${field} of type string`);
+    if (typeof value !== 'string') throw createWrongTypeError('alerts', value, `struct field ${field} of type string`);
     let time = this.times.get(value);
     if (time === undefined) {
       const parsed = parseRfc3339(value);
@@ -151,7 +151,8 @@ class PostReader {
     const texts: { -readonly [Name in keyof PublicTexts]: PublicTexts[Name] } = { generatorURL: '' };
     for (const name of publicTexts.names) {
       const value = fields[name] ?? '';
-      if (typeof value !== 'string') throw wrongType('alerts', value, `struct field Alert.${name} of type string`);
+      if (typeof value !== 'string')
+        throw createWrongTypeError('alerts', value, `struct field Alert.${name} of type string`);
       if (value !== '') texts[name] = value;
     }
     const { generatorURL: value } = texts;
@@ -208,14 +209,14 @@ const fieldNames: ReadonlyMap<string, keyof Fields> = new Map(
 function readTexts(value: unknown, field: string): Labels | null {
   if (value === undefined || value === null) return null;
   if (typeof value !== 'object' || Array.isArray(value)) {
-    throw wrongType('alerts', value, `struct field ${field} of type models.LabelSet`);
+    throw createWrongTypeError('alerts', value, `struct field ${field} of type models.LabelSet`);
   }
   const texts = value as Record<string, unknown>;
   let hasNull = false;
   for (const name in texts) {
     const text = texts[name];
     if (typeof text === 'string') continue;
-    if (text !== null) throw wrongType('alerts', text, `struct field ${field} of type string`);
+    if (text !== null) throw createWrongTypeError('alerts', text, `struct field ${field} of type string`);
     hasNull = true;
   }
   // Go reads null as an empty string.

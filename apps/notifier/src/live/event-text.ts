@@ -5,7 +5,7 @@ import { getOrAdd } from '@tocsin/common/collections';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { getFiringSinceMs, serializePublicTexts } from '@tocsin/labels/alert';
 import { toAcknowledgementJson } from '../acknowledgements/acknowledgement-json';
-import { labelsJson } from '../requests/json-text';
+import { encodeLabelsJson } from '../requests/json-text';
 import { serializeSilence } from '../silences/silence-json';
 import type { LiveAlert, LiveGroup, LiveSnapshot } from './live-snapshot';
 
@@ -83,7 +83,7 @@ function groupJson({ id, route, receiver, labels, mutedBy, failed, retrying, unr
   const failures = failed.length === 0 ? '' : `,"failed":${JSON.stringify(failed)}`;
   const retries = retrying.length === 0 ? '' : `,"retrying":${JSON.stringify(retrying)}`;
   const people = unreached === '' ? '' : `,"unreached":${JSON.stringify(unreached)}`;
-  const text = `{"id":"${id}","route":"${route}","receiver":${JSON.stringify(receiver)},"labels":${labelsJson(labels)}`;
+  const text = `{"id":"${id}","route":"${route}","receiver":${JSON.stringify(receiver)},"labels":${encodeLabelsJson(labels)}`;
   return `${text}${muted}${failures}${retries}${people}}`;
 }
 
@@ -92,7 +92,7 @@ function alertJson(item: LiveAlert): string {
   const { alert, groups, silencedBy, inhibitedBy, isUndelivered, acknowledgements } = item;
   const { fingerprint, labels, annotations } = alert;
   return (
-    `{"fingerprint":"${fingerprint}","labels":${labelsJson(labels)},"annotations":${labelsJson(annotations)},` +
+    `{"fingerprint":"${fingerprint}","labels":${encodeLabelsJson(labels)},"annotations":${encodeLabelsJson(annotations)},` +
     `"startsAt":${getFiringSinceMs(alert)},"groups":${JSON.stringify(groups.map(({ id }) => id))}` +
     serializePublicTexts(alert, 'omit empty') +
     (silencedBy.length === 0 ? '' : `,"silencedBy":${JSON.stringify(silencedBy)}`) +

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { DEFAULT_LIMITS, getAttemptTimeoutMs, deliveryDeadlineMs, mergeLimits, shareLimits } from './delivery';
+import { DEFAULT_LIMITS, getAttemptTimeoutMs, getDeliveryDeadlineMs, mergeLimits, shareLimits } from './delivery';
 
 describe('mergeLimits', () => {
   it('prefers the limits of the integration to the global ones, and those to the defaults', () => {
@@ -19,13 +19,13 @@ describe('shareLimits', () => {
   });
 });
 
-describe('deliveryDeadlineMs', () => {
+describe('getDeliveryDeadlineMs', () => {
   it.each([
     ['is the group interval away', 300_000, null, 300_000],
     ['is at least ten seconds away', 1_000, null, 10_000],
     ['follows `retry_for`', 300_000, 2_000, 2_000],
   ])('%s', (_, groupIntervalMs, retryForMs, budgetMs) =>
-    expect(deliveryDeadlineMs(1_000, groupIntervalMs, { ...DEFAULT_LIMITS, retryForMs })).toBe(1_000 + budgetMs),
+    expect(getDeliveryDeadlineMs(1_000, groupIntervalMs, { ...DEFAULT_LIMITS, retryForMs })).toBe(1_000 + budgetMs),
   );
 });
 

@@ -79,17 +79,17 @@ export interface FailedNotificationEntry {
 }
 
 /** Returns a failed notification's ID for the API and CLI: the group ID and a short hash of the integration key. */
-export function failedNotificationId(groupId: string, integration: string): string {
+export function toFailedNotificationId(groupId: string, integration: string): string {
   return `${groupId}-${createHash('sha256').update(integration).digest('hex').slice(0, 8)}`;
 }
 
 /** Extracts the group ID from a failed notification's ID. Returns '' if the ID is malformed. */
-export function groupOfFailedNotification(id: string): string {
+export function getFailedNotificationGroupId(id: string): string {
   return id.slice(0, Math.max(0, id.lastIndexOf('-')));
 }
 
 /** Returns the key under which `FailedNotificationIndex` lists a failed notification. */
-export function failedNotificationKey(groupId: string, integration: string): string {
+export function toFailedNotificationKey(groupId: string, integration: string): string {
   return `${groupId} ${integration}`;
 }
 

@@ -254,13 +254,13 @@ export const NO_RECORD: NotificationRecord = {
   lastFailed: null,
 };
 
-/** Sequence number of `unreadableRecord`. */
+/** Sequence number of `createUnreadableRecord`. */
 const UNREADABLE = -1;
 
 /**
  * Creates a placeholder for a corrupt stored record. It keeps only the revision, so that the next write can replace it.
  */
-export function unreadableRecord(revision: number): NotificationRecord {
+export function createUnreadableRecord(revision: number): NotificationRecord {
   return { ...NO_RECORD, revision, sequence: UNREADABLE };
 }
 
@@ -342,7 +342,7 @@ export function failPending(
  * Returns when the records of an empty group may be deleted. Until then, they prevent a duplicate notification if the
  * group comes back. Source: Alertmanager, `nflog` expiry.
  */
-export function recordExpiryMs(nowMs: number, route: RouteIntervals): number {
+export function getRecordExpiryMs(nowMs: number, route: RouteIntervals): number {
   return nowMs + 2 * Math.max(route.repeatIntervalMs, route.groupIntervalMs);
 }
 
@@ -361,16 +361,16 @@ const RESOLVED_RESEND_MS = 15 * 60_000;
  * If alerts resolved while they were suppressed, the receiver still has them as firing. The record must remember that while Prometheus
  * sends them again; otherwise the resolved notification would be lost.
  */
-export function earliestExpiryMs(nowMs: number, records: Iterable<NotificationRecord>): number {
+export function getEarliestExpiryMs(nowMs: number, records: Iterable<NotificationRecord>): number {
   const notifications = [...records].flatMap(({ lastNotified }) => lastNotified ?? []);
   if (notifications.some(({ withoutData, acknowledged }) => withoutData && acknowledged)) return nowMs + LEFT_OPEN_MS;
   if (notifications.some(({ firing }) => firing.length > 0)) return nowMs + RESOLVED_RESEND_MS;
   return nowMs;
 }
 
-/** Returns the latest `recordExpiryMs` of all routes, for a group whose route is unknown. */
-export function latestRecordExpiryMs(nowMs: number, routes: Iterable<RouteIntervals>): number {
-  return Math.max(...Array.from(routes, (route) => recordExpiryMs(nowMs, route)));
+/** Returns the latest `getRecordExpiryMs` of all routes, for a group whose route is unknown. */
+export function getLatestRecordExpiryMs(nowMs: number, routes: Iterable<RouteIntervals>): number {
+  return Math.max(...Array.from(routes, (route) => getRecordExpiryMs(nowMs, route)));
 }
 
 interface RouteIntervals {

@@ -5,7 +5,7 @@ import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { useRedis } from '@tocsin/state/testing/redis-fixture';
 import { describe, expect, it } from 'vitest';
 import { describeNotificationLog, RETENTION_MS } from './notification-log.contract';
-import { NO_RECORD, unreadableRecord } from './notification-record';
+import { NO_RECORD, createUnreadableRecord } from './notification-record';
 import { RedisNotificationLog } from './redis-notification-log.store';
 
 const redis = useRedis();
@@ -21,7 +21,7 @@ describe('RedisNotificationLog', () => {
     const log = new RedisNotificationLog({ redis: connection.commands, keys, clock, queues, unreadable });
     await redis.admin.hset(keys.notificationRecords('g'), 'team/webhook/0', '7 {"revision":7,"sequence":"x"}');
     const load = async () => (await log.load(['g'])).records.get('g')?.get('team/webhook/0');
-    expect(await load()).toEqual(unreadableRecord(7));
+    expect(await load()).toEqual(createUnreadableRecord(7));
     expect(unreadable.count).toBe(1);
     const record = { ...NO_RECORD, sequence: 3 };
     const change = { integration: 'team/webhook/0', expectedRevision: 7, record };

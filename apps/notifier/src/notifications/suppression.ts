@@ -82,7 +82,7 @@ export interface SuppressorNames {
 }
 
 /** Describes why an alert is suppressed, such as `silenced by 3f2c… (jane: moving eu1)`. */
-export function suppressionText(by: SuppressedBy, names: SuppressorNames): string {
+export function describeSuppression(by: SuppressedBy, names: SuppressorNames): string {
   switch (by.kind) {
     case 'inhibition':
       return `inhibited by ${names.alert(by.fingerprint)} (rule ${by.ruleName})`;
@@ -99,7 +99,7 @@ export function suppressionText(by: SuppressedBy, names: SuppressorNames): strin
  * Formats the part after `muted by` in a notification's reason (`on_muted: close`). Don't change the wording, because
  * it is stored and sent to receivers.
  */
-export function suppressorText(by: SuppressedBy): string {
+export function formatSuppressor(by: SuppressedBy): string {
   switch (by.kind) {
     case 'inhibition':
       return `inhibition rule ${by.ruleName}, alert ${by.fingerprint}`;

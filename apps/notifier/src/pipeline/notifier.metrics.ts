@@ -2,7 +2,7 @@ import { type BuildInfo, toBuildInfoLabels } from '@tocsin/common/metrics/build-
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { NotifierConfig } from '../config/notifier-config';
-import { asksToWait, type DeliveryOutcome, type FailureReason } from '../notifications/delivery';
+import { isShortRateLimit, type DeliveryOutcome, type FailureReason } from '../notifications/delivery';
 import type { Integration } from '../notifications/integration';
 import type { NotifyVerdict } from '../notifications/notification-record';
 import { integrationKinds } from '../receivers/integration-kinds';
@@ -119,7 +119,7 @@ export class NotifierMetrics {
     const labels = this.toLabels(integration);
     this.all.requests.inc(labels);
     this.all.latency.observe(labels, durationMs / 1000);
-    if (asksToWait(outcome)) return;
+    if (isShortRateLimit(outcome)) return;
     if (outcome.kind !== 'delivered') this.all.requestsFailed.inc(labels);
     if (outcome.kind === 'retryable') this.all.retries.inc({ integration: integration.kind });
   }

@@ -65,7 +65,7 @@ export function traceAttempts(tracing: Tracing, causes: TraceCauses): AroundAtte
       'tocsin.reason': notification.reason,
       'tocsin.attempt': pending.attempts + 1,
     };
-    const parent = causes.flushOf(groupId);
+    const parent = causes.getFlushSpan(groupId);
     return tracer.run({ name: 'notify.Integration.Notify', kind: 'client', parent, attributes }, async (span) => {
       const outcome = await attempt();
       span.set({ 'tocsin.outcome': outcome.kind, 'alerting.notify.error.recoverable': outcome.kind === 'retryable' });

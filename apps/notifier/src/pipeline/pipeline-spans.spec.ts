@@ -95,19 +95,19 @@ describe('traceFlushReports', () => {
         endedMs: nowMs + 20,
       },
     ]);
-    expect(causes.flushOf('g')).toEqual(aRef(1));
+    expect(causes.getFlushSpan('g')).toEqual(aRef(1));
   });
 
   it('does not remember a flush without notifications', () => {
     trace({ ...flush, decision: { ...flush.decision, deliveries: [] } });
-    expect(causes.flushOf('g')).toBeNull();
+    expect(causes.getFlushSpan('g')).toBeNull();
   });
 
   it('sets no attributes if the trace is not sampled', () => {
     tracer.isSampled = false;
     trace(flush);
     expect(tracer.spans[0]?.attributes).toEqual({});
-    expect(causes.flushOf('g')?.isSampled).toBe(false);
+    expect(causes.getFlushSpan('g')?.isSampled).toBe(false);
   });
 
   it('only reports the flush while tracing is off', () => {

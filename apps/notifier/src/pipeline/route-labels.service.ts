@@ -1,5 +1,5 @@
 import type { Log } from '@tocsin/common/log/log';
-import { madeUpNotification } from '../receivers/templates/examples';
+import { createSampleNotification } from '../receivers/templates/examples';
 import { NotificationFacts } from '../receivers/templates/notification-facts';
 import { haveTemplates, renderRouteLabels } from '../receivers/templates/render-route-labels';
 import type { Route } from '../routing/route';
@@ -26,7 +26,7 @@ export function createRouteLabelRenderer(
   return (group, members, nowMs) => {
     const { id, route } = group;
     if (!haveTemplates(route.labels)) return route.labels;
-    const notification = madeUpNotification({
+    const notification = createSampleNotification({
       // The notification has not been decided yet. Source: Alertmanager, `getRouteLabels`.
       reason: 'unknown',
       groupKey: group.key,

@@ -23,7 +23,7 @@ export class ReceiverHealthService {
     const { config, integrations } = this.active;
     const receivers = config.receivers.map(async ({ name }) => {
       const policy = config.escalationPolicies.get(name);
-      const statuses = await Promise.all(integrations.ofReceiver(name).map((one) => this.getStatus(one)));
+      const statuses = await Promise.all(integrations.listForReceiver(name).map((one) => this.getStatus(one)));
       return { name, integrations: statuses, ...(policy && { escalation: policy.steps.map(stepJson) }) };
     });
     return { receivers: await Promise.all(receivers) };

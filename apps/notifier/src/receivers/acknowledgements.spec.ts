@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import type { Notification } from '../notifications/integration';
 import { aNotification, aNotifiedAlert } from '../notifications/integration.contract';
-import { ntfyMessage } from './ntfy/ntfy.integration';
-import { opsgenieRequests } from './opsgenie/opsgenie.integration';
+import { buildNtfyMessage } from './ntfy/ntfy.integration';
+import { buildOpsgenieRequests } from './opsgenie/opsgenie.integration';
 import { eventsV1, eventsV2, eventV1, eventV2 } from './pagerduty/pagerduty.integration';
-import { slackMessage } from './slack/slack.integration';
-import { acknowledgedMessage } from './templates/fallback-message';
+import { buildSlackMessage } from './slack/slack.integration';
+import { buildAcknowledgedMessage } from './templates/fallback-message';
 import { NotificationFacts } from './templates/notification-facts';
 import { Rendering, renderMessage } from './templates/rendering';
 import { fakeTemplates } from './templates/testing/fake-templates';
 import { configOf, rendered } from './testing/built-integration';
-import { victoropsMessage, victoropsMessages } from './victorops/victorops.integration';
-import { webhookMessage } from './webhook/webhook.integration';
+import { buildVictoropsMessage, buildVictoropsMessages } from './victorops/victorops.integration';
+import { buildWebhookMessage } from './webhook/webhook.integration';
 
 const atMs = Date.UTC(2026, 0, 5, 3);
 
@@ -23,7 +23,7 @@ function acknowledged<T>(make: (rendering: Rendering) => T, changes: Partial<Not
     ...changes,
   });
   const facts = new NotificationFacts(notification, 'team', 'http://x.test');
-  const result = renderMessage(facts, fakeTemplates(), make, acknowledgedMessage(facts));
+  const result = renderMessage(facts, fakeTemplates(), make, buildAcknowledgedMessage(facts));
   if (!result.ok) throw new Error(result.error);
   expect(result.degraded).toBeNull();
   return result.message;
@@ -35,7 +35,7 @@ const withoutFallback = (rendering: Rendering): Rendering =>
 describe('the notification that somebody has acknowledged', () => {
   it('is a short text in chats', () => {
     const config = configOf('slack', { api_url: 'https://x.test', channel: '#ops' });
-    expect(acknowledged((rendering) => slackMessage(config, rendering, null))).toMatchObject({
+    expect(acknowledged((rendering) => buildSlackMessage(config, rendering, null))).toMatchObject({
       attachments: [
         {
           title: expect.stringMatching(/^\[ACKNOWLEDGED\] DiskFull/),
@@ -49,7 +49,7 @@ describe('the notification that somebody has acknowledged', () => {
     const unacknowledged = [{ alertname: 'DiskFull', instance: 'db3' }];
     const changes = { acknowledgement: { by: 'bob', atMs, note: '', untilMs: null, unacknowledged } };
     const slack = configOf('slack', { api_url: 'https://x.test', channel: '#ops' });
-    expect(acknowledged((rendering) => slackMessage(slack, rendering, null), changes)).toMatchObject({
+    expect(acknowledged((rendering) => buildSlackMessage(slack, rendering, null), changes)).toMatchObject({
       attachments: [
         {
           title: expect.stringMatching(/^\[PARTLY ACKNOWLEDGED\] DiskFull/),
@@ -58,9 +58,9 @@ describe('the notification that somebody has acknowledged', () => {
       ],
     });
     const ntfy = configOf('ntfy', { topic: 'bob' });
-    expect(acknowledged((rendering) => ntfyMessage(ntfy, rendering), changes).tags).toBeUndefined();
+    expect(acknowledged((rendering) => buildNtfyMessage(ntfy, rendering), changes).tags).toBeUndefined();
     const webhook = acknowledged(
-      (rendering) => webhookMessage({ payload: null }, withoutFallback(rendering), 0),
+      (rendering) => buildWebhookMessage({ payload: null }, withoutFallback(rendering), 0),
       changes,
     );
     expect(JSON.parse(webhook)).toMatchObject({ acknowledgement: { by: 'bob', unacknowledged: 1 } });
@@ -77,7 +77,7 @@ describe('the notification that somebody has acknowledged', () => {
 
   it('acknowledges the alert in Opsgenie', () => {
     const config = configOf('opsgenie', { api_key: 'key' });
-    const requests = acknowledged((rendering) => opsgenieRequests(config, rendering));
+    const requests = acknowledged((rendering) => buildOpsgenieRequests(config, rendering));
     expect(requests).toEqual([
       {
         method: 'POST',
@@ -89,13 +89,13 @@ describe('the notification that somebody has acknowledged', () => {
 
   it('acknowledges the incident in VictorOps', () => {
     const config = configOf('victorops', { api_key: 'key', routing_key: 'team' });
-    const message = acknowledged((rendering) => victoropsMessage(config, rendering));
+    const message = acknowledged((rendering) => buildVictoropsMessage(config, rendering));
     expect(message.get('message_type')).toBe('ACKNOWLEDGEMENT');
     expect(message.get('state_message')).toContain('Acknowledged by bob: looking at it');
   });
 
   it('has the usual data in webhooks, and who acknowledged', () => {
-    const message = acknowledged((rendering) => webhookMessage({ payload: null }, withoutFallback(rendering), 0));
+    const message = acknowledged((rendering) => buildWebhookMessage({ payload: null }, withoutFallback(rendering), 0));
     expect(JSON.parse(message)).toMatchObject({
       status: 'firing',
       notification_reason: 'acknowledged',
@@ -117,8 +117,8 @@ describe('a notification to an incident that was acknowledged there', () => {
       rendered((rendering) => make(pagerduty, 'key', rendering), notification).map(
         (event) => JSON.parse(event) as Record<string, string>,
       );
-    const alerts = rendered((rendering) => opsgenieRequests(opsgenie, rendering), notification);
-    const messages = rendered((rendering) => victoropsMessages(victorops, rendering), notification);
+    const alerts = rendered((rendering) => buildOpsgenieRequests(opsgenie, rendering), notification);
+    const messages = rendered((rendering) => buildVictoropsMessages(victorops, rendering), notification);
     return {
       v2: events(eventsV2).map((event) => event['event_action']),
       v1: events(eventsV1).map((event) => event['event_type']),

@@ -8,7 +8,7 @@ import { describeIntegration, type IntegrationConfig, type SenderCode, settings 
 import { HttpSender } from './sending/http.sender';
 import { type Attempt, type IntegrationContext, NotSent, rejected } from './sending/sender';
 import type { KindTraits } from './settings/integration-settings.schema';
-import { acknowledgedMessage, type FallbackMessage, unknownMessage } from './templates/fallback-message';
+import { buildAcknowledgedMessage, type FallbackMessage, buildNoDataMessage } from './templates/fallback-message';
 import { NotificationFacts } from './templates/notification-facts';
 import { renderMessage } from './templates/rendering';
 import { wantsAcknowledgements } from './webhook/webhook.schema';
@@ -99,10 +99,10 @@ function withShortErrors(
  */
 function builtInMessage({ isForPrograms, incidents }: KindTraits, facts: NotificationFacts): FallbackMessage | null {
   if (isForPrograms) return null;
-  if (facts.state === 'unknown') return unknownMessage(facts);
+  if (facts.state === 'unknown') return buildNoDataMessage(facts);
   return facts.notification.acknowledgement === undefined || incidents === 'updated'
     ? null
-    : acknowledgedMessage(facts);
+    : buildAcknowledgedMessage(facts);
 }
 
 /**
@@ -141,7 +141,7 @@ export class IntegrationRegistry {
     return this.unusable.get(key) ?? null;
   }
 
-  ofReceiver(name: string): readonly Integration[] {
+  listForReceiver(name: string): readonly Integration[] {
     return this.integrationsByReceiver.get(name) ?? [];
   }
 

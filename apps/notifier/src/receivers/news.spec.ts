@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import type { Notification } from '../notifications/integration';
 import { aNotification, aNotifiedAlert } from '../notifications/integration.contract';
-import { pushoverParameters } from './pushover/pushover.integration';
-import { snsMessage } from './sns/sns-message';
-import { telegramMessage } from './telegram/telegram.integration';
+import { buildPushoverParameters } from './pushover/pushover.integration';
+import { buildSnsMessage } from './sns/sns-message';
+import { buildTelegramMessage } from './telegram/telegram.integration';
 import { GoTemplates } from './templates/go-templates';
 import { HbsTemplates } from './templates/handlebars/hbs-templates';
 import { NotificationFacts } from './templates/notification-facts';
 import { configOf, rendered } from './testing/built-integration';
-import { webhookMessage } from './webhook/webhook.integration';
+import { buildWebhookMessage } from './webhook/webhook.integration';
 import { wantsAcknowledgements } from './webhook/webhook.schema';
 
 const go = new GoTemplates(() => 0);
@@ -73,7 +73,7 @@ describe('the payload of a webhook', () => {
     ['text: {{ .Acknowledgement }}', acknowledged, 'Acknowledged by bob (db1, looking)'],
     [{ text: '{{ .Acknowledgement }}' }, { alerts: [taken] }, 'Acknowledged by bob (DiskFull db1)'],
   ])('%j has who works on the alerts as a text, although it is read as YAML', (payload, changes, text) => {
-    const message = rendered((rendering) => webhookMessage({ payload }, rendering, 0), changes, go);
+    const message = rendered((rendering) => buildWebhookMessage({ payload }, rendering, 0), changes, go);
     expect(JSON.parse(message)).toEqual({ text });
   });
 });
@@ -84,14 +84,14 @@ describe('an own priority', () => {
     ['an acknowledgement', acknowledged, '-1'],
   ])('of Pushover is for %s: %#', (_, changes, priority) => {
     const config = configOf('pushover', { token: 't', user_key: 'u', priority: '1' });
-    const parameters = rendered((one) => pushoverParameters(config, { token: 't', user: 'u' }, one), changes, go);
+    const parameters = rendered((one) => buildPushoverParameters(config, { token: 't', user: 'u' }, one), changes, go);
     expect(parameters).toMatchObject({ priority });
   });
 
   it('of SNS is not for an acknowledgement, but the attributes that subscriptions filter by are', () => {
     const attributes = { 'AWS.SNS.MOBILE.APNS.PRIORITY': '10', team: 'db' };
     const config = configOf('sns', { topic_arn: 'arn', attributes });
-    const { input } = rendered((rendering) => snsMessage(config, rendering, ''), acknowledged, go);
+    const { input } = rendered((rendering) => buildSnsMessage(config, rendering, ''), acknowledged, go);
     expect(Object.keys(input.MessageAttributes ?? {})).toEqual(['team']);
   });
 });
@@ -102,7 +102,9 @@ describe('a long message in Telegram', () => {
 
   it.each([{}, { parse_mode: '' }, { message: '{{ broken }}' }])('keeps the link to acknowledge with %j', (own) => {
     const config = configOf('telegram', { bot_token: 't', chat_id: 1, ...own });
-    const text = rendered((rendering) => telegramMessage(config, rendering, '1'), { alerts, links }, go).get('text');
+    const text = rendered((rendering) => buildTelegramMessage(config, rendering, '1'), { alerts, links }, go).get(
+      'text',
+    );
     expect(text).toHaveLength(4_096);
     expect(text).toMatch(/…\n\nAcknowledge: http:\/\/tocsin.test\/a\/x_1$/);
   });

@@ -35,7 +35,7 @@ const fields = object({
   ...Object.fromEntries(
     integrationKinds.map((kind) => {
       const entries = withDefault<unknown, unknown>(settings[kind].entries, []);
-      return [sectionOf(kind), settings[kind].traits.isTocsinOnly ? tocsinOnly(entries) : entries];
+      return [toSectionKey(kind), settings[kind].traits.isTocsinOnly ? tocsinOnly(entries) : entries];
     }),
   ),
 });
@@ -54,12 +54,12 @@ export const receiver: Decoder<ReceiverFields> = {
       const message = `receiver label "name" must match receiver name ${quote(name)}, got ${quote(label)}`;
       context.report(context.document.findOffset(path), path, message);
     }
-    return { name, labels, templateLanguage: language, entries: entriesOf(raw) };
+    return { name, labels, templateLanguage: language, entries: groupEntriesByKind(raw) };
   },
 };
 
 /** Returns the YAML key that lists a kind's integrations, such as `slack_configs`. */
-export function sectionOf(kind: Kind): `${Kind}_configs` {
+export function toSectionKey(kind: Kind): `${Kind}_configs` {
   return `${kind}_configs`;
 }
 
@@ -68,9 +68,9 @@ export function usedKinds(entries: EntriesByKind): Kind[] {
   return integrationKinds.filter((kind) => entries[kind].length > 0);
 }
 
-const sections = integrationKinds.map((kind) => [kind, sectionOf(kind)] as const);
+const sections = integrationKinds.map((kind) => [kind, toSectionKey(kind)] as const);
 
-function entriesOf(raw: Readonly<Record<string, unknown>>): EntriesByKind {
+function groupEntriesByKind(raw: Readonly<Record<string, unknown>>): EntriesByKind {
   const entries: Record<string, unknown> = {};
   for (const [kind, section] of sections) entries[kind] = raw[section] ?? [];
   return entries as unknown as EntriesByKind;
@@ -89,13 +89,13 @@ export function receiverView(receiver: ReceiverFields, global: GlobalConfig): Co
 
 function entriesView<K extends Kind>(kind: K, { entries }: ReceiverFields, global: GlobalConfig): [string, unknown][] {
   const shown = entries[kind].map((entry) => entry && settings[kind].view(entry, global));
-  return shown.length > 0 ? [[sectionOf(kind), shown]] : [];
+  return shown.length > 0 ? [[toSectionKey(kind), shown]] : [];
 }
 
 /** Applies inherited settings to a valid receiver. */
 export function compileReceiver(receiver: ReceiverFields, global: GlobalConfig): Receiver {
   const { name, labels, entries } = receiver;
-  const inherited = globalFor(receiver, global);
+  const inherited = getInheritedGlobal(receiver, global);
   const integrations = usedKinds(entries).flatMap((kind) => compileEntries(kind, entries, inherited));
   return Object.freeze({
     name,
@@ -106,18 +106,18 @@ export function compileReceiver(receiver: ReceiverFields, global: GlobalConfig):
 }
 
 /** Returns the `global` settings that the receiver inherits, with its own `template_language` if it has one. */
-export function globalFor({ templateLanguage }: ReceiverFields, global: GlobalConfig): GlobalConfig {
+export function getInheritedGlobal({ templateLanguage }: ReceiverFields, global: GlobalConfig): GlobalConfig {
   return templateLanguage === null ? global : { ...global, template_language: templateLanguage };
 }
 
 /** Resolves relative file paths in the receiver's `http_config` and `oauth2` sections against a directory. */
-export function resolveReceiverFiles(receiver: ReceiverFields, folder: string): ReceiverFields {
-  const resolved = usedKinds(receiver.entries).map((kind) => [kind, resolveEntries(kind, receiver.entries, folder)]);
+export function resolveReceiverFiles(receiver: ReceiverFields, directory: string): ReceiverFields {
+  const resolved = usedKinds(receiver.entries).map((kind) => [kind, resolveEntries(kind, receiver.entries, directory)]);
   return { ...receiver, entries: { ...receiver.entries, ...Object.fromEntries(resolved) } };
 }
 
-function resolveEntries<K extends Kind>(kind: K, entries: EntriesByKind, folder: string): unknown[] {
-  return entries[kind].map((entry) => entry && settings[kind].resolveFiles(entry, folder));
+function resolveEntries<K extends Kind>(kind: K, entries: EntriesByKind, directory: string): unknown[] {
+  return entries[kind].map((entry) => entry && settings[kind].resolveFiles(entry, directory));
 }
 
 function compileEntries<K extends Kind>(kind: K, entries: EntriesByKind, global: GlobalConfig): IntegrationConfig<K>[] {

@@ -12,7 +12,7 @@ const CHECK_INTERVAL_MS = 15_000;
  * Creates the task that logs when the notifiers of a cluster start or stop running different configurations. It calls
  * `onOtherIds` if a notifier runs the same configuration with different route IDs.
  */
-export function comparisonOfConfigs(
+export function createConfigComparisonTask(
   instances: () => readonly Instance[],
   own: () => Pick<NotifierConfig, 'hash' | 'routes'>,
   clock: Clock,

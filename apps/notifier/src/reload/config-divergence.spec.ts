@@ -3,11 +3,11 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import type { Instance } from '@tocsin/state/instance/instance-registry';
 import { describe, expect, it, vi } from 'vitest';
 import { aNotifierConfig } from '../testing/a-config';
-import { comparisonOfConfigs } from './config-divergence.service';
+import { createConfigComparisonTask } from './config-divergence.service';
 
 const { routes } = aNotifierConfig();
 
-describe('comparisonOfConfigs', () => {
+describe('createConfigComparisonTask', () => {
   it('reports once that configurations differ, and once that they are in sync again', async () => {
     const clock = new FakeClock();
     const [warn, info] = [vi.fn(), vi.fn()];
@@ -18,7 +18,7 @@ describe('comparisonOfConfigs', () => {
       { name: 'other', address: '', details: { config: '1' } },
       { name: 'silent', address: '' },
     ];
-    const service = comparisonOfConfigs(
+    const service = createConfigComparisonTask(
       () => live,
       () => ({ hash, routes }),
       clock,
@@ -52,7 +52,7 @@ describe('comparisonOfConfigs', () => {
     const live = [{ name: 'other', address: '', details }];
     const timeline = { record: () => undefined };
     const own = { hash: 1, routes };
-    const service = comparisonOfConfigs(
+    const service = createConfigComparisonTask(
       () => live,
       () => own,
       clock,

@@ -65,7 +65,7 @@ export class ConfigReloadService {
   }
 
   /** Runs `change` after all earlier changes to the running configuration, including reloads, have finished. */
-  inTurn<T>(change: () => Promise<T>): Promise<T> {
+  runExclusively<T>(change: () => Promise<T>): Promise<T> {
     const changed = this.lastChange.then(change);
     this.lastChange = changed.catch(() => undefined);
     return changed;
@@ -74,7 +74,7 @@ export class ConfigReloadService {
   private async reloadOnce(): Promise<LoadResult> {
     const loaded = await this.loadAndBuild();
     if (!loaded.ok) return this.failed(loaded.error);
-    return this.inTurn(() => this.replace(loaded));
+    return this.runExclusively(() => this.replace(loaded));
   }
 
   private async replace(loaded: LoadedConfig): Promise<LoadResult> {
@@ -99,7 +99,7 @@ export class ConfigReloadService {
       groups: old.groups,
       integrations: old.integrations.all().map(({ key }) => key),
     };
-    this.parts.onRemoved(removedByReload(replaced, active));
+    this.parts.onRemoved(findRemovedByReload(replaced, active));
     if (mode === 'restart timers') await timers.restart();
     else await timers.setMissing().then(() => timers.shortenWaits(old.config.routes));
     metrics.configLoaded(config, clock.nowMs());
@@ -203,7 +203,7 @@ export interface ReplacedConfig {
 }
 
 /** Lists the groups, integrations, and queue partition that the previous configuration had and the active one lacks. */
-export function removedByReload(
+export function findRemovedByReload(
   previous: ReplacedConfig,
   active: Pick<ActiveConfig, 'config' | 'groups' | 'integrations'>,
 ): Omit<RemovedByReload, 'onDone'> {

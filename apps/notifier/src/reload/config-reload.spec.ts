@@ -76,7 +76,7 @@ describe('ConfigReloadService', () => {
 
   it('waits for other changes of the running configuration', async () => {
     const service = open(async () => ({ ok: true, config: configOf(2) }));
-    const changed = service.inTurn(async () => {
+    const changed = service.runExclusively(async () => {
       for (let turn = 0; turn < 10; turn++) await new Promise(setImmediate);
       return active.config.hash;
     });

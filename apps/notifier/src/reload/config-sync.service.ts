@@ -6,7 +6,7 @@ import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { StateConnection } from '../cluster/state-connection';
 import { ActiveConfig } from '../pipeline/active-config';
 import { Timeline } from '../timeline/timeline-event';
-import { comparisonOfConfigs } from './config-divergence.service';
+import { createConfigComparisonTask } from './config-divergence.service';
 import { ConfigReloadService } from './config-reload.service';
 import { UsedConfigsService } from './used-configs.service';
 
@@ -25,7 +25,7 @@ export class ConfigSyncService {
     log: Log,
   ) {
     const instances = () => connection.instances()?.live() ?? [];
-    this.comparisons = comparisonOfConfigs(
+    this.comparisons = createConfigComparisonTask(
       instances,
       () => active.config,
       clock,
@@ -37,7 +37,7 @@ export class ConfigSyncService {
 
   /** Takes over the groups of previous configurations. Call it before groups without a timer get a new one. */
   async restore(): Promise<void> {
-    await this.reloader.inTurn(() => this.usedConfigs.start());
+    await this.reloader.runExclusively(() => this.usedConfigs.start());
     // The IDs are stored only at a start or a reload, and Redis may have lost them since.
     this.connection.onSwitch((isShared) => void (isShared && this.updateIds()));
   }
@@ -53,6 +53,6 @@ export class ConfigSyncService {
   }
 
   private updateIds(): Promise<void> {
-    return this.reloader.inTurn(() => this.usedConfigs.update());
+    return this.reloader.runExclusively(() => this.usedConfigs.update());
   }
 }

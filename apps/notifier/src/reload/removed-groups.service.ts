@@ -7,7 +7,7 @@ import {
   nextSequence,
   type NotificationRecord,
   openFingerprints,
-  recordExpiryMs,
+  getRecordExpiryMs,
 } from '../notifications/notification-record';
 import type { Timeline } from '../timeline/timeline-event';
 import type { ActiveConfig } from '../pipeline/active-config';
@@ -151,7 +151,9 @@ export class RemovedGroupsService {
         .filter(({ changes }) => changes.length > 0);
       const results = await records.write(writes);
       const rejected = new Set(writes.filter((_, at) => results[at] !== 'written').map(({ groupId }) => groupId));
-      await records.expire(batch.map(({ id, route }) => ({ groupId: id, expiresAtMs: recordExpiryMs(nowMs, route) })));
+      await records.expire(
+        batch.map(({ id, route }) => ({ groupId: id, expiresAtMs: getRecordExpiryMs(nowMs, route) })),
+      );
       for (const group of batch) {
         if (rejected.has(group.id)) unfinished.push(group);
         else if (hasOpenAlerts(loaded.get(group.id))) leftOpen.push(group);

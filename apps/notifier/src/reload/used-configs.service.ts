@@ -5,7 +5,7 @@ import type { RouteTree } from '../routing/route';
 import type { EarlyFlushesService } from '../pipeline/flush/early-flushes.service';
 import type { GroupTimersService } from '../pipeline/group-timers.service';
 import { GroupIndex } from '../pipeline/groups';
-import { activate, type ConfigReloadParts, copyTimers, removedByReload } from './config-reload.service';
+import { activate, type ConfigReloadParts, copyTimers, findRemovedByReload } from './config-reload.service';
 import type { RemovedByReload, RemovedGroupsService } from './removed-groups.service';
 import type { UsedConfig, UsedConfigs } from './used-configs.store';
 
@@ -38,7 +38,7 @@ export class UsedConfigsService {
   async start(): Promise<void> {
     const { store, active, log } = this.parts;
     try {
-      const routes = await routesWithKeptIds(store, active.config, this.knownConfig());
+      const routes = await loadRoutesWithKeptIds(store, active.config, this.knownConfig());
       if (routes.partition !== active.config.routes.partition) {
         await activate(this.parts, { ...active.config, routes }, active.integrations);
       }
@@ -64,7 +64,7 @@ export class UsedConfigsService {
     await this.start();
     if (active.config.routes.partition === partition) return;
     const replaced = { hash: null, partition, groups, integrations: [] };
-    this.add(removedByReload(replaced, active));
+    this.add(findRemovedByReload(replaced, active));
     await timers.setMissing();
     await earlyFlushes.rememberAll();
   }
@@ -75,7 +75,7 @@ export class UsedConfigsService {
     const running = active.config.routes;
     let routes: RouteTree;
     try {
-      routes = await routesWithKeptIds(store, config, this.knownConfig(), this.retiredTrees);
+      routes = await loadRoutesWithKeptIds(store, config, this.knownConfig(), this.retiredTrees);
     } catch (error) {
       this.warn(error);
       routes = keepRouteIds(config.routes, [running], this.retiredTrees);
@@ -99,7 +99,7 @@ export class UsedConfigsService {
   private async replace(used: UsedConfig): Promise<void> {
     const { store, active, alertStore, flushQueue, carryOver, timers, mode } = this.parts;
     const { hash, integrations } = used;
-    const tree = treeOf(used);
+    const tree = decodeTree(used);
     if (tree === null) return store.forget(hash);
     const { config, groups } = active;
     if (mode === 'keep timers') {
@@ -109,7 +109,7 @@ export class UsedConfigsService {
     const previousGroups = new GroupIndex(tree, alertStore.alerts.values());
     await carryOver.carryOver(previousGroups, active);
     const replaced = { hash, partition: tree.partition, groups: previousGroups, integrations };
-    this.add(removedByReload(replaced, active));
+    this.add(findRemovedByReload(replaced, active));
   }
 
   private add(removed: Omit<RemovedByReload, 'onDone'>): void {
@@ -153,25 +153,25 @@ type RoutedConfig = Pick<NotifierConfig, 'hash' | 'routes'>;
  * each route takes its ID from `running`, another stored configuration, or `retired`, in that order. Throws if the
  * store can't be read.
  */
-export async function routesWithKeptIds(
+export async function loadRoutesWithKeptIds(
   store: Pick<UsedConfigs, 'all'>,
   { hash, routes }: RoutedConfig,
   running?: RoutedConfig,
   retired: readonly RouteTree[] = [],
 ): Promise<RouteTree> {
   const used = await store.all();
-  const same = treesOf(used.filter((config) => config.hash === hash));
+  const same = decodeTrees(used.filter((config) => config.hash === hash));
   if (same.length > 0) return keepRouteIds(routes, same);
   // Sort by hash, so that every notifier picks the same IDs.
   const others = used.filter((config) => config.hash !== running?.hash).sort((a, b) => a.hash - b.hash);
-  const earlier = [...(running ? [running.routes] : []), ...treesOf(others)];
+  const earlier = [...(running ? [running.routes] : []), ...decodeTrees(others)];
   return keepRouteIds(routes, earlier, retired);
 }
 
-function treesOf(used: readonly UsedConfig[]): RouteTree[] {
-  return used.flatMap((config) => treeOf(config) ?? []);
+function decodeTrees(used: readonly UsedConfig[]): RouteTree[] {
+  return used.flatMap((config) => decodeTree(config) ?? []);
 }
 
-function treeOf({ routes, keptIds = {} }: UsedConfig): RouteTree | null {
+function decodeTree({ routes, keptIds = {} }: UsedConfig): RouteTree | null {
   return decodeRoutes(routes, new Map(Object.entries(keptIds)));
 }

@@ -6,17 +6,17 @@ import type { Labels } from '@tocsin/labels/label-set';
 const labelsJsonCache = new WeakMap<Labels, string>();
 
 /** Encodes labels or annotations like Go's `json.Marshal`: with sorted keys, and with HTML characters escaped. */
-export function labelsJson(labels: Labels): string {
+export function encodeLabelsJson(labels: Labels): string {
   return getOrAdd(labelsJsonCache, labels, () => escapeJson(encodeStringMap(labels)));
 }
 
 /** Encodes a value as JSON with `<`, `>`, and `&` escaped, as Go's `json.Marshal` does. */
-export function htmlSafeJson(value: unknown): string {
+export function encodeHtmlSafeJson(value: unknown): string {
   return escapeJson(JSON.stringify(value));
 }
 
 /** Streams a JSON array in chunks. An undefined item yields an empty chunk, which lets a long search pause. */
-export function* listJson<Item>(
+export function* streamJsonArray<Item>(
   found: Iterable<Item | void>,
   jsonOf: (item: Item) => string | Generator<string>,
 ): Generator<string> {

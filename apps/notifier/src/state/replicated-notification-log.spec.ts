@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { NO_RECORD, type NotificationRecord, unreadableRecord } from '../notifications/notification-record';
+import { NO_RECORD, type NotificationRecord, createUnreadableRecord } from '../notifications/notification-record';
 import { NotificationReplica, ReplicatedNotificationLog } from './replicated-notification-log.store';
 
 const notified: NotificationRecord = {
@@ -17,11 +17,11 @@ describe('ReplicatedNotificationLog', () => {
     };
     const log = new ReplicatedNotificationLog(inner as never, new NotificationReplica(), () => {});
     const load = async () => (await log.load(['g'])).records.get('g')?.get('team/webhook/0');
-    stored = unreadableRecord(4);
+    stored = createUnreadableRecord(4);
     expect(await load()).toEqual({ ...NO_RECORD, revision: 4, isCancelled: true });
     stored = notified;
     expect(await load()).toEqual(notified);
-    stored = unreadableRecord(4);
+    stored = createUnreadableRecord(4);
     expect(await load()).toEqual({ ...notified, revision: 4, isCancelled: true });
   });
 
@@ -29,7 +29,7 @@ describe('ReplicatedNotificationLog', () => {
     const inner = {
       load: async () => ({
         position: 1,
-        records: new Map([['g', new Map([['team/webhook/0', unreadableRecord(4)]])]]),
+        records: new Map([['g', new Map([['team/webhook/0', createUnreadableRecord(4)]])]]),
       }),
       write: () => new Promise(() => {}),
     };

@@ -10,6 +10,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { StateConnection } from '../cluster/state-connection';
 import { ActiveConfig } from '../pipeline/active-config';
 import { toAlertmanagerVersion } from '../pipeline/alertmanager-version';
+import document from './openapi.json';
 
 /** Serves the notifier's status and the OpenAPI document of API v2. */
 @Controller('api/v2')
@@ -56,4 +57,3 @@ function clusterJson(instances: InstanceRegistry | null): api.Status['cluster'] 
   peers.sort((a, b) => compareBytes(a.name, b.name));
   return { name: instances.self.name, peers, status: 'ready' };
 }
-

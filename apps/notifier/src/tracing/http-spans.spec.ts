@@ -1,6 +1,6 @@
 import type { HttpResult } from '@tocsin/http/client/http-result';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { clientSpans, serverSpans } from './spans.service';
+import { createClientSpans, createServerSpans } from './spans.service';
 import { aRef, FakeTracer } from './testing/fake-tracer';
 import { formatTraceparent } from './tracer';
 
@@ -10,12 +10,12 @@ beforeEach(() => {
   tracer = new FakeTracer();
 });
 
-describe('serverSpans', () => {
+describe('createServerSpans', () => {
   const request = { method: 'POST', route: '/x/api/v2/alerts', headers: {} };
 
   it('continues the trace of the client', () => {
     const headers = { traceparent: formatTraceparent(aRef(7)) };
-    serverSpans(tracer, '/x/api/')
+    createServerSpans(tracer, '/x/api/')
       .begin({ ...request, headers })
       ?.end(200);
     expect(tracer.spans[0]).toMatchObject({
@@ -35,7 +35,7 @@ describe('serverSpans', () => {
     ['a server error', 503, 'status 503'],
     ['a closed connection', null, 'client closed the connection'],
   ])('records %s', (_, status, failure) => {
-    serverSpans(tracer, '/x/api/').begin(request)?.end(status);
+    createServerSpans(tracer, '/x/api/').begin(request)?.end(status);
     expect(tracer.spans[0]).toMatchObject({ failure, endedMs: 'now', start: { parent: null } });
   });
 
@@ -45,12 +45,12 @@ describe('serverSpans', () => {
     ['while tracing is off', '/x/api/v2/alerts', false],
   ])('creates no spans %s', (_, route, isOn) => {
     tracer.isOn = isOn;
-    expect(serverSpans(tracer, '/x/api/').begin({ ...request, route })).toBeNull();
+    expect(createServerSpans(tracer, '/x/api/').begin({ ...request, route })).toBeNull();
     expect(tracer.spans).toEqual([]);
   });
 });
 
-describe('clientSpans', () => {
+describe('createClientSpans', () => {
   const request = { method: 'POST', host: 'receiver:8080' };
   const response = (status: number): HttpResult => ({
     kind: 'response',
@@ -66,7 +66,7 @@ describe('clientSpans', () => {
       sent = headers;
       return result;
     };
-    expect(await clientSpans(tracer).around(request, send)).toBe(result);
+    expect(await createClientSpans(tracer).around(request, send)).toBe(result);
     return sent;
   }
 

@@ -97,7 +97,7 @@ class OtlpTracer {
     const options = {
       kind: KINDS[start.kind],
       ...(start.attributes && { attributes: start.attributes }),
-      ...(start.links && { links: start.links.map((ref) => ({ context: contextOf(ref) })) }),
+      ...(start.links && { links: start.links.map((ref) => ({ context: toSpanContext(ref) })) }),
       ...(start.startMs !== undefined && { startTime: start.startMs }),
     };
     return new OtlpSpan(this.sdk.startSpan(start.name, options, contextWith(parent)));
@@ -150,10 +150,10 @@ class OtlpSpan implements Span {
 }
 
 function contextWith(parent: SpanRef | null): Context {
-  return parent === null ? ROOT_CONTEXT : trace.setSpanContext(ROOT_CONTEXT, contextOf(parent));
+  return parent === null ? ROOT_CONTEXT : trace.setSpanContext(ROOT_CONTEXT, toSpanContext(parent));
 }
 
-function contextOf({ traceId, spanId, isSampled, isRemote }: SpanRef): SpanContext {
+function toSpanContext({ traceId, spanId, isSampled, isRemote }: SpanRef): SpanContext {
   return { traceId, spanId, isRemote, traceFlags: isSampled ? TraceFlags.SAMPLED : TraceFlags.NONE };
 }
 

@@ -163,7 +163,7 @@ export class OtlpGrpcTransport implements OtlpTransport {
       stream.on('close', () => {
         timer.cancel();
         signal.removeEventListener('abort', aborted);
-        resolve(outcomeOf(received));
+        resolve(toExportOutcome(received));
       });
       if (signal.aborted) aborted();
       stream.resume();
@@ -190,7 +190,7 @@ export class OtlpGrpcTransport implements OtlpTransport {
 }
 
 /** Reads the gRPC status from headers and trailers. Source: gRPC over HTTP/2. */
-function outcomeOf(headers: IncomingHttpHeaders): ExportOutcome {
+function toExportOutcome(headers: IncomingHttpHeaders): ExportOutcome {
   const code = headers['grpc-status'];
   if (code === '0') return { kind: 'sent' };
   if (code === undefined) {

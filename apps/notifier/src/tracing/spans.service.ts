@@ -6,7 +6,7 @@ import { formatTraceparent, parseTraceparent, type Tracing } from './tracer';
  * Creates the hook that traces incoming requests whose route starts with `below`. Its spans continue the client's
  * trace.
  */
-export function serverSpans(tracing: Tracing, below: string): ServerSpans {
+export function createServerSpans(tracing: Tracing, below: string): ServerSpans {
   return {
     begin({ method, route, headers }) {
       const { tracer } = tracing;
@@ -31,7 +31,7 @@ export function serverSpans(tracing: Tracing, below: string): ServerSpans {
 }
 
 /** Creates the hook that traces outgoing requests and propagates the trace. Spans omit the URL, which can be secret. */
-export function clientSpans(tracing: Tracing): ClientSpans {
+export function createClientSpans(tracing: Tracing): ClientSpans {
   return {
     around({ method, host }, send) {
       const { tracer } = tracing;

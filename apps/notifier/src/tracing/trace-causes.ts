@@ -39,7 +39,7 @@ export class TraceCauses {
   /**
    * Returns the span of the flush that created a group's current notifications. Null if another instance flushed it.
    */
-  flushOf(groupId: string): SpanRef | null {
+  getFlushSpan(groupId: string): SpanRef | null {
     return this.flushes.get(groupId) ?? null;
   }
 }

@@ -58,7 +58,11 @@ describe('TraceCauses', () => {
     const causes = new TraceCauses();
     causes.flushed('a', aRef(1));
     causes.flushed('a', aRef(2));
-    expect([causes.flushOf('a'), causes.flushOf('a'), causes.flushOf('b')]).toEqual([aRef(2), aRef(2), null]);
+    expect([causes.getFlushSpan('a'), causes.getFlushSpan('a'), causes.getFlushSpan('b')]).toEqual([
+      aRef(2),
+      aRef(2),
+      null,
+    ]);
   });
 
   it('removes the oldest group if there are more than 10 000', () => {
@@ -66,6 +70,6 @@ describe('TraceCauses', () => {
     for (let number = 0; number <= 10_000; number++) causes.flushed(`g${number}`, aRef(number));
     causes.flushed('g1', aRef(7));
     causes.flushed('new', aRef(8));
-    expect(['g0', 'g1', 'g2', 'g3'].map((id) => causes.flushOf(id) !== null)).toEqual([false, true, false, true]);
+    expect(['g0', 'g1', 'g2', 'g3'].map((id) => causes.getFlushSpan(id) !== null)).toEqual([false, true, false, true]);
   });
 });

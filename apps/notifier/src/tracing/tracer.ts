@@ -1,4 +1,3 @@
-
 /** Identifies a span, also in other processes. Source: W3C Trace Context. */
 export interface SpanRef {
   readonly traceId: string;
@@ -67,4 +66,3 @@ export function parseTraceparent(header: string | string[] | undefined): SpanRef
 export function formatTraceparent({ traceId, spanId, isSampled }: SpanRef): string {
   return `00-${traceId}-${spanId}-${isSampled ? '01' : '00'}`;
 }
-

@@ -16,7 +16,7 @@ const STOP_LIMIT_MS = 5_000;
 /** Holds the tracer of the current configuration, so that a reload can replace it. */
 export class TracingService implements Tracing {
   tracer: OpenTracer | null = null;
-  private key = keyOf(null);
+  private key = toConfigKey(null);
 
   constructor(
     /** Loads the SDK, which takes time and memory, and creates a tracer. Rejects if a TLS file cannot be used. */
@@ -28,7 +28,7 @@ export class TracingService implements Tracing {
    * Runs `build`, which creates the rest of a new configuration, and switches to the new tracer only if that succeeds.
    */
   async replaceWith<T>(config: TracingConfig | null, build: () => Promise<T>): Promise<T> {
-    const key = keyOf(config);
+    const key = toConfigKey(config);
     if (key === this.key) return build();
     const opened = config && (await this.open(config).catch(cannotBuild));
     const built = await build().catch((error: unknown) => {
@@ -42,7 +42,7 @@ export class TracingService implements Tracing {
 
   /** Disables tracing and sends the remaining spans. */
   stop(): Promise<void> {
-    return this.swap(null, keyOf(null));
+    return this.swap(null, toConfigKey(null));
   }
 
   /** Resolves when the old tracer has sent its spans. Lost spans are only logged. */
@@ -59,7 +59,7 @@ export class TracingService implements Tracing {
  * Returns a string that is equal for equal configurations, including their secrets. It ignores the contents of
  * certificate files, which are reloaded when they change.
  */
-function keyOf(config: TracingConfig | null): string {
+function toConfigKey(config: TracingConfig | null): string {
   return JSON.stringify(config, function (this: Record<string, unknown>, name, value: unknown) {
     // `value` is the result of `Secret.toJSON`, which hides the secret.
     const original = this[name];

@@ -6,7 +6,7 @@ import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { PageController, PageHome } from './web-ui.controller';
+import { WebUiController, HomeLinks } from './web-ui.controller';
 import { WebUiFiles } from './web-ui-files.loader';
 
 let folder: string;
@@ -15,9 +15,9 @@ let url: string;
 
 async function start(routePrefix = ''): Promise<void> {
   @Module({
-    controllers: [PageController],
+    controllers: [WebUiController],
     providers: [
-      { provide: PageHome, useValue: { name: 'Things', version: '1', links: ['metrics'] } },
+      { provide: HomeLinks, useValue: { name: 'Things', version: '1', links: ['metrics'] } },
       { provide: WebUiFiles, useValue: new WebUiFiles(`${folder}/`) },
     ],
   })

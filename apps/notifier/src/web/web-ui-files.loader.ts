@@ -2,7 +2,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { getOrAdd } from '@tocsin/common/collections';
 
-interface PageFile {
+interface WebUiFile {
   readonly body: Buffer;
   readonly type: string;
   /** The `Content-Encoding` of `body`. Null if it isn't compressed. */
@@ -25,7 +25,7 @@ export class WebUiFiles {
   private names: Promise<ReadonlySet<string>> | null = null;
   private readonly read = new Map<string, Promise<Buffer>>();
 
-  constructor(private readonly folder = fileURLToPath(new URL('./ui/', import.meta.url))) {}
+  constructor(private readonly directory = fileURLToPath(new URL('./ui/', import.meta.url))) {}
 
   /** Returns the contents of `index.html`, or null if the web UI wasn't built. */
   async index(): Promise<string | null> {
@@ -34,7 +34,7 @@ export class WebUiFiles {
   }
 
   /** Returns an asset, compressed with one of the encodings in `accepts` if possible. Null if there is no such file. */
-  async asset(name: string, accepts: ReadonlySet<string>): Promise<PageFile | null> {
+  async asset(name: string, accepts: ReadonlySet<string>): Promise<WebUiFile | null> {
     const names = await this.list();
     const type = types[name.slice(name.lastIndexOf('.') + 1)];
     if (!names.has(name) || type === undefined) return null;
@@ -48,7 +48,7 @@ export class WebUiFiles {
 
   /** Lists the files that may be served. Checking names against this list prevents path traversal. */
   private list(): Promise<ReadonlySet<string>> {
-    this.names ??= readdir(this.folder).then(
+    this.names ??= readdir(this.directory).then(
       (names) => new Set(names),
       () => new Set(),
     );
@@ -56,7 +56,6 @@ export class WebUiFiles {
   }
 
   private load(name: string): Promise<Buffer> {
-    return getOrAdd(this.read, name, () => readFile(this.folder + name));
+    return getOrAdd(this.read, name, () => readFile(this.directory + name));
   }
 }
-

@@ -9,7 +9,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { WebUiFiles } from './web-ui-files.loader';
 
 /** The name, version, and links that `GET /` shows to clients other than browsers. */
-export abstract class PageHome implements Home {
+export abstract class HomeLinks implements Home {
   abstract readonly name: string;
   abstract readonly version: string;
   abstract readonly links: Home['links'];
@@ -20,24 +20,24 @@ const NONCE_PLACEHOLDER = '__NONCE__';
 
 /** Serves the web UI to browsers. Other clients get a list of links, as do browsers if the web UI wasn't built. */
 @Controller()
-export class PageController {
+export class WebUiController {
   constructor(
     private readonly files: WebUiFiles,
-    private readonly home: PageHome,
+    private readonly home: HomeLinks,
   ) {}
 
   @Get()
   async get(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     const path = pathOf(request);
-    const index = wantsPage(request.headers.accept) ? await this.files.index() : null;
+    const index = wantsHtml(request.headers.accept) ? await this.files.index() : null;
     if (index === null) {
-      void reply.headers(pageHeaders(null)).send(homePage(this.home, path));
+      void reply.headers(buildHtmlHeaders(null)).send(homePage(this.home, path));
     } else if (!path.endsWith('/')) {
       // The web UI uses relative URLs so that it works behind any proxy, and those need the trailing slash.
       void reply.redirect(`./${path.slice(path.lastIndexOf('/') + 1)}/`, 302);
     } else {
       const nonce = randomBytes(16).toString('base64url');
-      void reply.headers(pageHeaders(nonce)).send(index.replaceAll(NONCE_PLACEHOLDER, nonce));
+      void reply.headers(buildHtmlHeaders(nonce)).send(index.replaceAll(NONCE_PLACEHOLDER, nonce));
     }
   }
 
@@ -60,7 +60,7 @@ export class PageController {
 }
 
 /** Returns whether the client asks for HTML. Browsers do, but `amtool`, Prometheus, and `curl` don't. */
-function wantsPage(accept: string | undefined): boolean {
+function wantsHtml(accept: string | undefined): boolean {
   return (accept ?? '').toLowerCase().includes('text/html');
 }
 
@@ -68,7 +68,7 @@ function wantsPage(accept: string | undefined): boolean {
  * Returns the headers of an HTML response. The policy allows only this server's scripts, so labels can't inject any.
  * `styleNonce` lets the web UI add style sheets; null forbids both scripts and styles.
  */
-function pageHeaders(styleNonce: string | null): Readonly<Record<string, string>> {
+function buildHtmlHeaders(styleNonce: string | null): Readonly<Record<string, string>> {
   const policy =
     styleNonce === null
       ? ["default-src 'none'"]

@@ -8,7 +8,7 @@ import { hostPort } from '@tocsin/http/server/listen-address';
 import { AddressOptions, ServerUrls } from '../server-urls/server-urls';
 import { ServerUrlsModule } from '../server-urls/server-urls.module';
 import { HttpMetrics } from './http.metrics';
-import { PageController, PageHome } from './web-ui.controller';
+import { WebUiController, HomeLinks } from './web-ui.controller';
 import { WebUiFiles } from './web-ui-files.loader';
 
 const HOME_LINKS = ['-/ready', 'metrics', 'api/v2/status', 'api/v2/openapi.json'];
@@ -23,7 +23,7 @@ export abstract class OpenPorts {
 /** Opens the ports, measures requests, and serves the web UI. */
 @Module({
   imports: [ConfigModule, ServerUrlsModule],
-  controllers: [PageController],
+  controllers: [WebUiController],
   providers: [
     HttpMetrics,
     // `InitialConfig` is injected so that the ports stay closed if the configuration is invalid.
@@ -34,7 +34,7 @@ export abstract class OpenPorts {
     }),
     factory({ provide: WebUiFiles, inject: [], useFactory: () => new WebUiFiles() }),
     factory({
-      provide: PageHome,
+      provide: HomeLinks,
       inject: [Platform],
       useFactory: ({ build }) => ({ name: 'Tocsin notifier', version: build.version, links: HOME_LINKS }),
     }),

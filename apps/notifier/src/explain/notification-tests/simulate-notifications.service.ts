@@ -1,4 +1,4 @@
-import { templatesOf } from '../../config/lint-templates';
+import { listTemplates } from '../../config/lint-templates';
 import type { NotifierConfig } from '../../config/notifier-config';
 import { applyPageLayout } from '../../config/page-layout';
 import { integrationKey } from '../../notifications/integration';
@@ -50,7 +50,7 @@ export function messageTexts(
     const run = config.templates[integration.config.templateLanguage].of(
       new NotificationFacts(notification, name, SIMULATED_URL),
     );
-    const texts = templatesOf(integration).flatMap(({ source, form, isSecret }) => {
+    const texts = listTemplates(integration).flatMap(({ source, form, isSecret }) => {
       if (isSecret) return [];
       const rendered = run[form](source);
       return [rendered.ok ? rendered.text : rendered.error];

@@ -1,7 +1,7 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import type { Notification } from '../../notifications/integration';
 import type { ActiveConfig } from '../../pipeline/active-config';
-import { type ExampleGroup, exampleNotification, typicalGroups } from '../../receivers/templates/examples';
+import { type ExampleGroup, toExampleNotification, listTypicalGroups } from '../../receivers/templates/examples';
 import { NotificationFacts } from '../../receivers/templates/notification-facts';
 import { withHandlebars } from '../../receivers/templates/open-templates.loader';
 import type { Rendered, TemplateLanguage, TemplateLibrary } from '../../receivers/templates/templates';
@@ -42,14 +42,14 @@ export class RenderTemplateService {
     const { template, type, group, receiver: name } = request;
     const receiver = config.receivers.find((one) => one.name === name);
     if (name !== null && receiver === undefined) return 'unknown receiver';
-    const typical = typicalGroups('', '')[0]!.facts.notification;
+    const typical = listTypicalGroups('', '')[0]!.facts.notification;
     return this.preview.render({
       template,
       type,
       language: request.language ?? receiver?.templateLanguage ?? config.templateLanguage,
       receiver: name ?? 'receiver',
       externalUrl: this.externalUrl(),
-      notification: group === null ? typical : exampleNotification(group, this.clock.nowMs()),
+      notification: group === null ? typical : toExampleNotification(group, this.clock.nowMs()),
     });
   }
 }

@@ -2,7 +2,7 @@ import { type Labels, formatLabelSet, createLabels, labelValue } from '@tocsin/l
 import type { Notification } from '../../notifications/integration';
 import type { ReceiverData } from '../../notifications/notification-record';
 import { opensIncidents } from '../../receivers/integration-kinds';
-import { madeUpAlert, madeUpNotification } from '../../receivers/templates/examples';
+import { createSampleAlert, createSampleNotification } from '../../receivers/templates/examples';
 
 /** What to send to test a receiver. */
 export interface TestRequest {
@@ -31,13 +31,13 @@ export function buildTestNotification(request: TestRequest, receiver: string, no
   const alertname = labelValue(request.labels, 'alertname') ?? 'TocsinTest';
   const labels = createLabels([['alertname', alertname], ...Object.entries(request.labels), [MARK, MARK_VALUE]]);
   const isResolved = request.status === 'resolved';
-  const alert = madeUpAlert({
+  const alert = createSampleAlert({
     labels,
     annotations: withMark(request.annotations, receiver),
     startsAtMs: isResolved ? nowMs - FIRING_TIME_MS : nowMs,
     endsAtMs: isResolved ? nowMs : 0,
   });
-  return madeUpNotification({
+  return createSampleNotification({
     sequence: nowMs,
     groupKey: `{}:${formatLabelSet({ [MARK]: `${receiver}/${alert.fingerprint}` })}`,
     groupLabels: { alertname, [MARK]: MARK_VALUE },

@@ -3,7 +3,7 @@ import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { DeliveryLimits, DeliveryOutcome } from '../../notifications/delivery';
 import type { Integration } from '../../notifications/integration';
-import { failedNotificationId } from '../../notifications/notification-log';
+import { toFailedNotificationId } from '../../notifications/notification-log';
 import type { RouteSpec } from '../../routing/route';
 import { BUSY, DELIVERED, DeliveryFixture } from './testing/delivery-fixture';
 
@@ -168,7 +168,7 @@ describe('DeliverDueService', () => {
     const [entry] = (await fixture.failedNotifications.list(1, '')).entries;
     fixture.answer = async () => {
       fixture.answer = async () => DELIVERED;
-      await fixture.failedNotifications.dismiss(failedNotificationId(entry!.groupId, entry!.integration));
+      await fixture.failedNotifications.dismiss(toFailedNotificationId(entry!.groupId, entry!.integration));
       return { kind: 'retryable', reason: 'contextDeadlineExceeded', message: 'timed out', mayBeDelivered: true };
     };
     await fixture.clock.advance(65_000);

@@ -3,11 +3,11 @@ import { hasPassed, wasSetAhead } from '@tocsin/common/time/set-back';
 import { getNextTokenMs, refill, type TokenBucket, countWholeTokens } from '@tocsin/common/time/token-bucket';
 import type { PartitionCapacity } from '@tocsin/state/due-queue/due-queue';
 import {
-  asksToWait,
+  isShortRateLimit,
   DEFAULT_LIMITS,
   type DeliveryLimits,
   type DeliveryOutcome,
-  requestedWaitMs,
+  getRequestedWaitMs,
   shareLimits,
 } from '../../notifications/delivery';
 import type { Integration } from '../../notifications/integration';
@@ -130,11 +130,11 @@ export class DeliveryGate {
     this.shiftWaits(nowMs);
     pass.isAttempted = true;
     this.last = { atMs: nowMs, outcome };
-    const waitMs = requestedWaitMs(outcome);
+    const waitMs = getRequestedWaitMs(outcome);
     if (waitMs > 0) this.waitUntilMs = Math.max(this.waitUntilMs, nowMs + waitMs);
-    if (waitMs > 0 && asksToWait(outcome)) this.limitedUntilMs = Math.max(this.limitedUntilMs, nowMs + waitMs);
+    if (waitMs > 0 && isShortRateLimit(outcome)) this.limitedUntilMs = Math.max(this.limitedUntilMs, nowMs + waitMs);
     // A receiver that rejects a notification or asks to wait is available.
-    const isFailure = outcome.kind === 'retryable' && !asksToWait(outcome);
+    const isFailure = outcome.kind === 'retryable' && !isShortRateLimit(outcome);
     this.consecutiveFailures = isFailure ? this.consecutiveFailures + 1 : 0;
   }
 

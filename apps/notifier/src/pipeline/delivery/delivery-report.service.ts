@@ -1,7 +1,7 @@
 import { describeIntegration } from '@tocsin/api/timeline';
 import type { Log } from '@tocsin/common/log/log';
 import { hasPassed } from '@tocsin/common/time/set-back';
-import { asksToWait, type DeliveryOutcome, type FailureReason } from '../../notifications/delivery';
+import { isShortRateLimit, type DeliveryOutcome, type FailureReason } from '../../notifications/delivery';
 import type { Integration } from '../../notifications/integration';
 import {
   type DeliveredNotification,
@@ -69,7 +69,7 @@ export class DeliveryReportService {
 
   attemptFailed(delivery: Delivery, outcome: Exclude<DeliveryOutcome, { kind: 'delivered' }>, nowMs: number): void {
     const { integration, pending } = delivery;
-    if (asksToWait(outcome)) return this.askedToWait(delivery, outcome.message, nowMs);
+    if (isShortRateLimit(outcome)) return this.askedToWait(delivery, outcome.message, nowMs);
     const attempts = pending.attempts + 1;
     if (outcome.reason === 'contextCanceled')
       return this.log.debug('Notify attempt interrupted', toLogFields(delivery, pending.attempts));

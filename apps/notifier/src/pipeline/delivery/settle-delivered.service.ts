@@ -3,13 +3,13 @@ import type { AlertStore, AlertWrite } from '../../alerts/alert-store';
 import { MAX_BATCH_WRITES, settleWrite } from '../../alerts/plan-writes';
 import type { NotificationLog } from '../../notifications/notification-log';
 import {
-  earliestExpiryMs,
+  getEarliestExpiryMs,
   isNotifiedAsFiring,
   isStillDue,
-  latestRecordExpiryMs,
+  getLatestRecordExpiryMs,
   type NotificationRecord,
   type PendingNotification,
-  recordExpiryMs,
+  getRecordExpiryMs,
 } from '../../notifications/notification-record';
 import { type ActiveConfig, listGroupIntegrations } from '../active-config';
 import { MicroBatch } from './micro-batch';
@@ -59,9 +59,9 @@ export class SettleDeliveredService {
     const route = active.groups.group(groupId)?.route;
     // Redis may execute this late, when the group has new alerts. The records must outlive their next flush.
     const usualMs = route
-      ? recordExpiryMs(nowMs, route)
-      : latestRecordExpiryMs(nowMs, active.config.routes.byId.values());
-    const expiresAtMs = Math.max(usualMs, earliestExpiryMs(nowMs, records.values()));
+      ? getRecordExpiryMs(nowMs, route)
+      : getLatestRecordExpiryMs(nowMs, active.config.routes.byId.values());
+    const expiresAtMs = Math.max(usualMs, getEarliestExpiryMs(nowMs, records.values()));
     await this.expiries.add({ groupId, expiresAtMs });
     // This comes last. As long as the group has a due time, the next flush repeats all of this after a crash.
     await this.removals.add({ partition, id: groupId, revision });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../../alerts/alert-store';
 import { aNotifiedAlert } from '../../notifications/integration.contract';
 import type { DeliveredNotification, NotifiedAlert, NotifyVerdict } from '../../notifications/notification-record';
-import { type SuppressedBy, suppressionText } from '../../notifications/suppression';
+import { type SuppressedBy, describeSuppression } from '../../notifications/suppression';
 import { buildRouteTree } from '../../routing/route';
 import type { StoredSilence } from '../../silences/silence';
 import { aRoute } from '../../testing/a-config';
@@ -117,6 +117,6 @@ describe('createSuppressorNames', () => {
     ['inhibited by ClusterDown (rule r)', { kind: 'inhibition', fingerprint: 'f1', rule: 0, ruleName: 'r' }],
     ['inhibited by alert f2 (rule r)', { kind: 'inhibition', fingerprint: 'f2', rule: 0, ruleName: 'r' }],
   ])('gives the text "%s"', (text, by) => {
-    expect(suppressionText(by, createSuppressorNames(alerts, silences))).toBe(text);
+    expect(describeSuppression(by, createSuppressorNames(alerts, silences))).toBe(text);
   });
 });

@@ -5,7 +5,7 @@ import {
   type NotifyVerdict,
   openFingerprints,
 } from '../../notifications/notification-record';
-import { type LabelledAlert, suppressorText } from '../../notifications/suppression';
+import { type LabelledAlert, formatSuppressor } from '../../notifications/suppression';
 import type { OnMuted } from '../../routing/route';
 import { type NotificationDraft, type FlushState, forEachDraft, mustWaitForRegularFlush } from './flush';
 
@@ -21,7 +21,7 @@ function withChanges(draft: NotificationDraft, { context: { nowMs, group, descri
   const input = { firing, resolved, sendResolved, repeatIntervalMs, nowMs, onMuted };
   const verdict = decideChange(record.lastNotified, input);
   if (verdict !== 'all alerts resolved' || closedBy === undefined) return { ...draft, verdict };
-  return { ...draft, verdict: `muted by ${suppressorText(closedBy)}`, suppression: describe(closedBy) };
+  return { ...draft, verdict: `muted by ${formatSuppressor(closedBy)}`, suppression: describe(closedBy) };
 }
 
 /** A group as one integration sees it at a flush. */

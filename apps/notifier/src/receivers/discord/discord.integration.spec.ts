@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { aNotifiedAlert, httpIntegrationContract } from '../../notifications/integration.contract';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../testing/built-integration';
-import { discordMessage } from './discord.integration';
+import { buildDiscordMessage } from './discord.integration';
 
 httpIntegrationContract({
   kind: 'discord',
@@ -23,19 +23,22 @@ httpIntegrationContract({
 });
 
 const entry = { webhook_url: 'http://discord.test/' };
-const messageOf = (own: object, ...rest: [alerts?: object, templates?: Parameters<typeof rendered>[2]]): object =>
-  rendered((rendering) => discordMessage(configOf('discord', { ...entry, ...own }), rendering), ...rest);
+const renderMessageText = (
+  own: object,
+  ...rest: [alerts?: object, templates?: Parameters<typeof rendered>[2]]
+): object =>
+  rendered((rendering) => buildDiscordMessage(configOf('discord', { ...entry, ...own }), rendering), ...rest);
 
-describe('discordMessage', () => {
+describe('buildDiscordMessage', () => {
   it.each([
     ['x'.repeat(100), `${'x'.repeat(79)}…`],
     ['My Discord bot', undefined],
   ])('has for the name %s the name %s', (username, expected) => {
-    expect(messageOf({ username })).toMatchObject({ username: expected });
+    expect(renderMessageText({ username })).toMatchObject({ username: expected });
   });
 
   it('is red for firing alerts', () => {
-    expect(messageOf({})).toEqual({
+    expect(renderMessageText({})).toEqual({
       content: '',
       embeds: [{ title: 'discord.default.title', description: 'discord.default.message', color: 10038562 }],
     });
@@ -43,7 +46,7 @@ describe('discordMessage', () => {
 
   it('is green for resolved alerts, with all settings', () => {
     const own = { content: 'c', title: 't', message: 'm', username: 'u', avatar_url: 'http://a.test/x.png' };
-    expect(messageOf(own, { alerts: [aNotifiedAlert({ endsAtMs: 1 })] })).toEqual({
+    expect(renderMessageText(own, { alerts: [aNotifiedAlert({ endsAtMs: 1 })] })).toEqual({
       content: 'c',
       embeds: [{ title: 't', description: 'm', color: 3066993 }],
       username: 'u',
@@ -54,7 +57,7 @@ describe('discordMessage', () => {
   it('truncates texts to the limits of Discord', () => {
     const own = { content: '{{ huge }}', title: '{{ huge }}', message: '{{ huge }}' };
     const huge = '😀'.repeat(5_000);
-    expect(messageOf(own, {}, fakeTemplates({ huge }))).toEqual({
+    expect(renderMessageText(own, {}, fakeTemplates({ huge }))).toEqual({
       content: `${'😀'.repeat(1_999)}…`,
       embeds: [{ title: `${'😀'.repeat(255)}…`, description: `${'😀'.repeat(4_095)}…`, color: 10038562 }],
     });

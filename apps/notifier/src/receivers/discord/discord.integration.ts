@@ -2,7 +2,7 @@ import { omitEmpty } from '@tocsin/go/encoding/json';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
-import { settingOf } from '../sending/secret-file.loader';
+import { loadSetting } from '../sending/secret-file.loader';
 import type { HttpAttempt } from '../sending/sender';
 import { type FieldRules, markdownText, renderField, truncateRunes } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
@@ -10,8 +10,8 @@ import type { DiscordConfig } from './discord.schema';
 
 /** Posts to a Discord webhook. */
 export async function send(config: DiscordConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
-  const url = await settingOf(config, 'webhookUrl');
-  const message = attempt.render((rendering) => discordMessage(config, rendering));
+  const url = await loadSetting(config, 'webhookUrl');
+  const message = attempt.render((rendering) => buildDiscordMessage(config, rendering));
   return sendJson(attempt, url, message, { retryCodes: RETRY_429 });
 }
 
@@ -29,7 +29,7 @@ const RULES = {
 const MAX_USERNAME = 80;
 
 /** Builds the request body. Source: Alertmanager, `discord`. */
-export function discordMessage(config: DiscordConfig, rendering: Rendering): object {
+export function buildDiscordMessage(config: DiscordConfig, rendering: Rendering): object {
   const { facts } = rendering;
   return {
     content: renderField(rendering, config.content, RULES.content, 'tone'),
@@ -40,7 +40,7 @@ export function discordMessage(config: DiscordConfig, rendering: Rendering): obj
         color: COLORS[facts.color],
       },
     ],
-    username: usernameOf(config),
+    username: getUsername(config),
     // Discord rejects anything but a URL.
     avatar_url: /^https?:\/\/./.test(config.avatarUrl) ? config.avatarUrl : undefined,
     flags: facts.isQuiet ? SUPPRESS_NOTIFICATIONS : undefined,
@@ -50,6 +50,6 @@ export function discordMessage(config: DiscordConfig, rendering: Rendering): obj
 /**
  * Returns the sender name, or undefined to use the webhook's default. Discord rejects names that contain its brands.
  */
-function usernameOf({ username }: DiscordConfig): string | undefined {
+function getUsername({ username }: DiscordConfig): string | undefined {
   return /discord|clyde/i.test(username) ? undefined : omitEmpty(truncateRunes(username, MAX_USERNAME));
 }

@@ -1,26 +1,26 @@
-export interface MailAddress {
+export interface EmailAddress {
   /** The display name; '' for none. */
   readonly name: string;
   readonly address: string;
 }
 
 /** The result of parsing an address list. On success, it contains at least one address. */
-export type MailAddresses =
-  { readonly ok: true; readonly addresses: readonly MailAddress[] } | { readonly ok: false; readonly error: string };
+export type ParsedAddresses =
+  { readonly ok: true; readonly addresses: readonly EmailAddress[] } | { readonly ok: false; readonly error: string };
 
 /** Parses a `To` or `From` header, such as `Ops <ops@example.org>, oncall@example.org`, including comments and groups. As in mail
  *  programs, addresses can be separated by `;`, and names can have commas. */
-export function parseAddresses(text: string): MailAddresses {
+export function parseAddresses(text: string): ParsedAddresses {
   const exact = parseExactly(text);
   if (exact.ok) return exact;
-  const tokens = tokensOf(text);
+  const tokens = tokenize(text);
   const tolerant = tokens === null ? exact : parseTokens(withQuotedNames(tokens));
   return tolerant.ok ? tolerant : exact;
 }
 
 /** Parses an RFC 5322 `address-list` strictly. Ignores empty list elements, like Go's `mail.ParseAddressList`. */
-export function parseExactly(text: string): MailAddresses {
-  const tokens = tokensOf(text);
+export function parseExactly(text: string): ParsedAddresses {
+  const tokens = tokenize(text);
   if (tokens === null) return { ok: false, error: `mail: invalid address list: ${JSON.stringify(text)}` };
   return parseTokens(tokens);
 }
@@ -31,7 +31,7 @@ function withQuotedNames(tokens: readonly Token[]): Token[] {
   const corrected: Token[] = [];
   /** The elements so far that have no address. They are probably the start of a display name that contains a comma. */
   let names: string[] = [];
-  for (const element of elementsOf(tokens)) {
+  for (const element of splitElements(tokens)) {
     const nameEnd = element.findIndex(({ kind }) => kind === 'special');
     const name = element.slice(0, nameEnd < 0 ? element.length : nameEnd).map(({ text }) => text);
     if (nameEnd < 0) {
@@ -47,7 +47,7 @@ function withQuotedNames(tokens: readonly Token[]): Token[] {
   return [...corrected, ...names.map((text): Token => ({ kind: 'atom', text }))];
 }
 
-function elementsOf(tokens: readonly Token[]): Token[][] {
+function splitElements(tokens: readonly Token[]): Token[][] {
   const elements: Token[][] = [[]];
   for (const token of tokens) {
     if (token.kind === 'special' && /[,;]/.test(token.text)) elements.push([]);
@@ -56,7 +56,7 @@ function elementsOf(tokens: readonly Token[]): Token[][] {
   return elements.filter((element) => element.length > 0);
 }
 
-function parseTokens(tokens: readonly Token[]): MailAddresses {
+function parseTokens(tokens: readonly Token[]): ParsedAddresses {
   try {
     const addresses = readList(new Reader(tokens), false);
     return addresses.length > 0 ? { ok: true, addresses } : { ok: false, error: 'mail: no address' };
@@ -77,7 +77,7 @@ interface Token {
 const WORD = /[ \t\r\n]+|"((?:[^"\\]|\\.)*)"|(\[[^[\]\\\s]*\])|([<>,:;@])|([^\s\x00-\x1f\x7f()<>[\]:;@\\,"]+)|(\()/y;
 
 /** Splits an address list into tokens. Null if it contains an invalid character or an unclosed comment. */
-function tokensOf(text: string): Token[] | null {
+function tokenize(text: string): Token[] | null {
   const tokens: Token[] = [];
   let at = 0;
   while (at < text.length) {
@@ -128,8 +128,8 @@ class Reader {
   }
 }
 
-function readList(reader: Reader, inGroup: boolean): MailAddress[] {
-  const addresses: MailAddress[] = [];
+function readList(reader: Reader, inGroup: boolean): EmailAddress[] {
+  const addresses: EmailAddress[] = [];
   for (;;) {
     while (reader.skip(','));
     if (reader.next === undefined) {
@@ -145,7 +145,7 @@ function readList(reader: Reader, inGroup: boolean): MailAddress[] {
 }
 
 /** Reads one address, or all addresses of a group such as `Ops: a@example.org, b@example.org;`. */
-function readAddress(reader: Reader, inGroup: boolean): MailAddress[] {
+function readAddress(reader: Reader, inGroup: boolean): EmailAddress[] {
   const words: Token[] = [];
   for (let word = reader.next; word?.kind === 'atom' || word?.kind === 'quoted'; word = reader.next) {
     words.push(word);

@@ -3,7 +3,7 @@ import { aNotification, aNotifiedAlert, manyAlerts } from '../../notifications/i
 import { NotificationFacts } from '../templates/notification-facts';
 import { BROKEN, fakeTemplates } from '../templates/testing/fake-templates';
 import { configOf, rendered } from '../testing/built-integration';
-import { emailMessage } from './email-message';
+import { buildEmail } from './email-message';
 import { RejectedRecipients } from './rejected-recipients';
 
 const global = { smtp_smarthost: 'mail.test:25', smtp_from: 'tocsin@x.org' };
@@ -14,7 +14,7 @@ type Rest = [notification?: Parameters<typeof rendered>[1], templates?: Paramete
 
 function mailOf(own: object, ...rest: Rest) {
   const config = configOf('email', { to: 'ops@x.org', ...own }, global);
-  return rendered((rendering) => emailMessage(config, rendering, origin), ...rest);
+  return rendered((rendering) => buildEmail(config, rendering, origin), ...rest);
 }
 
 /** With `B` instead of the boundary, which is random. */
@@ -30,7 +30,7 @@ function headerOf(own: object, name: string, ...rest: Rest): string | undefined 
     ?.slice(name.length + 2);
 }
 
-describe('emailMessage', () => {
+describe('buildEmail', () => {
   it('is HTML with its text by default', () => {
     expect(mailOf({})).toMatchObject({ from: 'tocsin@x.org', to: ['ops@x.org'] });
     expect(linesOf({})).toEqual([

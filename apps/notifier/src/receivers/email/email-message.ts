@@ -1,12 +1,17 @@
 import { createHash } from 'node:crypto';
-import { encodeHeader, encodePhrase, isPlainHeaderValue, encodeQuotedPrintable } from '@tocsin/go/encoding/mime-encoding';
+import {
+  encodeHeader,
+  encodePhrase,
+  isPlainHeaderValue,
+  encodeQuotedPrintable,
+} from '@tocsin/go/encoding/mime-encoding';
 import type { NotificationFacts } from '../templates/notification-facts';
 import type { Rendering } from '../templates/rendering';
-import { type MailAddresses, parseAddresses, parseExactly } from './email-addresses';
+import { type ParsedAddresses, parseAddresses, parseExactly } from './email-addresses';
 import type { EmailConfig } from './email.schema';
 
 /** A rendered email and its SMTP envelope. */
-export interface Mail {
+export interface RenderedEmail {
   readonly ok: true;
   readonly from: string;
   readonly to: readonly string[];
@@ -16,7 +21,7 @@ export interface Mail {
   readonly thread: string;
 }
 
-export interface MailOrigin {
+export interface EmailOrigin {
   readonly nowMs: number;
   readonly hostname: string;
 }
@@ -35,17 +40,17 @@ const DEFAULT_SUBJECT = '{{ template "email.default.subject" . }}';
 const HEADERS_FOR_PEOPLE = { 'Auto-Submitted': 'auto-generated' };
 
 /** Renders an email with its envelope. Returns an error if an address is invalid. Source: Alertmanager, `email`. */
-export function emailMessage(
+export function buildEmail(
   config: EmailConfig,
   rendering: Rendering,
-  origin: MailOrigin,
-): Mail | { readonly ok: false; readonly error: string } {
+  origin: EmailOrigin,
+): RenderedEmail | { readonly ok: false; readonly error: string } {
   const { facts, fallback } = rendering;
   const sender = rendering.required(config.from, "'from'");
   const recipients = rendering.required(config.to, "'to'");
   const from = parseAddresses(sender);
   if (!from.ok) return { ok: false, error: `parse 'from' addresses: ${from.error}` };
-  const [only, ...others] = addressesOf(from);
+  const [only, ...others] = listAddresses(from);
   if (only === undefined || others.length > 0) {
     return { ok: false, error: `must be exactly one 'from' address (got: ${others.length + 1})` };
   }
@@ -79,7 +84,7 @@ export function emailMessage(
     `Content-Type: multipart/alternative; boundary="${boundary}"`,
     'MIME-Version: 1.0',
     '',
-    ...partsOf(config, rendering).flatMap(([type, body]) => [
+    ...renderParts(config, rendering).flatMap(([type, body]) => [
       `--${boundary}`,
       'Content-Transfer-Encoding: quoted-printable',
       `Content-Type: ${type}; charset=UTF-8`,
@@ -89,21 +94,21 @@ export function emailMessage(
     `--${boundary}--`,
     '',
   ];
-  return { ok: true, from: only, to: addressesOf(to), text: text.join('\r\n'), thread: root ?? id };
+  return { ok: true, from: only, to: listAddresses(to), text: text.join('\r\n'), thread: root ?? id };
 }
 
 /** Renders the MIME parts, with the preferred one last. A fallback message has only a plain-text part. */
-function partsOf(config: EmailConfig, rendering: Rendering): (readonly [type: string, body: string])[] {
+function renderParts(config: EmailConfig, rendering: Rendering): (readonly [type: string, body: string])[] {
   if (rendering.fallback !== null) return [['text/plain', rendering.fallback.body]];
   const html = rendering.html(config.html);
-  const text = ['text/plain', config.text === '' ? textOfHtml(html) : rendering.text(config.text)] as const;
+  const text = ['text/plain', config.text === '' ? htmlToText(html) : rendering.text(config.text)] as const;
   return config.html === '' ? [text] : [text, ['text/html', html]];
 }
 
 const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'", nbsp: ' ' };
 
 /** Converts HTML to plain text, with the URL of each link after its label. */
-function textOfHtml(html: string): string {
+function htmlToText(html: string): string {
   let text = '';
   let link = '';
   let isHidden = false;
@@ -158,7 +163,7 @@ function headerLine(name: string, value: string): string {
   return `${name}: ${mailboxes.join(',\r\n ')}`;
 }
 
-function addressesOf(parsed: MailAddresses): string[] {
+function listAddresses(parsed: ParsedAddresses): string[] {
   return parsed.ok ? parsed.addresses.map(({ address }) => address) : [];
 }
 
@@ -170,4 +175,3 @@ function dateHeader(nowMs: number): string {
 function sha256(content: unknown): string {
   return createHash('sha256').update(JSON.stringify(content)).digest('hex');
 }
-

@@ -5,7 +5,7 @@ import { redact } from '@tocsin/http/client/redact';
 import { type TlsConnect, TlsOptions } from '@tocsin/http/client/tls-options.client';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import type { ReceiverResponse } from '../../notifications/integration';
-import { settingOf } from '../sending/secret-file.loader';
+import { loadSetting } from '../sending/secret-file.loader';
 import {
   abortedOutcome,
   type Attempt,
@@ -15,11 +15,11 @@ import {
   type Sender,
   untilAborted,
 } from '../sending/sender';
-import { emailMessage } from './email-message';
+import { buildEmail } from './email-message';
 import { RejectedRecipients } from './rejected-recipients';
 import type { EmailConfig } from './email.schema';
-import { type Credential, secretsOf, type SmtpCredentials, smtpReason, smtpServer } from './smtp-auth';
-import { type Reach, SmtpFailure, SmtpSession } from './smtp-session.client';
+import { type Credential, listSecrets, type SmtpCredentials, toFailureReason, smtpServer } from './smtp-auth';
+import { type SmtpNetworkOptions, SmtpFailure, SmtpSession } from './smtp-session.client';
 
 /** Sends emails by SMTP. Each email has its own connection, as in Alertmanager, because idle connections count toward a server's limit. */
 export class EmailSender implements Sender {
@@ -30,7 +30,7 @@ export class EmailSender implements Sender {
 
   constructor(
     private readonly config: EmailConfig,
-    private readonly context: Reach & HttpClientOptions,
+    private readonly context: SmtpNetworkOptions & HttpClientOptions,
   ) {
     this.oauth2 = config.oauth2 && new HttpClient(config.oauth2, context);
   }
@@ -44,7 +44,7 @@ export class EmailSender implements Sender {
   private async deliver(attempt: Attempt): Promise<DeliveryOutcome> {
     const { signal, facts } = attempt;
     const origin = { nowMs: this.context.clock.nowMs(), hostname: hostname() || 'localhost.localdomain' };
-    const mail = attempt.render((rendering) => emailMessage(this.config, rendering, origin));
+    const mail = attempt.render((rendering) => buildEmail(this.config, rendering, origin));
     if (!mail.ok) return rejected(mail.error);
     const credentials = await this.credentials(mail.from);
     const tls = this.currentTls();
@@ -59,17 +59,17 @@ export class EmailSender implements Sender {
         throw result.failure;
       }
       this.recipients.forget(facts);
-      attempt.onResponse?.(parseReply(redact(result.reply, secretsOf(credentials))));
+      attempt.onResponse?.(parseReply(redact(result.reply, listSecrets(credentials))));
       return { kind: 'delivered', receiverData: { thread: mail.thread } };
     } catch (error) {
       if (signal.aborted) return abortedOutcome(signal, isSending);
       if (error instanceof EgressRefused) return rejected(error.message);
       const { message, replyCode } = error instanceof SmtpFailure ? error : new SmtpFailure(String(error), 0);
-      const failure = { reason: smtpReason(replyCode), message: redact(message, secretsOf(credentials)) };
+      const failure = { reason: toFailureReason(replyCode), message: redact(message, listSecrets(credentials)) };
       if (failure.reason === 'authError') this.oauth2?.token?.invalidate();
       // If the connection broke before the final reply, the server may have accepted the email.
       const mayBeDelivered = isSending && replyCode === 0;
-      return { kind: 'retryable', ...failure, ...(mayBeDelivered && { mayBeDelivered }) };
+      return mayBeDelivered ? { kind: 'retryable', ...failure, mayBeDelivered } : { kind: 'retryable', ...failure };
     } finally {
       await session?.quit();
     }
@@ -84,8 +84,8 @@ export class EmailSender implements Sender {
     // An unreadable secret matters only if the server offers the mechanism that needs it, so the error is deferred.
     const unreadable = (error: NotSent): Credential => ({ ok: false, error: error.message });
     const read = (text: string): Credential => ({ ok: true, text });
-    const password = await settingOf(this.config, 'authPassword').then(read, unreadable);
-    const secret = await settingOf(this.config, 'authSecret', 'keep').then(read, unreadable);
+    const password = await loadSetting(this.config, 'authPassword').then(read, unreadable);
+    const secret = await loadSetting(this.config, 'authSecret', 'keep').then(read, unreadable);
     const token = await this.oauth2?.token?.get().catch((error: Error) => {
       throw new NotSent({ kind: 'retryable', reason: 'authError', message: error.message });
     });

@@ -21,21 +21,21 @@ export class RejectedRecipients {
 
   /** Returns the recipients that have not received the notification yet. */
   remaining(facts: NotificationFacts, recipients: readonly string[], nowMs: number): readonly string[] {
-    const known = this.remembered.size > 0 ? this.remembered.get(keyOf(facts)) : undefined;
+    const known = this.remembered.size > 0 ? this.remembered.get(hashGroupState(facts)) : undefined;
     if (known === undefined || hasPassed(REMEMBERED_MS, known.sinceMs, nowMs)) return recipients;
     const left = recipients.filter((address) => known.rejected.includes(address));
     return left.length > 0 ? left : recipients;
   }
 
   remember(facts: NotificationFacts, rejected: readonly string[], nowMs: number): void {
-    const key = keyOf(facts);
+    const key = hashGroupState(facts);
     const known = this.remembered.get(key);
     const isNew = known === undefined || hasPassed(REMEMBERED_MS, known.sinceMs, nowMs);
     setNewest(this.remembered, MAX_NOTIFICATIONS, key, { rejected, sinceMs: isNew ? nowMs : known.sinceMs });
   }
 
   forget(facts: NotificationFacts): void {
-    if (this.remembered.size > 0) this.remembered.delete(keyOf(facts));
+    if (this.remembered.size > 0) this.remembered.delete(hashGroupState(facts));
   }
 }
 
@@ -43,7 +43,7 @@ export class RejectedRecipients {
  * Hashes the group and the state of its alerts. The notification can't be the key, because each flush creates a new
  * one.
  */
-function keyOf({ notification: { groupKey }, alerts }: NotificationFacts): string {
+function hashGroupState({ notification: { groupKey }, alerts }: NotificationFacts): string {
   const reported = alerts.map(({ fingerprint, startsAtMs, endsAtMs }) => [fingerprint, startsAtMs, endsAtMs]);
   return hash('sha256', JSON.stringify([groupKey, reported]));
 }

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import {
   chooseLogin,
-  offeredMechanisms,
+  parseAuthMechanisms,
   initialResponse,
   type SmtpCredentials,
-  smtpReason,
+  toFailureReason,
   smtpServer,
 } from './smtp-auth';
 
@@ -14,14 +14,14 @@ const password = { ok: true, text: 'pw' } as const;
 const secret = { ok: true, text: 'sec' } as const;
 const unreadable = { ok: false, error: 'read auth_password_file: no such file' } as const;
 
-describe('offeredMechanisms', () => {
+describe('parseAuthMechanisms', () => {
   it.each([
     ['250-mail.test\r\n250-AUTH LOGIN PLAIN\r\n250 8BITMIME', ['LOGIN', 'PLAIN']],
     ['250-mail.test\n250 AUTH CRAM-MD5', ['CRAM-MD5']],
     ['250-mail.test\n250 AUTH=LOGIN', ['LOGIN']],
     ['250-mail.test\n250 8BITMIME', null],
     ['250 AUTHOR', null],
-  ])('parses %j', (ehlo, expected) => expect(offeredMechanisms(ehlo)).toEqual(expected));
+  ])('parses %j', (ehlo, expected) => expect(parseAuthMechanisms(ehlo)).toEqual(expected));
 });
 
 describe('chooseLogin', () => {
@@ -57,7 +57,7 @@ describe('initialResponse', () => {
   });
 });
 
-describe('smtpReason', () => {
+describe('toFailureReason', () => {
   it.each([
     [535, 'authError'],
     [530, 'authError'],
@@ -65,7 +65,7 @@ describe('smtpReason', () => {
     [452, 'serverError'],
     [550, 'clientError'],
     [0, 'other'],
-  ])('returns for reply %i: %s', (code, reason) => expect(smtpReason(code)).toBe(reason));
+  ])('returns for reply %i: %s', (code, reason) => expect(toFailureReason(code)).toBe(reason));
 });
 
 const config = { hello: 'me', requireTls: true, forceImplicitTls: null };

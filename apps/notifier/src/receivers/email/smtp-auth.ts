@@ -57,7 +57,7 @@ export type SmtpLogin =
   | { readonly ok: false; readonly error: string };
 
 /** Parses the authentication mechanisms from an EHLO response. Null if the server doesn't offer `AUTH`. */
-export function offeredMechanisms(ehlo: string): readonly string[] | null {
+export function parseAuthMechanisms(ehlo: string): readonly string[] | null {
   const line = /^250[ -]AUTH(?:[ =]|$)(.*)$/im.exec(ehlo);
   return line === null ? null : (line[1]?.trim().split(/\s+/) ?? []);
 }
@@ -94,7 +94,7 @@ export function isLocalhost(host: string): boolean {
 }
 
 /** Lists the secrets and their base64 forms, so that they can be redacted from error messages. */
-export function secretsOf(credentials: SmtpCredentials): string[] {
+export function listSecrets(credentials: SmtpCredentials): string[] {
   const texts = [credentials.password, credentials.secret].flatMap((credential) =>
     credential.ok && credential.text !== '' ? [credential.text] : [],
   );
@@ -106,7 +106,7 @@ export function secretsOf(credentials: SmtpCredentials): string[] {
 const AUTH_CODES: ReadonlySet<number> = new Set([530, 534, 535, 538]);
 
 /** Maps an SMTP reply code to the `reason` label of the failure metrics. The code is 0 if the server didn't reply. */
-export function smtpReason(replyCode: number): FailureReason {
+export function toFailureReason(replyCode: number): FailureReason {
   if (AUTH_CODES.has(replyCode)) return 'authError';
   if (replyCode >= 500) return 'clientError';
   return replyCode >= 400 ? 'serverError' : 'other';

@@ -7,12 +7,12 @@ import { checkAddress, type EgressPolicy, EgressRefused, lookupWithin } from '@t
 import { plainReason } from '@tocsin/http/client/http-result';
 import type { TlsConnect } from '@tocsin/http/client/tls-options.client';
 import type SMTPConnection from 'nodemailer/lib/smtp-connection';
-import type { Mail } from './email-message';
+import type { RenderedEmail } from './email-message';
 import {
   chooseLogin,
   initialResponse,
   isLocalhost,
-  offeredMechanisms,
+  parseAuthMechanisms,
   type SmtpCredentials,
   type SmtpServer,
 } from './smtp-auth';
@@ -66,12 +66,12 @@ export class SmtpSession {
     tls: TlsConnect,
     credentials: SmtpCredentials,
     signal: AbortSignal,
-    reach: Reach = {},
+    reach: SmtpNetworkOptions = {},
   ): Promise<SmtpSession> {
     // Nodemailer is loaded lazily, when the first email is sent.
     const { default: Connection } = await import('nodemailer/lib/smtp-connection');
     const socket = await smtpSocket(server, tls, reach, signal).catch((error: unknown) => {
-      throw error instanceof EgressRefused ? error : failureOf(connectStep(server), error);
+      throw error instanceof EgressRefused ? error : toSmtpFailure(connectStep(server), error);
     });
     const connection = new Connection({
       connection: socket,
@@ -112,7 +112,12 @@ export class SmtpSession {
   }
 
   /** Sends an email. Calls `onSending` when the server starts to receive the message body. */
-  async send(mail: Mail, to: readonly string[], signal: AbortSignal, onSending: () => void): Promise<SmtpResult> {
+  async send(
+    mail: RenderedEmail,
+    to: readonly string[],
+    signal: AbortSignal,
+    onSending: () => void,
+  ): Promise<SmtpResult> {
     // Nodemailer reads this stream only after the server has accepted the recipients.
     const text = Readable.from(
       (function* () {
@@ -131,7 +136,7 @@ export class SmtpSession {
     return {
       reply: response ?? '',
       addresses: rejected,
-      failure: error === undefined ? null : failureOf('deliver', error),
+      failure: error === undefined ? null : toSmtpFailure('deliver', error),
     };
   }
 
@@ -159,7 +164,7 @@ export class SmtpSession {
   }
 
   private async login(credentials: SmtpCredentials): Promise<void> {
-    const offered = offeredMechanisms(this.connection.lastServerResponse || '');
+    const offered = parseAuthMechanisms(this.connection.lastServerResponse || '');
     if (offered === null || credentials.username === '') return;
     const login = chooseLogin(offered, credentials);
     if (!login.ok) throw new SmtpFailure(`find auth mechanism: ${login.error}`, 0);
@@ -193,7 +198,7 @@ export class SmtpSession {
         });
       });
     } catch (error) {
-      throw failureOf(what, error);
+      throw toSmtpFailure(what, error);
     } finally {
       this.reject = null;
     }
@@ -216,9 +221,9 @@ const commands: Readonly<Record<string, string>> = {
   DATA: 'delivery failure',
 };
 
-function failureOf(what: string, error: unknown): SmtpFailure {
+function toSmtpFailure(what: string, error: unknown): SmtpFailure {
   // One error for each address of the host.
-  if (error instanceof AggregateError && error.errors.length > 0) return failureOf(what, error.errors[0]);
+  if (error instanceof AggregateError && error.errors.length > 0) return toSmtpFailure(what, error.errors[0]);
   if (!(error instanceof Error)) return new SmtpFailure(`${what}: ${String(error)}`, 0);
   const { response, responseCode, command } = error as Error & SmtpDetails;
   const replyCode = responseCode ?? (error instanceof SmtpFailure ? error.replyCode : 0);
@@ -231,7 +236,7 @@ interface SmtpDetails {
   readonly command?: string;
 }
 
-export interface Reach {
+export interface SmtpNetworkOptions {
   /** Restricts which mail server addresses Tocsin may connect to. By default, all are allowed. */
   readonly egress?: EgressPolicy;
   /** Resolves host names. Defaults to the resolver that all outgoing connections share. */
@@ -248,7 +253,7 @@ function tlsFor({ host }: SmtpServer, tls: TlsConnect): TlsConnect {
 async function smtpSocket(
   server: SmtpServer,
   tls: TlsConnect,
-  { egress, lookup: plainLookup = lookupName }: Reach,
+  { egress, lookup: plainLookup = lookupName }: SmtpNetworkOptions,
   signal: AbortSignal,
 ): Promise<Socket> {
   const { host, port, implicitTls } = server;

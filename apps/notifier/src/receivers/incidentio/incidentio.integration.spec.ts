@@ -10,7 +10,7 @@ import {
   manyAlerts,
 } from '../../notifications/integration.contract';
 import { builtIntegration, rendered } from '../testing/built-integration';
-import { incidentioMessage } from './incidentio.integration';
+import { buildIncidentioMessage } from './incidentio.integration';
 
 httpIntegrationContract({
   kind: 'incidentio',
@@ -97,12 +97,12 @@ describe('sending to incidentio', () => {
   });
 });
 
-const messageOf = (notification: object, truncated = 0, metadata = {}): string =>
-  rendered((rendering) => incidentioMessage({ metadata }, rendering, truncated), notification);
+const renderMessageText = (notification: object, truncated = 0, metadata = {}): string =>
+  rendered((rendering) => buildIncidentioMessage({ metadata }, rendering, truncated), notification);
 
-describe('incidentioMessage', () => {
+describe('buildIncidentioMessage', () => {
   it('has the data format of webhooks in version 1', () => {
-    expect(messageOf(aNotification(), 2)).toBe(
+    expect(renderMessageText(aNotification(), 2)).toBe(
       '{"receiver":"team","status":"firing","alerts":[' +
         '{"status":"firing","labels":{"alertname":"DiskFull","instance":"a"},"annotations":{"summary":"Disk is full"},' +
         '"startsAt":"2026-01-01T00:00:00Z","endsAt":"0001-01-01T00:00:00Z",' +
@@ -116,10 +116,10 @@ describe('incidentioMessage', () => {
 
   it('contains the rendered metadata', () => {
     const metadata = { team: 'db', runbook: '{{ template "x" . }}' };
-    expect(messageOf(aNotification(), 0, metadata)).toContain(
+    expect(renderMessageText(aNotification(), 0, metadata)).toContain(
       '"truncatedAlerts":0,"metadata":{"runbook":"x","team":"db"}}',
     );
-    expect(JSON.parse(messageOf(aNotification(), 0, { team: 'db', runbook: '{{ broken }}' }))).toMatchObject({
+    expect(JSON.parse(renderMessageText(aNotification(), 0, { team: 'db', runbook: '{{ broken }}' }))).toMatchObject({
       metadata: { team: 'db', runbook: '' },
       plainMessage: expect.stringContaining('it is broken'),
     });
@@ -127,14 +127,14 @@ describe('incidentioMessage', () => {
 
   it('contains only the first alert if it would be larger than 512 KiB', () => {
     const alerts = [...manyAlerts(), aNotifiedAlert({ labels: { alertname: 'DiskFull' } })];
-    const body = JSON.parse(messageOf({ alerts }));
+    const body = JSON.parse(renderMessageText({ alerts }));
     expect(body).toMatchObject({ commonLabels: { alertname: 'DiskFull' }, commonAnnotations: {}, truncatedAlerts: 0 });
     expect(body.alerts).toEqual([expect.objectContaining({ fingerprint: alerts[0]?.fingerprint })]);
   });
 
   it('has shorter annotations if a single alert would be larger', () => {
     const annotations = { summary: 's', output: '<'.repeat(100_000) };
-    const message = messageOf({ alerts: [aNotifiedAlert({ annotations })] });
+    const message = renderMessageText({ alerts: [aNotifiedAlert({ annotations })] });
     expect(Buffer.byteLength(message)).toBeLessThan(512 * 1024);
     expect(JSON.parse(message).alerts).toEqual([
       expect.objectContaining({ annotations: { summary: 's', output: `${'<'.repeat(16_383)}…` } }),
@@ -143,7 +143,7 @@ describe('incidentioMessage', () => {
 
   it('contains all alerts if it has exactly the maximum size', () => {
     const withText = (length: number): string =>
-      messageOf({ alerts: [aNotifiedAlert(), aNotifiedAlert({ annotations: { text: 'x'.repeat(length) } })] });
+      renderMessageText({ alerts: [aNotifiedAlert(), aNotifiedAlert({ annotations: { text: 'x'.repeat(length) } })] });
     const room = 512 * 1024 - Buffer.byteLength(withText(0));
     const listed = [room, room + 1].map((length) => JSON.parse(withText(length)).alerts.length);
     expect(listed).toEqual([2, 1]);

@@ -3,22 +3,22 @@ import type { DeliveryOutcome } from '../../notifications/delivery';
 import { isNotifiedAsUnknown } from '../../notifications/notification-record';
 import { errorMembers, RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
-import { settingOf } from '../sending/secret-file.loader';
+import { loadSetting } from '../sending/secret-file.loader';
 import type { HttpAttempt } from '../sending/sender';
 import { renderField, truncateRunes } from '../templates/field-rules';
 import type { NotificationFacts } from '../templates/notification-facts';
 import type { Rendering } from '../templates/rendering';
-import { alertsMessage } from '../webhook/webhook.integration';
+import { encodeAlertsMessage } from '../webhook/webhook.integration';
 import type { IncidentioConfig } from './incidentio.schema';
 
 /** Sends to an alert source of incident.io. */
 export async function send(config: IncidentioConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
-  const url = await settingOf(config, 'url');
+  const url = await loadSetting(config, 'url');
   // The token is empty if `http_config` provides the authorization.
-  const token = await settingOf(config, 'alertSourceToken');
+  const token = await loadSetting(config, 'alertSourceToken');
   const shown = attempt.facts.limitedTo(config.maxAlerts);
   const truncated = attempt.facts.alerts.length - shown.alerts.length;
-  const message = attempt.render((rendering) => incidentioMessage(config, rendering, truncated), shown);
+  const message = attempt.render((rendering) => buildIncidentioMessage(config, rendering, truncated), shown);
   return sendJson(attempt, url, message, {
     retryCodes: RETRY_429,
     describeError: ({ body }) => errorMembers(body, ['message', 'error'], ', '),
@@ -43,7 +43,7 @@ const MAX_METADATA = 16 * 1024;
  *
  * Source: Alertmanager, `incidentio`.
  */
-export function incidentioMessage(
+export function buildIncidentioMessage(
   config: Pick<IncidentioConfig, 'metadata'>,
   rendering: Rendering,
   truncated: number,
@@ -55,16 +55,16 @@ export function incidentioMessage(
     alerts.map((one) => (isNotifiedAsUnknown(one) ? { ...one, endsAtMs: 0 } : one)),
   );
   const status = state === 'unknown' ? 'firing' : facts.status;
-  const form = { version: '1', status, truncated, fallback, metadata: metadataOf(config, rendering) };
-  const message = alertsMessage(facts, form);
+  const form = { version: '1', status, truncated, fallback, metadata: renderMetadata(config, rendering) };
+  const message = encodeAlertsMessage(facts, form);
   if (Buffer.byteLength(message) <= MAX_BYTES) return message;
-  const first = alertsMessage(facts, { ...form, listed: facts.alerts.slice(0, 1) });
+  const first = encodeAlertsMessage(facts, { ...form, listed: facts.alerts.slice(0, 1) });
   if (Buffer.byteLength(first) <= MAX_BYTES) return first;
   const short = withShortAnnotations(facts);
-  return alertsMessage(short, { ...form, listed: short.alerts.slice(0, 1) });
+  return encodeAlertsMessage(short, { ...form, listed: short.alerts.slice(0, 1) });
 }
 
-function metadataOf({ metadata }: Pick<IncidentioConfig, 'metadata'>, rendering: Rendering): Labels {
+function renderMetadata({ metadata }: Pick<IncidentioConfig, 'metadata'>, rendering: Rendering): Labels {
   const entries = Object.entries(metadata);
   const max = Math.floor(MAX_METADATA / entries.length);
   return createLabels(entries.map(([key, source]) => [key, renderField(rendering, source, { max })]));

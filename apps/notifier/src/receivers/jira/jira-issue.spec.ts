@@ -3,7 +3,7 @@ import { fakeTemplates } from '../templates/testing/fake-templates';
 import { encodeJson } from '@tocsin/go/encoding/json';
 import { measureCpuMs } from '@tocsin/common/testing/cpu-time';
 import { configOf, rendered } from '../testing/built-integration';
-import { jiraIssue } from './jira-issue';
+import { buildJiraIssue } from './jira-issue';
 
 const entry = { api_url: 'https://jira.test/rest/api/2', project: 'OPS', issue_type: 'Bug' };
 const version3 = { api_url: 'https://jira.test/rest/api/3/' };
@@ -11,13 +11,13 @@ const LABEL = 'ALERT{17c4e445d234645c9e547ff6d32a864af0ebdadcd1902771c24c8d36663
 
 function issueOf(own: object, templates?: Parameters<typeof rendered>[2]) {
   const config = configOf('jira', { ...entry, ...own });
-  return rendered((rendering) => jiraIssue(config, rendering), {}, templates);
+  return rendered((rendering) => buildJiraIssue(config, rendering), {}, templates);
 }
 
 const createdOf = (...rest: Parameters<typeof issueOf>): string => encodeJson(issueOf(...rest).created);
 const fieldsOf = (...rest: Parameters<typeof issueOf>) => JSON.parse(createdOf(...rest)).fields;
 
-describe('jiraIssue', () => {
+describe('buildJiraIssue', () => {
   it('has a summary, a description and a label by default', () => {
     const issue = issueOf({});
     expect(issue.project).toBe('OPS');

@@ -5,7 +5,7 @@ import { quote } from '@tocsin/go/text/quote';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { parseJsonObject, stringMember } from '../sending/http-outcome';
 import { withTrailingSlash } from '../settings/url.schema';
-import { fallbackMessage, subjectOf } from '../templates/fallback-message';
+import { buildFallbackMessage, buildSubject } from '../templates/fallback-message';
 import { type FieldRules, oneLine, plainField, truncateRunes, wikiText } from '../templates/field-rules';
 import type { NotificationFacts } from '../templates/notification-facts';
 import type { Rendering } from '../templates/rendering';
@@ -45,14 +45,14 @@ export function withoutFields(
 }
 
 /** Renders the Jira issue for an alert group. Source: Alertmanager, `jira`. */
-export function jiraIssue(config: JiraConfig, rendering: Rendering): JiraIssue {
+export function buildJiraIssue(config: JiraConfig, rendering: Rendering): JiraIssue {
   const { facts } = rendering;
   const project = rendering.required(config.project, 'project');
-  const labels = config.labels.map((label) => labelOf(rendering.text(label))).filter((label) => label !== '');
+  const labels = config.labels.map((label) => toJiraLabel(rendering.text(label))).filter((label) => label !== '');
   // The priority isn't truncated, because that would change its name. If it is empty, the field is omitted.
   const priority = oneLine(rendering.text(config.priority));
-  const description = descriptionOf(config, rendering);
-  const fields = new Map<string, unknown>([['summary', summaryOf(config, rendering)]]);
+  const description = renderDescription(config, rendering);
+  const fields = new Map<string, unknown>([['summary', renderSummary(config, rendering)]]);
   if (description !== undefined) fields.set('description', description);
   fields.set('issuetype', { name: omitEmpty(rendering.required(config.issueType, 'issue_type')) });
   fields.set('labels', [...labels, alertLabel(facts)].sort(compareBytes));
@@ -73,29 +73,29 @@ export function jiraIssue(config: JiraConfig, rendering: Rendering): JiraIssue {
 }
 
 /** Jira rejects labels with spaces. */
-function labelOf(text: string): string {
+function toJiraLabel(text: string): string {
   return truncateRunes(oneLine(text).replaceAll(' ', '_'), MAX_LENGTH.label);
 }
 
 /** Jira rejects line breaks in summaries, and issues without summary. */
-function summaryOf({ summary }: JiraConfig, rendering: Rendering): string {
+function renderSummary({ summary }: JiraConfig, rendering: Rendering): string {
   const text = rendering.text(summary.template, 'subject');
-  if (text.trim() === '') return truncateRunes(oneLine(subjectOf(rendering.facts)), MAX_LENGTH.summary);
+  if (text.trim() === '') return truncateRunes(oneLine(buildSubject(rendering.facts)), MAX_LENGTH.summary);
   const line = text.replace(/\s+/g, (spaces) => (/[\r\n]/.test(spaces) ? ' ' : spaces));
   return truncateRunes(line, MAX_LENGTH.summary);
 }
 
 /** Renders the description as text or, for API version 3, as an Atlassian document. Undefined if it is empty. */
-function descriptionOf({ description, apiUrl }: JiraConfig, rendering: Rendering): unknown {
+function renderDescription({ description, apiUrl }: JiraConfig, rendering: Rendering): unknown {
   const text = rendering.text(description.template, 'body');
   const truncated = truncateRunes(text, MAX_LENGTH.description);
   if (!isVersion3(apiUrl)) return omitEmpty(rendering.fallback === null ? truncated : plainField(text, WIKI));
   if (text.trim() === '') return undefined;
   const document = parseJsonObject(text);
-  if (document === null) return documentOf(truncated);
+  if (document === null) return toDocument(truncated);
   if (truncated === text) return document;
   // A truncated document is invalid.
-  return documentOf(fallbackMessage(rendering.facts, 'the description is too long for Jira').body);
+  return toDocument(buildFallbackMessage(rendering.facts, 'the description is too long for Jira').body);
 }
 
 function isVersion3(apiUrl: string): boolean {
@@ -103,7 +103,7 @@ function isVersion3(apiUrl: string): boolean {
 }
 
 /** Converts text to the Atlassian Document Format, with one paragraph for each line. */
-function documentOf(text: string): object {
+function toDocument(text: string): object {
   const paragraphs = text.split('\n').map((line) => ({
     type: 'paragraph',
     content: line === '' ? [] : [{ type: 'text', text: line }],
@@ -133,10 +133,10 @@ function isAtlassian(apiUrl: string): boolean {
 
 /** Finds the open issue of a group or, if the group fires, one that can be reopened. Source: Alertmanager, `jira`. */
 export function searchRequest(config: JiraConfig, facts: NotificationFacts, project: string): object {
-  return { fields: ['status'], jql: jqlOf(config, facts, project), maxResults: 2 };
+  return { fields: ['status'], jql: buildJql(config, facts, project), maxResults: 2 };
 }
 
-function jqlOf(config: JiraConfig, facts: NotificationFacts, project: string): string {
+function buildJql(config: JiraConfig, facts: NotificationFacts, project: string): string {
   const { wontFixResolution, reopenTransition, reopenDurationMs } = config;
   const minutes = Math.floor(reopenDurationMs / 60_000);
   const reopens = facts.status === 'firing' && reopenTransition !== '' && minutes > 0;
@@ -159,21 +159,21 @@ export interface FoundIssue {
 /**
  * Returns the first issue in a search response. Null if there is none, and undefined if the body isn't a JSON object.
  */
-export function foundIssue(body: string): FoundIssue | null | undefined {
+export function parseFoundIssue(body: string): FoundIssue | null | undefined {
   const issues = parseJsonObject(body)?.['issues'];
   if (!Array.isArray(issues)) return parseJsonObject(body) === null ? undefined : null;
   const [first] = issues as unknown[];
   if (first === undefined) return null;
-  const issue = objectOf(first);
-  const status = objectOf(objectOf(issue['fields'])['status']);
-  const category = stringMember(objectOf(status['statusCategory']), 'key');
+  const issue = toRecord(first);
+  const status = toRecord(toRecord(issue['fields'])['status']);
+  const category = stringMember(toRecord(status['statusCategory']), 'key');
   const key = stringMember(issue, 'key');
   return { key, isDone: key === '' || Object.keys(status).length === 0 ? null : category === 'done' };
 }
 
 /** The errors of the fields that Jira rejected, by name. */
 export function fieldErrors(body: string): ReadonlyMap<string, string> {
-  const errors = objectOf(parseJsonObject(body)?.['errors']);
+  const errors = toRecord(parseJsonObject(body)?.['errors']);
   return new Map(Object.entries(errors).map(([name, error]) => [name, String(error)]));
 }
 
@@ -185,13 +185,13 @@ export function nextTransition(config: JiraConfig, { isDone }: FoundIssue, isFir
 }
 
 /** Finds the ID of a transition in Jira's response. Undefined if the issue has no transition with this name. */
-export function transitionId(body: string, name: string): string | undefined {
+export function findTransitionId(body: string, name: string): string | undefined {
   const transitions = parseJsonObject(body)?.['transitions'];
   if (!Array.isArray(transitions)) return undefined;
-  const found = transitions.map(objectOf).find((transition) => stringMember(transition, 'name') === name);
+  const found = transitions.map(toRecord).find((transition) => stringMember(transition, 'name') === name);
   return found && stringMember(found, 'id');
 }
 
-function objectOf(value: unknown): Readonly<Record<string, unknown>> {
+function toRecord(value: unknown): Readonly<Record<string, unknown>> {
   return isRecord(value) ? value : {};
 }

@@ -1,26 +1,26 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
 import type { DeliveryOutcome } from '../../notifications/delivery';
-import { httpOutcome, LONG_RESPONSE_BYTES, RETRY_429 } from '../sending/http-outcome';
+import { toDeliveryOutcome, LONG_RESPONSE_BYTES, RETRY_429 } from '../sending/http-outcome';
 import { JSON_HEADERS } from '../sending/http.sender';
 import { DELIVERED, type HttpAttempt, NotSent, type ReceiverRequest, rejected, retryable } from '../sending/sender';
 import {
   fieldErrors,
-  foundIssue,
+  parseFoundIssue,
   type FoundIssue,
   type JiraFields,
-  jiraIssue,
+  buildJiraIssue,
   jiraUrl,
   nextTransition,
   searchRequest,
   searchUrl,
-  transitionId,
+  findTransitionId,
   withoutFields,
 } from './jira-issue';
 import type { JiraConfig } from './jira.schema';
 
 /** Creates, updates and closes an issue for each group. */
 export async function send(config: JiraConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
-  const { project, created, updated, comment } = attempt.render((rendering) => jiraIssue(config, rendering));
+  const { project, created, updated, comment } = attempt.render((rendering) => buildJiraIssue(config, rendering));
   const { status, state } = attempt.facts;
   const jira = new Jira(config, attempt);
   const issue = await jira.search(project);
@@ -52,7 +52,9 @@ class Jira {
   async search(project: string): Promise<FoundIssue | null> {
     const failed = 'failed to look up existing issues';
     const body = encodeJson(searchRequest(this.config, this.attempt.facts, project));
-    const issue = foundIssue(await this.request('POST', searchUrl(this.config), { body, isReadOnly: true }, failed));
+    const issue = parseFoundIssue(
+      await this.request('POST', searchUrl(this.config), { body, isReadOnly: true }, failed),
+    );
     if (issue === undefined) throw new NotSent(retryable(`${failed}: no JSON in the response from Jira`));
     return issue;
   }
@@ -75,7 +77,10 @@ class Jira {
   async applyTransition({ key }: FoundIssue, name: string): Promise<void> {
     const path = `issue/${key}/transitions`;
     const url = jiraUrl(this.config, path);
-    const id = transitionId(await this.request('GET', url, { isReadOnly: true }, 'failed to list transitions'), name);
+    const id = findTransitionId(
+      await this.request('GET', url, { isReadOnly: true }, 'failed to list transitions'),
+      name,
+    );
     if (id === undefined) throw new NotSent(rejected(`can't find transition ${name} for issue ${key}`));
     await this.write('POST', path, { transition: { id } });
   }
@@ -90,7 +95,7 @@ class Jira {
     // Transitions are found by name, so the language must not depend on the user.
     const headers = { ...JSON_HEADERS, 'accept-language': 'en' };
     const result = await this.attempt.request(method, url, { ...options, headers, maxBodyBytes: LONG_RESPONSE_BYTES });
-    const outcome = httpOutcome(result, this.attempt.nowMs(), RETRY_429);
+    const outcome = toDeliveryOutcome(result, this.attempt.nowMs(), RETRY_429);
     if (outcome.kind === 'delivered') return result.kind === 'response' ? result.body : '';
     const error = new RequestFailed({ ...outcome, message: `${failed}: ${outcome.message}` });
     if (result.kind === 'response' && result.status === 400) error.fieldErrors = fieldErrors(result.body);

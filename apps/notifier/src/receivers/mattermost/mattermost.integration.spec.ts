@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../testing/built-integration';
-import { mattermostMessage } from './mattermost.integration';
+import { buildMattermostMessage } from './mattermost.integration';
 
 httpIntegrationContract({
   kind: 'mattermost',
@@ -57,10 +57,10 @@ const bare = { username: '', text: '', fallback: '', color: '', title: '', title
 
 function jsonOf(own: object, templates?: Parameters<typeof rendered>[2]): string {
   const config = configOf('mattermost', { ...entry, ...own });
-  return encodeJson(rendered((rendering) => mattermostMessage(config, rendering), {}, templates));
+  return encodeJson(rendered((rendering) => buildMattermostMessage(config, rendering), {}, templates));
 }
 
-describe('mattermostMessage', () => {
+describe('buildMattermostMessage', () => {
   it('has one attachment by default', () => {
     expect(jsonOf({})).toBe(
       '{"username":"mattermost.default.username","attachments":[{"fallback":"mattermost.default.fallback",' +

@@ -1,18 +1,18 @@
 import { omitEmpty } from '@tocsin/go/encoding/json';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import { sendJson } from '../sending/http.sender';
-import { settingOf } from '../sending/secret-file.loader';
-import { type HttpAttempt, inChannel, rejected } from '../sending/sender';
+import { loadSetting } from '../sending/secret-file.loader';
+import { type HttpAttempt, prefixChannel, rejected } from '../sending/sender';
 import { type ChatMessage, type FieldRules, markdownText, optionalFields, renderField } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
 import type { MattermostConfig } from './mattermost.schema';
 
 /** Posts messages to an incoming webhook of Mattermost. */
 export async function send(config: MattermostConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
-  const url = await settingOf(config, 'webhookUrl');
+  const url = await loadSetting(config, 'webhookUrl');
   if (url === '') return rejected('webhook url missing');
-  const message = attempt.render((rendering) => mattermostMessage(config, rendering));
-  return inChannel(message.channel, await sendJson(attempt, url, message));
+  const message = attempt.render((rendering) => buildMattermostMessage(config, rendering));
+  return prefixChannel(message.channel, await sendJson(attempt, url, message));
 }
 
 /** Mattermost's limits for posts, in characters. The parts of an attachment share a larger limit. */
@@ -27,7 +27,7 @@ const PRIORITIES: ReadonlySet<string> = new Set(['urgent', 'important', 'standar
  * Builds the request body. If no `attachments` are configured, the top-level settings form one. Source: Alertmanager,
  * `mattermost`.
  */
-export function mattermostMessage(config: MattermostConfig, rendering: Rendering): ChatMessage {
+export function buildMattermostMessage(config: MattermostConfig, rendering: Rendering): ChatMessage {
   const { text, link } = optionalFields(rendering, RULES.other);
   // A fallback message omits the configured attachments, because it has no text for them.
   const attachments = rendering.fallback === null ? config.attachments : [];
@@ -38,17 +38,17 @@ export function mattermostMessage(config: MattermostConfig, rendering: Rendering
     username: text(config.username),
     icon_url: link(config.iconUrl),
     icon_emoji: text(config.iconEmoji, 'tone'),
-    attachments: (isSingle ? [config] : attachments).map((attachment) => attachmentOf(attachment, rendering)),
+    attachments: (isSingle ? [config] : attachments).map((attachment) => renderAttachment(attachment, rendering)),
     type: text(config.type),
     props:
       config.props === null || config.props.card === ''
         ? undefined
         : { card: omitEmpty(renderField(rendering, config.props.card, RULES.text, 'details')) },
-    priority: priorityOf(config, rendering),
+    priority: renderPriority(config, rendering),
   };
 }
 
-function attachmentOf(attachment: MattermostConfig['attachments'][number], rendering: Rendering): object {
+function renderAttachment(attachment: MattermostConfig['attachments'][number], rendering: Rendering): object {
   const { text, link, table } = optionalFields(rendering, RULES.other);
   return {
     fallback: omitEmpty(renderField(rendering, attachment.fallback, { max: RULES.other.max }, 'subject')),
@@ -69,7 +69,7 @@ function attachmentOf(attachment: MattermostConfig['attachments'][number], rende
 }
 
 /** Renders the post's priority. Drops the options that Mattermost rejects for that priority level. */
-function priorityOf({ priority }: MattermostConfig, rendering: Rendering): object | undefined {
+function renderPriority({ priority }: MattermostConfig, rendering: Rendering): object | undefined {
   if (priority === null || priority.priority === '' || !rendering.facts.hasConfiguredTone) return undefined;
   const wanted = rendering.text(priority.priority).toLowerCase();
   const level = PRIORITIES.has(wanted) ? wanted : 'standard';

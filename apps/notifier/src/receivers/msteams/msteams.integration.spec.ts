@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { aNotifiedAlert, httpIntegrationContract } from '../../notifications/integration.contract';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../testing/built-integration';
-import { msteamsMessage } from './msteams.integration';
+import { buildMsteamsMessage } from './msteams.integration';
 
 const teamsError =
   (status: number): Answer =>
@@ -39,10 +39,10 @@ const entry = { webhook_url: 'http://teams.test/' };
 
 function jsonOf(own: object, ...rest: [alerts?: object, templates?: Parameters<typeof rendered>[2]]): string {
   const config = configOf('msteams', { ...entry, ...own });
-  return encodeJson(rendered((rendering) => msteamsMessage(config, rendering), ...rest));
+  return encodeJson(rendered((rendering) => buildMsteamsMessage(config, rendering), ...rest));
 }
 
-describe('msteamsMessage', () => {
+describe('buildMsteamsMessage', () => {
   it('is red for firing alerts', () => {
     expect(jsonOf({})).toBe(
       '{"@context":"http://schema.org/extensions","type":"MessageCard","title":"msteams.default.title",' +

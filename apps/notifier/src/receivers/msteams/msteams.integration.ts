@@ -1,8 +1,8 @@
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery';
-import { httpOutcome, RETRY_429 } from '../sending/http-outcome';
+import { toDeliveryOutcome, RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
-import { settingOf } from '../sending/secret-file.loader';
+import { loadSetting } from '../sending/secret-file.loader';
 import { DELIVERED, type HttpAttempt } from '../sending/sender';
 import { renderField, TEAMS_RULES } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
@@ -10,8 +10,8 @@ import type { MsteamsConfig } from './msteams.schema';
 
 /** Posts messages to a connector of Microsoft Teams. */
 export async function send(config: MsteamsConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
-  const url = await settingOf(config, 'webhookUrl');
-  const message = attempt.render((rendering) => msteamsMessage(config, rendering));
+  const url = await loadSetting(config, 'webhookUrl');
+  const message = attempt.render((rendering) => buildMsteamsMessage(config, rendering));
   return sendJson(attempt, url, message, {
     successOutcome: (response) => msteamsResponseOutcome(response, attempt.nowMs()),
   });
@@ -20,7 +20,7 @@ export async function send(config: MsteamsConfig, attempt: HttpAttempt): Promise
 const COLORS = { red: '8C1A1A', blue: '439FE0', green: '2DC72D', grey: '808080' };
 
 /** Builds the request body, a message card. Source: Alertmanager, `msteams`. */
-export function msteamsMessage({ title, summary, text }: MsteamsConfig, rendering: Rendering): object {
+export function buildMsteamsMessage({ title, summary, text }: MsteamsConfig, rendering: Rendering): object {
   return {
     '@context': 'http://schema.org/extensions',
     type: 'MessageCard',
@@ -36,5 +36,5 @@ export function msteamsMessage({ title, summary, text }: MsteamsConfig, renderin
 export function msteamsResponseOutcome(response: HttpResponse, nowMs: number): DeliveryOutcome {
   const [, status] = /Microsoft Teams endpoint returned HTTP error (\d{3})/.exec(response.body) ?? [];
   if (status === undefined) return DELIVERED;
-  return httpOutcome({ ...response, status: Number(status) }, nowMs, RETRY_429);
+  return toDeliveryOutcome({ ...response, status: Number(status) }, nowMs, RETRY_429);
 }

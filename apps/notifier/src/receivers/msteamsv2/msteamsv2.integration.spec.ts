@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { aNotifiedAlert, httpIntegrationContract } from '../../notifications/integration.contract';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../testing/built-integration';
-import { msteamsv2Message } from './msteamsv2.integration';
+import { buildMsteamsv2Message } from './msteamsv2.integration';
 
 httpIntegrationContract({
   kind: 'msteamsv2',
@@ -28,10 +28,10 @@ const entry = { webhook_url: 'http://teams.test/' };
 
 function jsonOf(own: object, ...rest: [alerts?: object, templates?: Parameters<typeof rendered>[2]]): string {
   const config = configOf('msteamsv2', { ...entry, ...own });
-  return encodeJson(rendered((rendering) => msteamsv2Message(config, rendering), ...rest));
+  return encodeJson(rendered((rendering) => buildMsteamsv2Message(config, rendering), ...rest));
 }
 
-describe('msteamsv2Message', () => {
+describe('buildMsteamsv2Message', () => {
   it('is an adaptive card', () => {
     expect(jsonOf({})).toBe(
       '{"type":"message","attachments":[{"contentType":"application/vnd.microsoft.card.adaptive","contentUrl":null,' +

@@ -1,6 +1,6 @@
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import { sendJson } from '../sending/http.sender';
-import { settingOf } from '../sending/secret-file.loader';
+import { loadSetting } from '../sending/secret-file.loader';
 import type { HttpAttempt } from '../sending/sender';
 import { renderField, TEAMS_RULES } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
@@ -8,15 +8,15 @@ import type { Msteamsv2Config } from './msteamsv2.schema';
 
 /** Posts messages to a workflow of Microsoft Teams. */
 export async function send(config: Msteamsv2Config, attempt: HttpAttempt): Promise<DeliveryOutcome> {
-  const url = await settingOf(config, 'webhookUrl');
-  const message = attempt.render((rendering) => msteamsv2Message(config, rendering));
+  const url = await loadSetting(config, 'webhookUrl');
+  const message = attempt.render((rendering) => buildMsteamsv2Message(config, rendering));
   return sendJson(attempt, url, message);
 }
 
 const COLORS = { red: 'Attention', blue: 'Accent', green: 'Good', grey: 'Default' };
 
 /** Builds the request body, an adaptive card. Source: Alertmanager, `msteamsv2`. */
-export function msteamsv2Message({ title, text }: Msteamsv2Config, rendering: Rendering): object {
+export function buildMsteamsv2Message({ title, text }: Msteamsv2Config, rendering: Rendering): object {
   const content = {
     $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',
     type: 'AdaptiveCard',

@@ -15,13 +15,13 @@ export const msteamsv2 = integrationSettings({
     text: text('text', '{{ template "msteamsv2.default.text" . }}'),
   },
   checks: (own) => [exactlyOne(own, 'webhookUrl')],
-  inherit: ({ httpConfig }, global) => ({ httpConfig: withProxyOf(global.http_config, httpConfig) }),
+  inherit: ({ httpConfig }, global) => ({ httpConfig: inheritProxy(global.http_config, httpConfig) }),
 });
 
 export type Msteamsv2Config = ConfigOf<typeof msteamsv2>;
 
 /** Unlike other kinds, `http_config` inherits the proxy URL of the global one. Source: Alertmanager. */
-function withProxyOf(global: HttpConfig, own: HttpConfig | null): HttpConfig {
+function inheritProxy(global: HttpConfig, own: HttpConfig | null): HttpConfig {
   if (own === null) return global;
   // A proxy URL is not allowed with `proxy_from_environment`: the shown configuration would be invalid.
   if (isSet(own.proxy.url) || own.proxy.fromEnvironment) return own;

@@ -15,7 +15,7 @@ import { HbsTemplates } from '../templates/handlebars/hbs-templates';
 import type { Templates } from '../templates/templates';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../testing/built-integration';
-import { type NtfyMessage, ntfyMessage } from './ntfy.integration';
+import { type NtfyMessage, buildNtfyMessage } from './ntfy.integration';
 import { NtfyPeer, type NtfyUser } from './testing/ntfy-peer';
 import { publish } from './testing/ntfy-publish';
 
@@ -109,13 +109,13 @@ describe('sending to ntfy', () => {
 
 const nowMs = Date.UTC(2026, 0, 1, 3);
 
-function messageOf(
+function renderMessageText(
   own: object,
   notification: Partial<Notification> = {},
   templates: Templates = fakeTemplates(),
 ): NtfyMessage {
   const config = configOf('ntfy', { topic: 'ops', priority: 'high', ...own });
-  return rendered((rendering) => ntfyMessage(config, rendering), notification, templates);
+  return rendered((rendering) => buildNtfyMessage(config, rendering), notification, templates);
 }
 
 /** As the server of ntfy reads it. Throws if it is refused. */
@@ -125,9 +125,9 @@ function published(message: NtfyMessage): object {
   return result.message;
 }
 
-describe('ntfyMessage', () => {
+describe('buildNtfyMessage', () => {
   it('has a title, a message, tags and a link by default', () => {
-    expect(messageOf({})).toEqual({
+    expect(renderMessageText({})).toEqual({
       topic: 'ops',
       title: 'ntfy.default.title',
       message: 'ntfy.default.message',
@@ -160,7 +160,7 @@ describe('ntfyMessage', () => {
         { action: 'broadcast', label: 'Photo', extras: { cmd: '{{ team }}' } },
       ],
     };
-    expect(published(messageOf(own, {}, fakeTemplates({ team: 'db' })))).toMatchObject({
+    expect(published(renderMessageText(own, {}, fakeTemplates({ team: 'db' })))).toMatchObject({
       topic: 'ops-db',
       title: 'a b',
       message: '*c*',
@@ -185,11 +185,13 @@ describe('ntfyMessage', () => {
     ['7', 5],
     ['{{ broken }}', 5],
   ])('has for the priority %j the priority %s', (priority, expected) => {
-    expect(messageOf({ priority }).priority).toBe(expected);
+    expect(renderMessageText({ priority }).priority).toBe(expected);
   });
 
   it('has a low priority if the template fails for resolved alerts', () => {
-    expect(messageOf({ priority: '{{ broken }}' }, { alerts: [aNotifiedAlert({ endsAtMs: 1 })] }).priority).toBe(2);
+    expect(
+      renderMessageText({ priority: '{{ broken }}' }, { alerts: [aNotifiedAlert({ endsAtMs: 1 })] }).priority,
+    ).toBe(2);
   });
 
   it.each<[string, Partial<Notification>, number]>([
@@ -198,7 +200,7 @@ describe('ntfyMessage', () => {
     ['low for quiet news', { loudness: 'quiet' }, 2],
     ['low for quiet news in a fallback message', { loudness: 'quiet', useFallback: true }, 2],
   ])('has a priority that is %s', (_, notification, priority) => {
-    expect(messageOf({ priority: 'urgent' }, notification).priority).toBe(priority);
+    expect(renderMessageText({ priority: 'urgent' }, notification).priority).toBe(priority);
   });
 
   it('omits what ntfy would refuse or show empty', () => {
@@ -213,7 +215,7 @@ describe('ntfyMessage', () => {
         { action: 'http', label: 'Restart', url: 'https://x.test', body: '{{ none }}' },
       ],
     };
-    expect(messageOf(own, {}, fakeTemplates({ none: '' }))).toEqual({
+    expect(renderMessageText(own, {}, fakeTemplates({ none: '' }))).toEqual({
       topic: 'ops',
       priority: 4,
       message: '(no details)',
@@ -223,7 +225,7 @@ describe('ntfyMessage', () => {
   it('has buttons that act on the alerts first, and three in all', () => {
     const actions = ['a', 'b'].map((label) => ({ action: 'view', label, url: 'https://x.test' }));
     const links = { acknowledge: 'https://tocsin.test/a/1', silence: 'https://tocsin.test/a/2' };
-    const message = messageOf({ actions }, { links });
+    const message = renderMessageText({ actions }, { links });
     expect(message.actions?.map(({ label }) => label)).toEqual(['Acknowledge', 'Silence 1 h', 'a']);
     expect(published(message)).toMatchObject({
       actions: [
@@ -242,7 +244,7 @@ describe('ntfyMessage', () => {
       ...{ icon: 'https://x.test/{{ huge }}', tags: `warning,${'tag,'.repeat(200)}`, markdown: true },
       actions: [action, { ...action, body: 'b'.repeat(2_000) }],
     };
-    const message = published(messageOf(own, {}, fakeTemplates({ huge })));
+    const message = published(renderMessageText(own, {}, fakeTemplates({ huge })));
     expect(message).toMatchObject({ message: expect.stringMatching(/^a.{300}.*…$/su), actions: [{ label: 'a' }] });
   });
 
@@ -255,7 +257,7 @@ describe('ntfyMessage', () => {
         { action: 'http', label: 'Restart', url: 'https://x.test', body: '{{ broken }}' },
       ],
     };
-    expect(messageOf(own)).toEqual({
+    expect(renderMessageText(own)).toEqual({
       topic: 'ops',
       title: '[FIRING:1] DiskFull',
       message: expect.stringMatching(/DiskFull.*it is broken/s),
@@ -283,17 +285,20 @@ describe.each([
     [[''], 4],
     [['info', 'info'], 2],
   ])('has for the severities %j the priority %i', (severities, expected) => {
-    expect(messageOf(defaults, withSeverity(...severities), templates).priority).toBe(expected);
+    expect(renderMessageText(defaults, withSeverity(...severities), templates).priority).toBe(expected);
   });
 
   it('has a low priority and another symbol for resolved alerts', () => {
     const alerts = [aNotifiedAlert({ endsAtMs: nowMs, labels: { alertname: 'DiskFull', severity: 'critical' } })];
-    expect(messageOf(defaults, { alerts }, templates)).toMatchObject({ priority: 2, tags: ['white_check_mark'] });
-    expect(messageOf(defaults, {}, templates)).toMatchObject({ tags: ['rotating_light'] });
+    expect(renderMessageText(defaults, { alerts }, templates)).toMatchObject({
+      priority: 2,
+      tags: ['white_check_mark'],
+    });
+    expect(renderMessageText(defaults, {}, templates)).toMatchObject({ tags: ['rotating_light'] });
   });
 
   it('says that there are 10 000 alerts', () => {
-    const message = messageOf(defaults, { alerts: manyAlerts() }, templates);
+    const message = renderMessageText(defaults, { alerts: manyAlerts() }, templates);
     expect(message.title).toContain('[FIRING:10000] DiskFull');
     expect(message.message).toMatch(/host-0 .*(?:10000 alerts in all|and 9980 more)/s);
     published(message);
@@ -306,7 +311,7 @@ describe('the built-in Go message for ntfy', () => {
 
   it('says what is wrong and where, first for what still fires', () => {
     const alerts = [alert('a', { endsAtMs: nowMs }), alert('b'), alert('c', { annotations: {} })];
-    const { title, message } = messageOf({}, { alerts }, new GoTemplates(() => nowMs));
+    const { title, message } = renderMessageText({}, { alerts }, new GoTemplates(() => nowMs));
     expect(title).toBe('[FIRING:2] DiskFull (critical)');
     expect(message).toBe(
       'Disk is full\ninstance=b\n\nDiskFull\ninstance=c\n\nAlerts Resolved:\n\nDisk is full\ninstance=a',

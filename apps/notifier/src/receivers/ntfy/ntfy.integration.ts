@@ -2,7 +2,7 @@ import { encodeJson, omitEmpty } from '@tocsin/go/encoding/json';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import type { ActionUrls } from '../../notifications/integration';
-import { parseJsonObject, refusalIn, RETRY_429, stringMember } from '../sending/http-outcome';
+import { parseJsonObject, findErrorInBody, RETRY_429, stringMember } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
 import { DELIVERED, type HttpAttempt, retryable } from '../sending/sender';
 import {
@@ -19,7 +19,7 @@ import { MAX_ACTIONS, type NtfyConfig } from './ntfy.schema';
 
 /** Publishes messages to a topic of ntfy. */
 export async function send(config: NtfyConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
-  const message = attempt.render((rendering) => ntfyMessage(config, rendering));
+  const message = attempt.render((rendering) => buildNtfyMessage(config, rendering));
   const { topic, actions = [] } = message;
   return sendJson(attempt, config.apiUrl, message, {
     // Older versions of ntfy do not say how long to wait.
@@ -32,7 +32,8 @@ export async function send(config: NtfyConfig, attempt: HttpAttempt): Promise<De
 
 /** Checks a 2xx response. ntfy returns JSON, so HTML must come from another server or from a login proxy. */
 function successOutcome({ body }: HttpResponse): DeliveryOutcome {
-  const error = refusalIn(body) ?? (/^\s*\{/.test(body) ? null : `not an ntfy server: ${truncateRunes(body, 200)}`);
+  const error =
+    findErrorInBody(body) ?? (/^\s*\{/.test(body) ? null : `not an ntfy server: ${truncateRunes(body, 200)}`);
   if (error === null) return DELIVERED;
   return retryable(`unexpected response: ${error}`);
 }
@@ -83,16 +84,16 @@ export interface NtfyMessage {
 }
 
 /** Builds the request body. The acknowledge and silence buttons come first, because ntfy allows only three actions. */
-export function ntfyMessage(config: NtfyConfig, rendering: Rendering): NtfyMessage {
+export function buildNtfyMessage(config: NtfyConfig, rendering: Rendering): NtfyMessage {
   const { links } = rendering.facts.notification;
   const icon = rendering.text(config.icon).trim();
   const rest = {
     topic: rendering.secret(config.topic.reveal(), 'topic').trim(),
     title: omitEmpty(oneLine(renderField(rendering, config.title, TITLE, 'subject'))),
-    ...toneOf(config, rendering),
-    click: omitEmpty(linkOf(rendering.text(config.click))),
+    ...renderTone(config, rendering),
+    click: omitEmpty(toLink(rendering.text(config.click))),
     // ntfy rejects the message unless the icon URL starts with a lowercase `http://` or `https://`.
-    icon: /^https?:\/\//.test(icon) ? omitEmpty(linkOf(icon)) : undefined,
+    icon: /^https?:\/\//.test(icon) ? omitEmpty(toLink(icon)) : undefined,
     // A fallback message is plain text.
     markdown: config.markdown && rendering.fallback === null ? (true as const) : undefined,
     actions: omitEmpty(fitting([...buttonsFor(links), ...configuredActions(config, rendering)])),
@@ -102,17 +103,17 @@ export function ntfyMessage(config: NtfyConfig, rendering: Rendering): NtfyMessa
   return { ...rest, message: truncateJson(text, spare) || '(no details)' };
 }
 
-function toneOf(config: NtfyConfig, rendering: Rendering): Pick<NtfyMessage, 'priority' | 'tags'> {
-  const { state, isTaken, isQuiet, hasConfiguredTone } = rendering.facts;
+function renderTone(config: NtfyConfig, rendering: Rendering): Pick<NtfyMessage, 'priority' | 'tags'> {
+  const { state, isFullyAcknowledged, isQuiet, hasConfiguredTone } = rendering.facts;
   if (state === 'unknown') return { priority: DEFAULT, tags: ['grey_question'] };
   // If other alerts still fire, an emoji would look as if all were well.
-  if (!hasConfiguredTone) return { priority: LOW, tags: isTaken ? ['ok_hand'] : undefined };
-  const priority = isQuiet ? LOW : priorityOf(config, rendering);
-  return { priority, tags: omitEmpty(tagsOf(rendering.text(config.tags))) };
+  if (!hasConfiguredTone) return { priority: LOW, tags: isFullyAcknowledged ? ['ok_hand'] : undefined };
+  const priority = isQuiet ? LOW : renderPriority(config, rendering);
+  return { priority, tags: omitEmpty(parseTags(rendering.text(config.tags))) };
 }
 
 /** The highest priority that the template names, so that it can name one for each alert. */
-function priorityOf({ priority }: NtfyConfig, rendering: Rendering): number | undefined {
+function renderPriority({ priority }: NtfyConfig, rendering: Rendering): number | undefined {
   const words = rendering.text(priority).toLowerCase().split(/\s+/).filter(Boolean);
   if (words.length === 0 && rendering.fallback === null) return undefined;
   const known = words.flatMap((word) => PRIORITIES.get(word) ?? []);
@@ -129,13 +130,13 @@ function buttonsFor(links: ActionUrls | undefined): NtfyAction[] {
   ];
 }
 
-function tagsOf(text: string): string[] {
+function parseTags(text: string): string[] {
   const tags = text.split(',').map(oneLine).filter(Boolean);
   while (Buffer.byteLength(tags.join(',')) > MAX_BYTES.tags) tags.pop();
   return tags;
 }
 
-function linkOf(url: string): string {
+function toLink(url: string): string {
   return truncateJson(truncateLink(url.trim(), MAX_BYTES.link), MAX_BYTES.link);
 }
 
@@ -148,7 +149,9 @@ function configuredActions({ actions }: NtfyConfig, rendering: Rendering): NtfyA
       body: rendering.text(body).trim(),
     };
     // An action is dropped if a template renders as empty, such as the runbook URL of alerts that have none.
-    const isIncomplete = (['label', 'url', 'body'] as const).some((name) => texts[name] !== '' && rendered[name] === '');
+    const isIncomplete = (['label', 'url', 'body'] as const).some(
+      (name) => texts[name] !== '' && rendered[name] === '',
+    );
     if (isIncomplete) return [];
     const button = {
       action: action as NtfyAction['action'],

@@ -9,7 +9,7 @@ import type { Notification } from '../../notifications/integration';
 import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../notifications/integration.contract';
 import { BROKEN_SECRET, fakeTemplates } from '../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../testing/built-integration';
-import { opsgenieRequests } from './opsgenie.integration';
+import { buildOpsgenieRequests } from './opsgenie.integration';
 
 const accepted: Answer = (_, response) => response.writeHead(202).end('{"result":"Request will be processed"}');
 
@@ -83,14 +83,18 @@ const ALERT = `http://opsgenie.test/api/v2/alerts/${ALIAS}`;
 type Rest = [notification?: Partial<Notification>, values?: Record<string, string>];
 const requestsOf = (own: object, ...[notification, values]: Rest): [string, string, string][] => {
   const config = configOf('opsgenie', { api_key: 'k', api_url: 'http://opsgenie.test/api', ...own });
-  const requests = rendered((rendering) => opsgenieRequests(config, rendering), notification, fakeTemplates(values));
+  const requests = rendered(
+    (rendering) => buildOpsgenieRequests(config, rendering),
+    notification,
+    fakeTemplates(values),
+  );
   return requests.map(({ method, url, body }) => [method, url, encodeJson(body)]);
 };
 const bodyOf = (...rest: Parameters<typeof requestsOf>): object => JSON.parse(requestsOf(...rest)[0]![2]) as object;
 
 const HEAD = `{"alias":"${ALIAS}","message":"opsgenie.default.message","description":"opsgenie.default.description",`;
 
-describe('opsgenieRequests', () => {
+describe('buildOpsgenieRequests', () => {
   it('creates an alert', () => {
     const body = `${HEAD}"details":{"alertname":"DiskFull","instance":"a"},"source":"opsgenie.default.source"}\n`;
     expect(requestsOf({})).toEqual([['POST', 'http://opsgenie.test/api/v2/alerts', body]]);

@@ -3,7 +3,7 @@ import { joinUrl } from '@tocsin/go/net/url';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendInOrder, sendJson } from '../sending/http.sender';
-import { settingOf } from '../sending/secret-file.loader';
+import { loadSetting } from '../sending/secret-file.loader';
 import type { HttpAttempt } from '../sending/sender';
 import { isSet } from '../settings/checks';
 import { type FieldRules, renderField, truncateLink, truncateRunes } from '../templates/field-rules';
@@ -12,10 +12,10 @@ import type { OpsgenieConfig, OpsgenieResponder } from './opsgenie.schema';
 
 /** Creates, updates and closes alerts in Opsgenie. */
 export async function send(config: OpsgenieConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
-  const apiKey = await settingOf(config, 'apiKey', 'keep');
+  const apiKey = await loadSetting(config, 'apiKey', 'keep');
   const { key, requests } = attempt.render((rendering) => {
     const key = rendering.secret(apiKey, 'API key');
-    return { key: isSet(config.apiKeyFile) ? key.trim() : key, requests: opsgenieRequests(config, rendering) };
+    return { key: isSet(config.apiKeyFile) ? key.trim() : key, requests: buildOpsgenieRequests(config, rendering) };
   });
   const headers = { authorization: `GenieKey ${key}` };
   return sendInOrder(requests, ({ method, url, body }) =>
@@ -50,8 +50,8 @@ export interface OpsgenieRequest {
  * Builds the API requests for a notification, in the order in which they must be sent. Source: Alertmanager,
  * `opsgenie`.
  */
-export function opsgenieRequests(config: OpsgenieConfig, rendering: Rendering): readonly OpsgenieRequest[] {
-  const { keyHash: alias, news, suppression, unnoticed, notification } = rendering.facts;
+export function buildOpsgenieRequests(config: OpsgenieConfig, rendering: Rendering): readonly OpsgenieRequest[] {
+  const { keyHash: alias, news, suppression, unacknowledgedNote, notification } = rendering.facts;
   const alertUrl = (path: string): string =>
     joinUrl(config.apiUrl, `v2/alerts/${alias}/${path}`, { identifierType: 'alias' });
   const action = (path: string, body: object): OpsgenieRequest => ({ method: 'POST', url: alertUrl(path), body });
@@ -71,19 +71,19 @@ export function opsgenieRequests(config: OpsgenieConfig, rendering: Rendering): 
     alias,
     message,
     description,
-    details: detailsOf(config, rendering),
+    details: renderDetails(config, rendering),
     source,
-    responders: omitEmpty(config.responders.flatMap((responder) => respondersOf(responder, rendering))),
-    tags: omitEmpty(itemsOf(rendering.text(config.tags), MAX_TAGS)),
+    responders: omitEmpty(config.responders.flatMap((responder) => renderResponders(responder, rendering))),
+    tags: omitEmpty(parseItems(rendering.text(config.tags), MAX_TAGS)),
     note: omitEmpty(renderField(rendering, config.note, RULES.note)),
-    priority: priorityOf(config, rendering),
+    priority: renderPriority(config, rendering),
     entity: omitEmpty(renderField(rendering, config.entity, RULES.entity)),
-    actions: omitEmpty(itemsOf(rendering.text(config.actions), MAX_ACTIONS)),
+    actions: omitEmpty(parseItems(rendering.text(config.actions), MAX_ACTIONS)),
   };
   const requests: OpsgenieRequest[] = [{ method: 'POST', url: joinUrl(config.apiUrl, 'v2/alerts'), body }];
-  if (unnoticed !== '') {
+  if (unacknowledgedNote !== '') {
     // Opsgenie doesn't notify anyone when an acknowledged alert is created again, so unacknowledge it first.
-    requests.unshift(action('unacknowledge', { source, note: truncateRunes(unnoticed, RULES.note.max) }));
+    requests.unshift(action('unacknowledge', { source, note: truncateRunes(unacknowledgedNote, RULES.note.max) }));
   }
   if (!config.updateAlerts) return requests;
   return [
@@ -94,7 +94,7 @@ export function opsgenieRequests(config: OpsgenieConfig, rendering: Rendering): 
   ];
 }
 
-function detailsOf({ details }: OpsgenieConfig, rendering: Rendering): ReadonlyMap<string, string> {
+function renderDetails({ details }: OpsgenieConfig, rendering: Rendering): ReadonlyMap<string, string> {
   const own = Object.entries(details).map(([name, source]) => [name, rendering.text(source)] as const);
   return withinTotal(new Map([...Object.entries(rendering.facts.commonLabels), ...own]));
 }
@@ -112,12 +112,12 @@ function withinTotal(details: ReadonlyMap<string, string>): ReadonlyMap<string, 
 /**
  * Renders the priority. Opsgenie accepts only P1 to P5, so anything else gives undefined, which selects its default.
  */
-function priorityOf({ priority }: OpsgenieConfig, rendering: Rendering): string | undefined {
+function renderPriority({ priority }: OpsgenieConfig, rendering: Rendering): string | undefined {
   const text = rendering.text(priority).trim().toUpperCase();
   return /^P[1-5]$/.test(text) ? text : undefined;
 }
 
-function itemsOf(text: string, maxItems: number): string[] {
+function parseItems(text: string, maxItems: number): string[] {
   return listOf(text)
     .slice(0, maxItems)
     .map((item) => truncateRunes(item, MAX_ITEM));
@@ -127,7 +127,7 @@ function itemsOf(text: string, maxItems: number): string[] {
  * Renders one entry of `responders`. The type `teams` expands to several responders, and an empty entry to none. Unlike
  * Alertmanager, Tocsin doesn't render team names twice, which would run templates contained in labels.
  */
-function respondersOf(responder: OpsgenieResponder, rendering: Rendering): object[] {
+function renderResponders(responder: OpsgenieResponder, rendering: Rendering): object[] {
   const [id, name, username, type] = [responder.id, responder.name, responder.username, responder.type].map((source) =>
     rendering.required(source, 'responders'),
   );

@@ -2,7 +2,7 @@ import { encodeJson, omitEmpty } from '@tocsin/go/encoding/json';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import { type DescribeError, errorMembers, RETRY_429 } from '../sending/http-outcome';
 import { sendInOrder, sendJson } from '../sending/http.sender';
-import { settingOf } from '../sending/secret-file.loader';
+import { loadSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected } from '../sending/sender';
 import { hasEither } from '../settings/checks';
 import { LINK, renderField, truncateBytes, truncateRunes } from '../templates/field-rules';
@@ -20,7 +20,7 @@ const V2 = { what: 'routing key', setting: 'routingKey' as const, makeEvents: ev
 export async function send(config: PagerdutyConfig, attempt: HttpAttempt, v1Url = V1_URL): Promise<DeliveryOutcome> {
   const isV1 = hasEither(config, 'serviceKey');
   const { what, setting, makeEvents, retryCodes } = isV1 ? V1 : V2;
-  const configuredKey = await settingOf(config, setting);
+  const configuredKey = await loadSetting(config, setting);
   const { key, events } = attempt.render((rendering) => {
     const key = rendering.secret(configuredKey, what);
     return { key, events: makeEvents(config, key, rendering) };
@@ -57,8 +57,13 @@ export function eventsV2(config: PagerdutyConfig, routingKey: string, rendering:
 }
 
 export function eventsV1(config: PagerdutyConfig, serviceKey: string, rendering: Rendering): readonly string[] {
-  const { keyHash, unnoticed } = rendering.facts;
-  const end = { service_key: serviceKey, incident_key: keyHash, event_type: 'resolve', description: unnoticed };
+  const { keyHash, unacknowledgedNote } = rendering.facts;
+  const end = {
+    service_key: serviceKey,
+    incident_key: keyHash,
+    event_type: 'resolve',
+    description: unacknowledgedNote,
+  };
   return afterEnd(end, eventV1(config, serviceKey, rendering), rendering);
 }
 
@@ -67,7 +72,7 @@ export function eventsV1(config: PagerdutyConfig, serviceKey: string, rendering:
  * page for an acknowledged incident, so Tocsin resolves it and lets `event` open a new one.
  */
 function afterEnd(end: object, event: string, { facts }: Rendering): readonly string[] {
-  return facts.unnoticed === '' ? [event] : [encodeJson(end), event];
+  return facts.unacknowledgedNote === '' ? [event] : [encodeJson(end), event];
 }
 
 /** An event of the Events API v2, in JSON. Source: Alertmanager, `pagerduty`. */
@@ -76,9 +81,9 @@ export function eventV2(config: PagerdutyConfig, routingKey: string, rendering: 
   const url = (source: string): string => renderField(rendering, source, LINK);
   const { source } = config;
   const payload = {
-    summary: summaryOf(config, rendering),
+    summary: renderSummary(config, rendering),
     source: text(source) || 'Tocsin',
-    severity: severityOf(config, rendering),
+    severity: renderSeverity(config, rendering),
     class: omitEmpty(text(config.class)),
     component: omitEmpty(text(config.component)),
     group: omitEmpty(text(config.group)),
@@ -94,7 +99,7 @@ export function eventV2(config: PagerdutyConfig, routingKey: string, rendering: 
   return withinSize(config, rendering, (details) => ({
     routing_key: routingKey,
     dedup_key: rendering.facts.keyHash,
-    event_action: actionOf(rendering),
+    event_action: getEventAction(rendering),
     payload: { ...payload, custom_details: details },
     ...rest,
   }));
@@ -102,9 +107,9 @@ export function eventV2(config: PagerdutyConfig, routingKey: string, rendering: 
 
 /** An event of the Events API v1, in JSON. Like Alertmanager, it contains some members of v2. */
 export function eventV1(config: PagerdutyConfig, serviceKey: string, rendering: Rendering): string {
-  const action = actionOf(rendering);
+  const action = getEventAction(rendering);
   const isTrigger = action === 'trigger';
-  const description = omitEmpty(summaryOf(config, rendering));
+  const description = omitEmpty(renderSummary(config, rendering));
   const client = isTrigger ? omitEmpty(rendering.text(config.client)) : undefined;
   const clientUrl = isTrigger ? omitEmpty(rendering.text(config.clientUrl)) : undefined;
   return withinSize(config, rendering, (details) => ({
@@ -121,23 +126,23 @@ export function eventV1(config: PagerdutyConfig, serviceKey: string, rendering: 
 }
 
 /** PagerDuty rejects events with another severity. */
-function severityOf({ severity }: PagerdutyConfig, rendering: Rendering): string {
+function renderSeverity({ severity }: PagerdutyConfig, rendering: Rendering): string {
   const text = rendering.text(severity).trim().toLowerCase();
   return SEVERITIES.has(text) ? text : 'error';
 }
 
-function actionOf({ facts }: Rendering): 'trigger' | 'acknowledge' | 'resolve' {
+function getEventAction({ facts }: Rendering): 'trigger' | 'acknowledge' | 'resolve' {
   if (facts.notification.acknowledgement !== undefined) return 'acknowledge';
   // A no-data timeout is sent as a trigger, which only adds a log entry to the open incident.
   return facts.status === 'firing' || facts.state === 'unknown' ? 'trigger' : 'resolve';
 }
 
-function summaryOf({ description }: PagerdutyConfig, rendering: Rendering): string {
+function renderSummary({ description }: PagerdutyConfig, rendering: Rendering): string {
   return truncateRunes(rendering.text(description, 'subject'), MAX_SUMMARY_LENGTH);
 }
 
 /** Renders `details`. Top-level keys are not templates, but keys nested in their values are. */
-function detailsOf({ details }: PagerdutyConfig, rendering: Rendering): Details {
+function renderDetails({ details }: PagerdutyConfig, rendering: Rendering): Details {
   const rendered = Object.entries(details).map(([name, value]) => [name, rendering.value(value)] as const);
   return new Map([...rendered.filter(([, value]) => value !== undefined), ...fallbackDetails(rendering)]);
 }
@@ -147,7 +152,7 @@ function fallbackDetails({ fallback }: Rendering): [string, unknown][] {
 }
 
 function withinSize(config: PagerdutyConfig, rendering: Rendering, event: (details: Details) => object): string {
-  const json = encodeJson(event(detailsOf(config, rendering)));
+  const json = encodeJson(event(renderDetails(config, rendering)));
   if (Buffer.byteLength(json) <= MAX_EVENT_BYTES) return json;
   return encodeJson(event(new Map([['error', TOO_LARGE], ...fallbackDetails(rendering)])));
 }

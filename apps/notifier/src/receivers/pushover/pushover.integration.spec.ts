@@ -8,7 +8,7 @@ import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../no
 import type { Templates } from '../templates/templates';
 import { BROKEN_SECRET, fakeTemplates } from '../templates/testing/fake-templates';
 import { builtWithSender, configOf, rendered } from '../testing/built-integration';
-import { pushoverParameters, send } from './pushover.integration';
+import { buildPushoverParameters, send } from './pushover.integration';
 
 const built = (apiUrl: string, entry: object, templates: Templates = fakeTemplates()): Integration =>
   builtWithSender('pushover', { priority: '1', ...entry }, (config, attempt) => send(config, attempt, apiUrl), {
@@ -114,7 +114,8 @@ const keys = { token: 'T', user: 'U' };
 type Rest = [notification?: Partial<Notification>, templates?: Templates];
 const parametersOf = (own: object, ...rest: Rest): object =>
   rendered(
-    (rendering) => pushoverParameters(configOf('pushover', { token: 't', user_key: 'u', ...own }), keys, rendering),
+    (rendering) =>
+      buildPushoverParameters(configOf('pushover', { token: 't', user_key: 'u', ...own }), keys, rendering),
     ...rest,
   );
 
@@ -132,7 +133,7 @@ const DEFAULTS = {
   sound: '',
 };
 
-describe('pushoverParameters', () => {
+describe('buildPushoverParameters', () => {
   it('has these parameters by default', () => {
     const own = { priority: '{{ priority }}' };
     expect(parametersOf(own, {}, fakeTemplates({ priority: '2' }))).toEqual(DEFAULTS);
@@ -140,10 +141,10 @@ describe('pushoverParameters', () => {
 
   it('names the link that acknowledges, unless it has a title', () => {
     const links = { acknowledge: 'http://tocsin.test/a/1', silence: 'http://tocsin.test/a/2' };
-    const titleOf = (own: object) => parametersOf({ url: links.acknowledge, ...own }, { links });
-    expect(titleOf({})).toMatchObject({ url: links.acknowledge, url_title: 'Acknowledge' });
-    expect(titleOf({ url_title: 'x' })).toMatchObject({ url_title: 'x' });
-    expect(titleOf({ url: 'http://x.test' })).toMatchObject({ url_title: '' });
+    const buildTitle = (own: object) => parametersOf({ url: links.acknowledge, ...own }, { links });
+    expect(buildTitle({})).toMatchObject({ url: links.acknowledge, url_title: 'Acknowledge' });
+    expect(buildTitle({ url_title: 'x' })).toMatchObject({ url_title: 'x' });
+    expect(buildTitle({ url: 'http://x.test' })).toMatchObject({ url_title: '' });
   });
 
   it('contains all settings', () => {

@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../testing/built-integration';
-import { rocketchatMessage } from './rocketchat.integration';
+import { buildRocketchatMessage } from './rocketchat.integration';
 
 const responds =
   (body: string): Answer =>
@@ -84,10 +84,10 @@ const color = '{{ if eq .Status "firing" }}red{{ else }}green{{ end }}';
 
 function jsonOf(own: object, templates?: Parameters<typeof rendered>[2]): string {
   const config = configOf('rocketchat', { ...entry, ...own });
-  return encodeJson(rendered((rendering) => rocketchatMessage(config, rendering), {}, templates));
+  return encodeJson(rendered((rendering) => buildRocketchatMessage(config, rendering), {}, templates));
 }
 
-describe('rocketchatMessage', () => {
+describe('buildRocketchatMessage', () => {
   it('has one attachment', () => {
     expect(configOf('rocketchat', entry).color).toBe(color);
     expect(jsonOf({ color: 'red', channel: '#ops' })).toBe(

@@ -2,10 +2,10 @@ import { omitEmpty } from '@tocsin/go/encoding/json';
 import { joinUrl } from '@tocsin/go/net/url';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery';
-import { isConfirmedBy, LONG_RESPONSE_BYTES, refusalIn } from '../sending/http-outcome';
+import { isConfirmedBy, LONG_RESPONSE_BYTES, findErrorInBody } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
-import { settingOf } from '../sending/secret-file.loader';
-import { DELIVERED, type HttpAttempt, inChannel, retryable } from '../sending/sender';
+import { loadSetting } from '../sending/secret-file.loader';
+import { DELIVERED, type HttpAttempt, prefixChannel, retryable } from '../sending/sender';
 import { withTrailingSlash } from '../settings/url.schema';
 import { type ChatMessage, type FieldRules, markdownText, optionalFields } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
@@ -13,9 +13,9 @@ import type { RocketchatConfig } from './rocketchat.schema';
 
 /** Posts messages with the API of Rocket.Chat. */
 export async function send(config: RocketchatConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
-  const token = await settingOf(config, 'token');
-  const tokenId = await settingOf(config, 'tokenId');
-  const message = attempt.render((rendering) => rocketchatMessage(config, rendering));
+  const token = await loadSetting(config, 'token');
+  const tokenId = await loadSetting(config, 'tokenId');
+  const message = attempt.render((rendering) => buildRocketchatMessage(config, rendering));
   const url = joinUrl(withTrailingSlash(config.apiUrl), 'api/v1/chat.postMessage');
   const outcome = await sendJson(attempt, url, message, {
     headers: { 'x-auth-token': token, 'x-user-id': tokenId },
@@ -23,7 +23,7 @@ export async function send(config: RocketchatConfig, attempt: HttpAttempt): Prom
     maxBodyBytes: LONG_RESPONSE_BYTES,
     successOutcome: rocketchatResponseOutcome,
   });
-  return inChannel(message.channel, outcome);
+  return prefixChannel(message.channel, outcome);
 }
 
 /** The title is as long as in Alertmanager. Rocket.Chat limits only the whole request. */
@@ -34,7 +34,7 @@ const RULES = {
 } satisfies Record<string, FieldRules>;
 
 /** Builds the request body. Source: Alertmanager, `rocketchat`. */
-export function rocketchatMessage(config: RocketchatConfig, rendering: Rendering): ChatMessage {
+export function buildRocketchatMessage(config: RocketchatConfig, rendering: Rendering): ChatMessage {
   const { text, link } = optionalFields(rendering, RULES.other);
   return {
     channel: omitEmpty(rendering.required(config.channel, 'channel')),
@@ -76,7 +76,7 @@ function attachment(config: RocketchatConfig, rendering: Rendering): object {
 /** The outcome of a response with status 2xx. It may come from a proxy, such as a login page. */
 export function rocketchatResponseOutcome(response: HttpResponse): DeliveryOutcome {
   if (isConfirmedBy('success', response)) return DELIVERED;
-  const error = refusalIn(response.body);
+  const error = findErrorInBody(response.body);
   if (error !== null)
     return { kind: 'rejected', reason: 'clientError', message: `error response from Rocketchat: ${error}` };
   return retryable('the response does not contain "success": true');

@@ -1,6 +1,13 @@
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import { describe, expect, it } from 'vitest';
-import { httpOutcome, isConfirmedBy, parseJsonObject, refusalIn, stringList, stringMember } from './http-outcome';
+import {
+  toDeliveryOutcome,
+  isConfirmedBy,
+  parseJsonObject,
+  findErrorInBody,
+  stringList,
+  stringMember,
+} from './http-outcome';
 
 const nowMs = Date.UTC(2026, 0, 1);
 
@@ -8,9 +15,9 @@ function response(status: number, headers: HttpResponse['headers'] = {}): HttpRe
   return { kind: 'response', status, headers, body: 'why', truncated: false };
 }
 
-describe('httpOutcome', () => {
+describe('toDeliveryOutcome', () => {
   it.each([200, 201, 204, 299])('status %i is a success', (status) => {
-    expect(httpOutcome(response(status), nowMs)).toEqual({ kind: 'delivered' });
+    expect(toDeliveryOutcome(response(status), nowMs)).toEqual({ kind: 'delivered' });
   });
 
   it.each([
@@ -26,29 +33,29 @@ describe('httpOutcome', () => {
     [599, 'retryable', 'serverError'],
   ])('status %i is %s with reason %s', (status, kind, reason) => {
     const message = `unexpected status code ${status}: why`;
-    expect(httpOutcome(response(status), nowMs)).toEqual({ kind, reason, message });
+    expect(toDeliveryOutcome(response(status), nowMs)).toEqual({ kind, reason, message });
   });
 
   it('retries the given status codes', () => {
-    expect(httpOutcome(response(429), nowMs, new Set([429]))).toMatchObject({
+    expect(toDeliveryOutcome(response(429), nowMs, new Set([429]))).toMatchObject({
       kind: 'retryable',
       reason: 'rateLimited',
     });
-    expect(httpOutcome(response(403), nowMs, new Set([429]))).toMatchObject({ kind: 'rejected' });
+    expect(toDeliveryOutcome(response(403), nowMs, new Set([429]))).toMatchObject({ kind: 'rejected' });
   });
 
   it('contains the error message in the response, or the whole response', () => {
     const describeError = ({ body }: HttpResponse): string => (body === 'why' ? 'because' : '');
-    expect(httpOutcome(response(400), nowMs, new Set(), describeError)).toMatchObject({
+    expect(toDeliveryOutcome(response(400), nowMs, new Set(), describeError)).toMatchObject({
       message: 'unexpected status code 400: because',
     });
-    expect(httpOutcome({ ...response(400), body: 'so' }, nowMs, new Set(), describeError)).toMatchObject({
+    expect(toDeliveryOutcome({ ...response(400), body: 'so' }, nowMs, new Set(), describeError)).toMatchObject({
       message: 'unexpected status code 400: so',
     });
   });
 
   it('has no colon before an empty response', () => {
-    expect(httpOutcome({ ...response(503), body: '\n' }, nowMs)).toMatchObject({
+    expect(toDeliveryOutcome({ ...response(503), body: '\n' }, nowMs)).toMatchObject({
       message: 'unexpected status code 503',
     });
   });
@@ -62,8 +69,8 @@ describe('httpOutcome', () => {
   ] as const)('retries the error %s with reason %s', (code, reason) => {
     const unsent = { kind: 'error', code, message: 'why', isSent: false } as const;
     const failed = { kind: 'retryable', reason, message: 'why' };
-    expect(httpOutcome(unsent, nowMs)).toEqual(failed);
-    expect(httpOutcome({ ...unsent, isSent: true }, nowMs)).toEqual({ ...failed, mayBeDelivered: true });
+    expect(toDeliveryOutcome(unsent, nowMs)).toEqual(failed);
+    expect(toDeliveryOutcome({ ...unsent, isSent: true }, nowMs)).toEqual({ ...failed, mayBeDelivered: true });
   });
 
   it.each([
@@ -71,41 +78,41 @@ describe('httpOutcome', () => {
     ['Thu, 01 Jan 2026 00:01:30 GMT', 90_000],
     ['soon', undefined],
   ])('parses Retry-After: %s', (value, retryAfterMs) => {
-    const outcome = httpOutcome(response(503, { 'retry-after': value }), nowMs);
+    const outcome = toDeliveryOutcome(response(503, { 'retry-after': value }), nowMs);
     expect(outcome).toMatchObject({ kind: 'retryable' });
     expect('retryAfterMs' in outcome ? outcome.retryAfterMs : undefined).toBe(retryAfterMs);
   });
 
   it('returns the Retry-After time of a retried 429', () => {
-    const outcome = httpOutcome(response(429, { 'retry-after': '7' }), nowMs, new Set([429]));
+    const outcome = toDeliveryOutcome(response(429, { 'retry-after': '7' }), nowMs, new Set([429]));
     expect(outcome).toMatchObject({ kind: 'retryable', reason: 'rateLimited', retryAfterMs: 7_000 });
   });
 
   it('always retries a 429 with a valid Retry-After', () => {
-    const outcome = httpOutcome(response(429, { 'retry-after': '7' }), nowMs);
+    const outcome = toDeliveryOutcome(response(429, { 'retry-after': '7' }), nowMs);
     expect(outcome).toMatchObject({ kind: 'retryable', reason: 'rateLimited', retryAfterMs: 7_000 });
-    expect(httpOutcome(response(429, { 'retry-after': 'soon' }), nowMs)).toMatchObject({ kind: 'rejected' });
-    expect(httpOutcome(response(404, { 'retry-after': '7' }), nowMs)).toMatchObject({ kind: 'rejected' });
+    expect(toDeliveryOutcome(response(429, { 'retry-after': 'soon' }), nowMs)).toMatchObject({ kind: 'rejected' });
+    expect(toDeliveryOutcome(response(404, { 'retry-after': '7' }), nowMs)).toMatchObject({ kind: 'rejected' });
   });
 
   it.each([408, 423, 425])('retries status %i only if it has a Retry-After', (status) => {
-    expect(httpOutcome(response(status, { 'retry-after': '7' }), nowMs)).toMatchObject({
+    expect(toDeliveryOutcome(response(status, { 'retry-after': '7' }), nowMs)).toMatchObject({
       kind: 'retryable',
       retryAfterMs: 7_000,
     });
-    expect(httpOutcome(response(status), nowMs)).toMatchObject({ kind: 'rejected' });
+    expect(toDeliveryOutcome(response(status), nowMs)).toMatchObject({ kind: 'rejected' });
   });
 
   it('names the address to which the request was redirected', () => {
     const redirected = { ...response(302), redirectedTo: 'https://login.test/start' };
-    expect(httpOutcome(redirected, nowMs)).toMatchObject({
+    expect(toDeliveryOutcome(redirected, nowMs)).toMatchObject({
       kind: 'rejected',
       message: 'unexpected status code 302 (redirected to https://login.test/start): why',
     });
   });
 
   it('uses the first of several Retry-After headers', () => {
-    const outcome = httpOutcome(response(503, { 'retry-after': ['3', '5'] }), nowMs);
+    const outcome = toDeliveryOutcome(response(503, { 'retry-after': ['3', '5'] }), nowMs);
     expect(outcome).toMatchObject({ retryAfterMs: 3_000 });
   });
 });
@@ -148,7 +155,7 @@ describe('isConfirmedBy', () => {
   });
 });
 
-describe('refusalIn', () => {
+describe('findErrorInBody', () => {
   it.each([
     ['Slack', 'ok'],
     ['Rocket.Chat', '{"success":true,"message":{"msg":"disk error"}}'],
@@ -164,7 +171,7 @@ describe('refusalIn', () => {
     ['a bridge without JSON', 'Message delivered_to 3 channels'],
     ['a bridge without text', ''],
     ['a bridge with a list', '[]'],
-  ])('finds no error in the response of %s', (_, body) => expect(refusalIn(body)).toBeNull());
+  ])('finds no error in the response of %s', (_, body) => expect(findErrorInBody(body)).toBeNull());
 
   it.each([
     ['Slack', 'account_inactive\n', 'account_inactive'],
@@ -179,5 +186,5 @@ describe('refusalIn', () => {
     ['a bridge with an object', '{"error":{"code":5,"message":"unknown hook"}}', 'unknown hook'],
     ['a bridge with a list', '{"errors":["unknown channel"]}', 'unknown channel'],
     ['a bridge with a status', '{"status":404,"message":"unknown hook"}', 'unknown hook'],
-  ])('finds the error of %s', (_, body, error) => expect(refusalIn(body)).toBe(error));
+  ])('finds the error of %s', (_, body, error) => expect(findErrorInBody(body)).toBe(error));
 });

@@ -16,7 +16,7 @@ import { DELIVERED, rejected } from './sender';
  *
  * Unlike Alertmanager, Tocsin also retries a 429 or another temporary error if the response says when to try again.
  */
-export function httpOutcome(
+export function toDeliveryOutcome(
   result: HttpResult,
   nowMs: number,
   retryCodes: ReadonlySet<number> = NO_CODES,
@@ -41,12 +41,12 @@ export function httpOutcome(
 }
 
 /**
- * Classifies a result like `httpOutcome`, but counts a 2xx status as delivered even if reading the body failed, because
+ * Classifies a result like `toDeliveryOutcome`, but counts a 2xx status as delivered even if reading the body failed, because
  * a retry would notify twice. Source: Alertmanager, `Retrier.Check`.
  */
-export const statusOutcome: typeof httpOutcome = (result, ...rest) => {
+export const toOutcomeByStatus: typeof toDeliveryOutcome = (result, ...rest) => {
   if (result.kind === 'error' && result.status !== undefined && isSuccess(result.status)) return DELIVERED;
-  return httpOutcome(result, ...rest);
+  return toDeliveryOutcome(result, ...rest);
 };
 
 /** Extracts the error message from a response. If it returns '', the whole response body is shown. */
@@ -123,14 +123,14 @@ export function isConfirmedBy(member: string, { body, truncated }: HttpResponse)
 
 /** Returns the error that the body of a 2xx response reports, in the formats of common chats. Null if it reports none, which doesn't
  *  prove that the message was accepted. */
-export function refusalIn(body: string): string | null {
+export function findErrorInBody(body: string): string | null {
   const text = body.trim();
   const json = parseJsonObject(text);
   if (json === null) return ERROR_CODE.test(text) ? text : null;
-  return isRefusal(json) ? errorText(json) || text : null;
+  return isErrorResponse(json) ? errorText(json) || text : null;
 }
 
-function isRefusal(json: JsonObject): boolean {
+function isErrorResponse(json: JsonObject): boolean {
   const isAccepted = json['ok'] ?? json['success'] ?? null;
   if (isAccepted !== null) return [false, 0, 'false', 'False'].some((no) => no === isAccepted);
   const state = json['result'] ?? json['status'];

@@ -1,14 +1,14 @@
 import { describeFileError } from '@tocsin/common/errors/input-errors';
 import type { Secret } from '@tocsin/config/secret';
 import { readTextFile } from '@tocsin/config/text-file.loader';
-import { keyOf } from '../settings/checks';
+import { toYamlKey } from '../settings/checks';
 import { NotSent, retryable } from './sender';
 
 /**
  * Returns the setting `name`, or the content of the file in `<name>File` if that is set. Throws `NotSent` if the file
  * is unreadable or empty.
  */
-export async function settingOf<Name extends string>(
+export async function loadSetting<Name extends string>(
   config: Readonly<Record<NoInfer<Name>, Secret | string | number> & Record<`${NoInfer<Name>}File`, string>>,
   name: Name,
   whiteSpace?: 'trim' | 'keep',
@@ -18,7 +18,7 @@ export async function settingOf<Name extends string>(
   return readSetting(
     typeof value === 'number' ? String(value) : value,
     file,
-    file && `${keyOf(name)}_file`,
+    file && `${toYamlKey(name)}_file`,
     whiteSpace,
   );
 }

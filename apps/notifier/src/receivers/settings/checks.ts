@@ -23,7 +23,7 @@ function valueAndFile<Name extends string>(own: ValueAndFile<Name>, name: Name):
 }
 
 /** Converts a property name such as `apiKey` to its YAML key, `api_key`. */
-export function keyOf(name: string): string {
+export function toYamlKey(name: string): string {
   return name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 }
 
@@ -33,12 +33,12 @@ export function hasEither<Name extends string>(own: ValueAndFile<NoInfer<Name>>,
 }
 
 export function atMostOne<Name extends string>(own: ValueAndFile<NoInfer<Name>>, name: Name): Checks[number] {
-  const key = keyOf(name);
+  const key = toYamlKey(name);
   return [valueAndFile(own, name).every(isSet), `at most one of ${key} & ${key}_file must be configured`];
 }
 
 export function exactlyOne<Name extends string>(own: ValueAndFile<NoInfer<Name>>, name: Name): Checks[number] {
-  const key = keyOf(name);
+  const key = toYamlKey(name);
   return hasEither(own, name) ? atMostOne(own, name) : [true, `one of ${key} or ${key}_file must be configured`];
 }
 

@@ -59,9 +59,9 @@ export interface IntegrationSettings<Written, Config> {
   /** Null for an entry that is null, undefined for one with errors. */
   readonly entries: Decoder<readonly (Written | null | undefined)[]>;
   inherit(written: Written, global: GlobalConfig): Inherited<Config>;
-  errorsOfNull(global: GlobalConfig): readonly string[];
+  listNullEntryErrors(global: GlobalConfig): readonly string[];
   /** Resolves relative file paths in `http_config` and `oauth2` against this directory. */
-  resolveFiles(written: Written, folder: string): Written;
+  resolveFiles(written: Written, directory: string): Written;
   /** The entry as the status API shows it. */
   view(written: Written, global: GlobalConfig): ConfigView;
 }
@@ -150,9 +150,9 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
     return {
       ...(hasHttp && { signing: null }),
       ...own,
-      ...(hasHttp && { httpConfig: httpConfigOf(written) ?? global.http_config }),
+      ...(hasHttp && { httpConfig: getHttpConfig(written) ?? global.http_config }),
       ...spec.inherit?.(written, global),
-      limits: mergeLimits(global.delivery, { ...delivery, ...timeoutOf(written) }),
+      limits: mergeLimits(global.delivery, { ...delivery, ...getOwnTimeout(written) }),
       templateLanguage: global.template_language,
     } as Complete<F, P>;
   }
@@ -168,32 +168,32 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
     entries: list(orNull(entry)),
     inherit,
 
-    errorsOfNull(global) {
+    listNullEntryErrors(global) {
       const inherited = spec.mayBeNull ? inherit(withoutFields(entry), global) : null;
       return inherited?.ok === false ? inherited.errors : [`missing ${spec.name} config`];
     },
 
-    resolveFiles(written, folder) {
+    resolveFiles(written, directory) {
       const key = 'oauth2' in fields ? 'oauth2' : 'httpConfig';
-      const http = httpConfigOf(written, key);
-      return http && spec.resolvesFiles !== false ? { ...written, [key]: resolveHttpFiles(http, folder) } : written;
+      const http = getHttpConfig(written, key);
+      return http && spec.resolvesFiles !== false ? { ...written, [key]: resolveHttpFiles(http, directory) } : written;
     },
 
     view(written, global) {
       const shown = { ...complete(written, global), delivery: written.delivery };
       const showsGlobalHttp = spec.showsGlobalHttp !== false;
-      return sectionView(fields, showsGlobalHttp ? shown : { ...shown, httpConfig: httpConfigOf(written) });
+      return sectionView(fields, showsGlobalHttp ? shown : { ...shown, httpConfig: getHttpConfig(written) });
     },
   };
 }
 
 /** Null if the entry has no such section. */
-function httpConfigOf(written: object, key = 'httpConfig'): HttpConfig | null {
+function getHttpConfig(written: object, key = 'httpConfig'): HttpConfig | null {
   return (written as Record<string, HttpConfig | null>)[key] ?? null;
 }
 
 /** Returns the entry's own `timeout`, which some kinds have in Alertmanager. It overrides `delivery.timeout`. */
-function timeoutOf(written: object): DeliverySettings {
+function getOwnTimeout(written: object): DeliverySettings {
   const { timeoutMs = 0 } = written as { timeoutMs?: number };
   return timeoutMs > 0 ? { attemptTimeoutMs: timeoutMs } : {};
 }

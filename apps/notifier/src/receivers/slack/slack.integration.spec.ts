@@ -10,7 +10,7 @@ import type { Notification } from '../../notifications/integration';
 import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../notifications/integration.contract';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 import { builtIntegration, builtWithSender, configOf, rendered } from '../testing/built-integration';
-import { previousMessages, slackMessage, send } from './slack.integration';
+import { previousMessages, buildSlackMessage, send } from './slack.integration';
 
 const json =
   (body: string, type = 'application/json; charset=utf-8'): Answer =>
@@ -191,8 +191,11 @@ describe('sending to slack', () => {
 
 const entry = { api_url: 'http://slack.test/' };
 type Rest = [notification?: Partial<Notification>, templates?: Parameters<typeof rendered>[2]];
-const messageOf = (own: object, ...rest: Rest): string =>
-  rendered((rendering) => encodeJson(slackMessage(configOf('slack', { ...entry, ...own }), rendering, null)), ...rest);
+const renderMessageText = (own: object, ...rest: Rest): string =>
+  rendered(
+    (rendering) => encodeJson(buildSlackMessage(configOf('slack', { ...entry, ...own }), rendering, null)),
+    ...rest,
+  );
 
 const ATTACHMENT =
   '"title":"slack.default.title","title_link":"slack.default.titlelink","pretext":"slack.default.pretext",' +
@@ -202,9 +205,9 @@ const TOP =
   '"username":"slack.default.username","icon_emoji":"slack.default.iconemoji","icon_url":"slack.default.iconurl"';
 const MARKUP = '"mrkdwn_in":["fallback","pretext","text"]';
 
-describe('slackMessage', () => {
+describe('buildSlackMessage', () => {
   it('has one attachment by default', () => {
-    expect(messageOf({})).toBe(`{${TOP},"attachments":[{${ATTACHMENT}${END},${MARKUP}}]}\n`);
+    expect(renderMessageText({})).toBe(`{${TOP},"attachments":[{${ATTACHMENT}${END},${MARKUP}}]}\n`);
   });
 
   it('contains all settings', () => {
@@ -226,7 +229,7 @@ describe('slackMessage', () => {
         { type: 'button', text: 'x', name: 'n', confirm: { text: 's', dismiss_text: 'n' } },
       ],
     };
-    expect(messageOf(own, {}, fakeTemplates({ words: 'two words' }))).toBe(
+    expect(renderMessageText(own, {}, fakeTemplates({ words: 'two words' }))).toBe(
       `{"channel":"#ops",${TOP},"link_names":true,"text":"two words","attachments":[{${ATTACHMENT}` +
         '"fields":[{"title":"a","value":"two words","short":true},{"title":"b","value":"c","short":false}],' +
         '"actions":[{"type":"button","text":"two words","url":"http://x.test","style":"danger"},' +
@@ -239,7 +242,9 @@ describe('slackMessage', () => {
   it('omits empty members, except those that Alertmanager always sends', () => {
     const names = 'username color title title_link pretext text footer fallback callback_id icon_emoji icon_url';
     const own = Object.fromEntries(names.split(' ').map((name) => [name, '']));
-    expect(messageOf(own)).toBe(`{"attachments":[{"text":"","fallback":"","callback_id":"","footer":"",${MARKUP}}]}\n`);
+    expect(renderMessageText(own)).toBe(
+      `{"attachments":[{"text":"","fallback":"","callback_id":"","footer":"",${MARKUP}}]}\n`,
+    );
   });
 
   it('has buttons before the configured actions, also in a fallback message', () => {
@@ -249,9 +254,9 @@ describe('slackMessage', () => {
       { type: 'button', text: 'Acknowledge', style: 'primary', name: 'acknowledge', value: 'a' },
       { type: 'button', text: 'Silence 1 h', name: 'silence', value: 's' },
     ];
-    const [attachment] = JSON.parse(messageOf({ actions, callback_id: '' }, { buttons })).attachments;
+    const [attachment] = JSON.parse(renderMessageText({ actions, callback_id: '' }, { buttons })).attachments;
     expect(attachment).toMatchObject({ callback_id: 'tocsin', actions: [...ours, ...actions.slice(0, 3)] });
-    const [fallback] = JSON.parse(messageOf({ actions, text: '{{ broken }}' }, { buttons })).attachments;
+    const [fallback] = JSON.parse(renderMessageText({ actions, text: '{{ broken }}' }, { buttons })).attachments;
     expect(fallback.actions).toEqual(ours);
   });
 
@@ -264,13 +269,13 @@ describe('slackMessage', () => {
     ['an acknowledgement of some alerts', { loudness: 'quiet', acknowledgement: partly }, undefined, 'danger'],
     ['an acknowledgement without an escalation policy', { acknowledgement }, undefined, '#439fe0'],
   ])('has for %s its own pretext and colour', (_, notification, pretext, color) => {
-    const message = JSON.parse(messageOf({ pretext: '<!channel>', color: 'danger' }, notification));
+    const message = JSON.parse(renderMessageText({ pretext: '<!channel>', color: 'danger' }, notification));
     const [attachment] = message.attachments;
     expect([attachment.pretext, attachment.color]).toEqual([pretext, color]);
   });
 
   it('truncates the title', () => {
-    const message = messageOf({ title: '{{ huge }}' }, {}, fakeTemplates({ huge: '😀'.repeat(2_000) }));
+    const message = renderMessageText({ title: '{{ huge }}' }, {}, fakeTemplates({ huge: '😀'.repeat(2_000) }));
     expect(JSON.parse(message)).toMatchObject({ attachments: [{ title: `${'😀'.repeat(1_023)}…` }] });
   });
 
@@ -281,7 +286,7 @@ describe('slackMessage', () => {
       fields: [{ title: '{{ huge }}', value: '{{ huge }}' }],
       actions: Array.from({ length: 9 }, () => ({ type: 'button', text: '{{ huge }}', url: 'http://x.test' })),
     };
-    const message = JSON.parse(messageOf(own, {}, fakeTemplates({ huge: '😀'.repeat(150_000) })));
+    const message = JSON.parse(renderMessageText(own, {}, fakeTemplates({ huge: '😀'.repeat(150_000) })));
     const lengths = Object.values({ ...message, ...message.attachments[0] }).filter(
       (value) => typeof value === 'string',
     );
@@ -294,13 +299,13 @@ describe('slackMessage', () => {
 
   it('does not cut links to long queries', () => {
     const url = `http://prometheus.test/graph?g0.expr=${'%7B'.repeat(2_000)}`;
-    const message = JSON.parse(messageOf({ title_link: '{{ url }}' }, {}, fakeTemplates({ url })));
+    const message = JSON.parse(renderMessageText({ title_link: '{{ url }}' }, {}, fakeTemplates({ url })));
     expect(message.attachments[0].title_link).toBe(url);
   });
 
   it('is plain text if a template fails', () => {
     const alerts = [aNotifiedAlert({ annotations: { summary: 'db1 <97%> full & <!channel>' } })];
-    const message = JSON.parse(messageOf({ text: '{{ broken }}', link_names: true }, { alerts }));
+    const message = JSON.parse(renderMessageText({ text: '{{ broken }}', link_names: true }, { alerts }));
     expect(message).not.toHaveProperty('link_names');
     expect(message.attachments[0].text).toContain('summary: db1 &lt;97%&gt; full &amp; &lt;!channel&gt;');
     expect(message.attachments[0].mrkdwn_in).toEqual([]);
@@ -312,7 +317,7 @@ describe('slackMessage', () => {
   ] as const)('%s the previous message in its channel', (_, action, member) => {
     const previous = { action, posted: { ts: '1700.5', channel: 'C1' } };
     const message = rendered((rendering) =>
-      slackMessage(configOf('slack', { ...entry, channel: '#ops' }), rendering, previous),
+      buildSlackMessage(configOf('slack', { ...entry, channel: '#ops' }), rendering, previous),
     );
     expect(encodeJson(message).startsWith(`{"channel":"C1","${member}":"1700.5",${TOP},`)).toBe(true);
   });
@@ -325,7 +330,7 @@ describe('slackMessage', () => {
       fields: [{ title: 't', value: 'v' }],
       actions: [{ type: 'button', text: 'x', url: 'http://x.test' }],
     };
-    const message = messageOf(own);
+    const message = renderMessageText(own);
     expect(message).not.toMatch(/"(fields|actions)"/);
     expect(JSON.parse(message)).toMatchObject({
       channel: '#ops',
@@ -342,11 +347,15 @@ describe('slackMessage', () => {
   });
 
   it('uses the default channel of the webhook if the template of the channel fails', () => {
-    expect(JSON.parse(messageOf({ channel: '{{ broken }}' }))).not.toHaveProperty('channel');
+    expect(JSON.parse(renderMessageText({ channel: '{{ broken }}' }))).not.toHaveProperty('channel');
   });
 
   it('renders the channel even if several attempts did not finish', () => {
-    const message = messageOf({ channel: '#{{ team }}' }, { useFallback: true }, fakeTemplates({ team: 'ops' }));
+    const message = renderMessageText(
+      { channel: '#{{ team }}' },
+      { useFallback: true },
+      fakeTemplates({ team: 'ops' }),
+    );
     expect(JSON.parse(message)).toMatchObject({ channel: '#ops', attachments: [{ title: '[FIRING:1] DiskFull' }] });
   });
 });

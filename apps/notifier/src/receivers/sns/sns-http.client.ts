@@ -34,7 +34,7 @@ export class SnsHttp {
    */
   async handle(request: SdkRequest, { abortSignal }: { abortSignal?: unknown } = {}) {
     const headers = lowerCase(request.headers);
-    const result = await this.http.request(request.method, urlOf(request), {
+    const result = await this.http.request(request.method, buildUrl(request), {
       headers,
       ...(isBody(request.body) && { body: request.body }),
       ...(abortSignal instanceof AbortSignal ? { signal: abortSignal } : { timeoutMs: TIMEOUT_MS }),
@@ -66,7 +66,7 @@ function isBody(body: unknown): body is string | Uint8Array {
   return typeof body === 'string' || body instanceof Uint8Array;
 }
 
-function urlOf({ protocol, hostname, port, path, query = {} }: SdkRequest): string {
+function buildUrl({ protocol, hostname, port, path, query = {} }: SdkRequest): string {
   const parameters = Object.entries(query).flatMap(([name, value]) =>
     (Array.isArray(value) ? value : [value]).map((item) =>
       item === null ? encodeURIComponent(name) : `${encodeURIComponent(name)}=${encodeURIComponent(item)}`,

@@ -1,25 +1,25 @@
 import { describe, expect, it } from 'vitest';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 import { configOf, rendered } from '../testing/built-integration';
-import { snsMessage } from './sns-message';
+import { buildSnsMessage } from './sns-message';
 
 const entry = { topic_arn: 'arn:aws:sns:eu-west-1:1:ops' };
 const HASH = '17c4e445d234645c9e547ff6d32a864af0ebdadcd1902771c24c8d366637ff41';
 
-function messageOf(
+function renderMessageText(
   own: object,
   ...rest: [notification?: Parameters<typeof rendered>[1], templates?: Parameters<typeof rendered>[2]]
 ) {
   const config = configOf('sns', { ...entry, ...own });
-  return rendered((rendering) => snsMessage(config, rendering, 'id-1'), ...rest);
+  return rendered((rendering) => buildSnsMessage(config, rendering, 'id-1'), ...rest);
 }
 
-const inputOf = (...rest: Parameters<typeof messageOf>) => messageOf(...rest).input;
+const inputOf = (...rest: Parameters<typeof renderMessageText>) => renderMessageText(...rest).input;
 const text = (value: string): object => ({ DataType: 'String', StringValue: value });
 
-describe('snsMessage', () => {
+describe('buildSnsMessage', () => {
   it('has subject and message by default', () => {
-    expect(messageOf({})).toEqual({
+    expect(renderMessageText({})).toEqual({
       apiUrl: '',
       input: {
         TopicArn: 'arn:aws:sns:eu-west-1:1:ops',
@@ -36,7 +36,7 @@ describe('snsMessage', () => {
       attributes: { '{{ name }}': '{{ value }}', b: 'c' },
     };
     const templates = fakeTemplates({ host: 'sns.test', arn: 'arn:x', name: 'severity', value: 'page' });
-    expect(messageOf(own, {}, templates)).toEqual({
+    expect(renderMessageText(own, {}, templates)).toEqual({
       apiUrl: 'http://sns.test/',
       input: {
         TargetArn: 'arn:x',
@@ -103,10 +103,10 @@ describe('snsMessage', () => {
   });
 
   it('fails instead of leaving out an attribute whose template fails', () => {
-    expect(() => messageOf({ attributes: { team: '{{ broken }}' } })).toThrow('failed to template attributes');
+    expect(() => renderMessageText({ attributes: { team: '{{ broken }}' } })).toThrow('failed to template attributes');
   });
 
   it.each(['topic_arn', 'api_url'])('fails if the template of %s fails', (name) => {
-    expect(() => messageOf({ [name]: '{{ broken }}' })).toThrow(`failed to template ${name}`);
+    expect(() => renderMessageText({ [name]: '{{ broken }}' })).toThrow(`failed to template ${name}`);
   });
 });

@@ -21,12 +21,12 @@ export interface SnsMessage {
  * FIFO topics drop messages that repeat a `deduplicationId` within five minutes. Alertmanager uses one ID per group and
  * so loses notifications; Tocsin uses one per notification.
  */
-export function snsMessage(config: SnsConfig, rendering: Rendering, deduplicationId: string): SnsMessage {
+export function buildSnsMessage(config: SnsConfig, rendering: Rendering, deduplicationId: string): SnsMessage {
   const topic = rendering.required(config.topicArn, 'topic_arn');
   const phone = rendering.required(config.phoneNumber, 'phone_number');
   const target = rendering.required(config.targetArn, 'target_arn');
-  const subject = subjectOf(rendering.text(config.subject, 'subject'));
-  const attributes = attributesOf(config, rendering);
+  const subject = toSubject(rendering.text(config.subject, 'subject'));
+  const attributes = renderAttributes(config, rendering);
   const message = rendering.text(config.message, 'body').toWellFormed();
   const maxBytes = phone === '' ? MAX_BYTES - sizeOf(attributes) : MAX_SMS_BYTES;
   const isTruncated = Buffer.byteLength(message) > maxBytes;
@@ -49,11 +49,11 @@ export function snsMessage(config: SnsConfig, rendering: Rendering, deduplicatio
 }
 
 /** SNS rejects messages with a subject that is too long or has several lines. */
-function subjectOf(text: string): string {
+function toSubject(text: string): string {
   return truncateRunes(oneLine(text), MAX_SUBJECT_LENGTH);
 }
 
-function attributesOf({ attributes }: SnsConfig, rendering: Rendering): Map<string, string> {
+function renderAttributes({ attributes }: SnsConfig, rendering: Rendering): Map<string, string> {
   const made = Object.entries(attributes).map(([name, value]) => {
     // Subscriptions filter by attributes, so a message that lacks one may reach the wrong subscribers.
     const render = (source: string): string => rendering.required(source, 'attributes');

@@ -5,7 +5,7 @@ import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-c
 import { isSuccess } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
 import type { DeliveryOutcome } from '../../notifications/delivery';
-import { httpOutcome } from '../sending/http-outcome';
+import { toDeliveryOutcome } from '../sending/http-outcome';
 import {
   abortedOutcome,
   type Attempt,
@@ -17,7 +17,7 @@ import {
   untilAborted,
 } from '../sending/sender';
 import { SnsHttp, SnsTransportError } from './sns-http.client';
-import { snsMessage, type SnsMessage } from './sns-message';
+import { buildSnsMessage, type SnsMessage } from './sns-message';
 import type { SnsConfig } from './sns.schema';
 
 /** Matches the AWS error names for throttling. They come with status 400 instead of 429. */
@@ -33,11 +33,11 @@ export class SnsSender implements Sender {
     private readonly config: SnsConfig,
     private readonly context: IntegrationContext,
   ) {
-    this.http = new HttpClient(httpConfigOf(config, context.environment['AWS_CA_BUNDLE'] ?? ''), context);
+    this.http = new HttpClient(getHttpConfig(config, context.environment['AWS_CA_BUNDLE'] ?? ''), context);
   }
 
   async send(attempt: Attempt): Promise<DeliveryOutcome> {
-    const message = attempt.render((rendering) => snsMessage(this.config, rendering, idempotencyKey(attempt)));
+    const message = attempt.render((rendering) => buildSnsMessage(this.config, rendering, idempotencyKey(attempt)));
     const { signal } = attempt;
     if (signal.aborted) return abortedOutcome(signal);
     const published = this.publish(message, attempt).catch((error: unknown) => this.failed(error));
@@ -78,7 +78,7 @@ export class SnsSender implements Sender {
       ...(sigv4 && sigv4.region !== '' && { region: sigv4.region }),
       ...(sigv4 && sigv4.profile !== '' && { profile: sigv4.profile }),
     };
-    const credentials = sigv4 && (await credentialsOf(sigv4, common));
+    const credentials = sigv4 && (await loadCredentials(sigv4, common));
     const sns = new SNSClient({
       ...common,
       ...(credentials && { credentials }),
@@ -98,7 +98,7 @@ export class SnsSender implements Sender {
 
   private outcomeOf(error: unknown): DeliveryOutcome {
     const nowMs = this.context.clock.nowMs();
-    if (error instanceof SnsTransportError) return httpOutcome(error.failure, nowMs);
+    if (error instanceof SnsTransportError) return toDeliveryOutcome(error.failure, nowMs);
     const { name = '', $metadata, $response } = (error instanceof Error ? error : {}) as SdkError;
     const status = $metadata?.httpStatusCode ?? $response?.statusCode;
     // The SDK's error can quote the body, from which the HTTP client removes secrets only after an error status.
@@ -109,8 +109,8 @@ export class SnsSender implements Sender {
       const headers = $response?.headers ?? {};
       const body = (error as Error).message;
       const response = { kind: 'response', status, headers, body, truncated: false } as const;
-      if (!THROTTLED.test(name)) return httpOutcome(response, nowMs);
-      const outcome = httpOutcome(response, nowMs, new Set([status]));
+      if (!THROTTLED.test(name)) return toDeliveryOutcome(response, nowMs);
+      const outcome = toDeliveryOutcome(response, nowMs, new Set([status]));
       return outcome.kind === 'delivered' ? outcome : { ...outcome, reason: 'rateLimited' };
     }
     const message = describeError(error);
@@ -120,7 +120,7 @@ export class SnsSender implements Sender {
 }
 
 /** With `use_aws_http_client` only TLS and proxy are used. Source: Alertmanager, `sns`. */
-function httpConfigOf({ httpConfig, useAwsHttpClient }: SnsConfig, caBundle: string): HttpConfig {
+function getHttpConfig({ httpConfig, useAwsHttpClient }: SnsConfig, caBundle: string): HttpConfig {
   if (!useAwsHttpClient && caBundle === '') return httpConfig;
   const { tls, proxy } = httpConfig;
   const hasCa = tls.ca !== '' || tls.caFile !== '';
@@ -136,7 +136,7 @@ interface SdkError {
 }
 
 /** Returns the configured credentials or those of the configured role. Null leaves it to the SDK's default chain. */
-async function credentialsOf(
+async function loadCredentials(
   { accessKey, secretKey, roleArn, externalId }: NonNullable<SnsConfig['sigv4']>,
   clientConfig: { readonly requestHandler: SnsHttp; readonly maxAttempts: number },
 ) {

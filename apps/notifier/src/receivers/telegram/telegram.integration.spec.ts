@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../testing/built-integration';
-import { chatIdOf, telegramMessage } from './telegram.integration';
+import { parseChatId, buildTelegramMessage } from './telegram.integration';
 
 const json =
   (status: number, body: object): Answer =>
@@ -141,13 +141,13 @@ const entry = { bot_token: 't', chat_id: -100123 };
 
 function jsonOf(own: object, templates?: Parameters<typeof rendered>[2]): string {
   const config = configOf('telegram', { ...entry, ...own });
-  return encodeJson(rendered((rendering) => telegramMessage(config, rendering, '-100123'), {}, templates));
+  return encodeJson(rendered((rendering) => buildTelegramMessage(config, rendering, '-100123'), {}, templates));
 }
 
 const textOf = (own: object, templates?: Parameters<typeof rendered>[2]): string =>
   JSON.parse(jsonOf(own, templates)).text;
 
-describe('telegramMessage', () => {
+describe('buildTelegramMessage', () => {
   it('is HTML by default', () => {
     expect(jsonOf({})).toBe(
       '{"chat_id":"-100123","disable_web_page_preview":"true","parse_mode":"HTML","text":"telegram.default.message"}\n',
@@ -168,7 +168,7 @@ describe('telegramMessage', () => {
     [{ loudness: 'quiet' }, 'true'],
   ] as const)('has for %j the value %s of disable_notification', (notification, silent) => {
     const config = configOf('telegram', entry);
-    const message = rendered((rendering) => telegramMessage(config, rendering, '5'), notification);
+    const message = rendered((rendering) => buildTelegramMessage(config, rendering, '5'), notification);
     expect(message.get('disable_notification')).toBe(silent);
   });
 
@@ -225,17 +225,17 @@ describe('the buttons of a Telegram message', () => {
 
   it.each(['text', '{{ broken }}'])('are also in a fallback message: %s', (message) => {
     const config = configOf('telegram', { ...entry, message });
-    const made = rendered((rendering) => telegramMessage(config, rendering, '5'), { buttons });
+    const made = rendered((rendering) => buildTelegramMessage(config, rendering, '5'), { buttons });
     expect(made.get('reply_markup')).toBe(keyboard);
   });
 });
 
-describe('chatIdOf', () => {
+describe('parseChatId', () => {
   it.each([
     ['-1001234567890', '-1001234567890'],
     ['+5', '5'],
     ['@ops', null],
     ['', null],
     ['1 2', null],
-  ])('parses %j as %j', (text, expected) => expect(chatIdOf(text)).toBe(expected));
+  ])('parses %j as %j', (text, expected) => expect(parseChatId(text)).toBe(expected));
 });

@@ -3,29 +3,29 @@ import type { HttpResult } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import type { Notification } from '../../notifications/integration';
 import {
-  httpOutcome,
+  toDeliveryOutcome,
   isConfirmedBy,
   LONG_RESPONSE_BYTES,
   parseJsonObject,
-  refusalIn,
+  findErrorInBody,
   RETRY_ALL,
   stringMember,
 } from '../sending/http-outcome';
 import { JSON_HEADERS } from '../sending/http.sender';
-import { settingOf } from '../sending/secret-file.loader';
+import { loadSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, retryable } from '../sending/sender';
-import { fallbackMessage, type FallbackMessage, subjectOf } from '../templates/fallback-message';
+import { buildFallbackMessage, type FallbackMessage, buildSubject } from '../templates/fallback-message';
 import { truncateRunes } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
 import type { TelegramConfig } from './telegram.schema';
 
 /** Sends messages with the Bot API of Telegram. */
 export async function send(config: TelegramConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
-  const token = await settingOf(config, 'botToken');
-  const chatId = chatIdOf(await settingOf(config, 'chatId'));
+  const token = await loadSetting(config, 'botToken');
+  const chatId = parseChatId(await loadSetting(config, 'chatId'));
   if (chatId === null) return retryable('chat_id_file does not contain a number');
   const messageAfter = (rejectedMarkup: string | null): Map<string, string> =>
-    attempt.render((rendering) => telegramMessage(config, rendering, chatId, rejectedMarkup));
+    attempt.render((rendering) => buildTelegramMessage(config, rendering, chatId, rejectedMarkup));
   const post = (message: Map<string, string>): Promise<HttpResult> =>
     attempt.request('POST', `${config.apiUrl}/bot${token}/sendMessage`, {
       headers: JSON_HEADERS,
@@ -55,13 +55,13 @@ const MAX_BYTES = 32_768;
 
 /** The request body. After Telegram rejected the markup, `rejectedMarkup` is its error, and the message has no markup.
  *  Source: Alertmanager, `telegram`. */
-export function telegramMessage(
+export function buildTelegramMessage(
   config: TelegramConfig,
   rendering: Rendering,
   chatId: string,
   rejectedMarkup: string | null = null,
 ): Map<string, string> {
-  const { text, parseMode } = textOf(config, rendering, rejectedMarkup);
+  const { text, parseMode } = renderText(config, rendering, rejectedMarkup);
   const { notification, isQuiet, news } = rendering.facts;
   const alarmId = news === 'acknowledged' ? notification.receiverData['messageId'] : undefined;
   const reply = { message_id: alarmId, allow_sending_without_reply: true };
@@ -89,7 +89,7 @@ function keyboard({ buttons }: Notification): string {
 }
 
 /** Telegram rejects truncated markup, and could reject a fallback message if it were parsed as markup. */
-function textOf(
+function renderText(
   { message, parseMode }: TelegramConfig,
   rendering: Rendering,
   rejectedMarkup: string | null,
@@ -98,14 +98,14 @@ function textOf(
   const link = facts.notification.links?.acknowledge;
   const withoutMarkup = ({ subject, body }: FallbackMessage) => plainText(`${subject}\n\n${body}`, link);
   if (fallback !== null) return withoutMarkup(fallback);
-  if (rejectedMarkup !== null) return withoutMarkup(fallbackMessage(facts, rejectedMarkup));
+  if (rejectedMarkup !== null) return withoutMarkup(buildFallbackMessage(facts, rejectedMarkup));
   const text = parseMode === 'HTML' ? rendering.html(message) : rendering.text(message);
-  if (text.trim() === '') return { text: truncateRunes(subjectOf(facts), MAX_LENGTH), parseMode: '' };
+  if (text.trim() === '') return { text: truncateRunes(buildSubject(facts), MAX_LENGTH), parseMode: '' };
   if (parseMode === '') return plainText(text, link !== undefined && text.includes(link) ? link : undefined);
   const visible = parseMode === 'HTML' ? visibleText(text) : text;
   if (truncateRunes(visible, MAX_LENGTH) === visible && Buffer.byteLength(text) <= MAX_BYTES)
     return { text, parseMode };
-  return withoutMarkup(fallbackMessage(facts, 'the message is too long for Telegram'));
+  return withoutMarkup(buildFallbackMessage(facts, 'the message is too long for Telegram'));
 }
 
 /** HTML without tags, so that the addresses of links do not count. Each character reference that Telegram knows is one character. */
@@ -121,26 +121,26 @@ function plainText(text: string, link: string | undefined): { text: string; pars
 }
 
 /** Normalizes a chat ID. Null if the text isn't an integer. */
-export function chatIdOf(text: string): string | null {
+export function parseChatId(text: string): string | null {
   return /^[+-]?\d{1,19}$/.test(text) ? String(BigInt(text.replace('+', ''))) : null;
 }
 
 export function telegramOutcome(result: HttpResult, nowMs: number): DeliveryOutcome {
-  const describeError = (): string => descriptionOf(result);
-  const outcome = httpOutcome(result, nowMs, RETRY_ALL, describeError);
+  const describeError = (): string => readDescription(result);
+  const outcome = toDeliveryOutcome(result, nowMs, RETRY_ALL, describeError);
   if (result.kind === 'error' || outcome.kind !== 'delivered') return outcome;
   if (isConfirmedBy('ok', result)) return outcome;
-  const error = refusalIn(result.body) ?? 'it does not contain "ok": true';
+  const error = findErrorInBody(result.body) ?? 'it does not contain "ok": true';
   return retryable(`error response from Telegram: ${error}`);
 }
 
 /** Returns the error message if Telegram couldn't parse the message's markup, and null for any other result. */
 export function markupError(result: HttpResult): string | null {
-  const description = descriptionOf(result);
+  const description = readDescription(result);
   const isRejected = result.kind === 'response' && result.status === 400 && /can't parse entities/i.test(description);
   return isRejected ? `Telegram rejected the markup: ${description}` : null;
 }
 
-function descriptionOf(result: HttpResult): string {
+function readDescription(result: HttpResult): string {
   return result.kind === 'response' ? stringMember(parseJsonObject(result.body) ?? {}, 'description') : '';
 }

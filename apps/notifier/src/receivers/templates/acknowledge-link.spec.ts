@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { aNotification } from '../../notifications/integration.contract';
-import { builtInTemplates } from './go-templates';
+import { getBuiltInTemplates } from './go-templates';
 import { HbsTemplates } from './handlebars/hbs-templates';
 import { NotificationFacts } from './notification-facts';
 
@@ -24,7 +24,7 @@ const TEMPLATES = [
 
 describe('the link to acknowledge', () => {
   const languages = [
-    ['Go', builtInTemplates().go, (name: string) => `{{ template "${name}" . }}`],
+    ['Go', getBuiltInTemplates().go, (name: string) => `{{ template "${name}" . }}`],
     ['Handlebars', new HbsTemplates([], () => 0), (name: string) => `{{> ${name}}}`],
   ] as const;
   const rows = languages.flatMap(([language, templates, call]) =>

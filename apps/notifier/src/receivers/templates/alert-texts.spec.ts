@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { alertTarget } from './alert-texts';
+import { getAlertTarget } from './alert-texts';
 
 const STATE_METRICS = { job: 'kube-state-metrics', instance: '10.0.0.7:8080', container: 'kube-state-metrics' };
 const NODE_EXPORTER = {
@@ -9,7 +9,7 @@ const NODE_EXPORTER = {
   container: 'node-exporter',
 };
 
-describe('alertTarget', () => {
+describe('getAlertTarget', () => {
   it.each([
     ['shop/cart-0', { ...STATE_METRICS, namespace: 'shop', pod: 'cart-0', container: 'cart' }],
     ['shop/cart', { ...STATE_METRICS, namespace: 'shop', deployment: 'cart' }],
@@ -25,5 +25,5 @@ describe('alertTarget', () => {
     ['checkout', { alertname: 'Backlog', queue: 'checkout', severity: 'page' }],
     ['', { alertname: 'Watchdog', severity: 'none' }],
     ['', {}],
-  ])('is %j for %j', (target, labels: Record<string, string>) => expect(alertTarget(labels)).toBe(target));
+  ])('is %j for %j', (target, labels: Record<string, string>) => expect(getAlertTarget(labels)).toBe(target));
 });

@@ -60,7 +60,7 @@ const BUTTON =
 const BOTH = '{{ if and .Alerts.Firing .Alerts.Resolved }}<tr><td style="padding:0 0 20px"><hr></td></tr>{{ end }}';
 
 /** Returns the opening HTML that the emails of both template languages share, up to the first table row. */
-export const pageStart = (title: string, style: string, radiusPx: number): string => `<!DOCTYPE html>
+export const buildEmailStart = (title: string, style: string, radiusPx: number): string => `<!DOCTYPE html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
@@ -72,10 +72,10 @@ export const pageStart = (title: string, style: string, radiusPx: number): strin
 <body style="margin:0;background:#f3f4f6">
 <table class="page" role="presentation" width="100%" cellpadding="0" cellspacing="0" style="background:#f3f4f6"><tr><td align="center">
 <table class="sheet" role="presentation" width="600" cellpadding="0" cellspacing="0" style="width:600px;max-width:100%;margin:20px 0;background:#ffffff;border:1px solid #dfe2e6;border-radius:${radiusPx}px">`;
-export const PAGE_END = '</td></tr></table>\n</body>\n</html>\n';
+export const EMAIL_END = '</td></tr></table>\n</body>\n</html>\n';
 
 const PAGE = `
-${pageStart('{{ template "__subject" . }}', STYLE, 4)}
+${buildEmailStart('{{ template "__subject" . }}', STYLE, 4)}
 <tr>{{ if .Alerts.Firing }}${banner('#c8401f')}{{ else if .Suppression }}${banner('#6b7280')}{{ else }}${banner('#3f7d20')}{{ end }}</tr>
 <tr><td class="pad" style="padding:30px">
 <table role="presentation" width="100%" cellpadding="0" cellspacing="0">
@@ -83,7 +83,7 @@ ${row(BUTTON)}{{ with or .Suppression .Acknowledgement }}${row('<strong>{{ . }}<
 </td></tr>
 </table>
 <p class="foot" style="${FONT};font-size:12px;padding:0 0 20px"><a href="{{ .ExternalURL }}" style="color:#6b7280">Sent by {{ template "__alertmanager" . }}</a></p>
-${PAGE_END}`;
+${EMAIL_END}`;
 
 /** The HTML part of emails. It has the same content as in Alertmanager, with a layout for phones and dark mode. */
 export const EMAIL_TEMPLATES: Readonly<Record<string, string>> = {

@@ -9,7 +9,7 @@ import {
   type NotifiedAlert,
   type NotifyReason,
 } from '../../notifications/notification-record';
-import { notificationData, type TemplateAlert, type TemplateData } from './go-template-data';
+import { toTemplateData, type TemplateAlert, type TemplateData } from './go-template-data';
 import { commonPairs, NotificationFacts } from './notification-facts';
 
 /** An alert that a user supplies to preview a template or to send a test notification. */
@@ -35,7 +35,7 @@ export interface ExampleGroup {
 }
 
 /** Creates a synthetic alert for previews and tests. By default, it is firing and has no annotations. */
-export function madeUpAlert(
+export function createSampleAlert(
   fields: Pick<NotifiedAlert, 'labels' | 'startsAtMs'> & Partial<NotifiedAlert>,
 ): NotifiedAlert {
   const defaults = { annotations: {}, endsAtMs: 0, startsAtOffsetMin: 0, endsAtOffsetMin: 0, generatorURL: '' };
@@ -43,7 +43,7 @@ export function madeUpAlert(
 }
 
 /** Creates a synthetic notification. By default, it is the group's first one. */
-export function madeUpNotification(
+export function createSampleNotification(
   fields: Pick<Notification, 'alerts' | 'groupLabels'> & Partial<Notification>,
 ): Notification {
   const reason = fields.alerts.some(isNotifiedAsFiring) ? 'first notification' : 'all alerts resolved';
@@ -51,39 +51,43 @@ export function madeUpNotification(
 }
 
 /** Turns user-supplied example alerts into a notification, filling in missing times, group labels, and the reason. */
-export function exampleNotification(group: ExampleGroup, nowMs: number): Notification {
+export function toExampleNotification(group: ExampleGroup, nowMs: number): Notification {
   const alerts = group.alerts.map(({ status, startsAtMs, endsAtMs, ...fields }) => {
     const endMs = endsAtMs ?? nowMs;
     const isResolved = status === null ? endsAtMs !== null && endsAtMs <= nowMs : status === 'resolved';
     const startMs = startsAtMs ?? (isResolved ? Math.min(nowMs, endMs) : nowMs);
-    return madeUpAlert({ ...fields, startsAtMs: startMs, endsAtMs: isResolved ? endMs : 0 });
+    return createSampleAlert({ ...fields, startsAtMs: startMs, endsAtMs: isResolved ? endMs : 0 });
   });
   const groupLabels = group.groupLabels ?? commonPairs(alerts.map(({ labels }) => labels));
   const isUnknown = !alerts.some(isNotifiedAsFiring) && alerts.some(isNotifiedAsUnknown);
   const reason = group.reason ?? (isUnknown ? 'no data' : null);
-  return madeUpNotification({ alerts, groupLabels, sequence: nowMs, ...(reason !== null && { reason }) });
+  return createSampleNotification({ alerts, groupLabels, sequence: nowMs, ...(reason !== null && { reason }) });
 }
 
 /** Converts Go template data from a file into a notification, because Handlebars templates need the derived fields. */
-export function notificationFactsOf(data: TemplateData): NotificationFacts {
+export function toNotificationFacts(data: TemplateData): NotificationFacts {
   const msOf = (instant: Instant): number => Number(toEpochNs(instant) / 1_000_000n);
   const alerts = data.alerts.map(({ status, startsAt, endsAt, ...fields }) => {
     const endsAtMs = status === 'resolved' ? msOf(isZeroTime(endsAt) ? startsAt : endsAt) : 0;
-    return madeUpAlert({ ...fields, startsAtMs: msOf(startsAt), endsAtMs });
+    return createSampleAlert({ ...fields, startsAtMs: msOf(startsAt), endsAtMs });
   });
-  const notification = madeUpNotification({ alerts, groupLabels: data.groupLabels, routeLabels: data.routeLabels });
+  const notification = createSampleNotification({
+    alerts,
+    groupLabels: data.groupLabels,
+    routeLabels: data.routeLabels,
+  });
   return new NotificationFacts(notification, data.receiver, data.externalUrl);
 }
 
 /** Returns typical and edge-case notifications against which a configuration's templates are checked. */
-export function typicalGroups(receiver: string, externalUrl: string): readonly TypicalGroup[] {
+export function listTypicalGroups(receiver: string, externalUrl: string): readonly TypicalGroup[] {
   return cases.map((example) => toTypicalGroup(example, receiver, externalUrl));
-  }
-  
-  function toTypicalGroup({ description, ...fields }: TypicalCase, receiver: string, externalUrl: string): TypicalGroup {
-    const notification = madeUpNotification({ ...fields, groupKey: '{}:{alertname="TemplateCheck"}' });
-    return { description, facts: new NotificationFacts(notification, receiver, externalUrl) };
-  }
+}
+
+function toTypicalGroup({ description, ...fields }: TypicalCase, receiver: string, externalUrl: string): TypicalGroup {
+  const notification = createSampleNotification({ ...fields, groupKey: '{}:{alertname="TemplateCheck"}' });
+  return { description, facts: new NotificationFacts(notification, receiver, externalUrl) };
+}
 
 export interface TypicalGroup {
   /** Names the case in error messages, such as `a firing group`. */
@@ -97,7 +101,7 @@ const ANNOTATIONS: Labels = { description: 'This alert is an example.', summary:
 
 function alert(overrides: Partial<NotifiedAlert> = {}): NotifiedAlert {
   const source = { fingerprint: '0000000000000001', generatorURL: 'http://prometheus.example/graph?g0.expr=up' };
-  return madeUpAlert({ ...source, labels: LABELS, annotations: ANNOTATIONS, startsAtMs: START_MS, ...overrides });
+  return createSampleAlert({ ...source, labels: LABELS, annotations: ANNOTATIONS, startsAtMs: START_MS, ...overrides });
 }
 
 const group: Labels = { alertname: 'TemplateCheck' };
@@ -105,7 +109,7 @@ const resolved = { endsAtMs: START_MS + 3_600_000 };
 const many = Array.from({ length: 100 }, (_, at) => alert({ labels: { ...LABELS, instance: `host-${at}:9100` } }));
 const unicode: Labels = { alertname: 'Überlauf 💾', 'ключ.name': '"<&>\u2028\\' };
 
-type TypicalCase = Parameters<typeof madeUpNotification>[0] & { description: string };
+type TypicalCase = Parameters<typeof createSampleNotification>[0] & { description: string };
 
 const firingGroup: TypicalCase = {
   description: 'a firing group',
@@ -138,7 +142,7 @@ const cases: readonly TypicalCase[] = [
 
 /** Returns the default data of `tocsin template render`, which is a firing group. */
 export function typicalSample(): TemplateData {
-  return notificationData(toTypicalGroup(firingGroup, 'receiver', 'https://example.com').facts);
+  return toTemplateData(toTypicalGroup(firingGroup, 'receiver', 'https://example.com').facts);
 }
 
 const commonLabels = numbered('commonlabel');

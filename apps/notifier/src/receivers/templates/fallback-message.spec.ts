@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { aNotification, aNotifiedAlert } from '../../notifications/integration.contract';
-import { subjectOf } from './fallback-message';
+import { buildSubject } from './fallback-message';
 import { NotificationFacts } from './notification-facts';
 
 const named = (...names: string[]) =>
   names.map((alertname, at) => aNotifiedAlert({ fingerprint: `${at}`, labels: alertname === '' ? {} : { alertname } }));
 
-describe('subjectOf', () => {
+describe('buildSubject', () => {
   it.each([
     ['[FIRING:1] DiskFull', named('DiskFull'), {}],
     ['[FIRING:2] DiskFull', named('DiskFull', 'DiskFull'), {}],
@@ -17,6 +17,6 @@ describe('subjectOf', () => {
     ['[FIRING:1] Disk is full', named(''), {}],
     ['[RESOLVED] DiskFull', [aNotifiedAlert({ endsAtMs: 1 })], {}],
   ])('names the problem: %s', (subject, alerts, groupLabels: Record<string, string>) => {
-    expect(subjectOf(new NotificationFacts(aNotification({ alerts, groupLabels }), 'team', ''))).toBe(subject);
+    expect(buildSubject(new NotificationFacts(aNotification({ alerts, groupLabels }), 'team', ''))).toBe(subject);
   });
 });

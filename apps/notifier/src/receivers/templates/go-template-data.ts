@@ -7,7 +7,7 @@ import { fixedZone, UTC, type Zone } from '@tocsin/go/time/zone';
 import type { Labels } from '@tocsin/labels/label-set';
 import { formatLabelMatchers } from '@tocsin/labels/matchers/matcher';
 import { isNotifiedAsFiring, type NotifiedAlert } from '../../notifications/notification-record';
-import { noteOf, notesOf } from './alert-texts';
+import { getAlertNote, formatNoteParagraphs } from './alert-texts';
 import { KV, kvValue } from './kv-value';
 import type { NotificationFacts } from './notification-facts';
 
@@ -55,7 +55,7 @@ const ALERT = structType<TemplateAlert>(
   },
   {
     // Tocsin only.
-    Note: method(signature([], STRING), ({ notified }) => (notified ? noteOf(notified) : '')),
+    Note: method(signature([], STRING), ({ notified }) => (notified ? getAlertNote(notified) : '')),
     Resolution: method(signature([], STRING), ({ notified }) => notified?.resolution?.text ?? ''),
   },
 );
@@ -94,7 +94,7 @@ const METHODS: Parameters<typeof structType<TemplateData>>[2] = {
   News: textMethod(({ facts, status }) => facts?.news ?? (status === 'resolved' ? status : 'call')),
   Suppression: textMethod(({ facts }) => facts?.suppression),
   Acknowledgement: textMethod(({ facts }) => facts?.acknowledgement),
-  Notes: textMethod(({ facts }) => facts && notesOf(facts.alerts).join('\n')),
+  Notes: textMethod(({ facts }) => facts && formatNoteParagraphs(facts.alerts).join('\n')),
   Why: textMethod(({ facts }) => facts?.notification.why),
   AcknowledgeURL: textMethod(({ facts }) => facts?.notification.links?.acknowledge),
   SilenceURL: textMethod(({ facts }) => facts?.notification.links?.silence),
@@ -114,18 +114,18 @@ export function dataValue(data: TemplateData): Value {
 }
 
 /** Converts a notification to Alertmanager's template data. As there, the receiver name is regex-escaped. */
-export function notificationData(facts: NotificationFacts): TemplateData {
+export function toTemplateData(facts: NotificationFacts): TemplateData {
   const { status, commonLabels, commonAnnotations, externalUrl } = facts;
   const { reason, groupLabels, routeLabels } = facts.notification;
-  const alerts = facts.alerts.map((alert) => alertData(alert, facts.statusOf(alert)));
+  const alerts = facts.alerts.map((alert) => alertData(alert, facts.getAlertStatus(alert)));
   const labels = { groupLabels, commonLabels, commonAnnotations, routeLabels };
   return { receiver: quoteMeta(facts.receiver), status, alerts, reason, ...labels, externalUrl, facts };
 }
 
 function alertData(notified: NotifiedAlert, status: string): TemplateAlert {
   const { labels, annotations, generatorURL, fingerprint, endsAtMs, endsAtOffsetMin } = notified;
-  const startsAt = instantFromMs(notified.startsAtMs, zoneOf(notified.startsAtOffsetMin));
-  const endsAt = isNotifiedAsFiring(notified) ? ZERO_TIME : instantFromMs(endsAtMs, zoneOf(endsAtOffsetMin));
+  const startsAt = instantFromMs(notified.startsAtMs, toZone(notified.startsAtOffsetMin));
+  const endsAt = isNotifiedAsFiring(notified) ? ZERO_TIME : instantFromMs(endsAtMs, toZone(endsAtOffsetMin));
   return { status, labels, annotations, startsAt, endsAt, generatorURL, fingerprint, notified };
 }
 
@@ -141,6 +141,6 @@ function withStatus(list: GoList, status: string): GoList {
   return new GoList(ALERT_LIST, items);
 }
 
-function zoneOf(offsetMin: number): Zone {
+function toZone(offsetMin: number): Zone {
   return offsetMin === 0 ? UTC : fixedZone('', offsetMin * 60);
 }

@@ -4,15 +4,20 @@ import { printNode } from '@tocsin/go-template/ast';
 import { Budget, type Limits } from '@tocsin/go-template/budget';
 import { createAlertmanagerFunctions } from '@tocsin/go-template/functions/alertmanager-functions';
 import { htmlEscaper } from '@tocsin/go-template/html/html-escaper';
-import { type CompileResult, DEFAULT_LIMITS, TemplateSet, type TemplateSetOptions } from '@tocsin/go-template/template-set';
+import {
+  type CompileResult,
+  DEFAULT_LIMITS,
+  TemplateSet,
+  type TemplateSetOptions,
+} from '@tocsin/go-template/template-set';
 import { FunctionFailure, type Value } from '@tocsin/go-template/value';
 import { instantFromMs } from '@tocsin/go/time/instant';
 import { LOCAL } from '@tocsin/go/time/zone';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { DEFAULT_TEMPLATES } from './default-templates';
-import { dataValue, notificationData, type TemplateData } from './go-template-data';
+import { dataValue, toTemplateData, type TemplateData } from './go-template-data';
 import { NotificationFacts } from './notification-facts';
-import type { Rendered, RouteLabelOf, TemplateLibrary, TemplateRun, Templates } from './templates';
+import type { Rendered, RouteLabelLookup, TemplateLibrary, TemplateRun, Templates } from './templates';
 
 /** The size of the compiled template cache. It needs a bound because templated URLs in files can change at any time. */
 const MAX_COMPILED = 5_000;
@@ -25,7 +30,7 @@ export class GoTemplates implements Templates {
   private readonly text: CompiledTemplates;
   private readonly html: CompiledTemplates;
   /** Looks up the route labels of the notification that is being rendered. */
-  private routeLabel: RouteLabelOf = () => NO_LABEL;
+  private routeLabel: RouteLabelLookup = () => NO_LABEL;
 
   constructor(nowMs: () => number) {
     const functions = createAlertmanagerFunctions({
@@ -44,8 +49,8 @@ export class GoTemplates implements Templates {
     return this.text.set.add(name, text)?.message ?? this.html.set.add(name, text)?.message ?? null;
   }
 
-  of(facts: NotificationFacts, routeLabel: RouteLabelOf = labelsIn(facts.notification.routeLabels)): TemplateRun {
-    const data = dataValue(notificationData(facts));
+  of(facts: NotificationFacts, routeLabel: RouteLabelLookup = labelsIn(facts.notification.routeLabels)): TemplateRun {
+    const data = dataValue(toTemplateData(facts));
     return {
       text: (source) => this.render(this.text.get(source), data, routeLabel),
       html: (source) => this.render(this.html.get(source), data, routeLabel),
@@ -53,7 +58,7 @@ export class GoTemplates implements Templates {
   }
 
   once(input: NotificationFacts | TemplateData): TemplateRun {
-    const fields = input instanceof NotificationFacts ? notificationData(input) : input;
+    const fields = input instanceof NotificationFacts ? toTemplateData(input) : input;
     const data = dataValue(fields);
     const routeLabel = labelsIn(fields.routeLabels);
     return {
@@ -67,7 +72,7 @@ export class GoTemplates implements Templates {
     return tree === undefined || tree.source.text === DEFAULT_TEMPLATES ? undefined : printNode(tree.root);
   }
 
-  private render(compiled: CompileResult, data: Value, routeLabel: RouteLabelOf, budget?: Budget): Rendered {
+  private render(compiled: CompileResult, data: Value, routeLabel: RouteLabelLookup, budget?: Budget): Rendered {
     if (!compiled.ok) return { ok: false, error: compiled.error.message };
     // A route label can itself be a template, so this method is reentrant and must restore the previous lookup.
     const previous = this.routeLabel;
@@ -102,7 +107,7 @@ class CompiledTemplates {
 const NO_LABEL: Rendered = { ok: true, text: '' };
 
 /** The labels in a notification are already rendered. */
-function labelsIn(routeLabels: Labels): RouteLabelOf {
+function labelsIn(routeLabels: Labels): RouteLabelLookup {
   return (name) => ({ ok: true, text: labelValue(routeLabels, name) ?? '' });
 }
 
@@ -116,6 +121,6 @@ const NOT_LOADED = { ok: false, error: 'handlebars: not loaded' } as const;
 let builtIn: TemplateLibrary | undefined;
 
 /** Returns a shared library with only the built-in Go templates. Handlebars isn't loaded. */
-export function builtInTemplates(): TemplateLibrary {
+export function getBuiltInTemplates(): TemplateLibrary {
   return (builtIn ??= { go: new GoTemplates(() => machineClock.nowMs()), handlebars: NO_HANDLEBARS });
 }

@@ -55,13 +55,13 @@ export const KV: MapType = mapType(STRING, 'template.KV', {
     (self) =>
       new GoList(
         PAIRS,
-        pairsOf(self).map((pair) => new GoStruct(PAIR, pair)),
+        listPairs(self).map((pair) => new GoStruct(PAIR, pair)),
       ),
   ),
   Names: method(signature([], STRINGS_TYPE), (self) => strings(sortedNames(self))),
-  Values: method(signature([], STRINGS_TYPE), (self) => strings(pairsOf(self).map(({ value }) => value))),
+  Values: method(signature([], STRINGS_TYPE), (self) => strings(listPairs(self).map(({ value }) => value))),
   Remove: method(signature([STRINGS], STRING_MAP), (self, [names]) => without(self, names)),
-  String: method(signature([], STRING), (self) => pairsText(pairsOf(self))),
+  String: method(signature([], STRING), (self) => pairsText(listPairs(self))),
 });
 
 /** The value of labels or annotations in templates. It does not copy them. */
@@ -79,7 +79,7 @@ function sortedNames(map: GoMap): string[] {
   return Array.from(map.keys(), String).sort(compareNames);
 }
 
-function pairsOf(map: GoMap): NamedValue[] {
+function listPairs(map: GoMap): NamedValue[] {
   return sortedNames(map).map((name) => ({ name, value: getString(map.get(name)) }));
 }
 

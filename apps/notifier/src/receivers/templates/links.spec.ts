@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { aNotification } from '../../notifications/integration.contract';
-import { groupLinks, httpUrl, urlPart, withoutMarkup } from './links';
+import { buildGroupLinks, httpUrl, urlPart, withoutMarkup } from './links';
 import { NotificationFacts } from './notification-facts';
 
 describe('httpUrl', () => {
@@ -27,7 +27,7 @@ describe('urlPart', () => {
   });
 });
 
-describe('groupLinks', () => {
+describe('buildGroupLinks', () => {
   const { alerts } = aNotification();
 
   it.each([
@@ -40,7 +40,7 @@ describe('groupLinks', () => {
       receiver,
       'http://a.test',
     );
-    expect(decodeURIComponent(groupLinks(facts).group)).toBe(`http://a.test/#/alerts?${query}`);
+    expect(decodeURIComponent(buildGroupLinks(facts).group)).toBe(`http://a.test/#/alerts?${query}`);
   });
 
   it('open the only alert, and name the receiver of the route if somebody else is notified in a step', () => {
@@ -49,7 +49,7 @@ describe('groupLinks', () => {
       'alice',
       'http://a.test',
     );
-    expect(groupLinks(facts).group).toBe(`http://a.test/#/alerts?receiver=db&alert=${alerts[0]!.fingerprint}`);
+    expect(buildGroupLinks(facts).group).toBe(`http://a.test/#/alerts?receiver=db&alert=${alerts[0]!.fingerprint}`);
   });
 });
 

@@ -10,7 +10,7 @@ export interface GroupLinks {
   readonly group: string;
 }
 
-export function groupLinks({
+export function buildGroupLinks({
   externalUrl,
   groupReceiver,
   notification,

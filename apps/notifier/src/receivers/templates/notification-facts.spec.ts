@@ -2,19 +2,19 @@ import { describe, expect, it } from 'vitest';
 import { aNotification, aNotifiedAlert } from '../../notifications/integration.contract';
 import { GoTemplates } from './go-templates';
 import { HbsTemplates } from './handlebars/hbs-templates';
-import { NotificationFacts, suppressionText } from './notification-facts';
+import { NotificationFacts, describeSuppressionNote } from './notification-facts';
 
 const untilMs = Date.UTC(2026, 1, 3, 14, 30);
 const suppression = { kind: 'silenced', by: 'jane', comment: 'moving eu1', untilMs } as const;
 const TEXT = 'silenced by jane until 2026-02-03 14:30 UTC: moving eu1';
 
-describe('suppressionText', () => {
+describe('describeSuppressionNote', () => {
   it.each([
     [suppression, TEXT],
     [{ ...suppression, by: '', comment: ' two\nlines ', untilMs: null }, 'silenced: two lines'],
     [{ ...suppression, by: 'eve\n\nresolved', comment: '', untilMs: null }, 'silenced by eve resolved'],
     [{ kind: 'inhibited', by: 'NodeDown', comment: '', untilMs: null } as const, 'inhibited by NodeDown'],
-  ])('is readable: %j', (note, text) => expect(suppressionText(note)).toBe(text));
+  ])('is readable: %j', (note, text) => expect(describeSuppressionNote(note)).toBe(text));
 });
 
 /** The longest built-in text of each receiver that gets one when alerts are sent as resolved. */

@@ -7,7 +7,7 @@ import {
   type SuppressionNote,
 } from '../../notifications/notification-record';
 import { hashGroupKey } from '../../routing/route';
-import { namesOf } from './alert-texts';
+import { listAlertNames } from './alert-texts';
 
 /** The status of an alert in a message. `unknown` means that it timed out with no data. */
 export type AlertStatus = 'firing' | 'resolved' | 'unknown';
@@ -60,9 +60,12 @@ export class NotificationFacts {
     if (this.isAcknowledgement) return 'acknowledged';
     if (this.status === 'resolved') return this.state === 'unknown' ? 'unknown' : 'resolved';
     const hasNew = reason === 'first notification' || reason === 'new alerts added';
-    const isGivenUp = this.firing.some((one) => !one.acknowledgedBy && previous?.acknowledged?.[one.fingerprint]);
+    const wasUnacknowledged = this.firing.some(
+      (one) => !one.acknowledgedBy && previous?.acknowledged?.[one.fingerprint],
+    );
     // Later steps of an escalation policy also page with the reason `not acknowledged`.
-    if (!hasNew && (isGivenUp || (reason === 'not acknowledged' && loudness !== 'call'))) return 'unacknowledged';
+    if (!hasNew && (wasUnacknowledged || (reason === 'not acknowledged' && loudness !== 'call')))
+      return 'unacknowledged';
     return loudness === 'call' || (hasNew && !this.isQuiet) ? 'call' : 'update';
   }
 
@@ -71,7 +74,7 @@ export class NotificationFacts {
   }
 
   /** Whether every firing alert is acknowledged. */
-  get isTaken(): boolean {
+  get isFullyAcknowledged(): boolean {
     const { acknowledgement } = this.notification;
     if (acknowledgement !== undefined) return acknowledgement.unacknowledged === undefined;
     return this.status === 'firing' && this.firing.every(({ acknowledgedBy }) => acknowledgedBy !== undefined);
@@ -80,7 +83,9 @@ export class NotificationFacts {
   /** Whether the message should arrive without sound. A no-data timeout is audible, because someone has to check. */
   get isQuiet(): boolean {
     return (
-      this.isAcknowledgement || this.isTaken || (this.notification.loudness === 'quiet' && this.state !== 'unknown')
+      this.isAcknowledgement ||
+      this.isFullyAcknowledged ||
+      (this.notification.loudness === 'quiet' && this.state !== 'unknown')
     );
   }
 
@@ -89,18 +94,18 @@ export class NotificationFacts {
    * alerts, so they don't apply to acknowledged alerts or no-data timeouts.
    */
   get hasConfiguredTone(): boolean {
-    return !this.isAcknowledgement && !this.isTaken && this.state !== 'unknown';
+    return !this.isAcknowledgement && !this.isFullyAcknowledged && this.state !== 'unknown';
   }
 
   /**
    * The message color: red for firing, blue for acknowledged, green for resolved, and gray for no data or suppressed.
    */
   get color(): 'red' | 'blue' | 'green' | 'grey' {
-    if (this.status === 'firing') return this.isTaken ? 'blue' : 'red';
+    if (this.status === 'firing') return this.isFullyAcknowledged ? 'blue' : 'red';
     return this.state === 'resolved' ? 'green' : 'grey';
   }
 
-  statusOf(alert: NotifiedAlert): AlertStatus {
+  getAlertStatus(alert: NotifiedAlert): AlertStatus {
     if (isNotifiedAsFiring(alert)) return 'firing';
     return isNotifiedAsUnknown(alert) ? this.unknownAs : 'resolved';
   }
@@ -108,7 +113,7 @@ export class NotificationFacts {
   /** Who suppressed the alerts, and until when. '' unless they are sent as resolved for that reason. */
   get suppression(): string {
     const { suppression } = this.notification;
-    return suppression === undefined ? '' : suppressionText(suppression);
+    return suppression === undefined ? '' : describeSuppressionNote(suppression);
   }
 
   /**
@@ -134,7 +139,7 @@ export class NotificationFacts {
    * A line such as `Not acknowledged: DiskFull db2` if the group's incident in a service such as PagerDuty is
    * acknowledged although these alerts are not. That service would page no one for them. Otherwise ''.
    */
-  get unnoticed(): string {
+  get unacknowledgedNote(): string {
     if (this.notification.previous?.acknowledged === undefined) return '';
     const names = this.namesOfFiring(undefined);
     return names === '' ? '' : `Not acknowledged: ${names}`.replace(/\s+/g, ' ');
@@ -142,7 +147,7 @@ export class NotificationFacts {
 
   /** Lists the firing alerts that `by` acknowledged, or the unacknowledged ones if `by` is undefined. */
   private namesOfFiring(by: string | undefined): string {
-    return namesOf(this.firing.filter(({ acknowledgedBy }) => acknowledgedBy === by)).join(', ');
+    return listAlertNames(this.firing.filter(({ acknowledgedBy }) => acknowledgedBy === by)).join(', ');
   }
 
   get alerts(): readonly NotifiedAlert[] {
@@ -177,7 +182,7 @@ export class NotificationFacts {
    * Returns the facts for editing the original firing message after an acknowledgement. They have all alerts that the
    * integration was notified of, and the links for those alerts.
    */
-  asAlarm(): NotificationFacts {
+  toFiringFacts(): NotificationFacts {
     const { acknowledgement, alarmActions, ...rest } = this.notification;
     const known = acknowledgement?.knownAlerts;
     const alarm = { ...(known ? { ...rest, alerts: known } : this.notification), ...alarmActions };
@@ -198,14 +203,14 @@ export function commonPairs(sets: readonly Labels[]): Labels {
 }
 
 /** Formats epoch milliseconds as `2026-02-03 14:30 UTC`. */
-export function minuteText(ms: number): string {
+export function formatUtcMinute(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }
 
 /** Describes a suppression in one line, such as `silenced by jane until 2026-02-03 14:30 UTC: moving eu1`. */
-export function suppressionText({ kind, by, comment, untilMs }: SuppressionNote): string {
+export function describeSuppressionNote({ kind, by, comment, untilMs }: SuppressionNote): string {
   const author = by === '' ? '' : ` by ${by}`;
-  const end = untilMs === null ? '' : ` until ${minuteText(untilMs)}`;
+  const end = untilMs === null ? '' : ` until ${formatUtcMinute(untilMs)}`;
   const why = comment.trim() === '' ? '' : `: ${comment}`;
   // The result must be a single line, because titles and headings can contain it.
   return `${kind}${author}${end}${why}`.replace(/\s+/g, ' ').trim();

@@ -1,6 +1,6 @@
 import { describeError } from '@tocsin/common/log/log';
 import { escapeHtml } from '@tocsin/go/text/escape';
-import { fallbackMessage, type FallbackMessage } from './fallback-message';
+import { buildFallbackMessage, type FallbackMessage } from './fallback-message';
 import type { NotificationFacts } from './notification-facts';
 import { readYaml, renderValue } from './render-value';
 import { redactTemplateError } from './template-errors';
@@ -42,7 +42,7 @@ export function renderMessage<T>(
       return { ok: false, error: describeError(error) };
     }
   };
-  const fallBack = (reason: string): RenderResult<T> => makeWith(fallbackMessage(facts, reason), reason);
+  const fallBack = (reason: string): RenderResult<T> => makeWith(buildFallbackMessage(facts, reason), reason);
   if (builtIn !== null) return makeWith(builtIn, null);
   if (facts.notification.useFallback) return fallBack('several attempts did not finish');
   const configured = makeWith(null, null);
@@ -85,7 +85,7 @@ export class Rendering {
   builtIn(part: FallbackPart | undefined): string | undefined {
     const { facts } = this;
     if (part === 'tone') return facts.hasConfiguredTone ? undefined : '';
-    if (part === 'color') return facts.isTaken ? BLUE : facts.state === 'unknown' ? GREY : undefined;
+    if (part === 'color') return facts.isFullyAcknowledged ? BLUE : facts.state === 'unknown' ? GREY : undefined;
     return part && this.fallback?.[part];
   }
 

@@ -4,7 +4,7 @@ import { aNotification } from '../../notifications/integration.contract';
 import { GoTemplates } from './go-templates';
 import { HbsTemplates } from './handlebars/hbs-templates';
 import { NotificationFacts } from './notification-facts';
-import { functionAdvice, redactTemplateError, templateSyntaxError } from './template-errors';
+import { suggestFunctionFix, redactTemplateError, templateSyntaxError } from './template-errors';
 
 describe('templateSyntaxError', () => {
   it.each([
@@ -65,7 +65,7 @@ describe('redactTemplateError', () => {
   });
 });
 
-describe('functionAdvice', () => {
+describe('suggestFunctionFix', () => {
   it.each([
     ['template: :1: unclosed action', ''],
     [
@@ -81,5 +81,5 @@ describe('functionAdvice', () => {
       'template: :1: function <secret> not defined',
       ': for a label, write .CommonLabels.NAME; templates of Ansible or Helm must be rendered before',
     ],
-  ])('for %j is %j', (error, advice) => expect(functionAdvice(error)).toBe(advice));
+  ])('for %j is %j', (error, advice) => expect(suggestFunctionFix(error)).toBe(advice));
 });

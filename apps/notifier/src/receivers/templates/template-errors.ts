@@ -21,7 +21,7 @@ export function templateSyntaxError(text: string): string | null {
  * Returns a hint to append to a "function not defined" error, or '' for other errors. The usual cause is a bare label
  * name, or an Ansible or Helm variable that wasn't expanded.
  */
-export function functionAdvice(error: string): string {
+export function suggestFunctionFix(error: string): string {
   const [found, name] = /function (?:"(\w+)"|<secret>) not defined/.exec(error) ?? [];
   if (found === undefined) return '';
   // Source: Alertmanager checks URLs of webhooks without its functions.

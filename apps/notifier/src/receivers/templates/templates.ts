@@ -18,7 +18,7 @@ export interface Templates {
    * Prepares the template data of a notification once, for rendering configured templates. `routeLabel` looks up route
    * labels, and defaults to those of the notification.
    */
-  of(facts: NotificationFacts, routeLabel?: RouteLabelOf): TemplateRun;
+  of(facts: NotificationFacts, routeLabel?: RouteLabelLookup): TemplateRun;
   /** Renders templates that are not in the configuration. They are not cached, and their run time is limited. */
   once(data: NotificationFacts | TemplateData): TemplateRun;
   /** Returns the source of a template from the user's files. Undefined if it is built in or doesn't exist. */
@@ -26,7 +26,7 @@ export interface Templates {
 }
 
 /** Returns a label of the route; '' if the route does not have it. */
-export type RouteLabelOf = (name: string) => Rendered;
+export type RouteLabelLookup = (name: string) => Rendered;
 
 /** The output format of a template. With `html`, inserted values are escaped. */
 export type TemplateForm = 'text' | 'html';

@@ -112,7 +112,7 @@ function rowsOf({ section: root, kind, includes = () => true }: Table, written: 
         lines.find((cells) => cells[1] === `\`${path}\``) ?? [];
       const inherits = kind && prefix === '' ? nameInGlobal(kind, key) : undefined;
       // Decoders can't tell which strings are templates, or what is required or computed later, so the table decides.
-      const type = typeOf(setting, key, writtenType.includes('template') ? 'template' : 'text');
+      const type = getType(setting, key, writtenType.includes('template') ? 'template' : 'text');
       const byDefault = inherits ? inheritedDefault(inherits) : (defaultOf(setting) ?? (writtenDefault || '–'));
       const row = { path, section, key, type, byDefault, meaning, inherits };
       const inner = sectionIn(setting);
@@ -150,7 +150,7 @@ function defaultOf(setting: Setting): string | undefined {
   return template ? `template \`${template[1]}\`` : `\`${shown}\``;
 }
 
-function typeOf(setting: Setting, key: string, text: string): string {
+function getType(setting: Setting, key: string, text: string): string {
   const { shape } = setting;
   if (shape === undefined) return text === 'template' ? text : 'value';
   switch (shape.kind) {
@@ -161,13 +161,13 @@ function typeOf(setting: Setting, key: string, text: string): string {
       return 'boolean';
     case 'list':
     case 'map':
-      return `${shape.kind} of ${plural(typeOf(shape.of, key, text))}`;
+      return `${shape.kind} of ${plural(getType(shape.of, key, text))}`;
     case 'object':
       return 'section';
     case 'one of':
-      return shape.of.map((one) => typeOf(one, key, text).replace('boolean', '`off`')).join(' or ');
+      return shape.of.map((one) => getType(one, key, text).replace('boolean', '`off`')).join(' or ');
     case 'later':
-      return typeOf(shape.of(), key, text);
+      return getType(shape.of(), key, text);
     default:
       return shape.kind;
   }

@@ -1,7 +1,7 @@
 import { joinUrl } from '@tocsin/go/net/url';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import { sendInOrder, sendJson } from '../sending/http.sender';
-import { settingOf } from '../sending/secret-file.loader';
+import { loadSetting } from '../sending/secret-file.loader';
 import type { HttpAttempt } from '../sending/sender';
 import { type FieldRules, renderField } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
@@ -9,10 +9,10 @@ import type { VictoropsConfig } from './victorops.schema';
 
 /** Posts messages to VictorOps. Keys are in the URL. */
 export async function send(config: VictoropsConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
-  const key = await settingOf(config, 'apiKey');
+  const key = await loadSetting(config, 'apiKey');
   const { url, messages } = attempt.render((rendering) => ({
     url: joinUrl(config.apiUrl, `${key}/${rendering.required(config.routingKey, 'routing key')}`),
-    messages: victoropsMessages(config, rendering),
+    messages: buildVictoropsMessages(config, rendering),
   }));
   return sendInOrder(messages, (message) => sendJson(attempt, url, message, { secrets: [key] }));
 }
@@ -24,26 +24,26 @@ const RULES = { message: { max: 20_480 }, other: { max: 1024 } } satisfies Recor
 const TYPES: readonly string[] = ['INFO', 'WARNING', 'CRITICAL'];
 
 /** Builds the request bodies, in the order in which they must be sent. */
-export function victoropsMessages(
+export function buildVictoropsMessages(
   config: VictoropsConfig,
   rendering: Rendering,
 ): readonly ReadonlyMap<string, string>[] {
-  const message = victoropsMessage(config, rendering);
-  const { unnoticed, keyHash } = rendering.facts;
-  if (unnoticed === '') return [message];
+  const message = buildVictoropsMessage(config, rendering);
+  const { unacknowledgedNote, keyHash } = rendering.facts;
+  if (unacknowledgedNote === '') return [message];
   // VictorOps doesn't page for an acknowledged incident, so Tocsin resolves it and lets the message open a new one.
-  const end = { message_type: 'RECOVERY', entity_id: keyHash, state_message: unnoticed };
+  const end = { message_type: 'RECOVERY', entity_id: keyHash, state_message: unacknowledgedNote };
   return [new Map(Object.entries(end)), message];
 }
 
 /** Source: Alertmanager, `victorops`. */
-export function victoropsMessage(config: VictoropsConfig, rendering: Rendering): ReadonlyMap<string, string> {
+export function buildVictoropsMessage(config: VictoropsConfig, rendering: Rendering): ReadonlyMap<string, string> {
   const own = Object.entries(config.customFields).map(
     ([name, source]) => [name, renderField(rendering, source, RULES.message)] as const,
   );
   const { acknowledgement } = rendering.facts.notification;
   return new Map([
-    ['message_type', typeOf(config, rendering)],
+    ['message_type', getType(config, rendering)],
     ['entity_id', rendering.facts.keyHash],
     ['entity_display_name', renderField(rendering, config.entityDisplayName, RULES.other, 'subject')],
     ['state_message', renderField(rendering, config.stateMessage, RULES.message, 'body')],
@@ -53,7 +53,7 @@ export function victoropsMessage(config: VictoropsConfig, rendering: Rendering):
   ]);
 }
 
-function typeOf({ messageType }: VictoropsConfig, rendering: Rendering): string {
+function getType({ messageType }: VictoropsConfig, rendering: Rendering): string {
   const type = rendering.text(messageType);
   if (rendering.facts.notification.acknowledgement !== undefined) return 'ACKNOWLEDGEMENT';
   if (rendering.facts.state === 'unknown') return 'INFO';

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { httpIntegrationContract } from '../../notifications/integration.contract';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../testing/built-integration';
-import { webexMessage } from './webex.integration';
+import { buildWebexMessage } from './webex.integration';
 
 httpIntegrationContract({
   kind: 'webex',
@@ -31,10 +31,10 @@ const entry = { room_id: 'r', http_config: { authorization: { credentials: 't' }
 
 function jsonOf(own: object, templates?: Parameters<typeof rendered>[2]): string {
   const config = configOf('webex', { ...entry, ...own });
-  return encodeJson(rendered((rendering) => webexMessage(config, rendering), {}, templates));
+  return encodeJson(rendered((rendering) => buildWebexMessage(config, rendering), {}, templates));
 }
 
-describe('webexMessage', () => {
+describe('buildWebexMessage', () => {
   it('contains message and room', () => {
     expect(jsonOf({})).toBe('{"markdown":"webex.default.message","roomId":"r"}\n');
     expect(jsonOf({ message: '<b>', room_id: '{{ room }}' }, fakeTemplates({ room: '' }))).toBe(

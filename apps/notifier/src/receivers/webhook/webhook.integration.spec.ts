@@ -11,7 +11,7 @@ import { NotificationFacts } from '../templates/notification-facts';
 import type { Templates } from '../templates/templates';
 import { BROKEN, BROKEN_SECRET, fakeTemplates } from '../templates/testing/fake-templates';
 import { builtIntegration, rendered } from '../testing/built-integration';
-import { alertsMessage, webhookMessage } from './webhook.integration';
+import { encodeAlertsMessage, buildWebhookMessage } from './webhook.integration';
 
 httpIntegrationContract({
   kind: 'webhook',
@@ -143,12 +143,12 @@ describe('sending to webhook', () => {
 });
 
 /** The message of version 4 with all alerts. */
-function messageOf(notification: Partial<Notification>, receiver = 'team'): string {
+function renderMessageText(notification: Partial<Notification>, receiver = 'team'): string {
   const facts = new NotificationFacts(aNotification(notification), receiver, 'http://tocsin.test/path');
-  return alertsMessage(facts, { version: '4', truncated: 0, fallback: null });
+  return encodeAlertsMessage(facts, { version: '4', truncated: 0, fallback: null });
 }
 
-describe('webhookMessage', () => {
+describe('buildWebhookMessage', () => {
   it('has the members of version 4 in their order', () => {
     const notification = {
       alerts: [
@@ -158,7 +158,7 @@ describe('webhookMessage', () => {
       reason: 'some alerts resolved' as const,
       routeLabels: { team: 'a' },
     };
-    expect(messageOf(notification)).toBe(
+    expect(renderMessageText(notification)).toBe(
       '{"receiver":"team","status":"firing","alerts":[' +
         '{"status":"firing","labels":{"alertname":"DiskFull","job":"node"},"annotations":{"summary":"Disk is full"},' +
         '"startsAt":"2026-01-01T00:00:00Z","endsAt":"0001-01-01T00:00:00Z",' +
@@ -174,7 +174,7 @@ describe('webhookMessage', () => {
   });
 
   const bodyOf = (alerts: NotifiedAlert[], receiver?: string): Record<string, unknown> =>
-    JSON.parse(messageOf({ alerts }, receiver)) as Record<string, unknown>;
+    JSON.parse(renderMessageText({ alerts }, receiver)) as Record<string, unknown>;
 
   it('has status resolved only if all alerts are resolved', () => {
     const resolved = aNotifiedAlert({ endsAtMs: 1_000 });
@@ -193,7 +193,7 @@ describe('webhookMessage', () => {
   it.each<Partial<Notification>>([{ loudness: 'call', why: 'You are on call for "db".' }, { loudness: 'quiet' }])(
     'says whether it is a call, and why: %j',
     (notification) => {
-      const { loudness, why } = JSON.parse(messageOf(notification)) as Notification;
+      const { loudness, why } = JSON.parse(renderMessageText(notification)) as Notification;
       expect({ loudness, why }).toEqual({ why: undefined, ...notification });
     },
   );
@@ -223,20 +223,27 @@ describe('webhookMessage', () => {
     ['whole 😀', 'whole 😀'],
     ['\\ud800 as text', '\\\\ud800 as text'],
   ])('encodes %j as in Go', (text, encoded) => {
-    expect(messageOf({ alerts: [aNotifiedAlert({ annotations: { x: text } })] })).toContain(
+    expect(renderMessageText({ alerts: [aNotifiedAlert({ annotations: { x: text } })] })).toContain(
       `"annotations":{"x":"${encoded}"}`,
     );
   });
 
   it('sorts members by bytes', () => {
     const groupLabels = { '😀': '1', '\uffee': '2', a: '3', 9: '4', 10: '5' };
-    expect(messageOf({ groupLabels })).toContain('"groupLabels":{"10":"5","9":"4","a":"3","\uffee":"2","😀":"1"}');
+    expect(renderMessageText({ groupLabels })).toContain(
+      '"groupLabels":{"10":"5","9":"4","a":"3","\uffee":"2","😀":"1"}',
+    );
   });
 
   it('can list only some of its alerts', () => {
     const alerts = [aNotifiedAlert({ labels: { a: '1', b: '1' } }), aNotifiedAlert({ labels: { a: '2', b: '1' } })];
     const facts = new NotificationFacts(aNotification({ alerts }), 'team', '');
-    const message = alertsMessage(facts, { version: '1', truncated: 3, fallback: null, listed: alerts.slice(0, 1) });
+    const message = encodeAlertsMessage(facts, {
+      version: '1',
+      truncated: 3,
+      fallback: null,
+      listed: alerts.slice(0, 1),
+    });
     expect(JSON.parse(message)).toMatchObject({
       alerts: [{ labels: { a: '1', b: '1' } }],
       commonLabels: { b: '1' },
@@ -246,7 +253,7 @@ describe('webhookMessage', () => {
   });
 
   const payloadOf = (payload: unknown, values: Record<string, string> = {}): string =>
-    rendered((rendering) => webhookMessage({ payload }, rendering, 0), {}, fakeTemplates(values));
+    rendered((rendering) => buildWebhookMessage({ payload }, rendering, 0), {}, fakeTemplates(values));
 
   it.each<[name: string, payload: unknown, body: string]>([
     ['a map with sorted members', { b: '{{ text }}', a: { '{{ text }}': true } }, '{"a":{"words":true},"b":"words"}'],

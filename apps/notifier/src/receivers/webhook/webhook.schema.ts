@@ -13,7 +13,7 @@ import {
   tocsinField,
 } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { functionAdvice, redactTemplateError, templateSyntaxError } from '../templates/template-errors';
+import { suggestFunctionFix, redactTemplateError, templateSyntaxError } from '../templates/template-errors';
 import type { Templates } from '../templates/templates';
 
 /** Shown by the API instead of the URL, because older versions of `amtool` require a URL. A shown configuration is valid. */
@@ -57,7 +57,7 @@ export const webhook = integrationSettings({
   checksWithGlobal({ url, templateLanguage }) {
     const error = templateLanguage === 'go' ? templateSyntaxError(url.reveal()) : null;
     const shown = redactTemplateError(error ?? '');
-    return [[error !== null, `invalid template syntax: ${shown}${functionAdvice(shown)}`]];
+    return [[error !== null, `invalid template syntax: ${shown}${suggestFunctionFix(shown)}`]];
   },
 });
 

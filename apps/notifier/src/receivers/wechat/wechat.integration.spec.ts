@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../testing/built-integration';
-import { wechatMessage } from './wechat.integration';
+import { buildWechatMessage } from './wechat.integration';
 
 /** Responds with `token` to token requests, and with `message` to messages. */
 const wechat =
@@ -128,10 +128,10 @@ const noRecipients = { to_user: '', to_party: '', to_tag: '', agent_id: '' };
 
 function jsonOf(own: object, templates?: Parameters<typeof rendered>[2]): string {
   const config = configOf('wechat', { ...entry, ...own });
-  return encodeJson(rendered((rendering) => wechatMessage(config, rendering), {}, templates));
+  return encodeJson(rendered((rendering) => buildWechatMessage(config, rendering), {}, templates));
 }
 
-describe('wechatMessage', () => {
+describe('buildWechatMessage', () => {
   it('is a text by default', () => {
     expect(jsonOf({})).toBe(
       '{"text":{"content":"wechat.default.message"},"touser":"wechat.default.to_user",' +

@@ -4,9 +4,9 @@ import { joinUrl } from '@tocsin/go/net/url';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
 import type { DeliveryOutcome } from '../../notifications/delivery';
-import { httpOutcome, parseJsonObject, RETRY_ALL, stringMember } from '../sending/http-outcome';
+import { toDeliveryOutcome, parseJsonObject, RETRY_ALL, stringMember } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
-import { settingOf } from '../sending/secret-file.loader';
+import { loadSetting } from '../sending/secret-file.loader';
 import { DELIVERED, type HttpAttempt, NotSent, rejected, retryable } from '../sending/sender';
 import { type FieldRules, renderField, truncateBytes } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
@@ -14,12 +14,12 @@ import type { WechatConfig } from './wechat.schema';
 
 /** Sends messages with the API of WeChat Work. */
 export async function send(config: WechatConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
-  const secret = await settingOf(config, 'apiSecret');
+  const secret = await loadSetting(config, 'apiSecret');
   const { client, body } = attempt.render((rendering) => ({
     client: { secret: rendering.secret(secret, 'API secret'), corpId: rendering.required(config.corpId, 'corp_id') },
-    body: wechatMessage(config, rendering),
+    body: buildWechatMessage(config, rendering),
   }));
-  const tokens = getOrAdd(tokensOfIntegration, config, () => new Map<string, CachedToken>());
+  const tokens = getOrAdd(tokensByIntegration, config, () => new Map<string, CachedToken>());
   const key = JSON.stringify(client);
   const nowMs = attempt.nowMs();
   let cached = tokens.get(key);
@@ -48,7 +48,7 @@ interface CachedToken {
   receivedMs: number;
 }
 
-const tokensOfIntegration = new WeakMap<WechatConfig, Map<string, CachedToken>>();
+const tokensByIntegration = new WeakMap<WechatConfig, Map<string, CachedToken>>();
 const TOKEN_LIFETIME_MS = 2 * 3_600_000;
 const MAX_TOKENS = 32;
 
@@ -56,7 +56,7 @@ const MAX_TOKENS = 32;
 async function requestToken(config: WechatConfig, attempt: HttpAttempt, { secret, corpId }: WechatClient) {
   const url = joinUrl(config.apiUrl, 'gettoken', { corpid: corpId, corpsecret: secret });
   const result = await attempt.request('GET', url, { isReadOnly: true, secrets: [secret] });
-  const outcome = httpOutcome(result, attempt.nowMs(), RETRY_ALL);
+  const outcome = toDeliveryOutcome(result, attempt.nowMs(), RETRY_ALL);
   if (outcome.kind !== 'delivered') throw new NotSent({ ...outcome, message: redact(outcome.message, [secret]) });
   const json = result.kind === 'response' ? parseJsonObject(result.body) : null;
   const token = stringMember(json ?? {}, 'access_token');
@@ -71,7 +71,7 @@ async function requestToken(config: WechatConfig, attempt: HttpAttempt, { secret
 const CONTENT: FieldRules = { max: 2048, cut: truncateBytes };
 
 /** Builds the request body. Source: Alertmanager, `wechat`. */
-export function wechatMessage(config: WechatConfig, rendering: Rendering): object {
+export function buildWechatMessage(config: WechatConfig, rendering: Rendering): object {
   const content = renderField(rendering, config.message, CONTENT, 'body');
   // A fallback message is plain text.
   const messageType = rendering.fallback === null ? config.messageType : 'text';

@@ -5,12 +5,12 @@ import { fixedZone, loadZone, type Zone } from '@tocsin/go/time/zone';
 
 /** Formats a time in a zone: an IANA name, or an offset such as `+02:00`. For formats see `formatDate`. Throws for an unknown zone. */
 export function formatInZone(ms: number, format: string, zone: string): string {
-  return formatDate(instantFromMs(ms, zoneOf(zone)), format);
+  return formatDate(instantFromMs(ms, toZone(zone)), format);
 }
 
 /** The size of the zone cache. It needs a bound because names are case-insensitive and can come from alerts. */
 const MAX_ZONES = 1_000;
-const zoneOf = memoize(MAX_ZONES, (name: string): Zone => {
+const toZone = memoize(MAX_ZONES, (name: string): Zone => {
   const loaded = loadZone(name);
   const found = loaded.ok ? loaded : loadZone(canonicalName(name));
   const zone = found.ok ? found.zone : offsetZone(name);

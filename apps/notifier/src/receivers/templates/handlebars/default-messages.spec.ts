@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { discordMessage } from '../../discord/discord.integration';
+import { buildDiscordMessage } from '../../discord/discord.integration';
 import { configOf } from '../../testing/built-integration';
 import { renderMessage } from '../rendering';
 import { KUBERNETES_CASES, kubernetesFacts, NOW_MS } from '../testing/kubernetes-alerts';
@@ -39,7 +39,7 @@ describe('Built-in Handlebars messages for a Kubernetes cluster', () => {
   it('has all twelve alerts in Discord, whose limit is the lowest of the chats', () => {
     const config = configOf('discord', { webhook_url: 'http://discord.test/' });
     const rendered = renderMessage(kubernetesFacts('twelve pods'), templates, (rendering) =>
-      JSON.stringify(discordMessage(config, rendering)),
+      JSON.stringify(buildDiscordMessage(config, rendering)),
     );
     const message = rendered.ok ? rendered.message : rendered.error;
     expect(message.match(/shop\/checkout-[\w-]+: A container keeps crashing/g)).toHaveLength(12);

@@ -1,4 +1,4 @@
-import { FONT, PAGE_END, pageStart } from '../default-email';
+import { FONT, EMAIL_END, buildEmailStart } from '../default-email';
 import { ENDED_AFTER, WAS } from './hbs-messages';
 
 /** Many email clients ignore style sheets, so essential styles are inline. */
@@ -59,7 +59,7 @@ const section = (title: string, list: string): string =>
   `and {{minus (count ${list}) 50}} more</p>{{/if}}{{/if}}`;
 
 /** The HTML part of emails, with a layout for phones and dark mode. */
-export const HBS_EMAIL = `${pageStart('{{> subject}}', STYLE, 8)}
+export const HBS_EMAIL = `${buildEmailStart('{{> subject}}', STYLE, 8)}
 <tr><td style="${FONT};background:{{#if firing}}#c8401f{{else}}{{#if suppression}}#6b7280{{else}}#3f7d20{{/if}}{{/if}};color:#ffffff;padding:18px 20px;border-radius:8px 8px 0 0">
 <div style="font-size:18px;font-weight:700;line-height:1.3;overflow-wrap:anywhere">{{> group-name}}</div>
 <div style="font-size:14px;line-height:1.5">{{#if firing}}{{count firing}} firing{{/if}}{{#if (and firing unknown)}}, {{count unknown}} unknown{{/if}}{{#if (and firing resolved)}}, {{/if}}{{#if resolved}}{{count resolved}} {{#if suppression}}{{suppression}}{{else}}resolved{{/if}}{{/if}}</div>
@@ -72,4 +72,4 @@ export const HBS_EMAIL = `${pageStart('{{> subject}}', STYLE, 8)}
 </td></tr>
 </table>
 <p class="quiet" style="${FONT};font-size:12px;color:#6b7280;padding:0 0 20px">Sent by Tocsin to {{receiver}}: {{reason}}</p>
-${PAGE_END}`;
+${EMAIL_END}`;

@@ -1,10 +1,10 @@
 import { findSimilarName } from '@tocsin/common/errors/input-errors';
 import Handlebars from 'handlebars';
 import { type Helper, OPTIONS } from './hbs-helpers';
-import { hasName, isEmpty, textOf } from './hbs-values';
+import { hasName, isEmpty, toText } from './hbs-values';
 
 /** An error in a Handlebars template. Its message starts with the position. */
-export class HbsMistake extends Error {
+export class HbsTemplateError extends Error {
   /** `place` is `LINE:COLUMN`, or `NAME:LINE:COLUMN` in a partial. */
   constructor(place: string, reason: string) {
     super(`handlebars:${place}: ${reason}`);
@@ -30,12 +30,12 @@ export class HbsExecution {
     if (owner === undefined || owner === null) return undefined;
     if (Object.hasOwn(owner, name)) return (owner as Record<string, unknown>)[name];
     if (Array.isArray(owner) ? /^\d+$/.test(name) : typeof owner === 'object' && hasName(owner, name)) return undefined;
-    throw new HbsMistake(place, unknownName('', name, Object.keys(owner)));
+    throw new HbsTemplateError(place, unknownName('', name, Object.keys(owner)));
   }
 
   write(value: unknown): string {
     this.written = value;
-    const text = textOf(value);
+    const text = toText(value);
     if (typeof value !== 'string') this.budget.countCharacters(text.length);
     return text;
   }
@@ -113,19 +113,19 @@ interface CallOptions {
 }
 
 /** Wraps a helper so that its work counts toward the budget and its errors include the position in the template. */
-export function calledHelper(name: string, helper: Helper, execution: HbsExecution): Handlebars.HelperDelegate {
+export function wrapHelper(name: string, helper: Helper, execution: HbsExecution): Handlebars.HelperDelegate {
   return function (this: object, ...args: unknown[]) {
     const { hash, loc, fn, inverse } = args.pop() as CallOptions;
     const hasContentOnly = args.length === 0 && fn !== undefined;
     // `{{duration}}` is the duration of the alert, not a call without values.
-    if (args.length === 0 && !hasContentOnly) return execution.find(this, name, placeOf(loc));
+    if (args.length === 0 && !hasContentOnly) return execution.find(this, name, formatPosition(loc));
     // `{{#trim}}…{{/trim}}` changes its content.
     const values = hasContentOnly ? [fn(this)] : args;
     const { budget } = execution;
     budget.countCall();
     for (const value of values) if (typeof value === 'string') budget.countCharacters(value.length);
     budget.countCharacters(RESULT_LENGTHS[name]?.(values) ?? 0);
-    const result = resultOf(name, helper, values, hash, placeOf(loc));
+    const result = applyHelper(name, helper, values, hash, formatPosition(loc));
     if (name === 'json') execution.json = result;
     if (typeof result === 'string') budget.countCharacters(result.length);
     if (fn === undefined || hasContentOnly) return result;
@@ -133,14 +133,20 @@ export function calledHelper(name: string, helper: Helper, execution: HbsExecuti
   };
 }
 
-function resultOf(name: string, helper: Helper, values: unknown[], hash: CallOptions['hash'], place: string): unknown {
+function applyHelper(
+  name: string,
+  helper: Helper,
+  values: unknown[],
+  hash: CallOptions['hash'],
+  place: string,
+): unknown {
   const unknown = Object.keys(hash).find((option) => !OPTIONS.includes(option));
-  if (unknown !== undefined) throw new HbsMistake(place, unknownName('option ', unknown, OPTIONS));
-  if (values.length < helper.length) throw new HbsMistake(place, `${name} needs ${helper.length} values`);
+  if (unknown !== undefined) throw new HbsTemplateError(place, unknownName('option ', unknown, OPTIONS));
+  if (values.length < helper.length) throw new HbsTemplateError(place, `${name} needs ${helper.length} values`);
   try {
     return helper.apply(hash, values);
   } catch (error) {
-    throw new HbsMistake(place, error instanceof Error ? error.message : String(error));
+    throw new HbsTemplateError(place, error instanceof Error ? error.message : String(error));
   }
 }
 
@@ -179,7 +185,7 @@ interface SourceLocation {
 }
 
 /** Formats a position as `LINE:COLUMN`, or as `NAME:LINE:COLUMN` in a partial. */
-function placeOf({ source, start }: SourceLocation): string {
+function formatPosition({ source, start }: SourceLocation): string {
   return [source, start.line, start.column].filter((part) => part !== undefined).join(':');
 }
 
@@ -193,7 +199,7 @@ class HbsCompiler extends JavaScriptCompiler {
   override nameLookup(parent: Code, name: string, type: string): Code {
     if (type !== 'context' && type !== 'data') return super.nameLookup(parent, name, type);
     const { currentLocation } = this.source;
-    const place = currentLocation === undefined ? '' : placeOf(currentLocation);
+    const place = currentLocation === undefined ? '' : formatPosition(currentLocation);
     // `../` can go above the root context, which gives undefined.
     const owner = String(parent).startsWith('depths[') ? [parent, ' ?? {}'] : parent;
     return [`${EXECUTION}.find(`, owner, `, ${JSON.stringify(name)}, ${JSON.stringify(place)})`];
@@ -225,7 +231,7 @@ interface HandlebarsError extends Error {
 
 /** An error of Handlebars in the form of errors of Go templates, in one line: `handlebars:NAME:LINE:COLUMN: …`. */
 export function hbsErrorText(error: unknown, name: string, source: string, helpers: readonly string[]): string {
-  if (error instanceof HbsMistake) return error.message;
+  if (error instanceof HbsTemplateError) return error.message;
   const { message, lineNumber, column } = error as HandlebarsError;
   const line = /^(?:Parse|Lexical) error on line (\d+)/.exec(message)?.[1];
   const place = line ?? (lineNumber === undefined ? '' : `${lineNumber}:${column ?? 0}`);

@@ -1,7 +1,7 @@
 import { markdownText, slackText, teamsText } from '../field-rules';
 import { httpUrl } from '../links';
 import { formatInZone } from './date-format';
-import { DATE_FORMAT, HbsDuration, HbsTime, isEmpty, numberIn, pairsOf, textOf } from './hbs-values';
+import { DATE_FORMAT, HbsDuration, HbsTime, isEmpty, toNumber, listPairs, toText } from './hbs-values';
 
 /**
  * A template helper. `this` holds its named arguments, such as `format="HH:mm"`. It throws if an argument is invalid.
@@ -14,44 +14,44 @@ export const OPTIONS: readonly string[] = ['format', 'zone'];
 
 /** All helpers except those of Handlebars itself. A parameter without a default must be given. */
 export const HELPERS: Readonly<Record<string, Helper>> = {
-  upper: (text) => textOf(text).toUpperCase(),
-  lower: (text) => textOf(text).toLowerCase(),
-  trim: (text) => textOf(text).trim(),
-  truncate: (text, length) => truncated(textOf(text), numberOf(length, 'truncate')),
-  replace: (text, from, to) => textOf(text).replaceAll(textOf(from), textOf(to)),
-  concat: (...parts) => parts.map(textOf).join(''),
+  upper: (text) => toText(text).toUpperCase(),
+  lower: (text) => toText(text).toLowerCase(),
+  trim: (text) => toText(text).trim(),
+  truncate: (text, length) => truncated(toText(text), requireNumber(length, 'truncate')),
+  replace: (text, from, to) => toText(text).replaceAll(toText(from), toText(to)),
+  concat: (...parts) => parts.map(toText).join(''),
   default: (value, other) => (isEmpty(value) ? other : value),
-  join: (list, separator = ', ') => listOf(list, 'join').map(textOf).join(textOf(separator)),
+  join: (list, separator = ', ') => requireList(list, 'join').map(toText).join(toText(separator)),
   json: (value) => JSON.stringify(value ?? null),
 
-  count: (list) => listOf(list, 'count').length,
-  take: (list, length) => listOf(list, 'take').slice(0, numberOf(length, 'take')),
-  minus: (a, b) => numberOf(a, 'minus') - numberOf(b, 'minus'),
+  count: (list) => requireList(list, 'count').length,
+  take: (list, length) => requireList(list, 'take').slice(0, requireNumber(length, 'take')),
+  minus: (a, b) => requireNumber(a, 'minus') - requireNumber(b, 'minus'),
   /** Name and value of each label: `alertname` first, then by name. */
-  pairs: (labels) => pairsOf(labels ?? {}),
+  pairs: (labels) => listPairs(labels ?? {}),
 
   eq: (a, b) => isEqual(a, b),
   ne: (a, b) => !isEqual(a, b),
-  lt: (a, b) => numberOf(a, 'lt') < numberOf(b, 'lt'),
-  le: (a, b) => numberOf(a, 'le') <= numberOf(b, 'le'),
-  gt: (a, b) => numberOf(a, 'gt') > numberOf(b, 'gt'),
-  ge: (a, b) => numberOf(a, 'ge') >= numberOf(b, 'ge'),
+  lt: (a, b) => requireNumber(a, 'lt') < requireNumber(b, 'lt'),
+  le: (a, b) => requireNumber(a, 'le') <= requireNumber(b, 'le'),
+  gt: (a, b) => requireNumber(a, 'gt') > requireNumber(b, 'gt'),
+  ge: (a, b) => requireNumber(a, 'ge') >= requireNumber(b, 'ge'),
   and: (...values) => values.every((value) => !isEmpty(value)),
   or: (...values) => values.some((value) => !isEmpty(value)),
   not: (value) => isEmpty(value),
-  contains: (text, part) => textOf(text).includes(textOf(part)),
+  contains: (text, part) => toText(text).includes(toText(part)),
 
   /** An HTTP URL, escaped for links; '' for other texts. */
-  httpUrl: (text) => httpUrl(textOf(text)),
+  httpUrl: (text) => httpUrl(toText(text)),
   /** Write plain text in the markup of a chat. */
-  markdownText: (text) => markdownText(textOf(text)),
-  slackText: (text) => slackText(textOf(text)),
-  teamsText: (text) => teamsText(textOf(text)),
+  markdownText: (text) => markdownText(toText(text)),
+  slackText: (text) => slackText(toText(text)),
+  teamsText: (text) => teamsText(toText(text)),
 
   date(this: Options, time, format = this['format'] ?? DATE_FORMAT, zone = this['zone'] ?? 'UTC') {
-    return isAbsent(time) ? '' : formatInZone(timeOf(time), textOf(format), textOf(zone));
+    return isAbsent(time) ? '' : formatInZone(toEpochMs(time), toText(format), toText(zone));
   },
-  duration: (ms) => (isAbsent(ms) ? '' : new HbsDuration(numberOf(ms, 'duration')).toString()),
+  duration: (ms) => (isAbsent(ms) ? '' : new HbsDuration(requireNumber(ms, 'duration')).toString()),
 };
 
 function isAbsent(value: unknown): boolean {
@@ -61,29 +61,29 @@ function isAbsent(value: unknown): boolean {
 /** Compares two values. Label values are strings, so a numeric string equals the same number. */
 function isEqual(a: unknown, b: unknown): boolean {
   if (typeof a === typeof b && typeof a !== 'object') return a === b;
-  const number = numberIn(a);
-  return a === b || (number !== null && number === numberIn(b));
+  const number = toNumber(a);
+  return a === b || (number !== null && number === toNumber(b));
 }
 
 /** Smaller numbers are seconds, as in annotations with the value of `timestamp()`. */
 const FIRST_MS = 1e11;
 
 /** Converts a time, a number, or a date string to epoch milliseconds. Throws if the value isn't a valid time. */
-function timeOf(value: unknown): number {
-  const number = numberIn(value) ?? (typeof value === 'string' ? Date.parse(value) : Number.NaN);
-  const isInSeconds = !(value instanceof HbsTime) && Math.abs(number) < FIRST_MS && numberIn(value) !== null;
+function toEpochMs(value: unknown): number {
+  const number = toNumber(value) ?? (typeof value === 'string' ? Date.parse(value) : Number.NaN);
+  const isInSeconds = !(value instanceof HbsTime) && Math.abs(number) < FIRST_MS && toNumber(value) !== null;
   const ms = isInSeconds ? number * 1000 : number;
   if (!(Math.abs(ms) <= 8.64e15)) throw new Error(`date needs a time, got ${shown(value)}`);
   return ms;
 }
 
-function numberOf(value: unknown, helper: string): number {
-  const number = numberIn(value);
+function requireNumber(value: unknown, helper: string): number {
+  const number = toNumber(value);
   if (number === null) throw new Error(`${helper} needs a number, got ${shown(value)}`);
   return number;
 }
 
-function listOf(value: unknown, helper: string): readonly unknown[] {
+function requireList(value: unknown, helper: string): readonly unknown[] {
   if (value === undefined || value === null) return [];
   if (!Array.isArray(value)) throw new Error(`${helper} needs a list, got ${shown(value)}`);
   return value;

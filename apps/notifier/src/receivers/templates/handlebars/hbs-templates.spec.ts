@@ -14,7 +14,7 @@ function run(source: string, { files = [], form = 'text', ...overrides }: Option
   return new HbsTemplates(files, () => NOW).of(facts)[form](source);
 }
 type Options = Partial<Notification> & { files?: readonly HbsPartial[]; form?: 'text' | 'html' };
-const textOf = (source: string, options?: Options): string => {
+const toText = (source: string, options?: Options): string => {
   const rendered = run(source, options);
   return rendered.ok ? rendered.text : `failed: ${rendered.error}`;
 };
@@ -66,7 +66,7 @@ describe('HbsTemplates', () => {
       'http://prometheus/graph http://tocsin.test/#/silences/new?filter=%7Balertname%3D%22DiskFull%22%2Cinstance%3D%22a%22%7D',
     ],
     ['a <b> & "c"', 'a <b> & "c"'],
-  ])('renders %s', (source, text) => expect(textOf(source)).toBe(text));
+  ])('renders %s', (source, text) => expect(toText(source)).toBe(text));
 
   it('classifies alerts by their change since the previous notification', () => {
     const alertWith = (fingerprint: string, endsAtMs = 0, startsAtMs = START) =>
@@ -82,8 +82,8 @@ describe('HbsTemplates', () => {
       alertWith('e', 0, START + 500),
     ];
     const previous = { sequence: 1, atMs: START + 100, firing: ['b', 'c'], resolved: ['d', 'e'] };
-    expect(textOf(lists, { alerts, previous })).toBe('new a;new e;still b;unmuted d;resolved c;');
-    expect(textOf(lists, { alerts, previous: null })).toBe('new a;new b;new d;new e;resolved c;');
+    expect(toText(lists, { alerts, previous })).toBe('new a;new e;still b;unmuted d;resolved c;');
+    expect(toText(lists, { alerts, previous: null })).toBe('new a;new b;new d;new e;resolved c;');
   });
 
   it('does not search the previous notification for each alert', () => {
@@ -91,7 +91,7 @@ describe('HbsTemplates', () => {
     const firing = alerts.map(({ fingerprint }) => fingerprint);
     const includes = vi.spyOn(firing, 'includes');
     const previous = { sequence: 1, atMs: START, firing, resolved: firing };
-    expect(textOf('{{count stillFiring}}', { alerts, previous })).toBe('100');
+    expect(toText('{{count stillFiring}}', { alerts, previous })).toBe('100');
     expect(includes).not.toHaveBeenCalled();
   });
 
@@ -108,8 +108,8 @@ describe('HbsTemplates', () => {
 
   it('uses files as partials, which can replace built-in ones', () => {
     const files = [{ name: 'slack.default.title', text: 'own: {{> subject}}' }];
-    expect(textOf('{{ template "slack.default.title" . }}', { files })).toBe('own: [FIRING:1] DiskFull: a');
-    expect(textOf('{{> slack.default.title}}', { files })).toBe('own: [FIRING:1] DiskFull: a');
+    expect(toText('{{ template "slack.default.title" . }}', { files })).toBe('own: [FIRING:1] DiskFull: a');
+    expect(toText('{{> slack.default.title}}', { files })).toBe('own: [FIRING:1] DiskFull: a');
   });
 
   it.each([
@@ -184,7 +184,7 @@ describe('HbsTemplates', () => {
 
   it('has a template for webhook payloads that is always valid JSON', () => {
     const alerts = [aNotifiedAlert({ annotations: { summary: '"\\\n\u2028<b>' } })];
-    const payload: unknown = JSON.parse(textOf('{{> webhook.default.payload}}', { alerts }));
+    const payload: unknown = JSON.parse(toText('{{> webhook.default.payload}}', { alerts }));
     expect(payload).toMatchObject({
       status: 'firing',
       reason: 'first notification',
@@ -209,7 +209,7 @@ describe('HbsTemplates', () => {
       aNotifiedAlert(),
       aNotifiedAlert({ endsAtMs: NOW, labels: { alertname: 'Gone' }, annotations: {} }),
     ];
-    expect(textOf('{{ template "email.default.text" . }}', { alerts })).toBe(
+    expect(toText('{{ template "email.default.text" . }}', { alerts })).toBe(
       [
         'New (1)',
         '',
@@ -231,7 +231,7 @@ describe('HbsTemplates', () => {
         aNotifiedAlert(),
         aNotifiedAlert({ endsAtMs: NOW, labels: { alertname: 'Gone' }, annotations: {} }),
       ];
-      const text = textOf(`{{ template "${name}" . }}`, { alerts });
+      const text = toText(`{{ template "${name}" . }}`, { alerts });
       expect(text).toContain('Disk is full');
       expect(text).toContain('Gone');
       expect(text).toContain('Resolved');
@@ -250,9 +250,9 @@ describe('HbsTemplates', () => {
 
     it.each(['javascript:alert(1)', 'data:text/html,x', ''])('omits the link to the source %j', (url) => {
       const alerts = [alert(url)];
-      expect(textOf('{{#each alerts}}[{{links.source}}]{{/each}}', { alerts })).toBe('[]');
+      expect(toText('{{#each alerts}}[{{links.source}}]{{/each}}', { alerts })).toBe('[]');
       for (const name of [...markdown, 'slack.default.text', 'email.default.html']) {
-        const text = textOf(`{{ template "${name}" . }}`, { alerts, form: 'html' });
+        const text = toText(`{{ template "${name}" . }}`, { alerts, form: 'html' });
         expect(text, name).toContain('Silence');
         expect(text, name).not.toMatch(/source|javascript:|data:/i);
       }
@@ -263,7 +263,7 @@ describe('HbsTemplates', () => {
       ['https://wiki.test/a b', 'https://wiki.test/a%20b'],
     ])('has for the runbook %j in emails the link %j', (runbook, link) => {
       const alerts = [alert('', { runbook_url: runbook })];
-      const html = textOf('{{ template "email.default.html" . }}', { alerts, form: 'html' });
+      const html = toText('{{ template "email.default.html" . }}', { alerts, form: 'html' });
       expect(/<a href="([^"]*)" [^>]*>Runbook</.exec(html)?.[1] ?? null).toBe(link);
     });
 
@@ -275,14 +275,14 @@ describe('HbsTemplates', () => {
           aNotifiedAlert({ labels: { alertname: bad }, annotations, generatorURL: 'http://p/?a=<!here>&b=|' }),
         ];
         for (const field of fields) {
-          const text = textOf(`{{ template "slack.default.${field}" . }}`, { alerts, groupLabels: { alertname: bad } });
+          const text = toText(`{{ template "slack.default.${field}" . }}`, { alerts, groupLabels: { alertname: bad } });
           expect(text, field).not.toMatch(/<[!@]/);
         }
-        const text = textOf('{{ template "slack.default.text" . }}', { alerts });
+        const text = toText('{{ template "slack.default.text" . }}', { alerts });
         expect(text).toContain('*&lt;!channel&gt; &amp; &lt;@U1&gt;* (for');
         expect(text).toContain('<http://p/?a=%3C!here%3E&amp;b=%7C|Source>');
       }
-      const title = textOf('{{ template "slack.default.title" . }}', { groupLabels: { alertname: bad } });
+      const title = toText('{{ template "slack.default.title" . }}', { groupLabels: { alertname: bad } });
       expect(title).toBe('[FIRING:1] &lt;!channel&gt; &amp; &lt;@U1&gt;');
     });
 
@@ -294,13 +294,13 @@ describe('HbsTemplates', () => {
           alerts: [aNotifiedAlert({ labels: { alertname: bad }, annotations: { summary: bad } })],
           groupLabels: { alertname: bad },
         };
-        const text = textOf(`{{ template "${name}" . }}`, data);
+        const text = toText(`{{ template "${name}" . }}`, data);
         expect(text).toContain('@\u200beveryone @\u200bhere,\\<@\u200b123\\> \\<@\u200b&4\\> a@b.example');
       },
     );
 
     it.each(markdown)('%s has valid links', (name) => {
-      const text = textOf(`{{ template "${name}" . }}`, { alerts: [alert('http://p/graph?q=sum(a) > 1')] });
+      const text = toText(`{{ template "${name}" . }}`, { alerts: [alert('http://p/graph?q=sum(a) > 1')] });
       expect(text).toContain('[Source](http://p/graph?q=sum%28a%29%20%3E%201)');
       const silence = /\[Silence\]\(([^)]*)\)/.exec(text)?.[1];
       expect(silence).toMatch(/filter=%7Balertname%3D%22A%22%2Cpath%3D%22%2F%28x%29%22%7D$/);

@@ -1,14 +1,14 @@
 import { memoize } from '@tocsin/common/collections';
 import Handlebars from 'handlebars';
-import { notificationFactsOf } from '../examples';
+import { toNotificationFacts } from '../examples';
 import type { TemplateData } from '../go-template-data';
 import { NotificationFacts } from '../notification-facts';
 import { readJsonValue } from '../render-value';
 import type { Rendered, TemplateForm, TemplateRun, Templates } from '../templates';
-import { type HbsData, hbsData } from './hbs-data';
+import { type HbsData, toHbsData } from './hbs-data';
 import { HBS_DEFAULTS, HBS_FOR_GO, type HbsPartial } from './hbs-defaults';
 import {
-  calledHelper,
+  wrapHelper,
   hbsErrorText,
   HbsExecution,
   limitBlocks,
@@ -46,7 +46,7 @@ export class HbsTemplates implements Templates {
   private engineWith(partials: readonly (HbsPartial & PrecompileOptions)[], form: TemplateForm): Engine {
     const engine = Handlebars.create();
     for (const [name, helper] of Object.entries(HELPERS)) {
-      engine.registerHelper(name, calledHelper(name, helper, this.execution));
+      engine.registerHelper(name, wrapHelper(name, helper, this.execution));
     }
     limitBlocks(engine, this.execution);
     limitPartials(engine, this.execution);
@@ -73,7 +73,7 @@ export class HbsTemplates implements Templates {
   }
 
   once(input: NotificationFacts | TemplateData): TemplateRun {
-    const facts = input instanceof NotificationFacts ? input : notificationFactsOf(input);
+    const facts = input instanceof NotificationFacts ? input : toNotificationFacts(input);
     const run = this.runOn(facts, (source, form) => this.compile(source, form));
     const limited =
       (form: TemplateForm) =>
@@ -89,7 +89,7 @@ export class HbsTemplates implements Templates {
   }
 
   private runOn(facts: NotificationFacts, compiled: (source: string, form: TemplateForm) => Run): TemplateRun {
-    const data = hbsData(facts, this.nowMs());
+    const data = toHbsData(facts, this.nowMs());
     const render = (source: string, form: TemplateForm): Rendered => this.execute(compiled(source, form), data, source);
     return {
       text: (source) => render(source, 'text'),

@@ -52,19 +52,19 @@ export function isEmpty(value: unknown): boolean {
 }
 
 /** How a template shows a value: labels as `name=value`, alerts by their titles. */
-export function textOf(value: unknown): string {
+export function toText(value: unknown): string {
   if (value === undefined || value === null) return '';
   if (typeof value !== 'object') return String(value as string | number | boolean);
   if (value instanceof HbsTime || value instanceof HbsDuration) return value.toString();
-  if (Array.isArray(value)) return value.map(textOf).join(', ');
-  if (HAS_ALL_NAMES in value) return pairsOf(value).map(textOf).join(', ');
+  if (Array.isArray(value)) return value.map(toText).join(', ');
+  if (HAS_ALL_NAMES in value) return listPairs(value).map(toText).join(', ');
   const { name, value: own, title } = value as Readonly<Record<string, unknown>>;
   if (typeof title === 'string') return title;
   return typeof name === 'string' && typeof own === 'string' ? `${name}=${own}` : JSON.stringify(value);
 }
 
 /** Converts a number or numeric string to a number, and a time or duration to milliseconds. Null for anything else. */
-export function numberIn(value: unknown): number | null {
+export function toNumber(value: unknown): number | null {
   if (value instanceof HbsTime || value instanceof HbsDuration) return value.ms;
   const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
   return typeof number === 'number' && Number.isFinite(number) ? number : null;
@@ -76,7 +76,7 @@ export interface Pair {
 }
 
 /** Lists labels as name-value pairs, with `alertname` first and the rest sorted by name. */
-export function pairsOf(labels: object): Pair[] {
+export function listPairs(labels: object): Pair[] {
   const rank = (name: string): number => (name === 'alertname' ? 0 : 1);
   return Object.entries(labels)
     .map(([name, value]) => ({ name, value: value as unknown }))
