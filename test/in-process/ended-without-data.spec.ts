@@ -97,7 +97,7 @@ describe('an alert that ends without data', () => {
     expect(JSON.stringify(timeline)).not.toContain('due: all alerts resolved');
   });
 
-  it('makes the later end of the other alerts no good news, also after a restart', async () => {
+  it('does not report the later end of the other alerts as resolved, even after a restart', async () => {
     const { send, firing, unknown, resolved, reasons, pagerduty, notifier } = await start();
     await send(firing('a'), firing('b'));
     await send(unknown('a'));
@@ -154,7 +154,7 @@ describe('an alert that ends without data', () => {
   });
 });
 
-describe('an alert in doubt', () => {
+describe('an alert with no data', () => {
   const sections = (url: string) => `
   - { name: alice, webhook_configs: [{ url: "${url}alice", send_acknowledgements: true }] }
   - { name: bob, webhook_configs: [{ url: "${url}bob" }] }
@@ -165,7 +165,7 @@ escalation_policies:
       - { after: 20m, notify: [receiver: bob] }
 `;
 
-  it('notifies and calls nobody, and stays acknowledged; who was called learns that nobody knows', async () => {
+  it('notifies and pages no one and stays acknowledged; anyone who was paged is notified when it times out', async () => {
     const { send, firing, inDoubt, unknown, acknowledge, reasons } = await start({ sections });
     await send(firing('a'));
     for (const next of [inDoubt, firing]) await send(next('a'));

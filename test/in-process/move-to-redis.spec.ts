@@ -73,7 +73,7 @@ describe('a notifier that gets a Redis', () => {
     const before = await groups();
 
     await notifier.halt();
-    // Longer than the alerts last without news from their sender.
+    // This is longer than the alerts last without an update from their sender.
     clock.move(6 * MINUTE_MS);
     await notifier.resume(await started.add(startRedis()));
     expect(await groups()).toEqual(before);

@@ -14,7 +14,7 @@ afterEach(() => started.stopAll());
 const INTERVAL_MS = 5 * 60_000;
 const EXTERNAL_URL = 'http://tocsin.test';
 
-/** A group goes to the receiver `team`. `inStep`: the receiver that its escalation policy calls. Null: there is no on-call file. */
+/** Starts a notifier whose group goes to the receiver `team`. `inStep` is the receiver that its escalation policy pages, or null for no on-call file. */
 async function start(receivers: (services: FakeServices) => object[], inStep: string | null = null) {
   const services = await started.add(FakeServices.start());
   const folder = await started.add(new TempDirectory());
@@ -61,7 +61,7 @@ function slackApp(at: string, more = {}): object {
   return { app_token: 't', app_url: `${at}/chat.postMessage`, update_message: true, send_resolved: true, ...more };
 }
 
-/** A receiver with all kinds, as loud as people make them. */
+/** Returns a receiver with every kind of integration, each configured to wake someone. */
 function everyKind(name: string, services: FakeServices): object {
   const at = (row: string): string => `${services.http.origin()}/${name}/${row}`;
   const send_resolved = true;
@@ -133,7 +133,7 @@ function rowOf({ target, body }: ReceivedRequest): string {
   return target.split('/').slice(1, 3).join('/');
 }
 
-/** What has arrived since the last call, by receiver and row. */
+/** Returns what has arrived since the last call, by receiver and row. */
 function takeArrivals({ requests, smtp }: FakeServices): (row: string) => string {
   const arrived = [
     ...requests.splice(0).map((one) => {
@@ -148,7 +148,7 @@ function takeArrivals({ requests, smtp }: FakeServices): (row: string) => string
 }
 
 describe('what arrives at each service', () => {
-  it('is as loud as the news: call | update | acknowledged | nobody | resolved | ended without data', async () => {
+  it('pages or updates by notification type: page | update | acknowledged | unacknowledged | resolved | timed out', async () => {
     const run = await start((services) => [everyKind('team', services), everyKind('step', services)], 'step');
     const columns: ((row: string) => string)[] = [];
     const record = async (happening: Promise<void>) =>
@@ -159,7 +159,7 @@ describe('what arrives at each service', () => {
     await run.notifier.pass(3 * INTERVAL_MS);
     await record(run.unacknowledge());
     await record(run.resolve('db1'));
-    // Otherwise it would be one problem that comes and goes.
+    // Otherwise it would count as one flapping alert.
     await run.notifier.pass(4 * INTERVAL_MS);
     await run.fire('db3');
     takeArrivals(run.services);
@@ -194,7 +194,7 @@ describe('what arrives at each service', () => {
         "payload-news: call | update | acknowledged | unacknowledged | resolved | unknown",
       ]
     `);
-    // In a step of a policy, only calls are loud.
+    // In a step of an escalation policy, only pages wake someone.
     expect(rows('step').filter((row) => !rows('team').includes(row))).toMatchInlineSnapshot(`
       [
         "discord: 10038562 @everyone | 10038562 @everyone flags | 4431840 flags | 10038562 @everyone | 3066993 @everyone flags | 8421504",

@@ -90,7 +90,7 @@ describe('the buttons of Telegram', () => {
     expect(telegram.of(-5)).toHaveLength(2);
   });
 
-  it('tell everybody at once who works on which alerts, while a new one waits for its notification', async () => {
+  it('immediately tell everyone who has acknowledged which alerts, while a new alert waits for its notification', async () => {
     const { notifier, telegram, slack } = await startOnCall(withButtons);
     await notifier.pass(MINUTE_MS);
     await notifier.fire(['DiskFull'], { instance: 'db2' });

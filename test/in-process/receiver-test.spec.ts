@@ -86,7 +86,7 @@ describe.each<[string, () => RedisPlace | null]>([
 
     const sentTo = (path: string) => sink.requests.filter((request) => request.path === path).map(({ body }) => body);
 
-    it('is answered with the outcome of each integration', () => {
+    it('returns the outcome of each integration', () => {
       expect(answer.status).toBe(200);
       expect(answer.text).not.toContain('CANARY');
       const durationMs = expect.any(Number) as number;

@@ -98,7 +98,7 @@ describe('the end of an alert', () => {
 });
 
 describe('a page', () => {
-  it('lists news first, then other open alerts, acknowledged ones, and resolved ones', async () => {
+  it('lists changed alerts first, then other firing alerts, acknowledged ones, and resolved ones', async () => {
     const { notifier, messages, acknowledge } = await startEscalation(['a', 'b']);
     await acknowledge('without names');
     await notifier.fire(['c']);
@@ -109,7 +109,7 @@ describe('a page', () => {
     expect(messages.at(-1)).toBe('page: d firing, c firing, b firing, a resolved');
   });
 
-  it('names its news even if max_alerts cuts it off', async () => {
+  it('names the changed alerts even if max_alerts cuts them off', async () => {
     const { notifier, messages } = await startEscalation(['a'], 'receiver: pager');
     await notifier.fire(['b']);
     await notifier.pass(MINUTE_MS);

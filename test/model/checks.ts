@@ -139,7 +139,7 @@ function checkState(
     if (active.includes(index) && !isOpen) found.push(`${key} does not know that ${name} fires`);
     if (!isOpen || !spec.sendResolved || active.includes(index)) continue;
     // With `on_muted: ignore`, Alertmanager's rules apply. They do not consider suppression, or notifiers that work
-    // alone.
+    // in outage mode.
     const mustKnow = closes || (!actual.canBeSuppressed(alert, route) && !world.wasAnyInOutageMode);
     if (!fires.includes(index) && mustKnow) {
       found.push(`${key} believes that ${name} fires, but it has resolved`);
@@ -161,7 +161,7 @@ function checkBrackets({ receivers, world }: Trace, key: string): string[] {
   for (const [index, attempt] of attempts.entries()) {
     const isReceived = attempt.receivedAtMs !== null;
     for (const name of isReceived ? attempt.resolved : []) {
-      // Notifiers that work alone do not know a notification if the answer to its record was lost.
+      // Notifiers in outage mode don't know of a notification if Redis's response to recording it was lost.
       const mayBeUnknown = (other: Attempt) =>
         other.isDisturbed || other.isMissed || (world.wasAnyInOutageMode && !other.isRecordConfirmed);
       const isEarlier = (other: Attempt) =>
@@ -169,7 +169,7 @@ function checkBrackets({ receivers, world }: Trace, key: string): string[] {
       const isAgain = received.some(
         (other) => other !== attempt && isEarlier(other) && mayBeUnknown(other) && other.resolved.includes(name),
       );
-      // The receiver may have got an unanswered attempt after a later resolved notification.
+      // The receiver may have received an attempt that got no response after a later resolved notification.
       const disturbed = attempts.slice(0, index).filter((o) => o.isDisturbed && o.firing.includes(name));
       const mayBeOpen = disturbed.some(({ untilMs }) => untilMs > (closedMs.get(name) ?? -Infinity));
       if (!open.has(name) && !attempt.isDisturbed && !isAgain && !mayBeOpen) {

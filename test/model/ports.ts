@@ -25,10 +25,10 @@ export interface PortCall {
   readonly result: unknown;
 }
 
-/** Called after each call of a port: first before the caller gets the result, and again afterwards (`isAnswered`). */
+/** Called twice after each call of a port: before the caller gets the result, and afterward (`hasReturned`). */
 export type CallListener = (call: PortCall, isAnswered: boolean) => void;
 
-/** Frequent calls, which are run and answered without delay unless the state is unavailable. */
+/** Frequent calls, which run and return without delay unless the state is unavailable. */
 const IMMEDIATE = new Set(['claim', 'extend', 'claimMembers', 'size']);
 const LOCAL = new Set(['onArmed']);
 

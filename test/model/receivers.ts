@@ -31,9 +31,9 @@ export interface Attempt {
   isRecorded: boolean;
   /** A process knows that it is recorded. */
   isRecordConfirmed: boolean;
-  /** Its process worked alone. */
+  /** Whether its process was in outage mode. */
   readonly isInOutageMode: boolean;
-  /** A process worked alone, which therefore may not know of it. */
+  /** Whether any process was in outage mode, and therefore may not know of it. */
   isMissed: boolean;
 }
 

@@ -1,6 +1,6 @@
 import { type Random } from '../support/random';
 
-/** A time in which the shared state refuses some commands, as a Redis whose permissions change, or a proxy before it. */
+/** A period in which the shared state rejects some commands, like a Redis whose permissions change or a proxy in front of it. */
 export interface RefusalBurst {
   readonly untilMs: number;
   /** Percentage of all kinds of commands that are refused. */

@@ -92,7 +92,7 @@ export class StateObserver {
     }
   }
 
-  /** Who has worked alone since the receiver got these notifications did not know of them. */
+  /** A notifier that has been in outage mode since the receiver got these notifications did not know of them. */
   private published(records: readonly ReplicatedRecord[]): void {
     for (const { groupId, integration, record } of records) {
       const { sequence = 0 } = record.lastNotified ?? {};

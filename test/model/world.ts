@@ -97,9 +97,9 @@ export class World {
     this.refusals = new Refusals(random);
   }
 
-  /** A process has worked alone. */
+  /** Whether any process has been in outage mode. */
   wasAnyInOutageMode = false;
-  /** When a process last began or ended to work alone. */
+  /** When a process last entered or left outage mode. */
   lastOutageModeMs = -Infinity;
   /** Processes that work alone. */
   readonly alone = new Set<SimulatedProcess>();
@@ -114,7 +114,7 @@ export class World {
     return this.nowMs < this.unavailableUntilMs;
   }
 
-  /** The error of a command that is refused. Null: it is allowed. */
+  /** Returns the error for a rejected command, or null if the command is allowed. */
   refusalOf(process: SimulatedProcess, command: string): Forbidden | null {
     if (!this.chance(this.faults.refusal) && !this.refusals.isRejected(command, this.nowMs)) return null;
     this.log(() => `${process.name} is not allowed ${command}`);
@@ -273,7 +273,7 @@ const POLL_MS = 1_000;
 /** A simulated process. It can be killed or paused, and its clock can be wrong. */
 export class SimulatedProcess implements Clock {
   isAlive = true;
-  /** It works alone, or did so until a moment ago. */
+  /** Whether the process is in outage mode, or was until a moment ago. */
   isInOutageMode = false;
   pausedUntilMs = -Infinity;
   /** Called when the shared state refuses a command. */

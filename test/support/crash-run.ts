@@ -75,7 +75,7 @@ async function problemsOf(scenario: GroupScenario, urls: readonly string[]): Pro
   return wrong.map((text) => `${scenario.name}: ${text}\n${scenario.history()}`);
 }
 
-/** Resolves when the sink has received a request and not answered it yet. */
+/** Resolves when the sink has received a request and has not responded yet. */
 async function nextArrival(sink: WebhookSink): Promise<void> {
   await new Promise<void>((resolve) => {
     const overdue = setTimeout(resolve, 2_000);

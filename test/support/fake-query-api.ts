@@ -18,7 +18,7 @@ export interface FakeSeries {
 /** An expression of a joined query (ADR 22), and the label that marks its series. */
 const JOINED = /label_replace\(\((.*?)\), "(__\w+__)", "(\d+)", "", "\.\*"\)/gs;
 
-/** A Prometheus query API with answers set by the test. It records all queries; each expression of a joined one is a query. */
+/** A Prometheus query API whose responses the test sets. It records all queries, and each expression of a joined query counts as one. */
 export class FakeQueryApi {
   readonly seen: SeenQuery[] = [];
   private answer: (expr: string, evaluationTimeMs: number) => readonly FakeSeries[] = () => [];

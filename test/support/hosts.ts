@@ -36,7 +36,7 @@ export class Host {
     this.server = server;
   }
 
-  /** Refuses connections until `listen`. */
+  /** Refuses connections until `listen` is called. */
   async stop(): Promise<void> {
     const { server } = this;
     this.server = null;

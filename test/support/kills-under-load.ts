@@ -19,9 +19,9 @@ const PAUSE_MS = 20;
 type Kind = 'alerts' | 'silences' | 'pushes';
 
 export interface KillsResult {
-  /** Number of requests that were answered with success. */
+  /** The number of requests that succeeded. */
   readonly accepted: Record<Kind, number>;
-  /** Number of requests that were answered with 503. */
+  /** The number of requests that got a 503. */
   readonly refused: number;
   readonly lost: readonly string[];
   /** Log lines about damage, and the output of processes that ended by themselves. */

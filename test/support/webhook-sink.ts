@@ -2,13 +2,13 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { freePort } from '@tocsin/common/testing/free-port';
 import { sleep } from './wait-for';
 
-/** How the sink answers the next requests. */
+/** How the sink responds to the next requests. */
 export type SinkBehaviour =
-  /** Answers 200, after `delayMs` or once `after` has resolved. */
+  /** Responds with 200, after `delayMs` or once `after` has resolved. */
   | { kind: 'accept'; delayMs?: number; after?: Promise<void> }
   /** `retryAfter`: seconds that the sender is asked to wait. */
   | { kind: 'status'; status: number; retryAfter?: number }
-  /** Accepts the request and never answers. */
+  /** Accepts the request and never responds. */
   | { kind: 'hang' }
   /** Does not listen. */
   | { kind: 'refuse' };
@@ -64,7 +64,7 @@ export class WebhookSink {
     return `http://127.0.0.1:${this.port}/`;
   }
 
-  /** Requests answered with 200, in order. */
+  /** The requests that got a 200, in order. */
   get accepted(): Arrival[] {
     return this.arrivals.filter(({ status }) => status === 200);
   }
@@ -85,7 +85,7 @@ export class WebhookSink {
     else if (this.server === null) await this.listen();
   }
 
-  /** Calls `listener` for each request before it is answered. */
+  /** Calls `listener` for each request before responding to it. */
   onArrival(listener: (arrival: Arrival) => void): void {
     this.listener = listener;
   }

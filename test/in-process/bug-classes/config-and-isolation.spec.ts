@@ -58,7 +58,7 @@ describe('invalid items (AM#1150, AM#4979, GA PR#110)', () => {
     },
   );
 
-  it('in a configuration are all reported at once', async () => {
+  it('in a configuration are all reported together', async () => {
     const { notifier } = await NotifierRun.start(started, config);
     const result = await notifier.reload(
       'route: { receiver: nobody, group_wait: x }\nreceivers: [{ name: a, webhook_configs: [{}] }]\nfoo: 1\n',

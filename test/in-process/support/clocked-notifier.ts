@@ -32,7 +32,7 @@ export interface PostedAlert {
 export class ClockedNotifier {
   private readonly folder = new TempDirectory();
   private running: RunningNotifier | null = null;
-  /** Number of deliveries that the test leaves unanswered. The notifier counts as idle in spite of them. */
+  /** The number of deliveries that the test leaves without a response. The notifier counts as idle in spite of them. */
   unanswered = 0;
 
   constructor(

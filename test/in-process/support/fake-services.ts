@@ -16,7 +16,7 @@ export interface Emergency {
 export class FakeServices {
   readonly requests: ReceivedRequest[] = [];
   ringing: Emergency[] = [];
-  /** Status of Pushover's answer if an emergency is to be stopped. */
+  /** The status that Pushover returns for a request to cancel an emergency notification. */
   stopStatus = 200;
   private readonly issues = new Set<string>();
 

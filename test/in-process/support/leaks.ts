@@ -22,7 +22,7 @@ export function leaks(where: string, text: string): string[] {
 
 const EVENTS = '/api/tocsin/v1/events';
 
-/** The page, which needs a build, API v1, which no longer exists, and what an evaluator answers. */
+/** Skipped paths: the web UI, which needs a build; API v1, which no longer exists; and the evaluator's endpoints. */
 const UNAVAILABLE = /^\/$|^\/api\/v1\/|^\/api\/tocsin\/v1\/(?:rules|metrics)\b/;
 
 function needsInput(route: Route): boolean {
@@ -37,7 +37,7 @@ const readablePaths = (): readonly string[] =>
     .map(({ path }) => path.replace(/\/$/, ''))
     .filter((path) => path !== EVENTS);
 
-/** Secrets in API answers of a notifier, including those about this alert. */
+/** Returns the secrets in a notifier's API responses, including the responses about this alert. */
 export async function apiLeaks(notifier: ClockedNotifier, alertname: string): Promise<string[]> {
   const posted = (body: unknown): RequestInit => ({
     method: 'POST',
@@ -58,7 +58,7 @@ export async function apiLeaks(notifier: ClockedNotifier, alertname: string): Pr
   return found;
 }
 
-/** The events with which a web page starts. */
+/** Returns the events that the web UI receives when it connects. */
 async function firstEvents({ body }: Response): Promise<string> {
   let text = '';
   for await (const part of body?.pipeThrough(new TextDecoderStream()) ?? []) {

@@ -48,7 +48,7 @@ export const SITUATIONS = {
 } satisfies Record<string, Situation>;
 
 interface Trouble {
-  /** What the receiver answers. Default: 200. */
+  /** The status that the receiver returns. Defaults to 200. */
   readonly status?: number;
   /** Template of the message. */
   readonly text?: string;

@@ -9,7 +9,7 @@ export class ScrapedMinutes {
 
   constructor(private readonly job: string) {}
 
-  /** Adds a minute. `pages`: what each instance answers at `/metrics`; null: it does not answer. */
+  /** Adds a minute. `pages` holds each instance's scrape response, or null if the instance is down. */
   add(pages: Readonly<Record<string, string | null>>): void {
     for (const [instance, page] of Object.entries(pages)) {
       const target = `job="${this.job}", instance="${instance}"`;

@@ -24,7 +24,7 @@ export const REDIS_USER = 'tocsin';
 export interface ClusterOptions {
   /** Additional lines of the Redis configuration. */
   readonly redisSettings?: readonly string[];
-  /** How long Redis may be unavailable before a notifier works alone, ms. */
+  /** How long Redis may be unavailable before a notifier enters outage mode, in milliseconds. */
   readonly graceMs: number;
   /** Default 2. */
   readonly notifiers?: number;

@@ -161,7 +161,7 @@ class Trace implements Surroundings {
       at(fromMs, `Redis is ${kind} for evaluator ${one}`, () => this.redisFaults.set(one, kind));
       at(backMs + reconnectMs, `Redis is back for evaluator ${one}`, () => this.redisFaults.delete(one));
     }
-    // Redis may also fail for the notifiers alone.
+    // Redis may also fail only for the notifiers.
     if (kind === null ? !isShort : cutOff === null) {
       at(fromMs, 'the notifiers lose Redis', () => (this.notifier.hasRedis = false));
       at(backMs + random.integer(0, 8 * SECOND), 'the notifiers have Redis', () => (this.notifier.hasRedis = true));
@@ -170,7 +170,7 @@ class Trace implements Surroundings {
     at(fromMs, `notifier 1 is ${second}`, () => (this.secondNotifier = second));
     const how = random.pick([null, 'killed', 'killed', 'killed', 'paused'] as const);
     const downMs = random.pick([fromMs, fromMs, random.integer(fromMs, backMs)]);
-    // A new evaluator on an empty Redis has nothing to go by, unless others have worked alone or saved their states again.
+    // A new evaluator on an empty Redis has no state, unless others were in outage mode or saved their states again.
     const upMs =
       isEmptied && isShort
         ? backMs + 30 * SECOND

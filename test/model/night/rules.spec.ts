@@ -95,7 +95,7 @@ describe('rule 2: the clock of the steps runs only while an alert is open', () =
   });
 });
 
-describe('rule 3: news pages the current step', () => {
+describe('rule 3: a change pages the current step', () => {
   it('for each new alert, after group_interval and nothing else', async () => {
     expect(await listPages({ 0: 'alice', 40: 'bob' }, [fires(0), fires(2, 'db2'), fires(4, 'db3')])).toEqual([
       '21:00 alice: db1',

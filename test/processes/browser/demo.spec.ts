@@ -34,7 +34,7 @@ describe('tocsin demo', () => {
   it('shows its progress while it plays the day', () =>
     expect(demo.output).toMatch(/ 10 %\n[^]* 90 %\n[^]*is running/));
 
-  it('has firing alerts, and calls of the day before', async () => {
+  it('has firing alerts, and pages from the day before', async () => {
     expect(await (await fetch(`${url}/api/v2/alerts`)).json()).toHaveLength(41);
     const until = new Date(Date.now() - 12 * 3_600_000).toISOString();
     const earlier = await (await fetch(`${url}/api/tocsin/v1/timeline?receiver=erin&to=${until}`)).text();

@@ -148,7 +148,7 @@ describe('the history of a receiver that rejects everything', () => {
   });
 });
 
-describe('an alert for which all calls fail', () => {
+describe('an alert for which all pages fail', () => {
   it('is named at the top of every screen', async () => {
     await postAlerts(tocsin.url, [anAlert({ alertname: 'CartSlow', severity: 'warning', team: 'shop' })]);
     await open('#/silences');

@@ -59,7 +59,7 @@ const notified = (...expected: string[]): Promise<void> =>
 /** Lets time pass for some more flushes of every group. */
 const quiet = (): Promise<void> => cluster.pass(4 * GROUP_INTERVAL_MS);
 
-/** Waits until the notifiers work alone, or share their state again. */
+/** Waits until the notifiers are in outage mode, or share their state again. */
 async function waitForOutageMode(isInOutageMode: boolean, ...notifiers: InProcessNotifier[]): Promise<void> {
   for (const notifier of notifiers) {
     await cluster.until(isInOutageMode ? 'a notifier that works alone' : 'a notifier with shared state', async () => {

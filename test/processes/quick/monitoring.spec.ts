@@ -74,7 +74,7 @@ groups:
       - { record: fails, expr: up * on (job) up }
 `;
 
-/** The last target is down, and nobody takes the samples. */
+/** The last target is down, and the remote write destination does not accept the samples. */
 const scrapeConfigs = ({ url, evaluatorUrl }: Tocsin) => `
 global: { scrape_interval: 1s }
 scrape_configs:

@@ -116,7 +116,7 @@ describe('push API, compared with Pushgateway 1.5.1,', () => {
     await expectSameGroups();
   });
 
-  it.each(['GET', 'PATCH', 'OPTIONS', 'HEAD'])('answers %s', async (method) => {
+  it.each(['GET', 'PATCH', 'OPTIONS', 'HEAD'])('responds to %s', async (method) => {
     await expectSame({ method, path: '/metrics/job/a' });
     if (method === 'OPTIONS') return;
     await expectSame({ method, path: '/api/v1/admin/wipe' });

@@ -193,7 +193,7 @@ describe('amtool', () => {
       await same(['alert', 'query', '--silenced']);
     });
 
-    it('are imported from a file, many at once', async () => {
+    it('are imported from a file in bulk', async () => {
       const { out } = await same(['silence', 'import', '@many.json']);
       expect(out).toBe('<another silence>\n'.repeat(MANY));
       const listed = await same(['silence', 'query', '--created-by=import', '-o', 'json']);

@@ -101,7 +101,7 @@ describe('50 MB request', () => {
   /** A process that is blocked for this long loses its leases. */
   const LEASE_MS = 4_000;
 
-  it('with invalid JSON is rejected, while other requests are answered', async () => {
+  it('with invalid JSON is rejected, while other requests are served', async () => {
     const posting = postBody(tocsin.url, new Uint8Array(BYTES).fill('['.charCodeAt(0)));
     await sleep(300);
     const askedAtMs = Date.now();
@@ -113,7 +113,7 @@ describe('50 MB request', () => {
     await expectStillWorking();
   });
 
-  it('with alerts is accepted or rejected as a whole, while other requests are answered', async () => {
+  it('with alerts is accepted or rejected as a whole, while other requests are served', async () => {
     const own = await started.add(WebhookSink.start());
     const server = await started.add(
       startStandalone({ config: withRoute(webhookConfig(own.url, TIMERS), 'nobody', 'job=kube-state-metrics') }),

@@ -77,7 +77,7 @@ describe('the commands of the documentation', () => {
     for (const step of stepsToRun(page)) await reader.follow(step);
   });
 
-  it('have sent a mail about the full disk, one about its end, and none about the quick start', async () => {
+  it('have sent an email about the full disk, one when it resolved, and none about the quick start', async () => {
     const subjects = () =>
       surroundings.mails
         .map((mail) => /^Subject: (.*(\r\n .*)*)/m.exec(mail)?.[1] ?? '')

@@ -22,7 +22,7 @@ interface Example {
   readonly needs?: readonly string[];
   /** Why it is always skipped. Default: it is not. */
   readonly untested?: string;
-  /** What exporters and other servers answer, by port and path. */
+  /** The responses of exporters and other servers, by port and path. */
   readonly pages?: Readonly<Record<number, Readonly<Record<string, string>>>>;
 }
 

@@ -37,7 +37,7 @@ type Night = Awaited<ReturnType<typeof startNight>>;
 const ACKNOWLEDGED = '[ACKNOWLEDGED]';
 const RESOLVED = '[RESOLVED]';
 
-/** Bob presses the button. Nobody is notified again until the alert resolves, of which both learn. */
+/** Bob presses the button. No one is notified again until the alert resolves, and then both are. */
 async function bobAcknowledges({ ntfy, titles, alert }: Night, notifiers: readonly Tocsin[]): Promise<void> {
   expect(await ntfy.press(ntfy.of('bob')[0]!, 'Acknowledge')).toBe(200);
   expect(ntfy.of('bob')[0]?.isCleared).toBe(true);
@@ -92,7 +92,7 @@ describe.concurrent('a night on call', () => {
     await bobAcknowledges(night, [notifier]);
   });
 
-  it('calls the second person at once if the first phone cannot be reached', async () => {
+  it('pages the second person immediately if the first phone is unreachable', async () => {
     const night = await startNight(undefined, '1h');
     night.ntfy.deletedTopics.add('alice');
     const notifier = await night.start(await freePort());

@@ -103,7 +103,7 @@ describe('the built program with limited permissions in Redis', () => {
     expect(tocsin.output).toContain('Missing: +xadd +eval. ');
   });
 
-  it('answers, waits and stops when it loses them', async () => {
+  it('responds, waits and stops when it loses them', async () => {
     const redis = await startLimitedRedis();
     const sink = await started.add(WebhookSink.start());
     const flags = ['--redis.outage-grace=1s'];

@@ -89,7 +89,7 @@ describe('remote write receiver', () => {
     ['a message that is cut', 400, message(named('a', [3, 1]).subarray(0, 15))],
     ['a message without compression', 400, { body: named('a', [3, 1]) }],
     ['a GET request', 405, { ...message(), method: 'GET' }],
-  ])('answers %s with %i, as Prometheus does', async (_, status, request) => {
+  ])('responds to %s with %i, as Prometheus does', async (_, status, request) => {
     const statuses = await Promise.all([ours.url, `${theirs.url}/api/v1/write`].map((url) => post(url, request)));
     expect(statuses).toEqual([status, status]);
   });
@@ -146,7 +146,7 @@ describe('remote write receiver', () => {
     ['an empty name', 400, 500, 'senders would repeat it for ever', message(series([['__name__', '']], [[0, 1]]))],
     ['a sample in 11 minutes', 400, 204, 'so does version 3', message(named('h', [11 * MINUTE_MS, 1]))],
     ['samples in the wrong order', 400, 204, 'one of them is lost', message(named('i', [1, 1], [0, 1]))],
-  ])('answers %s with %i, Prometheus 2.42 with %i: %s', async (_, status, other, _reason, request) => {
+  ])('responds to %s with %i, Prometheus 2.42 with %i: %s', async (_, status, other, _reason, request) => {
     expect(await post(ours.url, request)).toBe(status);
     expect(await post(`${theirs.url}/api/v1/write`, request)).toBe(other);
   });

@@ -18,7 +18,7 @@ import { TempDirectory } from '../../support/temp-directory';
 /** Debian's Prometheus and Tocsin scrape the same targets, which then change. Both must know the same series, with the
  *  same labels and values. */
 
-/** A job with what its target answers first and then. A number is a status, null: no answer.
+/** A job with its target's first and later responses. A number is a status, and null means no response.
  *
  *  When a page cannot be read to its end, Prometheus does not end the series that it has read until then. Tocsin ends all.
  *  So such pages have no series that were there before. */

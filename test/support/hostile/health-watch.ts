@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 
 /** An answer to `/-/healthy`. */
 interface Check {
-  /** 0: no answer. */
+  /** The HTTP status, or 0 if there was no response. */
   readonly status: number;
   readonly delayMs: number;
   /** Delay of an idle server at the same time. */

@@ -85,7 +85,7 @@ const SMTP: readonly Answer[] = [
   },
 ];
 
-/** Servers for all kinds of receivers that answer each request in another wrong way. */
+/** Servers for all kinds of receivers, which respond to each request in a different wrong way. */
 export class HostileReceivers {
   /** Number of answers. */
   answers = 0;
