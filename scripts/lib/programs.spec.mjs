@@ -24,6 +24,6 @@ describe('listTestFiles', () => {
 
   it("does not take the web UI's directory `browser` for a use of Chromium", () => {
     const files = listTestFiles(PROGRAMS.filter(({ name }) => name === 'Chromium'));
-    expect(files.filter(isQuick)).toEqual(['test/processes/quick/web-page.spec.ts']);
+    expect(files.filter(isQuick)).toEqual(['test/processes/quick/web-ui.spec.ts']);
   });
 });

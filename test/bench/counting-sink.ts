@@ -5,7 +5,7 @@
  * would need as much CPU time as the sender.
  */
 import { createServer, type Socket } from 'node:net';
-import { portOf } from '../support/port-of';
+import { getPort } from '../support/get-port';
 import { type SinkNotification } from './sink-process';
 
 const ANSWER = Buffer.from('HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n');
@@ -44,7 +44,7 @@ function groupOf(request: Buffer): string {
 }
 
 const server = createServer(take);
-server.listen(0, '127.0.0.1', () => process.send?.({ port: portOf(server.address()) }));
+server.listen(0, '127.0.0.1', () => process.send?.({ port: getPort(server.address()) }));
 
 process.on('message', (question: 'count' | 'take') => {
   if (question === 'count') process.send?.({ count: notifications.length });

@@ -70,10 +70,10 @@ async function startTocsin({ scrapeConfigs = [], rules }: MetricsLoad): Promise<
     kill: () => tocsin.kill(),
     restart: () => tocsin.restart(),
     compressed: async () => {
-      const isDone = () => logsIn(tocsin.folder.file('data/metrics/series')) <= 1;
+      const isDone = () => logsIn(tocsin.directory.file('data/metrics/series')) <= 1;
       await waitFor('full logs to be compressed', isDone, { limitMs: COMPRESS_LIMIT_MS });
     },
-    diskBytes: () => sizeOf(tocsin.folder.file('data/metrics')),
+    diskBytes: () => sizeOf(tocsin.directory.file('data/metrics')),
     stop: async () => {
       await tocsin.stop();
       await folder.stop();
@@ -93,7 +93,7 @@ async function startPrometheus({ scrapeConfigs = [], rules }: MetricsLoad): Prom
     kill: () => prometheus.kill(),
     restart: () => prometheus.startProcess(),
     compressed: async () => undefined,
-    diskBytes: () => sizeOf(prometheus.dataFolder),
+    diskBytes: () => sizeOf(prometheus.dataDirectory),
     stop: () => prometheus.stop(),
   };
 }

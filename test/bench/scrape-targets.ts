@@ -1,7 +1,7 @@
 /** 100 targets with 1,000 series each, in a process of their own: one server on many addresses of this machine. */
 import { createServer } from 'node:http';
 import { gzipSync } from 'node:zlib';
-import { portOf } from '../support/port-of';
+import { getPort } from '../support/get-port';
 
 const SERIES = 1_000;
 const names = Array.from({ length: SERIES }, (_, at) => {
@@ -31,5 +31,5 @@ const server = createServer((_, response) => {
   response.writeHead(200, headers).end(pageAt(Date.now() / 1_000));
 });
 server.keepAliveTimeout = 120_000;
-server.listen(0, '0.0.0.0', () => process.send?.({ port: portOf(server.address()) }));
+server.listen(0, '0.0.0.0', () => process.send?.({ port: getPort(server.address()) }));
 process.on('disconnect', () => process.exit());

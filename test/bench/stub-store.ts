@@ -3,7 +3,7 @@
  * Answers are prepared in advance, because the stub shares the machine with the measured server.
  */
 import { createServer } from 'node:http';
-import { portOf } from '../support/port-of';
+import { getPort } from '../support/get-port';
 import { type StubCounts } from './stub-process';
 import { answerQuery, isQuery, readParameters } from './stub-responses';
 
@@ -32,7 +32,7 @@ const server = createServer((request, response) => {
   });
 });
 server.keepAliveTimeout = 120_000;
-server.listen(0, '127.0.0.1', () => process.send?.({ port: portOf(server.address()) }));
+server.listen(0, '127.0.0.1', () => process.send?.({ port: getPort(server.address()) }));
 
 process.on('message', () => {
   process.send?.(counts);

@@ -9,7 +9,7 @@ import { RedisServer } from '@tocsin/state/testing/redis-server';
 import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it } from 'vitest';
 import { getAlerts, postAlerts } from '../support/alertmanager-api';
-import { anAlert, asResolved } from '../support/alerts';
+import { anAlert, toResolved } from '../support/alerts';
 import { type RedisPlace, startOwnRedis, startRedis } from '../support/redis';
 import { Started } from '../support/started';
 import { TempDirectory } from '../support/temp-directory';
@@ -115,7 +115,7 @@ class Installation {
   }
 
   resolve(...alerts: ReturnType<typeof anAlert>[]): Promise<void> {
-    return postAlerts(this.notifier.url, asResolved(alerts, this.notifier.clock.nowMs()));
+    return postAlerts(this.notifier.url, toResolved(alerts, this.notifier.clock.nowMs()));
   }
 }
 

@@ -3,7 +3,7 @@ import { redisKeys } from '@tocsin/state/redis/redis-keys';
 import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it } from 'vitest';
 import { postAlerts } from '../support/alertmanager-api';
-import { anAlert, asResolved } from '../support/alerts';
+import { anAlert, toResolved } from '../support/alerts';
 import { startRedis } from '../support/redis';
 import { Started } from '../support/started';
 import { waitFor } from '../support/wait-for';
@@ -125,7 +125,7 @@ describe.each(CHANGES)('changed routes, by %s', (how) => {
   it.each<[string, Settings]>([
     ['default receiver', { receiver: 'other' }],
     ['group_by of the root, with a label that the alerts do not have', { groupBy: 'alertname, cluster' }],
-  ])('notify nobody whose alerts are not affected: %s', async (_, changed) => {
+  ])('notify no one whose alerts are not affected: %s', async (_, changed) => {
     const run = await start({});
     const { notifier, sink } = run;
     await notifier.fire(['a'], { team: 'x' });
@@ -201,7 +201,7 @@ describe('rolling update with another default receiver', () => {
     await postAlerts(updated.url, [anAlert({ alertname: 'b', team: 'x', instance: '3' })]);
     await waitFor('the notification of another group', () => notified().includes('x firing 3'));
     await old.halt();
-    await postAlerts(updated.url, asResolved(alerts));
+    await postAlerts(updated.url, toResolved(alerts));
     await waitFor('the resolved notification', () => notified().includes('x resolved 1, 2'));
     expect(notified()).toEqual(['x firing 1', 'x firing 1, 2', 'x firing 3', 'x resolved 1, 2']);
   });
@@ -231,7 +231,7 @@ describe('rolling update with another default receiver', () => {
     const alerts = [anAlert({ alertname: 'a', team: 'x' }, { startsAtMs: Date.now() - 1_000 })];
     await postAlerts(url, alerts);
     await waitFor('the notification', () => notified().length > 0);
-    await postAlerts(url, asResolved(alerts));
+    await postAlerts(url, toResolved(alerts));
     await waitFor('the resolved notification', () => notified().includes('x resolved a'));
     expect(notified()).toEqual(['x firing a', 'x resolved a']);
   });

@@ -16,16 +16,16 @@ import { gist, WebhookSink } from '../support/webhook-sink';
 import { MovableClock } from './support/movable-clock';
 
 const started = new Started();
-let folder: TempDirectory;
+let directory: TempDirectory;
 let sink: WebhookSink;
 let logged: LogFields[];
 const log: Log = { ...nullLog, error: (_, fields = {}) => void logged.push(fields) };
 
 beforeEach(async () => {
-  folder = await started.add(new TempDirectory());
+  directory = await started.add(new TempDirectory());
   sink = await started.add(WebhookSink.start());
   logged = [];
-  folder.write(
+  directory.write(
     'alertmanager.yml',
     `
 route: { receiver: a, group_by: [alertname], group_wait: 0s, group_interval: 1s }
@@ -37,8 +37,8 @@ afterEach(() => started.stopAll());
 
 async function start(data: string) {
   const clock = new MovableClock();
-  const backend = await openBackend({ redisUrl: null, redisPrefix: '', storagePath: folder.file(data), clock, log });
-  const options = { ...DEFAULT_OPTIONS, configFile: folder.file('alertmanager.yml'), instance: 'one' };
+  const backend = await openBackend({ redisUrl: null, redisPrefix: '', storagePath: directory.file(data), clock, log });
+  const options = { ...DEFAULT_OPTIONS, configFile: directory.file('alertmanager.yml'), instance: 'one' };
   const { url, stop } = await startNotifier({ ...options, backend });
   return { url, stop: () => stop().then(() => backend.close()) };
 }
@@ -68,7 +68,7 @@ async function writeState(): Promise<void> {
 }
 
 /** Requests that read the whole state. */
-async function answers(url: string): Promise<number[]> {
+async function fetchStatuses(url: string): Promise<number[]> {
   const paths = ['/-/ready', '/api/v2/alerts', '/api/v2/alerts/groups', '/api/v2/silences', '/api/tocsin/v1/timeline'];
   return Promise.all(paths.map(async (path) => (await fetch(url + path)).status));
 }
@@ -109,24 +109,24 @@ const BAD_ROWS: readonly (readonly [table: string, key: string, value: string])[
 describe('state with unreadable rows', () => {
   it('is loaded without them, and they are counted and kept', async () => {
     await writeState();
-    const store = await DiskStore.open(folder.file('data'));
+    const store = await DiskStore.open(directory.file('data'));
     for (const [table, key, value] of BAD_ROWS) store.textTable(table).put(key, value);
     await store.close();
 
     const { url } = await started.add(await start('data'));
-    expect(await answers(url)).toEqual(ALL_OK);
+    expect(await fetchStatuses(url)).toEqual(ALL_OK);
     expect((await getAlerts(url)).map(({ labels }) => labels['alertname'])).toEqual(['kept']);
     expect(await silences(url)).toHaveLength(1);
     expect(await metric(url, 'tocsin_state_unreadable_rows')).toBe(BAD_ROWS.length);
-    const kept = readFileSync(folder.file('data/unreadable-rows.jsonl'), 'utf8').trimEnd().split('\n');
+    const kept = readFileSync(directory.file('data/unreadable-rows.jsonl'), 'utf8').trimEnd().split('\n');
     const tables = kept.map((line) => (JSON.parse(line) as { table: string }).table);
     expect(tables.sort()).toEqual(BAD_ROWS.map(([table]) => table).sort());
     expect(logged).toHaveLength(11);
   });
 });
 
-describe('a damaged state file', () => {
-  const file = (): string => folder.file('data/state.sqlite');
+describe('a corrupt state file', () => {
+  const file = (): string => directory.file('data/state.sqlite');
 
   it.each([
     ['emptied', () => truncateSync(file())],
@@ -135,7 +135,7 @@ describe('a damaged state file', () => {
     await writeState();
     damage();
     const { url } = await started.add(await start('data'));
-    expect(await answers(url)).toEqual(ALL_OK);
+    expect(await fetchStatuses(url)).toEqual(ALL_OK);
     expect(logged).toHaveLength(1);
     expect(await metric(url, 'tocsin_state_unreadable_rows')).toBeGreaterThan(0);
     await postAlerts(url, [anAlert({ alertname: 'new' })]);
@@ -146,7 +146,7 @@ describe('a damaged state file', () => {
     await writeState();
     writeFileSync(file(), readFileSync(file()).fill(0, 0, 4_096));
     const { url } = await started.add(await start('data'));
-    expect(await answers(url)).toEqual(ALL_OK);
+    expect(await fetchStatuses(url)).toEqual(ALL_OK);
     expect(logged).toHaveLength(1);
     expect(await metric(url, 'tocsin_state_unreadable_rows')).toBeGreaterThan(0);
     expect(await silences(url)).toHaveLength(1);
@@ -159,23 +159,26 @@ describe('a damaged state file', () => {
     expect(sink.accepted.map((arrival) => gist(arrival))).toEqual(['firing kept', 'firing new', 'resolved kept']);
   });
 
-  it('never prevents the start, whatever is damaged', async () => {
+  it('never prevents the start, whatever is corrupt', async () => {
     await writeState();
     const clean = readFileSync(file());
     const random = seededRandom('damaged state');
     for (let run = 0; run < randomRuns(100); run++) {
-      cpSync(folder.file('data'), folder.file('run'), { recursive: true, filter: (name) => !name.endsWith('/lock') });
-      const { bytes, what } = damaged(clean, random);
-      writeFileSync(folder.file('run/state.sqlite'), bytes);
+      cpSync(directory.file('data'), directory.file('run'), {
+        recursive: true,
+        filter: (name) => !name.endsWith('/lock'),
+      });
+      const { bytes, what } = corruptBytes(clean, random);
+      writeFileSync(directory.file('run/state.sqlite'), bytes);
       const { url, stop } = await start('run');
-      expect(await answers(url), what).toEqual(ALL_OK);
+      expect(await fetchStatuses(url), what).toEqual(ALL_OK);
       await stop();
-      rmSync(folder.file('run'), { recursive: true });
+      rmSync(directory.file('run'), { recursive: true });
     }
   });
 });
 
-function damaged(clean: Buffer, random: Random): { bytes: Buffer; what: string } {
+function corruptBytes(clean: Buffer, random: Random): { bytes: Buffer; what: string } {
   const bytes = Buffer.from(clean);
   const at = random.integer(0, bytes.length - 1);
   const page = at - (at % 4_096);

@@ -2,7 +2,7 @@ import { type PostableSilence, type Silence, UNTIL_RESOLVED } from '@tocsin/api/
 import { OUTAGE_AFTER_MS } from '@tocsin/notifier/alerts/liveness.store';
 import { afterAll, describe, expect, it } from 'vitest';
 import { postAlerts } from '../support/alertmanager-api';
-import { anAlert, asResolved, type PostableAlert } from '../support/alerts';
+import { anAlert, toResolved, type PostableAlert } from '../support/alerts';
 import { type RedisPlace, startRedis } from '../support/redis';
 import { Started } from '../support/started';
 import { sleep, waitFor } from '../support/wait-for';
@@ -98,7 +98,7 @@ describe.concurrent.each([
     await sleep(SOME_FLUSHES_MS);
     expect(await silenceStates(notifier.url)).toEqual(['active']);
 
-    await postAlerts(notifier.url, asResolved(firing, clock.nowMs()));
+    await postAlerts(notifier.url, toResolved(firing, clock.nowMs()));
     await waitFor('the resolved notification', () => sink.accepted.length === 3);
     await waitFor('the end of the silence', async () => (await silenceStates(notifier.url))[0] === 'expired');
     const startsAtMs = clock.nowMs();
@@ -112,7 +112,7 @@ describe.concurrent.each([
     await notifier.halt();
     clock.move(6 * MINUTE);
     await notifier.resume();
-    await postAlerts(notifier.url, asResolved(alerts.slice(0, 1), clock.nowMs()));
+    await postAlerts(notifier.url, toResolved(alerts.slice(0, 1), clock.nowMs()));
     await waitFor('the resolved notification', () => sink.accepted.length === 3);
     await sleep(SOME_FLUSHES_MS);
     expect(sink.accepted.slice(2).map((arrival) => gist(arrival))).toEqual(['resolved a']);

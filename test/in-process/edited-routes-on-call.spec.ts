@@ -46,9 +46,9 @@ interface Message {
 async function startEscalation(how: 'reload' | 'restart', first: RouteName = 'original') {
   const peer = await started.add(HttpPeer.start());
   const url = `${peer.origin()}/`;
-  const folder = await started.add(new TempDirectory());
-  folder.write('oncall.yml', toOnCall(url));
-  const options = { onCallFile: folder.file('oncall.yml'), externalUrl: 'http://tocsin.test' };
+  const directory = await started.add(new TempDirectory());
+  directory.write('oncall.yml', toOnCall(url));
+  const options = { onCallFile: directory.file('oncall.yml'), externalUrl: 'http://tocsin.test' };
   const notifier = await started.add(new ClockedNotifier(new FakeClock(NOON_MS), options));
   const configure = (route: RouteName) => `global: { ntfy_api_url: "${url}" }${toConfig(route)}`;
   /** Such as `0m alice firing`. */

@@ -26,11 +26,11 @@ receivers:
 describe('--receiver.refuse-private-addresses', () => {
   it.each(['http', 'grpc'])('applies to receivers and tracing over %s', async (clientType) => {
     const peer = await started.add(HttpPeer.start());
-    const folder = await started.add(new TempDirectory());
-    const refusals = new Map<string, unknown>();
+    const directory = await started.add(new TempDirectory());
+    const rejections = new Map<string, unknown>();
     const log: Log = {
       ...nullLog,
-      error: (message, fields) => void refusals.set(message, fields?.['err']),
+      error: (message, fields) => void rejections.set(message, fields?.['err']),
       child: () => log,
     };
     const made = egressPolicy({ allowedHosts: [], refusePrivate: true });
@@ -38,7 +38,7 @@ describe('--receiver.refuse-private-addresses', () => {
     const backend = await openBackend({
       redisUrl: null,
       redisPrefix: '',
-      storagePath: folder.file('data'),
+      storagePath: directory.file('data'),
       clock: machineClock,
       log,
     });
@@ -46,7 +46,7 @@ describe('--receiver.refuse-private-addresses', () => {
     const notifier = await started.add(
       startNotifier({
         ...DEFAULT_OPTIONS,
-        configFile: folder.write('alertmanager.yml', config(new URL(peer.origin()).host, clientType)),
+        configFile: directory.write('alertmanager.yml', config(new URL(peer.origin()).host, clientType)),
         egress: made.policy,
         instance: 'one',
         backend,
@@ -60,8 +60,8 @@ describe('--receiver.refuse-private-addresses', () => {
     });
     const failed = async () => (await fetch(`${notifier.url}/api/tocsin/v1/dead-letters`)).text();
     await waitFor('the failed notification', async () => (await failed()).includes('is a private address'));
-    await waitFor('the refused spans', () => refusals.has('Spans could not be exported'));
-    expect(refusals.get('Spans could not be exported')).toContain('127.0.0.1 is a private address');
+    await waitFor('the refused spans', () => rejections.has('Spans could not be exported'));
+    expect(rejections.get('Spans could not be exported')).toContain('127.0.0.1 is a private address');
     expect(peer.requests).toEqual([]);
   });
 });

@@ -20,16 +20,16 @@ const config = (url: string): string =>
 
 const FULL = 'the disk of --storage.path is full';
 
-describe('notifier with a disk that does not answer', () => {
+describe('notifier with a disk that does not respond', () => {
   it('continues to notify', async () => {
     const sink = await started.add(WebhookSink.start());
-    const folder = await started.add(new TempDirectory());
+    const directory = await started.add(new TempDirectory());
     const disk = new FaultyDisk();
-    const store = await DiskStore.open(folder.file('data'), nullLog, disk);
-    folder.write('alertmanager.yml', config(sink.url));
+    const store = await DiskStore.open(directory.file('data'), nullLog, disk);
+    directory.write('alertmanager.yml', config(sink.url));
     const { url, stop } = await startNotifier({
       ...DEFAULT_OPTIONS,
-      configFile: folder.file('alertmanager.yml'),
+      configFile: directory.file('alertmanager.yml'),
       instance: 'one',
       backend: { kind: 'embedded', clock: new MovableClock(), store, close: () => store.close() },
     });
@@ -49,16 +49,16 @@ describe('notifier with a disk that does not answer', () => {
 });
 
 describe('notifier with a full disk', () => {
-  it('keeps new alerts in memory, answers 503, and reports the problem', async () => {
+  it('keeps new alerts in memory, returns 503, and reports the problem', async () => {
     const sink = await started.add(WebhookSink.start());
-    const folder = await started.add(new TempDirectory());
+    const directory = await started.add(new TempDirectory());
     const disk = new FaultyDisk();
-    const store = await DiskStore.open(folder.file('data'), nullLog, disk);
+    const store = await DiskStore.open(directory.file('data'), nullLog, disk);
     const clock = new MovableClock();
-    folder.write('alertmanager.yml', config(sink.url));
+    directory.write('alertmanager.yml', config(sink.url));
     const { url, stop } = await startNotifier({
       ...DEFAULT_OPTIONS,
-      configFile: folder.file('alertmanager.yml'),
+      configFile: directory.file('alertmanager.yml'),
       instance: 'one',
       backend: { kind: 'embedded', clock, store, close: () => store.close() },
     });
@@ -73,8 +73,8 @@ describe('notifier with a full disk', () => {
     expect(await metric(url, 'tocsin_state_available')).toBe(1);
 
     disk.isFull = true;
-    const refused = await post('meanwhile');
-    expect([refused.status, await refused.json()]).toEqual([
+    const rejected = await post('meanwhile');
+    expect([rejected.status, await rejected.json()]).toEqual([
       503,
       `${FULL}; the request took effect, but is kept in memory only, repeat it until it succeeds`,
     ]);
@@ -91,12 +91,12 @@ describe('notifier with a full disk', () => {
 
   it('notifies groups with a silenced alert, whose next flush is at the end of the silence', async () => {
     const sink = await started.add(WebhookSink.start());
-    const folder = await started.add(new TempDirectory());
-    const store = await DiskStore.open(folder.file('data'), nullLog, new FaultyDisk({ isFull: true }));
-    folder.write('alertmanager.yml', config(sink.url).replace('[alertname]', '[]'));
+    const directory = await started.add(new TempDirectory());
+    const store = await DiskStore.open(directory.file('data'), nullLog, new FaultyDisk({ isFull: true }));
+    directory.write('alertmanager.yml', config(sink.url).replace('[alertname]', '[]'));
     const { url, stop } = await startNotifier({
       ...DEFAULT_OPTIONS,
-      configFile: folder.file('alertmanager.yml'),
+      configFile: directory.file('alertmanager.yml'),
       instance: 'one',
       backend: { kind: 'embedded', clock: new MovableClock(), store, close: () => store.close() },
     });
@@ -116,14 +116,14 @@ describe('notifier with a full disk', () => {
   });
 
   it('creates a silence once, although its request is repeated until it succeeds', async () => {
-    const folder = await started.add(new TempDirectory());
+    const directory = await started.add(new TempDirectory());
     const disk = new FaultyDisk({ isFull: true });
-    const store = await DiskStore.open(folder.file('data'), nullLog, disk);
-    folder.write('alertmanager.yml', config('http://127.0.0.1:9'));
+    const store = await DiskStore.open(directory.file('data'), nullLog, disk);
+    directory.write('alertmanager.yml', config('http://127.0.0.1:9'));
     const clock = new MovableClock();
     const { url, stop } = await startNotifier({
       ...DEFAULT_OPTIONS,
-      configFile: folder.file('alertmanager.yml'),
+      configFile: directory.file('alertmanager.yml'),
       instance: 'one',
       backend: { kind: 'embedded', clock, store, close: () => store.close() },
     });
@@ -164,14 +164,14 @@ describe('notifier with a full disk', () => {
 
   it('starts after an outage and sends notifications', async () => {
     const sink = await started.add(WebhookSink.start());
-    const folder = await started.add(new TempDirectory());
-    folder.write('alertmanager.yml', config(sink.url));
+    const directory = await started.add(new TempDirectory());
+    directory.write('alertmanager.yml', config(sink.url));
     const clock = new MovableClock();
     const start = async (isFull: boolean) => {
-      const store = await DiskStore.open(folder.file('data'), nullLog, new FaultyDisk({ isFull }));
+      const store = await DiskStore.open(directory.file('data'), nullLog, new FaultyDisk({ isFull }));
       const notifier = await startNotifier({
         ...DEFAULT_OPTIONS,
-        configFile: folder.file('alertmanager.yml'),
+        configFile: directory.file('alertmanager.yml'),
         instance: 'one',
         backend: { kind: 'embedded', clock, store, close: () => store.close() },
       });

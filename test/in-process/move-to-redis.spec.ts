@@ -3,7 +3,7 @@ import type { PostableSilence, Silence } from '@tocsin/api/silences';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { afterEach, describe, expect, it } from 'vitest';
 import { postAlerts } from '../support/alertmanager-api';
-import { anAlert, asResolved } from '../support/alerts';
+import { anAlert, toResolved } from '../support/alerts';
 import { startRedis } from '../support/redis';
 import { Started } from '../support/started';
 import { waitFor } from '../support/wait-for';
@@ -57,7 +57,7 @@ async function start() {
 }
 
 describe('a notifier that gets a Redis', () => {
-  it('continues with the state of its folder', async () => {
+  it('continues with the state of its directory', async () => {
     const { sink, clock, notifier, request, silence, silences } = await start();
     await silence('Silenced', 'planned work');
     const startsAtMs = clock.nowMs();
@@ -77,7 +77,7 @@ describe('a notifier that gets a Redis', () => {
     clock.move(6 * MINUTE_MS);
     await notifier.resume(await started.add(startRedis()));
     expect(await groups()).toEqual(before);
-    await postAlerts(notifier.url, asResolved(alerts.slice(0, 2), clock.nowMs()));
+    await postAlerts(notifier.url, toResolved(alerts.slice(0, 2), clock.nowMs()));
     await waitFor('the resolved notifications', () => sink.accepted.length === 5);
     const [silenced] = await silences();
     await request('DELETE', `/api/v2/silence/${silenced?.id}`);
@@ -109,7 +109,7 @@ receivers: [{ name: alice, ntfy_configs: [{ api_url: "${phone.origin()}", topic:
     await expect.poll(acknowledgedBy).toEqual([['alice']]);
   });
 
-  it('imports later silences of its folder, too, but none a second time', async () => {
+  it('imports later silences of its directory, too, but none a second time', async () => {
     const { silence, comments, moveTo } = await start();
     await silence('A', 'old');
     const [first, second] = [await started.add(startRedis()), await started.add(startRedis())];
@@ -153,7 +153,7 @@ receivers: [{ name: alice, ntfy_configs: [{ api_url: "${phone.origin()}", topic:
     expect(outdated.notifier.warnings).toEqual([expect.stringContaining('Silences of an earlier notifier')]);
   });
 
-  it('does not use old silences of its folder either if Redis has none at the moment', async () => {
+  it('does not use old silences of its directory either if Redis has none at the moment', async () => {
     const [current, outdated] = [await start(), await start()];
     await outdated.silence('A', 'outdated');
     await outdated.notifier.halt();
@@ -175,7 +175,7 @@ describe('a notifier that no longer has a Redis', () => {
     await waitFor('the firing notification', () => sink.accepted.length === 1);
     await moveTo(await started.add(startRedis()));
     await request('DELETE', `/api/v2/silence/${(await silences())[0]?.id}`);
-    await postAlerts(notifier.url, asResolved([before], clock.nowMs()));
+    await postAlerts(notifier.url, toResolved([before], clock.nowMs()));
     await waitFor('the resolved notification', () => sink.accepted.length === 2);
 
     await moveTo(null);
@@ -193,7 +193,7 @@ describe('a notifier that no longer has a Redis', () => {
     expect(notifier.warnings).toHaveLength(1);
   });
 
-  it('notifies nobody during `--dispatch.start-delay`, so that there is time to import silences', async () => {
+  it('notifies no one during `--dispatch.start-delay`, so that there is time to import silences', async () => {
     const run = await NotifierRun.start(started, config, { dispatchStartDelayMs: 2 * MINUTE_MS });
     const { notifier } = run;
     await notifier.fire(['Silenced', 'Other'], {}, 60 * MINUTE_MS);

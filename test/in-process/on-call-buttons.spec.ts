@@ -18,8 +18,8 @@ async function startOnCall(buttons: (secretFile: string) => string) {
   let nowMs = (): number => NOON_MS;
   const telegram = await started.add(TelegramPeer.start());
   const slack = await started.add(SlackPeer.start(() => nowMs()));
-  const folder = await started.add(new TempDirectory());
-  const onCallFile = folder.write(
+  const directory = await started.add(new TempDirectory());
+  const onCallFile = directory.write(
     'oncall.yml',
     `
 people:
@@ -27,7 +27,7 @@ people:
   bob: { contacts: [{ slack: U024BE7LH }] }
 escalation_policies:
   db-oncall: { steps: [{ notify: [person: alice, person: bob] }] }
-${buttons(folder.write('signing-secret', `${slack.signingSecret}\n`))}
+${buttons(directory.write('signing-secret', `${slack.signingSecret}\n`))}
 `,
   );
   const config = `

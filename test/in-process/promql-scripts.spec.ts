@@ -3,11 +3,11 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { runScript } from '../processes/conformance/promql/run-script';
 
-const folder = fileURLToPath(new URL('../processes/conformance/promql/scripts/', import.meta.url));
+const directory = fileURLToPath(new URL('../processes/conformance/promql/scripts/', import.meta.url));
 
 describe('PromQL', () => {
-  it.each(readdirSync(folder))('gives the results of %s', (name) => {
-    const outcomes = runScript(readFileSync(folder + name, 'utf8'));
+  it.each(readdirSync(directory))('gives the results of %s', (name) => {
+    const outcomes = runScript(readFileSync(directory + name, 'utf8'));
     expect(outcomes.length).toBeGreaterThan(0);
     expect(outcomes.filter(({ kind }) => kind !== 'passed')).toEqual([]);
   });

@@ -1,6 +1,6 @@
 import { createServer } from 'node:http';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { portOf } from '../support/port-of';
+import { getPort } from '../support/get-port';
 import { type RedisPlace, startRedis, type TestRedis } from '../support/redis';
 import { Started } from '../support/started';
 import { InProcessNotifier } from './support/in-process-notifier';
@@ -37,7 +37,7 @@ class Sink {
   }
 
   get url(): string {
-    return `http://127.0.0.1:${portOf(this.server.address())}/`;
+    return `http://127.0.0.1:${getPort(this.server.address())}/`;
   }
 
   stop(): Promise<void> {

@@ -27,8 +27,8 @@ interface Post {
 }
 
 async function start(options: Partial<NotifierOptions> = {}) {
-  const folder = await started.add(new TempDirectory());
-  const webConfigFile = folder.write('web.yml', `basic_auth_users: { ops: '${hashSync('secret', 4)}' }`);
+  const directory = await started.add(new TempDirectory());
+  const webConfigFile = directory.write('web.yml', `basic_auth_users: { ops: '${hashSync('secret', 4)}' }`);
   const warnings: unknown[] = [];
   const log = { ...nullLog, warn: (_: string, fields?: object) => void warnings.push(fields), child: () => log };
   const notifier = await started.add(new ClockedNotifier(new FakeClock(NOON_MS), { webConfigFile, log, ...options }));

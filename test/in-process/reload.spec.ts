@@ -111,12 +111,12 @@ describe('a rule group whose interval becomes longer', () => {
   it('keeps its alerts firing', async () => {
     const rules = (interval: string): string =>
       `groups: [{ name: disks, interval: ${interval}, rules: [{ alert: DiskFull, expr: disk_free < 0.1 }] }]`;
-    const folder = await started.add(new TempDirectory());
-    const run = await EvaluatorRun.start(started, config, folder.write('rules.yml', rules('1m')));
+    const directory = await started.add(new TempDirectory());
+    const run = await EvaluatorRun.start(started, config, directory.write('rules.yml', rules('1m')));
     const { notifier } = run.notifier;
     run.metrics = 'disk is full';
     await notifier.pass(150_000);
-    folder.write('rules.yml', rules('30m'));
+    directory.write('rules.yml', rules('30m'));
     await run.reload();
     await notifier.pass(2 * 3_600_000);
     expect(run.notifier.gists).toEqual(['firing DiskFull']);

@@ -21,8 +21,8 @@ const SILENCE = {
 
 async function start() {
   const hash = hashSync('secret', 4);
-  const folder = await started.add(new TempDirectory());
-  const webConfigFile = folder.write('web.yml', `basic_auth_users: { ops: '${hash}', eve: '${hash}' }`);
+  const directory = await started.add(new TempDirectory());
+  const webConfigFile = directory.write('web.yml', `basic_auth_users: { ops: '${hash}', eve: '${hash}' }`);
   const notifier = await started.add(new ClockedNotifier(new FakeClock(NOON_MS), { webConfigFile }));
   await notifier.start('route: { receiver: a }\nreceivers: [{ name: a }]');
   const call = async <T>(user: string, method: string, path: string, body?: object): Promise<T> => {

@@ -101,10 +101,10 @@ describe('a notification that was interrupted', () => {
     const run = await NotifierRun.start(started, config);
     const { notifier, sink } = run;
     await sink.behave({ kind: 'hang' });
-    notifier.unanswered = 1;
+    notifier.pendingDeliveries = 1;
     await notifier.fire(['a']);
     await expect(notifier.halt()).rejects.toThrow('did not shut down gracefully');
-    notifier.unanswered = 0;
+    notifier.pendingDeliveries = 0;
     await sink.behave({ kind: 'accept' });
     await notifier.pass(downMs);
     await notifier.start();
@@ -148,7 +148,7 @@ receivers:
     webhook_configs: [{ url: '${url}', payload: { first: '{{ (index .Alerts 9).Status }}' } }]
 `;
 
-  it('are counted by hour and outcome, also after a restart', async () => {
+  it('are counted by hour and outcome, even after a restart', async () => {
     const run = await NotifierRun.start(started, brokenTemplate);
     const { notifier, sink } = run;
     const history = async () =>

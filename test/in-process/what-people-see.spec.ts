@@ -31,9 +31,9 @@ interface WebhookBody {
 async function startEscalation(names: readonly string[], target = 'person: alice') {
   const peer = await started.add(HttpPeer.start());
   const url = `${peer.origin()}/`;
-  const folder = await started.add(new TempDirectory());
-  folder.write('oncall.yml', toOnCall(url, target));
-  const options = { onCallFile: folder.file('oncall.yml') };
+  const directory = await started.add(new TempDirectory());
+  directory.write('oncall.yml', toOnCall(url, target));
+  const options = { onCallFile: directory.file('oncall.yml') };
   const notifier = await started.add(new ClockedNotifier(new FakeClock(NOON_MS), options));
   /** Such as `page: a firing, b resolved`. */
   const messages: string[] = [];

@@ -132,7 +132,10 @@ function windowEndMs({ window }: RouteSpecification, nowMs: number): number {
 }
 
 /** The routes that an alert matches. */
-export function routesOf({ routes }: Pick<Scenario, 'routes'>, alert: KnownAlert): readonly RouteSpecification[] {
+export function listMatchingRoutes(
+  { routes }: Pick<Scenario, 'routes'>,
+  alert: KnownAlert,
+): readonly RouteSpecification[] {
   const [root, ...children] = routes;
   const taken: RouteSpecification[] = [];
   for (const child of children) {
@@ -144,6 +147,6 @@ export function routesOf({ routes }: Pick<Scenario, 'routes'>, alert: KnownAlert
 }
 
 /** The group of an alert on a route, by its labels. */
-export function groupOf(route: RouteSpecification, alert: KnownAlert): string {
+export function getGroupKey(route: RouteSpecification, alert: KnownAlert): string {
   return JSON.stringify(Object.fromEntries([...route.groupBy].sort().map((name) => [name, alert.labels[name]])));
 }

@@ -1,7 +1,7 @@
 import { type Attempt, describeAttempt } from './receivers';
 import { ALERTS, type IntegrationSpec, MAX_SKEW_MS, type RouteSpecification, type Scenario } from './scenario';
 import { type Trace } from './trace';
-import { groupOf, routesOf } from './actual-state';
+import { getGroupKey, listMatchingRoutes } from './actual-state';
 
 /** A group as one integration sees it. */
 export interface IntegrationGroup {
@@ -17,10 +17,10 @@ export interface IntegrationGroup {
 export function integrationGroups(scenario: Scenario): IntegrationGroup[] {
   const byKey = new Map<string, IntegrationGroup & { alerts: number[] }>();
   ALERTS.forEach((alert, index) => {
-    for (const route of routesOf(scenario, alert)) {
+    for (const route of listMatchingRoutes(scenario, alert)) {
       const path = route.team === null ? '{}' : `{}/{team="${route.team}"}`;
       (scenario.receivers[route.receiver] ?? []).forEach((spec, position) => {
-        const key = `${route.receiver}/webhook/${position} ${path} ${groupOf(route, alert)}`;
+        const key = `${route.receiver}/webhook/${position} ${path} ${getGroupKey(route, alert)}`;
         const closes = (spec.onMuted ?? route.onMuted) === 'close';
         const known = byKey.get(key) ?? { key, spec, closes, route, alerts: [] };
         known.alerts.push(index);
@@ -68,10 +68,10 @@ function checkDuplicates(
     else before = attempt;
   }
   const disturbed = receivers.attempts.filter((a) => a.key === key && a.isDisturbed);
-  // With `on_muted: close`, a resolved notification without an answer may have closed alerts, so they are notified
+  // With `on_muted: close`, a resolved notification without a response may have closed alerts, so they are notified
   // again.
   const repeated = disturbed.filter((a) => closes || a.receivedAtMs !== null);
-  // A process that reads such an answer late cannot know whether the receiver got this notification before a resolved
+  // A process that reads such a response late cannot know whether the receiver got this notification before a resolved
   // one of another process. So it is sent again. With `on_muted: close`, that is also so the other way round.
   const overtaken = disturbed.filter((late) => {
     const later = received
@@ -88,7 +88,10 @@ function checkDuplicates(
   ];
 }
 
-/** Sequence numbers only grow, except for attempts that were overtaken, repeated, or made by a notifier that works alone. */
+/**
+ * Sequence numbers only grow, except for attempts that were overtaken, repeated, or made by a notifier that is in
+ * outage mode.
+ */
 function checkSequences(received: readonly Attempt[]): string[] {
   let highest: Attempt | null = null;
   const found: string[] = [];
@@ -133,7 +136,7 @@ function checkState(
     const { name } = alert;
     const last = accepted.findLast(({ firing, resolved }) => firing.includes(name) || resolved.includes(name));
     const isOpen = last?.firing.includes(name) ?? false;
-    // No notifier knows whether the receiver got this one: it was not answered, or the process crashed before recording
+    // No notifier knows whether the receiver got this one: it got no response, or the process crashed before recording
     // it.
     if (last !== undefined && last.isDisturbed && !last.isRecorded) continue;
     if (active.includes(index) && !isOpen) found.push(`${key} does not know that ${name} fires`);
@@ -173,7 +176,7 @@ function checkBrackets({ receivers, world }: Trace, key: string): string[] {
       const disturbed = attempts.slice(0, index).filter((o) => o.isDisturbed && o.firing.includes(name));
       const mayBeOpen = disturbed.some(({ untilMs }) => untilMs > (closedMs.get(name) ?? -Infinity));
       if (!open.has(name) && !attempt.isDisturbed && !isAgain && !mayBeOpen) {
-        // If a process reads an answer late, it must assume the same, and sends one more resolved notification.
+        // If a process reads a response late, it must assume the same, and sends one more resolved notification.
         const times = (excused.get(name) ?? 0) + 1;
         excused.set(name, times);
         if (times <= disturbed.length) continue;

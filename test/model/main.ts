@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { reportOfEvaluators } from './evaluators/play-evaluators';
-import { reportOf } from './many-traces';
-import { reportOfNight } from './night/random-nights';
+import { checkEvaluators } from './evaluators/play-evaluators';
+import { describeFailure } from './many-traces';
+import { checkNight } from './night/random-nights';
 import { runSeed } from './run-trace';
 
 /** Sent by a process after each trace. */
@@ -66,10 +66,10 @@ async function playAll(): Promise<void> {
 }
 
 async function playPart(part: number): Promise<void> {
-  // A trace throws hundreds of errors whose stacks nobody reads.
+  // A trace throws hundreds of errors whose stacks no one reads.
   Error.stackTraceLimit = 0;
   for (let seed = first + part; seed < first + traces; seed += jobs) {
-    const report = await (values.nights ? reportOfNight : values.evaluators ? reportOfEvaluators : reportOfTrace)(seed);
+    const report = await (values.nights ? checkNight : values.evaluators ? checkEvaluators : reportOfTrace)(seed);
     process.send?.({ seed, report } satisfies Played);
   }
   process.disconnect?.();
@@ -77,5 +77,5 @@ async function playPart(part: number): Promise<void> {
 
 async function reportOfTrace(seed: number): Promise<string | null> {
   const verdict = await runSeed(seed, values.exact);
-  return verdict.found.length > 0 ? reportOf(verdict) : null;
+  return verdict.found.length > 0 ? describeFailure(verdict) : null;
 }

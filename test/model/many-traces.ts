@@ -17,26 +17,26 @@ const PROGRESS_EVERY = 500;
 /** Traces with faults that show a bug which is not mended yet. Remove a seed when its trace passes. */
 const KNOWN_BUGS: ReadonlyMap<number, string> = new Map();
 
-export function seedsOf({ long, all, quick }: Extent): number[] {
+export function listSeeds({ long, all, quick }: Extent): number[] {
   return testSeeds(process.env['TOCSIN_LONG'] === '1' ? long : process.env['TOCSIN_TEST_ALL'] === '1' ? all : quick);
 }
 
 /** Throws a report of the first trace that fails. */
 export async function playMany(isExact: boolean, extent: Extent): Promise<void> {
-  const seeds = seedsOf(extent);
+  const seeds = listSeeds(extent);
   for (const [at, seed] of seeds.entries()) {
     const verdict = await runSeed(seed, isExact);
     const bug = isExact ? undefined : KNOWN_BUGS.get(seed);
     if (bug !== undefined && verdict.found.length === 0) throw new Error(`trace ${seed} passes: it is no known bug`);
     if (bug !== undefined) console.log(`trace ${seed} fails, a known bug: ${bug}`);
-    else if (verdict.found.length > 0) throw new Error(await reportOf(verdict));
+    else if (verdict.found.length > 0) throw new Error(await describeFailure(verdict));
     if ((at + 1) % PROGRESS_EVERY === 0) console.log(`${at + 1} of ${seeds.length} traces passed`);
   }
   console.log(`${seeds.length} traces from seed ${seeds[0]} on passed`);
 }
 
 /** The violations, the seed to reproduce them, and the events of a shorter trace that also fails. */
-export async function reportOf(failed: Awaited<ReturnType<typeof runSeed>>): Promise<string> {
+export async function describeFailure(failed: Awaited<ReturnType<typeof runSeed>>): Promise<string> {
   const { scenario, found, events } = await explain(failed);
   return [
     `trace ${failed.scenario.seed} failed (reproduce it with TOCSIN_SEED=${failed.scenario.seed}):`,

@@ -26,14 +26,14 @@ export interface PortCall {
 }
 
 /** Called twice after each call of a port: before the caller gets the result, and afterward (`hasReturned`). */
-export type CallListener = (call: PortCall, isAnswered: boolean) => void;
+export type CallListener = (call: PortCall, hasReturned: boolean) => void;
 
 /** Frequent calls, which run and return without delay unless the state is unavailable. */
 const IMMEDIATE = new Set(['claim', 'extend', 'claimMembers', 'size']);
 const LOCAL = new Set(['onArmed']);
 
-/** A command was refused, because the notifier does not know the current shared state. */
-export class Refused extends Error {
+/** A command was rejected, because the notifier does not know the current shared state. */
+export class CommandRejectedError extends Error {
   constructor(label: string) {
     super(`UNKNOWNEPOCH for ${label}`);
   }
@@ -43,16 +43,18 @@ export class Refused extends Error {
 export interface Caller {
   readonly process: SimulatedProcess;
   readonly clock: CallersClock;
-  /** Throws if the caller knows that a command would be refused. */
+  /** Throws if the caller knows that a command would be rejected. */
   readonly mayCall: (label: string) => void;
   /** Throws if the shared state does not execute the command. */
   readonly guard: (label: string) => void;
   readonly onCall: CallListener;
 }
 
-/** A port of the shared state as one process sees it. The process waits for its turn before each call and each answer.
- *  `port` is evaluated at each call, because the port is replaced when the state is lost. */
-export function through<Port extends object>(
+/**
+ * A port of the shared state as one process sees it. The process waits for its turn before each call and each response.
+ * `port` is evaluated at each call, because the port is replaced when the state is lost.
+ */
+export function wrapPort<Port extends object>(
   port: () => Port,
   who: string,
   { process, clock, mayCall, guard, onCall }: Caller,
@@ -75,15 +77,15 @@ export function through<Port extends object>(
       if (!isImmediate) await world.gate(process, command, 'state');
       else if (world.isUnavailable) throw new Unreachable(method);
       guard(command);
-      const refusal = world.refusalOf(process, command);
-      if (refusal !== null) {
+      const rejection = world.findRejection(process, command);
+      if (rejection !== null) {
         const part = executedPart(method, args, world.random);
         if (part !== null) await run(method, part);
-        throw refusal;
+        throw rejection;
       }
       const call = await run(method, args);
-      const isAnswerSlow = !isImmediate || (method === 'claim' && hasClaims(call.result));
-      if (isAnswerSlow) await world.gate(process, `answer to ${command}`, 'state');
+      const isResponseSlow = !isImmediate || (method === 'claim' && hasClaims(call.result));
+      if (isResponseSlow) await world.gate(process, `answer to ${command}`, 'state');
       onCall(call, true);
       return call.result;
     };
@@ -110,8 +112,10 @@ function hasClaims(result: unknown): boolean {
   return (result as { claims: readonly unknown[] }).claims.length > 0;
 }
 
-/** What Redis has executed of a Lua command when it refuses one of its calls: some elements of its list, and of notification
- *  records not what follows from them. Null: nothing. */
+/**
+ * What Redis has executed of a Lua command when it rejects one of its calls: some elements of its list, and of
+ * notification records not what follows from them. Null: nothing.
+ */
 function executedPart(
   method: string,
   [list, ...others]: readonly unknown[],

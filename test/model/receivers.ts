@@ -1,7 +1,7 @@
 import type { DeliveryOutcome } from '@tocsin/notifier/notifications/delivery';
 import type { Notification } from '@tocsin/notifier/notifications/integration';
 import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
-import { ALERTS, type Behaviour } from './scenario';
+import { ALERTS, type Behavior } from './scenario';
 import type { SimulatedProcess, World } from './world';
 
 /** An attempt to send a notification. */
@@ -22,7 +22,7 @@ export interface Attempt {
   /** World time at which the receiver got it; null: it did not. */
   receivedAtMs: number | null;
   /** It may be repeated, because its process was killed, paused or lost the state during the attempt, or got no
-   *  answer. */
+   *  response. */
   isDisturbed: boolean;
   /** World time until which the receiver may get it: when it did, or when the process stopped waiting. Infinity: in
    *  progress. */
@@ -56,18 +56,18 @@ export function groupName(
   return name;
 }
 
-/** All receivers: the notifications they got, and their behaviour. */
+/** All receivers: the notifications they got, and their behavior. */
 export class Receivers {
   readonly attempts: Attempt[] = [];
   /** Notifications in the order received. */
   readonly received: Attempt[] = [];
-  private readonly behaviours = new Map<string, Behaviour>();
+  private readonly behaviours = new Map<string, Behavior>();
 
   constructor(private readonly world: World) {}
 
-  behave(integration: string, behaviour: Behaviour): void {
-    this.world.log(() => `${integration} is ${behaviour}`);
-    this.behaviours.set(integration, behaviour);
+  behave(integration: string, behavior: Behavior): void {
+    this.world.log(() => `${integration} is ${behavior}`);
+    this.behaviours.set(integration, behavior);
   }
 
   resetBehaviours(): void {
@@ -98,23 +98,23 @@ export class Receivers {
     const attempt = this.begin(process, groupName(integration, notification), notification);
     if (!(await inTime(world.gate(process, `sending to ${integration}`, 'send'), signal)))
       return this.timedOut(attempt);
-    const behaviour = this.behaviours.get(integration) ?? 'ok';
+    const behavior = this.behaviours.get(integration) ?? 'ok';
     world.log(
-      () => `${process.name} sends ${describeAttempt(attempt)}${behaviour === 'ok' ? '' : `, which is ${behaviour}`}`,
+      () => `${process.name} sends ${describeAttempt(attempt)}${behavior === 'ok' ? '' : `, which is ${behavior}`}`,
     );
-    if (behaviour === 'ok' || behaviour === 'swallowing') {
+    if (behavior === 'ok' || behavior === 'swallowing') {
       attempt.receivedAtMs = world.nowMs;
       attempt.untilMs = world.nowMs;
       this.received.push(attempt);
     }
-    if (behaviour === 'hanging' || behaviour === 'swallowing') {
+    if (behavior === 'hanging' || behavior === 'swallowing') {
       await new Promise((resolve) => signal.addEventListener('abort', resolve));
       return this.timedOut(attempt);
     }
     if (!(await inTime(world.gate(process, `answer of ${integration}`, 'send'), signal))) return this.timedOut(attempt);
-    if (behaviour === 'ok') return { kind: 'delivered' };
+    if (behavior === 'ok') return { kind: 'delivered' };
     attempt.isRecorded = true;
-    if (behaviour === 'rejecting') return { kind: 'rejected', reason: 'clientError', message: 'refused' };
+    if (behavior === 'rejecting') return { kind: 'rejected', reason: 'clientError', message: 'refused' };
     const retryAfterMs = world.chance(100) ? 3_000 : 0;
     return { kind: 'retryable', reason: 'serverError', message: 'busy', retryAfterMs };
   }
@@ -158,7 +158,7 @@ export class Receivers {
       isRecorded: false,
       isRecordConfirmed: false,
       isInOutageMode: process.isInOutageMode,
-      isMissed: this.world.alone.size > 0,
+      isMissed: this.world.inOutageMode.size > 0,
     };
     this.attempts.push(attempt);
     return attempt;

@@ -1,6 +1,6 @@
 import { integrationGroups, type IntegrationGroup } from './checks';
 import { type Action, ALERTS, type RouteSpecification, type Scenario, START_MS } from './scenario';
-import { type ActualSilence, ActualState, groupOf, routesOf } from './actual-state';
+import { type ActualSilence, ActualState, getGroupKey, listMatchingRoutes } from './actual-state';
 
 /** An early flush is not worth it if the regular one is as near as that. */
 const NEAR_MS = 10_000;
@@ -49,7 +49,7 @@ export class Reference {
   private readonly actual: ActualState;
   private readonly groups = new Map<string, Group>();
 
-  /** `hasTimer`: whether the timer of an empty group still exists. It is removed at once or with the next flush. */
+  /** `hasTimer`: whether the timer of an empty group still exists. It is removed immediately or with the next flush. */
   constructor(
     private readonly scenario: Scenario,
     private readonly hasTimer: (key: string, nowMs: number) => boolean,
@@ -120,8 +120,8 @@ export class Reference {
   private join(index: number, nowMs: number): void {
     const alert = ALERTS[index]!;
     const startsAtMs = this.actual.last(index)?.startsAtMs ?? 0;
-    for (const route of routesOf(this.scenario, alert)) {
-      const group = this.groups.get(idOf(this.scenario, route, groupOf(route, alert)));
+    for (const route of listMatchingRoutes(this.scenario, alert)) {
+      const group = this.groups.get(idOf(this.scenario, route, getGroupKey(route, alert)));
       group?.members.add(index);
       const isLate = startsAtMs + route.groupWaitMs < nowMs;
       if (group) group.dueMs ??= isLate ? nowMs : nowMs + route.groupWaitMs;
@@ -246,7 +246,7 @@ export class Reference {
 
   private addTo(integration: IntegrationGroup): void {
     const { alerts, route } = integration;
-    const id = idOf(this.scenario, route, groupOf(route, ALERTS[alerts[0] ?? 0]!));
+    const id = idOf(this.scenario, route, getGroupKey(route, ALERTS[alerts[0] ?? 0]!));
     const known = this.groups.get(id);
     this.groups.set(id, {
       id,

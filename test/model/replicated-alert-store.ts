@@ -14,8 +14,10 @@ import type { SharedState, StreamEntry } from './shared-state';
 
 /** The way of a replica to the shared state and back. */
 export interface StateAccess {
-  /** Waits for its turn. Throws if the state is unavailable or unknown, or refuses the command; it may have run a part of it,
-   *  `runPart`, before. */
+  /**
+   * Waits for its turn. Throws if the state is unavailable or unknown, or rejects the command; it may have run a part
+   * of it, `runPart`, before.
+   */
   readonly call: (label: string, runPart?: () => void) => Promise<void>;
   readonly answer: (label: string) => Promise<void>;
   /** Waits for its turn to read. Throws if the state is unavailable. */
@@ -110,11 +112,11 @@ export class ReplicatedAlertStore implements AlertStore {
     // Redis arms groups first.
     const armGroups = (): void => void this.shared.commit(this.writer, { ...commit, writes: [] });
     await this.access.call('commit', armGroups);
-    const { position, accepted, refused } = this.shared.commit(this.writer, commit);
+    const { position, accepted, rejected } = this.shared.commit(this.writer, commit);
     await this.access.answer('committed');
     if (accepted.length > 0) this.replica.apply(position, accepted);
-    this.replica.applyStates(position, refused);
-    const outdated = new Set(refused.map(({ fingerprint }) => fingerprint));
+    this.replica.applyStates(position, rejected);
+    const outdated = new Set(rejected.map(({ fingerprint }) => fingerprint));
     return commit.writes
       .filter(({ kind }) => kind === 'store' || kind === 'touch')
       .map(fingerprintOf)

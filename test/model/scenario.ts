@@ -19,7 +19,7 @@ export function getQuietMs({ routes }: Scenario): number {
   return isSlow ? 4 * SLOW_INTERVAL_MS : QUIET_MS;
 }
 
-export type Behaviour = 'ok' | 'down' | 'rejecting' | 'hanging' | 'swallowing';
+export type Behavior = 'ok' | 'down' | 'rejecting' | 'hanging' | 'swallowing';
 
 export interface IntegrationSpec {
   readonly sendResolved: boolean;
@@ -48,10 +48,10 @@ export type Action = { readonly atMs: number } & (
   | { readonly kind: 'resend'; readonly alerts: readonly number[] }
   | { readonly kind: 'silence'; readonly name: string; readonly value: string; readonly forMs: number }
   | { readonly kind: 'unsilence' }
-  | { readonly kind: 'receiver'; readonly integration: number; readonly behaviour: Behaviour }
+  | { readonly kind: 'receiver'; readonly integration: number; readonly behavior: Behavior }
   | { readonly kind: 'outage'; readonly forMs: number }
   /** See `RefusalBurst`. */
-  | { readonly kind: 'refusal'; readonly forMs: number; readonly kinds: number; readonly share: number }
+  | { readonly kind: 'rejection'; readonly forMs: number; readonly kinds: number; readonly share: number }
   | { readonly kind: 'empty' }
   | { readonly kind: 'damage'; readonly record: number }
   | { readonly kind: 'kill'; readonly notifier: number }
@@ -66,8 +66,10 @@ export interface Scenario {
   readonly seed: number;
   /** There are no faults, so all notifications are known exactly. */
   readonly isExact: boolean;
-  /** The shared state is unavailable or refuses commands for longer than the grace period, or loses its data. Processes do not crash: data
-   *  known only to them would be lost. */
+  /**
+   * The shared state is unavailable or rejects commands for longer than the grace period, or loses its data. Processes
+   * do not crash: data known only to them would be lost.
+   */
   readonly isOutage: boolean;
   /** The clock that all notifiers share is wrong for some time. Null: it never is. */
   readonly jump: ClockJump | null;
@@ -118,7 +120,7 @@ export function generateScenario(seed: number, isExact: boolean, random: Random)
     forMs: random.integer(500, 8_000),
     byMs: random.pick([-300_000, -20_000, 20_000, 300_000, 86_400_000]),
   };
-  // Nobody knows what is right for time intervals while the clock is wrong.
+  // No one knows what is right for time intervals while the clock is wrong.
   return { ...scenario, jump, skewsMs: skewsMs.map(() => 0), routes: routes.map((one) => ({ ...one, window: null })) };
 }
 
@@ -148,7 +150,7 @@ function generateWithoutJump(seed: number, isExact: boolean, random: Random): Sc
   const notifiers = random.integer(1, 3);
   const scale = isExact ? 0 : random.pick([0, 1, 3, 8]);
   const isOutage = !isExact && isTrue(30);
-  // Notifications of notifiers that work alone are ordered only by time, so clocks must not differ.
+  // Notifications of notifiers in outage mode are ordered only by time, so clocks must not differ.
   const skewMs = isExact || isOutage ? 0 : random.pick([0, 0, 100, MAX_SKEW_MS]);
   return {
     seed,
@@ -161,7 +163,7 @@ function generateWithoutJump(seed: number, isExact: boolean, random: Random): Sc
           crash: isOutage ? 0 : scale,
           pause: scale,
           error: random.pick([0, scale]),
-          refusal: random.pick([0, scale]),
+          rejection: random.pick([0, scale]),
           delay: random.pick([0, 5, 20]),
         },
     skewsMs: Array.from({ length: notifiers }, () => random.integer(-skewMs, skewMs)),
@@ -175,7 +177,7 @@ function generateWithoutJump(seed: number, isExact: boolean, random: Random): Sc
   };
 }
 
-type Kind = Action['kind'] | 'long outage' | 'long refusal';
+type Kind = Action['kind'] | 'long outage' | 'long rejection';
 
 const CALM_KINDS: readonly Kind[] = [
   'fire',
@@ -191,13 +193,13 @@ const CALM_KINDS: readonly Kind[] = [
   'unsilence',
 ];
 const RECEIVER_KINDS: readonly Kind[] = ['receiver', 'receiver', 'receiver', 'receiver'];
-const FAULT_KINDS: readonly Kind[] = [...CALM_KINDS, ...RECEIVER_KINDS, 'outage', 'refusal', 'kill', 'roll'];
+const FAULT_KINDS: readonly Kind[] = [...CALM_KINDS, ...RECEIVER_KINDS, 'outage', 'rejection', 'kill', 'roll'];
 const OUTAGE_KINDS: readonly Kind[] = [
   ...CALM_KINDS,
   ...RECEIVER_KINDS,
   'long outage',
-  'long refusal',
-  'long refusal',
+  'long rejection',
+  'long rejection',
   'empty',
   'damage',
 ];
@@ -257,18 +259,18 @@ function generateAction(
     case 'unsilence':
       return { kind };
     case 'receiver': {
-      const behaviour = random.pick(['ok', 'ok', 'down', 'rejecting', 'hanging', 'swallowing'] as const);
-      return { kind, integration: random.integer(0, 2), behaviour };
+      const behavior = random.pick(['ok', 'ok', 'down', 'rejecting', 'hanging', 'swallowing'] as const);
+      return { kind, integration: random.integer(0, 2), behavior };
     }
     case 'outage':
       return { kind, forMs: random.integer(500, GRACE_MS - 1_000) };
     case 'long outage':
       return { kind: 'outage', forMs: random.integer(500, 4 * GRACE_MS) };
-    case 'refusal':
+    case 'rejection':
       // Notifiers notice its end up to four seconds later.
-      return refusal(random.integer(1, GRACE_MS - 5_000), random);
-    case 'long refusal':
-      return refusal(random.pick([random.integer(1, 2_000), random.integer(500, 4 * GRACE_MS)]), random);
+      return rejection(random.integer(1, GRACE_MS - 5_000), random);
+    case 'long rejection':
+      return rejection(random.pick([random.integer(1, 2_000), random.integer(500, 4 * GRACE_MS)]), random);
     case 'empty':
       return { kind };
     case 'damage':
@@ -279,6 +281,6 @@ function generateAction(
   }
 }
 
-function refusal(forMs: number, random: Random): Distribute<Extract<Action, { kind: 'refusal' }>> {
-  return { kind: 'refusal', forMs, kinds: random.pick([10, 30, 60, 100]), share: random.pick([100, 100, 50, 10]) };
+function rejection(forMs: number, random: Random): Distribute<Extract<Action, { kind: 'rejection' }>> {
+  return { kind: 'rejection', forMs, kinds: random.pick([10, 30, 60, 100]), share: random.pick([100, 100, 50, 10]) };
 }

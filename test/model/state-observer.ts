@@ -1,7 +1,7 @@
 import type { LoadedRecords, RecordWrite, RecordWriteResult } from '@tocsin/notifier/notifications/notification-log';
 import type { ReplicatedRecord } from '@tocsin/notifier/state/replicated-notification-log.store';
 import type { Claim, Completion, MemberRevision } from '@tocsin/state/due-queue/due-queue';
-import { type ActualState, routesOf } from './actual-state';
+import { type ActualState, listMatchingRoutes } from './actual-state';
 import type { CallListener } from './ports';
 import { type Attempt, groupName, type Receivers } from './receivers';
 import { ALERTS, type Scenario } from './scenario';
@@ -35,10 +35,10 @@ export class StateObserver {
     private readonly receivers: Receivers,
   ) {}
 
-  readonly onCall: CallListener = ({ process, who, method, args, result }, isAnswered) => {
-    if (isAnswered && method === 'write') this.confirmed(args[0] as RecordWrite[]);
+  readonly onCall: CallListener = ({ process, who, method, args, result }, hasReturned) => {
+    if (hasReturned && method === 'write') this.confirmed(args[0] as RecordWrite[]);
     if (method === 'publish') this.published(args[0] as ReplicatedRecord[]);
-    if (isAnswered) return;
+    if (hasReturned) return;
     if (method === 'load' && this.flushLoads.has(args[0] as object)) this.loaded(process, result as LoadedRecords);
     if (method === 'write') this.written(process, args[0] as RecordWrite[], result as RecordWriteResult[]);
     if (who !== 'groups') return;
@@ -111,8 +111,10 @@ export class StateObserver {
     });
   }
 
-  /** Recorded notifications are not repeated. Two notifiers that work alone may use the same sequence number, and each records only its
-   *  own notification. */
+  /**
+   * Recorded notifications are not repeated. Two notifiers in outage mode may use the same sequence number, and each
+   * records only its own notification.
+   */
   private delivered(process: SimulatedProcess, groupId: string, integration: string, sequence: number): void {
     this.attemptsOf(groupId, integration, sequence, (attempt) => {
       attempt.isRecorded ||= !attempt.isInOutageMode || attempt.process === process;
@@ -133,7 +135,7 @@ export class StateObserver {
     integration: string,
     pending: NonNullable<RecordWrite['changes'][number]['record']['pending']>,
   ): void {
-    // Notifiers that work alone do not know each other's silences, and times are unknown if the clock is wrong.
+    // Notifiers in outage mode do not know each other's silences, and times are unknown if the clock is wrong.
     if (this.world.wasAnyInOutageMode || this.scenario.jump !== null) return;
     // An early flush and a regular one may run at the same time. The later load belongs to the other one. If both loaded in the same
     // millisecond, it may be the first one.
@@ -144,7 +146,7 @@ export class StateObserver {
       const alert = ALERTS.find((known) => known.fingerprint === fingerprint);
       if (endsAtMs !== 0 || alert === undefined) continue;
       const [name = ''] = integration.split('/');
-      const routes = routesOf(this.scenario, alert).filter(({ receiver }) => receiver === name);
+      const routes = listMatchingRoutes(this.scenario, alert).filter(({ receiver }) => receiver === name);
       const isSuppressed = routes.every((route) =>
         this.actual.isCertainlySuppressed(alert, route, pending.decidedAtMs, loadedStep, this.world.step),
       );

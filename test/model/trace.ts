@@ -125,7 +125,7 @@ export class Trace {
     world.log(() => 'no faults from here on');
     world.faults = NO_FAULTS;
     world.unavailableUntilMs = -Infinity;
-    world.refusals.end();
+    world.rejections.end();
     receivers.resetBehaviours();
     // A notifier with the old configuration would create groups that the others do not handle.
     if (!this.isNew.includes(true)) return;
@@ -158,10 +158,10 @@ export class Trace {
       flushLoads: this.observer.flushLoads,
       onOutageModeChange: (isInOutageMode) => {
         process.isInOutageMode = isInOutageMode;
-        if (isInOutageMode || world.alone.has(process)) world.lastOutageModeMs = world.nowMs;
+        if (isInOutageMode || world.inOutageMode.has(process)) world.lastOutageModeMs = world.nowMs;
         world.wasAnyInOutageMode ||= isInOutageMode;
-        if (isInOutageMode) world.alone.add(process);
-        else world.alone.delete(process);
+        if (isInOutageMode) world.inOutageMode.add(process);
+        else world.inOutageMode.delete(process);
         this.receivers.disturb(process);
       },
       onPoison: () => (this.poisoned = true),
@@ -201,18 +201,18 @@ export class Trace {
       }
       case 'receiver': {
         const keys = integrationKeys(this.scenario);
-        return this.receivers.behave(keys[action.integration % keys.length] ?? '', action.behaviour);
+        return this.receivers.behave(keys[action.integration % keys.length] ?? '', action.behavior);
       }
       case 'outage':
         if (this.isOutageRecent()) return;
         world.log(() => `the shared state is unavailable for ${action.forMs} ms`);
         world.unavailableUntilMs = world.nowMs + action.forMs;
         return this.receivers.disturb(null);
-      case 'refusal': {
+      case 'rejection': {
         if (this.isOutageRecent()) return;
         const { forMs, kinds, share } = action;
-        world.log(() => `${share} % of ${kinds} % of the commands are refused for ${forMs} ms`);
-        return world.refusals.begin({ untilMs: world.nowMs + forMs, kinds, share });
+        world.log(() => `${share} % of ${kinds} % of the commands are rejected for ${forMs} ms`);
+        return world.rejections.begin({ untilMs: world.nowMs + forMs, kinds, share });
       }
       case 'empty':
         void this.loseData();
@@ -248,19 +248,19 @@ export class Trace {
   }
 
   private async damageRecord(choice: number): Promise<void> {
-    const damaged = await this.shared.damageRecord(choice);
-    if (damaged === null) return;
-    this.world.log(() => `the record of ${damaged.integration} ${damaged.groupId} is damaged`);
-    // A notifier that does not know the last notification yet, or works alone, may replace the record by its own. Then the notification is
-    // repeated, or nobody knows that its alerts are open.
-    const isAnyInOutageMode = this.world.alone.size > 0;
-    if (isAnyInOutageMode || this.isNewToSome(damaged)) this.observer.forgotten(damaged, true);
+    const corrupt = await this.shared.damageRecord(choice);
+    if (corrupt === null) return;
+    this.world.log(() => `the record of ${corrupt.integration} ${corrupt.groupId} is corrupt`);
+    // A notifier that does not know the last notification yet, or is in outage mode, may replace the record by its own.
+    // Then the notification is repeated, or no one knows that its alerts are open.
+    const isAnyInOutageMode = this.world.inOutageMode.size > 0;
+    if (isAnyInOutageMode || this.isNewToSome(corrupt)) this.observer.forgotten(corrupt, true);
   }
 
   /** Two outages in a row would count as a longer one. */
   private isOutageRecent(): boolean {
-    const { nowMs, unavailableUntilMs, refusals } = this.world;
-    return nowMs < Math.max(unavailableUntilMs, refusals.untilMs) + REACHABLE_MS;
+    const { nowMs, unavailableUntilMs, rejections } = this.world;
+    return nowMs < Math.max(unavailableUntilMs, rejections.untilMs) + REACHABLE_MS;
   }
 
   private silence(name: string, value: string, forMs: number): void {

@@ -1,6 +1,6 @@
 import { type Clock, type Timer } from '@tocsin/common/time/clock';
 import { type Random } from '../support/random';
-import { Refusals } from './refusals';
+import { CommandRejections } from './command-rejections';
 import { settle } from './settle';
 
 /** The shared state is unavailable. */
@@ -22,12 +22,12 @@ export interface FaultRates {
   readonly crash: number;
   readonly pause: number;
   readonly error: number;
-  /** The shared state refuses a command. */
-  readonly refusal: number;
+  /** The shared state rejects a command. */
+  readonly rejection: number;
   readonly delay: number;
 }
 
-export const NO_FAULTS: FaultRates = { crash: 0, pause: 0, error: 0, refusal: 0, delay: 0 };
+export const NO_FAULTS: FaultRates = { crash: 0, pause: 0, error: 0, rejection: 0, delay: 0 };
 
 /** Longest pause of a process, ms. */
 export const MAX_PAUSE_MS = 12_000;
@@ -70,7 +70,7 @@ export class World {
   faults: FaultRates = NO_FAULTS;
   /** The shared state is unavailable until this time. */
   unavailableUntilMs = -Infinity;
-  readonly refusals: Refusals;
+  readonly rejections: CommandRejections;
   /** When the shared state lost its data last. */
   lostDataMs = -Infinity;
   /** Called for faults that may cause a notification in flight to be repeated. */
@@ -94,15 +94,15 @@ export class World {
     readonly random: Random,
     private readonly isVerbose: boolean,
   ) {
-    this.refusals = new Refusals(random);
+    this.rejections = new CommandRejections(random);
   }
 
   /** Whether any process has been in outage mode. */
   wasAnyInOutageMode = false;
   /** When a process last entered or left outage mode. */
   lastOutageModeMs = -Infinity;
-  /** Processes that work alone. */
-  readonly alone = new Set<SimulatedProcess>();
+  /** Processes in outage mode. */
+  readonly inOutageMode = new Set<SimulatedProcess>();
 
   /** How far the shared clock is ahead of the time of the world, ms. */
   aheadMs = 0;
@@ -115,8 +115,8 @@ export class World {
   }
 
   /** Returns the error for a rejected command, or null if the command is allowed. */
-  refusalOf(process: SimulatedProcess, command: string): Forbidden | null {
-    if (!this.chance(this.faults.refusal) && !this.refusals.isRejected(command, this.nowMs)) return null;
+  findRejection(process: SimulatedProcess, command: string): Forbidden | null {
+    if (!this.chance(this.faults.rejection) && !this.rejections.isRejected(command, this.nowMs)) return null;
     this.log(() => `${process.name} is not allowed ${command}`);
     this.onDisturbed(process);
     process.onForbidden();
@@ -155,7 +155,7 @@ export class World {
   crash(process: SimulatedProcess): void {
     this.log(() => `${process.name} is killed`);
     process.isAlive = false;
-    this.alone.delete(process);
+    this.inOutageMode.delete(process);
     this.waits = this.waits.filter((wait) => wait.process !== process);
     this.timers = this.timers.filter((timer) => timer.process !== process);
     this.onDisturbed(process);
@@ -276,9 +276,9 @@ export class SimulatedProcess implements Clock {
   /** Whether the process is in outage mode, or was until a moment ago. */
   isInOutageMode = false;
   pausedUntilMs = -Infinity;
-  /** Called when the shared state refuses a command. */
+  /** Called when the shared state rejects a command. */
   onForbidden: () => void = () => {};
-  /** Whether it sends no commands to the shared state, because one was refused. */
+  /** Whether it sends no commands to the shared state, because one was rejected. */
   isForbidden: () => boolean = () => false;
 
   constructor(

@@ -1,5 +1,5 @@
 import { createServer, type Server } from 'node:http';
-import { portOf } from '../support/port-of';
+import { getPort } from '../support/get-port';
 
 interface WebhookAlert {
   readonly status: string;
@@ -42,7 +42,7 @@ export class FakeReceivers {
   }
 
   get url(): string {
-    return `http://127.0.0.1:${portOf(this.server.address())}`;
+    return `http://127.0.0.1:${getPort(this.server.address())}`;
   }
 
   /** Accepted bodies of a path. */

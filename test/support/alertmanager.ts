@@ -17,15 +17,15 @@ export class Alertmanager {
   process!: RunningProcess;
 
   private constructor(
-    private readonly folder: TempDirectory,
+    private readonly directory: TempDirectory,
     private readonly flags: readonly string[],
     private readonly program: string,
   ) {}
 
   static async start(config: string, flags: readonly string[] = [], program = COMMAND): Promise<Alertmanager> {
-    const folder = new TempDirectory();
-    folder.write('alertmanager.yml', config);
-    const peer = new Alertmanager(folder, flags, program);
+    const directory = new TempDirectory();
+    directory.write('alertmanager.yml', config);
+    const peer = new Alertmanager(directory, flags, program);
     await peer.startProcess();
     return peer;
   }
@@ -34,7 +34,7 @@ export class Alertmanager {
     return this.process.kill();
   }
 
-  /** Starts it again on the same address and folder. */
+  /** Starts it again on the same address and directory. */
   async restart(): Promise<void> {
     await this.process.exited;
     await this.startProcess();
@@ -42,14 +42,14 @@ export class Alertmanager {
 
   /** Replaces the configuration file, which takes effect at the next reload. */
   writeConfig(config: string): void {
-    this.folder.write('alertmanager.yml', config);
+    this.directory.write('alertmanager.yml', config);
   }
 
   async stop(): Promise<void> {
     try {
       await this.process.stop(20_000);
     } finally {
-      await this.folder.stop();
+      await this.directory.stop();
     }
   }
 
@@ -57,8 +57,8 @@ export class Alertmanager {
     this.process = await RunningProcess.start({
       command: this.program,
       args: [
-        `--config.file=${this.folder.file('alertmanager.yml')}`,
-        `--storage.path=${this.folder.file('data')}`,
+        `--config.file=${this.directory.file('alertmanager.yml')}`,
+        `--storage.path=${this.directory.file('data')}`,
         `--web.listen-address=${this.url === '' ? '127.0.0.1:0' : new URL(this.url).host}`,
         '--cluster.listen-address=',
         ...this.flags,

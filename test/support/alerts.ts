@@ -66,7 +66,7 @@ const NOTICED_AFTER_MS = 100;
  * `endsAt` is slightly in the past: if it were in the future of the notifier's clock, even by a millisecond, the alert would
  * keep its later end (as in Alertmanager), and here no sender repeats it.
  */
-export function asResolved(
+export function toResolved(
   alerts: readonly PostableAlert[],
   endsAtMs = Date.now() - NOTICED_AFTER_MS,
 ): PostableAlert[] {

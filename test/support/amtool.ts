@@ -17,7 +17,7 @@ const NEAR_MS = 24 * 3_600_000;
 export class Amtool {
   readonly ids: string[] = [];
   /** Its files. Also its home directory, so that it reads no settings of the user. */
-  private readonly folder = new TempDirectory();
+  private readonly directory = new TempDirectory();
 
   constructor(
     private readonly url: string,
@@ -29,11 +29,11 @@ export class Amtool {
     const own = args.map((arg) =>
       arg
         .replace(/^#(\d+)$/, (_, nth: string) => this.ids[Number(nth) - 1] ?? '')
-        .replace(/^@(.+)$/, (_, name: string) => this.folder.file(name)),
+        .replace(/^@(.+)$/, (_, name: string) => this.directory.file(name)),
     );
     const child = spawn('amtool', [`--alertmanager.url=${this.url}`, ...this.flags, ...own], {
-      env: { PATH: process.env['PATH'], HOME: this.folder.path, TZ: 'UTC' },
-      cwd: this.folder.path,
+      env: { PATH: process.env['PATH'], HOME: this.directory.path, TZ: 'UTC' },
+      cwd: this.directory.path,
     });
     const result = { code: -1, out: '', err: '' };
     child.stdout.setEncoding('utf8').on('data', (text: string) => (result.out += text));
@@ -48,7 +48,7 @@ export class Amtool {
 
   /** Writes a file for `@name`. */
   write(name: string, text: string): void {
-    this.folder.write(name, text);
+    this.directory.write(name, text);
   }
 
   /** The result without differences between servers: IDs become numbers, times around now become `<now>`. */
@@ -57,7 +57,7 @@ export class Amtool {
   }
 
   async stop(): Promise<void> {
-    await this.folder.stop();
+    await this.directory.stop();
   }
 
   private comparable(text: string): string {

@@ -1,7 +1,7 @@
 import { type Timers } from './configs';
 import { Downtime } from './downtime';
 import { GroupScenario } from './group-scenario';
-import { ProcessorWaits } from './processor-waits';
+import { CpuWaits } from './cpu-waits';
 import { type Random } from './random';
 import { type WebhookSink } from './webhook-sink';
 import { sleep } from './wait-for';
@@ -32,7 +32,7 @@ const TARGETS = ['delivery', 'flush', 'anything'] as const;
 /** Runs one group scenario after the other while processes are killed at random moments. Returns problems with their
  *  history. */
 export async function crashRun({ random, sink, timers, urls, victims, crashes }: CrashRun): Promise<string[]> {
-  const waits = new ProcessorWaits(() => [process.pid, ...victims.map((victim) => victim.process.pid)]);
+  const waits = new CpuWaits(() => [process.pid, ...victims.map((victim) => victim.process.pid)]);
   const downtime = new Downtime(victims.length === 1, waits);
   const scenarios: Promise<string[]>[] = [];
   let latest: GroupScenario | undefined;

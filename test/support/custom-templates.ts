@@ -1,6 +1,6 @@
 /** Templates as users write them, with most functions and methods of Alertmanager 0.25. None prints a complete label set,
  *  because later versions print `a=b, c=d` instead of `map[a:b c:d]`. None uses `title`, which Alertmanager sometimes renders
- *  wrongly when several notifications are rendered at once; `template-oracle` checks it with `amtool`. */
+ *  wrongly when several notifications are rendered concurrently; `template-oracle` checks it with `amtool`. */
 export const CUSTOM_TEMPLATES: readonly string[] = [
   '{{ .Receiver }} {{ .Status }} {{ .ExternalURL }}',
   '{{ len .Alerts }}/{{ len .Alerts.Firing }}/{{ len .Alerts.Resolved }}',

@@ -1,5 +1,5 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { portOf } from './port-of';
+import { getPort } from './get-port';
 
 /** Interrupts a program or its connection just before or after Redis gets a command. */
 export interface Cut {
@@ -31,7 +31,7 @@ export class CuttingProxy {
 
   get url(): string {
     const url = new URL(this.target);
-    url.host = `127.0.0.1:${portOf(this.server.address())}`;
+    url.host = `127.0.0.1:${getPort(this.server.address())}`;
     return url.href;
   }
 

@@ -1,4 +1,4 @@
-import { type ProcessorWaits } from './processor-waits';
+import { type CpuWaits } from './cpu-waits';
 
 /** One `kill -9` and the start after it, epoch ms. */
 export interface Crash {
@@ -21,7 +21,7 @@ export class Downtime {
    *  @param waits delays of the processes on a busy machine */
   constructor(
     private readonly serviceStops: boolean,
-    private readonly waits: Pick<ProcessorWaits, 'between'>,
+    private readonly waits: Pick<CpuWaits, 'between'>,
   ) {}
 
   /** The part of the delay from `dueMs` to `atMs` that crashes and a busy machine explain, ms. */
@@ -35,12 +35,12 @@ export class Downtime {
   }
 
   /** Whether the sender may have been killed before it recorded this notification. */
-  wasInFlight(atMs: number, answeredAtMs: number | null, recordMs: number): boolean {
+  wasInFlight(atMs: number, respondedAtMs: number | null, recordMs: number): boolean {
     return this.crashes.some(({ killedAtMs }) => {
       // Data that the killed process had already sent arrives shortly after the crash.
       const sentBeforeDeath = atMs <= killedAtMs + recordMs;
-      if (!sentBeforeDeath || answeredAtMs === null) return sentBeforeDeath;
-      return answeredAtMs + recordMs + this.waits.between(answeredAtMs, killedAtMs) >= killedAtMs;
+      if (!sentBeforeDeath || respondedAtMs === null) return sentBeforeDeath;
+      return respondedAtMs + recordMs + this.waits.between(respondedAtMs, killedAtMs) >= killedAtMs;
     });
   }
 }

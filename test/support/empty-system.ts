@@ -79,25 +79,25 @@ export function whyNoEmptySystem(): string {
  *  `/packages`. */
 export class EmptySystem {
   private constructor(
-    private readonly folder: TempDirectory,
+    private readonly directory: TempDirectory,
     /** The directory with the system's files. Don't change them. */
     readonly system: string,
   ) {}
 
-  /** Downloads Debian's packages, unless TOCSIN_TEST_EMPTY_SYSTEM names a folder made by the same command. */
+  /** Downloads Debian's packages, unless TOCSIN_TEST_EMPTY_SYSTEM names a directory made by the same command. */
   static create(): EmptySystem {
-    const folder = new TempDirectory();
+    const directory = new TempDirectory();
     const existing = process.env['TOCSIN_TEST_EMPTY_SYSTEM'];
-    const system = existing ?? folder.file('system');
+    const system = existing ?? directory.file('system');
     if (existing === undefined) {
       execFileSync('debootstrap', ['--variant=minbase', '--include=systemd', 'bookworm', system]);
     }
-    return new EmptySystem(folder, system);
+    return new EmptySystem(directory, system);
   }
 
-  /** Returns what the script prints. Throws if a command in it fails. It finds `folder` at `/mnt`. */
-  run(script: string, folder = PACKAGES): Promise<string> {
-    return this.enter(PREPARE + RUN, script, folder);
+  /** Returns what the script prints. Throws if a command in it fails. It finds `directory` at `/mnt`. */
+  run(script: string, directory = PACKAGES): Promise<string> {
+    return this.enter(PREPARE + RUN, script, directory);
   }
 
   /** Like `run`, after systemd has started. */
@@ -105,10 +105,10 @@ export class EmptySystem {
     return this.enter(PREPARE + BOOT, script, PACKAGES);
   }
 
-  private async enter(how: string, script: string, folder: string): Promise<string> {
+  private async enter(how: string, script: string, directory: string): Promise<string> {
     const scratch = new TempDirectory();
     try {
-      const env = { SCRATCH: scratch.path, SYSTEM: this.system, PACKAGES, FOLDER: folder, SCRIPT: script };
+      const env = { SCRATCH: scratch.path, SYSTEM: this.system, PACKAGES, DIRECTORY: directory, SCRIPT: script };
       const running = await RunningProcess.spawn({
         command: 'unshare',
         args: [...NAMESPACES, 'sh', '-euc', how],
@@ -123,6 +123,6 @@ export class EmptySystem {
   }
 
   async stop(): Promise<void> {
-    await this.folder.stop();
+    await this.directory.stop();
   }
 }

@@ -1,5 +1,5 @@
 import { createServer, type Server } from 'node:http';
-import { portOf } from './port-of';
+import { getPort } from './get-port';
 
 /** A scrape target whose metrics the test sets: `exporter.set('temperature{room="1"}', 30)`. */
 export class Exporter {
@@ -20,7 +20,7 @@ export class Exporter {
 
   /** Host:port, as in a Prometheus scrape configuration. */
   get address(): string {
-    return `127.0.0.1:${portOf(this.server.address())}`;
+    return `127.0.0.1:${getPort(this.server.address())}`;
   }
 
   set(series: string, value: number): void {

@@ -1,5 +1,5 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
-import { portOf } from './port-of';
+import { getPort } from './get-port';
 
 export interface SeenQuery {
   expr: string;
@@ -9,7 +9,7 @@ export interface SeenQuery {
   atMs: number;
 }
 
-/** One series of an answer: its labels and value. */
+/** One series of a response: its labels and value. */
 export interface FakeSeries {
   labels: Record<string, string>;
   value: number;
@@ -18,7 +18,10 @@ export interface FakeSeries {
 /** An expression of a joined query (ADR 22), and the label that marks its series. */
 const JOINED = /label_replace\(\((.*?)\), "(__\w+__)", "(\d+)", "", "\.\*"\)/gs;
 
-/** A Prometheus query API whose responses the test sets. It records all queries, and each expression of a joined query counts as one. */
+/**
+ * A Prometheus query API whose responses the test sets. It records all queries, and each expression of a joined query
+ * counts as one.
+ */
 export class FakeQueryApi {
   readonly seen: SeenQuery[] = [];
   private answer: (expr: string, evaluationTimeMs: number) => readonly FakeSeries[] = () => [];
@@ -39,7 +42,7 @@ export class FakeQueryApi {
   }
 
   get url(): string {
-    return `http://127.0.0.1:${portOf(this.server.address())}`;
+    return `http://127.0.0.1:${getPort(this.server.address())}`;
   }
 
   answers(answer: (expr: string, evaluationTimeMs: number) => readonly FakeSeries[]): void {

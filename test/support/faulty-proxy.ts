@@ -1,9 +1,11 @@
 import { createServer, type IncomingMessage, request as send, type Server, type ServerResponse } from 'node:http';
-import { portOf } from './port-of';
+import { getPort } from './get-port';
 
-/** What happens to a request. `answer lost`: the server gets it, but its answer is lost. `cut`: the server does not get
- *  it. */
-export type Fault = { status: number; headers?: Record<string, string> } | 'answer lost' | 'cut' | null;
+/**
+ * What happens to a request. `response lost`: the server gets it, but its response is lost. `cut`: the server does not
+ * get it.
+ */
+export type Fault = { status: number; headers?: Record<string, string> } | 'response lost' | 'cut' | null;
 
 /** A proxy that lets some requests to a server fail. */
 export class FaultyProxy {
@@ -25,7 +27,7 @@ export class FaultyProxy {
   }
 
   get url(): string {
-    return `http://127.0.0.1:${portOf(this.server.address())}`;
+    return `http://127.0.0.1:${getPort(this.server.address())}`;
   }
 
   async stop(): Promise<void> {
@@ -39,10 +41,10 @@ export class FaultyProxy {
     const fault = this.nextFault();
     if (fault !== null) this.faults++;
     if (fault === 'cut') return void request.socket.destroy();
-    if (fault !== null && fault !== 'answer lost') return void response.writeHead(fault.status, fault.headers).end();
+    if (fault !== null && fault !== 'response lost') return void response.writeHead(fault.status, fault.headers).end();
     const { method, headers, url = '/' } = request;
     const passed = send(new URL(url, this.target), { method, headers }, (answer) => {
-      if (fault === 'answer lost') {
+      if (fault === 'response lost') {
         answer.resume().on('end', () => request.socket.destroy());
         return;
       }

@@ -1,5 +1,5 @@
 import { postAlerts } from './alertmanager-api';
-import { anAlert, asResolved } from './alerts';
+import { anAlert, toResolved } from './alerts';
 import { type Timers } from './configs';
 import { type Downtime } from './downtime';
 import { type Arrival, gist, type WebhookSink } from './webhook-sink';
@@ -9,7 +9,7 @@ import { sleep, waitFor } from './wait-for';
 const EARLY_MS = 100;
 const LATE_MS = 1_500;
 
-/** Maximum time between a receiver's answer and the sender's record of it, ms. */
+/** Maximum time between a receiver's response and the sender's record of it, ms. */
 const RECORD_MS = 150;
 
 /** Maximum time until the next expected notification, including crashes, ms. */
@@ -55,7 +55,7 @@ export class GroupScenario {
       limitMs: LIMIT_MS,
     });
     await sleep(500);
-    const closed = await postUntilAccepted(urls, asResolved([this.alertA, this.alertB]));
+    const closed = await postUntilAccepted(urls, toResolved([this.alertA, this.alertB]));
     await this.waitForNotification('the resolved notification', (text) => text === 'resolved a, b');
     await sleep(this.timers.groupIntervalMs + LATE_MS);
     return [...this.orderProblems(), ...this.repeatProblems(), ...this.timingProblems(first, joined, closed)];
@@ -93,7 +93,7 @@ export class GroupScenario {
     const unexcused = all.filter((arrival, index) => {
       const before = all[index - 1];
       if (before === undefined || !this.isCrashRepeat(arrival, before)) return false;
-      return !this.downtime.wasInFlight(before.atMs, before.answeredAtMs, RECORD_MS);
+      return !this.downtime.wasInFlight(before.atMs, before.respondedAtMs, RECORD_MS);
     });
     return unexcused.map((arrival) => `"${gist(arrival)}" was repeated although it was not in flight at a crash`);
   }
@@ -152,8 +152,8 @@ export class GroupScenario {
   }
 }
 
-function answerOf({ atMs, answeredAtMs }: Arrival): string {
-  return answeredAtMs === null ? 'never' : `after ${answeredAtMs - atMs} ms`;
+function answerOf({ atMs, respondedAtMs }: Arrival): string {
+  return respondedAtMs === null ? 'never' : `after ${respondedAtMs - atMs} ms`;
 }
 
 function isBothFiring(arrival: Arrival): boolean {

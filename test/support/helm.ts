@@ -44,7 +44,7 @@ export interface Manifest {
 }
 
 /** Checks fields and types of resources, also for unknown fields. Returns the errors. */
-export function typeErrorsIn(manifests: readonly Manifest[]): string {
+export function findTypeErrors(manifests: readonly Manifest[]): string {
   mkdirSync(CACHE, { recursive: true });
   if (!existsSync(join(CACHE, 'node_modules'))) {
     writeFileSync(join(CACHE, 'package.json'), '{"type":"module"}');

@@ -3,7 +3,7 @@ import { freePort } from '@tocsin/common/testing/free-port';
 
 /** A scrape target with a problem: `mem_used` is 90, and `errors_total` grows by 10 a second. Without it, 71 and 1. */
 export class Host {
-  /** If false, the exporter answers, but only with a metric about itself. */
+  /** If false, the exporter responds, but only with a metric about itself. */
   hasDatabase = true;
   private server: Server | null = null;
   private hasProblem = true;

@@ -22,7 +22,7 @@ export interface KillsResult {
   /** The number of requests that succeeded. */
   readonly accepted: Record<Kind, number>;
   /** The number of requests that got a 503. */
-  readonly refused: number;
+  readonly rejected: number;
   readonly lost: readonly string[];
   /** Log lines about damage, and the output of processes that ended by themselves. */
   readonly problems: readonly string[];
@@ -34,20 +34,20 @@ export interface KillsResult {
  * Every other kill comes in the first second after the process was started or began to listen. Before every third one, a limit for the
  * size of files makes the disk look full.
  */
-export async function killUnderLoad(folder: TempDirectory, random: Random, kills: number): Promise<KillsResult> {
+export async function killUnderLoad(directory: TempDirectory, random: Random, kills: number): Promise<KillsResult> {
   const [notifier, evaluator] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
   const config = 'route: { receiver: a, group_by: [team], group_wait: 0s }\nreceivers: [{ name: a }]';
   const program: ProcessOptions = {
     command: PROGRAM,
     args: [
       'standalone',
-      `--config.file=${folder.write('alertmanager.yml', config)}`,
-      `--storage.path=${folder.file('data')}`,
+      `--config.file=${directory.write('alertmanager.yml', config)}`,
+      `--storage.path=${directory.file('data')}`,
       `--web.listen-address=${notifier}`,
       `--evaluator.web.listen-address=${evaluator}`,
     ],
     env: { REDIS_URL: '' },
-    cwd: folder.path,
+    cwd: directory.path,
   };
   const clients = new Clients(`http://${notifier}`, `http://${evaluator}`);
   const problems: string[] = [];
@@ -62,10 +62,10 @@ export async function killUnderLoad(folder: TempDirectory, random: Random, kills
     for (let kill = 0; kill < kills; kill++) {
       await run(async (running) => {
         const [isEarly, isFull] = [kill % 2 === 1, kill % 3 === 2];
-        if (isFull && isEarly) fillDisk(running, folder, random);
+        if (isFull && isEarly) fillDisk(running, directory, random);
         if (kill % 4 !== 1) await listening(running, isEarly ? 1 : 2);
         if (!isEarly) await clients.allAcceptedAgain();
-        if (isFull && !isEarly) fillDisk(running, folder, random);
+        if (isFull && !isEarly) fillDisk(running, directory, random);
         await sleep(random.integer(0, 1_000) + (isEarly ? 0 : 1_000));
       });
     }
@@ -78,7 +78,7 @@ export async function killUnderLoad(folder: TempDirectory, random: Random, kills
   });
   const { alerts, silences, pushes } = clients.accepted;
   const accepted = { alerts: alerts.length, silences: silences.length, pushes: pushes.length };
-  return { accepted, refused: clients.refused, lost, problems };
+  return { accepted, rejected: clients.rejected, lost, problems };
 }
 
 async function listening(running: RunningProcess, listeners: number): Promise<void> {
@@ -90,15 +90,15 @@ async function listening(running: RunningProcess, listeners: number): Promise<vo
 }
 
 /** Writes beyond the limit fail: soon those to the write-ahead log, and often those of a checkpoint. */
-function fillDisk({ pid }: RunningProcess, folder: TempDirectory, random: Random): void {
-  const bytes = statSync(folder.file('data/state.sqlite'), { throwIfNoEntry: false })?.size ?? 0;
+function fillDisk({ pid }: RunningProcess, directory: TempDirectory, random: Random): void {
+  const bytes = statSync(directory.file('data/state.sqlite'), { throwIfNoEntry: false })?.size ?? 0;
   execFileSync('prlimit', [`--pid=${pid}`, `--fsize=${random.integer(0, bytes)}`]);
 }
 
 /** Each request creates something with a new name. */
 class Clients {
   readonly accepted: Record<Kind, string[]> = { alerts: [], silences: [], pushes: [] };
-  refused = 0;
+  rejected = 0;
   private isStopped = false;
   private readonly sending: Promise<void>[];
 
@@ -153,7 +153,7 @@ class Clients {
       try {
         const response = await request(name);
         if (response.ok) this.accepted[kind].push(name);
-        if (response.status === 503) this.refused++;
+        if (response.status === 503) this.rejected++;
         await response.arrayBuffer();
       } catch {
         // The process does not run.

@@ -101,7 +101,10 @@ const NAMES = [
   ...['discord.default.title', 'discord.default.message', 'email.default.subject'],
 ];
 
-/** Leaves out filter and alert of our links to the web page. They lead to the group; Alertmanager's lead to all alerts of the receiver. */
+/**
+ * Leaves out filter and alert of our links to the web UI. They lead to the group; Alertmanager's lead to all alerts of
+ * the receiver.
+ */
 export function withoutGroupFilter(text: string): string {
   return text.replace(/&(?:amp;)?filter=%7B[\w%.+~-]*%7D|&(?:amp;)?alert=[\da-f]{16}/gi, '');
 }

@@ -78,7 +78,8 @@ export class RunningProcess {
         () => running.addresses.length >= listeners || running.ended !== null,
         { limitMs: startLimitMs, everyMs: 5 },
       );
-      if (running.addresses.length < listeners) throw new Error(`${running.name} exited at once:\n${running.output}`);
+      if (running.addresses.length < listeners)
+        throw new Error(`${running.name} exited immediately:\n${running.output}`);
     } catch (error) {
       await running.kill();
       throw error;

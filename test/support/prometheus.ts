@@ -27,7 +27,7 @@ export class Prometheus {
   private constructor(
     private readonly address: string,
     private readonly args: readonly string[],
-    private readonly folder: TempDirectory,
+    private readonly directory: TempDirectory,
     private readonly config: object,
   ) {}
 
@@ -42,8 +42,8 @@ export class Prometheus {
       externalLabels = {},
       flags = [],
     } = options;
-    const folder = new TempDirectory();
-    if (rules !== undefined) folder.write('rules.yml', rules);
+    const directory = new TempDirectory();
+    if (rules !== undefined) directory.write('rules.yml', rules);
     const config = {
       global: { scrape_interval: '1s', evaluation_interval: '1s', external_labels: externalLabels },
       scrape_configs: scrapeConfigs,
@@ -52,19 +52,19 @@ export class Prometheus {
       alerting: { alertmanagers: [{ static_configs: [{ targets: alertmanagers }] }] },
     };
     const args = [
-      `--config.file=${folder.write('prometheus.yml', JSON.stringify(config))}`,
-      `--storage.tsdb.path=${folder.file('data')}`,
+      `--config.file=${directory.write('prometheus.yml', JSON.stringify(config))}`,
+      `--storage.tsdb.path=${directory.file('data')}`,
       '--rules.alert.resend-delay=1s',
       ...flags,
     ];
-    const prometheus = new Prometheus(`127.0.0.1:${await freePort()}`, args, folder, config);
+    const prometheus = new Prometheus(`127.0.0.1:${await freePort()}`, args, directory, config);
     await prometheus.startProcess();
     return prometheus;
   }
 
   /** Replaces its section `scrape_configs`. This needs the flag `--web.enable-lifecycle`. */
   async reload(scrapeConfigs: readonly object[]): Promise<void> {
-    this.folder.write('prometheus.yml', JSON.stringify({ ...this.config, scrape_configs: scrapeConfigs }));
+    this.directory.write('prometheus.yml', JSON.stringify({ ...this.config, scrape_configs: scrapeConfigs }));
     const response = await fetch(`${this.url}/-/reload`, { method: 'POST' });
     if (!response.ok) throw new Error(`cannot reload Prometheus: ${await response.text()}`);
   }
@@ -96,15 +96,15 @@ export class Prometheus {
     return `http://${this.address}`;
   }
 
-  get dataFolder(): string {
-    return this.folder.file('data');
+  get dataDirectory(): string {
+    return this.directory.file('data');
   }
 
   async stop(): Promise<void> {
     try {
       await this.process.stop(20_000);
     } finally {
-      await this.folder.stop();
+      await this.directory.stop();
     }
   }
 }

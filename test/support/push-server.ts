@@ -44,13 +44,16 @@ export interface RawRequest {
   readonly body?: string | Uint8Array;
 }
 
-export interface RawAnswer {
+export interface RawResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   readonly body: string;
 }
 
-export function askRaw(url: string, { method, path, headers = {}, body = '' }: RawRequest): Promise<RawAnswer> {
+export function sendRawRequest(
+  url: string,
+  { method, path, headers = {}, body = '' }: RawRequest,
+): Promise<RawResponse> {
   return new Promise((resolve, reject) => {
     const sent = request(url, { method, path, headers: { ...headers, 'content-length': Buffer.byteLength(body) } });
     sent.on('error', reject).on('response', (response) => {

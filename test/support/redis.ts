@@ -28,11 +28,11 @@ export async function startRedis(): Promise<TestRedis> {
 
 /** Starts a server for this test only, to measure or interrupt it. */
 export async function startOwnRedis(flags: readonly string[] = ['--appendonly', 'no']): Promise<TestRedis> {
-  const folder = new TempDirectory();
+  const directory = new TempDirectory();
   const port = await freePort();
   const server = await RunningProcess.spawn({
     command: 'redis-server',
-    args: ['--bind', '127.0.0.1', '--port', `${port}`, '--dir', folder.path, '--save', '', ...flags],
+    args: ['--bind', '127.0.0.1', '--port', `${port}`, '--dir', directory.path, '--save', '', ...flags],
   });
   await waitFor(
     () => `redis-server; it printed:\n${server.output}`,
@@ -45,7 +45,7 @@ export async function startOwnRedis(flags: readonly string[] = ['--appendonly', 
     process: server,
     async stop() {
       await server.stop();
-      await folder.stop();
+      await directory.stop();
     },
   };
 }

@@ -36,18 +36,18 @@ function git(...args: readonly string[]): string {
 }
 
 /** Builds a release with its own packages, in half a minute, and returns the path of its program. */
-export function buildRelease({ commit }: Release, folder: TempDirectory): string {
+export function buildRelease({ commit }: Release, directory: TempDirectory): string {
   const run = (cwd: string, command: string, ...args: readonly string[]) =>
     execFileSync(command, args, { cwd, stdio: 'inherit' });
-  run(root, 'git', 'archive', `--output=${folder.file('source.tar')}`, commit);
-  run(folder.path, 'tar', '-xf', 'source.tar');
-  if (readFileSync(folder.file('package-lock.json')).equals(readFileSync(`${root}/package-lock.json`))) {
+  run(root, 'git', 'archive', `--output=${directory.file('source.tar')}`, commit);
+  run(directory.path, 'tar', '-xf', 'source.tar');
+  if (readFileSync(directory.file('package-lock.json')).equals(readFileSync(`${root}/package-lock.json`))) {
     // Installing takes most of the time. The build finds our own libraries by tsconfig.json, not there.
-    symlinkSync(`${root}/node_modules`, folder.file('node_modules'));
+    symlinkSync(`${root}/node_modules`, directory.file('node_modules'));
   } else {
-    run(folder.path, 'npm', 'ci', '--omit=dev', '--no-audit', '--no-fund');
-    symlinkSync(`${root}/node_modules/esbuild`, folder.file('node_modules/esbuild'));
+    run(directory.path, 'npm', 'ci', '--omit=dev', '--no-audit', '--no-fund');
+    symlinkSync(`${root}/node_modules/esbuild`, directory.file('node_modules/esbuild'));
   }
-  run(folder.path, process.execPath, 'scripts/build.mjs');
-  return folder.file('bin/tocsin');
+  run(directory.path, process.execPath, 'scripts/build.mjs');
+  return directory.file('bin/tocsin');
 }

@@ -11,7 +11,7 @@ import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { openSeriesStore, type SeriesStore } from '@tocsin/series-store/series-store.service';
 import { Registry } from 'prom-client';
-import { portOf } from './port-of';
+import { getPort } from './get-port';
 import { TempDirectory } from './temp-directory';
 
 const HOUR_MS = 3_600_000;
@@ -27,23 +27,30 @@ export class RemoteWriteReceiver {
   /** What `GET /metrics` returns. */
   readonly registry = new Registry();
   /** Those that were not 204. */
-  readonly refusals: string[] = [];
-  /** If false, it answers 503 to senders. */
+  readonly rejections: string[] = [];
+  /** If false, it returns 503 to senders. */
   isAvailable = true;
 
   private constructor(
     private readonly server: Server,
     private readonly store: SeriesStore,
-    private readonly folder: TempDirectory,
+    private readonly directory: TempDirectory,
   ) {}
 
   static async start({ lateMs = 0 }: ReceiverOptions = {}): Promise<RemoteWriteReceiver> {
-    const folder = new TempDirectory();
+    const directory = new TempDirectory();
     const metrics = new MetricsRegistry(false);
-    const options = { directory: folder.path, windowMs: 3 * HOUR_MS, limits: { lateMs }, clock, log: nullLog, metrics };
+    const options = {
+      directory: directory.path,
+      windowMs: 3 * HOUR_MS,
+      limits: { lateMs },
+      clock,
+      log: nullLog,
+      metrics,
+    };
     const store = await openSeriesStore(options);
     const server = createServer();
-    const receiver = new RemoteWriteReceiver(server, store, folder);
+    const receiver = new RemoteWriteReceiver(server, store, directory);
     receiver.serve(new RemoteWriteReceiverMetrics(metrics));
     server.listen(0, '127.0.0.1');
     await once(server, 'listening');
@@ -52,7 +59,7 @@ export class RemoteWriteReceiver {
 
   /** Host:port. */
   get address(): string {
-    return `127.0.0.1:${portOf(this.server.address())}`;
+    return `127.0.0.1:${getPort(this.server.address())}`;
   }
 
   get url(): string {
@@ -75,7 +82,7 @@ export class RemoteWriteReceiver {
     this.server.closeAllConnections();
     this.server.close();
     await this.store.close();
-    await this.folder.stop();
+    await this.directory.stop();
   }
 
   private serve(metrics: RemoteWriteReceiverMetrics): void {
@@ -88,7 +95,7 @@ export class RemoteWriteReceiver {
       if (!this.isAvailable) return void response.writeHead(503).end();
       const headers = Object.fromEntries(Object.entries(request.headers).map(([name, value]) => [name, `${value}`]));
       const answer = await handle({ method, path, search: '', headers, body: Buffer.concat(chunks) });
-      if (method === 'POST' && answer.status !== 204) this.refusals.push(`${answer.status} ${answer.body}`);
+      if (method === 'POST' && answer.status !== 204) this.rejections.push(`${answer.status} ${answer.body}`);
       response.writeHead(answer.status, answer.headers).end(answer.body);
     });
   }

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** A temporary folder for one test. `stop` deletes it. */
+/** A temporary directory for one test. `stop` deletes it. */
 export class TempDirectory {
   readonly path = mkdtempSync(join(tmpdir(), 'tocsin-test-'));
 

@@ -11,7 +11,7 @@ export const PROGRAM = process.env['TOCSIN_PROGRAM'] ?? fileURLToPath(new URL('.
 export interface TocsinOptions {
   /** Text of `alertmanager.yml`; required for notifiers. */
   config?: string;
-  /** Text of a Prometheus rule file, written to the folder of the process. */
+  /** Text of a Prometheus rule file, written to the directory of the process. */
   rules?: string;
   /** Path of a rule file that several evaluators share: the path is part of a rule group's identity. */
   ruleFile?: string;
@@ -24,8 +24,8 @@ export interface TocsinOptions {
   startLimitMs?: number;
   /** Default: PROGRAM. */
   program?: string;
-  /** Its folder, with the state in `data/`, which `stop` removes. Default: a new one. */
-  folder?: TempDirectory;
+  /** Its directory, with the state in `data/`, which `stop` removes. Default: a new one. */
+  directory?: TempDirectory;
 }
 
 type App = 'standalone' | 'notifier' | 'evaluator';
@@ -43,7 +43,7 @@ export function startEvaluator(options: TocsinOptions): Promise<Tocsin> {
   return Tocsin.start('evaluator', options);
 }
 
-/** A running Tocsin with its own folder, which it keeps over `kill` and `restart`. */
+/** A running Tocsin with its own directory, which it keeps over `kill` and `restart`. */
 export class Tocsin {
   /** URL of the notifier, `http://host:port`. Empty: none. */
   url = '';
@@ -55,31 +55,31 @@ export class Tocsin {
   private constructor(
     private readonly app: App,
     private readonly options: TocsinOptions,
-    readonly folder: TempDirectory,
+    readonly directory: TempDirectory,
   ) {
     this.program = options.program ?? PROGRAM;
   }
 
   static async start(app: App, options: TocsinOptions): Promise<Tocsin> {
-    const folder = options.folder ?? new TempDirectory();
-    const tocsin = new Tocsin(app, options, folder);
+    const directory = options.directory ?? new TempDirectory();
+    const tocsin = new Tocsin(app, options, directory);
     if (options.config !== undefined) tocsin.writeConfig(options.config);
     if (options.rules !== undefined) tocsin.writeRules(options.rules);
     try {
       await tocsin.startProcess();
     } catch (error) {
-      await folder.stop();
+      await directory.stop();
       throw error;
     }
     return tocsin;
   }
 
   writeConfig(text: string): void {
-    this.folder.write('alertmanager.yml', text);
+    this.directory.write('alertmanager.yml', text);
   }
 
   writeRules(text: string): void {
-    this.folder.write('rules.yml', text);
+    this.directory.write('rules.yml', text);
   }
 
   /** `kill -9`. */
@@ -87,7 +87,7 @@ export class Tocsin {
     return this.process.kill();
   }
 
-  /** Starts it again after `kill` or a shutdown, with the same addresses and folder. */
+  /** Starts it again after `kill` or a shutdown, with the same addresses and directory. */
   async restart(): Promise<void> {
     await this.process.exited;
     await this.startProcess();
@@ -109,7 +109,7 @@ export class Tocsin {
     try {
       await this.process.stop(30_000);
     } finally {
-      await this.folder.stop();
+      await this.directory.stop();
     }
   }
 
@@ -119,7 +119,7 @@ export class Tocsin {
       command: this.program,
       args: [this.app, ...(await this.flags())],
       env: { ...(redis ? { REDIS_URL: redis.url } : { REDIS_URL: '' }), ...env },
-      cwd: this.folder.path,
+      cwd: this.directory.path,
       listeners: this.app === 'standalone' ? 2 : 1,
       startLimitMs,
     });
@@ -133,13 +133,13 @@ export class Tocsin {
 
   private async flags(): Promise<string[]> {
     const { config, rules, datasourceUrl, redis, flags = [] } = this.options;
-    const ruleFile = rules === undefined ? this.options.ruleFile : this.folder.file('rules.yml');
+    const ruleFile = rules === undefined ? this.options.ruleFile : this.directory.file('rules.yml');
     const notifies = this.app !== 'evaluator';
     const evaluates = this.app !== 'notifier';
     return [
-      `--storage.path=${this.folder.file('data')}`,
+      `--storage.path=${this.directory.file('data')}`,
       ...(notifies ? [`--web.listen-address=${await hostPort(this.url)}`] : []),
-      ...(notifies && config !== undefined ? [`--config.file=${this.folder.file('alertmanager.yml')}`] : []),
+      ...(notifies && config !== undefined ? [`--config.file=${this.directory.file('alertmanager.yml')}`] : []),
       ...(this.app === 'standalone' ? [`--evaluator.web.listen-address=${await hostPort(this.evaluatorUrl)}`] : []),
       ...(this.app === 'evaluator' ? [`--web.listen-address=${await hostPort(this.evaluatorUrl)}`] : []),
       ...(evaluates && ruleFile !== undefined ? [`--rule.file=${ruleFile}`] : []),

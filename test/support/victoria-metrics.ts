@@ -9,7 +9,7 @@ export class VictoriaMetrics {
 
   private constructor(
     readonly url: string,
-    private readonly folder: TempDirectory,
+    private readonly directory: TempDirectory,
   ) {}
 
   static async start(): Promise<VictoriaMetrics> {
@@ -27,12 +27,12 @@ export class VictoriaMetrics {
     this.process = await RunningProcess.spawn({
       command: 'victoria-metrics',
       args: [
-        `-storageDataPath=${this.folder.file('data')}`,
+        `-storageDataPath=${this.directory.file('data')}`,
         `-httpListenAddr=${new URL(this.url).host}`,
         // Samples are visible to the next query.
         '-search.latencyOffset=0s',
         '-search.disableCache',
-        // Otherwise it stores duplicate samples, and requests without an answer are sent again.
+        // Otherwise it stores duplicate samples, and requests without a response are sent again.
         '-dedup.minScrapeInterval=1ms',
       ],
     });
@@ -43,7 +43,7 @@ export class VictoriaMetrics {
     try {
       await this.end();
     } finally {
-      await this.folder.stop();
+      await this.directory.stop();
     }
   }
 }

@@ -3,7 +3,7 @@ import { freePort } from '@tocsin/common/testing/free-port';
 import { sleep } from './wait-for';
 
 /** How the sink responds to the next requests. */
-export type SinkBehaviour =
+export type SinkBehavior =
   /** Responds with 200, after `delayMs` or once `after` has resolved. */
   | { kind: 'accept'; delayMs?: number; after?: Promise<void> }
   /** `retryAfter`: seconds that the sender is asked to wait. */
@@ -38,17 +38,17 @@ export interface Arrival {
   /** Path and query of the URL. */
   path: string;
   body: WebhookBody;
-  /** Status of the answer; null until then. */
+  /** Status of the response; null until then. */
   status: number | null;
-  /** Time of the answer, epoch ms; null until then. */
-  answeredAtMs: number | null;
+  /** Time of the response, epoch ms; null until then. */
+  respondedAtMs: number | null;
 }
 
 /** A webhook receiver that records notifications and can be set to fail. */
 export class WebhookSink {
   readonly arrivals: Arrival[] = [];
   private readonly groups = new Map<string, Arrival[]>();
-  private behaviour: SinkBehaviour = { kind: 'accept' };
+  private behavior: SinkBehavior = { kind: 'accept' };
   private server: Server | null = null;
   private listener: (arrival: Arrival) => void = () => {};
 
@@ -79,9 +79,9 @@ export class WebhookSink {
     return this.groups.get(name) ?? [];
   }
 
-  async behave(behaviour: SinkBehaviour): Promise<void> {
-    this.behaviour = behaviour;
-    if (behaviour.kind === 'refuse') await this.close();
+  async behave(behavior: SinkBehavior): Promise<void> {
+    this.behavior = behavior;
+    if (behavior.kind === 'refuse') await this.close();
     else if (this.server === null) await this.listen();
   }
 
@@ -119,19 +119,19 @@ export class WebhookSink {
       return; // The sender was killed, so the request is incomplete.
     }
     const body = JSON.parse(Buffer.concat(chunks).toString()) as WebhookBody;
-    const arrival: Arrival = { atMs: Date.now(), path: request.url ?? '', body, status: null, answeredAtMs: null };
+    const arrival: Arrival = { atMs: Date.now(), path: request.url ?? '', body, status: null, respondedAtMs: null };
     this.record(arrival);
-    const { behaviour } = this;
+    const { behavior } = this;
     this.listener(arrival);
-    if (behaviour.kind === 'accept' && behaviour.delayMs) await sleep(behaviour.delayMs);
-    if (behaviour.kind === 'accept') await behaviour.after;
-    if (behaviour.kind === 'hang' || behaviour.kind === 'refuse') return;
-    arrival.status = behaviour.kind === 'status' ? behaviour.status : 200;
-    if (behaviour.kind === 'status' && behaviour.retryAfter !== undefined) {
-      response.setHeader('retry-after', behaviour.retryAfter);
+    if (behavior.kind === 'accept' && behavior.delayMs) await sleep(behavior.delayMs);
+    if (behavior.kind === 'accept') await behavior.after;
+    if (behavior.kind === 'hang' || behavior.kind === 'refuse') return;
+    arrival.status = behavior.kind === 'status' ? behavior.status : 200;
+    if (behavior.kind === 'status' && behavior.retryAfter !== undefined) {
+      response.setHeader('retry-after', behavior.retryAfter);
     }
     response.writeHead(arrival.status).end();
-    arrival.answeredAtMs = Date.now();
+    arrival.respondedAtMs = Date.now();
   }
   private record(arrival: Arrival): void {
     this.arrivals.push(arrival);

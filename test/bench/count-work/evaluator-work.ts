@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { portOf } from '../../support/port-of';
+import { getPort } from '../../support/get-port';
 import { Started } from '../../support/started';
 import { startEvaluator } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
@@ -61,7 +61,7 @@ class SteppedDatasource {
   }
 
   get url(): string {
-    return `http://127.0.0.1:${portOf(this.server.address())}`;
+    return `http://127.0.0.1:${getPort(this.server.address())}`;
   }
 
   /** Responds to this many queries, and resolves when the next one shows that the last evaluation is complete. */

@@ -67,7 +67,7 @@ const GLOBAL = `
   http_config: { http_headers: { X-Key: { secrets: [CANARY-global-header] } } }
 `;
 
-/** `broken` is a server that answers every request with an error; `dead` is an address without a server. */
+/** `broken` is a server that responds to every request with an error; `dead` is an address without a server. */
 export function canaryConfig({ broken, dead = 'http://127.0.0.1:1/' }: { broken: string; dead?: string }): string {
   const webhooks = [
     `url: "${broken}CANARY-path?token=CANARY-query"`,

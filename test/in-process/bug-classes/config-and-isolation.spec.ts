@@ -2,7 +2,7 @@ import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { postBody } from '../../support/alertmanager-api';
 import { Started } from '../../support/started';
 import { afterEach, describe, expect, it } from 'vitest';
-import { linesOf, simulated } from '../support/simulated';
+import { formatNotifications, simulated } from '../support/simulated';
 import { NOON_MS, NotifierRun } from '../support/notifier-run';
 
 const started = new Started();
@@ -121,7 +121,7 @@ describe('replicated senders', () => {
         })),
       ).flat();
     const play = async (senders: number) =>
-      linesOf(await simulated(config('http://127.0.0.1:1/'), { duration: '30m', alerts: sent(senders) }));
+      formatNotifications(await simulated(config('http://127.0.0.1:1/'), { duration: '30m', alerts: sent(senders) }));
     const [single, triple] = [await play(1), await play(3)];
     expect(single.map((line) => line.replace(/^\S+ /, ''))).toEqual(['firing a', 'resolved a']);
     expect(triple.map((line) => line.replace(/^\S+ /, ''))).toEqual(['firing a', 'resolved a']);

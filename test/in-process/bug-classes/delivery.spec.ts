@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { metric } from '../../support/alertmanager-api';
 import { Started } from '../../support/started';
 import { waitFor } from '../../support/wait-for';
-import { type SinkBehaviour, WebhookSink } from '../../support/webhook-sink';
+import { type SinkBehavior, WebhookSink } from '../../support/webhook-sink';
 import { ClockedNotifier } from '../support/clocked-notifier';
 import { NOON_MS, NotifierRun } from '../support/notifier-run';
 import { GROUP_INTERVAL_MS, GROUP_WAIT_MS, Pipeline } from '../support/pipeline';
@@ -76,8 +76,8 @@ describe('failed notification of a group that has ended', () => {
 });
 
 describe('notification that the receiver does not accept (AM#311, AM#2857, AM#5322, G#43733)', () => {
-  const status = (code: number): SinkBehaviour => ({ kind: 'status', status: code });
-  it.each<[string, SinkBehaviour, number]>([
+  const status = (code: number): SinkBehavior => ({ kind: 'status', status: code });
+  it.each<[string, SinkBehavior, number]>([
     ['rejected with 400', status(400), 1],
     ['rejected with 401', status(401), 1],
     ['rejected with 404', status(404), 1],
@@ -88,10 +88,10 @@ describe('notification that the receiver does not accept (AM#311, AM#2857, AM#53
     ['connection refused', { kind: 'refuse' }, 20],
   ])(
     'fails after a limited number of attempts, and is sent once the receiver accepts it again: %s',
-    async (_, behaviour, most) => {
+    async (_, behavior, most) => {
       const run = await NotifierRun.start(started, config);
       const { notifier, sink } = run;
-      await sink.behave(behaviour);
+      await sink.behave(behavior);
       await notifier.fire(['a']);
       await notifier.pass(69_999);
       expect(sink.arrivals.length).toBeLessThanOrEqual(most);
@@ -144,16 +144,16 @@ describe('rate limit', () => {
   });
 });
 
-describe('receiver that answers after 40 s', () => {
+describe('receiver that responds after 40 s', () => {
   it('gets a notification once', async () => {
     const run = await NotifierRun.start(started, config);
     const { notifier, sink } = run;
     let answer = (): void => {};
     await sink.behave({ kind: 'accept', after: new Promise((resolve) => (answer = resolve)) });
-    notifier.unanswered = 1;
+    notifier.pendingDeliveries = 1;
     await notifier.fire(['a']);
     await notifier.pass(50_000);
-    notifier.unanswered = 0;
+    notifier.pendingDeliveries = 0;
     answer();
     await notifier.pass(2 * MINUTE_MS);
     expect(run.attempts).toEqual(['10s firing a']);
@@ -167,13 +167,13 @@ describe('integrations of a receiver', () => {
     const { notifier, sink } = run;
     let answer = (): void => {};
     await sink.behave({ kind: 'accept', after: new Promise((resolve) => (answer = resolve)) });
-    notifier.unanswered = 3;
+    notifier.pendingDeliveries = 3;
     await notifier.fire(['a', 'b', 'c']);
     await notifier.pass(10_000);
     await waitFor('the others', () => other.accepted.length === 3);
     expect(sink.accepted).toEqual([]);
     await waitFor('the attempts', () => sink.arrivals.length === 3);
-    notifier.unanswered = 0;
+    notifier.pendingDeliveries = 0;
     answer();
     await sink.behave({ kind: 'accept' });
     await notifier.pass(MINUTE_MS);

@@ -4,7 +4,7 @@ import { type EchoServers } from '../support/echo-server';
 export interface Places {
   readonly http: Pick<EchoServers['http'], 'origin'>;
   readonly proxy: Pick<EchoServers['proxy'], 'origin'>;
-  readonly refusingProxy: Pick<EchoServers['refusingProxy'], 'origin'>;
+  readonly rejectingProxy: Pick<EchoServers['rejectingProxy'], 'origin'>;
   readonly smtp: Pick<EchoServers['smtp'], 'port'>;
 }
 
@@ -20,7 +20,10 @@ export function echoedConfig(servers: Places, file: WriteFile): string {
     proxy_connect_header: { 'X-Proxy-Key': ['CANARY-connect'] },
     tls_config: { insecure_skip_verify: true },
   };
-  const refused = { ...through, proxy_url: servers.refusingProxy.origin().replace('//', '//me:CANARY-refused-proxy@') };
+  const refused = {
+    ...through,
+    proxy_url: servers.rejectingProxy.origin().replace('//', '//me:CANARY-refused-proxy@'),
+  };
   const inFile = (name: string): string => file(`CANARY-${name}-file`);
   const url = (name: string): string => `${at}/${name}/CANARY-${name}?key=CANARY-${name}-query`;
   const urlFile = (name: string): string => file(`${at}/${name}/CANARY-${name}-file`);

@@ -26,9 +26,9 @@ async function testAllReceivers(notifier: ClockedNotifier): Promise<string> {
 describe('secrets sent to receivers that repeat them', () => {
   it.each(modes)('do not appear in API, log or state if the receiver %s', async (mode) => {
     const servers = await started.add(EchoServers.start(mode));
-    const folder = await started.add(new TempDirectory());
+    const directory = await started.add(new TempDirectory());
     let files = 0;
-    const config = echoedConfig(servers, (text) => folder.write(`secret-${files++}`, `${text}\n`));
+    const config = echoedConfig(servers, (text) => directory.write(`secret-${files++}`, `${text}\n`));
     const lines: string[] = [];
     const log = createLogger({ level: 'debug', format: 'json', write: (line) => void lines.push(line) });
     const notifier = await started.add(new ClockedNotifier(new FakeClock(NOON_MS), { log }));

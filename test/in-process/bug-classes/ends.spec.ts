@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../../support/started';
 import { type ClockedNotifier } from '../support/clocked-notifier';
 import { NotifierRun } from '../support/notifier-run';
-import { linesOf, simulated } from '../support/simulated';
+import { formatNotifications, simulated } from '../support/simulated';
 
 const started = new Started();
 afterEach(() => started.stopAll());
@@ -33,7 +33,7 @@ const alert = (alertname: string, more: object = {}, team = 'a') => ({ labels: {
 
 /** From noon on. */
 async function linesFor(scenario: object, text = config()): Promise<string[]> {
-  return linesOf(await simulated(text, { duration: '3h', ...scenario }));
+  return formatNotifications(await simulated(text, { duration: '3h', ...scenario }));
 }
 
 describe('alerts that are no longer suppressed', () => {
@@ -72,7 +72,7 @@ describe('alerts that are no longer suppressed', () => {
     expect(await targets('700s')).toEqual([]);
   });
 
-  it('are notified when a user expires or replaces the silence, also after a restart', async () => {
+  it('are notified when a user expires or replaces the silence, even after a restart', async () => {
     for (const restarts of [false, true]) {
       const { notifier, ...run } = await startRun();
       const expired = await notifier.silence({ alertname: 'x' }, 600 * MINUTE_MS);

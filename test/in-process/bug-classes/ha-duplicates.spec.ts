@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { postAlerts } from '../../support/alertmanager-api';
-import { anAlert, asResolved } from '../../support/alerts';
+import { anAlert, toResolved } from '../../support/alerts';
 import { startRedis, type RedisPlace } from '../../support/redis';
 import { Started } from '../../support/started';
 import { sleep, waitFor } from '../../support/wait-for';
@@ -49,7 +49,7 @@ describe.concurrent('notifiers that share a Redis (AM#1005, AM#2447, AM#4008, PR
     expect(gists(sink)).toEqual(names.map((name) => `firing ${name}`).sort());
     // At different times, as senders with different clocks do.
     for (const { url } of notifiers) {
-      await postAlerts(url, asResolved(alerts));
+      await postAlerts(url, toResolved(alerts));
       await sleep(200);
     }
     await waitFor('all resolved notifications', () => sink.accepted.length >= 2 * names.length);
@@ -96,7 +96,7 @@ describe.concurrent('failed notification in a cluster (AM#3865)', () => {
     expect(together.arrivals.length).toBeLessThanOrEqual(alone.arrivals.length + 6);
     for (const [index, { atMs }] of together.arrivals.entries()) {
       const before = together.arrivals[index - 1];
-      if (before !== undefined) expect(atMs).toBeGreaterThanOrEqual(before.answeredAtMs ?? Infinity);
+      if (before !== undefined) expect(atMs).toBeGreaterThanOrEqual(before.respondedAtMs ?? Infinity);
     }
   });
 

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { checkConfig } from '@tocsin/notifier/config/check-config';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { Started } from '../../support/started';
-import { linesOf, simulated } from '../support/simulated';
+import { formatNotifications, simulated } from '../support/simulated';
 import { NotifierRun } from '../support/notifier-run';
 
 const started = new Started();
@@ -60,7 +60,7 @@ describe('inhibition', () => {
 
   it('applies to a target whose source is received later, but within group_wait (AM#2783)', async () => {
     expect(
-      linesOf(
+      formatNotifications(
         await simulated(config('http://127.0.0.1:1/'), {
           alerts: [a('target', 'warning'), a('source', 'critical', { at: '9s' })],
         }),
@@ -89,7 +89,7 @@ describe('inhibition', () => {
 
   it('ends at the first flush after the source resolved, expired or changed its labels (AM#1153)', async () => {
     const notifications = async (...alerts: object[]) =>
-      linesOf(await simulated(config('http://127.0.0.1:1/'), { duration: '5m', alerts })).filter((line) =>
+      formatNotifications(await simulated(config('http://127.0.0.1:1/'), { duration: '5m', alerts })).filter((line) =>
         line.endsWith('firing target'),
       );
     const of = a('target', 'warning');
@@ -162,7 +162,7 @@ describe('inhibition', () => {
   it('does not apply to alerts that are both source and target (AM#666)', async () => {
     const rule = '{ source_matchers: [team="a"], target_matchers: [team="a"], equal: [team] }';
     const scenario = { alerts: [a('x', 'critical'), a('y', 'warning', { at: '1s' })], duration: '1m' };
-    expect(linesOf(await simulated(config('http://127.0.0.1:1/', rule), scenario))).toEqual([
+    expect(formatNotifications(await simulated(config('http://127.0.0.1:1/', rule), scenario))).toEqual([
       '10s firing x',
       '11s firing y',
     ]);
@@ -172,7 +172,7 @@ describe('inhibition', () => {
     const reverse = '{ source_matchers: [severity="warning"], target_matchers: [severity="critical"], equal: [team] }';
     const text = config('http://127.0.0.1:1/', `${RULE}, ${reverse}`);
     const scenario = { alerts: [a('x', 'critical'), a('y', 'warning')], duration: '1m' };
-    expect(linesOf(await simulated(text, scenario))).toEqual([]);
+    expect(formatNotifications(await simulated(text, scenario))).toEqual([]);
     const checked = runToCompletion(checkConfig(text, 'fallback'));
     const codes = checked.ok ? checked.lint.map(({ code }) => code) : [];
     expect(codes).toContain('inhibit-each-other');

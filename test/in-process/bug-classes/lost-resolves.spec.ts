@@ -4,7 +4,7 @@ import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { Started } from '../../support/started';
 import { gist } from '../../support/webhook-sink';
 import { GROUP_INTERVAL_MS, GROUP_WAIT_MS, Pipeline } from '../support/pipeline';
-import { linesOf, simulated } from '../support/simulated';
+import { formatNotifications, simulated } from '../support/simulated';
 import { NOON_MS, NotifierRun } from '../support/notifier-run';
 
 const started = new Started();
@@ -156,7 +156,7 @@ receivers:
       { labels: { alertname: 'x', team: 'a' }, endsAt: '90s' },
       { labels: { alertname: 'y', team: 'a' }, at: '15s', endsAt: '20s' },
     ];
-    expect(linesOf(await simulated(plain, { alerts }))).toEqual([
+    expect(formatNotifications(await simulated(plain, { alerts }))).toEqual([
       '10s firing x',
       '40s firing x; resolved y',
       '100s resolved x',
@@ -187,7 +187,9 @@ receivers:
 
   it('are not sent for an alert that resolves within group_wait (AM#878)', async () => {
     expect(
-      linesOf(await simulated(closing(url), { alerts: [{ labels: { alertname: 'x', team: 'a' }, endsAt: '9s' }] })),
+      formatNotifications(
+        await simulated(closing(url), { alerts: [{ labels: { alertname: 'x', team: 'a' }, endsAt: '9s' }] }),
+      ),
     ).toEqual([]);
     const plain = closing(url).replace('on_muted: close', 'on_muted: ignore');
     const scenario = {
@@ -196,10 +198,13 @@ receivers:
         { labels: { alertname: 'y', team: 'a' }, at: '5s', endsAt: '20s' },
       ],
     };
-    expect(linesOf(await simulated(closing(url), scenario))).toEqual(['10s firing y', '40s resolved y']);
+    expect(formatNotifications(await simulated(closing(url), scenario))).toEqual(['10s firing y', '40s resolved y']);
     // Alertmanager includes an alert that resolved before the first notification, but sends none for it alone.
-    expect(linesOf(await simulated(plain, scenario))).toEqual(['10s firing y; resolved x', '40s resolved y']);
-    expect(linesOf(await simulated(plain, { alerts: scenario.alerts.slice(0, 1) }))).toEqual([]);
+    expect(formatNotifications(await simulated(plain, scenario))).toEqual([
+      '10s firing y; resolved x',
+      '40s resolved y',
+    ]);
+    expect(formatNotifications(await simulated(plain, { alerts: scenario.alerts.slice(0, 1) }))).toEqual([]);
   });
 
   it('are not sent if the receiver was down while the alert was firing (AM#878)', async () => {

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../../support/started';
 import { Pipeline } from '../support/pipeline';
-import { linesOf, simulated } from '../support/simulated';
+import { formatNotifications, simulated } from '../support/simulated';
 import { NotifierRun } from '../support/notifier-run';
 
 const started = new Started();
@@ -67,11 +67,11 @@ describe('a notification whose receiver needs ten seconds', () => {
     await notifier.fire(['a']);
     const answered = new Promise<void>((answer) => notifier.clock.setTimer(30_000, answer));
     await sink.behave({ kind: 'accept', after: answered });
-    notifier.unanswered = 1;
+    notifier.pendingDeliveries = 1;
     await notifier.pass(20_000);
     expect(run.attempts).toEqual(['20s firing a']);
     await notifier.halt();
-    notifier.unanswered = 0;
+    notifier.pendingDeliveries = 0;
     await notifier.start();
     await notifier.pass(60_000);
     expect(run.attempts).toEqual(['20s firing a']);
@@ -98,14 +98,14 @@ receivers:
     const { notifier, sink } = run;
     const response = Promise.withResolvers<void>();
     await sink.behave({ kind: 'accept', after: response.promise });
-    notifier.unanswered = 1;
+    notifier.pendingDeliveries = 1;
     await notifier.fire(['a']);
     await notifier.pass(5_000);
     await expect.poll(() => sink.arrivals).toHaveLength(1);
     await sink.behave({ kind: 'accept' });
     await notifier.reload(edit(sink.url));
     response.resolve();
-    notifier.unanswered = 0;
+    notifier.pendingDeliveries = 0;
     await notifier.pass(10_000);
     expect(run.gists).toEqual(expected);
   });
@@ -153,7 +153,7 @@ describe('routes with the same matchers', () => {
       alerts: [{ labels: { alertname: 'x', severity: 'critical', team: 'a' } }],
     });
     // The first route repeats every hour, the second every two hours.
-    expect(linesOf(simulation).filter((line) => line.startsWith('20s '))).toHaveLength(2);
+    expect(formatNotifications(simulation).filter((line) => line.startsWith('20s '))).toHaveLength(2);
     expect(simulation.notifications.length).toBe(2 + 4 + 2);
   });
 });

@@ -118,6 +118,6 @@ describe('secrets (AM#1479, AM#2247; VM header fixes)', () => {
 
 async function runWithWebConfig(text: string, config: (url: string) => string, options: object): Promise<NotifierRun> {
   const { TempDirectory } = await import('../../support/temp-directory');
-  const folder = await started.add(new TempDirectory());
-  return NotifierRun.start(started, config, { ...options, webConfigFile: folder.write('web.yml', `${text}\n`) });
+  const directory = await started.add(new TempDirectory());
+  return NotifierRun.start(started, config, { ...options, webConfigFile: directory.write('web.yml', `${text}\n`) });
 }

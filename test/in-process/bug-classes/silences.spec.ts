@@ -75,7 +75,7 @@ describe('silences', () => {
     await notifier.fire(['a']);
     await notifier.pass(30_000);
     expect(run.notifications).toEqual(['10s firing a']);
-    // After its retention it is deleted, also after a restart.
+    // After its retention it is deleted, even after a restart.
     await notifier.pass(700_000);
     expect(await states()).toEqual([]);
     await notifier.halt();

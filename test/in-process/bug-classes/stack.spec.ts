@@ -144,7 +144,7 @@ describe.concurrent('failed job', () => {
       await producer.add(message(slotMs, 'a'));
       await waitFor('the next evaluation', () => handled.includes(slotMs));
     }
-    // BullMQ may hand out a job again if Redis answers late.
+    // BullMQ may hand out a job again if Redis responds late.
     expect([...new Set(handled)]).toEqual([1, 2, 3, 4]);
     // Completed jobs are removed, so they cannot prevent others.
     await waitFor(
@@ -167,7 +167,7 @@ describe.concurrent('group that is due while Redis is unavailable', () => {
     await sleep(3_500);
     expect(sink.accepted).toEqual([]);
     redis.process?.signal('SIGCONT');
-    // Claims pause for 4 s after Redis stopped answering, so that notifiers can first record what they have sent.
+    // Claims pause for 4 s after Redis stopped responding, so that notifiers can first record what they have sent.
     await waitFor('the notification', () => sink.accepted.length === 1);
     await sleep(1_500);
     expect(gists(sink)).toEqual(['firing a']);

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../../support/started';
 import { waitFor } from '../../support/wait-for';
-import { linesOf, simulated } from '../support/simulated';
+import { formatNotifications, simulated } from '../support/simulated';
 import { NotifierRun } from '../support/notifier-run';
 
 const started = new Started();
@@ -46,7 +46,7 @@ describe('re-sent alerts', () => {
           });
           // At most one notification for each start and each end.
           expect(simulation.notifications.length).toBeLessThanOrEqual(2 * alerts.length);
-          expect(linesOf(simulation).at(-1)).toMatch(/ resolved /);
+          expect(formatNotifications(simulation).at(-1)).toMatch(/ resolved /);
         },
       ),
       { numRuns: 40 },
@@ -65,7 +65,7 @@ describe('receiver slower than group_interval', () => {
     expect(run.notifications).toEqual(['10s firing a']);
   });
 
-  it('is notified of later changes after it has answered (AM#3999)', async () => {
+  it('is notified of later changes after it has responded (AM#3999)', async () => {
     const { run, notifier, answer } = await slowReceiver();
     await notifier.fire(['b'], { team: 'a' });
     await notifier.pass(9_000);
@@ -78,18 +78,18 @@ describe('receiver slower than group_interval', () => {
   });
 });
 
-/** A receiver that was sent `a` and has not answered yet. Groups are flushed every 5 s. */
+/** A receiver that was sent `a` and has not responded yet. Groups are flushed every 5 s. */
 async function slowReceiver() {
   const run = await NotifierRun.start(started, (url) => config(url, '5s'));
   const { notifier, sink } = run;
   let release = (): void => {};
   await sink.behave({ kind: 'accept', after: new Promise((resolve) => (release = resolve)) });
-  notifier.unanswered = 1;
+  notifier.pendingDeliveries = 1;
   await notifier.fire(['a'], { team: 'a' });
   await notifier.pass(10_000);
   await waitFor('the attempt', () => sink.arrivals.length === 1);
   const answer = async (): Promise<void> => {
-    notifier.unanswered = 0;
+    notifier.pendingDeliveries = 0;
     release();
     await sink.behave({ kind: 'accept' });
   };

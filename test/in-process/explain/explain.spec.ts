@@ -122,10 +122,10 @@ describe('the explanation for "Is it firing?" after a change of its rule', () =>
   const rules = readFileSync('test/in-process/explain/rules.yml', 'utf8');
 
   it.each(RULE_CHANGES)('$what', async ({ edit: [before, after], after: [returned, minutes], firing }) => {
-    const folder = await started.add(new TempDirectory());
-    const run = await EvaluatorRun.start(started, {}, folder.write('rules.yml', rules));
+    const directory = await started.add(new TempDirectory());
+    const run = await EvaluatorRun.start(started, {}, directory.write('rules.yml', rules));
     await play(run, { metrics: [['disk is full', 10]] });
-    folder.write('rules.yml', rules.replace(before, after));
+    directory.write('rules.yml', rules.replace(before, after));
     await run.reload();
     await play(run, { metrics: [[returned, minutes]] });
     const { sentence } = (await explain(run.notifier)).firing;
@@ -249,9 +249,9 @@ describe('the alert that is meant', () => {
   });
 
   it('has the external labels of the evaluator while it is pending, also for silences', async () => {
-    const folder = await started.add(new TempDirectory());
+    const directory = await started.add(new TempDirectory());
     const relabelling = 'alerting: { alert_relabel_configs: [{ action: labeldrop, regex: replica }] }';
-    const config = folder.write(
+    const config = directory.write(
       'prometheus.yml',
       `global: { external_labels: { cluster: eu1, replica: a } }\n${relabelling}`,
     );

@@ -2,7 +2,7 @@ import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { type IntegrationSummary, type Explanation } from '@tocsin/api/explanation';
 import { UNTIL_RESOLVED } from '@tocsin/api/silences';
-import { type SinkBehaviour } from '../../support/webhook-sink';
+import { type SinkBehavior } from '../../support/webhook-sink';
 import { type NotifierRun } from '../support/notifier-run';
 
 /** A situation that users ask about, and the explanation that they get. */
@@ -80,9 +80,9 @@ export const isSilenced =
 export const isSilencedUntilResolved: Step = isSilenced(7 * 24 * 3_600_000, UNTIL_RESOLVED);
 
 export const receiverBehaves =
-  (behaviour: SinkBehaviour): Step =>
+  (behavior: SinkBehavior): Step =>
   ({ sink }) =>
-    sink.behave(behaviour);
+    sink.behave(behavior);
 
 export async function explain(
   { notifier }: NotifierRun,

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { AppModule } from '@tocsin/notifier/app/app.module';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { stepsOf } from '../../support/documentation/steps';
+import { parseSteps } from '../../support/documentation/steps';
 import { Started } from '../../support/started';
 import { waitFor } from '../../support/wait-for';
 import { InProcessNotifier } from '../support/in-process-notifier';
@@ -47,7 +47,7 @@ async function save({ url }: InProcessNotifier, id: string, text = 'Ask Alice fi
 // `new-feature.redis.spec.ts` takes such a table through the move to Redis and a Redis outage.
 describe('the feature in CONTRIBUTING.md', () => {
   it('has the same files as this test, apart from the paths of imports', () => {
-    const documented = stepsOf(read('../../../CONTRIBUTING.md')).flatMap((step) =>
+    const documented = parseSteps(read('../../../CONTRIBUTING.md')).flatMap((step) =>
       step.kind === 'file' && step.name.startsWith('notes/') ? [[step.name, step.text]] : [],
     );
     const tested = readdirSync(new URL('notes', import.meta.url)).map((name) => [

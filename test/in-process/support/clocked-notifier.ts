@@ -30,10 +30,10 @@ export interface PostedAlert {
 /** A complete notifier with its state in memory. The test moves its time, and each method waits until the notifier is
  *  idle. It keeps its state when it is stopped and started again. */
 export class ClockedNotifier {
-  private readonly folder = new TempDirectory();
+  private readonly directory = new TempDirectory();
   private running: RunningNotifier | null = null;
   /** The number of deliveries that the test leaves without a response. The notifier counts as idle in spite of them. */
-  unanswered = 0;
+  pendingDeliveries = 0;
 
   constructor(
     readonly clock: FakeClock,
@@ -58,7 +58,7 @@ export class ClockedNotifier {
     const { seen, store } = this;
     this.running = await startNotifier({
       ...DEFAULT_OPTIONS,
-      configFile: this.folder.file('alertmanager.yml'),
+      configFile: this.directory.file('alertmanager.yml'),
       instance: 'one',
       ...this.options,
       // The notifier uses only methods that a store in memory has, too.
@@ -69,7 +69,7 @@ export class ClockedNotifier {
 
   /** Writes a file next to the configuration. */
   write(name: string, text: string): void {
-    this.folder.write(name, text);
+    this.directory.write(name, text);
   }
 
   async reload(config: string): Promise<{ ok: true } | { ok: false; error: string }> {
@@ -79,7 +79,7 @@ export class ClockedNotifier {
     return result ?? { ok: false, error: 'the notifier does not run' };
   }
 
-  /** Sends an API request and returns the body of the answer. */
+  /** Sends an API request and returns the body of the response. */
   async request(method: string, path: string, body?: unknown): Promise<unknown> {
     const response = await fetch(`${this.url}${path}`, {
       method,
@@ -163,7 +163,7 @@ export class ClockedNotifier {
 
   async stop(): Promise<void> {
     await this.halt();
-    await this.folder.stop();
+    await this.directory.stop();
   }
 
   /** Waits until nothing is left to do at this instant. */
@@ -176,7 +176,7 @@ export class ClockedNotifier {
       waiting = state === 'waiting' ? waiting + 1 : 0;
       if (checks > MAX_CHECKS) throw new Error('the notifier does not become idle');
       while (this.clock.fireNext(this.clock.nowMs())) await settle();
-      // Work in progress waits for the network. Due work starts at once, or is held back.
+      // Work in progress waits for the network. Due work starts immediately, or is held back.
       if (state === 'busy') await realTime(1);
       await settle();
     }
@@ -194,7 +194,7 @@ export class ClockedNotifier {
         else isDue ||= dueMs <= nowMs;
       }
     }
-    if (inProgress > this.unanswered) return 'busy';
+    if (inProgress > this.pendingDeliveries) return 'busy';
     return isDue ? 'waiting' : 'idle';
   }
 }

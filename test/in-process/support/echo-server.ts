@@ -5,10 +5,10 @@ import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { SmtpPeer } from '@tocsin/notifier/receivers/email/testing/smtp-peer';
 
-/** How a receiver answers. The answer always contains the whole request. */
+/** How a receiver responds. The response always contains the whole request. */
 export type EchoMode = 'rejects' | 'fails' | 'reports an error with status 200' | 'redirects';
 
-/** Receivers of every kind that repeat requests, with their secrets, in every part of the answer. */
+/** Receivers of every kind that repeat requests, with their secrets, in every part of the response. */
 export class EchoServers {
   private constructor(
     readonly http: HttpPeer,
@@ -17,7 +17,7 @@ export class EchoServers {
     /** Connects every client to `secure`. */
     readonly proxy: HttpPeer,
     /** Rejects every connection. */
-    readonly refusingProxy: HttpPeer,
+    readonly rejectingProxy: HttpPeer,
     readonly smtp: SmtpPeer,
   ) {}
 
@@ -25,23 +25,23 @@ export class EchoServers {
     const authority = new TestAuthority();
     const { cert, key } = authority.issue('echo', 'IP:127.0.0.1');
     authority.remove();
-    const answer = (request: ReceivedRequest, response: ServerResponse): void => answerWith(mode, request, response);
+    const answer = (request: ReceivedRequest, response: ServerResponse): void => respondWith(mode, request, response);
     const secure = await HttpPeer.start(answer, { cert, key });
     const proxy = await HttpPeer.start(answer);
     proxy.onConnect((_, socket) => {
       socket.write('HTTP/1.1 200 Connection established\r\n\r\n');
       tunnel(socket, connect(secure.port, '127.0.0.1'));
     });
-    const refusingProxy = await HttpPeer.start(answer);
-    refusingProxy.onConnect(({ url, rawHeaders }, socket) => {
+    const rejectingProxy = await HttpPeer.start(answer);
+    rejectingProxy.onConnect(({ url, rawHeaders }, socket) => {
       const echo = `${url} ${rawHeaders.join(' ')}`;
       socket.end(`HTTP/1.1 407 No ${echo}\r\nX-Echo: ${echo}\r\nContent-Length: ${echo.length}\r\n\r\n${echo}`);
     });
-    return new EchoServers(await HttpPeer.start(answer), secure, proxy, refusingProxy, await smtpPeer());
+    return new EchoServers(await HttpPeer.start(answer), secure, proxy, rejectingProxy, await smtpPeer());
   }
 
   async stop(): Promise<void> {
-    for (const peer of [this.http, this.secure, this.proxy, this.refusingProxy, this.smtp]) await peer.stop();
+    for (const peer of [this.http, this.secure, this.proxy, this.rejectingProxy, this.smtp]) await peer.stop();
   }
 }
 
@@ -57,13 +57,13 @@ const STATUS: Readonly<Record<EchoMode, number>> = {
   redirects: 307,
 };
 
-function answerWith(mode: EchoMode, request: ReceivedRequest, response: ServerResponse): void {
+function respondWith(mode: EchoMode, request: ReceivedRequest, response: ServerResponse): void {
   const { method, target, headers, body } = request;
   const basic = /^Basic (.+)$/.exec(headers.authorization ?? '')?.[1] ?? '';
   const decoded = Buffer.from(basic, 'base64').toString();
   const echo = `echo of ${method} ${target} ${JSON.stringify(headers)} ${decoded} ${body}`;
   const isToken = /token/.test(target.split('?')[0] ?? '') && mode === 'reports an error with status 200';
-  const reply = isToken ? TOKENS : refusal(echo);
+  const reply = isToken ? TOKENS : toErrorBody(echo);
   response.writeHead(STATUS[mode], `No ${target.slice(0, 200)}`, {
     'content-type': 'application/json',
     'x-echo': encodeURI(target),
@@ -77,7 +77,7 @@ function answerWith(mode: EchoMode, request: ReceivedRequest, response: ServerRe
 const TOKENS = { access_token: 'CANARY-given-token', token_type: 'Bearer', expires_in: 7200, errcode: 0, errmsg: 'ok' };
 
 /** An error in the formats of all receivers. */
-function refusal(echo: string): object {
+function toErrorBody(echo: string): object {
   return {
     ...{ ok: false, success: false, status: 'error', errcode: 40_001, error_code: 400 },
     ...Object.fromEntries(

@@ -17,7 +17,7 @@ export class InProcessNotifier<C extends Clock = Clock> {
   readonly warnings: string[] = [];
 
   private constructor(
-    private readonly folder: TempDirectory,
+    private readonly directory: TempDirectory,
     readonly clock: C,
     private redis: RedisPlace | null,
     private readonly redisOutageGraceMs: number,
@@ -29,15 +29,15 @@ export class InProcessNotifier<C extends Clock = Clock> {
     redis: RedisPlace | null = null,
     redisOutageGraceMs = 30_000,
   ): Promise<InProcessNotifier<C>> {
-    const folder = new TempDirectory();
-    folder.write('alertmanager.yml', config);
-    const notifier = new InProcessNotifier(folder, clock, redis, redisOutageGraceMs);
+    const directory = new TempDirectory();
+    directory.write('alertmanager.yml', config);
+    const notifier = new InProcessNotifier(directory, clock, redis, redisOutageGraceMs);
     await notifier.resume();
     return notifier;
   }
 
   get storagePath(): string {
-    return this.folder.file('data');
+    return this.directory.file('data');
   }
 
   get url(): string {
@@ -50,23 +50,23 @@ export class InProcessNotifier<C extends Clock = Clock> {
     return this.backend?.kind === 'redis' && this.backend.redis.commands.status === 'ready';
   }
 
-  /** Starts it again on its folder, and on another Redis if there is one. */
+  /** Starts it again on its directory, and on another Redis if there is one. */
   async resume(redis = this.redis, options: Partial<NotifierOptions> = {}): Promise<void> {
     this.redis = redis;
-    const { clock, folder } = this;
+    const { clock, directory } = this;
     this.backend = await openBackend({
       redisUrl: redis?.url ?? null,
       redisPrefix: redis?.prefix ?? '',
-      storagePath: folder.file('data'),
+      storagePath: directory.file('data'),
       clock,
       log: nullLog,
     });
     this.running = await startNotifier({
-      configFile: folder.file('alertmanager.yml'),
+      configFile: directory.file('alertmanager.yml'),
       ...DEFAULT_OPTIONS,
       egress: { refusal: () => null },
       redisOutageGraceMs: this.redisOutageGraceMs,
-      storagePath: folder.file('data'),
+      storagePath: directory.file('data'),
       log: { ...nullLog, warn: (message) => void this.warnings.push(message) },
       instance: randomUUID(),
       // The clock of Redis cannot be moved, so the notifier uses the test's clock.
@@ -86,7 +86,7 @@ export class InProcessNotifier<C extends Clock = Clock> {
   }
 
   writeConfig(text: string): void {
-    this.folder.write('alertmanager.yml', text);
+    this.directory.write('alertmanager.yml', text);
   }
 
   reload(): Promise<unknown> {
@@ -103,6 +103,6 @@ export class InProcessNotifier<C extends Clock = Clock> {
 
   async stop(): Promise<void> {
     await this.halt();
-    await this.folder.stop();
+    await this.directory.stop();
   }
 }

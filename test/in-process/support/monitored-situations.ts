@@ -21,7 +21,7 @@ export type Situation = (started: Started, job: string) => Promise<ScrapedMinute
 
 export const SITUATIONS = {
   'normal operation': (started, job) => oneNotifier(started, job),
-  'a receiver that refuses notifications': (started, job) => oneNotifier(started, job, { status: 400 }),
+  'a receiver that rejects notifications': (started, job) => oneNotifier(started, job, { status: 400 }),
   'a receiver that is unavailable': (started, job) => oneNotifier(started, job, { status: 503 }),
   'a template with an error': (started, job) => oneNotifier(started, job, { text: '{{ .Missing }}' }),
   'an invalid configuration': (started, job) =>

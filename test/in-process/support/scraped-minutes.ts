@@ -30,13 +30,13 @@ export class ScrapedMinutes {
       input_series: Array.from(this.series, ([series, values]) => ({ series, values: this.filled(values).join(' ') })),
       promql_expr_test: [{ eval_time: `${this.minutes - 1}m`, expr, exp_samples: samples }],
     };
-    const folder = new TempDirectory();
+    const directory = new TempDirectory();
     try {
-      const file = folder.write('test.yml', JSON.stringify({ rule_files: [ruleFile], tests: [test] }));
+      const file = directory.write('test.yml', JSON.stringify({ rule_files: [ruleFile], tests: [test] }));
       const { out, err } = await tocsin('test', 'rules', file);
       return out + err;
     } finally {
-      await folder.stop();
+      await directory.stop();
     }
   }
 

@@ -20,15 +20,17 @@ export async function simulated(config: string, written: unknown, startMs = NOON
 }
 
 /** The notifications, such as `30s firing a, b; resolved c`. With `isNaming`, the receiver follows the time. */
-export function linesOf({ startMs, notifications }: Simulation, isNaming = false): string[] {
+export function formatNotifications({ startMs, notifications }: Simulation, isNaming = false): string[] {
   return notifications.map((notification) => {
     const seconds = (notification.atMs - startMs) / 1_000;
-    return [`${seconds}s`, isNaming ? notification.receiver : '', gistOf(notification)].filter(Boolean).join(' ');
+    return [`${seconds}s`, isNaming ? notification.receiver : '', summarizeNotification(notification)]
+      .filter(Boolean)
+      .join(' ');
   });
 }
 
 /** `firing a, b; resolved c` */
-export function gistOf({ alerts }: SimulatedNotification): string {
+export function summarizeNotification({ alerts }: SimulatedNotification): string {
   const named = (isFiring: boolean) =>
     alerts
       .filter(({ endsAtMs }) => (endsAtMs === 0) === isFiring)

@@ -43,7 +43,7 @@ interface Problem extends Span {
 }
 
 /** Runs evaluators under random faults. Returns what went wrong and the events before; null if nothing did. */
-export function reportOfEvaluators(seed: number): Promise<string | null> {
+export function checkEvaluators(seed: number): Promise<string | null> {
   return withoutTurns(async () => {
     const trace = new Trace(randomFrom(seed));
     const found = await trace.play();
@@ -147,7 +147,7 @@ class Trace implements Surroundings {
     const at = (atMs: number, text: string, act: () => void): void => {
       this.clock.setTimer(atMs - START_MS, () => (this.log(text), act()));
     };
-    const kind = random.pick([null, 'away', 'away', 'away', 'hanging', 'refusing'] as const);
+    const kind = random.pick([null, 'away', 'away', 'away', 'hanging', 'rejecting'] as const);
     const isShort = random.integer(0, 4) === 0;
     const backMs = fromMs + (isShort ? random.integer(0, GRACE_MS) : random.integer(3 * GRACE_MS, 5 * MINUTE));
     const cutOff = random.pick([null, null, null, random.integer(0, machines - 1)]);

@@ -6,7 +6,7 @@ import type { Sent } from './contacts';
 import { Facts } from './facts';
 import { MINUTE_MS, type Night, type NightEvent, OWN, randomNight, SECOND_MS } from './night';
 import { playNight } from './play-night';
-import { clockTime, storyOf } from './story';
+import { clockTime, describeNight } from './story';
 
 /** A receiver with one incident for all alerts of the group. */
 const PAGERDUTY = 'carol/pagerduty/0';
@@ -92,7 +92,7 @@ describe('acknowledgements on random nights without faults', () => {
       const broken = Object.entries(PROMISES).flatMap(([promise, check]) =>
         check(played.sent, facts).map(({ contact, atMs }) => `${promise}: ${contact} at ${clockTime(atMs)}`),
       );
-      expect(broken, [...storyOf(played), `reproduce it with TOCSIN_SEED=${seed}`].join('\n')).toEqual([]);
+      expect(broken, [...describeNight(played), `reproduce it with TOCSIN_SEED=${seed}`].join('\n')).toEqual([]);
     }
   });
 });

@@ -4,7 +4,10 @@ import { type Schedule } from '@tocsin/notifier/on-call/schedule';
 import { type NightPolicy, type NightShift, PEOPLE, START_MS } from './night';
 
 /** All that the nights need to know of how policies and schedules are built. */
-export function policyOf({ steps, repeat }: NightPolicy, schedules: ReadonlyMap<string, Schedule>): EscalationPolicy {
+export function toEscalationPolicy(
+  { steps, repeat }: NightPolicy,
+  schedules: ReadonlyMap<string, Schedule>,
+): EscalationPolicy {
   const built = steps.map(({ afterMs, names }) => ({
     afterMs,
     people: names.filter(isPerson),
@@ -18,7 +21,7 @@ function isPerson(name: string): boolean {
   return PEOPLE.some((person) => person === name);
 }
 
-export function scheduleOf(name: string, shifts: readonly NightShift[]): Schedule {
+export function toSchedule(name: string, shifts: readonly NightShift[]): Schedule {
   const overrides = shifts.map(({ person, fromMs, toMs }) => ({
     person,
     startMs: START_MS + fromMs,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { NO_FAULTS } from '../world';
-import { type Behaviour, HOUR_MS, MINUTE_MS, type Night, type NightEvent, type NightRoute } from './night';
+import { type Behavior, HOUR_MS, MINUTE_MS, type Night, type NightEvent, type NightRoute } from './night';
 import { playNight } from './play-night';
-import { brokenPromises } from './promises';
+import { listBrokenPromises } from './promises';
 import { clockTime } from './story';
 
 /** By the minute of each step. The night begins at 21:00, `group_wait` is 30 seconds, and `group_interval` is one minute. */
@@ -26,11 +26,11 @@ async function play(steps: Steps, events: NightEvent[], others: Partial<Night> =
     events,
     ...others,
   });
-  expect(brokenPromises(played)).toEqual([]);
+  expect(listBrokenPromises(played)).toEqual([]);
   const delivered = played.sent.filter(({ was }) => was === 'works');
-  const lines = delivered.map(({ atMs, person, isCall, reason, firing, resolved, over }) => {
+  const lines = delivered.map(({ atMs, person, isPage, reason, firing, resolved, over }) => {
     const ended = resolved.map((alert) => `${alert} ${over.includes(alert) ? 'resolved' : 'no data'}`);
-    const kind = isCall ? 'page' : reason === 'acknowledged' ? 'acknowledged' : 'update';
+    const kind = isPage ? 'page' : reason === 'acknowledged' ? 'acknowledged' : 'update';
     return `${clockTime(atMs).slice(0, 5)} ${person} ${kind}: ${[...firing, ...ended].join(', ')}`;
   });
   // Notifiers that are cut off from Redis each send their own.
@@ -45,7 +45,7 @@ const at = (minute: number) => ({ atMs: minute * MINUTE_MS });
 const fires = (minute: number, alert = 'db1'): NightEvent => ({ ...at(minute), kind: 'fires', alert });
 const resolves = (minute: number, alert = 'db1'): NightEvent => ({ ...at(minute), kind: 'resolves', alert });
 const isCutOff = (minute: number): NightEvent => ({ ...at(minute), kind: 'resolves', alert: 'db1', isCutOff: true });
-const contactIs = (contact: string, is: Behaviour): NightEvent => ({ atMs: 0, kind: 'contact', contact, is });
+const contactIs = (contact: string, is: Behavior): NightEvent => ({ atMs: 0, kind: 'contact', contact, is });
 
 /** Without `alerts`, the request names none. */
 function acknowledges(minute: number, alerts: string[] = [], minutes?: number): NightEvent {
@@ -147,7 +147,7 @@ describe('rule 3: a change pages the current step', () => {
 describe('rule 4: if a step reaches no one within a minute, the next one runs immediately', () => {
   const steps = { 0: 'alice', 10: 'bob' };
 
-  it.each<[Behaviour, string]>([
+  it.each<[Behavior, string]>([
     ['rejects', '21:00'],
     ['hangs', '21:01'],
   ])('if the contact method %s', async (is, time) => {

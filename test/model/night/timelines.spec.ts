@@ -44,9 +44,9 @@ async function play(policy: NightPolicy | null, timeline: Timeline, until = '4h'
   return Array.from(sentByLine.values(), (same) => describeSent(same[0]!, same.map(({ person }) => person).join(', ')));
 }
 
-function describeSent({ atMs, isCall, reason, acknowledgement }: Sent, recipients: string): string {
+function describeSent({ atMs, isPage, reason, acknowledgement }: Sent, recipients: string): string {
   const minute = formatPrometheusDuration(atMs - (atMs % MINUTE_MS));
-  const how = isCall ? 'pages ' : '';
+  const how = isPage ? 'pages ' : '';
   const others = acknowledgement?.unacknowledged?.map(({ alertname }) => `, but not ${alertname}`) ?? [];
   const by = acknowledgement === undefined ? '' : ` by ${acknowledgement.by}${others.join('')}`;
   return `${minute} ${how}${recipients}: ${reason}${by}`;

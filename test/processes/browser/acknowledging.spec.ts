@@ -2,7 +2,7 @@ import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { postAlerts } from '../../support/alertmanager-api';
-import { anAlert, asResolved } from '../../support/alerts';
+import { anAlert, toResolved } from '../../support/alerts';
 import { startNotifier, type Tocsin } from '../../support/tocsin';
 import { openPage, startBrowser, type WatchedPage } from './browser';
 import { accessibilityViolations, horizontalOverflow, saveScreenshot, SCREENS } from './page-checks';
@@ -86,7 +86,7 @@ describe.each(SCREENS)('on %s', (screen, options) => {
     await expect.poll(() => activeCount()).toBe('2');
     await button('Acknowledge DiskFull').waitFor();
     await check('new alert in an acknowledged group');
-    await postAlerts(notifier.url, asResolved([later]));
+    await postAlerts(notifier.url, toResolved([later]));
     await button('Change acknowledgement of DiskFull').waitFor();
     await button('Undo').click();
     await expect.poll(() => activeCount(other)).toBe('3');

@@ -1,7 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { postAlerts } from '../../support/alertmanager-api';
-import { anAlert, asResolved } from '../../support/alerts';
+import { anAlert, toResolved } from '../../support/alerts';
 import { startNotifier, type Tocsin } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 import { openPage, startBrowser } from './browser';
@@ -50,7 +50,7 @@ describe('eight windows of a browser, which opens six connections to a server', 
     const later = alertNamed('Later');
     await postAlerts(notifier.url, [later]);
     await Promise.all(pages.map((one) => row(one, 'Later').waitFor()));
-    await postAlerts(notifier.url, asResolved([later]));
+    await postAlerts(notifier.url, toResolved([later]));
     await page.context().close();
   });
 });
@@ -60,7 +60,7 @@ describe('a link to an alert that has resolved', () => {
     const gone = alertNamed('Gone');
     await postAlerts(notifier.url, [gone]);
     const fingerprint = await fingerprintOf('Gone');
-    await postAlerts(notifier.url, asResolved([gone]));
+    await postAlerts(notifier.url, toResolved([gone]));
     const { page } = await openPage(browser, `${notifier.url}/#/status`);
     // The web UI always retries a request once.
     await page.route('**/timeline?kind=received*', (route) => route.abort(), { times: 2 });

@@ -1,7 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { postAlerts } from '../../support/alertmanager-api';
-import { anAlert, asResolved } from '../../support/alerts';
+import { anAlert, toResolved } from '../../support/alerts';
 import { Started } from '../../support/started';
 import { startNotifier, type Tocsin } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
@@ -46,7 +46,7 @@ escalation_policies: { on-call: { steps: [{ notify: [receiver: bob] }] } }
   await postAlerts(notifier.url, [disk, load, rejected]);
   const isNotified = (name: string) => team.accepted.some(({ body }) => body.groupLabels['alertname'] === name);
   await waitFor('the notifications', () => isNotified('DiskFull') && isNotified('HighLoad'));
-  await postAlerts(notifier.url, asResolved([disk]));
+  await postAlerts(notifier.url, toResolved([disk]));
   await waitFor('the resolved notification', () => team.accepted.some(({ body }) => body.status === 'resolved'));
 });
 afterAll(() => started.stopAll());

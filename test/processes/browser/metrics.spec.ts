@@ -81,16 +81,16 @@ describe('the query page', () => {
     // The web UI searches for the last value in steps of one second.
     await page.waitForTimeout(1_000);
     await fetch(group, { method: 'DELETE' });
-    const answers = {
+    const responses = {
       queue_lengths: 'No metric queue_lengths. Did you mean queue_length?',
       'queue_length{queue="order"}': 'queue_length exists, but not with queue="order"; there is orders.',
       '{queue="order"}': 'No series has queue="order"; there is orders.',
       'queue_length > 1000': 'The series exist, but the expression filters all of them out',
       'sum(gone_ratio)': /^Last value of gone_ratio \w+ ago/,
     };
-    for (const [expr, answer] of Object.entries(answers)) {
+    for (const [expr, response] of Object.entries(responses)) {
       await page.goto(`${tocsin.url}/#/query?view=table&expr=${encodeURIComponent(expr)}`);
-      await page.getByText(answer).waitFor();
+      await page.getByText(response).waitFor();
     }
   });
 

@@ -1,6 +1,6 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { anAlert, asResolved, type PostableAlert } from '../../support/alerts';
+import { anAlert, toResolved, type PostableAlert } from '../../support/alerts';
 import { startNotifier, type Tocsin } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 import { WebhookSink } from '../../support/webhook-sink';
@@ -125,7 +125,7 @@ describe('the alerts page', () => {
     expect(await count()).toBe('6');
     await button('Resume').click();
     await expect.poll(count).toBe('7');
-    await post('alerts', asResolved([later]));
+    await post('alerts', toResolved([later]));
     await expect.poll(count).toBe('6');
   });
 
@@ -169,7 +169,7 @@ describe('the alert panel', () => {
       { id: string; startsAt: string },
     ];
     // Not before the silence.
-    await post('alerts', asResolved([recurring], Date.parse(silencedAt)));
+    await post('alerts', toResolved([recurring], Date.parse(silencedAt)));
     expect((await fetch(`${notifier.url}/api/v2/silence/${id}`, { method: 'DELETE' })).status).toBe(200);
     await post('alerts', [recurring]);
     await row('Recurring').click();
@@ -179,7 +179,7 @@ describe('the alert panel', () => {
       .getByText(/^Firing since/)
       .first()
       .waitFor();
-    await post('alerts', asResolved([recurring]));
+    await post('alerts', toResolved([recurring]));
     await panel()
       .getByText(/^Resolved at .*, was firing for 1m$/)
       .waitFor();
@@ -275,7 +275,7 @@ describe('the silences page', () => {
     const fields = page.locator('input[aria-label="Label"]');
     const names = await Promise.all((await fields.all()).map((field) => field.inputValue()));
     expect(names.sort()).toEqual(Object.keys(labels).sort());
-    await post('alerts', asResolved([quoted]));
+    await post('alerts', toResolved([quoted]));
   });
 
   it('keeps the input of the form when a silence cannot be saved', async () => {
@@ -306,7 +306,7 @@ describe('the receivers page', () => {
     await button('Send test').last().click();
     await page.getByText(/^Delivered \(rejecting\/webhook\/0/).waitFor();
     await page.getByText('Response: 200').waitFor();
-    await post('alerts', asResolved([rejected]));
+    await post('alerts', toResolved([rejected]));
   });
 
   it('says if a notification could not be tried', async () => {
@@ -347,7 +347,7 @@ describe('the explain page', () => {
   it('explains resolved alerts, and lets the user choose if several are meant', async () => {
     const gone = anAlert({ alertname: 'Gone', node: '7' }, { startsAtMs: Date.now() - 60_000 });
     await post('alerts', [gone]);
-    await post('alerts', asResolved([gone]));
+    await post('alerts', toResolved([gone]));
     await page.goto(`${notifier.url}/#/explain?filter=Gone`);
     await page.getByRole('heading', { name: /^Gone\b/ }).waitFor();
     await page.getByText(/^Resolved at /).waitFor();

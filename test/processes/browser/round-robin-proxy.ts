@@ -1,5 +1,5 @@
 import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
-import { portOf } from '../../support/port-of';
+import { getPort } from '../../support/get-port';
 
 /** A load balancer: each request goes to the next server, or to the one after it if that one is down. */
 export class RoundRobinProxy {
@@ -19,7 +19,7 @@ export class RoundRobinProxy {
   }
 
   get url(): string {
-    return `http://127.0.0.1:${portOf(this.server.address())}${this.path}`;
+    return `http://127.0.0.1:${getPort(this.server.address())}${this.path}`;
   }
 
   async stop(): Promise<void> {

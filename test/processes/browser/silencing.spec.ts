@@ -2,7 +2,7 @@ import type { Silence } from '@tocsin/api/silences';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { postAlerts } from '../../support/alertmanager-api';
-import { anAlert, asResolved } from '../../support/alerts';
+import { anAlert, toResolved } from '../../support/alerts';
 import { startNotifier, type Tocsin } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 import { openPage, startBrowser, type WatchedPage } from './browser';
@@ -141,7 +141,7 @@ describe('a silence', () => {
     expect((await silences('active')).map(matchersOf)).toEqual(['alertname=Later node=7 severity=critical team=db']);
     await page.getByRole('link', { name: 'Show' }).click();
     await page.getByText('expires when resolved', { exact: true }).waitFor();
-    await postAlerts(notifier.url, asResolved([later]));
+    await postAlerts(notifier.url, toResolved([later]));
     await page.getByText(/^expired \d+s ago$/).waitFor();
   });
 

@@ -75,16 +75,16 @@ async function prepareCompose(sink: WebhookSink, datasource: FakeQueryApi) {
   const { services } = parse(text, { merge: true }) as {
     services: Record<string, { command: string[]; environment?: Record<string, string> }>;
   };
-  const folder = await started.add(new TempDirectory());
-  folder.write('alertmanager.yml', toConfig(sink));
-  folder.write('rules.yml', RULES);
+  const directory = await started.add(new TempDirectory());
+  directory.write('alertmanager.yml', toConfig(sink));
+  directory.write('rules.yml', RULES);
   const store = await started.add(RemoteStore.start());
   const ports = new Map<string, number>();
   for (const name of Object.keys(services)) ports.set(name, await freePort());
   const toAddress = (name: string): string => `127.0.0.1:${ports.get(name)}`;
   const substitute = (word: string): string =>
     word
-      .replace('/etc/tocsin', folder.path)
+      .replace('/etc/tocsin', directory.path)
       .replace('http://prometheus:9090/api/v1/write', store.url)
       .replace('http://prometheus:9090', datasource.url)
       .replace(/\/\/(?!localhost)([a-z][\w-]*):\d+/, (_, name: string) => `//${toAddress(name)}`);
@@ -92,12 +92,12 @@ async function prepareCompose(sink: WebhookSink, datasource: FakeQueryApi) {
   const start = (name: string): Promise<RunningProcess> => {
     const { command = [], environment = {} } = services[name] ?? {};
     const env = Object.fromEntries(Object.entries(environment).map(([key, value]) => [key, substitute(value)]));
-    const local = [`--web.listen-address=${toAddress(name)}`, `--storage.path=${folder.file(name)}`, GRACE];
+    const local = [`--web.listen-address=${toAddress(name)}`, `--storage.path=${directory.file(name)}`, GRACE];
     return started.add(RunningProcess.start({ command: PROGRAM, args: [...command.map(substitute), ...local], env }));
   };
   const startRedis = async (): Promise<RunningProcess> => {
     const [command = '', ...args] = services['redis']?.command ?? [];
-    const local = ['--bind', '127.0.0.1', '--port', `${ports.get('redis')}`, '--dir', folder.path];
+    const local = ['--bind', '127.0.0.1', '--port', `${ports.get('redis')}`, '--dir', directory.path];
     const redis = await started.add(RunningProcess.spawn({ command, args: [...args, ...local] }));
     await waitFor('Redis to start', () => redis.output.includes('Ready to accept connections'));
     return redis;
@@ -186,7 +186,10 @@ describe.concurrent('alerts from evaluators', () => {
     ]);
     // One URL comes from a flag, and the other from prometheus.yml.
     const targets = { static_configs: [{ targets: [new URL(own.url).host] }] };
-    const configFile = own.folder.write('prometheus.yml', JSON.stringify({ alerting: { alertmanagers: [targets] } }));
+    const configFile = own.directory.write(
+      'prometheus.yml',
+      JSON.stringify({ alerting: { alertmanagers: [targets] } }),
+    );
     const flags = [GRACE, `--config.file=${configFile}`, `--notifier.url=${foreign.url}`];
     await started.add(
       startEvaluator({ rules: RULES, datasourceUrl: datasource.url, redis: toPlace('evaluator'), flags }),

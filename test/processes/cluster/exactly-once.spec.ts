@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { postAlerts } from '../../support/alertmanager-api';
-import { anAlert, asResolved } from '../../support/alerts';
+import { anAlert, toResolved } from '../../support/alerts';
 import { webhookConfig } from '../../support/configs';
 import { FakeQueryApi } from '../../support/fake-query-api';
 import { clockOffBy } from '../../support/fake-time';
@@ -77,7 +77,7 @@ describe.each(CLOCKS)('two evaluators and two notifiers with one Redis, %s', (_,
     await Promise.all(urls.map((url) => postAlerts(url, alerts)));
     await sleep(GROUP_INTERVAL_MS + 500);
     expect(notificationsByGroup(sink), 'after a re-send').toEqual(everyGroup(['firing a, b, c']));
-    await Promise.all(urls.map((url) => postAlerts(url, asResolved(alerts))));
+    await Promise.all(urls.map((url) => postAlerts(url, toResolved(alerts))));
     await waitFor('the resolved notifications of 100 groups', () =>
       [...notificationsByGroup(sink).values()].every((log) => log.length > 1),
     );

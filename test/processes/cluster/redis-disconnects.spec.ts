@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { InProcessNotifier } from '../../in-process/support/in-process-notifier';
 import { MovableClock } from '../../in-process/support/movable-clock';
 import { postBody } from '../../support/alertmanager-api';
-import { anAlert, asResolved } from '../../support/alerts';
+import { anAlert, toResolved } from '../../support/alerts';
 import { CuttingProxy } from '../../support/cutting-proxy';
 import { startRedis } from '../../support/redis';
 import { Started } from '../../support/started';
@@ -68,7 +68,7 @@ describe('lost connection to Redis', () => {
         const alert = anAlert({ alertname: name });
         await send(alert);
         await waitForNotifications(`firing ${name}`);
-        const [resolved] = asResolved([alert]);
+        const [resolved] = toResolved([alert]);
         await send(resolved!);
         await waitForNotifications(`resolved ${name}`);
         await waitFor(`a cut ${name}`, () => cuts > 0);

@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { InProcessNotifier } from '../../in-process/support/in-process-notifier';
 import { type ClusterOptions, REDIS_USER, SimulatedCluster } from '../../in-process/support/simulated-cluster';
 import { getAlerts, metric, postAlerts, postBody } from '../../support/alertmanager-api';
-import { anAlert, asResolved, type PostableAlert } from '../../support/alerts';
+import { anAlert, toResolved, type PostableAlert } from '../../support/alerts';
 import { gist } from '../../support/webhook-sink';
 
 const GRACE_MS = 10_000;
@@ -45,7 +45,7 @@ const alert = (alertname: string, forMs = 3_600_000): PostableAlert => {
   return anAlert({ alertname }, { startsAtMs, endsAtMs: startsAtMs + forMs });
 };
 
-const resolved = (alerts: readonly PostableAlert[]) => asResolved(alerts, cluster.clock.nowMs());
+const resolved = (alerts: readonly PostableAlert[]) => toResolved(alerts, cluster.clock.nowMs());
 
 const post = (notifier: InProcessNotifier, alerts: readonly PostableAlert[]) =>
   cluster.during(postAlerts(notifier.url, alerts));
@@ -62,7 +62,7 @@ const quiet = (): Promise<void> => cluster.pass(4 * GROUP_INTERVAL_MS);
 /** Waits until the notifiers are in outage mode, or share their state again. */
 async function waitForOutageMode(isInOutageMode: boolean, ...notifiers: InProcessNotifier[]): Promise<void> {
   for (const notifier of notifiers) {
-    await cluster.until(isInOutageMode ? 'a notifier that works alone' : 'a notifier with shared state', async () => {
+    await cluster.until(isInOutageMode ? 'a notifier in outage mode' : 'a notifier with shared state', async () => {
       const { status, text } = await ready(notifier);
       return status === 200 && text.includes('works alone') === isInOutageMode;
     });
@@ -118,10 +118,10 @@ describe('Redis unavailable', () => {
 
     await cluster.interruptRedis(signal);
     const interruptedAtMs = cluster.clock.nowMs();
-    const alone = alert('alone');
-    const early = postBody(one.url, JSON.stringify([alone]));
+    const duringOutage = alert('alone');
+    const early = postBody(one.url, JSON.stringify([duringOutage]));
     await waitForOutageMode(true, one, two);
-    if (!(await early).ok) await post(one, [alone]);
+    if (!(await early).ok) await post(one, [duringOutage]);
     await notified('firing alone');
     const tookMs = cluster.clock.nowMs() - interruptedAtMs;
     expect(tookMs).toBeLessThan(GRACE_MS + GROUP_WAIT_MS + DETECTION_LIMIT_MS);
@@ -147,7 +147,7 @@ describe('Redis unavailable', () => {
     await quiet();
     expect(gists()).toEqual(['firing alone', 'firing before']);
 
-    await post(two, resolved([alone]));
+    await post(two, resolved([duringOutage]));
     await post(two, [alert('after')]);
     await notified('firing after', 'resolved alone');
     await quiet();
@@ -172,13 +172,13 @@ describe('Redis unavailable', () => {
 
     const operate = (command: string) => cluster.operator.call(...(command.split(' ') as [string, ...string[]]));
     await operate(spoil);
-    const alone = alert('alone');
-    const answer = await cluster.during(postBody(one.url, JSON.stringify([alone])));
+    const duringOutage = alert('alone');
+    const answer = await cluster.during(postBody(one.url, JSON.stringify([duringOutage])));
     expect(answer.status).toBe(503);
     await waitForOutageMode(true, one, two);
     expect(await metricOf(one, 'tocsin_state_available')).toBe(0);
     expect((await ready(one)).text).toContain('works alone');
-    await post(one, [alone]);
+    await post(one, [duringOutage]);
     await notified('firing alone');
 
     await operate(mend);
@@ -187,7 +187,7 @@ describe('Redis unavailable', () => {
       'both notifiers to have all alerts',
       async () => (await alertnames(two)).join() === 'alone,before',
     );
-    await post(two, resolved([alone]));
+    await post(two, resolved([duringOutage]));
     await notified('resolved alone');
     await quiet();
     expect(gists()).toEqual(['firing alone', 'firing before', 'resolved alone']);
@@ -226,7 +226,7 @@ describe('Redis unavailable', () => {
     expect(gists()).toEqual(['firing short', 'resolved short']);
   });
 
-  it.each([0, 6_000])('for %i ms while receivers answer: each is notified once', async (unavailableMs) => {
+  it.each([0, 6_000])('for %i ms while receivers respond: each is notified once', async (unavailableMs) => {
     await startCluster({ redisSettings: DURABLE, graceMs: 30_000 });
     const { sink } = cluster;
     let answer = (): void => undefined;

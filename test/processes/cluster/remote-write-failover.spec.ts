@@ -32,8 +32,8 @@ describe('queued samples of a killed evaluator', () => {
     const stored = () => GROUPS.map((group) => store.values({ __name__: 'kept', of: group }));
     await waitFor('all groups to write', () => stored().every((values) => values.length > 0));
 
-    let refused = 0;
-    store.interfere = () => ({ status: 503, body: `${++refused}` });
+    let rejected = 0;
+    store.interfere = () => ({ status: 503, body: `${++rejected}` });
     await sleep(3_000);
     const before = stored();
     await one.kill();
@@ -43,7 +43,7 @@ describe('queued samples of a killed evaluator', () => {
     await two.kill();
     await one.restart();
     await sleep(2_000);
-    expect(refused).toBeGreaterThan(GROUPS.length);
+    expect(rejected).toBeGreaterThan(GROUPS.length);
     store.interfere = () => null;
     const asOfNow = evaluationTimes();
     await waitFor('the queued samples', () =>

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { silenceOf } from '../../saved-state/scenario';
 import { getAlerts, postAlerts } from '../../support/alertmanager-api';
-import { anAlert, asResolved } from '../../support/alerts';
+import { anAlert, toResolved } from '../../support/alerts';
 import { webhookConfig } from '../../support/configs';
 import { FakeQueryApi } from '../../support/fake-query-api';
 import { startRedis } from '../../support/redis';
@@ -40,7 +40,7 @@ async function fire(group: string, ...notifiers: readonly Tocsin[]): Promise<voi
 }
 
 async function resolve(group: string, ...notifiers: readonly Tocsin[]): Promise<void> {
-  const alerts = asResolved([alertIn(group)]);
+  const alerts = toResolved([alertIn(group)]);
   await Promise.all(notifiers.map(({ url }) => postAlerts(url, alerts)));
   await waitFor(`the resolved notification of ${group}`, () => notified(group).includes('resolved Down'));
 }
@@ -73,14 +73,14 @@ async function expectNotifiedOnce(firing: readonly string[], resolved: readonly 
 }
 
 describe.skipIf(LAST_RELEASE === null)(`with the last release, ${release}`, () => {
-  let folder: TempDirectory;
+  let directory: TempDirectory;
   let released: string;
 
   beforeAll(() => {
-    folder = new TempDirectory();
-    released = buildRelease(LAST_RELEASE!, folder);
+    directory = new TempDirectory();
+    released = buildRelease(LAST_RELEASE!, directory);
   }, BUILD_LIMIT_MS);
-  afterAll(() => folder.stop());
+  afterAll(() => directory.stop());
 
   async function startSink(): Promise<void> {
     sink = await started.add(WebhookSink.start());
@@ -160,7 +160,7 @@ escalation_policies:
     await expectNotifiedOnce([], ['rule']);
   });
 
-  it('one process is upgraded on the same folder, and rolled back', async () => {
+  it('one process is upgraded on the same directory, and rolled back', async () => {
     await startSink();
     const tocsin = await started.add(startStandalone({ config, program: released }));
     await fire('old', tocsin);

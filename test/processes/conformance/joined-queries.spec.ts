@@ -116,15 +116,15 @@ function errorOf(health: RuleHealth | undefined): string {
 }
 
 async function startVictoriaMetrics(): Promise<{ url: string; stop(): Promise<void> }> {
-  const folder = new TempDirectory();
+  const directory = new TempDirectory();
   const address = `127.0.0.1:${await freePort()}`;
-  const args = [`-httpListenAddr=${address}`, `-storageDataPath=${folder.file('data')}`, '-retentionPeriod=100y'];
+  const args = [`-httpListenAddr=${address}`, `-storageDataPath=${directory.file('data')}`, '-retentionPeriod=100y'];
   const server = await RunningProcess.spawn({ command: 'victoria-metrics', args });
   const url = `http://${address}`;
   await waitFor('VictoriaMetrics to be ready', async () => (await fetch(`${url}/health`)).ok);
   const stop = async (): Promise<void> => {
     await server.stop(20_000);
-    await folder.stop();
+    await directory.stop();
   };
   return { url, stop };
 }

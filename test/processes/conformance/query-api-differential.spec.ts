@@ -23,14 +23,14 @@ beforeAll(async () => {
 });
 afterAll(() => started.stopAll());
 
-interface Answer {
+interface ApiResponse {
   readonly status: string;
   readonly errorType?: string;
   readonly error?: string;
   readonly data?: unknown;
 }
 
-interface Compared extends Answer {
+interface Compared extends ApiResponse {
   readonly code: number;
 }
 
@@ -46,9 +46,9 @@ async function both(
     method === 'GET' ? api.get(`/api/v1/${path}?${parameters}`) : api.post(`/api/v1/${path}`, parameters),
     method === 'GET' ? fetch(`${url}?${parameters}`) : fetch(url, { method, headers: form, body: parameters }),
   ]);
-  const expected = (await theirs.json()) as Answer;
+  const expected = (await theirs.json()) as ApiResponse;
   return [
-    { code: ours.status, ...(JSON.parse(ours.text) as Answer) },
+    { code: ours.status, ...(JSON.parse(ours.text) as ApiResponse) },
     { code: theirs.status, ...expected },
   ];
 }
@@ -130,8 +130,8 @@ function sortedKeys(value: unknown): unknown {
 }
 
 /** Which of several duplicates are named differs, and Prometheus 3 writes one text in another case. */
-function comparable({ error = '', ...answer }: Compared): object {
-  return { ...answer, error: error.replace(/\[\{.*\}\]/, '[…]').replace('Invalid time', 'invalid time') };
+function comparable({ error = '', ...response }: Compared): object {
+  return { ...response, error: error.replace(/\[\{.*\}\]/, '[…]').replace('Invalid time', 'invalid time') };
 }
 
 /** Where Prometheus 3 has another text than Debian's Prometheus 2, `query-api.spec.ts` has the request. */

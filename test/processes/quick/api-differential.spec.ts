@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Alertmanager } from '../../support/alertmanager';
-import { type Answer, ask, type Request, startOurApi } from '../../support/our-api';
+import { type ApiResponse, sendRequest, type Request, startOurApi } from '../../support/our-api';
 import { Started } from '../../support/started';
 import { waitFor } from '../../support/wait-for';
 
@@ -30,19 +30,19 @@ beforeAll(async () => {
   ourUrl = `http://127.0.0.1:${(await ours.listen({ host: '127.0.0.1', port: 0 })).port}`;
 });
 
-/** The answer without fields that 0.25 does not have, without the time of the request, and with sorted methods. */
-function comparable(answer: Answer): Answer {
-  const body = answer.body
+/** The response without fields that 0.25 does not have, without the time of the request, and with sorted methods. */
+function comparable(response: ApiResponse): ApiResponse {
+  const body = response.body
     .replace('[POST,GET]', '[GET,POST]')
     .replaceAll('"mutedBy":[],', '')
     .replaceAll(',"routeLabels":{}', '')
     .replace(/"labels":\{"name":"[^"]*"\},"name"/g, '"name"')
     .replace(/"updatedAt":"[^"]*"/g, '"updatedAt":""');
-  return { ...answer, allow: answer.allow?.split(',').sort().join() ?? null, body };
+  return { ...response, allow: response.allow?.split(',').sort().join() ?? null, body };
 }
 
-async function expectSame(request: Request): Promise<Answer> {
-  const [theirs, our] = await Promise.all([ask(peerUrl, request), ask(ourUrl, request)]);
+async function expectSame(request: Request): Promise<ApiResponse> {
+  const [theirs, our] = await Promise.all([sendRequest(peerUrl, request), sendRequest(ourUrl, request)]);
   expect(comparable(our), JSON.stringify(request)).toEqual(comparable(theirs));
   return theirs;
 }
@@ -63,7 +63,7 @@ describe('API, compared with Alertmanager 0.25,', () => {
     ...['[{a:1}]', '[{"labels" 1}]', '[{"labels":{"a":"b"}} x]', '[{"labels":{"a":"b"},}]', '[{"labels":{"a":"b}}]'],
     ...['[{"labels":{"a":"\\q"}}]', '[{"labels":{"a":"\\u12x4"}}]', '[{"labels":{"a":"\n"}}]'],
   ])('rejects malformed JSON with the same status: %j', async (body) => {
-    const [theirs, our] = await Promise.all([ask(peerUrl, post(body)), ask(ourUrl, post(body))]);
+    const [theirs, our] = await Promise.all([sendRequest(peerUrl, post(body)), sendRequest(ourUrl, post(body))]);
     expect([our.status, theirs.status]).toEqual([400, 400]);
   });
 
@@ -117,8 +117,8 @@ describe('API, compared with Alertmanager 0.25,', () => {
       for (const body of ['null', '[] x', '[]]', `[${good.join(',')}]`]) {
         expect(await expectSame(post(body))).toMatchObject({ status: 200, body: '' });
       }
-      // Alertmanager adds alerts to their groups shortly after its answer.
-      const groups = () => ask(peerUrl, get('/api/v2/alerts/groups'));
+      // Alertmanager adds alerts to their groups shortly after its response.
+      const groups = () => sendRequest(peerUrl, get('/api/v2/alerts/groups'));
       await waitFor('the groups of Alertmanager', async () => (await groups()).body.includes('"alertname":"C"'));
     });
 
@@ -143,13 +143,13 @@ describe('API, compared with Alertmanager 0.25,', () => {
       '/api/v2/alerts/groups?receiver=team',
       '/api/v2/alerts/groups?filter=instance="1"',
       '/api/v2/alerts/groups?active=false',
-    ])('gives the same answer for %s', async (path) => {
+    ])('gives the same response for %s', async (path) => {
       expect(await expectSame(get(path))).toMatchObject({ status: 200, type: 'application/json' });
     });
   });
 
-  /** Known differences and their reasons. Remove a row when the answers are the same. */
-  it.each<[string, Request, Partial<Answer>]>([
+  /** Known differences and their reasons. Remove a row when the responses are the same. */
+  it.each<[string, Request, Partial<ApiResponse>]>([
     [
       '0.34 ends each message with a line break',
       post('[{"labels":{}},{"labels":{}}]'),
@@ -184,14 +184,14 @@ describe('API, compared with Alertmanager 0.25,', () => {
       { status: 200, body: expect.stringContaining('"labels":{"name":"team"}') as string },
     ],
   ])('differs: %s', async (_, request, expected) => {
-    const [theirs, our] = await Promise.all([ask(peerUrl, request), ask(ourUrl, request)]);
+    const [theirs, our] = await Promise.all([sendRequest(peerUrl, request), sendRequest(ourUrl, request)]);
     expect(our).toMatchObject(expected);
     expect(our).not.toEqual(theirs);
   });
 
   it('differs: 0.25 drops the connection for a null alert, Tocsin returns an error', async () => {
-    await expect(ask(peerUrl, post('[null]'))).rejects.toThrow();
-    expect(await ask(ourUrl, post('[null]'))).toMatchObject({
+    await expect(sendRequest(peerUrl, post('[null]'))).rejects.toThrow();
+    expect(await sendRequest(ourUrl, post('[null]'))).toMatchObject({
       status: 422,
       body: '{"code":602,"message":"0 in body is required"}',
     });

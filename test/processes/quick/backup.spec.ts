@@ -57,7 +57,7 @@ describe('tocsin backup and tocsin restore', () => {
     const state = await readState(first);
     expect(JSON.stringify(state.pushed)).toContain('nightly_files');
     await moveOut(first);
-    expect(listShared(first.folder)).toEqual([]);
+    expect(listShared(first.directory)).toEqual([]);
 
     const redis = await started.add(startRedis());
     const toRedis = await run('restore', backup, `--redis.url=${redis.url}`, `--redis.prefix=${redis.prefix}`);
@@ -66,10 +66,10 @@ describe('tocsin backup and tocsin restore', () => {
     expect(await readState(second)).toEqual(state);
     await moveOut(second);
 
-    const folder = new TempDirectory();
-    expect(await run('restore', backup, `--storage.path=${folder.file('data')}`)).toMatchObject({ code: 0 });
-    expect(listShared(folder)).toEqual([]);
-    expect(await readState(await started.add(startStandalone({ ...options, folder })))).toEqual(state);
+    const directory = new TempDirectory();
+    expect(await run('restore', backup, `--storage.path=${directory.file('data')}`)).toMatchObject({ code: 0 });
+    expect(listShared(directory)).toEqual([]);
+    expect(await readState(await started.add(startStandalone({ ...options, directory })))).toEqual(state);
   });
 
   it('page for an alert of an old backup that has resolved since and is firing again', async () => {

@@ -9,7 +9,7 @@ import { postAlerts } from '../../support/alertmanager-api';
 import type { PostableAlert } from '../../support/alerts';
 import { CUSTOM_TEMPLATES } from '../../support/custom-templates';
 import { withoutGroupFilter } from '../../support/oracle-templates';
-import { readMail } from '../../support/read-mail';
+import { parseEmail } from '../../support/parse-email';
 import { Started } from '../../support/started';
 import { startNotifier } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
@@ -54,7 +54,7 @@ const entries = (address: string) => ({
 const kinds = [...Object.keys(entries('')), 'custom'];
 const indexed = ALERT_GROUPS.map((group, index) => ({ ...group, index }));
 
-function configOf({ sink, mail, caFile }: { sink: HttpPeer; mail: SmtpPeer; caFile: string }): string {
+function configOf({ sink, smtp, caFile }: { sink: HttpPeer; smtp: SmtpPeer; caFile: string }): string {
   const receivers = indexed.map(({ index }) => {
     const address = `${sink.origin()}/${index}`;
     const sections = Object.entries(entries(address)).map(([kind, entry]) => [`${kind}_configs`, [entry]] as const);
@@ -73,7 +73,7 @@ function configOf({ sink, mail, caFile }: { sink: HttpPeer; mail: SmtpPeer; caFi
   });
   return JSON.stringify({
     global: {
-      smtp_smarthost: `127.0.0.1:${mail.port}`,
+      smtp_smarthost: `127.0.0.1:${smtp.port}`,
       smtp_from: 'Alerts <alerts@example.test>',
       smtp_auth_username: 'me',
       smtp_auth_password: 'pass',
@@ -98,7 +98,7 @@ class NotifierUnderTest {
   private constructor(
     readonly url: string,
     readonly sink: HttpPeer,
-    readonly mail: SmtpPeer,
+    readonly smtp: SmtpPeer,
   ) {}
 
   static async start(
@@ -107,7 +107,7 @@ class NotifierUnderTest {
   ): Promise<NotifierUnderTest> {
     const { cert, key } = authority.issue('mail', 'IP:127.0.0.1');
     const sink = await started.add(HttpPeer.start(({ target }, response) => response.end(answerTo(target))));
-    const mail = await started.add(
+    const smtp = await started.add(
       SmtpPeer.start({
         cert,
         key,
@@ -118,8 +118,8 @@ class NotifierUnderTest {
           password === 'pass' ? done(null, { user: username }) : done(new Error('wrong password')),
       }),
     );
-    const { url } = await started.add(start(configOf({ sink, mail, caFile: authority.caFile })));
-    return new NotifierUnderTest(url, sink, mail);
+    const { url } = await started.add(start(configOf({ sink, smtp, caFile: authority.caFile })));
+    return new NotifierUnderTest(url, sink, smtp);
   }
 
   private sent(kind: string, index: number): readonly ReceivedRequest[] {
@@ -132,21 +132,21 @@ class NotifierUnderTest {
     return this.sent(kind, index).map(({ method, target, body }) => ({ method, target, body: comparable(kind, body) }));
   }
 
-  private mailsTo(index: number): readonly ReceivedMail[] {
-    return this.mail.mails.filter(({ to }) => to.includes(`to-${index}@example.test`));
+  private listEmailsTo(index: number): readonly ReceivedMail[] {
+    return this.smtp.mails.filter(({ to }) => to.includes(`to-${index}@example.test`));
   }
 
-  mails(index: number): object[] {
-    return this.mailsTo(index).map(({ text, secure, user }) => {
-      const { links, ...mail } = readMail(text);
-      return { ...mail, links: links.map(withoutGroupFilter), secure, user };
+  emails(index: number): object[] {
+    return this.listEmailsTo(index).map(({ text, secure, user }) => {
+      const { links, ...smtp } = parseEmail(text);
+      return { ...smtp, links: links.map(withoutGroupFilter), secure, user };
     });
   }
 
   get counts(): number[][] {
     return indexed.map(({ index }) => [
       ...kinds.map((kind) => this.sent(kind, index).length),
-      this.mailsTo(index).length,
+      this.listEmailsTo(index).length,
     ]);
   }
 }
@@ -197,7 +197,7 @@ beforeAll(async () => {
   await waitForNotifications(2);
 }, 120_000);
 
-/** The alerts start now, because old ones would be notified at once. Time zone offsets must be preserved. */
+/** The alerts start now, because old ones would be notified immediately. Time zone offsets must be preserved. */
 function alertsOf({ name, alerts }: AlertGroupCase, index: number, nowMs: number): PostableAlert[] {
   return alerts.map((alert, nth) => ({
     ...alert,
@@ -229,9 +229,9 @@ describe.each(indexed)('default templates for the group "$name"', ({ index, name
     expect(ours.requests(kind, index)).toEqual(kind === 'opsgenie' ? expected.map(withinLimit) : expected);
   });
 
-  it('give the same mail as in Alertmanager', () => {
-    expect(ours.mails(index)).toEqual(theirs.mails(index));
-    expect(ours.mails(index)[0]).toMatchObject({ secure: true, user: 'me' });
+  it('give the same email as in Alertmanager', () => {
+    expect(ours.emails(index)).toEqual(theirs.emails(index));
+    expect(ours.emails(index)[0]).toMatchObject({ secure: true, user: 'me' });
   });
 });
 

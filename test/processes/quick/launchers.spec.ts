@@ -59,12 +59,12 @@ describe('the built program, started like Alertmanager', () => {
     ['prometheus-operator for an old Alertmanager', OLD_OPERATOR],
     ['the Helm chart', CHART],
   ])('runs with the arguments of %s', async (_, flags) => {
-    const folder = await started.add(new TempDirectory());
-    folder.write('alertmanager.yml', CONFIG);
-    folder.write('web-config.yaml', '{}\n');
+    const directory = await started.add(new TempDirectory());
+    directory.write('alertmanager.yml', CONFIG);
+    directory.write('web-config.yaml', '{}\n');
     const port = await freePort();
-    const args = flags.map((flag) => flag.replace('DIR', folder.path).replace('PORT', String(port)));
-    const program = await RunningProcess.spawn({ command: PROGRAM, args, env: { REDIS_URL: '' }, cwd: folder.path });
+    const args = flags.map((flag) => flag.replace('DIR', directory.path).replace('PORT', String(port)));
+    const program = await RunningProcess.spawn({ command: PROGRAM, args, env: { REDIS_URL: '' }, cwd: directory.path });
     await started.add(program);
     const isReady = async () => program.hasEnded || (await fetch(`http://127.0.0.1:${port}/-/ready`)).ok;
     await waitFor('the notifier to be ready', isReady);

@@ -91,13 +91,13 @@ let tocsin: Tocsin;
 beforeAll(async () => {
   const receivers = await started.add(FakeReceivers.start());
   receivers.statusOf = (path) => (path === '/missing' ? 404 : 200);
-  const folder = await started.add(new TempDirectory());
-  const file = folder.write('prometheus.yml', '');
+  const directory = await started.add(new TempDirectory());
+  const file = directory.write('prometheus.yml', '');
   const flags = [`--evaluator.config.file=${file}`];
   const config = alertmanagerConfig(receivers.url);
   tocsin = await started.add(startStandalone({ config, rules: RULES, flags }));
   // Its addresses are known only now.
-  folder.write('prometheus.yml', scrapeConfigs(tocsin));
+  directory.write('prometheus.yml', scrapeConfigs(tocsin));
   expect((await fetch(`${tocsin.evaluatorUrl}/-/reload`, { method: 'POST' })).status).toBe(200);
 });
 afterAll(() => started.stopAll());

@@ -61,7 +61,7 @@ describe('the push API with the client for Node.js', () => {
     expect(server.requests).toEqual([`PUT ${path} -`, `POST ${path} -`, `PUT ${path} -`, `DELETE ${path} -`]);
   });
 
-  it('reports why a push was refused', async () => {
+  it('reports why a push was rejected', async () => {
     await server.push.ask('PUT /metrics/job/a', '# TYPE x counter\nx 1\n');
     const registry = new Registry();
     new Gauge({ name: 'x', help: 'x', registers: [registry] }).set(1);
@@ -89,8 +89,8 @@ delete_from_gateway(gateway, job='removed')
 
 describe('the push API with the client for Python', () => {
   it('takes, adds to and deletes a group', async () => {
-    const folder = await started.add(new TempDirectory());
-    const script = folder.write('push.py', PYTHON_SCRIPT);
+    const directory = await started.add(new TempDirectory());
+    const script = directory.write('push.py', PYTHON_SCRIPT);
     await promisify(execFile)('python3', [script, server.url], { env: { ...process.env, ...PYTHON_ENV } });
     const page = (await server.push.page()).filter((line) => !line.includes('_created{'));
     // This version of the client writes a blank as `+`, which a Pushgateway does not change either.

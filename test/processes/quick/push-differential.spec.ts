@@ -2,13 +2,15 @@ import { gzipSync } from 'node:zlib';
 import { type WireField, wireFile } from '@tocsin/common/protobuf/testing/wire-bytes';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { askRaw, PushServer, type RawAnswer, type RawRequest } from '../../support/push-server';
+import { sendRawRequest, PushServer, type RawResponse, type RawRequest } from '../../support/push-server';
 import { Pushgateway } from '../../support/pushgateway';
 import { type Random, seededRandom } from '../../support/random';
 import { Started } from '../../support/started';
 
-/** Sends the same requests to Tocsin's push API and to Debian's Pushgateway 1.5.1. Answers and groups must be the same,
- *  except for the differences listed at the end. */
+/**
+ * Sends the same requests to Tocsin's push API and to Debian's Pushgateway 1.5.1. Responses and groups must be the
+ * same, except for the differences listed at the end.
+ */
 
 const started = new Started();
 afterAll(() => started.stopAll());
@@ -25,19 +27,19 @@ const WIPE: RawRequest = { method: 'PUT', path: '/api/v1/admin/wipe' };
 
 beforeEach(async () => {
   expect([await ask(WIPE)].flat().map(({ status }) => status)).toEqual([202, 202]);
-  // Pushgateway wipes after its answer.
+  // Pushgateway wipes after its response.
   await expect.poll(async () => (await groupsAt(theirUrl)).length).toBe(0);
 });
 
-/** The answers of Pushgateway and of Tocsin. */
-async function ask(request: RawRequest): Promise<[theirs: RawAnswer, ours: RawAnswer]> {
-  return Promise.all([askRaw(theirUrl, request), askRaw(ourUrl, request)]);
+/** The responses of Pushgateway and of Tocsin. */
+async function ask(request: RawRequest): Promise<[theirs: RawResponse, ours: RawResponse]> {
+  return Promise.all([sendRawRequest(theirUrl, request), sendRawRequest(ourUrl, request)]);
 }
 
 const INCONSISTENT = 'pushed metrics are invalid or inconsistent with existing metrics: ';
 
 /** The parts that must be the same. Of contradictions, only the beginning: Pushgateway prints a protobuf message. */
-function comparable({ status, headers, body }: RawAnswer): object {
+function comparable({ status, headers, body }: RawResponse): object {
   const isContradiction = body.startsWith(INCONSISTENT) && !body.includes('timestamps');
   const { 'content-type': type, allow, location } = headers;
   // Tocsin adds a line of advice.
@@ -56,7 +58,7 @@ async function expectSameGroups(what = ''): Promise<void> {
 
 /** All groups, with 1 instead of times of pushes. */
 async function groupsAt(url: string): Promise<object[]> {
-  const { body } = await askRaw(url, { method: 'GET', path: '/api/v1/metrics' });
+  const { body } = await sendRawRequest(url, { method: 'GET', path: '/api/v1/metrics' });
   const { data } = JSON.parse(body, (name, value: unknown) => {
     if (name === 'time_stamp') return undefined;
     return typeof value === 'string' && /^1\.[78]\d*e\+09$/.test(value) ? '1' : value;
@@ -252,9 +254,9 @@ function randomRequest(random: Random): RawRequest {
 /** `docs/reference/compatibility.md` describes them. */
 describe('push API, unlike Pushgateway 1.5.1,', () => {
   const statuses = async (...requests: RawRequest[]): Promise<[theirs: number[], ours: number[]]> => {
-    const answers: [RawAnswer, RawAnswer][] = [];
-    for (const request of requests) answers.push(await ask(request));
-    return [answers.map(([theirs]) => theirs.status), answers.map(([, ours]) => ours.status)];
+    const responses: [RawResponse, RawResponse][] = [];
+    for (const request of requests) responses.push(await ask(request));
+    return [responses.map(([theirs]) => theirs.status), responses.map(([, ours]) => ours.status)];
   };
 
   it('takes empty values in the middle of a path', async () => {
@@ -269,7 +271,7 @@ describe('push API, unlike Pushgateway 1.5.1,', () => {
     expect(await statuses(put('/a', 'go_goroutines 1\n'))).toEqual([[400], [200]]);
   });
 
-  it('refuses invalid names in protobuf', async () => {
+  it('rejects invalid names in protobuf', async () => {
     const body = protobuf(['x.y', 1, [[2, []]]]);
     expect(await statuses(put('/a', body, { 'content-type': PROTOBUF }))).toEqual([[200], [400]]);
   });

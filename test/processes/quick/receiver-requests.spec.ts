@@ -146,8 +146,8 @@ const cases: readonly Case[] = [
   },
 ];
 
-/** Answers that some integrations need. */
-const answers: readonly (readonly [path: string, answer: object])[] = [
+/** Responses that some integrations need. */
+const responses: readonly (readonly [path: string, answer: object])[] = [
   ['/telegram/', { ok: true, result: { message_id: 1, chat: { id: 1 } } }],
   ['/wechat/gettoken', { access_token: 'tok', errcode: 0 }],
   ['/wechat/', { errcode: 0, errmsg: 'ok' }],
@@ -161,7 +161,7 @@ let ours: HttpPeer;
 
 beforeAll(async () => {
   const answer: Answer = ({ target }, response) => {
-    const [, own] = answers.find(([path]) => target.startsWith(path)) ?? [];
+    const [, own] = responses.find(([path]) => target.startsWith(path)) ?? [];
     response.end(own === undefined ? 'ok' : JSON.stringify(own));
   };
   sink = await started.add(HttpPeer.start(answer));

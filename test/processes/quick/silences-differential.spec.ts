@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Alertmanager } from '../../support/alertmanager';
-import { type Answer, ask, type Request, startOurApi } from '../../support/our-api';
+import { type ApiResponse, sendRequest, type Request, startOurApi } from '../../support/our-api';
 import { Started } from '../../support/started';
 
 /** Sends the same requests about silences to Tocsin's API and to Debian's Alertmanager 0.25. Status and body must be
@@ -20,23 +20,23 @@ beforeAll(async () => {
   ourUrl = `http://127.0.0.1:${(await ours.listen({ host: '127.0.0.1', port: 0 })).port}`;
 });
 
-/** The answer without IDs and times of the request, and with sorted methods. */
-function comparable(answer: Answer): Answer {
-  const body = answer.body
+/** The response without IDs and times of the request, and with sorted methods. */
+function comparable(response: ApiResponse): ApiResponse {
+  const body = response.body
     .replace(/\[(?:POST,GET|DELETE,GET)\]/, (list) => `[${list.slice(1, -1).split(',').reverse().join()}]`)
     .replace(/"id":"[^"]*"/g, '"id":""')
     .replace(/"silenceID":"[\da-f-]{36}"/, '"silenceID":""')
     .replace(/"updatedAt":"[^"]*"/g, '"updatedAt":""')
     .replace(/"(startsAt|endsAt)":"20\d\d-[^"]*"/g, '"$1":"now"');
-  return { ...answer, allow: answer.allow?.split(',').sort().join() ?? null, body };
+  return { ...response, allow: response.allow?.split(',').sort().join() ?? null, body };
 }
 
-function listed(answer: Answer): readonly string[] {
-  return (JSON.parse(comparable(answer).body) as unknown[]).map((silence) => JSON.stringify(silence)).sort();
+function listed(response: ApiResponse): readonly string[] {
+  return (JSON.parse(comparable(response).body) as unknown[]).map((silence) => JSON.stringify(silence)).sort();
 }
 
-async function expectSame(request: Request): Promise<Answer> {
-  const [theirs, our] = await Promise.all([ask(peerUrl, request), ask(ourUrl, request)]);
+async function expectSame(request: Request): Promise<ApiResponse> {
+  const [theirs, our] = await Promise.all([sendRequest(peerUrl, request), sendRequest(ourUrl, request)]);
   expect(comparable(our), JSON.stringify(request)).toEqual(comparable(theirs));
   return theirs;
 }
@@ -56,7 +56,7 @@ describe('silences API, compared with Alertmanager 0.25,', () => {
   it.each(['x', '{', `{${GOOD}`, '{"comment":1x}', '{a:1}'])(
     'rejects malformed JSON with the same status: %j',
     async (body) => {
-      const [theirs, our] = await Promise.all([ask(peerUrl, post(body)), ask(ourUrl, post(body))]);
+      const [theirs, our] = await Promise.all([sendRequest(peerUrl, post(body)), sendRequest(ourUrl, post(body))]);
       expect([our.status, theirs.status]).toEqual([400, 400]);
     },
   );
@@ -138,21 +138,24 @@ describe('silences API, compared with Alertmanager 0.25,', () => {
     /** IDs in Alertmanager and in Tocsin. */
     const ids: [string, string][] = [];
 
-    async function both(request: (id: string) => Request): Promise<Answer> {
+    async function both(request: (id: string) => Request): Promise<ApiResponse> {
       const [theirs, ours] = ids.at(-1)!;
-      const [theirAnswer, ourAnswer] = await Promise.all([ask(peerUrl, request(theirs)), ask(ourUrl, request(ours))]);
-      expect(comparable(ourAnswer)).toEqual(comparable(theirAnswer));
-      return ourAnswer;
+      const [theirResponse, ourResponse] = await Promise.all([
+        sendRequest(peerUrl, request(theirs)),
+        sendRequest(ourUrl, request(ours)),
+      ]);
+      expect(comparable(ourResponse)).toEqual(comparable(theirResponse));
+      return ourResponse;
     }
 
     async function make(body: string): Promise<void> {
-      const [theirs, ours] = await Promise.all([ask(peerUrl, post(body)), ask(ourUrl, post(body))]);
+      const [theirs, ours] = await Promise.all([sendRequest(peerUrl, post(body)), sendRequest(ourUrl, post(body))]);
       expect([theirs.status, ours.status]).toEqual([200, 200]);
       expect(comparable(ours)).toEqual(comparable(theirs));
       ids.push([idIn(theirs), idIn(ours)]);
     }
 
-    const idIn = ({ body }: Answer) => (JSON.parse(body) as { silenceID: string }).silenceID;
+    const idIn = ({ body }: ApiResponse) => (JSON.parse(body) as { silenceID: string }).silenceID;
 
     beforeAll(async () => {
       const bodies = [
@@ -180,7 +183,7 @@ describe('silences API, compared with Alertmanager 0.25,', () => {
       '/silences?filter=c!=""',
       '/silences?filter=nothing=here',
       '/silences?active=true&expired=&pending=Yes',
-    ])('gives the same answer for %s', async (path) => {
+    ])('gives the same response for %s', async (path) => {
       expect(await expectSame(get(path))).toMatchObject({ status: 200, type: 'application/json' });
     });
 
@@ -212,44 +215,47 @@ describe('silences API, compared with Alertmanager 0.25,', () => {
       }
       expect((await both((id) => get(`/silence/${id}`))).body).toContain('"state":"expired"');
       // Silences with the same start have no defined order.
-      const [theirs, our] = await Promise.all([ask(peerUrl, get('/silences')), ask(ourUrl, get('/silences'))]);
+      const [theirs, our] = await Promise.all([
+        sendRequest(peerUrl, get('/silences')),
+        sendRequest(ourUrl, get('/silences')),
+      ]);
       expect(listed(our)).toEqual(listed(theirs));
     });
   });
 
   const invalid = (matchers: string) => post(`{${TEXTS},${TIMES},"matchers":[${matchers}]}`);
-  const refused = (reason: string) => ({ status: 400, body: `${JSON.stringify(`invalid silence: ${reason}`)}\n` });
+  const rejected = (reason: string) => ({ status: 400, body: `${JSON.stringify(`invalid silence: ${reason}`)}\n` });
 
-  /** Known differences and their reasons. Remove a row when the answers are the same. */
-  it.each<[string, Request, Partial<Answer>]>([
+  /** Known differences and their reasons. Remove a row when the responses are the same. */
+  it.each<[string, Request, Partial<ApiResponse>]>([
     [
-      '0.34 answers 404 when an unknown silence is expired',
+      '0.34 returns 404 when an unknown silence is expired',
       call('DELETE', `/silence/${unknownId}`),
       { status: 404, body: '' },
     ],
     [
       '0.34 names the set of matchers: invalid name',
       invalid('{"name":"","value":"b","isRegex":false}'),
-      refused('invalid label matcher 0 in set 0: invalid label name ""'),
+      rejected('invalid label matcher 0 in set 0: invalid label name ""'),
     ],
     [
       'invalid regular expression',
       invalid('{"name":"a","value":"x","isRegex":false},{"name":"a","value":"[","isRegex":true,"isEqual":false}'),
-      refused(
+      rejected(
         'invalid label matcher 1 in set 0: invalid regular expression "[": error parsing regexp: missing closing ]: `[`',
       ),
     ],
     [
       'regular expression that is valid only between anchors',
       invalid('{"name":"a","value":"a)(?:b","isRegex":true}'),
-      refused(
+      rejected(
         'invalid label matcher 0 in set 0: invalid regular expression "a)(?:b": error parsing regexp: unexpected ): `a)(?:b`',
       ),
     ],
     [
       'matchers that match everything',
       invalid('{"name":"a","value":"x*","isRegex":true},{"name":"b","value":"","isRegex":false}'),
-      refused('matcher set 0: at least one matcher must not match the empty string'),
+      rejected('matcher set 0: at least one matcher must not match the empty string'),
     ],
     ['0.34 takes UTF-8 label names', invalid('{"name":"1é","value":"b","isRegex":false}'), { status: 200 }],
     [
@@ -275,7 +281,7 @@ describe('silences API, compared with Alertmanager 0.25,', () => {
       { status: 400, body: '"unexpected open or close brace: {"\n' },
     ],
   ])('differs: %s', async (_, request, expected) => {
-    const [theirs, our] = await Promise.all([ask(peerUrl, request), ask(ourUrl, request)]);
+    const [theirs, our] = await Promise.all([sendRequest(peerUrl, request), sendRequest(ourUrl, request)]);
     expect(our).toMatchObject(expected);
     expect(our).not.toEqual(theirs);
   });
@@ -283,8 +289,8 @@ describe('silences API, compared with Alertmanager 0.25,', () => {
   it('differs: 0.34 returns times in UTC, and annotations', async () => {
     const body = `{${TEXTS},${MATCHERS},"startsAt":"2900-01-01T02:00:00+02:00","endsAt":"2999-01-01T00:00:00-01:30","annotations":{"b":"<","a":""}}`;
     const shown = async (url: string) => {
-      const { silenceID } = JSON.parse((await ask(url, post(body))).body) as { silenceID: string };
-      return (await ask(url, get(`/silence/${silenceID}`))).body;
+      const { silenceID } = JSON.parse((await sendRequest(url, post(body))).body) as { silenceID: string };
+      return (await sendRequest(url, get(`/silence/${silenceID}`))).body;
     };
     expect(await shown(ourUrl)).toMatch(
       /"annotations":\{"a":"","b":"\\u003c"\},"comment":"c",.*"endsAt":"2999-01-01T01:30:00.000Z",.*"startsAt":"2900-01-01T00:00:00.000Z"\}/,
@@ -293,8 +299,8 @@ describe('silences API, compared with Alertmanager 0.25,', () => {
   });
 
   it('differs: 0.25 drops the connection for a null matcher, Tocsin returns an error', async () => {
-    await expect(ask(peerUrl, invalid('null'))).rejects.toThrow();
-    expect(await ask(ourUrl, invalid('null'))).toMatchObject({
+    await expect(sendRequest(peerUrl, invalid('null'))).rejects.toThrow();
+    expect(await sendRequest(ourUrl, invalid('null'))).toMatchObject({
       status: 422,
       body: '{"code":602,"message":"matchers.0 in body is required"}',
     });

@@ -50,8 +50,10 @@ function alert(labels: Record<string, string>, overrides: Partial<PostableAlert>
   return { labels, annotations: {}, startsAt: '2026-01-02T03:04:05.120Z', endsAt: inAnHour, ...overrides };
 }
 
-/** The last body for a group, once it contains all alerts. Old alerts are notified at once, perhaps before the others
- *  are received. */
+/**
+ * The last body for a group, once it contains all alerts. Old alerts are notified immediately, perhaps before the
+ * others are received.
+ */
 async function theirs(group: string, count: number): Promise<string> {
   return waitFor(`the peer to notify about ${group}`, () => {
     const bodies = sink.requests.map(({ body }) => body).filter((body) => JSON.parse(body).groupLabels.group === group);

@@ -18,7 +18,7 @@ const noGo = missingPrograms('go');
 
 const go = (...args: readonly string[]) => execFileSync('go', args, { encoding: 'utf8', cwd: '/' });
 
-/** Returns the folder of the mixin. */
+/** Returns the directory of the mixin. */
 function downloadMixin(): string {
   const { Dir } = JSON.parse(go('mod', 'download', '-json', ALERTMANAGER)) as { Dir: string };
   return `${Dir}/doc/alertmanager-mixin`;
@@ -56,7 +56,7 @@ const failing = ['AlertmanagerFailedToSendAlerts', 'AlertmanagerClusterFailedToS
 /** `AlertmanagerClusterFailedPeers` is the only one that cannot fire: others take over the work of a failed notifier. */
 const ALERTS: Record<keyof typeof SITUATIONS, readonly string[]> = {
   'normal operation': [],
-  'a receiver that refuses notifications': failing,
+  'a receiver that rejects notifications': failing,
   'a receiver that is unavailable': failing,
   'a template with an error': [],
   'an invalid configuration': ['AlertmanagerFailedReload'],
@@ -68,17 +68,17 @@ const ALERTS: Record<keyof typeof SITUATIONS, readonly string[]> = {
 
 describe.skipIf(noGo !== '')(`Alertmanager's mixin${noGo}`, () => {
   const started = new Started();
-  let folder: TempDirectory;
+  let directory: TempDirectory;
   let mixin: string;
   let rules: string;
 
   beforeAll(() => {
-    folder = new TempDirectory();
+    directory = new TempDirectory();
     mixin = downloadMixin();
-    rules = folder.write('alertmanager.json', renderAlerts(mixin));
+    rules = directory.write('alertmanager.json', renderAlerts(mixin));
   }, 300_000);
   afterEach(() => started.stopAll());
-  afterAll(() => folder.stop());
+  afterAll(() => directory.stop());
 
   it.each(Object.entries(SITUATIONS))('has the right alerts for %s', async (name, situation) => {
     const history = await situation(started, 'alertmanager');

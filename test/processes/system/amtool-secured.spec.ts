@@ -31,12 +31,12 @@ let pair: AmtoolPair;
 let httpFile: string;
 
 beforeAll(async () => {
-  const folder = await started.add(new TempDirectory());
-  folder.write('alertmanager.yml', CONFIG);
-  httpFile = folder.write('http.yml', 'basic_auth: { username: me, password: secret }\n');
+  const directory = await started.add(new TempDirectory());
+  directory.write('alertmanager.yml', CONFIG);
+  httpFile = directory.write('http.yml', 'basic_auth: { username: me, password: secret }\n');
   const flags = [
-    `--config.file=${folder.file('alertmanager.yml')}`,
-    `--web.config.file=${folder.write('web.yml', `basic_auth_users: { me: ${hash} }\n`)}`,
+    `--config.file=${directory.file('alertmanager.yml')}`,
+    `--web.config.file=${directory.write('web.yml', `basic_auth_users: { me: ${hash} }\n`)}`,
     '--web.listen-address=127.0.0.1:0',
     '--web.external-url=http://alerts.test/elsewhere/',
     '--web.route-prefix=/some/alerts',
@@ -44,10 +44,10 @@ beforeAll(async () => {
   hosts = await Promise.all([
     listening('prometheus-alertmanager', [
       ...flags,
-      `--storage.path=${folder.file('theirs')}`,
+      `--storage.path=${directory.file('theirs')}`,
       '--cluster.listen-address=',
     ]),
-    listening(PROGRAM, ['notifier', ...flags, `--storage.path=${folder.file('ours')}`]),
+    listening(PROGRAM, ['notifier', ...flags, `--storage.path=${directory.file('ours')}`]),
   ]);
 });
 

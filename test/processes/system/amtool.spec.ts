@@ -306,7 +306,7 @@ describe('amtool', () => {
         ({ err, ...rest }) => ({ ...rest, err: err.replace('silence invalid:', 'invalid silence: matcher set 0:') }),
       ],
       [
-        '0.34 answers 404 when an unknown silence is expired, which amtool 0.25 does not expect',
+        '0.34 returns 404 when an unknown silence is expired, which amtool 0.25 does not expect',
         ['silence', 'expire', UNKNOWN],
         (their) => ({
           ...their,
@@ -338,9 +338,9 @@ describe('amtool', () => {
     });
 
     it('0.34 names the invalid set of matchers of an imported silence', async () => {
-      const answers = await both(['silence', 'import', '@bad-regex.json']);
+      const responses = await both(['silence', 'import', '@bad-regex.json']);
       // amtool may exit before it has counted all errors. Only the first line is always the same.
-      const [their = '', our] = answers.map(({ err }) => err.split('\n')[0]);
+      const [their = '', our] = responses.map(({ err }) => err.split('\n')[0]);
       expect(our).not.toBe(their);
       expect(our).toBe(
         their.replace('silence invalid:', 'invalid silence:').replace('matcher 0:', 'matcher 0 in set 0:'),

@@ -134,7 +134,7 @@ describe('50 MB request', () => {
 });
 
 describe('server', () => {
-  /** How long a receiver may take to answer. */
+  /** How long a receiver may take to respond. */
   const HANGS_MS = 6_000;
 
   it('rejects an invalid configuration on reload and keeps the previous one', async () => {
@@ -191,7 +191,7 @@ describe('server', () => {
     );
     expect(gist(notification)).toBe('firing urgent');
 
-    // When the receiver answers again, no notification was lost.
+    // When the receiver responds again, no notification was lost.
     await hanging.behave({ kind: 'accept' });
     await waitFor(
       'all delayed notifications',

@@ -7,7 +7,7 @@ import { printConfig } from '@tocsin/notifier/config/print-config';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { Alertmanager } from '../../support/alertmanager';
-import { kindOfMistake } from '../../support/kind-of-mistake';
+import { classifyMistake } from '../../support/classify-mistake';
 import { Started } from '../../support/started';
 import { TempDirectory } from '../../support/temp-directory';
 import { PROGRAM } from '../../support/tocsin';
@@ -112,8 +112,8 @@ const comparable = (kind: 'good' | 'bad'): string[] => files(kind, false);
 /** Whether amtool reports one of Tocsin's errors. It stops at the first error. */
 function hasSameError(file: string, text: string): boolean {
   const checked = runToCompletion(checkConfig(readFileSync(file, 'utf8'), 'fallback'));
-  const theirs = kindOfMistake(text);
-  return !checked.ok && checked.findings.some(({ message }) => theirs.includes(kindOfMistake(message)));
+  const theirs = classifyMistake(text);
+  return !checked.ok && checked.findings.some(({ message }) => theirs.includes(classifyMistake(message)));
 }
 
 describe('configuration files for tests', () => {
@@ -166,9 +166,9 @@ describe('printed configuration', () => {
     ['old', oldConfig] as const,
     ...comparable('good').map((name) => [name, readFileSync(`${testdata}/good/${name}`, 'utf8')] as const),
   ])('is valid in amtool and has the same routes as the file: %s', async (_, text) => {
-    const folder = await started.add(Promise.resolve(new TempDirectory()));
-    const file = folder.write('file.yml', text);
-    const shown = folder.write('shown.yml', original(text));
+    const directory = await started.add(Promise.resolve(new TempDirectory()));
+    const file = directory.write('file.yml', text);
+    const shown = directory.write('shown.yml', original(text));
     expect(amtool('check-config', shown)).toMatchObject({ status: 0, text: expect.stringContaining('SUCCESS') });
     const routes = amtool('config', 'routes', `--config.file=${file}`);
     expect(routes.status).toBe(0);
@@ -176,8 +176,8 @@ describe('printed configuration', () => {
   });
 
   it.each(['on-muted', 'ntfy'])("is valid in amtool without Tocsin's own settings: %s", async (name) => {
-    const folder = await started.add(Promise.resolve(new TempDirectory()));
-    const shown = folder.write('shown.yml', original(readFileSync(`${testdata}/good/${name}.yml`, 'utf8')));
+    const directory = await started.add(Promise.resolve(new TempDirectory()));
+    const shown = directory.write('shown.yml', original(readFileSync(`${testdata}/good/${name}.yml`, 'utf8')));
     expect(amtool('config', 'routes', `--config.file=${shown}`).status).toBe(0);
   });
 

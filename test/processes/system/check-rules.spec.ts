@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { readRuleFile } from '@tocsin/evaluator/rules/read-rule-file';
 import { describe, expect, it } from 'vitest';
-import { kindOfMistake } from '../../support/kind-of-mistake';
+import { classifyMistake } from '../../support/classify-mistake';
 import { PROGRAM } from '../../support/tocsin';
 
 /** Compares how Tocsin and Debian's promtool 2.42 check rule files. */
@@ -28,7 +28,7 @@ function run(command: string, kind: 'good' | 'bad', names: readonly string[]) {
 
 /** The message without file and position: promtool has no position for some errors. */
 function messageOf(line: string): string {
-  return kindOfMistake(line.replace(/^(?:\/\S+: )?(?:\d+:\d+: )*/, '').replace(/^ *line \d+: /, ''));
+  return classifyMistake(line.replace(/^(?:\/\S+: )?(?:\d+:\d+: )*/, '').replace(/^ *line \d+: /, ''));
 }
 
 function promtoolMistakes(name: string): string[] {

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { loadPrometheusConfig } from '@tocsin/prometheus-config/prometheus-config.loader';
 import { describe, expect, it } from 'vitest';
-import { kindOfMistake } from '../../support/kind-of-mistake';
+import { classifyMistake } from '../../support/classify-mistake';
 
 /** Compares how Tocsin and Debian's promtool 2.42 check the sections of `prometheus.yml` for scraping. */
 
@@ -28,8 +28,8 @@ function promtool(kind: 'good' | 'bad', name: string): { status: number | null; 
 /** Whether promtool reports one of Tocsin's errors. It stops at the first. */
 async function hasSameError(name: string): Promise<boolean> {
   const loaded = await loadPrometheusConfig(`${testdata}/bad/${name}`, {}, { scraping: 'scrapes' });
-  const theirs = kindOfMistake(promtool('bad', name).text);
-  const ours = loaded.ok ? [] : loaded.errors.map((error) => kindOfMistake(error.replace(/^\S+:\d+:\d+: /, '')));
+  const theirs = classifyMistake(promtool('bad', name).text);
+  const ours = loaded.ok ? [] : loaded.errors.map((error) => classifyMistake(error.replace(/^\S+:\d+:\d+: /, '')));
   return ours.some((error) => theirs.includes(error));
 }
 

@@ -39,22 +39,22 @@ afterEach(() => started.stopAll());
 
 const TIMERS = { groupWaitMs: 1_000, groupIntervalMs: 1_000 };
 
-/** A folder with an `alertmanager.yml`. */
+/** A directory with an `alertmanager.yml`. */
 async function configured(text = webhookConfig('http://127.0.0.1:1/', TIMERS)): Promise<TempDirectory> {
-  const folder = await started.add(new TempDirectory());
-  folder.write('alertmanager.yml', text);
-  return folder;
+  const directory = await started.add(new TempDirectory());
+  directory.write('alertmanager.yml', text);
+  return directory;
 }
 
 describe('bin/tocsin', () => {
   it('prints its help after less than a second of CPU time', async () => {
-    const folder = await started.add(new TempDirectory());
+    const directory = await started.add(new TempDirectory());
     // CPU time, because real time depends on other processes.
-    const hook = folder.write(
+    const hook = directory.write(
       'hook.cjs',
       `process.on('exit', () => {
         const { user, system } = process.cpuUsage();
-        require('node:fs').writeFileSync(${JSON.stringify(folder.file('work'))}, String((user + system) / 1e6));
+        require('node:fs').writeFileSync(${JSON.stringify(directory.file('work'))}, String((user + system) / 1e6));
       });`,
     );
     expect(await run(PROGRAM, ['--help'], ROOT, { NODE_OPTIONS: `--require=${hook}` })).toMatchObject({
@@ -62,7 +62,7 @@ describe('bin/tocsin', () => {
       err: '',
       out: expect.stringContaining('usage: tocsin'),
     });
-    const seconds = Number(readFileSync(folder.file('work'), 'utf8'));
+    const seconds = Number(readFileSync(directory.file('work'), 'utf8'));
     expect(seconds).toBeGreaterThan(0);
     expect(seconds).toBeLessThan(1);
   });
@@ -75,24 +75,24 @@ describe('bin/tocsin', () => {
 
   describe('on a machine with Node.js 20', () => {
     async function oldMachine() {
-      const folder = await started.add(new TempDirectory());
-      chmodSync(folder.write('node', '#!/bin/sh\necho v20.19.0\n'), 0o755);
-      return { folder, env: { PATH: `${folder.path}:${process.env['PATH']}` } };
+      const directory = await started.add(new TempDirectory());
+      chmodSync(directory.write('node', '#!/bin/sh\necho v20.19.0\n'), 0o755);
+      return { directory, env: { PATH: `${directory.path}:${process.env['PATH']}` } };
     }
 
     it('runs with the Node.js that npm has installed', async () => {
-      const { folder, env } = await oldMachine();
-      symlinkSync(PROGRAM, folder.file('tocsin'));
-      const { code, out } = await run('./tocsin', ['--version'], folder.path, env);
+      const { directory, env } = await oldMachine();
+      symlinkSync(PROGRAM, directory.file('tocsin'));
+      const { code, out } = await run('./tocsin', ['--version'], directory.path, env);
       expect([code, out]).toEqual([0, expect.stringContaining('node24.')]);
     });
 
     it('asks for Node.js 24 if there is none', async () => {
-      const { folder, env } = await oldMachine();
-      for (const name of ['bin', 'dist']) mkdirSync(folder.file(name));
-      folder.write('dist/tocsin.cjs', '');
-      copyFileSync(PROGRAM, folder.file('bin/tocsin'));
-      expect(await run('bin/tocsin', ['--version'], folder.path, env)).toEqual({
+      const { directory, env } = await oldMachine();
+      for (const name of ['bin', 'dist']) mkdirSync(directory.file(name));
+      directory.write('dist/tocsin.cjs', '');
+      copyFileSync(PROGRAM, directory.file('bin/tocsin'));
+      expect(await run('bin/tocsin', ['--version'], directory.path, env)).toEqual({
         code: 1,
         out: '',
         err: 'tocsin: error: Tocsin needs Node.js 24 or newer: please install it\n',
@@ -100,10 +100,10 @@ describe('bin/tocsin', () => {
     });
   });
 
-  it('has enough threads to look up names while DNS does not answer for others', async () => {
-    const folder = await started.add(new TempDirectory());
+  it('has enough threads to look up names while DNS does not respond for others', async () => {
+    const directory = await started.add(new TempDirectory());
     // Half of the threads look up names. All are created when the first one is needed.
-    const hook = folder.write(
+    const hook = directory.write(
       'hook.cjs',
       `process.on('exit', () => {
         const { readFileSync, stat } = require('node:fs');
@@ -116,11 +116,11 @@ describe('bin/tocsin', () => {
     expect(Number(/^Threads:\s+(\d+)$/m.exec(out)?.[1])).toBeGreaterThan(64);
   });
 
-  it('runs from any folder and through symbolic links', async () => {
-    const folder = await started.add(new TempDirectory());
-    symlinkSync(PROGRAM, folder.file('first'));
-    symlinkSync('first', folder.file('second'));
-    expect(await run('./second', ['--version'], folder.path)).toMatchObject({
+  it('runs from any directory and through symbolic links', async () => {
+    const directory = await started.add(new TempDirectory());
+    symlinkSync(PROGRAM, directory.file('first'));
+    symlinkSync('first', directory.file('second'));
+    expect(await run('./second', ['--version'], directory.path)).toMatchObject({
       code: 0,
       out: expect.stringContaining('tocsin, version'),
     });
@@ -135,10 +135,10 @@ describe('bin/tocsin', () => {
   });
 
   it('explains how to build it if that was not done', async () => {
-    const folder = await started.add(new TempDirectory());
-    mkdirSync(folder.file('bin'));
-    copyFileSync(PROGRAM, folder.file('bin/tocsin'));
-    const { code, out, err } = await run(folder.file('bin/tocsin'), ['--help']);
+    const directory = await started.add(new TempDirectory());
+    mkdirSync(directory.file('bin'));
+    copyFileSync(PROGRAM, directory.file('bin/tocsin'));
+    const { code, out, err } = await run(directory.file('bin/tocsin'), ['--help']);
     expect([code, out]).toEqual([1, '']);
     expect(err).toContain("run 'npm ci && npm run build'");
   });
@@ -154,8 +154,8 @@ describe('bin/tocsin', () => {
       /^tocsin: error: cannot reach http:\/\/127\.0\.0\.1:9/,
     ],
   ])('rejects %j with an error on stderr and exit code 1', async (args, error) => {
-    const folder = await started.add(new TempDirectory());
-    const { code, out, err } = await run(PROGRAM, args, folder.path);
+    const directory = await started.add(new TempDirectory());
+    const { code, out, err } = await run(PROGRAM, args, directory.path);
     expect([code, out]).toEqual([1, '']);
     expect(err).toMatch(error);
     expect(err).not.toMatch(/^\s+at /m);
@@ -172,10 +172,10 @@ describe('tocsin check config', () => {
   });
 
   it('prints every error with its position', async () => {
-    const folder = await configured(
+    const directory = await configured(
       'route:\n  receiver: nobody\n  group_wiat: 5s\nreceivers:\n  - name: team\n    colour: red\n',
     );
-    const file = folder.file('alertmanager.yml');
+    const file = directory.file('alertmanager.yml');
     const { code, out, err } = await tocsin('check', 'config', file);
     expect(code).toBe(1);
     expect(out).toContain(`Checking '${file}'  FAILED`);
@@ -184,10 +184,10 @@ describe('tocsin check config', () => {
   });
 
   it('prints warnings, except with --no-lint', async () => {
-    const folder = await configured(
+    const directory = await configured(
       'route:\n  receiver: team\nreceivers:\n  - { name: team, webhook_configs: [url: http://a.test] }\n  - name: spare\n',
     );
-    const file = folder.file('alertmanager.yml');
+    const file = directory.file('alertmanager.yml');
     expect(await tocsin('check', 'config', '--no-lint', file)).toMatchObject({ code: 0, err: '' });
     const { code, out, err } = await tocsin('check', 'config', file);
     expect([code, err]).toEqual([0, `${file}:5:11: warning: no route uses receiver "spare" (receiver-unused)\n`]);
@@ -225,8 +225,8 @@ describe('tocsin check rules', () => {
   });
 
   it('prints every error with its position', async () => {
-    const folder = await started.add(new TempDirectory());
-    const file = folder.write(
+    const directory = await started.add(new TempDirectory());
+    const file = directory.write(
       'rules.yml',
       'groups:\n  - name: a\n    rules:\n      - alert: X\n        expr: up\n        fro: 5m\n      - alert: Y\n        expr: up\n        for: soon\n',
     );
@@ -248,12 +248,12 @@ describe('server', () => {
   const flags = ['--web.listen-address=127.0.0.1:0', '--storage.path=data'];
 
   it('exits with 0 on SIGTERM and SIGINT', async () => {
-    const folder = await configured();
+    const directory = await configured();
     for (const signal of ['SIGTERM', 'SIGINT'] as const) {
       const server = await RunningProcess.start({
         command: PROGRAM,
         args: ['notifier', ...flags],
-        cwd: folder.path,
+        cwd: directory.path,
         env: { REDIS_URL: '' },
       });
       server.signal(signal);
@@ -262,9 +262,9 @@ describe('server', () => {
   });
 
   it('handles signals that arrive while the program is being loaded', async () => {
-    const folder = await configured();
+    const directory = await configured();
     const startAndSend = async (signal: NodeJS.Signals): Promise<RunningProcess> => {
-      const options = { command: PROGRAM, args: ['notifier', ...flags], cwd: folder.path, env: { REDIS_URL: '' } };
+      const options = { command: PROGRAM, args: ['notifier', ...flags], cwd: directory.path, env: { REDIS_URL: '' } };
       const server = await started.add(RunningProcess.spawn(options));
       await waitFor('its first signal handler', () => catchesSignals(server.pid), { everyMs: 1 });
       server.signal(signal);
@@ -278,18 +278,18 @@ describe('server', () => {
   });
 
   it('saves its code cache after the first start, reuses it, and replaces one that V8 rejects', async () => {
-    const folder = await configured();
-    const hook = folder.write('hook.cjs', "process.once('tocsin:started', () => console.log('has started'));");
-    const env = { REDIS_URL: '', NODE_COMPILE_CACHE: folder.file('cache'), NODE_OPTIONS: `--require=${hook}` };
+    const directory = await configured();
+    const hook = directory.write('hook.cjs', "process.once('tocsin:started', () => console.log('has started'));");
+    const env = { REDIS_URL: '', NODE_COMPILE_CACHE: directory.file('cache'), NODE_OPTIONS: `--require=${hook}` };
     const startAndStop = async () => {
-      const options = { command: PROGRAM, args: ['notifier', ...flags], cwd: folder.path, env };
+      const options = { command: PROGRAM, args: ['notifier', ...flags], cwd: directory.path, env };
       const server = await started.add(RunningProcess.spawn(options));
       await waitFor('the start', () => server.output.includes('has started'), { limitMs: 60_000 });
       server.signal('SIGTERM');
       expect(await server.exited).toEqual({ code: 0, signal: null });
     };
     await startAndStop();
-    const [cacheFile = ''] = globSync(folder.file('cache/*/program-*'));
+    const [cacheFile = ''] = globSync(directory.file('cache/*/program-*'));
     const savedAtMs = statSync(cacheFile).mtimeMs;
 
     await startAndStop();
@@ -301,16 +301,16 @@ describe('server', () => {
   });
 
   it('does not start with the storage path of another one', async () => {
-    const folder = await configured();
+    const directory = await configured();
     const first = await started.add(
       RunningProcess.start({
         command: PROGRAM,
         args: ['notifier', ...flags],
-        cwd: folder.path,
+        cwd: directory.path,
         env: { REDIS_URL: '' },
       }),
     );
-    const { code, err } = await run(PROGRAM, ['notifier', ...flags], folder.path);
+    const { code, err } = await run(PROGRAM, ['notifier', ...flags], directory.path);
     expect(code).toBe(1);
     expect(err).toMatch(
       new RegExp(`tocsin: error: storage path .* is in use by another Tocsin process \\(pid ${first.pid}\\)`),
@@ -318,24 +318,24 @@ describe('server', () => {
   });
 
   it('does not start on the port of another one', async () => {
-    const folder = await configured();
+    const directory = await configured();
     const other = await started.add(
       RunningProcess.start({
         command: PROGRAM,
         args: ['notifier', ...flags],
-        cwd: folder.path,
+        cwd: directory.path,
         env: { REDIS_URL: '' },
       }),
     );
     const taken = [`--web.listen-address=${other.addresses[0]}`, '--storage.path=data2'];
-    const { code, err } = await run(PROGRAM, ['notifier', ...taken], folder.path);
+    const { code, err } = await run(PROGRAM, ['notifier', ...taken], directory.path);
     expect(code).toBe(1);
     expect(err).toContain('another program uses this port');
   });
 
   it('does not start with an invalid configuration', async () => {
-    const folder = await configured('route:\n  receiver: nobody\nreceivers: []\n');
-    const { code, err } = await run(PROGRAM, ['notifier', ...flags], folder.path);
+    const directory = await configured('route:\n  receiver: nobody\nreceivers: []\n');
+    const { code, err } = await run(PROGRAM, ['notifier', ...flags], directory.path);
     expect(code).toBe(1);
     expect(err).toContain('nobody');
   });
@@ -365,20 +365,20 @@ describe('quick start', () => {
   }
 
   it.each([
-    [', also after a restart', async () => undefined, true],
-    [', also if another program uses the port of its receiver', () => takePort(5001), false],
+    [', even after a restart', async () => undefined, true],
+    [', even if another program uses the port of its receiver', () => takePort(5001), false],
   ])('prints the notification of the example alert in its banner%s', async (_, prepare, restarts) => {
     await prepare();
-    const folder = await started.add(new TempDirectory());
+    const directory = await started.add(new TempDirectory());
     const [port, evaluatorPort] = [await freePort(), await freePort()];
     const start = async () => {
       const server = await started.add(
         RunningProcess.spawn({
           command: 'sh',
           args: [`${ROOT}scripts/start.sh`, `--web.listen-address=127.0.0.1:${port}`],
-          cwd: folder.path,
+          cwd: directory.path,
           env: {
-            INIT_CWD: folder.path,
+            INIT_CWD: directory.path,
             REDIS_URL: '',
             TOCSIN_STORAGE_PATH: 'data',
             TOCSIN_EVALUATOR_WEB_LISTEN_ADDRESS: `127.0.0.1:${evaluatorPort}`,
@@ -407,9 +407,9 @@ describe('quick start', () => {
 
   it('takes other ports if another program uses the usual ones, and scrapes itself there', async () => {
     for (const port of [9093, 8880]) await takePort(port);
-    const folder = await started.add(new TempDirectory());
+    const directory = await started.add(new TempDirectory());
     const env = { REDIS_URL: '' };
-    const server = await started.add(RunningProcess.spawn({ command: PROGRAM, args: [], cwd: folder.path, env }));
+    const server = await started.add(RunningProcess.spawn({ command: PROGRAM, args: [], cwd: directory.path, env }));
     await waitFor('the banner', () => server.output.includes('/metrics/job/demo'), { limitMs: 60_000 });
     const [, notifier = '', evaluator = ''] =
       /export TOCSIN_NOTIFIER_URL=http:\/\/(\S+) TOCSIN_EVALUATOR_URL=http:\/\/(\S+)\n/.exec(server.output) ?? [];

@@ -55,13 +55,13 @@ describe('kill -9 of a standalone process', () => {
     'under load loses no accepted alert, silence or push, also just after the start and on a full disk',
     { timeout: 120_000 + KILLS * 20_000 },
     async () => {
-      const folder = await started.add(new TempDirectory());
-      const { accepted, refused, lost, problems } = await killUnderLoad(
-        folder,
+      const directory = await started.add(new TempDirectory());
+      const { accepted, rejected, lost, problems } = await killUnderLoad(
+        directory,
         seededRandom('kills under load'),
         KILLS,
       );
-      console.log(`${KILLS} kills: accepted ${JSON.stringify(accepted)}, refused ${refused}`);
+      console.log(`${KILLS} kills: accepted ${JSON.stringify(accepted)}, refused ${rejected}`);
       expect({ lost, problems }).toEqual({ lost: [], problems: [] });
     },
   );

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Reader, ROOT, startsServer } from '../../support/documentation/reader';
-import { stepsOf, type Step } from '../../support/documentation/steps';
+import { parseSteps, type Step } from '../../support/documentation/steps';
 import { startSurroundings, type Surroundings } from '../../support/documentation/surroundings';
 import { Started } from '../../support/started';
 import { waitFor } from '../../support/wait-for';
@@ -50,7 +50,7 @@ const BEFORE: Readonly<Record<string, string>> = {
 };
 
 const otherPages = ['docs/', 'docs/reference/', 'docs/reference/receivers/']
-  .flatMap((folder) => readdirSync(ROOT + folder).map((name) => folder + name))
+  .flatMap((directory) => readdirSync(ROOT + directory).map((name) => directory + name))
   .filter((page) => page.endsWith('.md') && page !== NEEDS_PACKAGES && !TUTORIALS.includes(page));
 
 const canRun = (command: string) =>
@@ -58,7 +58,7 @@ const canRun = (command: string) =>
   !notInstalled.some((name) => command.includes(name));
 
 function stepsToRun(page: string): Step[] {
-  return stepsOf(readFileSync(ROOT + page, 'utf8')).filter((step) => step.kind !== 'command' || canRun(step.text));
+  return parseSteps(readFileSync(ROOT + page, 'utf8')).filter((step) => step.kind !== 'command' || canRun(step.text));
 }
 
 const started = new Started();
@@ -79,10 +79,10 @@ describe('the commands of the documentation', () => {
 
   it('have sent an email about the full disk, one when it resolved, and none about the quick start', async () => {
     const subjects = () =>
-      surroundings.mails
-        .map((mail) => /^Subject: (.*(\r\n .*)*)/m.exec(mail)?.[1] ?? '')
+      surroundings.emails
+        .map((email) => /^Subject: (.*(\r\n .*)*)/m.exec(email)?.[1] ?? '')
         .filter((text) => !text.includes('DRILL'));
-    await waitFor('the mail about the end', () => subjects().some((text) => text.includes('RESOLVED')));
+    await waitFor('the resolved email', () => subjects().some((text) => text.includes('RESOLVED')));
     expect(subjects()[0]).toContain('FIRING');
     expect(subjects().filter((text) => !text.includes('DiskFull'))).toEqual([]);
   });

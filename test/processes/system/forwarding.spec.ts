@@ -12,7 +12,7 @@ afterAll(() => started.stopAll());
 const SAMPLES = 90;
 
 describe('forwarding', () => {
-  it('sends VictoriaMetrics every sample once, also if both are restarted', async () => {
+  it('sends VictoriaMetrics every sample once, even if both are restarted', async () => {
     const store = await started.add(VictoriaMetrics.start());
     const tocsin = await started.add(
       startStandalone({
@@ -30,8 +30,8 @@ describe('forwarding', () => {
     };
     const stored = async (): Promise<string[]> => {
       const query = new URLSearchParams({ query: 'written[10m]', time: `${startMs / 1000 + SAMPLES}` });
-      const answer = await fetch(`${store.url}/api/v1/query?${query.toString()}`);
-      const { data } = (await answer.json()) as { data: { result: { values: [number, string][] }[] } };
+      const response = await fetch(`${store.url}/api/v1/query?${query.toString()}`);
+      const { data } = (await response.json()) as { data: { result: { values: [number, string][] }[] } };
       return data.result.flatMap(({ values }) => values.map(([at, value]) => `${value}@${at - startMs / 1000}`));
     };
 

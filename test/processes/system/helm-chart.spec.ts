@@ -5,7 +5,7 @@ import { tocsin } from '@tocsin/cli/testing/fake-server';
 import { parseCommandLine } from '@tocsin/cli/testing/parse-command-line';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { type Manifest, provideHelm, typeErrorsIn, whyNoHelm } from '../../support/helm';
+import { type Manifest, provideHelm, findTypeErrors, whyNoHelm } from '../../support/helm';
 import { TempDirectory } from '../../support/temp-directory';
 
 const CHART = fileURLToPath(new URL('../../../deploy/helm/tocsin', import.meta.url));
@@ -81,13 +81,13 @@ networkPolicy: { enabled: true, from: [{ namespaceSelector: {} }] }
 
 describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing && ` (needs ${missing})`}`, () => {
   let program: string;
-  const folder = new TempDirectory();
+  const directory = new TempDirectory();
 
   beforeAll(() => void (program = provideHelm()), 30 * MINUTES);
-  afterAll(() => folder.stop());
+  afterAll(() => directory.stop());
 
   function helm(command: readonly string[], values: string): { status: number | null; out: string; err: string } {
-    const args = [...command, CHART, '--values', folder.write('values.yaml', values)];
+    const args = [...command, CHART, '--values', directory.write('values.yaml', values)];
     const { status, stdout: out, stderr: err } = spawnSync(program, args, { encoding: 'utf8' });
     return { status, out, err };
   }
@@ -128,7 +128,7 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing &
       expect(out).not.toMatch(/\[(?:WARNING|ERROR)\]/);
     });
 
-    it('gives valid resources', () => expect(typeErrorsIn(render(values))).toBe(''));
+    it('gives valid resources', () => expect(findTypeErrors(render(values))).toBe(''));
 
     it('gives valid command lines', () => {
       for (const { spec } of workloadsIn(render(values))) {
@@ -164,7 +164,10 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing &
     });
 
     it('gives configurations and rules that are valid', async () => {
-      const file = folder.write('all.json', JSON.stringify({ apiVersion: 'v1', kind: 'List', items: render(values) }));
+      const file = directory.write(
+        'all.json',
+        JSON.stringify({ apiVersion: 'v1', kind: 'List', items: render(values) }),
+      );
       expect(await tocsin('check', 'config', file)).toMatchObject({ code: 0 });
       expect(await tocsin('check', 'rules', file)).toMatchObject({ code: 0 });
     });
@@ -173,7 +176,7 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing &
   it('is checked for unknown fields of resources', () => {
     const [first] = render('');
     const metadata = { ...first!.metadata, remark: {} };
-    expect(typeErrorsIn([{ ...first!, metadata }])).toMatch(/remark.* does not exist/);
+    expect(findTypeErrors([{ ...first!, metadata }])).toMatch(/remark.* does not exist/);
   });
 
   it('has several replicas only with a Redis', () => {
@@ -196,7 +199,7 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing &
     ]);
   });
 
-  it('changes nothing in an upgrade that Kubernetes refuses', () => {
+  it('changes nothing in an upgrade that Kubernetes rejects', () => {
     const fixed = (values: string) =>
       workloadsIn(render(`${EVALUATOR}${values}`)).map(({ spec: { replicas: _, template: __, ...spec } }) => spec);
     expect(fixed('')).toMatchObject([{ podManagementPolicy: 'Parallel' }, { podManagementPolicy: 'Parallel' }]);
@@ -218,7 +221,7 @@ notifier: { config: { global: {} }, onCall: { people: {} }, extensions: { routes
   it('passes on a file that is given as text unchanged', () => {
     const text = 'route: { receiver: no }\nreceivers: [{ name: no }] # 0123\n';
     const { status, out } = helm(
-      ['template', 'tocsin', `--set-file=notifier.config=${folder.write('a.yml', text)}`],
+      ['template', 'tocsin', `--set-file=notifier.config=${directory.write('a.yml', text)}`],
       '',
     );
     expect([status, out]).toEqual([0, expect.stringContaining(Buffer.from(text).toString('base64'))]);
@@ -337,7 +340,7 @@ notifier: { config: { global: {} }, onCall: { people: {} }, extensions: { routes
     const manifests = render(VALUES['a cluster with everything']);
     const files = readSecret(manifests, 'tocsin-notifier');
     const { args } = workloadsIn(manifests)[1]!.spec.template.spec.containers[0];
-    const path = (name: string) => folder.write(name, files[name] ?? '');
+    const path = (name: string) => directory.write(name, files[name] ?? '');
     expect(args).toContain('--oncall.file=/etc/tocsin/oncall.yml');
     expect(args).toContain('--extensions.file=/etc/tocsin/extensions.yml');
     const flags = [`--oncall.file=${path('oncall.yml')}`, `--extensions.file=${path('extensions.yml')}`];
@@ -392,7 +395,7 @@ notifier: { config: { global: {} }, onCall: { people: {} }, extensions: { routes
     ],
     ['an unknown setting', 'notify: {}', "additional properties 'notify' not allowed"],
     ['a wrong type', 'notifier: { replicas: two }', 'got string, want integer'],
-  ])('refuses %s', (_, values, message) => {
+  ])('rejects %s', (_, values, message) => {
     expect(helm(['template', 'tocsin'], values)).toMatchObject({ status: 1, err: expect.stringContaining(message) });
   });
 });

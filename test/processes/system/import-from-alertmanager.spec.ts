@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { metric, postAlerts } from '../../support/alertmanager-api';
-import { anAlert, asResolved } from '../../support/alerts';
+import { anAlert, toResolved } from '../../support/alerts';
 import { webhookConfig } from '../../support/configs';
 import { RunningProcess } from '../../support/process';
 import { Started } from '../../support/started';
@@ -26,8 +26,8 @@ describe('import from a real Alertmanager', () => {
       RunningProcess.start({
         command: 'prometheus-alertmanager',
         args: [
-          `--config.file=${tocsin.folder.file('alertmanager.yml')}`,
-          `--storage.path=${tocsin.folder.file('data')}`,
+          `--config.file=${tocsin.directory.file('alertmanager.yml')}`,
+          `--storage.path=${tocsin.directory.file('data')}`,
           `--web.listen-address=${new URL(tocsin.url).host}`,
           '--cluster.listen-address=',
         ],
@@ -59,7 +59,7 @@ describe('import from a real Alertmanager', () => {
     expect(sink.ofGroup(group)).toHaveLength(sentBefore);
     expect(await silenceIds(tocsin.url)).toEqual([silenceId]);
 
-    await postAlerts(tocsin.url, asResolved(notified.slice(1)));
+    await postAlerts(tocsin.url, toResolved(notified.slice(1)));
     await waitFor('the resolved notification', () => sink.ofGroup(group).length > sentBefore);
     expect(last()).toBe('firing a; resolved b');
   });

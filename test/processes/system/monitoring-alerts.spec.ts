@@ -7,7 +7,7 @@ const RULES = fileURLToPath(new URL('../../../examples/monitoring/rules.yml', im
 
 const ALERTS: Record<keyof typeof SITUATIONS, readonly string[]> = {
   'normal operation': [],
-  'a receiver that refuses notifications': ['TocsinNotificationsFailing'],
+  'a receiver that rejects notifications': ['TocsinNotificationsFailing'],
   'a receiver that is unavailable': ['TocsinNotificationsFailing', 'TocsinReceiverUnavailable'],
   'a template with an error': ['TocsinTemplateFailing'],
   'an invalid configuration': ['TocsinConfigurationInvalid'],

@@ -2,7 +2,7 @@ import { freePort } from '@tocsin/common/testing/free-port';
 import { NtfyPeer } from '@tocsin/notifier/receivers/ntfy/testing/ntfy-peer';
 import { afterAll, describe, expect, it } from 'vitest';
 import { postAlerts } from '../../support/alertmanager-api';
-import { anAlert, asResolved } from '../../support/alerts';
+import { anAlert, toResolved } from '../../support/alerts';
 import { type RedisPlace, startRedis } from '../../support/redis';
 import { Started } from '../../support/started';
 import { startNotifier, type Tocsin } from '../../support/tocsin';
@@ -52,7 +52,7 @@ async function bobAcknowledges({ ntfy, titles, alert }: Night, notifiers: readon
   await flushes(notifiers, 10);
   expect(counts()).toEqual(before);
 
-  await postAlerts(notifiers[0]!.url, asResolved([alert]));
+  await postAlerts(notifiers[0]!.url, toResolved([alert]));
   await waitFor('both to learn that it resolved', () =>
     ['alice', 'bob'].every((topic) => titles(topic).at(-1) === RESOLVED),
   );
@@ -79,7 +79,7 @@ async function secondIsNotified({ ntfy }: Night): Promise<void> {
 }
 
 describe.concurrent('a night on call', () => {
-  it('wakes the second person once and in time, also if the notifier is killed between the steps', async () => {
+  it('wakes the second person once and in time, even if the notifier is killed between the steps', async () => {
     const night = await startNight();
     const notifier = await night.start(await freePort());
     const firedAtMs = performance.now();
@@ -98,9 +98,9 @@ describe.concurrent('a night on call', () => {
     const notifier = await night.start(await freePort());
     await postAlerts(notifier.url, [night.alert]);
     await secondIsNotified(night);
-    const [call] = night.ntfy.of('bob');
-    expect(call?.message).toMatch(/Alice is unreachable \(ntfy: .*404/);
-    expect(await night.ntfy.press(call!, 'Acknowledge')).toBe(200);
+    const [page] = night.ntfy.of('bob');
+    expect(page?.message).toMatch(/Alice is unreachable \(ntfy: .*404/);
+    expect(await night.ntfy.press(page!, 'Acknowledge')).toBe(200);
     await waitFor('bob to learn that it is acknowledged', () => night.titles('bob').includes(ACKNOWLEDGED));
   });
 

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { asRoot, commandsOf } from '../../support/documentation/as-root';
+import { buildRootScript, listCommands } from '../../support/documentation/root-script';
 import { EmptySystem, PACKAGES, whyNoEmptySystem } from '../../support/empty-system';
 import { TempDirectory } from '../../support/temp-directory';
 
@@ -12,7 +12,7 @@ const isLeftOut = missing !== '' && !process.env['CI'];
 const MINUTES = 60_000;
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
-/** Runs the quick start in the current folder, posts an alert and prints the output until it was notified. */
+/** Runs the quick start in the current directory, posts an alert and prints the output until it was notified. */
 const quickStart = (tocsin: string) => `
 ${tocsin} > output 2>&1 &
 wait_for() { until grep -q "$1" output; do kill -0 $! || { cat output; exit 1; }; sleep 0.2; done; }
@@ -89,10 +89,10 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
   });
 
   it('the archive has the native code that remote write needs', async () => {
-    const folder = new TempDirectory();
+    const directory = new TempDirectory();
     try {
       // A request without series, compressed with Snappy, is one zero.
-      folder.write(
+      directory.write(
         'write.mjs',
         `const request = { method: 'POST', headers: { 'content-encoding': 'snappy' }, body: new Uint8Array(1) };
         console.log('remote write:', (await fetch('http://127.0.0.1:8880/api/v1/write', request)).status);`,
@@ -104,11 +104,11 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
         ./tocsin standalone --config.file=examples/quickstart/alertmanager.yml &
         until ./tocsin rules list > /dev/null 2>&1; do kill -0 $!; sleep 0.2; done
         bin/node /mnt/write.mjs`,
-        folder.path,
+        directory.path,
       );
       expect(output).toContain('remote write: 204');
     } finally {
-      await folder.stop();
+      await directory.stop();
     }
   });
 
@@ -184,15 +184,17 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
   });
 
   it('the commands of docs/install.md work', async () => {
-    const section = (heading: string) => `cd /downloads\n${asRoot(commandsOf('docs/install.md', heading))}`;
-    const checks = commandsOf('docs/install.md', 'Verify a download').filter((command) => !/gh |cosign /.test(command));
+    const section = (heading: string) => `cd /downloads\n${buildRootScript(listCommands('docs/install.md', heading))}`;
+    const checks = listCommands('docs/install.md', 'Verify a download').filter(
+      (command) => !/gh |cosign /.test(command),
+    );
     const output = await system.boot(`
       mkdir /downloads /etc/alertmanager
       echo '{ route: { receiver: a }, receivers: [{ name: a }] }' > /etc/alertmanager/alertmanager.yml
       cp /packages/tocsin* /downloads
       cd /downloads
       sha256sum tocsin* > SHA256SUMS
-      ${asRoot(checks)}
+      ${buildRootScript(checks)}
       ${section('Archive')}
       ${section('Debian package')}
       ${section('Certificate authorities')}
@@ -202,7 +204,7 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
   });
 
   it('the unit file of docs/first-alert.md starts at boot and restarts after a crash', async () => {
-    const commands = commandsOf('docs/first-alert.md', '7. Keep it running after a reboot');
+    const commands = listCommands('docs/first-alert.md', '7. Keep it running after a reboot');
     const output = await system.boot(`
       tar -xf /packages/tocsin-*-linux-*.tar.gz
       ln -s /tocsin-*/tocsin /usr/local/bin/
@@ -226,16 +228,16 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
       install --owner=nobody --mode=600 /dev/null /var/lib/prometheus/alertmanager/silences
       printf '[Service]\\nExecStart=sleep 1000\\n' > /etc/systemd/system/prometheus-alertmanager.service
       dpkg -i /packages/tocsin_*.deb
-      ${asRoot(commandsOf('docs/migrating.md').filter((command) => command.startsWith('sudo ')))}
+      ${buildRootScript(listCommands('docs/migrating.md').filter((command) => command.startsWith('sudo ')))}
       journalctl --output=cat --unit=tocsin-notifier`);
     expect(output).toMatch(/msg="Imported from Alertmanager".* unreadable=0/);
   });
 
   it('the npm package runs the quick start', async () => {
-    const folder = new TempDirectory();
+    const directory = new TempDirectory();
     try {
-      const [install = ''] = commandsOf('docs/install.md', 'npm package');
-      const env = { ...process.env, npm_config_prefix: folder.path, npm_config_ignore_scripts: 'true' };
+      const [install = ''] = listCommands('docs/install.md', 'npm package');
+      const env = { ...process.env, npm_config_prefix: directory.path, npm_config_ignore_scripts: 'true' };
       execFileSync('sh', ['-c', install], { cwd: `${PACKAGES}/..`, env });
       const output = await system.run(
         `
@@ -243,11 +245,11 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
         ln -s /tocsin-*/bin/node /usr/bin/node
         cd /tmp
         ${quickStart('/mnt/bin/tocsin')}`,
-        folder.path,
+        directory.path,
       );
       expect(output).toContain('[FIRING]  1 firing  to console (first notification)');
     } finally {
-      await folder.stop();
+      await directory.stop();
     }
   });
 });

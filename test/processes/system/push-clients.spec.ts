@@ -20,11 +20,11 @@ beforeEach(async () => {
   server = await started.add(PushServer.start());
 });
 
-/** Runs commands in a copy of a client's folder. */
+/** Runs commands in a copy of a client's directory. */
 async function run(client: string, ...commands: readonly (readonly string[])[]): Promise<void> {
-  const folder = await started.add(new TempDirectory());
-  cpSync(fileURLToPath(new URL(`push-clients/${client}`, import.meta.url)), folder.path, { recursive: true });
-  for (const [program = '', ...args] of commands) await promisify(execFile)(program, args, { cwd: folder.path });
+  const directory = await started.add(new TempDirectory());
+  cpSync(fileURLToPath(new URL(`push-clients/${client}`, import.meta.url)), directory.path, { recursive: true });
+  for (const [program = '', ...args] of commands) await promisify(execFile)(program, args, { cwd: directory.path });
 }
 
 const labels = (job: string) => `instance="",job="${job}",path="/var/lib/"`;

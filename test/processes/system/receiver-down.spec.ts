@@ -1,11 +1,11 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { postAlerts } from '../../support/alertmanager-api';
-import { anAlert, asResolved } from '../../support/alerts';
+import { anAlert, toResolved } from '../../support/alerts';
 import { webhookConfig } from '../../support/configs';
 import { Started } from '../../support/started';
 import { startStandalone } from '../../support/tocsin';
 import { sleep, waitFor } from '../../support/wait-for';
-import { gist, type SinkBehaviour, WebhookSink } from '../../support/webhook-sink';
+import { gist, type SinkBehavior, WebhookSink } from '../../support/webhook-sink';
 
 const started = new Started();
 afterAll(() => started.stopAll());
@@ -13,7 +13,7 @@ afterAll(() => started.stopAll());
 const GROUP_INTERVAL_MS = 2_000;
 const TIMERS = { groupWaitMs: 500, groupIntervalMs: GROUP_INTERVAL_MS };
 
-const OUTAGES: readonly [name: string, outage: SinkBehaviour][] = [
+const OUTAGES: readonly [name: string, outage: SinkBehavior][] = [
   ['refuses connections', { kind: 'refuse' }],
   ['answers 503', { kind: 'status', status: 503 }],
   ['hangs', { kind: 'hang' }],
@@ -35,7 +35,7 @@ describe('receiver', () => {
       await postAlerts(tocsin.url, [missed, lasting]);
       // Long enough for attempts to be in flight when the alerts resolve.
       await sleep(GROUP_INTERVAL_MS);
-      await postAlerts(tocsin.url, asResolved([known, missed]));
+      await postAlerts(tocsin.url, toResolved([known, missed]));
       // Longer than a notification is retried (at least 10 s): it fails, and the next flush decides again.
       await sleep(11_000);
       await sink.behave({ kind: 'accept' });

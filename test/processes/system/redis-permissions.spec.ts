@@ -49,8 +49,8 @@ async function startLimitedRedis(): Promise<LimitedRedis> {
   return { url: url.replace('//', '//tocsin:any@'), prefix, admin, permit };
 }
 
-/** The commands that Redis has refused. */
-async function refused(admin: Redis): Promise<string[]> {
+/** The commands that Redis has rejected. */
+async function rejected(admin: Redis): Promise<string[]> {
   const entries = (await admin.call('ACL', 'LOG', '100')) as string[][];
   return [...new Set(entries.map((entry) => entry[entry.indexOf('object') + 1] ?? ''))].sort();
 }
@@ -76,9 +76,9 @@ describe('the built program with limited permissions in Redis', () => {
     expect((await tocsin.process.stop()).code).toBe(0);
     // Only what it can do without.
     const optional = ['client|setinfo', 'client|setname', 'config|get', 'info'];
-    const refusals = await refused(redis.admin);
-    expect(refusals).toContain('info');
-    expect(refusals.filter((command) => !optional.includes(command))).toEqual([]);
+    const rejections = await rejected(redis.admin);
+    expect(rejections).toContain('info');
+    expect(rejections.filter((command) => !optional.includes(command))).toEqual([]);
     expect(tocsin.process.output).toContain('INFO is not allowed');
     const errors = tocsin.process.output.split('\n').filter((line) => /level=ERROR|NOPERM/.test(line));
     expect(errors).toEqual([expect.stringContaining('Notify for alerts failed')]);

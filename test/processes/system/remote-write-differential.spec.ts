@@ -44,9 +44,9 @@ const histogram = withField(4, proto([1, 5], [6, 5], [15, nowMs]));
 async function post(url: string, request: Request): Promise<number> {
   const headers = { 'content-type': 'application/x-protobuf', 'content-encoding': 'snappy' };
   const { body, method = 'POST' } = request;
-  const answer = await fetch(url, { method, headers, body: method === 'GET' ? null : Buffer.from(body) });
-  await answer.text();
-  return answer.status;
+  const response = await fetch(url, { method, headers, body: method === 'GET' ? null : Buffer.from(body) });
+  await response.text();
+  return response.status;
 }
 
 interface Request {

@@ -25,24 +25,24 @@ const prometheus: StartSender = (address, url) => {
 };
 
 const vmagent: StartSender = async (address, url) => {
-  const folder = new TempDirectory();
+  const directory = new TempDirectory();
   const config = {
     scrape_configs: [{ job_name: 'test', scrape_interval: '1s', static_configs: [{ targets: [address] }] }],
   };
   const process = await RunningProcess.spawn({
     command: 'vmagent',
     args: [
-      `-promscrape.config=${folder.write('vmagent.yml', JSON.stringify(config))}`,
+      `-promscrape.config=${directory.write('vmagent.yml', JSON.stringify(config))}`,
       `-remoteWrite.url=${url}`,
       '-remoteWrite.queues=1',
-      `-remoteWrite.tmpDataPath=${folder.file('data')}`,
+      `-remoteWrite.tmpDataPath=${directory.file('data')}`,
       `-httpListenAddr=127.0.0.1:${await freePort()}`,
     ],
   });
   return {
     async stop() {
       await process.stop(20_000);
-      await folder.stop();
+      await directory.stop();
     },
   };
 };
@@ -66,7 +66,7 @@ describe('remote write receiver', () => {
     await waitFor('the end of the series', () => values().at(-1) === 'stale');
     expect(new Set(values())).toEqual(new Set([1.5, -2e-7, 'stale']));
     expect(receiver.values({ __name__: 'up', ...common })).toContain(1);
-    expect(receiver.refusals).toEqual([]);
+    expect(receiver.rejections).toEqual([]);
     if (startSender === prometheus) {
       const entry = { type: 'gauge', help: 'Level of "oil"', unit: '' };
       await waitFor('metadata', () => receiver.metadata.entries.has('level'));
@@ -90,7 +90,7 @@ describe('remote write receiver', () => {
     receiver.isAvailable = true;
     await waitFor('later samples', () => Number(values().at(-1)) > last);
     expect(values()).toEqual(Array.from(values(), (_, at) => at + 1));
-    expect(receiver.refusals).toEqual([]);
+    expect(receiver.rejections).toEqual([]);
   });
 
   it('stores what two workers of iLogtail send, whose samples may arrive in the wrong order', async () => {

@@ -40,8 +40,8 @@ describe('tocsin check rules', () => {
     const rules = INVALID_TEMPLATES.map((text, at) => {
       return { alert: `A${at}`, expr: 'up', [at % 2 === 0 ? 'labels' : 'annotations']: { x: text } };
     });
-    const folder = await started.add(new TempDirectory());
-    const file = folder.write('rules.yml', JSON.stringify({ groups: [{ name: 'g', rules }] }, null, 1));
+    const directory = await started.add(new TempDirectory());
+    const file = directory.write('rules.yml', JSON.stringify({ groups: [{ name: 'g', rules }] }, null, 1));
     const errorsOf = (command: string): string[] => {
       const { status, stderr } = spawnSync(command, ['check', 'rules', file], { encoding: 'utf8' });
       expect([command, status]).toEqual([command, 1]);

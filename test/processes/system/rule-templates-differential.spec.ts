@@ -148,8 +148,8 @@ async function startBoth(rules: string) {
   for (const [name, host, value] of SERIES) exporter.set(`probe{case="${name}",host="${host}"}`, value);
   const externalLabels = { cluster: 'eu', replica: 'a b' };
   const externalUrl = '--web.external-url=http://mon.example.com:9090/prom/';
-  const folder = await started.add(new TempDirectory());
-  const config = folder.write('prometheus.yml', JSON.stringify({ global: { external_labels: externalLabels } }));
+  const directory = await started.add(new TempDirectory());
+  const config = directory.write('prometheus.yml', JSON.stringify({ global: { external_labels: externalLabels } }));
   const flags = [externalUrl, '--web.route-prefix=/'];
   const theirs = await started.add(Prometheus.start({ scrape: exporter.address, rules, externalLabels, flags }));
   const ours = await started.add(

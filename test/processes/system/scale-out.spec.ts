@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { freePort } from '@tocsin/common/testing/free-port';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { stepsOf } from '../../support/documentation/steps';
+import { parseSteps } from '../../support/documentation/steps';
 import { RunningProcess } from '../../support/process';
 import { provideRecentPrometheus } from '../../support/recent-prometheus';
 import { startOwnRedis } from '../../support/redis';
@@ -99,7 +99,7 @@ async function startRedisCluster(names: readonly string[]): Promise<void> {
 
 /** Runs the guide's command for a prefix in a directory of its own, as if on the machine `PREFIX-NUMBER`. */
 async function startNotifier(prefix: string, number: number): Promise<void> {
-  const commands = stepsOf(RECIPE).flatMap((step) => (step.kind === 'command' ? [step.text] : []));
+  const commands = parseSteps(RECIPE).flatMap((step) => (step.kind === 'command' ? [step.text] : []));
   const command = commands.find((text) => text.includes(`--redis.prefix=${prefix}`));
   if (command === undefined) throw new Error(`the guide has no command for the prefix ${prefix}`);
   const directory = await started.add(new TempDirectory());

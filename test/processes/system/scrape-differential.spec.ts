@@ -10,7 +10,7 @@ import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { portOf } from '../../support/port-of';
+import { getPort } from '../../support/get-port';
 import { Prometheus } from '../../support/prometheus';
 import { Started } from '../../support/started';
 import { TempDirectory } from '../../support/temp-directory';
@@ -92,7 +92,7 @@ let isChanged = false;
 /** Number of requests since the change, by job and client. */
 const requests = new Map<string, number>();
 
-function answerLikeTargets(): Server {
+function respondLikeTargets(): Server {
   return createServer((request, response) => {
     const job = (request.url ?? '').slice(1);
     const one = CASES[job];
@@ -109,15 +109,15 @@ function answerLikeTargets(): Server {
 let prometheus: Prometheus;
 let service: ScrapeService;
 const sink = new MemorySink();
-const folder = new TempDirectory();
+const directory = new TempDirectory();
 
 beforeAll(async () => {
-  const server = answerLikeTargets().listen(0, '127.0.0.1');
+  const server = respondLikeTargets().listen(0, '127.0.0.1');
   await new Promise((resolve) => server.once('listening', resolve));
   await started.add({ stop: async () => void (server.closeAllConnections(), server.close()) });
-  await started.add(folder);
-  const address = `127.0.0.1:${portOf(server.address())}`;
-  const file = folder.write('targets.json', JSON.stringify([{ targets: [address], labels: { case: 'removed' } }]));
+  await started.add(directory);
+  const address = `127.0.0.1:${getPort(server.address())}`;
+  const file = directory.write('targets.json', JSON.stringify([{ targets: [address], labels: { case: 'removed' } }]));
   const jobs = Object.entries(CASES).map(([name, { settings }]) => ({
     job_name: name,
     metrics_path: `/${name}`,
@@ -188,7 +188,7 @@ describe('Prometheus and Tocsin store the same series of a target that', () => {
 
     it('is removed', async () => {
       await expectSameSeries('removed');
-      writeFileSync(folder.file('targets.json'), '[]');
+      writeFileSync(directory.file('targets.json'), '[]');
       await expect.poll(() => ourSeries('removed')).toEqual([]);
       await expect.poll(() => theirSeries('removed')).toEqual([]);
     });

@@ -66,14 +66,14 @@ function ours(source: string, form: Form): Outcome {
     : { ok: false, text: rendered.error.replaceAll('*template.Data', 'template.Data') };
 }
 
-function amtool(folder: TempDirectory, source: string, form: Form): Promise<Outcome> {
-  const globs = [...DEFAULTS, folder.file('own.tmpl')].map((path) => `--template.glob=${path}`);
+function amtool(directory: TempDirectory, source: string, form: Form): Promise<Outcome> {
+  const globs = [...DEFAULTS, directory.file('own.tmpl')].map((path) => `--template.glob=${path}`);
   const args = ['template', 'render', ...globs, `--template.type=${form}`];
-  const options = { env: { PATH: process.env['PATH'], HOME: folder.path, TZ: 'UTC' } };
+  const options = { env: { PATH: process.env['PATH'], HOME: directory.path, TZ: 'UTC' } };
   return new Promise((resolve) => {
     execFile(
       'amtool',
-      [...args, `--template.data=${folder.file('data.json')}`, `--template.text=${source}`],
+      [...args, `--template.data=${directory.file('data.json')}`, `--template.text=${source}`],
       options,
       (error, out, err) => {
         resolve(
@@ -97,14 +97,14 @@ const theirs = new Map<string, Outcome>();
 const key = (source: string, form: Form): string => `${form} ${source}`;
 
 beforeAll(async () => {
-  const folder = await started.add(new TempDirectory());
-  folder.write('own.tmpl', OWN);
+  const directory = await started.add(new TempDirectory());
+  directory.write('own.tmpl', OWN);
   expect(templates.add('own.tmpl', OWN)).toBeNull();
-  folder.write('data.json', ours('{{ toJson . }}', 'text').text);
+  directory.write('data.json', ours('{{ toJson . }}', 'text').text);
   const left = [...cases];
   const work = async (): Promise<void> => {
     for (let next = left.pop(); next; next = left.pop()) {
-      theirs.set(key(next.source, next.form), await amtool(folder, next.source, next.form));
+      theirs.set(key(next.source, next.form), await amtool(directory, next.source, next.form));
     }
   };
   await Promise.all(Array.from({ length: AT_ONCE }, work));

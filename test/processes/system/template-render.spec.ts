@@ -9,15 +9,15 @@ import { PROGRAM } from '../../support/tocsin';
 
 const started = new Started();
 afterAll(() => started.stopAll());
-const folder = new TempDirectory();
-afterAll(() => folder.stop());
+const directory = new TempDirectory();
+afterAll(() => directory.stop());
 
-folder.write(
+directory.write(
   'a.tmpl',
   '{{ define "own" }}own {{ .Receiver }}{{ end }}{{ define "__subject" }}mine {{ .Status }}{{ end }}',
 );
-folder.write('b.tmpl', 'file {{ .ExternalURL }}');
-folder.write(
+directory.write('b.tmpl', 'file {{ .ExternalURL }}');
+directory.write(
   'data.json',
   JSON.stringify({
     receiver: 'team.a',
@@ -42,9 +42,9 @@ folder.write(
 
 /** Exit code and output of both. Errors are without their prefix. */
 function both(argv: readonly string[]) {
-  const own = argv.map((arg) => arg.replace('@', `${folder.path}/`));
+  const own = argv.map((arg) => arg.replace('@', `${directory.path}/`));
   return ['amtool', PROGRAM].map((command) => {
-    const env = { PATH: process.env['PATH'], HOME: folder.path, TZ: 'UTC' };
+    const env = { PATH: process.env['PATH'], HOME: directory.path, TZ: 'UTC' };
     const run = spawnSync(command, ['template', 'render', ...own], { encoding: 'utf8', env });
     return { code: run.status, out: run.stdout, err: run.stderr.replace(/^(?:tocsin|amtool): error: /, '').trim() };
   });

@@ -29,12 +29,12 @@ function start(args: readonly string[], output: number | 'pipe', errors = output
 }
 
 async function startNotifier(sinkUrl: string, output: number | 'pipe') {
-  const folder = await started.add(new TempDirectory());
-  folder.write('alertmanager.yml', webhookConfig(sinkUrl, { groupWaitMs: 0, groupIntervalMs: 1_000 }));
+  const directory = await started.add(new TempDirectory());
+  directory.write('alertmanager.yml', webhookConfig(sinkUrl, { groupWaitMs: 0, groupIntervalMs: 1_000 }));
   const address = `127.0.0.1:${await freePort()}`;
   const flags = {
-    'config.file': folder.file('alertmanager.yml'),
-    'storage.path': folder.file('data'),
+    'config.file': directory.file('alertmanager.yml'),
+    'storage.path': directory.file('data'),
     'web.listen-address': address,
   };
   const child = start(['notifier', ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`)], output);

@@ -20,8 +20,8 @@ groups:
 `;
 
 async function query(url: string, expression: string): Promise<Record<string, string>[]> {
-  const answer = await fetch(`${url}/api/v1/query?query=${encodeURIComponent(expression)}`);
-  const { data } = (await answer.json()) as { data: { result: { metric: Record<string, string> }[] } };
+  const response = await fetch(`${url}/api/v1/query?query=${encodeURIComponent(expression)}`);
+  const { data } = (await response.json()) as { data: { result: { metric: Record<string, string> }[] } };
   return data.result.map(({ metric }) => metric);
 }
 

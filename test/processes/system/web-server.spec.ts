@@ -21,31 +21,31 @@ const run = promisify(execFile);
 const started = new Started();
 afterAll(() => started.stopAll());
 
-function start(folder: TempDirectory, ...flags: string[]): Promise<RunningProcess> {
-  return startApp('notifier', 1, folder, flags);
+function start(directory: TempDirectory, ...flags: string[]): Promise<RunningProcess> {
+  return startApp('notifier', 1, directory, flags);
 }
 
 async function startApp(
   app: string,
   listeners: number,
-  folder: TempDirectory,
+  directory: TempDirectory,
   flags: readonly string[],
 ): Promise<RunningProcess> {
-  folder.write('alertmanager.yml', CONFIG);
-  const own = ['--web.listen-address=127.0.0.1:0', `--storage.path=${folder.file('data')}`];
+  directory.write('alertmanager.yml', CONFIG);
+  const own = ['--web.listen-address=127.0.0.1:0', `--storage.path=${directory.file('data')}`];
   const args = [app, ...own, ...flags];
   return started.add(
-    RunningProcess.start({ command: PROGRAM, args, cwd: folder.path, env: { REDIS_URL: '' }, listeners }),
+    RunningProcess.start({ command: PROGRAM, args, cwd: directory.path, env: { REDIS_URL: '' }, listeners }),
   );
 }
 
-async function folder(): Promise<TempDirectory> {
+async function directory(): Promise<TempDirectory> {
   return started.add(new TempDirectory());
 }
 
 describe('start', () => {
   it('logs its address like Alertmanager', async () => {
-    const running = await start(await folder());
+    const running = await start(await directory());
     await waitFor('the log line about TLS', () => / http2=\S+ address=\S+\n/.test(running.output));
     const lines = running.output.split('\n');
     const at = lines.findIndex((line) => line.includes('Listening on'));
@@ -60,7 +60,7 @@ describe('start', () => {
   });
 
   it('logs every step, and so does the shutdown', async () => {
-    const own = await folder();
+    const own = await directory();
     const running = await start(own, '--redis.url=');
     await waitFor('the state', () => running.output.includes('msg="State restored"'));
     await running.stop();
@@ -83,7 +83,7 @@ describe('start', () => {
   });
 
   it('fails with all errors of an invalid web configuration', async () => {
-    const own = await folder();
+    const own = await directory();
     const file = own.write('web.yml', 'tls_server_config: { cert_file: nope.pem }\nfoo: 1\n');
     own.write('alertmanager.yml', CONFIG);
     const failed = run(PROGRAM, ['notifier', '--web.listen-address=127.0.0.1:0', `--web.config.file=${file}`], {
@@ -111,7 +111,7 @@ describe('--web.config.file', () => {
   );
 
   it('protects the API with TLS and a password', async () => {
-    const own = await folder();
+    const own = await directory();
     const running = await start(own, `--web.config.file=${file}`, '--web.route-prefix=/alerts');
     const [address = ''] = running.addresses;
     const status = (auth?: string, path = 'metrics') =>
@@ -138,7 +138,7 @@ describe('--web.config.file', () => {
 
 describe('--evaluator.web.config.file', () => {
   it('does not prevent the notifier of the same process from reading rules', async () => {
-    const own = await folder();
+    const own = await directory();
     const rules = own.write('rules.yml', 'groups: [{ name: nodes, rules: [{ alert: Down, expr: up == 0 }] }]');
     const web = own.write('web.yml', `basic_auth_users: { me: ${hashSync('secret', 4)} }\n`);
     const flags = ['--evaluator.web.listen-address=127.0.0.1:0', `--evaluator.web.config.file=${web}`];
@@ -158,7 +158,7 @@ describe('--evaluator.web.config.file', () => {
 
 describe('shutdown', () => {
   it('does not wait for incomplete requests', async () => {
-    const running = await start(await folder());
+    const running = await start(await directory());
     const port = Number(running.addresses[0]?.split(':')[1]);
     const begun = [
       '',
@@ -177,7 +177,7 @@ describe('shutdown', () => {
 
 describe('--web.systemd-socket', () => {
   it('listens on the sockets of systemd', async () => {
-    const own = await folder();
+    const own = await directory();
     own.write('alertmanager.yml', CONFIG);
     const socket = await new Promise<Server>((resolve) => {
       const server = createServer().listen(0, '127.0.0.1', () => resolve(server));
@@ -196,7 +196,7 @@ describe('--web.systemd-socket', () => {
         child.stderr?.setEncoding('utf8').on('data', (text: string) => {
           if (text.includes(`address=127.0.0.1:${port}`)) resolve();
         });
-        child.once('exit', () => reject(new Error('it exited at once')));
+        child.once('exit', () => reject(new Error('it exited immediately')));
       });
       // From here on, only the program listens on this address.
       socket.close();

@@ -16,14 +16,14 @@ export const startsServer = (command: string) =>
   /^(\w+=\S+ )?(npm start|tocsin (standalone|notifier|evaluator))\b/.test(command);
 
 /**
- * Somebody who follows pages of the documentation, with a home folder and a copy of the repository. One terminal runs Tocsin, and a
- * command that starts it stops the one before. The other terminal runs all other commands.
+ * Someone who follows pages of the documentation, with a home directory and a copy of the repository. One terminal runs
+ * Tocsin, and a command that starts it stops the one before. The other terminal runs all other commands.
  */
 export class Reader {
   readonly home = new TempDirectory();
   /** What the first terminal runs. */
   serverCommand = '';
-  private folder = this.home.file('tocsin');
+  private directory = this.home.file('tocsin');
   private server: RunningProcess | null = null;
 
   private constructor(
@@ -31,8 +31,8 @@ export class Reader {
     private readonly notifier: string,
     private readonly evaluator: string,
   ) {
-    mkdirSync(join(this.folder, 'bin'), { recursive: true });
-    for (const name of ['bin/tocsin', 'examples']) symlinkSync(ROOT + name, join(this.folder, name));
+    mkdirSync(join(this.directory, 'bin'), { recursive: true });
+    for (const name of ['bin/tocsin', 'examples']) symlinkSync(ROOT + name, join(this.directory, name));
   }
 
   static async create(standIns: readonly StandIn[]): Promise<Reader> {
@@ -41,11 +41,11 @@ export class Reader {
 
   async follow(step: Step): Promise<void> {
     if (step.kind === 'file') {
-      const path = join(this.folder, step.name);
+      const path = join(this.directory, step.name);
       mkdirSync(dirname(path), { recursive: true });
       (step.isAppended ? appendFileSync : writeFileSync)(path, this.adapt(step.text));
     } else if (step.kind === 'edit') {
-      const path = join(this.folder, step.name);
+      const path = join(this.directory, step.name);
       const text = readFileSync(path, 'utf8');
       const before = this.adapt(step.before);
       if (!text.includes(before)) throw new Error(`${step.name} doesn't contain:\n${before}\nIt contains:\n${text}`);
@@ -73,7 +73,7 @@ export class Reader {
       TOCSIN_EVALUATOR_URL: `http://${this.evaluator}`,
     });
     if ((await shell.exited).code !== 0) throw new Error(`${command}\nfailed:\n${shell.output}`);
-    this.folder = readFileSync(this.home.file('.folder'), 'utf8').trim();
+    this.directory = readFileSync(this.home.file('.folder'), 'utf8').trim();
     return shell.output;
   }
 
@@ -93,11 +93,11 @@ export class Reader {
     const npmStart = isFirst ? `sh ${ROOT}scripts/start.sh` : 'tocsin quickstart';
     const line = command.replace(/^npm start( --)?/, npmStart);
     const server = (this.server = await this.spawn(`exec env ${line}`, {
-      INIT_CWD: this.folder,
+      INIT_CWD: this.directory,
       TOCSIN_WEB_LISTEN_ADDRESS: hasNotifier ? this.notifier : this.evaluator,
       TOCSIN_EVALUATOR_WEB_LISTEN_ADDRESS: this.evaluator,
-      // `npm start` would use the folder of the real repository.
-      ...(line === command ? {} : { TOCSIN_STORAGE_PATH: join(this.folder, 'data') }),
+      // `npm start` would use the directory of the real repository.
+      ...(line === command ? {} : { TOCSIN_STORAGE_PATH: join(this.directory, 'data') }),
     }));
     for (const address of [...(hasNotifier ? [this.notifier] : []), ...(hasEvaluator ? [this.evaluator] : [])]) {
       await waitFor(
@@ -122,7 +122,7 @@ export class Reader {
     return RunningProcess.spawn({
       command: 'bash',
       args: ['-eo', 'pipefail', '-c', this.adapt(script)],
-      cwd: this.folder,
+      cwd: this.directory,
       env: {
         HOME: this.home.path,
         PATH: `${ROOT}bin:${process.env['PATH']}`,

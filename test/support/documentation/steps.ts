@@ -15,11 +15,11 @@ export type Step =
   | { readonly kind: 'edit'; readonly name: string; readonly before: string; readonly after: string }
   | { readonly kind: 'file'; readonly name: string; readonly text: string; readonly isAppended: boolean };
 
-export function stepsOf(page: string): Step[] {
+export function parseSteps(page: string): Step[] {
   const blocks = page.matchAll(/^( *)```(\w*)\n(.*?)^\1```$/gms);
   return [...blocks].flatMap(({ 1: indent = '', 2: language, 3: body = '', index }): Step[] => {
     const text = body.replace(new RegExp(`^${indent}`, 'gm'), '');
-    if (language === 'sh') return commandsOf(text).map((command) => ({ kind: 'command', text: command, output: [] }));
+    if (language === 'sh') return listCommands(text).map((command) => ({ kind: 'command', text: command, output: [] }));
     if (language === 'log') return [{ kind: 'log', output: text.split('\n') }];
     if (language === 'console') {
       const [, ...commands] = text.split(/^\$ /m).map((part) => part.split('\n'));
@@ -40,7 +40,7 @@ function omitLines(diff: string, marker: '+' | '-'): string {
 }
 
 /** Indented lines continue a command. A block that sets variables or has a here-document is one command. */
-function commandsOf(block: string): string[] {
+function listCommands(block: string): string[] {
   const commands = /<<|^\w+=\S*$|^\w+=\$\(/m.test(block) ? [block] : block.split(/\n(?=[\w./~{])/);
   return commands.map((command) => command.trim());
 }

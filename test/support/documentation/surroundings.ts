@@ -12,14 +12,14 @@ import type { StandIn } from './reader';
 /** The servers that the documentation expects its reader to have. */
 export interface Surroundings {
   readonly standIns: readonly StandIn[];
-  /** The mails that have arrived, with their headers. */
-  readonly mails: readonly string[];
+  /** The emails that have arrived, with their headers. */
+  readonly emails: readonly string[];
 }
 
 const NODE_METRICS = 'node_filesystem_avail_bytes{mountpoint="/"} 60\nnode_filesystem_size_bytes{mountpoint="/"} 100\n';
 
 export async function startSurroundings(started: Started): Promise<Surroundings> {
-  const mails: string[] = [];
+  const emails: string[] = [];
   const [web, smtp, prometheus, sentinel] = [await freePort(), await freePort(), await freePort(), await freePort()];
 
   // This server stands in for a node exporter, ntfy, and every other receiver that takes HTTP.
@@ -32,24 +32,24 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
     disableReverseLookup: true,
     authOptional: true,
     onAuth: ({ username }, _, done) => done(null, { user: username }),
-    onData: (stream, _, done) => void text(stream).then((mail) => done(void mails.push(mail))),
+    onData: (stream, _, done) => void text(stream).then((email) => done(void emails.push(email))),
   });
   mailServer.listen(smtp, '127.0.0.1');
   await started.add({ stop: async () => [webServer.close(), mailServer.close()] });
 
   const redis = new URL((await started.add(startOwnRedis(['--requirepass', 'PASSWORD']))).url).port;
-  const folder = await started.add(new TempDirectory());
+  const directory = await started.add(new TempDirectory());
   const spawn = async (ready: string, command: string, ...args: string[]) => {
-    const server = await started.add(RunningProcess.spawn({ command, args, cwd: folder.path }));
+    const server = await started.add(RunningProcess.spawn({ command, args, cwd: directory.path }));
     await waitFor(command, () => server.output.includes(ready));
   };
   const watch = `sentinel monitor tocsin 127.0.0.1 ${redis} 1\nsentinel auth-pass tocsin PASSWORD\n`;
-  const sentinelFile = folder.write(
+  const sentinelFile = directory.write(
     'sentinel.conf',
     `bind 127.0.0.1\nport ${sentinel}\nrequirepass PASSWORD\n${watch}`,
   );
   await spawn('+monitor', 'redis-server', sentinelFile, '--sentinel');
-  folder.write('prometheus.yml', '');
+  directory.write('prometheus.yml', '');
   await spawn(
     'Server is ready',
     'prometheus',
@@ -74,5 +74,5 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
     ['_interval: 15s', '_interval: 2s'],
     ['route:\n  receiver: me\n', 'route:\n  receiver: me\n  group_wait: 1s\n  group_interval: 3s\n'],
   ];
-  return { standIns, mails };
+  return { standIns, emails };
 }

@@ -16,18 +16,18 @@ import { evaluatorRoutes, notifierRoutes, type Route } from '../routes';
 /** Hostile clients at the same time. */
 const CLIENTS = 6;
 
-/** How much longer an attack may take until every endpoint has answered, ms. */
+/** How much longer an attack may take until every endpoint has responded, ms. */
 const MAX_EXTENSION_MS = 60_000;
 
-/** Of the seventy integrations, some wait for the answer to another one. */
+/** Of the seventy integrations, some wait for the response to another one. */
 const USED_RECEIVERS = 50;
 
 export interface AttackReport {
   readonly requests: number;
-  /** Endpoints that answered, such as `POST /api/v2/alerts`. */
+  /** Endpoints that responded, such as `POST /api/v2/alerts`. */
   readonly answered: ReadonlySet<string>;
   readonly expected: readonly string[];
-  readonly hostileAnswers: number;
+  readonly hostileResponses: number;
   /** Tracked alerts whose receiver was not notified. */
   readonly lost: readonly string[];
   readonly tracked: number;
@@ -37,7 +37,7 @@ export interface AttackReport {
   readonly defects: readonly string[];
 }
 
-/** Sends random requests to every endpoint of a standalone Tocsin whose receivers answer in random ways, and alerts to
+/** Sends random requests to every endpoint of a standalone Tocsin whose receivers respond in random ways, and alerts to
  *  a receiver that works. It lasts at least `durationMs`. */
 export async function attack(random: Random, durationMs: number): Promise<AttackReport> {
   const started = new Started();
@@ -100,7 +100,7 @@ async function attackWith(started: Started, random: Random, durationMs: number):
     requests,
     answered,
     expected: [...expected],
-    hostileAnswers: receivers.answers,
+    hostileResponses: receivers.answers,
     lost: lost(),
     tracked: tracked.length,
     health,

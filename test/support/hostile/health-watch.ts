@@ -2,14 +2,14 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 
-/** An answer to `/-/healthy`. */
+/** A response to `/-/healthy`. */
 interface Check {
   /** The HTTP status, or 0 if there was no response. */
   readonly status: number;
   readonly delayMs: number;
   /** Delay of an idle server at the same time. */
   readonly idleMs: number;
-  /** How long the server's main thread waited for a processor until it answered. */
+  /** How long the server's main thread waited for a CPU until it responded. */
   readonly waitedMs: number;
 }
 
@@ -32,7 +32,7 @@ export class HealthWatch {
   }
 
   /** The longest delays that the server itself caused, ms: without what an idle server needs at the same time, and the time for which all
-   *  processors were in use. */
+   *  CPUs were in use. */
   get worstMs(): readonly number[] {
     return this.checks
       .map(({ delayMs, idleMs, waitedMs }) => Math.round(delayMs - idleMs - waitedMs))

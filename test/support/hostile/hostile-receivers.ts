@@ -1,35 +1,35 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { gzipSync } from 'node:zlib';
-import { portOf } from '../port-of';
+import { getPort } from '../get-port';
 import { type Random } from '../random';
 
 /** 100 MB of zeros. */
 const BOMB = gzipSync(Buffer.alloc(100_000_000));
 const ENDLESS = Buffer.alloc(16_384, 'x');
 
-type Answer = (socket: Socket, random: Random) => void;
+type Responder = (socket: Socket, random: Random) => void;
 
 const json =
-  (body: string, more = ''): Answer =>
+  (body: string, more = ''): Responder =>
   (socket) =>
     void socket.end(
       `HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n${more}Content-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`,
     );
 const raw =
-  (text: string): Answer =>
+  (text: string): Responder =>
   (socket) =>
     void socket.end(text, 'latin1');
 /** Sends `start`, then `part` until the client closes the connection. */
 const endless =
-  (start: string, part: string | Buffer, everyMs: number): Answer =>
+  (start: string, part: string | Buffer, everyMs: number): Responder =>
   (socket) => {
     socket.write(start, 'latin1');
     const timer = setInterval(() => socket.writableNeedDrain || socket.write(part), everyMs);
     socket.once('close', () => clearInterval(timer));
   };
 
-/** HTTP answers by what is wrong with them. */
-const HTTP: Readonly<Record<string, Answer>> = {
+/** HTTP responses by what is wrong with them. */
+const HTTP: Readonly<Record<string, Responder>> = {
   'nothing at all': () => undefined,
   'closed at once': (socket) => void socket.destroy(),
   'reset in the middle': (socket) => {
@@ -69,7 +69,7 @@ const HTTP: Readonly<Record<string, Answer>> = {
 };
 
 /** Greetings of mail servers. */
-const SMTP: readonly Answer[] = [
+const SMTP: readonly Responder[] = [
   () => undefined,
   raw('x\r\n'),
   raw('999 -\r\n'),
@@ -87,11 +87,11 @@ const SMTP: readonly Answer[] = [
 
 /** Servers for all kinds of receivers, which respond to each request in a different wrong way. */
 export class HostileReceivers {
-  /** Number of answers. */
+  /** Number of responses. */
   answers = 0;
   private readonly sockets = new Set<Socket>();
   private readonly http: Server;
-  private readonly mail: Server;
+  private readonly smtp: Server;
 
   private constructor(random: Random) {
     const answers = Object.values(HTTP);
@@ -101,7 +101,7 @@ export class HostileReceivers {
         random.pick(answers)(socket, random);
       });
     });
-    this.mail = this.serve((socket) => {
+    this.smtp = this.serve((socket) => {
       this.answers++;
       random.pick(SMTP)(socket, random);
     });
@@ -109,7 +109,7 @@ export class HostileReceivers {
 
   static async start(random: Random): Promise<HostileReceivers> {
     const servers = new HostileReceivers(random);
-    for (const server of [servers.http, servers.mail]) {
+    for (const server of [servers.http, servers.smtp]) {
       await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     }
     return servers;
@@ -117,13 +117,13 @@ export class HostileReceivers {
 
   /** Where `echoedConfig` sends notifications. */
   get places() {
-    const http = { origin: () => `http://127.0.0.1:${portOf(this.http.address())}` };
-    return { http, proxy: http, refusingProxy: http, smtp: { port: portOf(this.mail.address()) } };
+    const http = { origin: () => `http://127.0.0.1:${getPort(this.http.address())}` };
+    return { http, proxy: http, rejectingProxy: http, smtp: { port: getPort(this.smtp.address()) } };
   }
 
   async stop(): Promise<void> {
     for (const socket of this.sockets) socket.destroy();
-    await Promise.all([this.http, this.mail].map((server) => new Promise((resolve) => server.close(resolve))));
+    await Promise.all([this.http, this.smtp].map((server) => new Promise((resolve) => server.close(resolve))));
   }
 
   private serve(answer: (socket: Socket) => void): Server {

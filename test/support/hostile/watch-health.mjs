@@ -28,7 +28,7 @@ if (url === undefined) {
   }
 }
 
-/** Status 0: no answer. */
+/** Status 0: no response. */
 function delayOf(address) {
   const startMs = performance.now();
   return new Promise((resolve) => {
@@ -41,7 +41,9 @@ function delayOf(address) {
   });
 }
 
-/** How long the server's main thread was runnable while others used all processors, ms. 0 if the system does not report it. */
+/**
+ * How long the server's main thread was runnable while others used all CPUs, ms. 0 if the system does not report it.
+ */
 function waitedMs() {
   try {
     return Number(readFileSync(`/proc/${pid}/task/${pid}/schedstat`, 'utf8').split(' ')[1]) / 1e6;

@@ -31,7 +31,7 @@ export class SituationTargets {
     return targets;
   }
 
-  /** Changes all targets at once. Scrapers must then be reloaded with the new `listScrapeConfigs`. */
+  /** Changes all targets at the same time. Scrapers must then be reloaded with the new `listScrapeConfigs`. */
   beginEvent(): void {
     this.eventAtMs = Date.now();
   }

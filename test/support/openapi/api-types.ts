@@ -5,7 +5,7 @@ import ts from 'typescript';
 
 export type Schema = Readonly<Record<string, unknown>>;
 
-const FOLDER = fileURLToPath(new URL('../../../libs/api/src/', import.meta.url));
+const DIRECTORY = fileURLToPath(new URL('../../../libs/api/src/', import.meta.url));
 
 export class ApiTypes {
   /** The types that `ref` was asked for, and those that they contain. */
@@ -14,7 +14,7 @@ export class ApiTypes {
   private readonly exported: readonly ts.Symbol[];
 
   constructor() {
-    const files = readdirSync(FOLDER).flatMap((name) => (name.endsWith('.spec.ts') ? [] : FOLDER + name));
+    const files = readdirSync(DIRECTORY).flatMap((name) => (name.endsWith('.spec.ts') ? [] : DIRECTORY + name));
     const options = {
       strict: true,
       lib: ['lib.es5.d.ts'],
@@ -39,7 +39,7 @@ export class ApiTypes {
     return { $ref: `#/components/schemas/${name}` };
   }
 
-  private schemaOf(type: ts.Type): Schema {
+  private toJsonSchema(type: ts.Type): Schema {
     const symbol = type.aliasSymbol ?? (type.symbol as ts.Symbol | undefined);
     const named = this.exported.find(
       (one) => one === symbol || (one.name === 'Labels' && this.checker.getDeclaredTypeOfSymbol(one) === type),
@@ -56,15 +56,15 @@ export class ApiTypes {
       return { type: checker.typeToString(type) };
     if (type.flags & ts.TypeFlags.Unknown) return {};
     if (type.flags & ts.TypeFlags.Any) throw new Error('a type of libs/api was not found');
-    const items = () => checker.getTypeArguments(type as ts.TypeReference).map((item) => this.schemaOf(item));
+    const items = () => checker.getTypeArguments(type as ts.TypeReference).map((item) => this.toJsonSchema(item));
     if (checker.isTupleType(type)) return { type: 'array', prefixItems: items() };
     if (checker.isArrayType(type)) return { type: 'array', items: items()[0] };
     const values = type.getStringIndexType();
-    if (values) return { type: 'object', additionalProperties: this.schemaOf(values) };
+    if (values) return { type: 'object', additionalProperties: this.toJsonSchema(values) };
     const fields = type.getProperties();
     const properties = fields.map((field) => [
       field.name,
-      this.described(field, this.schemaOf(checker.getTypeOfSymbol(field))),
+      this.described(field, this.toJsonSchema(checker.getTypeOfSymbol(field))),
     ]);
     const required = fields.filter(({ flags }) => !(flags & ts.SymbolFlags.Optional)).map(({ name }) => name);
     return { type: 'object', properties: Object.fromEntries(properties), required };
@@ -74,7 +74,7 @@ export class ApiTypes {
     if (types.every((type) => type.isStringLiteral()))
       return { type: 'string', enum: types.map(({ value }) => value).sort() };
     // `boolean` is a union of `true` and `false`. The compiler's order of members depends on what it has seen before.
-    const texts = new Set(types.map((type) => JSON.stringify(this.schemaOf(type))));
+    const texts = new Set(types.map((type) => JSON.stringify(this.toJsonSchema(type))));
     const anyOf = [...texts].sort().map((text) => JSON.parse(text) as Schema);
     return anyOf.length === 1 ? anyOf[0]! : { anyOf };
   }

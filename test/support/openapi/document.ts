@@ -12,14 +12,14 @@ const isFromEvaluator = ({ server, isForwarded }: Endpoint): boolean => server =
 /** Returns the schema of a response with status 200. Undefined if it has no body. */
 export function responseSchema(endpoint: Endpoint): Schema | undefined {
   if (endpoint.response === undefined) return undefined;
-  const data = schemaOf(endpoint.response, 'output');
+  const data = toJsonSchema(endpoint.response, 'output');
   if (!isFromEvaluator(endpoint)) return data;
   const properties = { status: { const: 'success' }, data, warnings: { type: 'array', items: { type: 'string' } } };
   return { type: 'object', properties, required: ['status', 'data'] };
 }
 
 /** `io` selects the side of a zod schema: `input` for requests, and `output` for responses. */
-export function schemaOf(type: PayloadType, io: 'input' | 'output' = 'input'): Schema {
+export function toJsonSchema(type: PayloadType, io: 'input' | 'output' = 'input'): Schema {
   if (type instanceof z.ZodType) {
     const { $schema: _, ...schema } = z.toJSONSchema(type, {
       io,
@@ -45,7 +45,7 @@ const jsonError = json({ type: 'object', properties: { error: { type: 'string' }
 
 function describeSuccess(endpoint: Endpoint): Schema {
   if (endpoint.events !== undefined) {
-    const anyOf = endpoint.events.types.map((type) => schemaOf(type, 'output'));
+    const anyOf = endpoint.events.types.map((type) => toJsonSchema(type, 'output'));
     return { description: endpoint.events.description, content: { 'text/event-stream': { schema: { anyOf } } } };
   }
   const schema = responseSchema(endpoint);
@@ -85,7 +85,7 @@ function describe(endpoint: Endpoint): Schema {
       requestBody: {
         description: `At most ${maxBodyBytes / 1024} KiB.`,
         required: !isBodyOptional,
-        content: json(schemaOf(body)),
+        content: json(toJsonSchema(body)),
       },
     }),
     responses: responsesOf(endpoint),

@@ -1,5 +1,5 @@
 import { createServer, type Server } from 'node:http';
-import { portOf } from '../port-of';
+import { getPort } from '../get-port';
 
 /** An alert as it is posted to Alertmanager's API v2. */
 export interface PostedAlert {
@@ -33,7 +33,7 @@ export class AlertSink {
 
   /** Host:port. */
   get address(): string {
-    return `127.0.0.1:${portOf(this.server.address())}`;
+    return `127.0.0.1:${getPort(this.server.address())}`;
   }
 
   async stop(): Promise<void> {

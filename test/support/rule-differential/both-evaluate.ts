@@ -47,12 +47,12 @@ export interface Outcome {
 export async function bothEvaluate(started: Started, { random, durationMs, store }: BothOptions): Promise<Outcome> {
   const [theirSeries, ourSeries] = [await started.add(RemoteStore.start()), await started.add(RemoteStore.start())];
   const [theirAlerts, ourAlerts] = [await started.add(AlertSink.start()), await started.add(AlertSink.start())];
-  const folder = await started.add(new TempDirectory());
-  mkdirSync(folder.file('theirs'));
-  mkdirSync(folder.file('ours'));
+  const directory = await started.add(new TempDirectory());
+  mkdirSync(directory.file('theirs'));
+  mkdirSync(directory.file('ours'));
   const files = GROUPS.map((group) => {
-    const theirs = `${folder.file('theirs')}/${group.name}.yml`;
-    const ours = fileWithPhase(folder.file('ours'), group, phaseInPrometheus(theirs, group));
+    const theirs = `${directory.file('theirs')}/${group.name}.yml`;
+    const ours = fileWithPhase(directory.file('ours'), group, phaseInPrometheus(theirs, group));
     for (const file of [theirs, ours]) writeFileSync(file, groupFile(group));
     return { theirs, ours };
   });
@@ -86,7 +86,7 @@ export async function bothEvaluate(started: Started, { random, durationMs, store
     startEvaluator({
       datasourceUrl: store.url,
       flags: [
-        `--config.file=${folder.write('tocsin.yml', JSON.stringify(config))}`,
+        `--config.file=${directory.write('tocsin.yml', JSON.stringify(config))}`,
         '--rules.alert.resend-delay=1s',
         // Prometheus has no system alerts.
         '--rules.system-alerts=none',

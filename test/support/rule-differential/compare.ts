@@ -1,6 +1,6 @@
 import { type RemoteStore } from '@tocsin/remote-write/testing/remote-store';
 import { type AlertSink, type PostedAlert } from './alert-sink';
-import { type GroupCase, groupOf, GROUPS, heartbeatOf } from './rule-groups';
+import { type GroupCase, findGroup, GROUPS, getHeartbeatMetric } from './rule-groups';
 
 /** Samples of each series, or messages about each alert, in order of time. */
 export type Histories = ReadonlyMap<string, readonly string[]>;
@@ -22,7 +22,7 @@ export interface Missed {
 
 /** Evaluation times of a group received so far, epoch ms. */
 function evaluationTimesOf(store: RemoteStore, group: GroupCase): number[] {
-  const beats = [...store.series].find(([series]) => series.includes(`"${heartbeatOf(group)}"`))?.[1] ?? [];
+  const beats = [...store.series].find(([series]) => series.includes(`"${getHeartbeatMetric(group)}"`))?.[1] ?? [];
   return beats.map(({ atMs }) => atMs);
 }
 
@@ -49,7 +49,7 @@ export function seriesHistories(store: RemoteStore, { fromMs, toMs, missed }: Sp
   const histories = new Map<string, string[]>();
   for (const [series, samples] of store.series) {
     const name = /alertname="([^"]*)"/.exec(series)?.[1] ?? /__name__="([^"]*)"/.exec(series)?.[1] ?? '';
-    const disturbed = missed.filter(({ group }) => group === groupOf(name));
+    const disturbed = missed.filter(({ group }) => group === findGroup(name));
     const seen = samples
       .filter(({ atMs }) => atMs >= fromMs && atMs <= toMs)
       .filter((one) => !disturbed.some(({ group, atMs }) => one.atMs >= atMs && one.atMs <= atMs + group.memoryMs))
@@ -69,7 +69,7 @@ export function alertHistories(sink: AlertSink, { fromMs, toMs, missed }: Span):
     // A missed evaluation changes the times of all later messages about the alert.
     const isDisturbed = missed.some(({ group, atMs }) => {
       return (
-        group === groupOf(alert.labels['alertname'] ?? '') && startsAtMs <= atMs + group.memoryMs && endsAtMs >= atMs
+        group === findGroup(alert.labels['alertname'] ?? '') && startsAtMs <= atMs + group.memoryMs && endsAtMs >= atMs
       );
     });
     if (isDisturbed) continue;

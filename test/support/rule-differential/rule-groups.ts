@@ -63,20 +63,22 @@ export const GROUPS: readonly GroupCase[] = [
 ];
 
 /** A series that a group writes at each evaluation, to detect missed ones. */
-export function heartbeatOf({ name }: GroupCase): string {
+export function getHeartbeatMetric({ name }: GroupCase): string {
   return `heartbeat:${name}`;
 }
 
 /** The group of the rule with this name. */
-export function groupOf(ruleName: string): GroupCase | undefined {
+export function findGroup(ruleName: string): GroupCase | undefined {
   return GROUPS.find((group) => {
-    return heartbeatOf(group) === ruleName || new RegExp(`(?:record|alert): '?${ruleName}'?,?\\s`).test(group.rules);
+    return (
+      getHeartbeatMetric(group) === ruleName || new RegExp(`(?:record|alert): '?${ruleName}'?,?\\s`).test(group.rules)
+    );
   });
 }
 
 /** The file of one group. */
 export function groupFile(group: GroupCase): string {
   const { name, intervalMs } = group;
-  const rules = `\n      - { record: '${heartbeatOf(group)}', expr: '1' }${group.rules}`;
+  const rules = `\n      - { record: '${getHeartbeatMetric(group)}', expr: '1' }${group.rules}`;
   return `groups:\n  - name: ${name}\n    interval: ${intervalMs / 1000}s\n    rules:${rules}`;
 }

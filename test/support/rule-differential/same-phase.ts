@@ -11,10 +11,10 @@ export function phaseInPrometheus(file: string, { name, intervalMs }: GroupCase)
 
 /** Finds a file name for which Tocsin's evaluator uses the same offset. Then both evaluate at the same time, to the
  *  millisecond. */
-export function fileWithPhase(folder: string, group: GroupCase, phaseMs: number): string {
+export function fileWithPhase(directory: string, group: GroupCase, phaseMs: number): string {
   const { name, intervalMs } = group;
   for (let attempt = 0; attempt < 1_000_000; attempt++) {
-    const file = `${folder}/${name}-${attempt}.yml`;
+    const file = `${directory}/${name}-${attempt}.yml`;
     if (getSchedule({ file, name, intervalMs, evalOffsetMs: null }).phaseMs === phaseMs) return file;
   }
   throw new Error(`no file name gives ${name} the phase ${phaseMs}`);

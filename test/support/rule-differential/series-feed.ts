@@ -87,8 +87,8 @@ export class SeriesFeed {
     const headers = { 'content-encoding': 'snappy', 'content-type': 'application/x-protobuf' };
     await Promise.all(
       this.urls.map(async (url) => {
-        const answer = await fetch(`${url}/api/v1/write`, { method: 'POST', headers, body: Buffer.from(body) });
-        if (!answer.ok) throw new Error(`feeding ${url}: ${answer.status} ${await answer.text()}`);
+        const response = await fetch(`${url}/api/v1/write`, { method: 'POST', headers, body: Buffer.from(body) });
+        if (!response.ok) throw new Error(`feeding ${url}: ${response.status} ${await response.text()}`);
       }),
     );
   }

@@ -2,13 +2,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type Outcome, runScript } from './run-script';
 
-/** Runs the scripts (`*.test`) of a folder, such as `promql/promqltest/testdata` of Prometheus' repository. Prints a
+/** Runs the scripts (`*.test`) of a directory, such as `promql/promqltest/testdata` of Prometheus' repository. Prints a
  *  table by file and all failures. Exit code 1 if an evaluation fails. */
-export function testPromql(folder: string): number {
-  const files = readdirSync(folder)
+export function testPromql(directory: string): number {
+  const files = readdirSync(directory)
     .filter((name) => name.endsWith('.test'))
     .sort();
-  const results = files.map((name) => ({ name: basename(name, '.test'), outcomes: run(join(folder, name)) }));
+  const results = files.map((name) => ({ name: basename(name, '.test'), outcomes: run(join(directory, name)) }));
   const all = { name: 'all', outcomes: results.flatMap(({ outcomes }) => outcomes) };
   const rows = [...results, all].map(({ name, outcomes }) => [name, ...counts(outcomes)]);
   const header = ['file', 'passed', 'failed', 'skipped: experimental', 'skipped: native histogram'];

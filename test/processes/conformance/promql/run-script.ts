@@ -46,7 +46,7 @@ export function runScript(text: string): Outcome[] {
   });
 }
 
-/** Experimental functions that the engine refuses. */
+/** Experimental functions that the engine rejects. */
 const unsupported = /\b(?:limit_ratio|start_timestamp)\b/;
 
 function evaluate(evaluation: Evaluation, storage: Storage): Outcome {

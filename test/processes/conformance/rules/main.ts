@@ -10,10 +10,10 @@ interface Verdict {
   readonly text: string;
 }
 
-/** Runs all test files of folders with `promtool test rules` and `tocsin test rules`. Prints the number of files by
+/** Runs all test files of directories with `promtool test rules` and `tocsin test rules`. Prints the number of files by
  *  verdict, and the files whose verdicts differ. Exit code 1 if there are any. */
-export async function compareRuleTests(folders: readonly string[]): Promise<number> {
-  const files = folders.flatMap(testFilesIn);
+export async function compareRuleTests(directories: readonly string[]): Promise<number> {
+  const files = directories.flatMap(testFilesIn);
   const counts = { bothPass: 0, bothFail: 0, different: 0 };
   for (const [at, file] of files.entries()) {
     process.stderr.write(`\r${at + 1}/${files.length} `);
@@ -34,9 +34,9 @@ export async function compareRuleTests(folders: readonly string[]): Promise<numb
 }
 
 /** A file counts as a test file if it has the keys that every one needs. */
-function testFilesIn(folder: string): string[] {
-  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
-  const files = names.filter((name) => /\.(?:ya?ml|test)$/.test(name)).map((name) => resolve(folder, name));
+function testFilesIn(directory: string): string[] {
+  const names = readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort();
+  const files = names.filter((name) => /\.(?:ya?ml|test)$/.test(name)).map((name) => resolve(directory, name));
   return files.filter((file) => {
     const text = readFileSync(file, 'utf8');
     return /^rule_files:/m.test(text) && /^\s*-?\s*(?:alert_rule_test|promql_expr_test):/m.test(text);

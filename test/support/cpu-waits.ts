@@ -4,7 +4,7 @@ import { type Stoppable } from './started';
 const EVERY_MS = 100;
 
 /** Measures how long processes wait for a CPU because of other processes. */
-export class ProcessorWaits implements Stoppable {
+export class CpuWaits implements Stoppable {
   /** Total wait at increasing times. */
   private readonly seen: { readonly atMs: number; readonly totalMs: number }[] = [{ atMs: 0, totalMs: 0 }];
   private readonly byPid = new Map<number, number>();

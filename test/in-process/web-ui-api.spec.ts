@@ -4,13 +4,13 @@ import { type Receivers } from '@tocsin/api/receivers';
 import { type Routes } from '@tocsin/api/routes';
 import { EvaluatorClient } from '@tocsin/notifier/evaluator/evaluator.client';
 import { machineClock } from '@tocsin/common/time/clock';
-import { portOf } from '../support/port-of';
+import { getPort } from '../support/get-port';
 import { Started } from '../support/started';
 import { waitFor } from '../support/wait-for';
 import { InProcessNotifier } from './support/in-process-notifier';
 import { MovableClock } from './support/movable-clock';
 
-/** API requests of the web page about routes, receivers and rules. */
+/** API requests of the web UI about routes, receivers and rules. */
 
 const started = new Started();
 afterEach(() => started.stopAll());
@@ -36,7 +36,7 @@ async function get<Answer>(url: string, path: string): Promise<Answer> {
   return (await fetch(`${url}/api/tocsin/v1/${path}`)).json() as Promise<Answer>;
 }
 
-describe('API of the web page', () => {
+describe('API of the web UI', () => {
   it('returns routes with their alerts, and the delivery status of receivers', async () => {
     const notifier = await started.add(InProcessNotifier.start(config, new MovableClock()));
     const alerts = [
@@ -93,7 +93,7 @@ describe('API of the web page', () => {
       answer.writeHead(url?.includes('secret') ? 401 : 200).end('{"status":"success"}');
     });
     await new Promise<void>((resolve) => evaluator.listen(0, '127.0.0.1', resolve));
-    const url = `http://127.0.0.1:${portOf(evaluator.address())}`;
+    const url = `http://127.0.0.1:${getPort(evaluator.address())}`;
     const client = new EvaluatorClient(() => [url], {
       userAgent: 'test',
       clock: machineClock,

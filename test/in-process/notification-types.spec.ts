@@ -14,12 +14,15 @@ afterEach(() => started.stopAll());
 const INTERVAL_MS = 5 * 60_000;
 const EXTERNAL_URL = 'http://tocsin.test';
 
-/** Starts a notifier whose group goes to the receiver `team`. `inStep` is the receiver that its escalation policy pages, or null for no on-call file. */
+/**
+ * Starts a notifier whose group goes to the receiver `team`. `inStep` is the receiver that its escalation policy pages,
+ * or null for no on-call file.
+ */
 async function start(receivers: (services: FakeServices) => object[], inStep: string | null = null) {
   const services = await started.add(FakeServices.start());
-  const folder = await started.add(new TempDirectory());
+  const directory = await started.add(new TempDirectory());
   const policies = { escalation_policies: { team: { steps: [{ notify: [{ receiver: inStep }] }] } } };
-  const onCallFile = inStep && folder.write('oncall.yml', JSON.stringify(policies));
+  const onCallFile = inStep && directory.write('oncall.yml', JSON.stringify(policies));
   const notifier = new ClockedNotifier(new FakeClock(NOON_MS), { onCallFile, externalUrl: EXTERNAL_URL });
   await started.add(notifier);
   const route = { receiver: 'team', group_by: ['alertname'], group_wait: '0s', group_interval: '5m' };
@@ -210,7 +213,7 @@ describe('what arrives at each service', () => {
 describe('an emergency of Pushover', () => {
   const users = ({ ringing }: FakeServices): string[] => ringing.map(({ user }) => user).sort();
 
-  it("rings once, until all alerts are acknowledged or over, also after a restart, with Alertmanager's requests", async () => {
+  it("rings once, until all alerts are acknowledged or over, even after a restart, with Alertmanager's requests", async () => {
     const run = await start((services) => [{ name: 'team', pushover_configs: [pushover(services, 'bob')] }]);
     await run.fire('db1');
     await run.fire('db2', 'db3');

@@ -10,6 +10,6 @@ const KINDS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** The same text for the same mistake, in the words of either program. Other messages stay as they are. */
-export function kindOfMistake(message: string): string {
+export function classifyMistake(message: string): string {
   return KINDS.reduce((text, [words, kind]) => text.replace(words, kind), message);
 }

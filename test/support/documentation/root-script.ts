@@ -1,17 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { ROOT } from './reader';
-import { stepsOf } from './steps';
+import { parseSteps } from './steps';
 
 /** The commands of a page, or of its section with this heading. */
-export function commandsOf(page: string, heading?: string): string[] {
+export function listCommands(page: string, heading?: string): string[] {
   const whole = readFileSync(ROOT + page, 'utf8');
   const text = heading === undefined ? whole : whole.split(/^## /m).find((part) => part.startsWith(`${heading}\n`));
   if (text === undefined) throw new Error(`${page} has no section "${heading}"`);
-  return stepsOf(text).flatMap((step) => (step.kind === 'command' ? [step.text] : []));
+  return parseSteps(text).flatMap((step) => (step.kind === 'command' ? [step.text] : []));
 }
 
 /** A script for an `EmptySystem` that runs documented commands. A server or service must accept an alert; a server is stopped then. */
-export function asRoot(commands: readonly string[]): string {
+export function buildRootScript(commands: readonly string[]): string {
   return commands.map((command) => linesFor(command.replace(/^sudo /, ''))).join('\n');
 }
 

@@ -4,7 +4,7 @@ import { formatLabelSet } from '@tocsin/labels/label-set';
 import type { ExpositionFormat } from '@tocsin/metrics/formats/exposition-parser';
 import { parseExposition } from '@tocsin/metrics/formats/parse-exposition';
 import { afterAll, expect, it } from 'vitest';
-import { portOf } from '../../support/port-of';
+import { getPort } from '../../support/get-port';
 import { Prometheus } from '../../support/prometheus';
 import { type Random, seededRandom } from '../../support/random';
 import { Started } from '../../support/started';
@@ -81,7 +81,7 @@ it('reads scraped pages as Prometheus does', async () => {
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   await started.add({ stop: async () => void server.close() });
-  const targets = [`127.0.0.1:${portOf(server.address())}`];
+  const targets = [`127.0.0.1:${getPort(server.address())}`];
   const config = {
     job_name: 'pages',
     honor_timestamps: false,

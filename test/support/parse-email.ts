@@ -1,5 +1,5 @@
-/** The visible parts of a mail. */
-export interface SeenMail {
+/** The visible parts of an email. */
+export interface ParsedEmail {
   readonly subject: string;
   /** The text of its HTML: without head and tags, white space collapsed. */
   readonly text: string;
@@ -7,8 +7,8 @@ export interface SeenMail {
   readonly links: readonly string[];
 }
 
-/** Parses a mail as sent over SMTP. */
-export function readMail(raw: string): SeenMail {
+/** Parses an email as sent over SMTP. */
+export function parseEmail(raw: string): ParsedEmail {
   const [head = '', ...rest] = raw.split('\r\n\r\n');
   const subject = /^Subject: ?((?:.*\r\n[ \t])*.*)/im.exec(head)?.[1] ?? '';
   const html = htmlPart(head, rest.join('\r\n\r\n'));
@@ -23,7 +23,7 @@ function htmlPart(head: string, body: string): string {
   const boundary = /boundary="?([^";\r\n]+)/i.exec(head)?.[1];
   const parts = boundary === undefined ? [`${head}\r\n\r\n${body}`] : body.split(`--${boundary}`);
   const part = parts.find((text) => /^Content-Type: text\/html/im.test(text));
-  if (part === undefined) throw new Error(`the mail has no HTML: ${head}\n${body.slice(0, 500)}`);
+  if (part === undefined) throw new Error(`the email has no HTML: ${head}\n${body.slice(0, 500)}`);
   const content = part.slice(part.indexOf('\r\n\r\n') + 4);
   return /^Content-Transfer-Encoding: quoted-printable/im.test(part) ? decodeQuoted(content) : content;
 }

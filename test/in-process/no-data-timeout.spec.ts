@@ -47,7 +47,7 @@ ${sections(url)}`,
     pagerduty,
     run,
     firing: (name: string) => message(name, true, {}),
-    inDoubt: (name: string) => message(name, true, { annotations: { tocsin_no_data: DOWN } }),
+    noData: (name: string) => message(name, true, { annotations: { tocsin_no_data: DOWN } }),
     unknown: (name: string) => message(name, false, { annotations: { tocsin_no_data: NO_DATA_FOR_AN_HOUR } }),
     resolved: (name: string) =>
       message(name, false, { resolution: { because: 'no-result', value: '71, threshold 80' } }),
@@ -166,19 +166,19 @@ escalation_policies:
 `;
 
   it('notifies and pages no one and stays acknowledged; anyone who was paged is notified when it times out', async () => {
-    const { send, firing, inDoubt, unknown, acknowledge, reasons } = await start({ sections });
+    const { send, firing, noData, unknown, acknowledge, reasons } = await start({ sections });
     await send(firing('a'));
-    for (const next of [inDoubt, firing]) await send(next('a'));
+    for (const next of [noData, firing]) await send(next('a'));
     await acknowledge();
-    for (const next of [inDoubt, firing, inDoubt, inDoubt, unknown]) await send(next('a'));
+    for (const next of [noData, firing, noData, noData, unknown]) await send(next('a'));
     for (const name of ['team', 'alice']) expect(reasons(name)).toEqual([FIRST, 'firing: acknowledged', UNKNOWN]);
     expect(reasons('bob')).toEqual([]);
   });
 
   it('says why in a repeat, and ends without data if its evaluator dies', async () => {
-    const { send, firing, inDoubt, reasons, notifier, run, pagerduty } = await start();
+    const { send, firing, noData, reasons, notifier, run, pagerduty } = await start();
     await send(firing('a'));
-    await send(inDoubt('a'));
+    await send(noData('a'));
     await notifier.pass(120 * MINUTE_MS);
     expect(reasons()).toEqual([FIRST, 'firing: repeat interval elapsed', UNKNOWN]);
     expect(run.sink.accepted[1]?.body.alerts).toMatchObject([{ annotations: { tocsin_no_data: DOWN } }]);
@@ -186,8 +186,8 @@ escalation_policies:
   });
 
   it('is closed by a silence with on_muted: close, as any other', async () => {
-    const { send, inDoubt, reasons, notifier, pagerduty } = await start({ route: 'on_muted: close' });
-    await send(inDoubt('a'));
+    const { send, noData, reasons, notifier, pagerduty } = await start({ route: 'on_muted: close' });
+    await send(noData('a'));
     const id = await notifier.silence({ alertname: 'a' });
     await notifier.pass(5 * MINUTE_MS);
     expect(reasons()).toEqual([FIRST, `resolved: muted by silence ${id}`]);

@@ -1,5 +1,5 @@
 /** The port of a listening server's address. */
-export function portOf(address: string | { port: number } | null): number {
+export function getPort(address: string | { port: number } | null): number {
   if (address === null || typeof address === 'string') throw new Error('the server does not listen on a port');
   return address.port;
 }
