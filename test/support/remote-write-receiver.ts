@@ -4,7 +4,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { machineClock as clock } from '@tocsin/common/time/clock';
 import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
-import { DeduplicatingMetadataSink } from '@tocsin/metrics/ingesting/series-key-cache';
+import { DeduplicatingMetadataSink } from '@tocsin/metrics/ingesting/deduplicating-metadata-sink';
 import { RemoteWriteReceiverMetrics } from '@tocsin/metrics/receiving/receiving.metrics';
 import { RemoteWriteHandler } from '@tocsin/metrics/receiving/remote-write.handler';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';

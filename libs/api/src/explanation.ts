@@ -217,6 +217,7 @@ export interface SimulatedNotification {
   readonly alerts: readonly SimulatedAlert[];
 }
 
+/** An alert in a simulated notification. Times are in RFC 3339 format. */
 export interface SimulatedAlert {
   readonly status: 'firing' | 'resolved';
   readonly fingerprint: string;

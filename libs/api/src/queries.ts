@@ -21,6 +21,7 @@ export interface VectorSeries {
   readonly value?: SampleText;
 }
 
+/** One series of a range query's result, in the format of Prometheus's HTTP API. */
 export interface MatrixSeries {
   readonly metric: Labels;
   /** Absent if the series is a native histogram. */

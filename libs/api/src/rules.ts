@@ -5,6 +5,7 @@ export type PrometheusResponse<Data> =
   | { readonly status: 'success'; readonly data: Data }
   | { readonly status: 'error'; readonly errorType: PrometheusErrorType; readonly error: string };
 
+/** The `errorType` of an error response in Prometheus's HTTP API. */
 export type PrometheusErrorType =
   'bad_data' | 'execution' | 'canceled' | 'timeout' | 'unavailable' | 'internal' | 'not_found' | 'not_acceptable';
 
@@ -15,6 +16,7 @@ export interface Rules {
   readonly groupNextToken?: string;
 }
 
+/** A rule group in the format of Prometheus's `/api/v1/rules`. Durations are in seconds. */
 export interface RuleGroup {
   /** Not in Prometheus's API. */
   readonly id: string;
@@ -30,6 +32,7 @@ export interface RuleGroup {
   readonly lastEvaluation: string;
 }
 
+/** A rule in the format of Prometheus's `/api/v1/rules`. The `type` field tells the two kinds apart. */
 export type Rule = AlertingRule | RecordingRule;
 
 interface EvaluatedRule {
@@ -48,6 +51,7 @@ interface EvaluatedRule {
   readonly lastEvaluation: string;
 }
 
+/** An alerting rule with its current state, in the format of Prometheus's `/api/v1/rules`. */
 export interface AlertingRule extends EvaluatedRule {
   readonly type: 'alerting';
   /** See `RuleAlert`. */
@@ -104,6 +108,7 @@ export interface RuleEvaluations {
   readonly evaluations: readonly RuleEvaluation[];
 }
 
+/** The timing and outcome of one evaluation of a rule. Times are in RFC 3339 format. */
 export interface RuleEvaluation {
   /** The evaluation time, for which the expression was evaluated. */
   readonly time: string;

@@ -7,6 +7,7 @@ export interface Targets {
   readonly droppedTargetCounts: Readonly<Record<string, number>>;
 }
 
+/** A scrape target that relabeling has kept, in the format of Prometheus's `/api/v1/targets`. */
 export interface ActiveTarget {
   /** The labels before relabeling, including scrape settings such as `__address__`. */
   readonly discoveredLabels: Readonly<Record<string, string>>;

@@ -28,5 +28,7 @@ export function memoize<Input, Result>(max: number, make: (input: Input) => Resu
 export function setNewest<Value>(entries: Map<string, Value>, max: number, key: string, value: Value): void {
   entries.delete(key);
   entries.set(key, value);
-  if (entries.size > max) entries.delete(entries.keys().next().value!);
+  if (entries.size <= max) return;
+  const [oldestKey = key] = entries.keys();
+  entries.delete(oldestKey);
 }

@@ -344,10 +344,14 @@ function uniqueEntries(place: YamlLocation, context: DecodeContext, hides?: true
   const entries = new Map<string, YamlEntry>();
   for (const entry of context.document.entries(place.node, place.path)) {
     const { key, keyNode, keyOffset, value } = entry;
-    if (key === null) wrongType({ node: keyNode, offset: keyOffset, path: place.path }, context, 'a text');
-    else if (!entries.has(key)) entries.set(key, entry);
+    if (key === null) {
+wrongType({ node: keyNode, offset: keyOffset, path: place.path }, context, 'a text');
+continue;
+}
+    const first = entries.get(key);
+    if (first === undefined) entries.set(key, entry);
     else {
-      const { line } = context.document.position(entries.get(key)!.keyOffset);
+      const { line } = context.document.position(first.keyOffset);
       context.reportKey(keyOffset, value.path, `${quote(key)} is already set in line ${line}`);
     }
   }

@@ -15,6 +15,7 @@ import { explainSyntaxErrors } from './yaml-mistakes';
 /** A parsed YAML document, or its syntax errors. */
 export type ParsedYaml = { ok: true; document: YamlDocument } | { ok: false; findings: readonly YamlFinding[] };
 
+/** Options for parsing a YAML text. */
 export interface ParseOptions {
   /** With `exact`, integers are parsed as `bigint` and lose no digits. Defaults to `numbers`. */
   readonly integers?: 'numbers' | 'exact';

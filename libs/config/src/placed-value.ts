@@ -7,6 +7,7 @@ export type PlacedValue =
   | { readonly offset: number; readonly items: readonly PlacedValue[] }
   | { readonly offset: number; readonly entries: readonly PlacedEntry[] };
 
+/** An entry of a map, with the offset of its key in the source text for error messages. */
 export interface PlacedEntry {
   readonly key: string;
   readonly keyOffset: number;

@@ -172,7 +172,7 @@ class NodeBuilder {
   /** The offset of the next closing bracket, `|` or `>`. */
   private nextToken(): number {
     let at = this.end;
-    while (at < this.text.length && !']}|>'.includes(this.text[at]!)) {
+    while (at < this.text.length && !']}|>'.includes(this.text.charAt(at))) {
       at = this.text[at] === '#' ? this.nextLine(at) : at + 1;
     }
     return at;

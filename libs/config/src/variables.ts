@@ -24,12 +24,12 @@ const EMPTY_ADVICE = 'give it a value. Docker Compose passes on variables that a
 
 /** Prepares a text for `replaceVariables`. All positions stay the same. */
 export function maskReferences(text: string): string {
-  return text.replace(REFERENCE, (reference) => reference.replace(/[$%{}]/g, (character) => MASKS[character]!));
+  return text.replace(REFERENCE, (reference) => reference.replace(/[$%{}]/g, (character) => MASKS[character] ?? character));
 }
 
 /** Undoes `maskReferences`, for example in an error message that quotes the document. */
 export function unmaskReferences(text: string): string {
-  return text.replace(/[\ue000-\ue003]/g, (mask) => '$%{}'[mask.charCodeAt(0) - 0xe000]!);
+  return text.replace(/[\ue000-\ue003]/g, (mask) => '$%{}'.charAt(mask.charCodeAt(0) - 0xe000));
 }
 
 /** A problem with a variable reference. */

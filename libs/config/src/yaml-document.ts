@@ -38,6 +38,7 @@ export interface YamlLocation {
   readonly path: YamlPath;
 }
 
+/** An entry of a YAML map, with the locations of its key and value in the source text. */
 export interface YamlEntry {
   /** Source text of the key; null if it is a list or map. */
   readonly key: string | null;

@@ -12,6 +12,7 @@ import type { GoFunc, Value } from './value';
 /** Default limits: more than any notification needs, but small enough to not block the process. */
 export const DEFAULT_LIMITS: Limits = { maxSteps: 5_000_000, maxDepth: 200, maxLength: 4_000_000 };
 
+/** Options that apply to all templates of a `TemplateSet`. */
 export interface TemplateSetOptions {
   /** By name. They override built-in functions. */
   readonly functions?: Readonly<Record<string, GoFunc>>;

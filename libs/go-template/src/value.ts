@@ -41,6 +41,7 @@ export interface ScalarType extends Type {
   readonly methods: ReadonlyMap<string, Method<Scalar>>;
 }
 
+/** A Go slice type, with its element type and the methods that templates can call on it. */
 export interface ListType extends Type {
   readonly kind: 'slice';
   readonly elem: GoType;

@@ -39,6 +39,7 @@ export interface RemoteWriteLimits {
   readonly sampleAgeLimitMs: number;
 }
 
+/** How often, and in what batch size, remote write sends metric metadata. Source: Prometheus's `metadata_config`. */
 export interface MetadataLimits {
   /** All are sent at this interval, in milliseconds. Defaults to 60,000. */
   readonly intervalMs: number;

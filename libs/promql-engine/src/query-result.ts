@@ -17,6 +17,7 @@ export interface Annotations {
   readonly infos: readonly string[];
 }
 
+/** The value of a PromQL query, in one of PromQL's four result types. */
 export type QueryValue = ScalarResult | StringResult | VectorResult | MatrixResult;
 
 export interface ScalarResult {

@@ -45,12 +45,15 @@ export interface UnaryOperation extends SourceRange {
   readonly operand: Expression;
 }
 
+/** A binary operator that computes a number from two numbers. */
 export type ArithmeticOperator = '+' | '-' | '*' | '/' | '%' | '^' | 'atan2';
+/** A binary operator that filters series, or returns 0 or 1 with the `bool` modifier. */
 export type ComparisonOperator = '==' | '!=' | '<=' | '<' | '>=' | '>';
 export type SetOperator = 'and' | 'or' | 'unless';
 /** `</` and `>/` trim native histograms. */
 export type BinaryOperator = ArithmeticOperator | ComparisonOperator | SetOperator | '</' | '>/';
 
+/** An expression with two operands, such as `a / on (job) b`. */
 export interface BinaryOperation extends SourceRange {
   readonly kind: 'binary';
   readonly operator: BinaryOperator;
@@ -90,8 +93,10 @@ export const AGGREGATION_OPERATORS = [
   'topk',
 ] as const;
 
+/** The name of an aggregation, such as `sum` or `topk`. */
 export type AggregationOperator = (typeof AGGREGATION_OPERATORS)[number];
 
+/** An aggregation such as `topk by (job) (3, x)`. `parameter` is the `3`, or null if the operator takes none. */
 export interface Aggregation extends SourceRange {
   readonly kind: 'aggregation';
   readonly operator: AggregationOperator;
@@ -101,6 +106,7 @@ export interface Aggregation extends SourceRange {
   readonly labels: readonly string[];
 }
 
+/** A function call, such as `rate(x[5m])`. */
 export interface Call extends SourceRange {
   readonly kind: 'call';
   /** A key of `FUNCTIONS`. */
@@ -110,6 +116,7 @@ export interface Call extends SourceRange {
 
 export type MatchOperator = '=' | '!=' | '=~' | '!~';
 
+/** One condition of a selector, such as `job=~"api.*"`. `value` has no quotes or escapes. */
 export interface LabelMatcher {
   readonly name: string;
   readonly operator: MatchOperator;
@@ -128,6 +135,7 @@ interface TimeModifiers {
   readonly offset: TimeSpan;
 }
 
+/** An instant vector selector, such as `up{job="api"} offset 5m`. */
 export interface VectorSelector extends SourceRange, TimeModifiers {
   readonly kind: 'vectorSelector';
   /** The metric name before the braces, '' if there is none. */
@@ -138,6 +146,7 @@ export interface VectorSelector extends SourceRange, TimeModifiers {
   readonly edges: null | 'anchored' | 'smoothed';
 }
 
+/** A range vector selector, such as `up[5m]`. */
 export interface MatrixSelector extends SourceRange {
   readonly kind: 'matrixSelector';
   /** Has the modifiers written after the range: `@`, `offset`, `anchored`, `smoothed`. */
@@ -145,6 +154,7 @@ export interface MatrixSelector extends SourceRange {
   readonly range: TimeSpan;
 }
 
+/** A subquery, such as `rate(x[5m])[1h:1m]`. */
 export interface Subquery extends SourceRange, TimeModifiers {
   readonly kind: 'subquery';
   readonly inner: Expression;

@@ -33,8 +33,9 @@ function unwrapCondition(node: Expression, thresholds: number[]): Expression | n
   if (!isComparison(node.operator) || node.returnsBool) return null;
   const left = evaluateConstant(node.left);
   const right = evaluateConstant(node.right);
-  if ((left === null) === (right === null)) return null;
-  thresholds.push((left ?? right)!);
+  const threshold = left ?? right;
+  if (threshold === null || (left !== null && right !== null)) return null;
+  thresholds.push(threshold);
   return left === null ? node.left : node.right;
 }
 

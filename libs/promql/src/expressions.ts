@@ -1,4 +1,4 @@
-import type { ComparisonOperator, Expression, SetOperator, ValueType, VectorSelector } from './ast';
+import type { Call, ComparisonOperator, Expression, SetOperator, ValueType, VectorSelector } from './ast';
 import { FUNCTIONS } from './functions';
 
 /** The expressions directly inside an expression, in written order. */
@@ -113,4 +113,11 @@ export function getValueType(expression: Expression): ValueType {
 /** The name of a type in Prometheus's documentation and errors. */
 export function describeValueType(type: ValueType): string {
   return type === 'vector' ? 'instant vector' : type === 'matrix' ? 'range vector' : type;
+}
+
+/** Returns a required argument of a function call. Throws if it is missing, which the parser has already ruled out. */
+export function getArgument(call: Call, index: number): Expression {
+  const argument = call.args[index];
+  if (argument === undefined) throw new Error(`${call.name}() has no argument ${index + 1}`);
+  return argument;
 }

@@ -8,6 +8,7 @@ export interface NativeHistogram {
   readonly buckets: readonly HistogramBucket[];
 }
 
+/** A bucket of a native histogram. `hasLower` and `hasUpper` say whether it includes each bound. */
 export interface HistogramBucket {
   readonly lower: number;
   readonly upper: number;

@@ -10,6 +10,7 @@ import { isMetricName } from './tokens';
 /** `error` is the first error, formatted like Prometheus: `1:5: parse error: …`. */
 type Failed = { ok: false; error: string; errors: readonly ParseError[] };
 
+/** The result of parsing a PromQL expression: its syntax tree, or why it is invalid. */
 export type ParsedExpression = { ok: true; expression: Expression } | Failed;
 export type ParsedSelector = { ok: true; matchers: readonly LabelMatcher[] } | Failed;
 

@@ -9,6 +9,7 @@ import { parseMetricSelector } from './parse-expression';
  */
 export type SeriesValue = number | 'none' | 'stale' | 'histogram';
 
+/** A series as written in the `input_series` of a promtool rule test. */
 export interface SeriesDescription {
   /** Including `__name__`. */
   readonly labels: Labels;

@@ -25,6 +25,7 @@ export type SampleValue = number | NativeHistogram | 'stale';
  */
 export type EncodedLabels = string;
 
+/** A sample whose labels are already encoded as protobuf for a remote write request. */
 export interface EncodedSample {
   readonly labels: EncodedLabels;
   readonly value: SampleValue;

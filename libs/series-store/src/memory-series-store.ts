@@ -287,8 +287,8 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'getOrC
       if (row % SERIES_A_SLICE === SERIES_A_SLICE - 1) yield;
     }
     let ended = 0;
-    for (const minute of [...endsOfMinute.keys()].sort((a, b) => a - b)) {
-      ended += endsOfMinute.get(minute)!;
+    for (const [minute, ends] of [...endsOfMinute].sort(([a], [b]) => a - b)) {
+      ended += ends;
       if (ended >= count) return Math.min((minute + 1) * MINUTE_MS, latestMs);
     }
     return latestMs;

@@ -8,7 +8,8 @@ import { isReadOnlyError, lockDirectory, makeDirectory } from '@tocsin/state/dis
 import { KnownTables, loadChunks, loadLog } from './disk/load-part';
 import { LogFollower, type LogPosition } from './disk/log-follower.client';
 import { SampleLog } from './disk/sample-log.store';
-import { getFreeBytes, type Part, PartFiles, StoredParts } from './disk/stored-parts.store';
+import { getFreeBytes, PartFiles } from './disk/part-files.store';
+import { type Part, StoredParts } from './disk/stored-parts.store';
 import { MemorySeriesStore, type StoreOptions } from './memory-series-store';
 import {
   type AppendResult,

@@ -20,7 +20,7 @@ import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { pause } from '@tocsin/common/time/slices';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { AppendedFile } from './disk/stored-parts.store';
+import { AppendedFile } from './disk/appended-file.store';
 import { type SampleOrigin, OUTCOME, SampleBatch } from './series-sink';
 import { openSeriesStore, type SeriesStore, type SeriesStoreOptions } from './series-store.service';
 import { type SamplesOfSeries, storedSamples } from './testing/stored-samples';

@@ -5,6 +5,7 @@ import { quoteLabel } from './tokens';
 
 /** The metric types, indexed by their number in Prometheus's protobuf format. */
 export const METRIC_TYPES = ['COUNTER', 'GAUGE', 'SUMMARY', 'UNTYPED', 'HISTOGRAM', 'GAUGE_HISTOGRAM'] as const;
+/** The type of a metric family, named as in Prometheus's protobuf exposition format. */
 export type MetricType = (typeof METRIC_TYPES)[number];
 
 /** All metrics of one name, as clients push them. Source: `MetricFamily` of Prometheus's client model. */
@@ -16,6 +17,7 @@ export interface MetricFamily {
   readonly metrics: readonly Metric[];
 }
 
+/** One label set of a metric family, with either a single value or the parts of a histogram or summary. */
 export type Metric = PlainMetric | Distribution;
 
 export interface PlainMetric {
@@ -47,6 +49,7 @@ export function isDistribution(type: MetricType): boolean {
   return type === 'SUMMARY' || isHistogram(type);
 }
 
+/** Returns whether metrics of this type have buckets, which is also true of gauge histograms. */
 export function isHistogram(type: MetricType): boolean {
   return type === 'HISTOGRAM' || type === 'GAUGE_HISTOGRAM';
 }

@@ -99,7 +99,7 @@ export function unescapeLabel(text: string): string {
 
 /** Quotes and escapes a label name or value; the inverse of `unescapeLabel`. */
 export function quoteLabel(text: string): string {
-  return `"${text.replace(/[\\\n"]/g, (char) => ESCAPES[char]!)}"`;
+  return `"${text.replace(/[\\\n"]/g, (char) => ESCAPES[char] ?? char)}"`;
 }
 
 const ESCAPES: Readonly<Record<string, string>> = { '\\': '\\\\', '\n': '\\n', '"': '\\"' };

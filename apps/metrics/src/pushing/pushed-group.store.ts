@@ -28,6 +28,7 @@ export interface PushedGroupRows {
   readonly unreadable?: number;
 }
 
+/** The stored form of one pushed group, or the record of its removal. */
 export interface PushedGroupRow {
   readonly id: string;
   /** A counter that increases with every change to any group. */

@@ -14,6 +14,7 @@ export const pushingMetrics = {
   ),
 } as const;
 
+/** Tocsin's own metrics about its Pushgateway-compatible API. */
 export class PushingMetrics {
   private readonly metrics;
 

@@ -62,7 +62,7 @@ function* renderSamples(samples: readonly Sample[], added: Labels): Sliced<reado
   let lastName = '';
   for (const [at, { labels, timeMs, value }] of (yield* byName(samples)).entries()) {
     if (at % SERIES === 0) yield;
-    const name = labels['__name__']!;
+    const name = labels['__name__'] ?? '';
     if (name !== lastName) text.write(formatFamilyHeader({ name, type: 'UNTYPED', help: '' }));
     lastName = name;
     const pairs = [
@@ -77,7 +77,7 @@ function* renderSamples(samples: readonly Sample[], added: Labels): Sliced<reado
 /** Sorts samples by metric name. Sorting by labels isn't enough, because some label names sort before `__name__`. */
 function* byName(samples: readonly Sample[]): Sliced<readonly Sample[]> {
   const sorted = yield* sortByLabels(samples);
-  return yield* sortInSlices(sorted, (a, b) => compareBytes(a.labels['__name__']!, b.labels['__name__']!));
+  return yield* sortInSlices(sorted, (a, b) => compareBytes(a.labels['__name__'] ?? '', b.labels['__name__'] ?? ''));
 }
 
 /** Whether the reader understands names in quotes, as Prometheus does since version 3. */

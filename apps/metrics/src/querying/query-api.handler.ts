@@ -124,7 +124,8 @@ function isMultipart({ headers }: ApiRequest): boolean {
 
 function findEndpoint(path: string): Endpoint | null {
   const name = path.replace(/^\/api\/v1\//, '').replace(/\/$/, '');
-  return Object.hasOwn(ENDPOINTS, name) ? ENDPOINTS[name]! : valuesEndpoint(name);
+  const endpoint = Object.hasOwn(ENDPOINTS, name) ? ENDPOINTS[name] : undefined;
+  return endpoint ?? valuesEndpoint(name);
 }
 
 function valuesEndpoint(path: string): Endpoint | null {

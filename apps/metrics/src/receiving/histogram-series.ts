@@ -18,7 +18,7 @@ export function classicSamples(histogram: WireMessage, labels: Labels, buckets: 
   if (sumBits.readUInt32LE(0) === STALE_LOW && sumBits.readUInt32LE(4) === STALE_HIGH) return [];
   const count = readCount(histogram, 1, 2);
   const sum = histogram.double(3);
-  const points = buckets.convert(histogram, labels['__name__']!);
+  const points = buckets.convert(histogram, labels['__name__'] ?? '');
   const [, observed] = points.pop()!;
   // Observations of NaN are in no bucket, and floats do not add up exactly. Source: Prometheus `histogram.Validate`.
   const isRight = histogram.has(2) ? count >= 0 : Number.isNaN(sum) ? observed <= count : observed === count;
@@ -54,7 +54,7 @@ export class HistogramSeries {
       const part = sample.point?.[1] ?? sample.suffix;
       const last = before?.get(part);
       const isKnown = last !== undefined && sink.has(last);
-      const series = isKnown ? last : sink.getOrCreateSeries(getSampleLabels(labels['__name__']!, labels, sample));
+      const series = isKnown ? last : sink.getOrCreateSeries(getSampleLabels(labels['__name__'] ?? '', labels, sample));
       if (series === null) continue;
       now.set(part, series);
       batch.add(series, timeMs, sample.value);

@@ -1,6 +1,6 @@
 import { counter } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
-import { type RejectedSamples, REJECTION_REASONS } from './sample-writer';
+import { type RequestRejections, REJECTION_REASONS } from './request-rejections';
 
 export const remoteWriteReceiverMetrics = {
   stored: counter('tocsin_remote_write_samples_stored_total', 'Samples received by remote write and stored.'),
@@ -20,7 +20,7 @@ export class RemoteWriteReceiverMetrics {
     for (const reason of REJECTION_REASONS) this.metrics.rejected.inc({ reason }, 0);
   }
 
-  written(stored: number, rejections: RejectedSamples): void {
+  written(stored: number, rejections: RequestRejections): void {
     this.metrics.stored.inc(stored);
     for (const [reason, count] of rejections.counts) this.metrics.rejected.inc({ reason }, count);
   }

@@ -11,7 +11,7 @@ import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { doubles, side, signed } from '../formats/testing/native-histograms';
-import { DeduplicatingMetadataSink } from '../ingesting/series-key-cache';
+import { DeduplicatingMetadataSink } from '../ingesting/deduplicating-metadata-sink';
 import { RemoteWriteReceiverMetrics, remoteWriteReceiverMetrics } from './receiving.metrics';
 import { RemoteWriteHandler } from './remote-write.handler';
 import { packed, proto } from './testing/proto';

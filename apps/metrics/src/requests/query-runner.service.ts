@@ -244,6 +244,7 @@ export const queryingMetrics = {
   limit: gauge('prometheus_engine_queries_concurrent_max', 'Queries of clients that can run at the same time.'),
 } as const;
 
+/** Registers gauges for the runner's concurrency limit and its active queries, which are counted at each scrape. */
 export function registerQueryingMetrics(registry: MetricsRegistry, runner: QueryRunner): void {
   const metrics = registerMetrics(registry, queryingMetrics);
   metrics.limit.set(runner.maxConcurrency);

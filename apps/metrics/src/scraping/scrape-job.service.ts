@@ -1,9 +1,8 @@
-import { getOrAdd } from '@tocsin/common/collections';
 import { createFailureLog, type FailureLog } from '@tocsin/common/log/log';
-import type { Clock, Timer } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { TargetGroup } from '@tocsin/prometheus-config/discovery/target-group';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
+import type { EndedTargets } from './ended-targets.service';
 import type { ScrapeStore } from './scrape-store';
 import type { ScrapeFetcher, ScrapeResponse } from './scrape.client';
 import { type JobTargets, type ScrapeTarget, buildTargets } from './target-labels';
@@ -128,44 +127,3 @@ function isSameList(a: readonly TargetGroup[], b: readonly TargetGroup[]): boole
   return a.length === b.length && a.every((group, at) => group === b[at]);
 }
 
-/**
- * Targets that are gone. Their series end a little later, so that they continue without a gap if the targets come back,
- * for example after a reload or with another URL.
- */
-export class EndedTargets {
-  private readonly waiting = new Map<string, { readonly series: TargetSeries; readonly timer: Timer }[]>();
-
-  constructor(private readonly clock: Clock) {}
-
-  /** Schedules a target's stale markers. They get the time `nextMs`, when the target would have been scraped next. */
-  add(key: string, series: TargetSeries, nextMs: number, intervalMs: number): void {
-    const entries = getOrAdd(this.waiting, key, () => []);
-    const delayMs = Math.max(0, nextMs - this.clock.nowMs()) + 1.1 * intervalMs;
-    const timer = this.clock.setTimer(delayMs, () => {
-      this.remove(key, series);
-      series.end(nextMs);
-    });
-    entries.push({ series, timer });
-  }
-
-  /** The series of a target that has come back; null if there are none. */
-  resume(key: string): TargetSeries | null {
-    const [entry] = this.waiting.get(key) ?? [];
-    if (entry === undefined) return null;
-    entry.timer.cancel();
-    this.remove(key, entry.series);
-    return entry.series;
-  }
-
-  /** Cancels the pending stale markers, because the targets may be scraped again after a restart. */
-  stop(): void {
-    for (const { timer } of [...this.waiting.values()].flat()) timer.cancel();
-    this.waiting.clear();
-  }
-
-  private remove(key: string, series: TargetSeries): void {
-    const others = (this.waiting.get(key) ?? []).filter((entry) => entry.series !== series);
-    if (others.length === 0) this.waiting.delete(key);
-    else this.waiting.set(key, others);
-  }
-}

@@ -46,6 +46,7 @@ const MAX_SYNC_GUNZIP_BYTES = 64 * 1024;
 
 const gunzipAsync = promisify(gunzip);
 
+/** The HTTP client that scrapes the targets of one job. */
 export class ScrapeClient implements ScrapeFetcher {
   /** Created on the first scrape at which its TLS files are readable. */
   private client: HttpClient | null = null;
@@ -135,7 +136,8 @@ const FORMATS: ReadonlyMap<string, ExpositionFormat | 'protobuf'> = new Map([
 
 /** Returns the format for a `Content-Type`, or undefined if it is unsupported. Source: Prometheus's `textparse.New`. */
 function detectFormat(contentType: string): ExpositionFormat | 'protobuf' | undefined {
-  const format = FORMATS.get(contentType.split(';')[0]!.trim().toLowerCase());
+  const [mediaType = ''] = contentType.split(';');
+const format = FORMATS.get(mediaType.trim().toLowerCase());
   // Version 2.0 writes a histogram as one sample, which the reader of 1.0 does not know.
   return format === 'openmetrics' && /;\s*version="?2\./i.test(contentType) ? undefined : format;
 }

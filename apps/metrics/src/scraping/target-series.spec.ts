@@ -5,7 +5,7 @@ import { SampleBatch } from '@tocsin/series-store/series-sink';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { DeduplicatingMetadataSink } from '../ingesting/series-key-cache';
+import { DeduplicatingMetadataSink } from '../ingesting/deduplicating-metadata-sink';
 import type { ScrapeTarget } from './target-labels';
 import { TargetSeries } from './target-series';
 import { sampleTexts } from './testing/sample-texts';

@@ -18,7 +18,7 @@ import { makeDirectory } from '@tocsin/state/disk/directory-lock.client';
 import { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { ForwardingService, LOG_POSITION } from '../forwarding/forwarding.service';
 import { MetadataForwardingService } from '../forwarding/metadata-forwarding.service';
-import { DeduplicatingMetadataSink } from '../ingesting/series-key-cache';
+import { DeduplicatingMetadataSink } from '../ingesting/deduplicating-metadata-sink';
 import { PushHandler } from '../pushing/push.handler';
 import { PushedGroupsService } from '../pushing/pushed-groups.service';
 import { PushingMetrics } from '../pushing/pushing.metrics';

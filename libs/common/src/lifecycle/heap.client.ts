@@ -29,6 +29,7 @@ export function runWithoutHeapFlag(work: () => void): void {
   if (isHeapOpen) setFlagsFromString(KEEP_COLLECTING_FLAG);
 }
 
+/** Returns access to V8's heap: its limit, its usage, and garbage collection. Sets a V8 flag as a side effect. */
 export function openHeap(): Heap {
   setFlagsFromString(KEEP_COLLECTING_FLAG);
   isHeapOpen = true;

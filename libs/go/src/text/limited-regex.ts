@@ -118,11 +118,12 @@ class LimitedRegex {
       this.room = 4_000 + this.ranIn.length;
     }
     const key = before && before + Uint32Array.from(ways).sort().join();
-    if (!this.known.has(key)) {
-      this.known.set(key, createState(ways, before));
-      this.room -= 8 + ways.length / 2;
-    }
-    return this.known.get(key)!;
+    const known = this.known.get(key);
+    if (known !== undefined) return known;
+    const state = createState(ways, before);
+    this.known.set(key, state);
+    this.room -= 8 + ways.length / 2;
+    return state;
   }
 }
 

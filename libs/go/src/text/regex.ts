@@ -1,6 +1,7 @@
 import { RE2JS, RE2JSException, RE2JSSyntaxException } from 're2js';
 import { canBackquote, quote } from './quote';
 
+/** The result of compiling a regular expression in Go's RE2 syntax, or the reason why it is invalid. */
 export type CompiledRegex<Regex = RE2JS> = { ok: true; regex: Regex } | { ok: false; error: string };
 
 /**

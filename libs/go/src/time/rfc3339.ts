@@ -1,6 +1,7 @@
 import { daysFromCivil, daysInMonth } from './civil';
 import { parseTime } from './parse-time';
 
+/** The result of parsing an RFC 3339 timestamp. `ms` is milliseconds since the Unix epoch. */
 export type ParsedTimestamp =
   /** `offsetMin` is the UTC offset that the time was written with. API responses use the same offset. */
   { ok: true; ms: number; offsetMin: number } | { ok: false; error: string };

@@ -94,6 +94,7 @@ const MAX_NATIVE_STEPS = 4_096;
 const TOO_SLOW =
   'a regular expression takes too long to compare with the labels: make it simpler, or add other matchers before it';
 
+/** The result of `checkPattern`. `findsEmpty` is true if the pattern matches the empty string. */
 export type CheckedPattern = { ok: true; findsEmpty: boolean } | CompileError;
 
 /** Compiles a pattern without anchors. `findsEmpty`: whether the empty string contains a match. */

@@ -4,6 +4,7 @@ import { compareBytes } from '@tocsin/go/text/strings';
 import { type Labels, labelValue, sortedNames } from '../label-set';
 import { compileLabelRegex, type LabelRegex, type PatternSource, checkMatcherSize } from './label-regex';
 
+/** The operator of a label matcher. As in Alertmanager, `=~` and `!~` match against the whole value. */
 export type MatchOp = '=' | '!=' | '=~' | '!~';
 
 /** A condition on one label. */

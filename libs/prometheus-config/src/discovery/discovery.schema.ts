@@ -128,5 +128,5 @@ export function unknownDiscoveries(consequence?: string): object {
 }
 
 export function collectDiscoveryWarnings(raw: object): YamlFinding[] {
-  return UNKNOWN.flatMap((name) => (raw as Record<string, readonly YamlFinding[]>)[name]!);
+  return UNKNOWN.flatMap((name) => (raw as Record<string, readonly YamlFinding[]>)[name] ?? []);
 }

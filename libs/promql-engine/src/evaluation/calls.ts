@@ -1,7 +1,7 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
 import type { Call, Expression, SourceRange } from '@tocsin/promql/ast';
-import { getValueType, withoutParentheses } from '@tocsin/promql/expressions';
+import { getArgument, getValueType, withoutParentheses } from '@tocsin/promql/expressions';
 import { runInBatches } from '../budget';
 import { EXTENDED_FUNCTIONS } from '../functions/extended-rates';
 import type { RangeFunction } from '../functions/over-range';
@@ -24,41 +24,41 @@ export function* evaluateCall(context: Context, call: Call, steps: Steps): Slice
   if (overRange !== undefined) return yield* callOverRange(context, call, overRange, steps);
   const compute = MATH_FUNCTIONS.get(call.name) ?? DATE_FUNCTIONS.get(call.name);
   if (compute !== undefined) return yield* callOverValues(context, call, compute, steps);
-  const [first, second, third] = call.args.map(withoutParentheses);
+  const arg = (index: number): Expression => withoutParentheses(getArgument(call, index));
   switch (call.name) {
     case 'absent':
-      return yield* absent(yield* context.vector(first!, steps), first!);
+      return yield* absent(yield* context.vector(arg(0), steps), arg(0));
     case 'absent_over_time':
-      return yield* absentOverTime(context, call, first!, steps);
+      return yield* absentOverTime(context, call, arg(0), steps);
     case 'histogram_avg':
     case 'histogram_count':
     case 'histogram_stddev':
     case 'histogram_stdvar':
     case 'histogram_sum':
       // These are for native histograms only. Series of numbers have no result.
-      yield* context.vector(first!, steps);
+      yield* context.vector(arg(0), steps);
       return new StepVector(context, steps.count, 0);
     case 'histogram_fraction':
-      return yield* histogramFraction(context, first!, second!, third!, steps);
+      return yield* histogramFraction(context, arg(0), arg(1), arg(2), steps);
     case 'histogram_quantile':
-      return yield* histogramQuantile(context, first!, second!, steps);
+      return yield* histogramQuantile(context, arg(0), arg(1), steps);
     case 'histogram_quantiles':
       return yield* histogramQuantiles(context, call, steps);
     case 'info':
-      return yield* evaluateInfo(context, first!, second, steps);
+      return yield* evaluateInfo(context, arg(0), call.args.length > 1 ? arg(1) : undefined, steps);
     case 'label_join':
-      return yield* joinLabels(yield* context.vector(first!, steps), getStringArgs(call.args.slice(1)));
+      return yield* joinLabels(yield* context.vector(arg(0), steps), getStringArgs(call.args.slice(1)));
     case 'label_replace':
-      return yield* replaceLabel(yield* context.vector(first!, steps), getStringArgs(call.args.slice(1)));
+      return yield* replaceLabel(yield* context.vector(arg(0), steps), getStringArgs(call.args.slice(1)));
     case 'sort':
     case 'sort_by_label':
     case 'sort_by_label_desc':
     case 'sort_desc':
       return yield* sort(context, call, steps);
     case 'timestamp':
-      return yield* timestamp(context, first!, steps);
+      return yield* timestamp(context, arg(0), steps);
     case 'vector':
-      return vectorOfScalar(context, yield* context.scalar(first!, steps));
+      return vectorOfScalar(context, yield* context.scalar(arg(0), steps));
     default:
       throw new EvaluationError(`function ${call.name}() is not supported`);
   }
@@ -168,7 +168,7 @@ function* timestamp(context: Context, argument: Expression, steps: Steps): Slice
 }
 
 function* sort(context: Context, call: Call, steps: Steps): Sliced<StepVector> {
-  const vector = yield* context.vector(call.args[0]!, steps);
+  const vector = yield* context.vector(getArgument(call, 0), steps);
   if (steps.count > 1) {
     const problem = 'sort is ineffective for range queries since results are always ordered by labels';
     context.annotations.warn(problem, call);

@@ -1,7 +1,7 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import type { Call, Expression } from '@tocsin/promql/ast';
-import { withoutParentheses } from '@tocsin/promql/expressions';
+import { getArgument, withoutParentheses } from '@tocsin/promql/expressions';
 import { LABELS_COST } from '../budget';
 import { bucketFraction, bucketQuantile, makeMonotonic, overHistograms } from '../functions/histograms';
 import { METRIC_NAME, type SeriesLabels } from '../vectors/series-labels';
@@ -25,15 +25,16 @@ export function* histogramQuantile(
 }
 
 /** `histogram_quantiles(buckets, "label", phi…)`: several quantiles, each with its phi in a label. */
-export function* histogramQuantiles(context: Context, { args }: Call, steps: Steps): Sliced<StepVector> {
-  const [argument, label, ...quantiles] = args.map(withoutParentheses);
+export function* histogramQuantiles(context: Context, call: Call, steps: Steps): Sliced<StepVector> {
+  const argument = withoutParentheses(getArgument(call, 0));
+  const [label, ...quantiles] = call.args.slice(1).map(withoutParentheses);
   const name = label?.kind === 'string' ? label.value : '';
-  const vector = yield* context.vector(argument!, steps);
+  const vector = yield* context.vector(argument, steps);
   const builder = new VectorBuilder(context, steps.count, quantiles.length);
   for (const quantile of quantiles) {
     const phis = yield* context.scalar(quantile, steps);
     yield* warnAboutParameters(context, QUANTILE, phis, quantile);
-    const result = yield* computeQuantiles(context, vector, phis, argument!, steps);
+    const result = yield* computeQuantiles(context, vector, phis, argument, steps);
     const add = (row: number, step: number, value: number): void => {
       const labels = result.list.get(row).with(name, floatLabel(phis[step]!));
       builder.set(builder.getOrAddRow(labels), step, value);

@@ -1,6 +1,6 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { BinaryOperation, Call, Expression } from '@tocsin/promql/ast';
-import { isComparison, isSetOperator, getValueType } from '@tocsin/promql/expressions';
+import { getArgument, isComparison, isSetOperator, getValueType } from '@tocsin/promql/expressions';
 import { mapValues } from '../functions/value-functions';
 import { larger, smaller } from '../numbers/arithmetic';
 import { combineVectors, isArithmetic, type PairFunction, pairFunction } from '../operators/match-vectors';
@@ -94,15 +94,16 @@ function constant(context: Context, value: number, steps: Steps): Float64Array {
   return new Float64Array(steps.count).fill(value);
 }
 
-function* evaluateScalarCall(context: Context, { name, args }: Call, steps: Steps): Sliced<Float64Array> {
+function* evaluateScalarCall(context: Context, call: Call, steps: Steps): Sliced<Float64Array> {
+  const { name } = call;
   const { startMs, endMs, stepMs } = context.times;
   switch (name) {
     case 'end':
       return constant(context, endMs / 1000, steps);
     case 'max_of':
     case 'min_of': {
-      const lefts = yield* context.scalar(args[0]!, steps);
-      const rights = yield* context.scalar(args[1]!, steps);
+      const lefts = yield* context.scalar(getArgument(call, 0), steps);
+      const rights = yield* context.scalar(getArgument(call, 1), steps);
       const choose = name === 'max_of' ? larger : smaller;
       return yield* computeScalar(context, steps, (step) => choose(lefts[step]!, rights[step]!));
     }
@@ -111,7 +112,7 @@ function* evaluateScalarCall(context: Context, { name, args }: Call, steps: Step
     case 'range':
       return constant(context, (endMs - startMs) / 1000, steps);
     case 'scalar':
-      return yield* onlyValues(yield* context.vector(args[0]!, steps));
+      return yield* onlyValues(yield* context.vector(getArgument(call, 0), steps));
     case 'start':
       return constant(context, startMs / 1000, steps);
     case 'step':

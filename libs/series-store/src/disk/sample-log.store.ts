@@ -4,7 +4,8 @@ import { MAX_AHEAD_MS, OUTCOME, type SampleBatch } from '../series-sink';
 import type { LogPosition } from './log-follower.client';
 import { type LogState, LogWriter } from './log-writer';
 import type { LabelPairs } from './series-table';
-import type { AppendedFile, Part, StoredParts } from './stored-parts.store';
+import type { AppendedFile } from './appended-file.store';
+import type { Part, StoredParts } from './stored-parts.store';
 
 /** The size limit of one log, which is read into memory as a whole for compaction. */
 const MAX_LOG_BYTES = 128 * 1_024 * 1_024;
@@ -117,7 +118,8 @@ export class SampleLog {
   /** Whether all series of the part still exist. Otherwise the numbers of their pairs may be used for others. */
   refersTo(has: (series: number) => boolean): boolean {
     const series = this.open?.writer.state.series;
-    for (let at = 0; at < (series?.length ?? 0); at++) if (!has(series!.toGlobal(at))) return false;
+    if (series === undefined) return true;
+    for (let at = 0; at < series.length; at++) if (!has(series.toGlobal(at))) return false;
     return true;
   }
 

@@ -1,0 +1,66 @@
+import { closeSync, fdatasync, fstatSync, ftruncateSync, openSync, statSync, writeSync } from 'node:fs';
+import { promisify } from 'node:util';
+import { PRIVATE_FILE_MODE } from '@tocsin/state/disk/private-files.store';
+
+const syncData = promisify(fdatasync);
+
+/** A file that only grows. */
+export class AppendedFile {
+  private readonly file: number;
+  private readonly inode: bigint;
+  private writtenBytes: number;
+  private synced = Promise.resolve();
+
+  constructor(private readonly path: string) {
+    this.file = openSync(path, 'a', PRIVATE_FILE_MODE);
+    this.inode = fstatSync(this.file, { bigint: true }).ino;
+    this.writtenBytes = statSync(path).size;
+  }
+
+  get size(): number {
+    return this.writtenBytes;
+  }
+
+  /** Appends all of it or nothing. Throws if the disk is full or fails. */
+  append(bytes: Buffer): void {
+    try {
+      for (let written = 0; written < bytes.length;) {
+        written += writeSync(this.file, bytes, written, bytes.length - written);
+      }
+      this.writtenBytes += bytes.length;
+    } catch (error) {
+      this.removeRest();
+      throw error;
+    }
+  }
+
+  /**
+   * Throws if another program has deleted, moved, replaced, or overwritten the file. The next start would not read what
+   * was appended.
+   */
+  checkUnchanged(): void {
+    const found = statSync(this.path, { bigint: true, throwIfNoEntry: false });
+    if (found?.ino === this.inode && found.size === BigInt(this.writtenBytes)) return;
+    throw new Error(`another program has changed ${this.path}`);
+  }
+
+  /** Truncates a partly written record, which readers would otherwise have to skip. */
+  private removeRest(): void {
+    try {
+      ftruncateSync(this.file, this.writtenBytes);
+    } catch {
+      this.writtenBytes = fstatSync(this.file).size;
+    }
+  }
+
+  /** Resolves when everything that was appended before is on disk, not only in the memory of the operating system. */
+  sync(): Promise<void> {
+    const next = (): Promise<void> => syncData(this.file);
+    // One after the other, so that none is running when the file is closed.
+    return (this.synced = this.synced.then(next, next));
+  }
+
+  close(): void {
+    closeSync(this.file);
+  }
+}
