@@ -198,7 +198,7 @@ describe.each(STORES)('a backup of %s', (store) => {
 
   it('holds an end from the backup while the alert may be pending again, unless its sender repeats it', async () => {
     const { file, source, listSent, waitForSent } = await setUp(store, '1h');
-    const ended = asResolved([await source.fire('Pending'), await source.fire('Over')], Date.now() + 1);
+    const ended = toResolved([await source.fire('Pending'), await source.fire('Over')], Date.now() + 1);
     await waitForSent(2);
     await postAlerts(source.notifier.url, ended);
     await source.backUp(file);

@@ -345,9 +345,9 @@ function uniqueEntries(place: YamlLocation, context: DecodeContext, hides?: true
   for (const entry of context.document.entries(place.node, place.path)) {
     const { key, keyNode, keyOffset, value } = entry;
     if (key === null) {
-wrongType({ node: keyNode, offset: keyOffset, path: place.path }, context, 'a text');
-continue;
-}
+      wrongType({ node: keyNode, offset: keyOffset, path: place.path }, context, 'a text');
+      continue;
+    }
     const first = entries.get(key);
     if (first === undefined) entries.set(key, entry);
     else {

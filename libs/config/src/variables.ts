@@ -24,7 +24,9 @@ const EMPTY_ADVICE = 'give it a value. Docker Compose passes on variables that a
 
 /** Prepares a text for `replaceVariables`. All positions stay the same. */
 export function maskReferences(text: string): string {
-  return text.replace(REFERENCE, (reference) => reference.replace(/[$%{}]/g, (character) => MASKS[character] ?? character));
+  return text.replace(REFERENCE, (reference) =>
+    reference.replace(/[$%{}]/g, (character) => MASKS[character] ?? character),
+  );
 }
 
 /** Undoes `maskReferences`, for example in an error message that quotes the document. */

@@ -82,7 +82,7 @@ receivers: [{ name: team, webhook_configs: [{ url: "${sink.url}" }] }]
     const tocsin = await started.add(startStandalone({ config, rules: RULES, flags }));
     const listSent = () => sink.accepted.map((arrival) => gist(arrival));
     await waitFor('the first notification', () => listSent().length === 1);
-    const backup = tocsin.folder.file('backup');
+    const backup = tocsin.directory.file('backup');
     expect(await run('backup', backup, `--notifier.url=${tocsin.url}`)).toMatchObject({ code: 0 });
     tocsin.writeRules(RULES.replace('vector(1)', 'vector(1) > 1'));
     await fetch(`${tocsin.evaluatorUrl}/-/reload`, { method: 'POST' });
@@ -90,7 +90,7 @@ receivers: [{ name: team, webhook_configs: [{ url: "${sink.url}" }] }]
     await tocsin.kill();
 
     const later = vi.spyOn(machineClock, 'nowMs').mockReturnValue(Date.now() + 3_600_000);
-    const restored = await runInThisProcess('restore', backup, `--storage.path=${tocsin.folder.file('data')}`);
+    const restored = await runInThisProcess('restore', backup, `--storage.path=${tocsin.directory.file('data')}`);
     later.mockRestore();
     expect(restored).toMatchObject({ code: 0 });
     tocsin.writeRules(RULES);

@@ -127,4 +127,3 @@ export class SeriesKeyCache implements ExpectedKeys {
     }
   }
 }
-

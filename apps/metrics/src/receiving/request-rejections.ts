@@ -52,7 +52,9 @@ export class RequestRejections {
 
   /** Formats all rejections on one line, because senders log only the first line of a response. */
   toString(): string {
-    return [...this.series].map(([rejection, series]) => `${TEXTS[rejection]}: ${formatSeriesList([...series])}`).join('; ');
+    return [...this.series]
+      .map(([rejection, series]) => `${TEXTS[rejection]}: ${formatSeriesList([...series])}`)
+      .join('; ');
   }
 }
 

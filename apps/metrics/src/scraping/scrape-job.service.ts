@@ -126,4 +126,3 @@ export class ScrapeJob implements JobScraping {
 function isSameList(a: readonly TargetGroup[], b: readonly TargetGroup[]): boolean {
   return a.length === b.length && a.every((group, at) => group === b[at]);
 }
-

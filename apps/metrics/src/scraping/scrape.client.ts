@@ -137,7 +137,7 @@ const FORMATS: ReadonlyMap<string, ExpositionFormat | 'protobuf'> = new Map([
 /** Returns the format for a `Content-Type`, or undefined if it is unsupported. Source: Prometheus's `textparse.New`. */
 function detectFormat(contentType: string): ExpositionFormat | 'protobuf' | undefined {
   const [mediaType = ''] = contentType.split(';');
-const format = FORMATS.get(mediaType.trim().toLowerCase());
+  const format = FORMATS.get(mediaType.trim().toLowerCase());
   // Version 2.0 writes a histogram as one sample, which the reader of 1.0 does not know.
   return format === 'openmetrics' && /;\s*version="?2\./i.test(contentType) ? undefined : format;
 }

@@ -96,4 +96,3 @@ export function getFreeBytes(directory: string): number {
   const { bavail, bsize } = statfsSync(directory);
   return bavail * bsize;
 }
-

@@ -109,4 +109,3 @@ function isShortage(error: Error): boolean {
 function newPart(number: number, kind: PartKind): Part {
   return { number, kinds: new Set([kind]), startMs: -Infinity, lastMs: -Infinity, isReadable: true };
 }
-
