@@ -21,7 +21,7 @@ podSecurityContext:
 # on a volume. You can add Redis later: docs/kubernetes.md#run-several-replicas. It must persist its data and never evict keys:
 # docs/reference/redis.md. With Sentinel, set its `down-after-milliseconds` to 5000: a failover must take less than 30 seconds.
 redis:
-  # redis://HOST:6379, rediss://…, redis+sentinel://… or redis+cluster://…
+  # redis://HOST:6379, rediss://…, valkey://…, redis+sentinel://…, or redis+cluster://…
   url: ''
   # Alternatively, a Secret that holds the URL. Use it if the URL contains a password.
   existingSecret: ''

@@ -199,6 +199,11 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing &
     ]);
   });
 
+  it.each(['rediss://redis', 'valkey://valkey:6379', 'valkeys+cluster://a,b'])('accepts the Redis URL %s', (url) => {
+    const [notifier] = workloadsIn(render(`redis: { url: '${url}' }`));
+    expect(notifier?.spec.template.spec.containers[0].env).toContainEqual({ name: 'REDIS_URL', value: url });
+  });
+
   it('changes nothing in an upgrade that Kubernetes rejects', () => {
     const fixed = (values: string) =>
       workloadsIn(render(`${EVALUATOR}${values}`)).map(({ spec: { replicas: _, template: __, ...spec } }) => spec);
