@@ -18,8 +18,8 @@ jobs:
     # The tests compare with Debian's Prometheus and Alertmanager, which they download.
     container:
       image: node:24-bookworm
-      # The tests of the packages mount file systems.
-      options: --privileged
+      # The tests of the packages mount file systems. Without an init process, killed servers would remain as zombies.
+      options: --privileged --init
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
@@ -27,15 +27,15 @@ jobs:
         with: { fetch-depth: 0 }
       # The checkout belongs to another user than the container's.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      # Otherwise the test of the chart would build it.
+      # Otherwise the chart's tests would build Helm from source.
       - uses: azure/setup-helm@v4
-      # Clients that push metrics, and Alertmanager's mixin.
+      # Tests use Go to build clients that push metrics, and Alertmanager's mixin.
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }
-      # Java for its push clients, and the tools that make an empty Debian for the tests of the packages.
+      # Tests need Java for its push clients, and debootstrap to install the packages on an empty Debian.
       - run: apt-get update && apt-get install -y default-jdk-headless maven debootstrap iproute2
       - run: .ci/run
-      # These need root, Helm, or conda-forge, so `.ci/run` leaves them out.
+      # These tests need root, Helm, or conda-forge, so `.ci/run` leaves them out.
       - uses: mamba-org/setup-micromamba@v2
         with: { init-shell: none, micromamba-binary-path: /usr/local/bin/micromamba }
       - run: npm test -- system/packages system/helm-chart system/helm-upgrades

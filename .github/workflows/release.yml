@@ -10,7 +10,7 @@ permissions:
 
 env:
   IMAGE: ${{ vars.IMAGE_REGISTRY }}/${{ github.repository }}
-  # `latest` is what people get who ask for no version, so a version such as 1.0.0-rc.1 must not be.
+  # People who name no version get `latest`, so a prerelease such as 1.0.0-rc.1 must not have that tag.
   CHANNEL: ${{ contains(github.ref_name, '-') && 'next' || 'latest' }}
 
 jobs:
@@ -27,7 +27,10 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version-file: .nvmrc }
       - name: Check that the tag is the version
-        run: test "$GITHUB_REF_NAME" = "v$(node --print 'require("./package.json").version')"
+        run: |
+          test "$GITHUB_REF_NAME" = "v$(node --print 'require("./package.json").version')"
+          grep --line-regexp --fixed-strings "version: ${GITHUB_REF_NAME#v}" deploy/helm/tocsin/Chart.yaml
+          grep --line-regexp --fixed-strings "appVersion: ${GITHUB_REF_NAME#v}" deploy/helm/tocsin/Chart.yaml
       - uses: actions/configure-pages@v5
         id: pages
       - run: npm run docs -- --base="$BASE_PATH/"
@@ -36,14 +39,14 @@ jobs:
       - uses: actions/upload-pages-artifact@v4
         with: { path: docs/.vitepress/dist }
 
-  # Each architecture on its own machine, which fills the compile cache for a faster start.
+  # Each architecture has its own machine, because the build runs the program to fill its code cache.
   build:
     needs: website
     strategy:
       matrix:
         include:
           - { arch: x64, runner: ubuntu-24.04, packages: packages/* }
-          # Without the npm package, which is the same for both. `publish` would write one over the other and damage it.
+          # The npm package is left out here, because downloading two files with the same name would corrupt it.
           - { arch: arm64, runner: ubuntu-24.04-arm, packages: packages/*arm64* }
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
@@ -58,7 +61,7 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version-file: .nvmrc }
       - run: npm run package -- --arch=${{ matrix.arch }}
-      # Not `npm test`, which would download the servers of all other tests.
+      # `npm test` would also download the servers that only other tests need.
       - name: Install the packages on an empty Debian, and try them
         run: |
           sudo apt-get update
@@ -173,7 +176,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           IS_PRERELEASE: ${{ env.CHANNEL == 'next' }}
 
-  # The documentation goes live last. A release candidate does not replace that of the last release.
+  # The documentation goes live last. A release candidate doesn't replace the last release's documentation.
   deploy-website:
     needs: [website, publish]
     if: ${{ !contains(github.ref_name, '-') }}
