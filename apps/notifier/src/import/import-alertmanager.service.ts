@@ -70,7 +70,7 @@ export class ImportAlertmanagerService {
         return;
       }
       if (before === null && !this.options.isUnused()) {
-        log.warn('Alertmanager files not imported: there are alerts or silences already', { folder });
+        log.warn('Alertmanager files not imported: there are alerts or silences already', { directory: folder });
       } else {
         await progress.write('begun');
         this.report(await this.importFiles(files));
@@ -78,7 +78,10 @@ export class ImportAlertmanagerService {
       // Files that could not be opened are tried again at the next start.
       if (files.faults.length === 0) await progress.write('done');
     } catch (error) {
-      log.warn('Import from Alertmanager failed; retrying at the next start', { folder, err: describeError(error) });
+      log.warn('Import from Alertmanager failed; retrying at the next start', {
+        directory: folder,
+        err: describeError(error),
+      });
     }
   }
 
@@ -166,8 +169,10 @@ export class ImportAlertmanagerService {
 
   private report({ faults, ...counts }: ImportReport): void {
     const { log, timeline, clock, folder } = this.options;
-    for (const fault of faults.slice(0, MAX_LINES)) log.warn('Cannot read Alertmanager data', { folder, fault });
-    log.info('Imported from Alertmanager', { folder, ...counts, unreadable: faults.length });
+    for (const fault of faults.slice(0, MAX_LINES)) {
+      log.warn('Cannot read Alertmanager data', { directory: folder, fault });
+    }
+    log.info('Imported from Alertmanager', { directory: folder, ...counts, unreadable: faults.length });
     timeline.record({
       atMs: clock.nowMs(),
       kind: 'system',

@@ -117,7 +117,7 @@ describe('ImportAlertmanagerService', () => {
     expect(lines).toContainEqual({
       level: 'info',
       message: 'Imported from Alertmanager',
-      fields: { folder, ...counts, unreadable: 0 },
+      fields: { directory: folder, ...counts, unreadable: 0 },
     });
     expect(lines).toContainEqual({
       level: 'info',
@@ -188,7 +188,7 @@ describe('ImportAlertmanagerService', () => {
       {
         level: 'warn',
         message: 'Alertmanager files not imported: there are alerts or silences already',
-        fields: { folder },
+        fields: { directory: folder },
       },
     ]);
   });
@@ -208,8 +208,8 @@ describe('ImportAlertmanagerService', () => {
     await start();
     expect(silences.kept.size).toBe(2);
     expect(lines.filter(({ level }) => level === 'warn').map(({ fields }) => fields)).toEqual([
-      { folder, fault: 'silences: entry 3: the file is truncated' },
-      { folder, fault: 'nflog: entry 1: the file is truncated' },
+      { directory: folder, fault: 'silences: entry 3: the file is truncated' },
+      { directory: folder, fault: 'nflog: entry 1: the file is truncated' },
     ]);
     expect(events[0]?.detail).toMatchObject({ silences: 2, faults: [expect.any(String), expect.any(String)] });
   });

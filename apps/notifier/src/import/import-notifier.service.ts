@@ -56,7 +56,7 @@ export class ImportNotifierService {
       }
     } catch (error) {
       log.warn('Import from an earlier notifier failed; retrying at the next start', {
-        folder,
+        directory: folder,
         err: describeError(error),
       });
     }
@@ -74,7 +74,7 @@ export class ImportNotifierService {
     await this.linkKey.continueFrom(openDiskLinkKey(store));
     await moveUsedConfigs(new DiskUsedConfigs(store), this.usedConfigs);
     const counts = await this.mergeIntoRedis(ports);
-    this.platform.log.info('Moved the state of an earlier notifier to Redis', { folder, ...counts });
+    this.platform.log.info('Moved the state of an earlier notifier to Redis', { directory: folder, ...counts });
     await removeState(ports, this.clock);
     await progress.write('done');
   }
@@ -92,7 +92,7 @@ export class ImportNotifierService {
     this.platform.log.warn(
       'Silences of an earlier notifier are not used: it stopped long ago, and Redis has newer state',
       {
-        folder,
+        directory: folder,
         silences: left,
         stopped: formatRfc3339Millis(lastUsedMs),
         hint: 'to copy them, start a notifier without Redis on this directory, and use "tocsin silence query --output=json" and "tocsin silence import"',
