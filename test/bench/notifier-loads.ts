@@ -15,7 +15,7 @@ export const ALERT_LIFETIME_MS = 3_600_000;
 const RESEND_DELAY_MS = 60_000;
 const CONNECTIONS = 4;
 const GROUP_WAIT_MS = 1_000;
-const NOTIFIED_LIMIT_MS = 600_000;
+const STALL_LIMIT_MS = 60_000;
 
 /** No group becomes due with this configuration, so that only ingestion is measured. */
 export const INGEST_CONFIG = `
@@ -93,7 +93,7 @@ export async function notifyGroups({ server, sender, sink }: Running, count: num
   const batches = batchesOf(alerts, BATCH);
   const before = server.cpu();
   const sent = await sender.post(batches);
-  await sink.waitForCount(count, NOTIFIED_LIMIT_MS);
+  await sink.waitForCount(count, STALL_LIMIT_MS);
   await settle(server);
   const cpuSeconds = cpuSecondsSince(server, before);
   const notifications = await sink.take();

@@ -1,49 +1,33 @@
-import { type ChildProcess, fork } from 'node:child_process';
-import { once } from 'node:events';
-import { fileURLToPath } from 'node:url';
-import { waitFor } from '../support/wait-for';
+import { HelperProcess, waitForCount } from './helper-process';
 
 /** A notification that the counting sink received: the group labels as JSON text, and the time (epoch ms). */
 export type SinkNotification = [group: string, atMs: number];
 
-type Answer = { port: number } & { count: number } & { notifications: SinkNotification[] };
-
 /** The counting sink, seen from the bench. */
 export class SinkProcess {
   private constructor(
-    private readonly child: ChildProcess,
+    private readonly helper: HelperProcess,
     readonly url: string,
   ) {}
 
   static async start(): Promise<SinkProcess> {
-    const child = fork(fileURLToPath(new URL('./counting-sink.mjs', import.meta.url)));
-    const [{ port }] = (await once(child, 'message')) as [Answer];
-    return new SinkProcess(child, `http://127.0.0.1:${port}/`);
+    const helper = new HelperProcess(new URL('./counting-sink.mjs', import.meta.url));
+    const { port } = await helper.receive<{ port: number }>();
+    return new SinkProcess(helper, `http://127.0.0.1:${port}/`);
   }
 
-  /** Waits until this many notifications were received since the last `take`. */
-  async waitForCount(count: number, limitMs: number): Promise<void> {
-    let seen = 0;
-    await waitFor(
-      () => `${count} notifications; ${seen} received`,
-      async () => (seen = (await this.ask('count')).count) >= count,
-      { limitMs, everyMs: 100 },
-    );
+  /** Waits for this many notifications since the last `take`. Throws if none arrives for `stallLimitMs`. */
+  async waitForCount(count: number, stallLimitMs: number): Promise<void> {
+    const readCount = async () => (await this.helper.request<{ count: number }>('count')).count;
+    await waitForCount('notifications', count, readCount, stallLimitMs);
   }
 
-  /** Notifications received since the last `take`. */
+  /** Returns the notifications that arrived since the last call. */
   async take(): Promise<SinkNotification[]> {
-    return (await this.ask('take')).notifications;
+    return (await this.helper.request<{ notifications: SinkNotification[] }>('take')).notifications;
   }
 
-  async stop(): Promise<void> {
-    this.child.disconnect();
-    await once(this.child, 'exit');
-  }
-
-  private async ask(question: 'count' | 'take'): Promise<Answer> {
-    const answer = once(this.child, 'message');
-    this.child.send(question);
-    return ((await answer) as [Answer])[0];
+  stop(): Promise<void> {
+    return this.helper.stop();
   }
 }

@@ -1,6 +1,4 @@
-import { type ChildProcess, fork } from 'node:child_process';
-import { once } from 'node:events';
-import { fileURLToPath } from 'node:url';
+import { HelperProcess } from './helper-process';
 
 /** What the stub received. */
 export interface StubCounts {
@@ -17,25 +15,22 @@ export interface StubCounts {
 /** The stub datasource, seen from the bench. */
 export class StubProcess {
   private constructor(
-    private readonly child: ChildProcess,
+    private readonly helper: HelperProcess,
     readonly url: string,
   ) {}
 
   static async start(): Promise<StubProcess> {
-    const child = fork(fileURLToPath(new URL('./stub-store.mjs', import.meta.url)));
-    const [{ port }] = (await once(child, 'message')) as [{ port: number }];
-    return new StubProcess(child, `http://127.0.0.1:${port}`);
+    const helper = new HelperProcess(new URL('./stub-store.mjs', import.meta.url));
+    const { port } = await helper.receive<{ port: number }>();
+    return new StubProcess(helper, `http://127.0.0.1:${port}`);
   }
 
   /** What it received since the last `take`. */
-  async take(): Promise<StubCounts> {
-    const answer = once(this.child, 'message');
-    this.child.send('take');
-    return ((await answer) as [StubCounts])[0];
+  take(): Promise<StubCounts> {
+    return this.helper.request('take');
   }
 
-  async stop(): Promise<void> {
-    this.child.disconnect();
-    await once(this.child, 'exit');
+  stop(): Promise<void> {
+    return this.helper.stop();
   }
 }

@@ -2,7 +2,7 @@
  * A datasource in its own process. Each query says how many series it returns. Alerts and samples are accepted and counted.
  * Answers are prepared in advance, because the stub shares the machine with the measured server.
  */
-import { createServer } from 'node:http';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { getPort } from '../support/get-port';
 import { type StubCounts } from './stub-process';
 import { answerQuery, isQuery, readParameters } from './stub-responses';
@@ -11,25 +11,29 @@ const NO_CONTENT = 204;
 
 let counts: StubCounts = { evaluations: 0, alerts: 0, writes: 0, delaysMs: [] };
 
-const server = createServer((request, response) => {
+async function respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
   const { url = '' } = request;
-  void readParameters(request).then((parameters) => {
-    if (!isQuery(request)) {
-      if (url.includes('/alerts')) counts.alerts++;
-      else if (request.method === 'POST') counts.writes++;
-      response.writeHead(url.includes('/alerts') ? 200 : NO_CONTENT).end();
-      return;
-    }
-    const { answer, rules } = answerQuery(parameters.get('query') ?? '');
-    // An evaluator also sends queries that are not evaluations of a rule.
-    if (rules > 0) {
-      counts.evaluations += rules;
-      const time = parameters.get('time') ?? '';
-      const evaluationTimeMs = /^[\d.]+$/.test(time) ? Number(time) * 1000 : Date.parse(time);
-      counts.delaysMs.push(Date.now() - evaluationTimeMs);
-    }
-    response.writeHead(200, { 'content-type': 'application/json', 'content-length': answer.length }).end(answer);
-  });
+  const parameters = await readParameters(request);
+  if (!isQuery(request)) {
+    if (url.includes('/alerts')) counts.alerts++;
+    else if (request.method === 'POST') counts.writes++;
+    response.writeHead(url.includes('/alerts') ? 200 : NO_CONTENT).end();
+    return;
+  }
+  const { answer, rules } = answerQuery(parameters.get('query') ?? '');
+  // An evaluator also sends queries that are not evaluations of a rule.
+  if (rules > 0) {
+    counts.evaluations += rules;
+    const time = parameters.get('time') ?? '';
+    const evaluationTimeMs = /^[\d.]+$/.test(time) ? Number(time) * 1000 : Date.parse(time);
+    counts.delaysMs.push(Date.now() - evaluationTimeMs);
+  }
+  response.writeHead(200, { 'content-type': 'application/json', 'content-length': answer.length }).end(answer);
+}
+
+const server = createServer((request, response) => {
+  // An overloaded evaluator aborts requests, and so does one that is stopped.
+  respond(request, response).catch(() => response.destroy());
 });
 server.keepAliveTimeout = 120_000;
 server.listen(0, '127.0.0.1', () => process.send?.({ port: getPort(server.address()) }));

@@ -20,7 +20,7 @@ type Targets = ReadonlyMap<Contender, Target>;
 /** One first send and four re-sends. */
 const SENDS = 5;
 
-/** How long after it is ready the memory of an empty server is read. */
+/** How long after it is ready the memory and CPU time of an empty server are read. */
 const IDLE_AFTER_MS = 1_000;
 
 /** Returns the workloads that compare the notifier with Alertmanager. */
@@ -43,8 +43,8 @@ function createStartWorkload(targets: Targets): Workload {
     const startMs = performance.now();
     return withServer(target, INGEST_CONFIG, async (server) => {
       const ready = (performance.now() - startMs) / 1000;
-      const cpu = server.cpu();
       await sleep(IDLE_AFTER_MS);
+      const cpu = server.cpu();
       return { ready, cpu: cpu.server + cpu.redis, memory: server.memory().rssBytes / MIB };
     });
   });

@@ -1,7 +1,7 @@
 import { Started } from '../../support/started';
-import { waitFor } from '../../support/wait-for';
 import { createVmalertTarget, type EvaluatorTarget, TOCSIN_EVALUATOR } from '../evaluator-target';
 import { formatCount, scaleCount } from '../figures';
+import { waitForCount } from '../helper-process';
 import { MIB } from '../measure';
 import { ruleFile } from '../rules';
 import { StubProcess } from '../stub-process';
@@ -14,7 +14,7 @@ const INTERVAL_MS = 10_000;
 
 /** The first evaluation creates the alerts, and the second one replaces their values. */
 const ROUNDS = 2;
-const EVALUATED_LIMIT_MS = 600_000;
+const STALL_LIMIT_MS = 60_000;
 
 /** Returns the workload that compares the evaluator with vmalert. */
 export function createRulesWorkload(vmalert: string, scale: number): Workload<'cpu' | 'memory'> {
@@ -40,16 +40,18 @@ async function evaluateRules(target: EvaluatorTarget, groups: number): Promise<{
   const started = new Started();
   try {
     const stub = await started.add(StubProcess.start());
+    // Tocsin's first start after a build saves a code cache, which an installed program already has.
+    const firstStart = await target.start(ruleFile({ groups: 1, rules: 1, series: 0 }), stub.url);
+    await firstStart.stop();
+    await stub.take();
+
     const text = ruleFile({ groups, rules: RULES_PER_GROUP, series: ALERTS_PER_RULE }, INTERVAL_MS);
     const { process } = await started.add(target.start(text, stub.url));
     const rules = groups * RULES_PER_GROUP;
     const cpuBefore = process.cpuSeconds();
     let evaluations = 0;
-    const isDone = async () => {
-      evaluations += (await stub.take()).evaluations;
-      return evaluations >= ROUNDS * rules;
-    };
-    await waitFor(`${ROUNDS} evaluations of each rule`, isDone, { limitMs: EVALUATED_LIMIT_MS, everyMs: 100 });
+    const countEvaluations = async () => (evaluations += (await stub.take()).evaluations);
+    await waitForCount('evaluations', ROUNDS * rules, countEvaluations, STALL_LIMIT_MS);
     const cpuSeconds = process.cpuSeconds() - cpuBefore;
     return { cpu: (cpuSeconds / evaluations) * rules, memory: process.memory().peakBytes / MIB };
   } finally {

@@ -21,8 +21,9 @@ export async function runComparison(options: BenchOptions, progress: (text: stri
   for (const sentence of setup) progress(sentence);
   const workloads = selectWorkloads(options, hasVmalert);
 
-  // The first start after a build fills Node.js's compile cache, which an installed program already has.
+  // The first start after a build saves the code caches, which an installed program already has.
   await withServer(TOCSIN, INGEST_CONFIG, async () => undefined);
+  await withServer(createRedisTarget(options), INGEST_CONFIG, async () => undefined);
   const { figures, failures } = await measureInTurns(workloads, options.runs, progress);
   progress('done');
 
