@@ -64,7 +64,7 @@ async function waitForOutageMode(isInOutageMode: boolean, ...notifiers: InProces
   for (const notifier of notifiers) {
     await cluster.until(isInOutageMode ? 'a notifier in outage mode' : 'a notifier with shared state', async () => {
       const { status, text } = await ready(notifier);
-      return status === 200 && text.includes('works alone') === isInOutageMode;
+      return status === 200 && text.includes('is in outage mode') === isInOutageMode;
     });
   }
 }
@@ -127,7 +127,7 @@ describe('Redis unavailable', () => {
     expect(tookMs).toBeLessThan(GRACE_MS + GROUP_WAIT_MS + DETECTION_LIMIT_MS);
     expect(await ready(one)).toMatchObject({
       status: 200,
-      text: expect.stringContaining('works alone') as string,
+      text: expect.stringContaining('is in outage mode') as string,
     });
     expect(await metricOf(one, 'tocsin_outage_mode')).toBe(1);
     expect(await metricOf(one, 'tocsin_outage_notifications_total')).toBe(1);
@@ -177,7 +177,7 @@ describe('Redis unavailable', () => {
     expect(answer.status).toBe(503);
     await waitForOutageMode(true, one, two);
     expect(await metricOf(one, 'tocsin_state_available')).toBe(0);
-    expect((await ready(one)).text).toContain('works alone');
+    expect((await ready(one)).text).toContain('is in outage mode');
     await post(one, [duringOutage]);
     await notified('firing alone');
 
@@ -271,7 +271,7 @@ describe('Redis unavailable', () => {
     expect((await fetch(`${notifier.url}/-/healthy`)).status).toBe(200);
     expect(await ready(notifier)).toEqual({
       status: 503,
-      text: 'Redis is unavailable; this notifier will work alone 60 s after its start\n',
+      text: 'Redis is unavailable; this notifier will enter outage mode 60 s after its start\n',
     });
     expect((await cluster.during(postBody(notifier.url, JSON.stringify([alert('a')])))).status).toBe(503);
     for (const path of ['dead-letters', 'incidents', 'groups']) {

@@ -109,14 +109,14 @@ describe('the built program with limited permissions in Redis', () => {
     const flags = ['--redis.outage-grace=1s'];
     const tocsin = await started.add(startNotifier({ config: webhookConfig(sink.url, TIMERS), redis, flags }));
     await redis.permit('resetkeys', 'nocommands');
-    await waitFor('the log line', () => tocsin.process.output.includes('Redis refuses commands'));
+    await waitFor('the log line', () => tocsin.process.output.includes('Redis rejects commands'));
     await waitFor('work without Redis', async () =>
-      (await (await fetch(`${tocsin.url}/-/ready`)).text()).includes('works alone'),
+      (await (await fetch(`${tocsin.url}/-/ready`)).text()).includes('is in outage mode'),
     );
     await postAlerts(tocsin.url, [anAlert({ alertname: 'Alone' })]);
     await waitFor('a notification', () => sink.accepted.length === 1);
     expect((await fetch(`${tocsin.url}/-/healthy`)).status).toBe(200);
     expect((await tocsin.process.stop()).code).toBe(0);
-    expect(tocsin.process.output.match(/Redis refuses commands/g)).toHaveLength(1);
+    expect(tocsin.process.output.match(/Redis rejects commands/g)).toHaveLength(1);
   });
 });

@@ -2,14 +2,8 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { anAlert } from '../testing/an-alert';
-import {
-  AlertReplica,
-  type AlertState,
-  fingerprintOf,
-  isExpected,
-  type StreamedChange,
-  StringInterner,
-} from './alert-replica';
+import { AlertReplica, type AlertState, fingerprintOf, isExpected, type StreamedChange } from './alert-replica';
+import { StringInterner } from './string-interner';
 import type { StoredAlert } from './alert-store';
 
 const replica = (): AlertReplica => new AlertReplica(new FakeClock());

@@ -30,7 +30,7 @@ export class AlertnameLimit {
     return this.buckets.size;
   }
 
-  /** Whether the alert may be stored. If so, it counts from now on. */
+  /** Returns whether the alert may be stored. An admitted alert counts toward the limit immediately. */
   admit(alert: Limited, nowMs: number): boolean {
     const bucket = this.bucketOf(alert);
     if (!bucket.has(alert) && bucket.size >= this.limit && !bucket.evictResolved(nowMs)) return false;
@@ -61,7 +61,7 @@ function nameOf({ labels }: Limited): string {
 /** The alerts with one alertname. */
 class Bucket {
   private readonly entries = new Map<string, HeapEntry<string>>();
-  /** Finds the alert that resolved first. Contains outdated entries, too. */
+  /** The alerts ordered by end time, to find the one that resolved first. It also contains outdated entries. */
   private readonly byEnd = new DueHeap<string>();
   private order = 0;
 
@@ -85,7 +85,7 @@ class Bucket {
     this.entries.delete(fingerprint);
   }
 
-  /** False: all alerts still fire. */
+  /** Removes the alert that resolved first. Returns false if all alerts are still firing. */
   evictResolved(nowMs: number): boolean {
     for (let first = this.byEnd.peek(); first && first.dueMs <= nowMs; first = this.byEnd.peek()) {
       this.byEnd.pop();

@@ -31,9 +31,9 @@ export abstract class ActiveGroups {
       inject: [AlertStore, Liveness, RowTables, StateConnection, Platform, Clock, Log],
       useFactory: (alertStore, liveness, tables, connection, { instance }, clock, log) => {
         const onSetBack = (ahead: TimeAhead) => correctRows(tables, ahead, clock.nowMs());
-        const guard = new DowntimeRecoveryService(alertStore, liveness, clock, log, instance, onSetBack);
-        connection.onSwitch((isShared) => isShared && guard.waitForHeartbeat());
-        return guard;
+        const recovery = new DowntimeRecoveryService(alertStore, liveness, clock, log, instance, onSetBack);
+        connection.onSwitch((isShared) => isShared && recovery.waitForHeartbeat());
+        return recovery;
       },
     }),
     factory({

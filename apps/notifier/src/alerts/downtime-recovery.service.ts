@@ -9,26 +9,27 @@ import { MAX_BATCH_WRITES } from './plan-writes';
 import { rewriteAlerts } from './reopen-alerts';
 import { correctLifetime, type Extension, type Downtime, restoreLifetime } from './restore-lifetime';
 
-/** Lifetime of the lock if its owner stops. */
+/** How long the recovery lock lasts if its owner doesn't renew it. */
 const LOCK_TTL_MS = 10_000;
 
 /**
- * Prevents alerts from resolving because no notifier was running to receive their refreshes: after an outage each alert
- * gets back the lifetime it had left. Groups must not be flushed until that is done, see `isClear`.
+ * Keeps alerts from timing out during downtime, when no notifier is running to receive their refreshes.
+ *
+ * Afterward, each alert gets back the lifetime that it had left. Groups must not be flushed until then; see `isClear`.
  */
 export class DowntimeRecoveryService {
   private clearAtMs: number | null = null;
-  /** The last heartbeat of any notifier before the last outage, epoch ms. Null: there was none since the start. */
+  /** When the most recent downtime began, epoch ms. Null if this process hasn't detected any. */
   outageSinceMs: number | null = null;
   private readonly heartbeats: PeriodicTask;
   /** Time of the last heartbeat. */
   private latestMs = Infinity;
   private latestMonotonicMs = 0;
-  /** The last jump forwards of the clock. Null: there was none since the start, or since the clock was set back. */
+  /** The last forward jump of the clock. Null if there was none, or if the clock has been set back since. */
   private ahead: TimeAhead | null = null;
   /** Monotonic time of the last heartbeat that was stored, ms. */
   private storedAtMs = -Infinity;
-  /** Alerts that were restored after the last outage, by fingerprint. */
+  /** The alerts that were extended after the most recent downtime, by fingerprint. */
   private extended = new Map<string, Extension>();
   private readonly attempt;
 
@@ -43,10 +44,14 @@ export class DowntimeRecoveryService {
     private readonly monotonicMs = () => performance.now(),
   ) {
     this.attempt = createLoggedAttempt(log, 'Heartbeat could not be stored', 'Heartbeats are stored again');
-    this.heartbeats = new PeriodicTask({ clock, delayMs: () => getMsUntilNextSecond(clock.nowMs()), round: () => this.beat() });
+    this.heartbeats = new PeriodicTask({
+      clock,
+      delayMs: () => getMsUntilNextSecond(clock.nowMs()),
+      round: () => this.beat(),
+    });
   }
 
-  /** Resolves after the first heartbeat, and after alerts were restored if there was an outage. */
+  /** Starts the heartbeats. Resolves after the first one, and after any recovery from downtime. */
   async start(): Promise<void> {
     await this.beat();
     this.heartbeats.start();
@@ -57,21 +62,25 @@ export class DowntimeRecoveryService {
     return this.heartbeats.stop();
   }
 
-  /** Whether groups may be flushed. False while alerts are restored, and if the last heartbeat is too old: then this
-   *  process was suspended or could not reach the state, and there may have been an outage. */
+  /**
+   * Returns whether groups may be flushed. It is false during a recovery, and if the last heartbeat is too old, which
+   * means that this process was suspended or couldn't reach the state, so there may have been downtime.
+   */
   isClear(nowMs: number): boolean {
     return this.clearAtMs !== null && nowMs - this.clearAtMs <= OUTAGE_AFTER_MS;
   }
 
-  /** To be called when the heartbeats go to Redis again after an outage. Alerts may have timed out there, because nobody could
-   *  refresh them. The next heartbeat shows it. */
+  /**
+   * Blocks flushes until the next heartbeat. Call it when Redis is back after an outage: the alerts there may have timed
+   * out because no notifier could refresh them, and the next heartbeat detects that.
+   */
   waitForHeartbeat(): void {
     this.clearAtMs = null;
   }
 
-  /** For the readiness endpoint. Null: ready. */
+  /** Returns the reason for the readiness endpoint, or null if the notifier is ready. */
   notReadyBecause(): string | null {
-    if (this.clearAtMs === null) return 'alerts are being restored after an outage';
+    if (this.clearAtMs === null) return 'alerts are being extended after downtime';
     return this.isClear(this.clock.nowMs()) ? null : 'the state is unavailable';
   }
 
@@ -81,7 +90,7 @@ export class DowntimeRecoveryService {
     });
   }
 
-  /** Returns false after alerts were restored: the next heartbeat then succeeds. */
+  /** Returns false if it had to recover from downtime first. The caller should then send another heartbeat. */
   private async sendHeartbeat(): Promise<boolean> {
     const nowMs = this.clock.nowMs();
     const monotonicMs = this.monotonicMs();
@@ -101,7 +110,7 @@ export class DowntimeRecoveryService {
     return !(await this.restoreAlerts({ sinceMs: beat.sinceMs, noticedMs: nowMs }));
   }
 
-  /** Returns false if another notifier restores the alerts. */
+  /** Extends the alerts by the downtime. Returns false if another notifier holds the lock and is doing so. */
   private async restoreAlerts(outage: Downtime): Promise<boolean> {
     const progress = await this.lock('');
     if (progress === null) return false;
@@ -114,7 +123,7 @@ export class DowntimeRecoveryService {
     if (fingerprints.length > 0) {
       const wasRunning = this.monotonicMs() - this.storedAtMs <= OUTAGE_AFTER_MS;
       const cause = wasRunning
-        ? 'The clock was set forwards, or the machine was suspended'
+        ? 'The clock jumped forward, or the machine was suspended'
         : 'No notifier was running for a while';
       this.log.warn(`${cause}: firing alerts time out that much later, so that none resolves by mistake`, {
         since: new Date(outage.sinceMs).toISOString(),
@@ -140,11 +149,11 @@ export class DowntimeRecoveryService {
     return write;
   }
 
-  /** After a start or after the clock was set back. */
+  /** Corrects timestamps that lie in the future. Runs at startup and after the clock was set back. */
   private async correctTimes(nowMs: number, jumpMs: number): Promise<void> {
     await this.correctLifetimes(nowMs);
     const { ahead } = this;
-    // Unless it only undoes a jump forwards, the clock may have been right before.
+    // Rows are corrected only if this jump undoes an earlier forward jump. Otherwise, their times may be right.
     if (ahead !== null && Math.abs(jumpMs + ahead.byMs) <= MAX_AHEAD_MS) await this.onSetBack(ahead);
     this.ahead = null;
   }

@@ -223,7 +223,7 @@ describe('DowntimeRecoveryService', () => {
   });
 
   it.each([
-    ['the clock was set forwards', 0, 'The clock was set forwards, or the machine was suspended'],
+    ['the clock jumped forward', 0, 'The clock jumped forward, or the machine was suspended'],
     ['the process was stopped', 2 * MINUTE_MS, 'No notifier was running for a while'],
   ])('says why alerts get back their lifetime if %s', async (_, stoppedMs, reason) => {
     const setup = new Setup();

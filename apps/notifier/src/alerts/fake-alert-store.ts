@@ -46,7 +46,7 @@ export class FakeAlertStore implements AlertStore {
     this.listeners.push(listener);
   }
 
-  /** Returns false if the write is refused. */
+  /** Returns false if the write is rejected. */
   private apply(write: AlertWrite): boolean {
     const fingerprint = fingerprintOf(write);
     const before = this.stored.get(fingerprint) ?? null;

@@ -6,14 +6,16 @@ import { isResolved } from '@tocsin/labels/alert';
 import type { AlertStore, AlertWrite } from './alert-store';
 import { MAX_BATCH_WRITES } from './plan-writes';
 
-/** After this many alerts, other work of the event loop gets its turn. */
+/** The number of alerts to check before yielding to the event loop. */
 const SLICE = 2_000;
 
-/** How long a resolved alert is kept by default, ms. Its sender repeats its end for 15 minutes. Without the alert, that would look as
- *  if it had ended before it arrived. */
+/**
+ * How long a resolved alert is kept by default, ms. Prometheus resends a resolved alert for 15 minutes, and each resend
+ * of a deleted alert would be reported as having ended before it arrived.
+ */
 export const KEPT_MS = 20 * 60_000;
 
-/** Deletes resolved alerts that are settled in all their groups. */
+/** Periodically deletes resolved alerts that no longer belong to any group. */
 export class ForgetAlertsService {
   private readonly rounds: PeriodicTask;
 

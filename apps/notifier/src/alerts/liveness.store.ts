@@ -8,20 +8,23 @@ import recoverLivenessLua from './commands/recoverLiveness-1.lua';
 
 /** Heartbeats of all notifiers of an installation. They show whether there was a time without any running notifier. */
 export abstract class Liveness {
-  /** Records that this notifier is running. If no notifier was for longer than `OUTAGE_AFTER_MS`, it returns that
-   *  outage instead, until `recovered` is called. The first start of an installation is no outage. */
+  /**
+   * Records a heartbeat. If the previous one is older than `OUTAGE_AFTER_MS`, it reports the downtime instead, and keeps
+   * doing so until `recovered` is called. The first start of an installation doesn't count as downtime.
+   */
   abstract beat(nowMs: number): Promise<Beat>;
 
-  /** The last heartbeat of any notifier, epoch ms. Null: there was none yet. */
+  /** Returns the last heartbeat of any notifier, epoch ms, or null if there has been none. */
   abstract lastBeatMs(): Promise<number | null>;
 
-  /** Acquires or renews the lock for restoring alerts after an outage. Null: another notifier holds it. */
+  /** Acquires or renews the lock for extending alerts after downtime. Returns null if another notifier holds it. */
   abstract acquireRestoreLock(request: RestoreLockRequest): Promise<RestoreProgress | null>;
 
-  /** Ends the outage, if `owner` still holds the lock. */
+  /** Marks the recovery from downtime as complete, if `owner` still holds the lock. */
   abstract recovered(owner: string, nowMs: number): Promise<void>;
 }
 
+/** The result of a heartbeat. `outage` means that no notifier has been running since `sinceMs`, epoch ms. */
 export type Beat = { kind: 'ok' } | { kind: 'outage'; sinceMs: number };
 
 export interface RestoreLockRequest extends RestoreProgress {
@@ -32,16 +35,17 @@ export interface RestoreLockRequest extends RestoreProgress {
 }
 
 export interface RestoreProgress {
-  /** Alerts are restored in the order of their fingerprints. This is the last one that is done, '' before the first,
-   *  so that another notifier can continue from there. */
+  /** The fingerprint of the last alert that was extended, or '' before the first. Alerts are processed in fingerprint
+   *  order, so another notifier can continue from here. */
   doneTo: string;
 }
 
+/** A longer gap between heartbeats counts as downtime. */
 export const OUTAGE_AFTER_MS = 15_000;
 
 const KEY = 'liveness';
 
-/** Interval in which heartbeats are written to disk, ms. After a crash, the outage seems to have begun earlier by up to this time. */
+/** How often a heartbeat is written to disk. After a crash, the downtime is overestimated by up to this much. */
 const WRITE_INTERVAL_MS = 5_000;
 
 /** Heartbeats of a single process. Writes do not wait for the disk, because the next heartbeat replaces a lost one. */
@@ -62,7 +66,7 @@ export class DiskLiveness implements Liveness {
   async beat(nowMs: number): Promise<Beat> {
     const aliveMs = this.aliveMs ?? nowMs;
     if (nowMs - aliveMs > OUTAGE_AFTER_MS) return { kind: 'outage', sinceMs: aliveMs };
-    // A later heartbeat than this was stored before the clock was set back.
+    // A heartbeat far in the future was stored before the clock was set back, so discard it.
     this.aliveMs = aliveMs - nowMs > OUTAGE_AFTER_MS ? nowMs : Math.max(aliveMs, nowMs);
     if (Math.abs(this.aliveMs - this.writtenMs) >= WRITE_INTERVAL_MS) this.save(this.aliveMs, this.doneTo);
     return { kind: 'ok' };
@@ -94,7 +98,7 @@ const beatLiveness = luaCommand('beatLiveness-1', beatLivenessLua);
 const lockLiveness = luaCommand('lockLiveness-1', lockLivenessLua);
 const recoverLiveness = luaCommand('recoverLiveness-1', recoverLivenessLua);
 
-/** Heartbeats of an installation: the latest one of any notifier. */
+/** Stores the latest heartbeat of any notifier in Redis. */
 export class RedisLiveness implements Liveness {
   private readonly key: string;
 

@@ -29,7 +29,7 @@ export interface CommitResult {
   /** Position of this commit's entry in the change stream, or of the last entry if nothing was written. */
   position: number;
   written: boolean;
-  /** Writes that were refused, with the stored alerts as of `position`. */
+  /** The alerts whose writes were rejected, as they were stored at `position`. */
   refused: readonly RefusedAlert[];
 }
 
@@ -39,13 +39,14 @@ export interface RefusedAlert {
 }
 
 interface StoredTexts {
-  /** Empty: there is no such alert. */
+  /** Empty if the alert doesn't exist. */
   meta: string;
-  /** Null: it is still that of the expected version. */
+  /** Null if the body hasn't changed since the expected version. */
   body: string | null;
   settled: string | null;
 }
 
+/** Runs the Lua command `commitAlerts`. `writer` names this process, and `keepMs` is the change stream's retention. */
 export async function runCommit(
   redis: RedisClient,
   keys: RedisKeys,
@@ -64,7 +65,7 @@ export async function runCommit(
   return { position, written: written === 1, refused: readAlertTexts(rest) };
 }
 
-/** The lists that `commitAlerts-N.lua` describes. Bodies are JSON already, so they are not encoded again. */
+/** Builds the lists that `commitAlerts-N.lua` describes. Bodies are passed separately, because they are already JSON. */
 function encodeWrites(writes: readonly AlertWrite[]) {
   const bodies: string[] = [];
   const stores = { fingerprints: [] as string[], expected: [] as string[], times: [] as string[] };
@@ -101,7 +102,7 @@ function encodeWrites(writes: readonly AlertWrite[]) {
   return { lists: { stores, touches, settles, forgets }, bodies };
 }
 
-/** Current alerts, with the position of the change stream at that moment. */
+/** Reads alerts in batches. Each batch comes with the position of the change stream at the time of its read. */
 export async function readStates(
   source: RedisSource,
   fingerprints: readonly string[],
@@ -116,7 +117,7 @@ export async function readStates(
   return parts;
 }
 
-/** Position of the last entry in the change stream. A Lua command, because the guard of the client checks only these. */
+/** Returns the last position of the change stream. It uses Lua, because only Lua commands check for lost data. */
 export async function readHead({ redis, keys }: RedisSource): Promise<number> {
   return (await runLua(redis, readPosition, [keys.alertPosition()], [])) as number;
 }
@@ -143,14 +144,16 @@ export async function scanStates(
 
 type ScanReply = [next: string, position: number, ...texts: (string | null)[]];
 
-/** The stored state of a refused alert. Null: its body is that of the expected version, but the replica already has a newer
- *  one. */
+/**
+ * Returns the stored state of an alert whose write was rejected. Returns null if Redis omitted the body and the replica
+ * no longer has the matching version.
+ */
 export function refusedState(source: RedisSource, refused: RefusedAlert, known?: StoredAlert): AlertState | null {
   const { fingerprint, texts } = refused;
   const meta = decodeMeta(texts.meta);
   if (meta === null || texts.body !== null) {
     const state = stateOf(source, refused);
-    // Otherwise the sender's alert would be refused again.
+    // Delete a corrupt alert, or every further write of it would be rejected, too.
     if (texts.meta !== '' && state.alert === null) removeAlert(source, fingerprint);
     return state;
   }
@@ -158,21 +161,21 @@ export function refusedState(source: RedisSource, refused: RefusedAlert, known?:
   return { fingerprint, alert: { ...known, ...meta, settledIn: decodeSettled(texts.settled, meta.version) } };
 }
 
-/** An alert that cannot be read counts as missing: its sender repeats it. */
+/** Decodes an alert. A corrupt one is treated as missing, because its sender will send it again. */
 function stateOf({ unreadable }: RedisSource, { fingerprint, texts }: RefusedAlert): AlertState {
   const { meta, body, settled } = texts;
   const read = () => decodeAlert(fingerprint, { meta, body: body ?? '', settled });
   return { fingerprint, alert: meta === '' ? null : unreadable.read('alerts', fingerprint, read) };
 }
 
-/** The next command on this connection finds the alert removed. */
+/** Deletes an alert without waiting. Redis runs commands in order, so the next one on this connection sees the deletion. */
 function removeAlert({ redis, keys }: RedisSource, fingerprint: string): void {
   for (const key of [keys.alerts(), keys.alertMeta(), keys.alertSettled()]) {
     redis.hdel(key, fingerprint).catch(() => undefined);
   }
 }
 
-/** Reads fingerprint, meta, body, settled, next fingerprint, … */
+/** Parses a flat reply that has four elements per alert: fingerprint, meta, body, and settled. */
 function readAlertTexts(reply: readonly (string | null)[]): RefusedAlert[] {
   const alerts: RefusedAlert[] = [];
   for (let at = 0; at < reply.length; at += 4) {

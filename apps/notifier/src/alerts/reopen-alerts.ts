@@ -3,10 +3,10 @@ import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore, AlertWrite, StoredAlert } from './alert-store';
 import { batchWrites } from './plan-writes';
 
-/** Attempts to write alerts that other notifiers change at the same time. */
+/** The maximum number of attempts when other notifiers change the same alerts concurrently. */
 const MAX_ATTEMPTS = 10;
 
-/** Writes what `plan` makes of each of these alerts. If another notifier has changed one meanwhile, it is planned again. */
+/** Commits the write that `plan` returns for each alert. Retries alerts with a conflict, and gives up silently after 10 attempts. */
 export async function rewriteAlerts(
   store: Pick<AlertStore, 'alerts' | 'commit'>,
   fingerprints: readonly string[],
@@ -25,8 +25,7 @@ export async function rewriteAlerts(
   }
 }
 
-/** Puts resolved alerts back into their groups, although they may have been settled there: the next flush notifies that they are
- *  resolved. Firing alerts are in their groups anyway. */
+/** Puts resolved alerts back into groups that they have left, so that the next flush can send a resolved notification. */
 export function reopenAlerts(
   store: Pick<AlertStore, 'alerts' | 'commit'>,
   fingerprints: readonly string[],

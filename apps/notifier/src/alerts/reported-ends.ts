@@ -1,10 +1,10 @@
 import type { AlertChange, StoredAlert } from './alert-store';
 
 /**
- * The ends that senders gave to alerts whose lifetime Tocsin has extended, after a downtime or during a Redis outage.
+ * The original end times of alerts that Tocsin has extended, after downtime or during a Redis outage.
  *
- * An extension keeps an alert from resolving, but is no evidence that its sender is alive. So the alert is not repeated after its
- * reported end, and a heartbeat stops when it would have stopped with Alertmanager.
+ * An extension keeps an alert from resolving, but doesn't prove that its sender is alive. Tocsin therefore sends no repeat
+ * notifications after the original end time, so that a Watchdog alert stops when it would have with Alertmanager.
  *
  * Every notifier derives this from the changes of the alert store, and keeps it in memory only.
  */

@@ -11,10 +11,10 @@ export interface Downtime {
 }
 
 /**
- * The write that extends an alert by the outage: it gets the lifetime it had left when the outage began, because its
- * sender could not refresh it. Null: see `leftLifetimeMs`.
+ * Returns the write that extends an alert after downtime. The alert gets back the lifetime that it had left when the
+ * downtime began, because its sender couldn't refresh it. Returns null if the alert needs no extension.
  *
- * `updatedAtMs` does not change, so that a message that was sent during the outage still counts as newer.
+ * `updatedAtMs` doesn't change, so that a message that was sent during the downtime still counts as newer.
  */
 export function restoreLifetime(alert: StoredAlert, outage: Downtime, nowMs: number): AlertWrite | null {
   const leftMs = leftLifetimeMs(alert, outage);
@@ -23,8 +23,10 @@ export function restoreLifetime(alert: StoredAlert, outage: Downtime, nowMs: num
   return { kind: 'touch', fingerprint, expected: alert, endsAtMs: nowMs + leftMs, updatedAtMs };
 }
 
-/** The lifetime that an alert had left when the outage began, ms. Null if it had resolved before, was settled, or has been refreshed
- *  since. */
+/**
+ * Returns the lifetime that an alert had left when the downtime began, ms. Null if the alert had already resolved, has
+ * left a group, or has been refreshed since.
+ */
 export function leftLifetimeMs(alert: StoredAlert, { sinceMs, noticedMs }: Downtime): number | null {
   const { endsAtMs, updatedAtMs, settledIn } = alert;
   if (endsAtMs <= sinceMs || updatedAtMs >= noticedMs || settledIn.length > 0) return null;
@@ -41,11 +43,11 @@ export interface Extension {
 }
 
 /**
- * The write that corrects an alert after the clock was set back. One without an end from its sender gets its lifetime from now on, and
- * one that `restoreLifetime` extended, because the jump forwards looked like an outage, its previous end. One that had resolved only
- * while the clock was ahead returns to its groups.
+ * Returns the write that corrects an alert after the clock was set back, or null if the alert needs no correction.
  *
- * Null: the alert is correct.
+ * - An alert without an explicit end time restarts its timeout now.
+ * - An alert that was extended, because the forward jump looked like downtime, gets its previous end time back.
+ * - An alert that resolved only because the clock was ahead returns to its groups.
  */
 export function correctLifetime(alert: StoredAlert, extended: Extension | undefined, nowMs: number): AlertWrite | null {
   const { fingerprint, endsAtMs, updatedAtMs } = alert;

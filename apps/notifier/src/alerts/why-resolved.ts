@@ -1,18 +1,25 @@
 import { RESOLVED_TEXTS, type ResolvedBecause } from '@tocsin/api/timeline';
-import { type Alert, hasTimedOutWithNoData, isResolved, type Resolution, getNoDataEndReason } from '@tocsin/labels/alert';
+import {
+  type Alert,
+  hasTimedOutWithNoData,
+  isResolved,
+  type Resolution,
+  getNoDataEndReason,
+} from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 
+/** The reason that an alert has resolved. */
 export interface WhyResolved {
   readonly because: ResolvedBecause;
   /** See `Resolution`. */
   readonly value?: string | undefined;
-  /** Labels of the alert that continues it with the new labels of its rule. */
+  /** The labels of the alert that replaces this one, if the labels of its rule were changed. */
   readonly continuedBy?: Labels | undefined;
 }
 
 type Ended = Pick<Alert, 'annotations' | 'endsAtMs' | 'updatedAtMs' | 'timeout' | 'resolution'>;
 
-/** Null: the alert is firing. */
+/** Returns why an alert has resolved, or null if it is firing. */
 export function whyResolved(alert: Ended, nowMs: number): WhyResolved | null {
   if (!isResolved(alert, nowMs)) return null;
   if (hasTimedOutWithNoData(alert, nowMs)) return { because: 'no-data' };
@@ -21,27 +28,27 @@ export function whyResolved(alert: Ended, nowMs: number): WhyResolved | null {
   return alert.resolution ?? { because: 'sender' };
 }
 
-/** An end that is hardly later than its message was meant as "now", by a sender whose clock is fast. */
+/** An end time at most this far after the alert's arrival is taken to mean "now", from a sender whose clock is fast. */
 const CLOCK_DIFFERENCE_MS = 10_000;
 
-/** Why an alert has ended, such as "71, threshold 80" or "its series is gone". Null: it is firing. */
+/** Describes why an alert has ended, such as "71, threshold 80" or "its series is gone". Returns null if it is firing. */
 export function resolvedText(alert: Ended, nowMs: number): string | null {
   const why = whyResolved(alert, nowMs);
   if (why === null) return null;
   return getNoDataEndReason(alert, nowMs) ?? why.value ?? RESOLVED_TEXTS[why.because];
 }
 
-/** The resolution of a firing alert that a message resolves. If the expression of its rule is a new one since the last message, that
- *  is the reason. */
+/** Returns the resolution to store when a firing alert resolves. It is `rule-changed` if the rule's expression has changed. */
 export function resolutionAfter(before: Pick<Alert, 'generatorURL'>, resolved: Alert): Resolution | undefined {
   const { resolution, generatorURL } = resolved;
   if (resolution !== undefined && resolution.because !== 'no-result') return resolution;
   if (before.generatorURL === generatorURL) return resolution;
-  const [old, current] = [expressionOf(before.generatorURL), expressionOf(generatorURL)];
+  const old = expressionOf(before.generatorURL);
+  const current = expressionOf(generatorURL);
   return old === null || current === null || old === current ? resolution : { because: 'rule-changed' };
 }
 
-/** The expression in the URL of Prometheus' or our graph page; null: there is none. */
+/** Returns the PromQL expression in a graph URL of Prometheus or Tocsin, or null if the URL has none. */
 function expressionOf(generatorURL: string): string | null {
   return URL.canParse(generatorURL) ? new URL(generatorURL).searchParams.get('g0.expr') : null;
 }

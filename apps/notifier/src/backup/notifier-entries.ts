@@ -52,7 +52,7 @@ export function toAlertEntry(alert: StoredAlert): SnapshotEntry {
   return ['alert', alert.fingerprint, encodeMeta(alert), encodeBody(alert), settled];
 }
 
-/** `expiresAtMs` is null if the group has alerts. */
+/** Returns the snapshot entry for a notification record. `expiresAtMs` is null if the group has alerts. */
 export function toRecordEntry(
   groupId: string,
   integration: string,

@@ -62,8 +62,7 @@ export class NotifierSnapshotService implements SnapshotSource {
 
     await this.catchUp();
     if (this.connection.status()?.sinceMs !== phaseSinceMs) throw new Error('Redis has failed during the backup');
-    // Rows and alerts are immutable, so lists that are made in the same turn show one instant, and cost 8 bytes per
-    // item.
+    // Rows and alerts are immutable, so copying the references without yielding gives a consistent view at little cost.
     const tables = this.ports.rows.all().map(([kind, store]) => ({ kind, rows: [...store.values()] }));
     const alerts = [...this.ports.alertStore.alerts.values()];
     for (const { kind, rows } of tables) {

@@ -11,14 +11,14 @@ import { restoringEpoch } from '../state/state-phase';
 const RENEW_INTERVAL_MS = 1_000;
 const KEYS_PER_COMMAND = 500;
 
-/** A restore into Redis has failed after it began to change keys. */
+/** The error code for a restore that failed after it had begun to change keys. */
 const RESTORE_INCOMPLETE = 'restore.incomplete';
 
 /**
  * Replaces the state of an installation in Redis by what `fill` writes. Pushed metrics are kept. Throws if an instance
  * is running.
  *
- * It holds the epoch as a notifier does that restores lost data, so notifiers that start too early wait.
+ * It holds the restore lock (see `RedisEpoch`), so a notifier that starts too early waits.
  */
 export async function replaceRedisState(backend: RedisBackend, fill: () => Promise<void>): Promise<void> {
   const { redis, keys, clock } = backend;

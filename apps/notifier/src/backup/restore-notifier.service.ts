@@ -17,7 +17,7 @@ interface EncodedRow {
 /**
  * Returns the functions that write a notifier's entries into an empty state.
  *
- * Alerts and notification records are marked with `snapshotAtMs`, because the installation may have run on after the
+ * Alerts and notification records are marked with `snapshotAtMs`, because the installation may have kept running after the
  * snapshot. See `pipeline/steps/restored-state.ts`. Due times are not restored: a notifier sets the missing ones when
  * it starts.
  */
@@ -80,7 +80,7 @@ async function writeRecords(
   );
 }
 
-/** Keeps the mark of an earlier restore, because nothing has been sent since. */
+/** Marks the last notification as restored. A mark from an earlier restore stays, because nothing has been sent since. */
 function markRecord(record: NotificationRecord, snapshotAtMs: number): NotificationRecord {
   const { lastNotified } = record;
   return lastNotified === null ? record : { ...record, lastNotified: { snapshotAtMs, ...lastNotified } };

@@ -24,10 +24,11 @@ export interface RestorePorts {
   readonly lastMatches: LastMatches;
   readonly records: NotificationLog;
   readonly openTable: OpenTable;
-  /** Returns the version that stored alerts get. */
+  /** Commits the writes, and returns the version that the stored alerts have. */
   readonly commitAlerts: (writes: readonly AlertWrite[]) => Promise<number>;
 }
 
+/** Opens the stores that a restore writes to, in SQLite or Redis. */
 export function openRestorePorts(backend: Backend): RestorePorts {
   return backend.kind === 'embedded' ? openOnDisk(backend) : openInRedis(backend);
 }

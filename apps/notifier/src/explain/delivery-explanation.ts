@@ -6,7 +6,7 @@ import {
   isNotifiedAsFiring,
   type PendingNotification,
 } from '../notifications/notification-record';
-import type { EndedOnArrival } from '../ingest/ingest-alerts.service';
+import type { EndedOnArrival } from '../ingest/ended-on-arrival.service';
 import { filterOpenAlerts } from '../pipeline/steps/notify-of-changes';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import { type Sentence, sentence, formatSetting } from './sentence';

@@ -3,7 +3,7 @@ import { hasTimedOutWithNoData, NO_DATA } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../alerts/alert-store';
 import { countRecentFirings } from '../alerts/recent-firings';
 import { findRuleAlert, getFiresAtMs } from '../evaluator/rule-lookup';
-import { ENDED_HINTS } from '../ingest/ingest-alerts.service';
+import { ENDED_HINTS } from '../ingest/ended-on-arrival.service';
 import {
   type AcknowledgementSummary,
   type DeliveredNotification,

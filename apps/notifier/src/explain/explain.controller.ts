@@ -10,7 +10,7 @@ import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import * as z from 'zod';
 import type { StoredAlert } from '../alerts/alert-store';
 import { resolvedText, whyResolved } from '../alerts/why-resolved';
-import { ENDED_HINTS } from '../ingest/ingest-alerts.service';
+import { ENDED_HINTS } from '../ingest/ended-on-arrival.service';
 import { BodyPipe, type Parsed } from '../requests/request.pipe';
 import type { Silence } from '../silences/silence';
 import { describeFiringState } from './alert-sentences';

@@ -8,7 +8,7 @@ import { ReportedEnds } from '../alerts/reported-ends';
 import { DatasourceClient } from '../evaluator/datasource.client';
 import { EvaluatorClient } from '../evaluator/evaluator.client';
 import { EvaluatorModule } from '../evaluator/evaluator.module';
-import { EndedOnArrivalService } from '../ingest/ingest-alerts.service';
+import { EndedOnArrivalService } from '../ingest/ended-on-arrival.service';
 import { IngestModule } from '../ingest/ingest.module';
 import { RejectedAlertsService } from '../ingest/rejected-alerts.service';
 import { DeliveryQueue, FlushQueue } from '../notifications/due-queues';

@@ -6,6 +6,7 @@ import { AlertnameLimit } from '../alerts/alertname-limit';
 import { NotifierMetrics } from '../pipeline/notifier.metrics';
 import { RejectedAlertsService } from './rejected-alerts.service';
 
+/** The command-line options for accepting alerts. */
 export abstract class IngestOptions {
   /** The maximum number of alerts with the same name. Null if there is no limit. Source: `--alerts.per-alertname-limit`. */
   abstract readonly perAlertnameLimit: number | null;

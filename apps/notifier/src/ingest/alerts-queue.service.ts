@@ -44,7 +44,7 @@ export class AlertsQueueService implements OnModuleInit {
   }
 
   private async openConsumer(backend: RedisBackend): Promise<QueueConsumer> {
-    // BullMQ is imported only if it is needed, because loading it takes as long as half of the start.
+    // BullMQ is imported lazily, because loading it accounts for about half of the startup time.
     const { openBullmqConsumer } = await import('@tocsin/state/queue/bullmq-queue');
     return openBullmqConsumer({
       ...backend,

@@ -6,7 +6,7 @@ import type { AlertMessage, AlertsMessage } from '@tocsin/state/queue/alerts.que
 import { KEPT_MS } from '../alerts/forget-alerts.service';
 import type { NotifierMetrics } from '../pipeline/notifier.metrics';
 
-/** Handles alerts of Tocsin's evaluators, from the queue `alerts`. */
+/** Handles the alerts that Tocsin's evaluators send through the `alerts` queue. */
 export class AlertsProcessor {
   constructor(
     private readonly ingestAlerts: { ingest(alerts: readonly Alert[], nowMs: number): Promise<unknown> },
@@ -15,8 +15,10 @@ export class AlertsProcessor {
     private readonly findAlert: (fingerprint: string) => Alert | undefined = () => undefined,
   ) {}
 
-  /** Resolves when the alerts are stored. If the disk is full, it resolves although they are in memory only: otherwise an
-   *  evaluator in the same process would send them again and again, and evaluate no rules meanwhile. */
+  /**
+   * Stores the alerts of a message. On a full disk, it succeeds even though the alerts are only in memory. Otherwise, an
+   * evaluator in the same process would keep retrying and stop evaluating rules.
+   */
   async process(message: AlertsMessage): Promise<void> {
     const nowMs = this.clock.nowMs();
     const alerts = message.alerts
@@ -33,8 +35,8 @@ export class AlertsProcessor {
   /**
    * Returns whether a firing alert has waited in Redis past its end and must be ignored. If it still fires, its evaluator sends it again.
    *
-   * Such a message gets a new lifetime, which is only right if it brings news. An alert that is already firing here would restart a
-   * heartbeat although its evaluator is dead. A very old alert may have resolved and been forgotten in the meantime.
+   * A delayed alert normally gets a new lifetime. That is wrong for an alert that is already firing here, because it would
+   * keep a Watchdog alive for a dead evaluator, and for a very old alert, which may have resolved and been deleted since.
    */
   private isOutdated(alert: AlertMessage, slotMs: number, nowMs: number): boolean {
     const { labels, startsAtMs, endsAtMs, evaluatedAtMs = slotMs } = alert;
@@ -46,7 +48,7 @@ export class AlertsProcessor {
   }
 }
 
-/** An alert of an evaluator that arrives at `nowMs`. */
+/** Converts an evaluator's message that arrives at `nowMs` to an alert. `slotMs` is the default evaluation time, epoch ms. */
 export function alertOf(message: AlertMessage, slotMs: number, nowMs: number): Alert {
   const { evaluatedAtMs = slotMs, firedWhileQueued: _, ...fields } = message;
   return {

@@ -2,7 +2,8 @@ import { runToCompletion } from '@tocsin/common/time/slices';
 import type { Problem } from '@tocsin/http/server/http.errors';
 import { parseJsonBody } from '@tocsin/http/server/json-body';
 import { describe, expect, it } from 'vitest';
-import { isRequestUri, parsePostedAlerts, type PostDefaults } from './alerts.schema';
+import { parsePostedAlerts, type PostDefaults } from './alerts.schema';
+import { isRequestUri } from './request-uri';
 
 const nowMs = Date.UTC(2026, 0, 1);
 const defaults: PostDefaults = { nowMs, resolveTimeoutMs: 300_000, labelNames: 'utf8' };
@@ -173,7 +174,9 @@ describe('parsePostedAlerts with an invalid body', () => {
   ])('rejects %j', (body, problem) => expect(() => posted(body)).toThrow(refusedWith(problem)));
 
   it('rejects a request without a body', () => {
-    expect(() => runToCompletion(parsePostedAlerts(undefined, defaults))).toThrow(refusedWith(required('alerts in body')));
+    expect(() => runToCompletion(parsePostedAlerts(undefined, defaults))).toThrow(
+      refusedWith(required('alerts in body')),
+    );
   });
 
   it('quotes an invalid time in the error', () => {

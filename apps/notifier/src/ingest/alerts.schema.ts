@@ -16,12 +16,13 @@ import {
 import { swapNoDataNames } from '@tocsin/labels/stored-annotations';
 import { resolutionSchema } from '@tocsin/state/queue/alerts.queue';
 import { readPostedJson, unreadable, createWrongTypeError } from '../requests/posted-body.schema';
+import { isRequestUri } from './request-uri';
 
 export interface PostedAlerts {
   readonly alerts: readonly Alert[];
-  /** The other alerts in the request. */
+  /** The alerts that failed validation. */
   readonly invalid: readonly InvalidAlert[];
-  /** Numbers of alerts in the request, with invalid ones. */
+  /** The number of alerts in the request, including invalid ones. */
   readonly received: { readonly firing: number; readonly resolved: number };
 }
 
@@ -50,7 +51,7 @@ export function* parsePostedAlerts(body: JsonBody | undefined, defaults: PostDef
   return yield* new PostReader(defaults).read(items);
 }
 
-/** Alerts that are read without a pause. */
+/** The number of alerts to parse before yielding to the event loop. */
 const SLICE = 64;
 
 class PostReader {
@@ -169,7 +170,7 @@ function isFromOldEvaluator(item: object): boolean {
 
 /** Fields that only Tocsin's evaluators send. Invalid values are ignored, because Alertmanager ignores unknown fields. */
 interface EvaluatorFields {
-  /** What the end of the alert means. */
+  /** Why the alert resolved. See `Resolution`. */
   readonly resolution?: unknown;
   /** The evaluation time, epoch ms. It orders this alert among those that arrive through the queue or from other evaluators. */
   readonly evaluatedAtMs?: unknown;
@@ -181,14 +182,14 @@ function toUpdateTime(evaluatedAtMs: unknown, nowMs: number): number {
   return isValid ? Math.min(evaluatedAtMs, nowMs) : nowMs;
 }
 
-/** Null: not set. */
+/** A timestamp in epoch ms with its UTC offset. Null if the field isn't set. */
 type Instant = { readonly ms: number; readonly offsetMin: number } | null;
 
 const FIELD_NAMES = ['annotations', 'endsAt', 'startsAt', 'labels', ...publicTexts.names] as const;
 
 type Fields = Partial<Record<(typeof FIELD_NAMES)[number], unknown>>;
 
-/** Like Go, accepts field names in any case. */
+/** Picks the known fields of an alert. Field names are case-insensitive, as in Go. */
 function fieldsOf(item: Readonly<Record<string, unknown>>): Fields {
   const fields: Fields = {};
   for (const key in item) {
@@ -205,7 +206,7 @@ const fieldNames: ReadonlyMap<string, keyof Fields> = new Map(
   ]),
 );
 
-/** Labels or annotations, not copied; null: not set. */
+/** Validates the types of labels or annotations, and returns them without copying. Null if the field isn't set. */
 function readTexts(value: unknown, field: string): Labels | null {
   if (value === undefined || value === null) return null;
   if (typeof value !== 'object' || Array.isArray(value)) {
@@ -225,7 +226,7 @@ function readTexts(value: unknown, field: string): Labels | null {
     : (texts as Labels);
 }
 
-/** Labels or annotations of one alert. Each of millions would cost microseconds here and at each later step. */
+/** The maximum number of labels, and of annotations, per alert. Millions of them would stall every later step. */
 const MAX_TEXTS = 1_000;
 
 function whyInvalid(
@@ -248,34 +249,4 @@ function whyInvalid(
     if (!isValidLabelName(name, mode)) return `invalid annotations: invalid name ${quote(name)}`;
   }
   return null;
-}
-
-/** Whether Go's `url.ParseRequestURI` accepts it: an absolute URI or an absolute path. Source: go-openapi, format `uri`. */
-export function isRequestUri(text: string): boolean {
-  if (commonUrl.test(text) || text === '*') return true;
-  if (/[\x00-\x1f\x7f]/.test(text)) return false;
-  const scheme = /^[a-z][a-z0-9+.-]*:/i.exec(text)?.[0] ?? '';
-  const [rest = ''] = text.slice(scheme.length).split('?', 1);
-  if (!rest.startsWith('/')) return scheme !== '';
-  if (scheme === '' || !rest.startsWith('//')) return hasValidEscapes(rest);
-  const [, authority = '', path = ''] = /^\/\/([^/]*)(.*)$/s.exec(rest) ?? [];
-  return isAuthority(authority) && hasValidEscapes(path);
-}
-
-/** Fast path for nearly all senders: `http(s)://host[:port]/path?query`, with escapes only in the query. */
-const commonUrl = /^https?:\/\/[\w.-]+(?::\d*)?(?:\/[\w./~+-]*)?(?:\?[!-~]*)?$/;
-
-function hasValidEscapes(path: string): boolean {
-  return !/%(?![\da-f]{2})/i.test(path);
-}
-
-/** `[user@]host[:port]`; only bytes outside ASCII may be escaped in a host. */
-function isAuthority(authority: string): boolean {
-  const at = authority.lastIndexOf('@');
-  const user = authority.slice(0, Math.max(at, 0));
-  const host = authority.slice(at + 1);
-  if (!/^(?:[\w.~!$&'()*+,;=:%-])*$/.test(user) || !hasValidEscapes(user)) return false;
-  if (host.startsWith('[')) return /^\[[^\]]*\](?::\d*)?$/.test(host);
-  const [, name = '', port = ''] = /^(.*):([^:]*)$/s.exec(host) ?? ['', host];
-  return /^\d*$/.test(port) && /^(?:[^\x00-\x20%\\^`{|}/?#@]|%[89a-f][\da-f])*$/i.test(name);
 }

@@ -3,7 +3,7 @@ import type { Alert } from '@tocsin/labels/alert';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../alerts/alert-store';
 import { anAlert } from '../testing/an-alert';
-import { EndedOnArrivalService } from './ingest-alerts.service';
+import { EndedOnArrivalService } from './ended-on-arrival.service';
 
 const MINUTE_MS = 60_000;
 const NOON_MS = Date.UTC(2026, 0, 5, 12);

@@ -11,7 +11,7 @@ import type { AlertIntake } from './ingest-spans.service';
 import { createOwnAlert } from './own-alert';
 import type { RejectedAlertsService } from './rejected-alerts.service';
 
-/** The heap is full if more than this share of it is in use after a full collection. */
+/** The heap counts as full if more than this fraction of it is in use after a full garbage collection. */
 const FULL_SHARE = 0.9;
 
 /** The share by which the heap must grow between two forced collections while it isn't full. */
@@ -49,7 +49,7 @@ export interface HeapLimitParts {
 export class HeapLimitService {
   /** The result of the last forced collection. Null if there was none. */
   private collected: { readonly atMs: number; readonly liveBytes: number } | null = null;
-  /** Null unless the built-in alert is firing. */
+  /** The current period of memory pressure. Null unless `TocsinMemoryFull` is firing. */
   private episode: { readonly startsAtMs: number; fullAtMs: number; builtInAlerts: number } | null = null;
   private readonly checks: PeriodicTask;
 
@@ -67,7 +67,7 @@ export class HeapLimitService {
     return this.checks.stop();
   }
 
-  /** Stores the alerts that fit, and returns the number of rejected ones. Rejects if the store fails. */
+  /** Stores the alerts that fit, and returns the number of rejected ones. Throws if the store fails. */
   async ingest(alerts: readonly Alert[], nowMs: number, sender = 'the evaluator'): Promise<number> {
     const { intake, rejectedAlerts } = this.parts;
     const rejected: Alert[] = [];
@@ -101,7 +101,7 @@ export class HeapLimitService {
     return admitted;
   }
 
-  /** V8 collects long before garbage alone fills the heap, so a collection is forced only if the live data is near the limit. */
+  /** Returns whether the heap is full. It forces a garbage collection to confirm that, but only when usage is near the limit. */
   private isFull(): boolean {
     const { heap, clock } = this.parts;
     const fullBytes = heap.limitBytes * FULL_SHARE;

@@ -8,7 +8,7 @@ export abstract class AlertIntake {
   abstract readonly ingest: IngestAlertsService['ingest'];
 }
 
-/** Creates a span for the alerts of a request. */
+/** Wraps `inner` so that it creates a tracing span for each batch of alerts. */
 export function tracedIngest(tracing: Tracing, inner: AlertIntake): AlertIntake {
   return {
     ingest(alerts, nowMs, sender) {
@@ -22,7 +22,7 @@ export function tracedIngest(tracing: Tracing, inner: AlertIntake): AlertIntake 
   };
 }
 
-/** Remembers for each commit which request changed the alerts of a group. */
+/** Wraps the store so that each commit records the request's trace as a cause of the next flush of its groups. */
 export function tracedAlertStore(
   tracing: Tracing,
   causes: TraceCauses,

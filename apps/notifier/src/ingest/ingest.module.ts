@@ -18,7 +18,8 @@ import { AlertsQueueService } from './alerts-queue.service';
 import { AlertsController } from './alerts.controller';
 import { AlertsProcessor } from './alerts.processor';
 import { HeapLimitService } from './heap-limit.service';
-import { EndedOnArrivalService, IngestAlertsService } from './ingest-alerts.service';
+import { EndedOnArrivalService } from './ended-on-arrival.service';
+import { IngestAlertsService } from './ingest-alerts.service';
 import { AlertIntake, tracedAlertStore, tracedIngest } from './ingest-spans.service';
 import { RejectedAlertsService } from './rejected-alerts.service';
 

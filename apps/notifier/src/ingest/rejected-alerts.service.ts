@@ -30,8 +30,10 @@ const LOG_LIMIT: RateLimit = { burst: 60, perSecond: 1 / 10 };
 /** The limit on timeline events for each sender and reason. */
 const EVENT_LIMIT: RateLimit = { burst: 10, perSecond: 1 / 60 };
 
-/** The share of `--timeline.max-entries` that rejections may add within `--timeline.retention`, and the most that they add at a time. */
+/** The fraction of `--timeline.max-entries` that rejections may use within `--timeline.retention`. */
 const TIMELINE_SHARE = 0.05;
+
+/** The maximum number of timeline entries that rejections may add in one burst. */
 const MAX_BURST_ENTRIES = 400;
 
 const MAX_ALERTS_PER_EVENT = 64;
@@ -117,10 +119,10 @@ export class RejectedAlertsService {
   private writeLog({ sender, status, reason, labelSets }: Rejection, source: Source, nowMs: number): void {
     this.parts.log.warn('Alerts rejected; no one is notified of them', {
       sender,
-      ...(labelSets.length > 0 && { alertname: listAlertNames(labelSets) }),
-      ...(status !== undefined && { status }),
+      alertname: labelSets.length > 0 ? listAlertNames(labelSets) : undefined,
+      status,
       reason,
-      ...(source.repeats > 0 && { repeats: source.repeats }),
+      repeats: source.repeats > 0 ? source.repeats : undefined,
     });
     source.loggedAtMs = nowMs;
     source.repeats = 0;

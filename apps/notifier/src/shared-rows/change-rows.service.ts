@@ -17,8 +17,10 @@ export async function retryConflicts<Result>(
   throw new AppError('rows.contention', `${row} was changed by other notifiers ${MAX_ATTEMPTS} times in a row`);
 }
 
-/** Corrects the rows that users changed while the clock was ahead. Otherwise a silence that was expired then would apply again, and a new
- *  one not yet. */
+/**
+ * Corrects the timestamps of rows that users changed while the clock was ahead. Otherwise, a silence that was expired
+ * during that time would become active again, and one that was created would not be active yet.
+ */
 export async function correctRows(tables: RowTables, ahead: TimeAhead, nowMs: number): Promise<void> {
   for (const [kind, store] of tables.all()) {
     const rows = [...store.values()].filter((row) => wasSetAhead(kind.changedAtMs(row), nowMs));

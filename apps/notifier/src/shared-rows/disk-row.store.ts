@@ -20,7 +20,7 @@ export class DiskRowStore<Row> extends RowReplica<Row> implements RowStore<Row> 
   private readonly table: TextTable;
   private lastVersion = 0;
 
-  /** Loads the stored rows. `known`: further ones, which are not written to disk until they change. */
+  /** Loads the stored rows. `known` are additional initial rows, which aren't written to disk until they change. */
   constructor(
     private readonly kind: RowKind<Row>,
     private readonly store: Pick<TableStore, 'textTable' | 'committed'>,
@@ -40,8 +40,9 @@ export class DiskRowStore<Row> extends RowReplica<Row> implements RowStore<Row> 
   async write(writes: readonly RowWrite<Row>[], maxCount = NO_LIMIT): Promise<RowWriteResult> {
     const states = writes.map((write) => stateAfter(this.kind, write, this.lastVersion + 1));
     let added = 0;
-    for (const [at, { kind, expectedVersion }] of writes.entries()) {
-      const known = this.get(states[at]!.id);
+    for (const write of writes) {
+      const { kind, expectedVersion } = write;
+      const known = this.get(write.kind === 'delete' ? write.id : this.kind.idOf(write.row));
       if (expectedVersion !== undefined && (known?.version ?? 0) !== expectedVersion) return 'conflict';
       if (kind === 'store' && known === undefined) added++;
     }
@@ -51,7 +52,7 @@ export class DiskRowStore<Row> extends RowReplica<Row> implements RowStore<Row> 
       else this.table.put(toRowKey(id), encodeRow(this.kind, row));
     }
     this.apply(++this.lastVersion, states);
-    // A client must get an error if its row is not on disk. The removal of old rows can continue.
+    // A client must get an error if its row isn't on disk, but cleanup should continue even on a full disk.
     const isRemoval = writes.every(({ kind }) => kind === 'delete');
     await (isRemoval ? committedIfPossible(this.store) : this.store.committed());
     return 'written';

@@ -7,7 +7,7 @@ import type { RowTables } from './row-tables';
 /** What a notifier has changed in outage mode, by table name and row ID. The value is null if the row was stored. */
 export type ChangedRows = ReadonlyMap<string, ReadonlyMap<string, DeletedRow | null>>;
 
-/** Attempts to write a row that other notifiers change at the same time. */
+/** The maximum number of attempts when other notifiers change the same row concurrently. */
 const MAX_ATTEMPTS = 10;
 
 /** How long a tombstone waits for notifiers that are still in outage mode. The first merge after that removes it. */
@@ -36,7 +36,7 @@ export function trackChangedRows(tables: RowTables, clock: Clock): ChangedRows {
 /**
  * Merges the tables of a notifier that ran without Redis into the shared tables.
  *
- * Of two versions of a row, the one that was changed last counts. A deletion applies to the version that was deleted and to older
+ * Of two versions of a row, the one that was changed last wins. A deletion applies to the version that was deleted and to older
  * ones, so a change that the deleting notifier never saw survives.
  */
 export class MergeRowsService {
@@ -129,7 +129,7 @@ export class MergeRowsService {
     return tombstone !== undefined && this.isCurrent(tombstone.changedAtMs, kind.changedAtMs(row));
   }
 
-  /** Returns whether the shared version stays. One that was changed while the clock was ahead would hide later changes. */
+  /** Returns whether the shared version wins. A timestamp from a clock that was ahead doesn't, or it would mask later changes. */
   private isCurrent(sharedMs: number, localMs: number): boolean {
     return sharedMs === localMs || (sharedMs > localMs && !wasSetAhead(sharedMs, this.clock.nowMs()));
   }

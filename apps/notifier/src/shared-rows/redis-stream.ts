@@ -27,7 +27,7 @@ export interface RedisStreamOptions {
   readonly follow: (caughtUp: () => void) => Promise<void>;
 }
 
-/** Follows a Redis stream until it is stopped. After failures it tries again. */
+/** Follows a Redis stream until it is stopped, and retries after failures. */
 export class RedisStream {
   /** Whether the connection broke since `follow` started. A failover can lose entries. */
   connectionBroke = false;
@@ -55,7 +55,7 @@ export class RedisStream {
     if (isConnected) await this.running;
   }
 
-  /** The next entries after an ID. Waits up to `blockMs` for one; 0: does not wait. */
+  /** Reads the entries after an ID. Waits up to `blockMs` for one, or not at all if that is 0. */
   async read(after: string, blockMs: number): Promise<[id: string, fields: string[]][]> {
     const { redis, key } = this.options;
     const from = ['STREAMS', key, after] as const;
@@ -82,12 +82,13 @@ export class RedisStream {
   }
 }
 
-/** The value of a field, '' if the entry does not have it. */
+/** Returns the value of a stream entry's field, or '' if the entry doesn't have it. */
 export function fieldOf(fields: readonly string[], name: string): string {
-  return fields[fields.indexOf(name) + 1] ?? '';
+  const index = fields.indexOf(name);
+  return index === -1 ? '' : (fields[index + 1] ?? '');
 }
 
-/** Where the state is read from. */
+/** What is needed to read state from Redis: a connection, the key names, and the reporter of corrupt rows. */
 export interface RedisSource {
   readonly redis: RedisClient;
   readonly keys: RedisKeys;

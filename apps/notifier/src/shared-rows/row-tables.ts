@@ -1,13 +1,13 @@
 import { DELETED_ROWS } from './deleted-row';
 import type { RowKind, RowStore } from './row-store';
 
-/** The declaration of a table in a list of tables with different rows. */
+/** A `RowKind` with any row type, for lists of different tables. */
 export type AnyRowKind = Pick<RowKind<never>, 'table' | 'idOf' | 'changedAtMs' | 'encode'>;
 
 /** Opens one table in SQLite, in Redis, or in memory. */
 export type OpenTable = <Row>(kind: RowKind<Row>) => RowStore<Row>;
 
-/** All shared tables of one state. Outage mode, imports, and clock correction loop over them and know none by name. */
+/** All shared tables of one state. Outage mode, imports, and clock correction iterate over them without naming any. */
 export class RowTables {
   private readonly storesByKind = new Map<RowKind<unknown>, RowStore<unknown>>();
 

@@ -1,6 +1,6 @@
 import { type ActiveConfig } from '../pipeline/active-config';
 
-/** Returns what the other notifiers need to know about this one. */
+/** Returns the hashes of the configuration and the routes, which this notifier advertises to the others. */
 export function instanceDetails({ config }: ActiveConfig): Readonly<Record<string, string>> {
   return { config: String(config.hash), routes: config.routes.partition };
 }

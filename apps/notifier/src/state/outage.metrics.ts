@@ -8,10 +8,10 @@ import type { StateStatus } from '../cluster/state-status';
 export const outageMetrics = {
   available: gauge('tocsin_state_available', 'Whether the state was available and writable at the last check.'),
   unreadableRows: unreadableRowsGauge,
-  outageMode: gauge('tocsin_outage_mode', 'Whether this notifier works alone because Redis is unavailable.'),
+  outageMode: gauge('tocsin_outage_mode', 'Whether this notifier is in outage mode because Redis is unavailable.'),
   notifications: counter(
     'tocsin_outage_notifications_total',
-    'Notifications sent while this notifier worked alone; other notifiers may have sent the same ones.',
+    'Notifications sent in outage mode; other notifiers may have sent the same ones.',
   ),
 } as const;
 
@@ -23,7 +23,7 @@ export class OutageMetrics {
     this.metrics = registerMetrics(registry, outageMetrics);
   }
 
-  /** Embedded state is unavailable while it cannot be written, as on a full disk. */
+  /** Reports the state of a single notifier as unavailable while it can't be written, such as on a full disk. */
   observeDisk(store: Pick<DiskStore, 'problem'> & { readonly unreadable: Pick<UnreadableRows, 'count'> }): void {
     this.registry.beforeScrape(() => this.metrics.available.set(store.problem === null ? 1 : 0));
     this.observeRows(store.unreadable);
@@ -38,7 +38,7 @@ export class OutageMetrics {
     this.metrics.outageMode.set(phase === 'alone' ? 1 : 0);
   }
 
-  /** Counts notifications that were sent while this notifier worked alone. */
+  /** Counts notifications that were sent in outage mode. */
   notified(count: number): void {
     this.metrics.notifications.inc(count);
   }

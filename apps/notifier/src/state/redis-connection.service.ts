@@ -57,9 +57,9 @@ export class RedisConnectionService implements StateConnection {
       timeline,
       onChange: (status) => metrics.stateChanged(status),
     });
-    // Redis rejects all commands while its data is not what this notifier knows.
-    const guard = () => this.mode.guard({ epoch: keys.epoch(), position: keys.alertPosition() });
-    for (const connection of [redis.commands, state.blocking]) guardLua(connection, guard);
+    // The precondition makes Redis reject Lua commands if it has lost data that this notifier has already seen.
+    const getPrecondition = () => this.mode.getPrecondition({ epoch: keys.epoch(), position: keys.alertPosition() });
+    for (const connection of [redis.commands, state.blocking]) guardLua(connection, getPrecondition);
     this.follower = new RedisNotificationFollower({ ...common, redis: redis.blocking(BLOCK_MS), unreadable, records });
   }
 

@@ -8,13 +8,16 @@ import { type RedisCheck, restoringEpoch } from './state-phase';
 const takeEpoch = luaCommand('takeEpoch-2', takeEpochLua);
 const publishEpoch = luaCommand('publishEpoch-1', publishEpochLua);
 
-/** The right to restore expires after this time, ms, unless renewed. */
+/** The restore lock expires after this time unless it is renewed. */
 const RESTORE_TTL_MS = 10_000;
 
-/** The check counter of a notifier expires after this time, s. An outage must be shorter to recognise lost data by it. */
+/** The TTL of a notifier's check counter, seconds. After a longer outage, the counter can't reveal lost data. */
 const CHECKS_KEPT_S = 7 * 86_400;
 
-/** The key that identifies the data of an installation. Redis without it has no data; the notifier that sets it restores them. */
+/**
+ * The epoch: a random ID in Redis that identifies the current data set. A Redis without it is new or has lost its data.
+ * The key also serves as the lock for restoring that data.
+ */
 export class RedisEpoch {
   constructor(
     private readonly redis: RedisClient,
@@ -25,12 +28,12 @@ export class RedisEpoch {
     this.restoring = restoringEpoch(instance);
   }
 
-  /** The epoch while this notifier restores. */
+  /** The value of the epoch key while this notifier holds the restore lock. */
   readonly restoring: string;
 
   /**
-   * Throws if Redis does not answer, does not accept writes, refuses commands, or has not reported its time yet. Without that time, a
-   * notifier whose clock is fast would claim work that is not due.
+   * Checks the health of Redis. Throws if it doesn't respond, rejects writes or commands, or hasn't reported its time
+   * yet. Without that time, a notifier whose clock is fast would claim work that isn't due.
    */
   async check(): Promise<RedisCheck> {
     const problem = this.unusableBecause();
@@ -44,14 +47,14 @@ export class RedisEpoch {
     return { epoch: epoch ?? '', position: Number(position ?? 0), checks };
   }
 
-  /** Gets or renews the exclusive right to restore. Returns false if the epoch is no longer `expected`. */
+  /** Acquires or renews the restore lock. Returns false if the epoch is no longer `expected`. */
   async take(expected: string, position: number): Promise<boolean> {
     const keys = [this.keys.epoch(), this.keys.alertPosition()];
     const args = [expected, this.restoring, RESTORE_TTL_MS, position];
     return (await runLuaUnguarded(this.redis, takeEpoch, keys, args)) === 1;
   }
 
-  /** Sets a new epoch, because all data is restored, and returns it. Null: another notifier has taken the right to restore. */
+  /** Completes a restore by setting a new epoch, and returns it. Null if another notifier has taken the lock. */
   async publish(): Promise<string | null> {
     const epoch = randomUUID();
     const result = await runLuaUnguarded(this.redis, publishEpoch, [this.keys.epoch()], [this.restoring, epoch]);

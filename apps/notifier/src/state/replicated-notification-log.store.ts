@@ -18,7 +18,7 @@ export interface ReplicatedRecord {
 }
 
 /**
- * The last notifications of all groups and integrations, sent by any notifier, and the groups' escalations, as far as this one knows.
+ * An in-memory copy of the last notification of each group and integration, from any notifier, and of each escalation.
  *
  * It is used while the shared notification log is unavailable, and to restore a log that was lost. It also knows which groups
  * have pending notifications, but not these notifications themselves.
@@ -72,15 +72,15 @@ export class NotificationReplica {
 
 /** A notification log that copies all records it reads and writes into a replica. */
 export class ReplicatedNotificationLog implements NotificationLog, FailedNotificationIndex {
-  /** Records with a new notification whose write is not known to have succeeded. It may have been executed without an
-   *  answer. Then this notifier reads the notification from the log, although it was not published. */
+  /** The keys of records whose write hasn't been confirmed. Redis may have executed it and lost the response, so the
+   *  notification can be in the log without having been published to the other notifiers. */
   private readonly unanswered = new Set<string>();
 
   constructor(
     private readonly inner: NotificationLog & FailedNotificationIndex,
     private readonly replica: NotificationReplica,
-    /** Called after writes, with all records whose last notification others may not know. `sent` is the number of notifications that
-     *  receivers accepted; the other changes needed no message. */
+    /** Called after a write with the records that other notifiers may not have yet. `sent` counts those that are
+     *  delivered notifications; the others changed without anything being sent. */
     private readonly onNotified: (records: readonly ReplicatedRecord[], sent: number) => void,
   ) {}
 
@@ -94,8 +94,10 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
     return { position, records };
   }
 
-  /** Replaces unreadable records by the last notifications that this notifier knows. Otherwise the receiver would be notified again,
-   *  or never that an alert has resolved. A pending one is lost, but an attempt to send it may be under way. */
+  /**
+   * Replaces corrupt records with the replica's copies. Otherwise, the receiver would get a duplicate or miss a resolved
+   * notification. A pending notification is lost, and is marked as canceled because its delivery may be in progress.
+   */
   private repaired(groupId: string, records: ReadonlyMap<string, NotificationRecord>) {
     const unreadable = [...records].filter(([, record]) => isUnreadable(record));
     if (unreadable.length === 0) return records;
@@ -111,12 +113,12 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
     const changed = writes.map(({ groupId, changes }) =>
       changes.map(({ integration, record }) => ({ groupId, integration, record })),
     );
-    // Before the write, because a load may read the new records before the write is answered.
+    // Determine this before the write, because a concurrent load may see the new records before the write returns.
     const unknown = new Set(
       changed.flat().filter((record) => this.replica.isNew(record) || this.unanswered.has(keyOf(record))),
     );
     for (const record of unknown) this.unanswered.add(keyOf(record));
-    // Receivers have accepted these notifications, even if the write fails or its answer takes long.
+    // Receivers have already accepted these notifications, so the replica gets them even if the write fails or is slow.
     writes.forEach(({ fence }, index) => {
       if (fence?.queue !== 'groups') for (const sent of changed[index] ?? []) this.replica.put(sent);
     });
@@ -129,7 +131,7 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
         this.replica.put(written);
         this.unanswered.delete(keyOf(written));
         const isNew = unknown.has(written);
-        // Writes without a claim also merge notifications that only this notifier knows, because it sent them alone.
+        // A write without a claim comes from a merge, and can contain notifications that were sent in outage mode.
         const isMerged = fence === null && written.record.lastNotified !== null;
         if (isNew || isMerged) notified.push(written);
         if (isNew && fence?.queue !== 'groups') sent++;

@@ -56,8 +56,15 @@ describe('nextStep', () => {
   });
 
   it.each<[keyof typeof FOUND, ...Step['kind'][]]>([
-    ['is unavailable', 'work alone', 'work alone', 'work alone', 'wait', 'wait'],
-    ['is being restored by another notifier', 'work alone', 'start restoring', 'work alone', 'wait', 'wait'],
+    ['is unavailable', 'enter outage mode', 'enter outage mode', 'enter outage mode', 'wait', 'wait'],
+    [
+      'is being restored by another notifier',
+      'enter outage mode',
+      'start restoring',
+      'enter outage mode',
+      'wait',
+      'wait',
+    ],
     ['has all its data', 'merge', 'stay', 'restore', 'merge', 'merge'],
   ])('decides in each phase what follows when Redis %s after the grace period', (name, ...steps) => {
     const found = FOUND[name];

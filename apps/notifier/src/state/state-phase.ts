@@ -11,7 +11,8 @@ import type { LocalState } from './local-state.store';
  *      │                                  ▼  │                                    │ the grace period
  *      └────────────────────────────────▶ alone ◀─────────────────────────────────┘
  *
- * In `restoring`, no group is flushed and calls wait. In `alone`, the notifier works on its local state.
+ * In `restoring`, no group is flushed and access to the state waits. `alone` is the released name of outage mode, in
+ * which the notifier uses its local state.
  *
  * `nextStep` decides, and `OutageModeService` carries it out.
  */
@@ -19,7 +20,7 @@ export type StatePhase = Starting | Shared | Restoring | Alone;
 
 export interface Starting {
   readonly phase: 'starting';
-  /** Epoch ms, as in all phases. */
+  /** When the phase began, epoch ms. */
   readonly sinceMs: number;
 }
 
@@ -27,7 +28,7 @@ export interface Shared {
   readonly phase: 'shared';
   readonly sinceMs: number;
   readonly redis: KnownRedis;
-  /** When the first check without answer began, epoch ms. Null: Redis answered the last one. */
+  /** When the current run of failed checks began, epoch ms. Null if the last check succeeded. */
   readonly unavailableSinceMs: number | null;
   /** Whether the last check found that Redis lost data. */
   readonly lostData: boolean;
@@ -36,7 +37,7 @@ export interface Shared {
 export interface Restoring {
   readonly phase: 'restoring';
   readonly sinceMs: number;
-  /** As it was before it lost its data. */
+  /** The identity of Redis before it lost its data. */
   readonly redis: KnownRedis;
   readonly local: LocalState;
 }
@@ -44,38 +45,37 @@ export interface Restoring {
 export interface Alone {
   readonly phase: 'alone';
   readonly sinceMs: number;
-  /** Null: Redis has been unavailable since the start. */
+  /** Null if Redis has been unavailable since startup. */
   readonly redis: KnownRedis | null;
   readonly local: LocalState;
   /** Whether Redis lost its data meanwhile, so that everything must be merged back. */
   readonly lostData: boolean;
 }
 
-/** How to recognise a Redis that has kept its data. */
+/** The values from the last check by which a notifier can tell whether Redis has kept its data. */
 export type KnownRedis = Pick<RedisCheck, 'epoch' | 'checks'>;
 
-/** What identifies a Redis and its data. */
+/** The result of a successful health check of Redis. */
 export interface RedisCheck {
-  /** Empty: this Redis is new or has lost its data. */
+  /** The ID of the data set (see `RedisEpoch`). Empty if this Redis is new or has lost its data. */
   readonly epoch: string;
   /** Position of the last entry in the change stream. */
   readonly position: number;
-  /** Number of checks by this notifier, incremented by each one. A number that does not grow means that Redis lost its latest
-   *  writes. */
+  /** A counter that each check by this notifier increments. If it doesn't grow, Redis has lost its latest writes. */
   readonly checks: number;
 }
 
 const RESTORING = 'restoring ';
 
-/** The epoch of a Redis while a notifier restores it. */
+/** Returns the value of the epoch key while this instance is restoring Redis. */
 export function restoringEpoch(instance: string): string {
   return `${RESTORING}${instance}`;
 }
 
 export interface CheckResult {
-  /** Null: Redis is unavailable. */
+  /** Null if Redis is unavailable. */
   readonly found: RedisCheck | null;
-  /** Where this notifier's replica was before the check. */
+  /** The position of this notifier's replica before the check. */
   readonly position: number;
   /** Epoch ms. */
   readonly startedAtMs: number;
@@ -83,7 +83,7 @@ export interface CheckResult {
   readonly suspendedMs: number;
 }
 
-/** Returns the state with what a check has shown. */
+/** Returns the state updated with the result of a check. */
 export function noteCheck(state: StatePhase, check: CheckResult): StatePhase {
   const { found, startedAtMs, suspendedMs } = check;
   switch (state.phase) {
@@ -103,7 +103,7 @@ export function noteCheck(state: StatePhase, check: CheckResult): StatePhase {
   }
 }
 
-/** Whether a Redis lacks something that it had. `position`: where this notifier's replica was before the check. */
+/** Returns whether Redis has lost data. `position` is that of this notifier's replica before the check. */
 function hasLost(known: KnownRedis, found: RedisCheck, position: number): boolean {
   return found.epoch !== known.epoch || found.position < position || found.checks <= known.checks;
 }
@@ -114,21 +114,21 @@ export type Step =
   | { readonly kind: 'stay' }
   /** Check again soon: Redis is unavailable, or another notifier is restoring it. */
   | { readonly kind: 'wait' }
-  | { readonly kind: 'work alone' }
-  /** Keep what this notifier knows, because Redis lost data. Then decide again. */
+  | { readonly kind: 'enter outage mode' }
+  /** Redis has lost data. Preserve this notifier's replicas, and then decide again. */
   | { readonly kind: 'start restoring'; readonly known: KnownRedis }
   /** Merge the local state into this Redis, and use it. */
   | { readonly kind: 'merge'; readonly into: RedisCheck }
-  /** The same while no other notifier does, because this Redis lacks data. */
+  /** Like `merge`, but under the restore lock, because this Redis lacks data. */
   | { readonly kind: 'restore'; readonly into: RedisCheck };
 
-/** `found`: what the last check has found. `restoring`: epoch of a Redis while this notifier restores it. */
+/** Decides what to do after a check. `found` is null if it failed, and `restoring` is this notifier's `restoringEpoch`. */
 export function nextStep(
   state: StatePhase,
   found: RedisCheck | null,
   { restoring, graceMs, nowMs }: { restoring: string; graceMs: number; nowMs: number },
 ): Step {
-  const wait = { kind: isGraceOver(state, graceMs, nowMs) ? 'work alone' : 'wait' } as const;
+  const wait = { kind: isGraceOver(state, graceMs, nowMs) ? 'enter outage mode' : 'wait' } as const;
   if (found === null) return wait;
   if (state.phase === 'shared')
     return state.lostData ? { kind: 'start restoring', known: state.redis } : { kind: 'stay' };
@@ -139,7 +139,7 @@ export function nextStep(
   return { kind: lacksData ? 'restore' : 'merge', into: found };
 }
 
-/** Null: this notifier has not used Redis yet. */
+/** Returns the identity of the Redis that this notifier last used, or null if it hasn't used one yet. */
 export function knownRedis(state: StatePhase): KnownRedis | null {
   return state.phase === 'starting' ? null : state.redis;
 }
@@ -148,13 +148,12 @@ export function hasLostData(state: StatePhase): boolean {
   return state.phase === 'restoring' || (state.phase !== 'starting' && state.lostData);
 }
 
-/** Whether the notifier has waited so long for Redis that it starts to work alone. */
+/** Returns whether the notifier has waited long enough for Redis to enter outage mode. */
 export function isGraceOver(state: StatePhase, graceMs: number, nowMs: number): boolean {
   return state.phase !== 'alone' && waitedMs(state, nowMs) >= graceMs;
 }
 
-/** How long the notifier has waited in this phase for Redis, ms. Only failed checks count, not the time in which the process was
- *  suspended. */
+/** Returns how long the notifier has waited for Redis in this phase, ms. See `noteCheck` for time spent suspended. */
 export function waitedMs(state: StatePhase, nowMs: number): number {
   return nowMs - (state.phase === 'shared' ? (state.unavailableSinceMs ?? nowMs) : state.sinceMs);
 }

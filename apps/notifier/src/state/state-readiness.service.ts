@@ -5,6 +5,7 @@ import { StateConnection } from '../cluster/state-connection';
 import type { StateStatus } from '../cluster/state-status';
 import { RedisStateOptions } from './redis-connection.service';
 
+/** Determines from the state's availability whether the notifier is ready and can serve the API. */
 @Injectable()
 export class StateReadiness implements Readiness {
   private isRestored = false;
@@ -44,9 +45,11 @@ export function notReadyBecause({ phase, isAvailable }: StateStatus, graceMs: nu
   switch (phase) {
     case 'starting':
       if (isAvailable) return 'the state is being read from Redis';
-      return `Redis is unavailable; this notifier will work alone ${graceMs / 1_000} s after its start`;
+      return `Redis is unavailable; this notifier will enter outage mode ${graceMs / 1_000} s after its start`;
     case 'shared':
-      return isAvailable ? null : `Redis is unavailable; this notifier will work alone after ${graceMs / 1_000} s`;
+      return isAvailable
+        ? null
+        : `Redis is unavailable; this notifier will enter outage mode after ${graceMs / 1_000} s`;
     case 'restoring':
       return 'the state is being restored to Redis';
     case 'alone':
@@ -58,5 +61,6 @@ export function notReadyBecause({ phase, isAvailable }: StateStatus, graceMs: nu
 export function readyNote({ phase, reachedAtMs }: StateStatus): string | null {
   if (phase !== 'alone') return null;
   const since = reachedAtMs === null ? 'since the start' : `since ${new Date(reachedAtMs).toISOString()}`;
-  return `Redis unavailable ${since}: this notifier works alone, duplicate notifications possible`;
+  // `alone` is the name that the API and existing probe scripts know this mode by.
+  return `Redis unavailable ${since}: this notifier is in outage mode ("alone"); notifications may be duplicated`;
 }

@@ -5,19 +5,17 @@ import { ProblemError } from '@tocsin/http/server/http.errors';
 import { isRefusedByGuard } from '@tocsin/state/redis/lua-command.loader';
 import type { StatePorts } from './state-ports';
 
-/** Longest wait until the switch resumes, ms. */
+/** How long an operation waits for a paused switch before it fails. */
 const WAIT_LIMIT_MS = 10_000;
 
-/** Attempts, and their interval, for commands that Redis refused because it has lost its data. By then the local state may be in
- *  use. */
+/** How often, and at what interval, to retry a command that Redis rejected after losing data. A retry may use the local state. */
 const MAX_ATTEMPTS = 20;
 const RETRY_MS = 100;
 
 /**
  * Selects the state in use: the shared or the local one.
  *
- * While data is merged from one into the other, the switch is paused: calls wait and nothing can be claimed, so the data cannot
- * change.
+ * The switch is paused during a merge, so that the data can't change: operations wait, and no work can be claimed.
  */
 export class StateSwitch {
   private isPaused = true;
@@ -47,7 +45,7 @@ export class StateSwitch {
     return this.claimsFromMs > this.clock.nowMs() ? this.claimsFromMs : null;
   }
 
-  /** Prevents claims until this time, epoch ms. At most some seconds from now. */
+  /** Prevents claims until this time, epoch ms, which must be only a few seconds away. */
   pauseClaims(untilMs: number): void {
     this.claimsFromMs = untilMs;
   }
@@ -67,8 +65,10 @@ export class StateSwitch {
     }
   }
 
-  /** Runs work whose result must not be lost. It is repeated if the state was switched before the answer came, because the
-   *  new state may not contain the result. `isRepeated`: the work may have been done already. */
+  /**
+   * Like `run`, but repeats the work if the state was switched while it ran, because the new state may lack its result.
+   * `isRepeated` tells the work that it may already have taken effect.
+   */
   async runDurably<T>(work: (ports: StatePorts, isRepeated: boolean) => Promise<T>): Promise<T> {
     for (let isRepeated = false; ; isRepeated = true) {
       const { switches } = this;
@@ -86,7 +86,7 @@ export class StateSwitch {
     this.endWaiting(null);
   }
 
-  /** Refuses all waiting calls. */
+  /** Rejects all waiting operations. */
   stop(): void {
     this.endWaiting(new StateUnavailableError('the notifier is shutting down'));
   }

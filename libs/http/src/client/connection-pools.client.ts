@@ -9,14 +9,14 @@ import { buildConnector, MAX_HEAD_BYTES, Pool, ProxyAgent } from './undici.clien
 const IDLE_MS = 300_000;
 const CONNECT_MS = 10_000;
 
-/** Hosts from templates or files can be many. The least recently used pool is closed first. */
+/** The default number of pools. URLs from templates or files can name many hosts, so the least recently used pool is closed. */
 const maxPools = (): number => 32;
 
 /**
  * Connections by origin and proxy, all with the same TLS options.
  *
- * Only HTTP/1.1, also with `enable_http2`: when a server closes an HTTP/2 session gracefully, undici fails the running requests,
- * although the server still answers them. Each of these would be a duplicate notification.
+ * They use only HTTP/1.1, even with `enable_http2`. When a server closes an HTTP/2 session gracefully, undici fails the
+ * running requests although the server still processes them, and each retry would be a duplicate notification.
  */
 export class ConnectionPools {
   private readonly pools = new Map<string, Dispatcher>();
@@ -29,7 +29,7 @@ export class ConnectionPools {
     private readonly maxHosts = maxPools,
   ) {}
 
-  /** The pool for a request. `socketPath`: a Unix socket, or ''. */
+  /** Returns the pool for a request. `socketPath` is a Unix socket, or '' for TCP. */
   route(url: URL, proxy: URL | null, socketPath: string): Dispatcher {
     const key = `${url.origin} ${proxy?.href ?? ''} ${socketPath}`;
     const known = this.pools.get(key);
@@ -78,7 +78,9 @@ export class ConnectionPools {
   }
 
   private closeOldest(): void {
-    const [key, pool] = this.pools.entries().next().value!;
+    const [oldest] = this.pools;
+    if (oldest === undefined) return;
+    const [key, pool] = oldest;
     this.pools.delete(key);
     void pool.close();
   }

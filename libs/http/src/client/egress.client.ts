@@ -7,11 +7,11 @@ import { plainReason } from './http-result';
 import { percentDecoded } from './redact';
 import { Socks5Client } from './undici.client';
 
+/** The restrictions on outgoing connections, which protect against server-side request forgery (SSRF). */
 export interface EgressRules {
-  /** Names (`hooks.slack.com`), domains (`*.slack.com`), addresses and ranges (`10.1.0.0/16`). Empty: all hosts. */
+  /** Names (`hooks.slack.com`), domains (`*.slack.com`), addresses, and ranges (`10.1.0.0/16`). An empty list allows all hosts. */
   readonly allowedHosts: readonly string[];
-  /** Whether to refuse addresses of this machine, private networks and cloud metadata, unless `allowedHosts` contains the address
-   *  or its range. */
+  /** Whether to block loopback, private, and cloud metadata addresses that `allowedHosts` doesn't list explicitly. */
   readonly refusePrivate: boolean;
 }
 
@@ -36,7 +36,7 @@ const PRIVATE = [
   'ff00::/8',
 ];
 
-/** The policy for these rules, or the entries that are neither hosts nor ranges. */
+/** Compiles the rules into a policy. On failure, `wrong` lists the entries that are neither hosts nor ranges. */
 export function egressPolicy(rules: EgressRules): { ok: true; policy: EgressPolicy } | { ok: false; wrong: string[] } {
   const allowed = new BlockList();
   const forbidden = new BlockList();
@@ -72,7 +72,7 @@ function matches(name: string, host: string): boolean {
   return name.startsWith('*.') ? host.endsWith(name.slice(1)) : host === name;
 }
 
-/** False: the text is neither an address nor a range. */
+/** Adds an IP address or CIDR range to the list. Returns false if the text is neither. */
 export function addRange(list: BlockList, text: string): boolean {
   const [network = '', bits, ...rest] = bareHost(text).split('/');
   const version = isIP(network);
@@ -84,7 +84,7 @@ export function addRange(list: BlockList, text: string): boolean {
 }
 
 function has(list: BlockList, addressOrZoned: string): boolean {
-  // A list contains no address with a zone, such as `::1%lo`.
+  // `BlockList` never matches an address with a zone, such as `::1%lo`, so remove the zone.
   const address = addressOrZoned.replace(/%[^]*$/, '');
   if (isIP(address) !== 6) return list.check(address, 'ipv4');
   // The same host can have an IPv6 address that contains its IPv4 address.
@@ -102,20 +102,21 @@ export function bareHost(host: string): string {
 
 /** Decides where requests may be sent. Checked for each connection, with the address of the host. */
 export interface EgressPolicy {
-  /** Why nothing may be sent to a host at this address; null if it may. The address is null if a proxy looks it up. */
+  /** Returns why a connection is blocked, or null if it is allowed. `address` is null if a proxy resolves the name. */
   refusal(host: string, address: string | null): string | null;
 }
 
+/** An `EgressPolicy` has blocked a connection. */
 export class EgressRefused extends Error {
   readonly code = 'ERR_EGRESS_REFUSED';
 }
 
-/** Looks up names and returns only the addresses that the policy allows. */
+/** Wraps a DNS lookup so that it returns only the addresses that the policy allows. */
 export function lookupWithin(policy: EgressPolicy, lookup: LookupFunction = lookupName): LookupFunction {
   return (host, options, callback) => {
-    lookup(host, { ...options, all: true }, (error, answer) => {
+    lookup(host, { ...options, all: true }, (error, result) => {
       if (error !== null) return callback(error, '');
-      const found = typeof answer === 'string' ? [{ address: answer, family: isIP(answer) }] : answer;
+      const found = typeof result === 'string' ? [{ address: result, family: isIP(result) }] : result;
       const refusals = found.map(({ address }) => policy.refusal(host, address));
       const allowed = found.filter((_, at) => refusals[at] === null);
       const [first] = allowed;
@@ -126,13 +127,13 @@ export function lookupWithin(policy: EgressPolicy, lookup: LookupFunction = look
   };
 }
 
-/** Throws `EgressRefused` if `host` is an address that the policy refuses. Addresses are not looked up. */
+/** Throws `EgressRefused` if `host` is a blocked IP address. `lookupWithin` can't check those, because they need no lookup. */
 export function checkAddress(policy: EgressPolicy, host: string): void {
   const refusal = isIP(bareHost(host)) === 0 ? null : policy.refusal(host, null);
   if (refusal !== null) throw new EgressRefused(refusal);
 }
 
-/** The IPv4 address in a mapped, NAT64 or 6to4 address; null for any other. Source: RFC 4291, RFC 6052, RFC 3056. */
+/** Returns the IPv4 address in a mapped, NAT64, or 6to4 address, or else null. Source: RFC 4291, RFC 6052, RFC 3056. */
 export function embeddedIpv4(ipv6: string): string | null {
   const groups = groupsOf(ipv6);
   const starts = (...prefix: readonly number[]): boolean => prefix.every((group, at) => groups[at] === group);
@@ -140,9 +141,9 @@ export function embeddedIpv4(ipv6: string): string | null {
   return starts(0x2002) ? dotted(groups[1], groups[2]) : null;
 }
 
-/** The eight groups of an IPv6 address. */
+/** Returns the eight 16-bit groups of an IPv6 address. */
 function groupsOf(ipv6: string): number[] {
-  // URLs write all groups as hexadecimal numbers, also those of an IPv4 address at the end.
+  // `URL` normalizes all groups to hexadecimal, including a trailing IPv4 address.
   const text = bareHost(new URL(`http://[${ipv6.replace(/%[^]*$/, '')}]`).hostname);
   const [front = [], back = []] = text
     .split('::')
@@ -156,7 +157,10 @@ function dotted(high = 0, low = 0): string {
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The proxy for a request; null if there is none. Throws if that of the environment cannot be used. Source: prometheus/common `ProxyConfig`, Go `httpproxy`. */
+/**
+ * Returns the proxy for a request, or null if there is none. Throws if an environment variable has an invalid proxy URL.
+ * Source: prometheus/common `ProxyConfig`, Go `httpproxy`.
+ */
 export function proxyFor(config: ProxyConfig, url: URL, environment: Environment): URL | null {
   const configured = config.url.reveal();
   if (config.fromEnvironment) {
@@ -177,8 +181,10 @@ function variable(environment: Environment, name: string): string {
   return environment[name.toUpperCase()] || environment[name] || '';
 }
 
-/** Whether `no_proxy` contains the host. Entries are names (including subdomains), `.name` (only subdomains), addresses and ranges,
- *  each with an optional port, or `*`. This machine never needs an entry. */
+/**
+ * Returns whether a request bypasses the proxy, as those to this machine always do. `noProxy` lists names (including
+ * subdomains), `.name` (only subdomains), addresses, and ranges, each with an optional port, or `*`.
+ */
 function isDirect(url: URL, noProxy: string): boolean {
   const host = bareHost(url.hostname);
   const port = url.port || (url.protocol === 'https:' ? '443' : '80');
@@ -206,18 +212,18 @@ function within(address: string, ...ranges: readonly string[]): boolean {
   return list.check(address, isIP(address) === 6 ? 'ipv6' : 'ipv4');
 }
 
-/** Whether the proxy gets the request itself, with the full URL, instead of opening a tunnel to the target. */
+/** Returns whether the proxy gets the request itself, with the full URL, instead of opening a tunnel to the target. */
 export function isForwarded(url: URL, proxy: URL): boolean {
   return url.protocol === 'http:' && !isSocks5(proxy);
 }
 
-/** The `Proxy-Authorization` header for the user in the URL of a proxy; null if there is none. */
+/** Returns the `Proxy-Authorization` header for the credentials in a proxy's URL, or null if it has none. */
 export function proxyAuthorization(proxy: URL): string | null {
   const basic = basicCredentialsIn(proxy);
   return basic === null ? null : `Basic ${basic}`;
 }
 
-/** Secrets sent to the proxy for a URL. Without a tunnel, the target may receive them, too. */
+/** Lists the secrets that are sent to the proxy for a URL. Without a tunnel, the target may receive them, too. */
 export function secretsSentToProxy(config: ProxyConfig, url: URL, environment: Environment): string[] {
   const proxy = proxyOrNone(config, url, environment);
   if (proxy === null) return [];
@@ -230,7 +236,7 @@ export function secretsSentToProxy(config: ProxyConfig, url: URL, environment: E
   ];
 }
 
-/** If the environment contains an invalid proxy, nothing was sent. */
+/** Like `proxyFor`, but returns null for an invalid proxy, because nothing can have been sent to it. */
 function proxyOrNone(...asked: Parameters<typeof proxyFor>): URL | null {
   try {
     return proxyFor(...asked);
@@ -243,30 +249,32 @@ type Connect = buildConnector.connector;
 
 const DEFAULT_PORT = '1080';
 
-/** With both schemes the proxy looks up the names of targets. Source: Go's HTTP client. */
+/** Returns whether a proxy uses SOCKS5. With both schemes, the proxy resolves the target's name. Source: Go's HTTP client. */
 export function isSocks5({ protocol }: URL): boolean {
   return protocol === 'socks5:' || protocol === 'socks5h:';
 }
 
-/** Connects to targets through a SOCKS5 proxy, which must answer each request for a tunnel within `answerMs`. `connect` opens the
- *  connection to the proxy, and starts TLS in the tunnel. */
-export function throughSocks5(proxy: URL, connect: Connect, answerMs: number): Connect {
+/**
+ * Returns a connector that reaches targets through a SOCKS5 proxy, which must respond within `timeoutMs`. `connect` opens
+ * the connection to the proxy, and starts TLS inside the tunnel.
+ */
+export function throughSocks5(proxy: URL, connect: Connect, timeoutMs: number): Connect {
   const hostname = proxy.hostname.replace(/^\[|\]$/g, '');
   return (target, callback) => {
     connect({ protocol: 'http:', hostname, port: proxy.port || DEFAULT_PORT }, (...[error, socket]) => {
       if (error !== null) return callback(error, null);
-      openTunnel(socket, proxy, target, answerMs).then(
+      openTunnel(socket, proxy, target, timeoutMs).then(
         () => {
           if (target.protocol === 'https:') connect({ ...target, httpSocket: socket }, callback);
           else callback(null, socket);
         },
-        (refusal: Error) => callback(refusal, null),
+        (tunnelError: Error) => callback(tunnelError, null),
       );
     });
   };
 }
 
-function openTunnel(socket: Socket, proxy: URL, target: buildConnector.Options, answerMs: number): Promise<void> {
+function openTunnel(socket: Socket, proxy: URL, target: buildConnector.Options, timeoutMs: number): Promise<void> {
   const port = Number(target.port) || (target.protocol === 'https:' ? 443 : 80);
   const username = percentDecoded(proxy.username);
   const password = percentDecoded(proxy.password);
@@ -276,16 +284,16 @@ function openTunnel(socket: Socket, proxy: URL, target: buildConnector.Options, 
       const reason = plainReason(message.replace(/^SOCKS5 connection failed: /, ''));
       reject(new Error(`SOCKS5 proxy: ${reason}`));
     };
-    const endWithoutAnswer = (): void => void socket.destroy(new Error('no answer'));
+    const endAfterTimeout = (): void => void socket.destroy(new Error('no response'));
     client.once('authenticated', () => client.connect(target.hostname, port));
     client.once('connected', () => {
-      socket.setTimeout(0, endWithoutAnswer);
+      socket.setTimeout(0, endAfterTimeout);
       resolve();
     });
-    // Stays: it also receives later errors of the connection, and without a listener they would end the process.
+    // This listener stays, because a later error on the connection would otherwise crash the process.
     client.on('error', (error) => fail(error.message));
     client.once('close', () => fail('closed the connection'));
-    socket.setTimeout(answerMs, endWithoutAnswer);
+    socket.setTimeout(timeoutMs, endAfterTimeout);
     client.handshake();
   });
 }

@@ -7,19 +7,20 @@ import { CredentialError } from './http-credentials.client';
 import { headerOf, type HttpFailure, type HttpResult, type HttpStream } from './http-result';
 import { wasIdle } from './undici.client';
 
+/** The content and options of an outgoing request. */
 export interface HttpRequest {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: string | Uint8Array | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Unix socket to connect to, instead of the host of the URL or a proxy. Default: none. */
   readonly socketPath?: string | undefined;
-  /** Limit including redirects and tokens. Default: none. */
+  /** The time limit, including redirects and fetching an OAuth token. By default, there is none. */
   readonly timeoutMs?: number | undefined;
-  /** The rest of the response body is not read. Default 64 KiB. */
+  /** The size at which the response body is truncated. Default 64 KiB. */
   readonly maxBodyBytes?: number | undefined;
   /** Whether to return the body as bytes. Nothing removes secrets from them. Default false. */
   readonly asBytes?: boolean | undefined;
-  /** Whether the server may receive the request twice, if it closes an idle connection at that moment. Default: for GET. */
+  /** Whether the request may be resent if the server closes an idle connection just then. By default, only GET is. */
   readonly isRepeatable?: boolean | undefined;
   /** Whether a 301, 302, or 303 is followed with a GET without a body, as in Go. By default, the method and body are repeated. */
   readonly redirectsAsGet?: boolean | undefined;
@@ -92,7 +93,7 @@ class Handler implements Dispatcher.DispatchHandler {
   onResponseStart(controller: Dispatcher.DispatchController, status: number, headers: HttpHeaders): void {
     this.status = status;
     this.headers = headers;
-    this.call.limit.answering(status);
+    this.call.limit.responding(status);
     if (!this.call.streams || this.ended || status < 200 || status >= 300) return;
     this.body = streamed(controller);
     this.end({ kind: 'stream', status, headers, body: this.body });
@@ -115,7 +116,7 @@ class Handler implements Dispatcher.DispatchHandler {
 
   onResponseError(_: Dispatcher.DispatchController, error: Error): void {
     const { isRepeatable = this.call.method === 'GET' } = this.call.request;
-    // As Go does. Each of these errors ends an idle connection, so that a new one is used at last.
+    // Retry on a stale keep-alive connection, as Go does. Each failure closes one, so a new connection is used eventually.
     if (!this.ended && isRepeatable && wasIdle(error)) return queueMicrotask(this.sendAgain);
     this.body?.destroy(error);
     this.end({ ...failure(error), isSent: this.controller !== null, ...(this.status > 0 && { status: this.status }) });
@@ -132,7 +133,7 @@ class Handler implements Dispatcher.DispatchHandler {
     const { status, headers } = this;
     const { maxBodyBytes = MAX_BODY_BYTES, asBytes } = this.call.request;
     const response = { kind: 'response', status, headers, truncated } as const;
-    // As most receivers answer.
+    // Fast path: most receivers respond with an empty body.
     if (this.bytes === 0 && !asBytes) return this.end({ ...response, body: '' });
     const bytes = Buffer.concat(this.chunks).subarray(0, maxBodyBytes);
     if (asBytes) this.end({ ...response, body: '', bytes });
@@ -153,12 +154,12 @@ class Handler implements Dispatcher.DispatchHandler {
   }
 }
 
-/** Some servers compress every response, although nobody asked for it. */
+/** Returns whether the body is compressed. Some servers compress every response, even without `Accept-Encoding`. */
 function isCompressed(headers: HttpHeaders): boolean {
   return /^(?:x-)?gzip$|^deflate$/i.test(headerOf({ headers }, 'content-encoding') ?? '');
 }
 
-/** The body as a stream with back pressure. Destroying it closes the connection. */
+/** Returns the body as a stream with backpressure. Destroying it closes the connection. */
 function streamed(controller: Dispatcher.DispatchController): Readable {
   return new Readable({
     read: () => controller.resume(),
@@ -171,7 +172,7 @@ function streamed(controller: Dispatcher.DispatchController): Readable {
 
 type HttpHeaders = Record<string, string | string[] | undefined>;
 
-/** The result for an error that was thrown before anything was sent. */
+/** Converts an error to a result, assuming that nothing has been sent yet. */
 export function failure(error: unknown): HttpFailure {
   const unsent = { kind: 'error', isSent: false } as const;
   if (error instanceof CredentialError) return { ...unsent, code: 'credentials', message: error.message };
@@ -215,28 +216,28 @@ export class RequestLimit {
     if (caller?.aborted) this.aborted();
   }
 
-  /** The reason why the request ended; null if it may continue. */
+  /** Why the request was ended, or null if it may continue. */
   get reached(): HttpFailure | null {
     return this.why;
   }
 
-  /** Starts a step of the request, with a function that stops it; null: the step is done. */
+  /** Registers the function that cancels the request's current step. Pass null when that step is done. */
   onReached(stop: (() => void) | null): void {
     this.stop = stop;
     this.status = null;
   }
 
-  /** The server may receive the request from now on. */
+  /** Records that the server may receive the request from now on. */
   sending(): void {
     this.isSent = true;
   }
 
-  /** A response has started. */
-  answering(status: number): void {
+  /** Records that the response has begun. */
+  responding(status: number): void {
     this.status = status;
   }
 
-  /** The result of the work, or the reason why it ended earlier. `work` must not reject. */
+  /** Returns the result of the work, or the failure if the limit is reached first. `work` must not reject. */
   race<T>(work: Promise<T>): Promise<T | HttpFailure> {
     if (this.why) return Promise.resolve(this.why);
     return new Promise((resolve) => {

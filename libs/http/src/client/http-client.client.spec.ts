@@ -143,7 +143,7 @@ describe('HttpClient, on errors,', () => {
       (_, __, incoming) => incoming.socket.end('nonsense\r\n\r\n'),
       {},
       'network',
-      /^the answer is not HTTP$/,
+      /^the response is not HTTP$/,
     ],
     ['a caller whose time is up', () => {}, { signal: AbortSignal.timeout(50) }, 'timeout', /timed out$/],
     ['a call that is already aborted', () => {}, { signal: AbortSignal.abort() }, 'aborted', /aborted$/],

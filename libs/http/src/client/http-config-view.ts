@@ -8,10 +8,10 @@ import {
   type TlsConfig,
 } from './http-config';
 
-/** A section without unset fields and secrets, its keys in Alertmanager's order. */
+/** A configuration section for display: in Alertmanager's key order, without unset fields, and with secrets masked. */
 export type ConfigView = { readonly [key: string]: unknown };
 
-/** Source: Alertmanager, `config.original` of the status API. */
+/** Converts an `http_config` for display. Source: Alertmanager, `config.original` of the status API. */
 export function httpConfigView(config: HttpConfig): ConfigView {
   return {
     ...(config.basicAuth && { basic_auth: sectionView(config.basicAuth) }),
@@ -25,12 +25,12 @@ export function httpConfigView(config: HttpConfig): ConfigView {
   };
 }
 
-/** Empty if nothing is set. */
+/** Converts a `tls_config` for display. The result is empty if nothing is set. */
 export function tlsConfigView(tls: TlsConfig): ConfigView {
   return sectionView(tls);
 }
 
-/** The same as Alertmanager shows it. Undefined if nothing is set. */
+/** Like `tlsConfigView`, but includes `insecure_skip_verify`, as Alertmanager does. Returns undefined if nothing is set. */
 export function shownTlsConfig(tls: TlsConfig): ConfigView | undefined {
   const view = tlsConfigView(tls);
   return Object.keys(view).length > 0 ? { ...view, insecure_skip_verify: tls.insecureSkipVerify } : undefined;
@@ -70,11 +70,12 @@ function proxyView({ url, noProxy, fromEnvironment, connectHeader }: ProxyConfig
   });
 }
 
+/** Converts `http_headers` for display. */
 export function headersView(headers: HttpConfig['headers']): ConfigView {
   return Object.fromEntries(Object.entries(headers).map(([name, header]) => [name, sectionView(header)]));
 }
 
-/** For a section whose fields have the names and the order of the file: `caFile` is `ca_file`. */
+/** Converts a section whose fields already have the order of the file, by renaming them: `caFile` becomes `ca_file`. */
 function sectionView(section: object): ConfigView {
   const nameOf = (field: string): string => field.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
   return set(Object.fromEntries(Object.entries(section).map(([field, value]) => [nameOf(field), value])));

@@ -58,7 +58,7 @@ const proxyFields = {
   proxy_connect_header: withDefault(map(secrets), {}),
 };
 
-/** They have no effect with another `grant_type`. */
+/** The fields for the JWT bearer grant. They are ignored with any other `grant_type`. */
 const signedGrantFields = {
   client_certificate_key_id: text,
   client_certificate_key: secret,

@@ -11,15 +11,17 @@ export interface RequestCredentials {
   readonly plain: Headers;
   /** Sent only to the configured host, not after a redirect to another one. */
   readonly secret: Headers;
-  /** Must not appear in messages. */
+  /** The values to redact from error messages. */
   readonly secrets: readonly string[];
 }
 
 /** A credential is not available. The message contains no secret. */
 export class CredentialError extends Error {}
 
-/** Collects the credentials for a request to `url`; null: it has none. Files are read each time, so that changed secrets are used
- *  immediately. */
+/**
+ * Collects the credentials for a request. `url` is null if the request has no URL. Files are read on every call, so that
+ * rotated secrets take effect immediately. Throws a `CredentialError` if one is unavailable.
+ */
 export async function requestCredentials(
   config: HttpConfig,
   url: URL | null,
@@ -40,8 +42,10 @@ export async function requestCredentials(
   return { plain, secret, secrets };
 }
 
-/** A user in the URL has precedence over `basic_auth` and `authorization`, which are often inherited, but not over `oauth2`. Source:
- *  Go's HTTP client, and the round trippers of prometheus/common. */
+/**
+ * Returns the `Authorization` header, or null, and appends its secrets to `secrets`. Credentials in the URL take precedence
+ * over `basic_auth` and `authorization`, but not over `oauth2`. Source: Go's HTTP client, and prometheus/common.
+ */
 async function authorizationOf(
   { basicAuth, authorization, oauth2 }: HttpConfig,
   url: URL | null,
@@ -74,13 +78,13 @@ async function authorizationOf(
   return null;
 }
 
-/** The value, or the current content of the file. */
+/** Returns the current content of `file` if it is set, or else the value. `what` names the secret in errors. */
 export async function secretOrFile(value: string | Secret, file: string, what: string): Promise<string> {
   if (file !== '') return readSecretFile(file, what);
   return typeof value === 'string' ? value : value.reveal();
 }
 
-/** The trimmed content of a file. Throws if it is empty, which can happen while the file is being written. */
+/** Returns the trimmed content of a file. Throws a `CredentialError` if it is unreadable or empty, as during a rewrite. */
 export async function readSecretFile(file: string, what: string): Promise<string> {
   const text = await readTextFile(file).catch((error: unknown) => {
     throw new CredentialError(`unable to read ${what}: ${(error as Error).message}`, { cause: error });
@@ -90,24 +94,24 @@ export async function readSecretFile(file: string, what: string): Promise<string
   return secret;
 }
 
-/** The value after `Basic` in an `Authorization` header. */
+/** Returns the value that follows `Basic` in an `Authorization` header. */
 export function basicCredentials(username: string, password: string): string {
   return Buffer.from(`${username}:${password}`).toString('base64');
 }
 
-/** The same for the user in a URL; null if there is none. */
+/** Returns the `Basic` value for the credentials in a URL, or null if it has none. */
 export function basicCredentialsIn({ username, password }: URL): string | null {
   if (username === '' && password === '') return null;
   return basicCredentials(percentDecoded(username), percentDecoded(password));
 }
 
-/** Secrets in a URL, in the forms in which they are sent. */
+/** Lists the parts of a URL that may be secret, in the forms in which they are sent. */
 export function secretsSentTo(url: URL): string[] {
   const basic = basicCredentialsIn(url);
   return [...secretsOfUrl(url), ...(basic === null ? [] : [basic])];
 }
 
-/** What was sent of a URL, apart from its host. */
+/** Lists everything that a request reveals of a URL, except its host. */
 export function partsSentTo(url: URL): string[] {
   return [url.username, url.password, url.pathname, url.search, basicCredentialsIn(url) ?? ''];
 }

@@ -67,7 +67,7 @@ describe('plainReason', () => {
     ['connection refused', () => 'http://127.0.0.1:1'],
     ['the server closed the connection', () => serverThat((socket) => socket.end())],
     ['the server closed the connection', () => serverThat((socket) => socket.resetAndDestroy())],
-    ['the answer is not HTTP', () => serverThat((socket) => socket.end('SSH-2.0\r\n'))],
+    ['the response is not HTTP', () => serverThat((socket) => socket.end('SSH-2.0\r\n'))],
     ['timed out after 1 s', () => serverThat(() => undefined)],
     ['the certificate is signed by an unknown authority', () => tls.origin()],
     ['the server does not use TLS on this port', () => plain.origin().replace('http:', 'https:')],
@@ -85,7 +85,7 @@ describe('plainReason', () => {
 
   it.each([
     ['getaddrinfo ENOTFOUND a.test', 'no such host: a.test'],
-    ['getaddrinfo EAI_AGAIN a.test', 'DNS does not answer: looking up a.test failed'],
+    ['getaddrinfo EAI_AGAIN a.test', 'DNS does not respond: looking up a.test failed'],
     ['connect EHOSTUNREACH 10.0.0.1:80', 'no route to host'],
     ['connect ETIMEDOUT 10.0.0.1:80', 'connecting timed out'],
     ['certificate has expired', 'the certificate has expired'],

@@ -3,6 +3,7 @@ import type { Readable } from 'node:stream';
 /** The result of a request, without credentials or secret parts of the URL. */
 export type HttpResult = HttpResponse | HttpFailure;
 
+/** A complete HTTP response, with any status. */
 export interface HttpResponse {
   readonly kind: 'response';
   readonly status: number;
@@ -14,7 +15,7 @@ export interface HttpResponse {
   readonly bytes?: Uint8Array;
   /** Whether the body was longer than the limit. */
   readonly truncated: boolean;
-  /** Where the request was redirected to, for messages. If that was not followed, the status is that of the redirect. */
+  /** The redacted target of the last redirect, for messages. If it wasn't followed, `status` is that of the redirect. */
   readonly redirectedTo?: string;
   /** The status of the redirect that turned the request into a GET without a body. Absent if there was none. */
   readonly turnedIntoGetBy?: number;
@@ -27,11 +28,12 @@ export interface HttpStream extends Pick<HttpResponse, 'status' | 'headers'> {
   readonly body: Readable;
 }
 
+/** A request that got no complete response. */
 export interface HttpFailure {
   readonly kind: 'error';
-  /** `credentials`: a file could not be read, or a token not be fetched. `refused`: see `EgressPolicy`. */
+  /** `credentials` means that a secret file or an OAuth token was unavailable, and `refused` that `EgressPolicy` blocked it. */
   readonly code: 'timeout' | 'aborted' | 'network' | 'tls' | 'credentials' | 'refused';
-  /** In plain words, without the URL. */
+  /** A readable reason, without the URL. */
   readonly message: string;
   /** Whether the server may have received the request. */
   readonly isSent: boolean;
@@ -43,13 +45,13 @@ export function isSuccess(status: number): boolean {
   return status >= 200 && status < 300;
 }
 
-/** A response header; the first one if there are several. */
+/** Returns a response header by its lowercase name. If it occurs several times, returns the first value. */
 export function headerOf(response: Pick<HttpResponse, 'headers'>, name: string): string | undefined {
   const value = response.headers[name];
   return Array.isArray(value) ? value[0] : value;
 }
 
-/** The status for messages: `401`, or `401 (redirected to https://login.example/start)`. `phrase` follows the number. */
+/** Formats a status for messages: `401`, or `401 (redirected to https://login.example/start)`. `phrase` follows the number. */
 export function statusText(
   { status, redirectedTo }: Pick<HttpResponse, 'status' | 'redirectedTo'>,
   phrase = '',
@@ -58,16 +60,17 @@ export function statusText(
   return redirectedTo === undefined ? text : `${text} (redirected to ${redirectedTo})`;
 }
 
-/** Whether the server got too many requests. Old versions of Rocket.Chat answer 400 then, PagerDuty's first API and
- *  GitHub 403. */
+/** Returns whether a response reports a rate limit. Old Rocket.Chat uses 400 for that; GitHub and PagerDuty's v1 API use 403. */
 export function isRateLimited({ status, body }: Pick<HttpResponse, 'status' | 'body'>): boolean {
   return (
     status === 429 || ((status === 400 || status === 403) && /\b(?:too[- ]many[- ]requests|rate[- ]limit)/i.test(body))
   );
 }
 
-/** How long a response asks to wait before the next attempt, ms: `Retry-After`, or `retry_after` in JSON, which Telegram and Discord send.
- *  Null: it does not say so. */
+/**
+ * Returns how long a response asks the client to wait, ms, or null if it doesn't say. It reads `Retry-After`, and the JSON
+ * field `retry_after` of Telegram and Discord.
+ */
 export function retryAfter(response: HttpResponse, nowMs: number): number | null {
   // Without a version in the URL, Discord sends `Retry-After` in milliseconds. Its other header is always in seconds.
   const discord = response.status === 429 ? headerOf(response, 'x-ratelimit-reset-after') : undefined;
@@ -85,18 +88,18 @@ const UNKNOWN_AUTHORITY = 'the certificate is signed by an unknown authority';
 /** Messages of Node.js, undici and OpenSSL, and what to say instead. */
 const REASONS: readonly (readonly [RegExp, string])[] = [
   [/^connect ECONNREFUSED\b/, 'connection refused'],
-  // Of Unix sockets.
+  // These two come from Unix sockets.
   [/^connect ENOENT (.+)$/, 'no such socket: $1'],
   [/^connect EACCES (.+)$/, 'permission denied: $1'],
   [/^connect (?:EHOSTUNREACH|ENETUNREACH)\b/, 'no route to host'],
   [/^connect ETIMEDOUT\b|^Connect Timeout Error/, 'connecting timed out'],
   [/^timed out after (\d+)000 ms$/, 'timed out after $1 s'],
-  // Of `AbortSignal.timeout`.
+  // This comes from `AbortSignal.timeout`.
   [/^The operation was aborted due to timeout$/, 'timed out'],
   [/^getaddrinfo ENOTFOUND (\S+)$/, 'no such host: $1'],
-  [/^getaddrinfo EAI_AGAIN (\S+)$/, 'DNS does not answer: looking up $1 failed'],
+  [/^getaddrinfo EAI_AGAIN (\S+)$/, 'DNS does not respond: looking up $1 failed'],
   [/^read ECONNRESET$|^write EPIPE$|^other side closed$|^socket hang up$/, 'the server closed the connection'],
-  [/does not match the HTTP\/1\.1 protocol/, 'the answer is not HTTP'],
+  [/does not match the HTTP\/1\.1 protocol/, 'the response is not HTTP'],
   [/:wrong version number:/, 'the server does not use TLS on this port'],
   [/^self[- ]signed certificate|^unable to (?:verify the first|get (?:local )?issuer) certificate/, UNKNOWN_AUTHORITY],
   [/^certificate has expired$/, 'the certificate has expired'],
@@ -104,7 +107,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/^Invalid URL protocol/, 'the scheme must be http or https'],
 ];
 
-/** Why a connection or request failed, in plain words. */
+/** Rewrites a low-level connection error in plain words. Returns unknown messages unchanged. */
 export function plainReason(message: string): string {
   const reason = message.trim();
   const known = REASONS.find(([pattern]) => pattern.test(reason));
@@ -113,8 +116,10 @@ export function plainReason(message: string): string {
   return words.replace('$1', pattern.exec(reason)?.[1] ?? '');
 }
 
-/** Why a URL is invalid if its host ends in a number; otherwise null. Go looks up such names, but by the standard for URLs they can
- *  only be IP addresses. */
+/**
+ * Explains why a URL is invalid if its host name ends in a number, or else returns null. Go resolves such names, but the
+ * WHATWG URL standard treats them as IP addresses.
+ */
 export function whyNoAddress(url: string): string | null {
   const [, host = ''] = /^\w+:\/\/(?:[^/?#]*@)?([^/?#:]*)/.exec(url) ?? [];
   const last = host.replace(/\.$/, '').split('.').at(-1) ?? '';
@@ -122,13 +127,13 @@ export function whyNoAddress(url: string): string | null {
   return `${host} is not an IP address, and the last part of a name must not be a number: use an alias`;
 }
 
-/** A URL for messages and metric labels: without credentials and parameters. */
+/** Returns a URL without its credentials and query, for messages and metric labels. */
 export function displayUrl(url: string): string {
   const { protocol, host, pathname } = new URL(url);
   return `${protocol}//${host}${pathname.replace(/(?<!\/)\/+$/, '')}`;
 }
 
-/** The beginning of a text from elsewhere, such as an unexpected response, on one line. If it is cut, it ends with `…`. */
+/** Shortens foreign text, such as an unexpected response, to one line. If it is truncated, it ends with `…`. */
 export function excerpt(text: string, maxLength = 120): string {
   const line = text.trim().replace(/\s+/g, ' ');
   if (line.length <= maxLength) return line;

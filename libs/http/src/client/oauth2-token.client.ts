@@ -15,7 +15,7 @@ const EXPIRY_MARGIN_MS = 10_000;
 
 interface Token {
   readonly text: string;
-  /** With which it was fetched. */
+  /** The secret with which the token was fetched. A changed secret invalidates the token. */
   readonly secret: string;
   readonly expiresAtMs: number;
 }
@@ -23,29 +23,29 @@ interface Token {
 interface TokenRequest {
   readonly form: Readonly<Record<string, string>>;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Must not appear in messages. */
+  /** The values to redact from error messages. */
   readonly secrets: readonly string[];
 }
 
-/** A way to ask for a token. `secret`: the client secret, or the key of a signed grant. */
-type Way = (config: OAuth2, secret: string, nowMs: number) => TokenRequest;
+/** One way to authenticate a token request. `secret` is the client secret, or the key of a signed grant. */
+type AuthMethod = (config: OAuth2, secret: string, nowMs: number) => TokenRequest;
 
 /** Fetches access tokens and caches them until shortly before they expire. */
 export class OAuth2Token {
   private token: Token | null = null;
   private fetching: Promise<Token> | null = null;
-  /** Those that the server may accept. Only one after a request has succeeded. */
-  private ways: readonly Way[];
+  /** The methods to try in order. After a success, only the one that worked remains. */
+  private methods: readonly AuthMethod[];
 
   constructor(
     private readonly config: OAuth2,
     private readonly post: PostForm,
     private readonly clock: Clock,
   ) {
-    this.ways = config.signedGrant === null ? [secretInHeader, secretInForm] : [signed(config.signedGrant)];
+    this.methods = config.signedGrant === null ? [secretInHeader, secretInForm] : [signed(config.signedGrant)];
   }
 
-  /** A valid token. Throws a `CredentialError` if there is none. */
+  /** Returns a valid token. Throws a `CredentialError` if none can be fetched. */
   async get(): Promise<string> {
     const { clientSecret, clientSecretFile, signedGrant } = this.config;
     const secret = await (signedGrant === null
@@ -60,7 +60,7 @@ export class OAuth2Token {
     return this.token.text;
   }
 
-  /** Removes a token that was refused. */
+  /** Discards the cached token after a server has rejected it. */
   invalidate(): void {
     this.token = null;
   }
@@ -68,21 +68,21 @@ export class OAuth2Token {
   private async fetch(secret: string): Promise<Token> {
     const { endpointParams } = this.config;
     const inParams = Object.entries(endpointParams).flatMap(([name, value]) => (isSecretName(name) ? [value] : []));
-    let refusal = '';
-    for (const way of this.ways) {
-      const request = way(this.config, secret, this.clock.nowMs());
-      const answer = await this.ask(request);
-      const token = tokenIn(answer, secret, this.clock.nowMs());
+    let problem = '';
+    for (const method of this.methods) {
+      const request = method(this.config, secret, this.clock.nowMs());
+      const response = await this.requestToken(request);
+      const token = parseToken(response, secret, this.clock.nowMs());
       if (token !== null) {
-        this.ways = [way];
+        this.methods = [method];
         return token;
       }
-      refusal = refusalText(answer, [...request.secrets, ...inParams]);
+      problem = describeTokenError(response, [...request.secrets, ...inParams]);
     }
-    throw new CredentialError(`oauth2: cannot fetch token: ${refusal}`);
+    throw new CredentialError(`oauth2: cannot fetch token: ${problem}`);
   }
 
-  private ask({ form, headers }: TokenRequest): Promise<HttpResult> {
+  private requestToken({ form, headers }: TokenRequest): Promise<HttpResult> {
     const { scopes, endpointParams, tokenUrl } = this.config;
     const scope = scopes.join(' ');
     const body = new URLSearchParams({ ...form, ...(scope !== '' && { scope }), ...endpointParams });
@@ -92,26 +92,26 @@ export class OAuth2Token {
 
 const CLIENT_CREDENTIALS = { grant_type: 'client_credentials' };
 
-const secretInHeader: Way = ({ clientId }, secret) => {
+const secretInHeader: AuthMethod = ({ clientId }, secret) => {
   const basic = basicCredentials(encodeURIComponent(clientId), encodeURIComponent(secret));
   return { form: CLIENT_CREDENTIALS, headers: { authorization: `Basic ${basic}` }, secrets: [secret, basic] };
 };
 
-const secretInForm: Way = ({ clientId }, secret) => ({
+const secretInForm: AuthMethod = ({ clientId }, secret) => ({
   form: { ...CLIENT_CREDENTIALS, client_id: clientId, ...(secret !== '' && { client_secret: secret }) },
   secrets: [secret],
 });
 
-function signed(grant: SignedGrant): Way {
+function signed(grant: SignedGrant): AuthMethod {
   return (config, key, nowMs) => {
-    const assertion = signedToken(config, grant, key, nowMs);
+    const assertion = createSignedToken(config, grant, key, nowMs);
     return { form: { grant_type: SIGNED_GRANT, assertion }, secrets: [assertion] };
   };
 }
 
-function tokenIn(answer: HttpResult, secret: string, nowMs: number): Token | null {
-  if (answer.kind === 'error' || answer.status < 200 || answer.status > 299) return null;
-  const fields = parseJson(answer.body);
+function parseToken(response: HttpResult, secret: string, nowMs: number): Token | null {
+  if (response.kind === 'error' || response.status < 200 || response.status > 299) return null;
+  const fields = parseJson(response.body);
   if (!isRecord(fields)) return null;
   const text = fields['access_token'];
   if (typeof text !== 'string' || text === '') return null;
@@ -120,17 +120,17 @@ function tokenIn(answer: HttpResult, secret: string, nowMs: number): Token | nul
   return { text, secret, expiresAtMs };
 }
 
-function refusalText(answer: HttpResult, secrets: readonly string[]): string {
-  if (answer.kind === 'error') return redact(answer.message, secrets);
-  if (answer.status >= 200 && answer.status <= 299) return 'server response missing access_token';
-  return `status ${answer.status}: ${excerpt(redact(answer.body, secrets))}`;
+function describeTokenError(response: HttpResult, secrets: readonly string[]): string {
+  if (response.kind === 'error') return redact(response.message, secrets);
+  if (response.status >= 200 && response.status <= 299) return 'server response missing access_token';
+  return `status ${response.status}: ${excerpt(redact(response.body, secrets))}`;
 }
 
 /** Lifetime of the signed token, s. Source: prometheus/common. */
 const LIFETIME_S = 600;
 
-/** A JSON Web Token that says who asks for an access token. `key`: RSA, PEM. Throws a `CredentialError` if it cannot be used. */
-function signedToken(
+/** Creates the JWT that identifies the client. `key` is an RSA key in PEM format. Throws a `CredentialError` if it is invalid. */
+function createSignedToken(
   { clientId, tokenUrl, scopes }: OAuth2,
   { algorithm, keyId, issuer, audience, claims }: SignedGrant,
   key: string,
@@ -158,7 +158,7 @@ function rsaKey(pem: string): KeyObject {
   try {
     key = createPrivateKey(pem);
   } catch {
-    // The reason of OpenSSL does not help: `unsupported`.
+    // OpenSSL's message is just "unsupported", so the error below replaces it.
   }
   if (key?.asymmetricKeyType === 'rsa') return key;
   throw new CredentialError(

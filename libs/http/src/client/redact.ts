@@ -19,18 +19,20 @@ export function redact(text: string, secrets: readonly string[]): string {
   return redacted;
 }
 
-/** Encoded characters separate words, so that these are the same in a URL and in a text that repeats it in another encoding. */
+/** Matches percent escapes and long words. Escapes act as separators, so that a word is found whatever its encoding. */
 const LONG_WORD = /%[\da-f]{2}|[\w-]{8,}/gi;
 
-/** Replaces the long words of these parts of URLs in a text. For URLs that a server chose: with `redact`, thousands of parts, or a long one
- *  that nearly matches everywhere, would take seconds. This reads the text once. */
+/**
+ * Redacts the long words of these URL parts from a text, in a single pass. Use it for URLs that a server chose, because
+ * crafted ones could make `redact` take seconds.
+ */
 export function redactWords(text: string, parts: readonly string[]): string {
   const found = parts.flatMap((part) => part.match(LONG_WORD) ?? []);
   const words = new Set(found.filter((word) => word.length >= MIN_URL_PART));
   return words.size === 0 ? text : text.replace(LONG_WORD, (word) => (words.has(word) ? HIDDEN : word));
 }
 
-/** Matches a secret that is not part of a longer word. */
+/** Returns a pattern that matches the secret only as a whole word. */
 function asWord(secret: string): RegExp {
   return new RegExp(
     `${/^\w/.test(secret) ? '(?<!\\w)' : ''}${quoteMeta(secret)}${/\w$/.test(secret) ? '(?!\\w)' : ''}`,
@@ -38,12 +40,12 @@ function asWord(secret: string): RegExp {
   );
 }
 
-/** Forms in which a server may repeat a secret. */
+/** Lists the encodings in which a server may echo a secret. */
 function spellings(secret: string): string[] {
   return [secret, encodeURIComponent(secret.toWellFormed()), JSON.stringify(secret).slice(1, -1)];
 }
 
-/** The parts of a URL that may be secret: credentials, path and query, and their parts. */
+/** Lists the parts of a URL that may be secret: its credentials, path, and query, both whole and in segments. */
 export function secretsOfUrl(url: URL): string[] {
   const words = [url.username, ...url.pathname.split('/'), ...url.searchParams.values()];
   const long = words.filter((word) => word.length >= MIN_URL_PART);
@@ -51,8 +53,10 @@ export function secretsOfUrl(url: URL): string[] {
   return [url.password, ...whole, ...long].flatMap((secret) => [secret, percentDecoded(secret)]);
 }
 
-/** Where a request to `first` was redirected to, for messages: without credentials, parameters, and words of the path that may be
- *  secret. These are long and look like a key, or are also in the first URL. */
+/**
+ * Formats a redirect target for messages, without its credentials and query. Long path segments are redacted if they look
+ * like a key or also occur in the `first` URL.
+ */
 export function redirectTarget(url: URL, first: URL): string {
   const isSecret = (word: string): boolean =>
     word.length >= MIN_URL_PART && (/[\dA-Z%]/.test(word) || first.href.includes(word));

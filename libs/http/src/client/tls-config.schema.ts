@@ -61,14 +61,15 @@ export const tlsConfig: Decoder<TlsConfig> = withDefault(
 /** Alertmanager's error for all `…_ref` fields: it has no secret manager. */
 export const NO_SECRET_MANAGER = 'cannot use secret ref without manager';
 
-/** Whether more than one of these is set. */
+/** Returns whether more than one of the values is non-empty. */
 export function several(...values: readonly string[]): boolean {
   return values.filter((value) => value !== '').length > 1;
 }
 
-/** Messages of rules, each with whether it is violated. */
+/** Validation rules, each as a pair of its result and its error message. */
 export type Rules = readonly (readonly [isViolated: boolean, message: string])[];
 
+/** Returns the messages of the violated rules. */
 export function violations(rules: Rules): string[] {
   return rules.filter(([isViolated]) => isViolated).map(([, message]) => message);
 }

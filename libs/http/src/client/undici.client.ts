@@ -18,13 +18,15 @@ export { buildConnector, Pool, ProxyAgent, Socks5Client };
 /** Errors of connections that ended while they were idle. */
 const idleErrors = new WeakSet<Error>();
 
-/** Whether a request failed because its connection, which had served others, ended before a byte of the response. Usually the server
- *  closed it at the same moment because it was idle, and has not read the request. */
+/**
+ * Returns whether a request failed because a reused connection closed before any response arrived. That usually means that
+ * the server closed it for being idle, and never read the request.
+ */
 export function wasIdle(error: Error): boolean {
   return idleErrors.has(error);
 }
 
-/** What is used of the parser that undici creates for each connection. */
+/** The members of undici's private per-connection parser that this module uses. */
 interface Parser {
   readonly client: Readonly<Record<symbol, unknown>>;
   readonly socket: Socket;
@@ -34,7 +36,7 @@ interface Parser {
   onMessageComplete(): number;
 }
 
-// Undici has no setting for this. Its own events are the only place that all kinds of connections pass.
+// Undici has no option for lenient parsing. This diagnostics channel is the only hook that sees every kind of connection.
 subscribe('undici:client:connected', (event) => {
   const { socket } = event as { readonly socket: Readonly<Record<symbol, unknown>> };
   const parser = socket[symbols.kParser] as Parser | undefined;
@@ -42,7 +44,7 @@ subscribe('undici:client:connected', (event) => {
   if (parser !== undefined) behaveAsGoDoes(parser);
 });
 
-/** Heads are corrected before they are parsed, see `ResponseHead`. For bodies the parser has settings. */
+/** Makes a parser as lenient as Go's client: `ResponseHead` repairs the headers, and llhttp's flags cover the body. */
 function behaveAsGoDoes(parser: Parser): void {
   const { client, socket, llhttp, ptr } = parser;
   for (const rule of ['spaces_after_chunk_size', 'data_after_close'] as const) {
@@ -77,14 +79,14 @@ export const MAX_HEAD_BYTES = 128 * 1024;
 const LINE_FEED = 10;
 
 /**
- * Collects the head of a response: status line and headers. Many servers break the rules of HTTP here. Go's client and
- * browsers accept it, so nobody notices; a strict parser would take a delivered notification for a failed one.
+ * Buffers the head of a response (its status line and headers), and repairs it. Many servers violate HTTP here unnoticed,
+ * because Go's client and browsers tolerate it. A strict parser would report a delivered notification as failed.
  */
 export class ResponseHead {
   private chunks: Buffer[] = [];
   private bytes = 0;
 
-  /** Returns the response so far, with a head as HTTP/1.1 demands it; null: the head is not complete. */
+  /** Adds a chunk. Returns everything received so far with a valid HTTP/1.1 head, or null while the head is incomplete. */
   add(chunk: Buffer): Buffer | null {
     this.chunks.push(chunk);
     this.bytes += chunk.length;
@@ -101,8 +103,7 @@ export class ResponseHead {
   }
 }
 
-/** A head that needs no correction, as nearly all servers send it. Correcting each one took a twentieth of the CPU time of a
- *  notification. */
+/** Matches a head that needs no repair, as nearly all do. Skipping the repair saves 5% of a notification's CPU time. */
 const COMMON_HEAD = commonHead();
 
 function commonHead(): RegExp {
@@ -111,8 +112,10 @@ function commonHead(): RegExp {
   return new RegExp(String.raw`^HTTP/1\.1 20[012] [ -~]*\r\n${others}${length}${others}\r\n`, 'i');
 }
 
-/** The first head that is not an interim response (100 Continue, 102 Processing, 103 Early Hints); null: it is not
- *  complete. `length`: of the text up to its end. */
+/**
+ * Returns the repaired first head that isn't an interim (1xx) response, or null if it is incomplete. `length` is the offset
+ * of its end in `text`.
+ */
 export function finalHead(text: string): { readonly head: string; readonly length: number } | null {
   let start = 0;
   const end = /[^\r\n]\r?\n\r?\n/g;
@@ -126,7 +129,7 @@ export function finalHead(text: string): { readonly head: string; readonly lengt
 
 const STATUS_LINE = /^HTTP\/(\d\.\d) +(\d{3})(?: [^\n]*)?$/;
 
-/** Unchanged if it has no valid status line. */
+/** Rewrites a head as valid HTTP/1.1. Returns it unchanged if it has no valid status line. */
 function corrected(head: string): string {
   // A line that begins with a space continues the one before.
   const [first = '', ...lines] = head
@@ -142,7 +145,7 @@ function corrected(head: string): string {
 
 type Header = readonly [name: string, value: string];
 
-/** None if the name has invalid characters: nobody reads these headers. */
+/** Parses a header line. Returns an empty list if the name has invalid characters, because Tocsin needs no such header. */
 function headerIn(line: string): Header[] {
   const colon = line.indexOf(':');
   const name = line.slice(0, Math.max(0, colon)).trimEnd();
@@ -158,8 +161,7 @@ function headerIn(line: string): Header[] {
   ];
 }
 
-/** The length of the body is given once; `chunked` has precedence. Some statuses have no body. Source: RFC 9112,
- *  6.3. */
+/** Removes conflicting `Content-Length` and `Transfer-Encoding` headers; `chunked` wins. Source: RFC 9112, section 6.3. */
 function withOneLength(headers: readonly Header[], status: string): Header[] {
   const isAbout = (wanted: string) => (header: Header) => header[0].toLowerCase() === wanted;
   const isLength = isAbout('content-length');

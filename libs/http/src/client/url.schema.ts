@@ -25,8 +25,10 @@ function hintFor(text: string): string {
   return text.startsWith('<') ? ': replace the placeholder' : '';
 }
 
-/** The first invalid escape; null if there is none. In the host, only bytes beyond ASCII can be escaped. Queries are not checked.
- *  Source: Go `url.Parse`. */
+/**
+ * Returns the first invalid percent escape, or null. The host may escape only non-ASCII bytes, and the query isn't checked.
+ * Source: Go `url.Parse`.
+ */
 function badEscape(text: string, authority: string): string | null {
   const at = authority.lastIndexOf('@');
   const inHost = /%(?![89a-fA-F][0-9a-fA-F]|25).{0,2}/.exec(authority.slice(at + 1));

@@ -18,7 +18,7 @@ export interface Connection {
 }
 
 /**
- * Limits the connections that have not sent a right password yet, and the memory that they can use.
+ * Limits the connections that have not sent a valid password yet, and the memory that they can use.
  *
  * At a limit, it closes the oldest connection of the client that has the most. Rejecting the newest one instead would
  * let idle connections keep everyone else out.

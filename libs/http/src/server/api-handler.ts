@@ -1,25 +1,26 @@
 import type { PrometheusErrorType } from '@tocsin/api/rules';
 
-/** An HTTP request that a worker thread answers. */
+/** An HTTP request in a form that can be passed to a worker thread. */
 export interface ApiRequest {
   readonly method: string;
-  /** Not decoded, without a route prefix: `/api/v1/query`. */
+  /** The raw path without the route prefix, such as `/api/v1/query`. */
   readonly path: string;
   /** The query without `?`; '' if there is none. */
   readonly search: string;
   /** Names are in lower case. */
   readonly headers: Readonly<Record<string, string>>;
-  /** As received: not decompressed. */
+  /** The raw body, which may be compressed. */
   readonly body: Uint8Array;
 }
 
+/** The response to an `ApiRequest`. */
 export interface ApiResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | Uint8Array;
 }
 
-/** Never throws for what clients send. `signal`: aborted when the client has closed the connection. */
+/** A request handler. It must not throw for invalid input. `signal` is aborted when the client disconnects. */
 export type ApiHandler = (request: ApiRequest, signal?: AbortSignal) => ApiResponse | Promise<ApiResponse>;
 
 /** HTTP statuses of errors. Source: Prometheus' HTTP API. */

@@ -12,10 +12,10 @@ const MAX_CACHED = 1000;
 /** The number of passwords that may wait for a comparison. */
 export const MAX_WAITING = 256;
 
-/** The number of passwords for which the server remembers how often it had no time for them. */
+/** The maximum number of passwords for which the server counts how often their check was dropped from the queue. */
 const MAX_POSTPONED = 20_000;
 
-/** Longer `Authorization` headers are wrong without a comparison. bcrypt reads only 72 bytes of a password. */
+/** Longer `Authorization` headers are rejected without a comparison. bcrypt reads only 72 bytes of a password. */
 const MAX_HEADER_LENGTH = 2048;
 
 /** Compares hashes in another thread. A comparison is slow on purpose, and must not delay notifications. */
@@ -59,7 +59,7 @@ interface Candidate {
 }
 
 interface Comparison extends Candidate {
-  /** The callbacks of the requests that wait for it. They get null if it was not made. */
+  /** The callbacks of the waiting requests. They get null if the comparison was dropped. */
   readonly waiters: Set<(matches: boolean | null) => void>;
 }
 

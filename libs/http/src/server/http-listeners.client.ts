@@ -20,7 +20,7 @@ import type { LoadedWebConfig, ServerTls } from './web-config.loader';
  *  connection while a client starts a request. */
 const KEEP_ALIVE_MS = 360_000;
 
-/** As in Go. Queries with filters can be long. */
+/** The same limit as in Go, because queries with filters can be long. */
 const MAX_HEADER_BYTES = 1024 * 1024;
 
 /** On close, how long to wait for the rest of requests that have started to arrive, ms. */
@@ -48,7 +48,7 @@ export interface HttpListenersOptions {
   readonly handle: (request: IncomingMessage, response: ServerResponse, trust: () => void) => void;
   /** Returns whether a new connection is subject to `AnonymousConnections` until it is trusted. Default: never. */
   readonly requiresLogin?: () => boolean;
-  /** Null: plain HTTP. Otherwise returns the TLS settings for a new connection. */
+  /** Returns the TLS settings for a new connection. Null for plain HTTP. */
   readonly secure: null | (() => LoadedWebConfig['tls']);
   readonly log: Log;
   /** Limits of HTTP/1 connections. For tests. */
@@ -72,7 +72,7 @@ export class HttpListeners {
   private readonly listeners: Listener[] = [];
   private readonly http1: Server;
   private readonly http2: Http2Server;
-  /** For the current TLS settings. */
+  /** The TLS server for the current settings, which is replaced when they change. */
   private tls: { readonly of: ServerTls; readonly server: TlsServer } | null = null;
 
   private readonly sockets = new Set<Socket>();
@@ -232,7 +232,7 @@ export class HttpListeners {
       if (this.options.requiresLogin?.()) this.limitUntilTrusted(socket);
       const problem = clientProblem(certificateOf(socket), tls.clientAuth, tls.clientAllowedSans);
       if (problem !== null) {
-        this.options.log.debug('TLS client refused', { client: clientOf(socket), err: problem });
+        this.options.log.debug('TLS client rejected', { client: clientOf(socket), err: problem });
         socket.destroy();
       } else if (socket.alpnProtocol === 'h2') this.serveHttp2(socket);
       else this.http1.emit('connection', socket);
@@ -254,7 +254,7 @@ function certificateOf(socket: TLSSocket): Parameters<typeof clientProblem>[0] {
   return { isTrusted: socket.authorized, altNames: certificate.subjectAltName ?? '' };
 }
 
-/** Identifies a connection. The TLS socket and the plain one have the same addresses. */
+/** Returns a key for a connection that is the same for its TLS socket and the underlying TCP socket. */
 function nameOf({ remoteAddress, remotePort, localAddress, localPort }: Socket): string {
   return `${remoteAddress} ${remotePort} ${localAddress} ${localPort}`;
 }

@@ -6,18 +6,19 @@ import type { FastifyReply } from 'fastify';
 /** Maximum length of a slice, characters. */
 const SLICE_LENGTH = 128 * 1024;
 
-/** Sends JSON in slices, between which other requests are handled. Pieces can be empty, where finding the next one takes long. */
+/** Streams JSON, yielding to the event loop between slices. A slow producer can emit empty pieces to allow a pause. */
 export async function sendJsonPieces(reply: FastifyReply, pieces: Iterable<string>): Promise<void> {
   const slices = cutSlices(pieces);
-  const [first, second] = [await slices.next(), await slices.next()];
+  const first = await slices.next();
+  const second = await slices.next();
   void reply.header('Content-Type', 'application/json');
-  if (second.done === true) return void reply.send(first.value);
+  if (first.done === true || second.done === true) return void reply.send(first.value);
   const body = Readable.from(slices, { objectMode: false });
-  body.unshift(Buffer.concat([first.value!, second.value]));
+  body.unshift(Buffer.concat([first.value, second.value]));
   void reply.send(body);
 }
 
-/** At least one slice. */
+/** Joins the pieces into slices of about `SLICE_LENGTH`. Always yields at least one. */
 async function* cutSlices(pieces: Iterable<string>): AsyncGenerator<Buffer, undefined> {
   let slice = '';
   let endMs = performance.now() + SLICE_MS;

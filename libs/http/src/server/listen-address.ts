@@ -1,11 +1,12 @@
+/** Where a server listens: on a TCP address, or on a socket from systemd. */
 export type ListenAddress = TcpAddress | InheritedSocket;
 
 export interface TcpAddress {
-  /** Default: all interfaces. */
+  /** Undefined for all interfaces. */
   readonly host: string | undefined;
-  /** 0: a free port. */
+  /** 0 selects a free port. */
   readonly port: number;
-  /** Whether to listen on the next free port if another program uses this one. Default false: that is an error. */
+  /** Whether to try the following ports if this one is in use. By default, that is an error. */
   readonly orNext?: boolean;
 }
 
@@ -28,12 +29,12 @@ export function parseListenAddress(text: string): ParsedListenAddress {
   return { ok: true, address: { host: bracketed || plain || undefined, port } };
 }
 
-/** `host:port`, with brackets for IPv6. */
+/** Formats an address as `host:port`, with brackets for IPv6. */
 export function hostPort(host: string, port: number): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** The URL of a server for clients on this machine. `address`: `host:port` where it listens. */
+/** Returns the URL at which clients on this machine reach a server that listens on `address` (`host:port`). */
 export function localUrl(scheme: 'http' | 'https', address: string): string {
   return `${scheme}://${address.replace(/^(?:0\.0\.0\.0|\[::\]):/, 'localhost:')}`;
 }
@@ -46,7 +47,7 @@ export function isLoopback(address: string): boolean {
 /** The number of the first socket from systemd. */
 const FIRST_SYSTEMD_FD = 3;
 
-/** The sockets that systemd has opened for this process. Source: sd_listen_fds(3). */
+/** Returns the sockets that systemd has opened for this process. Source: sd_listen_fds(3). */
 export function systemdSockets(
   environment: Readonly<Record<string, string | undefined>>,
   pid: number,
@@ -59,8 +60,10 @@ export function systemdSockets(
 
 export type ParsedExternalUrl = { ok: true; externalUrl: string; routePrefix: string } | { ok: false; error: string };
 
-/** The external URL without a trailing slash, and the path prefix of all routes. Source: Alertmanager, flags `--web.external-url` and
- *  `--web.route-prefix`. */
+/**
+ * Determines the external URL, without a trailing slash, and the path prefix of all routes. Never throws.
+ * Source: Alertmanager, `--web.external-url` and `--web.route-prefix`.
+ */
 export function parseExternalUrl(options: {
   /** Default: `http://HOSTNAME:PORT/`, or `https` if the server `isSecure`. */
   externalUrl: string | undefined;
@@ -72,18 +75,18 @@ export function parseExternalUrl(options: {
   port: number;
 }): ParsedExternalUrl {
   const text = options.externalUrl || `${options.isSecure ? 'https' : 'http'}://${options.hostname}:${options.port}/`;
-  const refused = (reason: string): ParsedExternalUrl => ({
+  const invalid = (reason: string): ParsedExternalUrl => ({
     ok: false,
     error: `failed to determine external URL: ${reason}`,
   });
-  if (/^["']|["']$/.test(text)) return refused('URL must not begin or end with quotes');
+  if (/^["']|["']$/.test(text)) return invalid('URL must not begin or end with quotes');
   if (!URL.canParse(text))
-    return refused(
+    return invalid(
       `${JSON.stringify(text)} is not a URL; write it as in --web.external-url=https://alerts.example.org`,
     );
   const url = new URL(text);
   if (url.protocol !== 'http:' && url.protocol !== 'https:') {
-    return refused(
+    return invalid(
       `${JSON.stringify(text)}: invalid ${JSON.stringify(url.protocol.slice(0, -1))} scheme, only 'http' and 'https' are supported`,
     );
   }
@@ -96,7 +99,7 @@ export function parseExternalUrl(options: {
   };
 }
 
-/** `/x/y`, or '' for the root. */
+/** Normalizes a path to the form `/x/y`, or '' for the root. */
 function trimSlashes(path: string): string {
   const inner = path.replace(/^\/+|(?<!\/)\/+$/g, '');
   return inner === '' ? '' : `/${inner}`;

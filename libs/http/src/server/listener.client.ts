@@ -4,13 +4,16 @@ import { AppError } from '@tocsin/common/errors/app-error';
 import { ANONYMOUS_LIMITS } from './anonymous-connections';
 import { hostPort, type ListenAddress, type TcpAddress } from './listen-address';
 
+/** The error code for a listen address that is already in use. */
 export const PORT_IN_USE = 'http.port-in-use';
 
 /** Finds the addresses of a name, in the order of the system. */
 type AddressesOf = (host: string) => Promise<readonly { readonly address: string; readonly family: number }[]>;
 
-/** Replaces a name by its first IPv4 address, if it has one, as `net.Listen` in Go does. For `localhost`, many systems name `::1` first,
- *  where clients of `127.0.0.1` would not find the server. */
+/**
+ * Resolves a host name, preferring IPv4 as Go's `net.Listen` does. Many systems resolve `localhost` to `::1` first, where
+ * clients of `127.0.0.1` wouldn't find the server.
+ */
 export async function resolveHost(
   { host, port }: TcpAddress,
   addressesOf: AddressesOf = (name) => lookup(name, { all: true }),
@@ -90,8 +93,10 @@ function listen(server: Server, address: TcpAddress | { readonly fd: number }): 
   });
 }
 
-/** Fails if a program listens on 127.0.0.1 only. macOS still lets others listen on all interfaces, but clients of localhost reach that
- *  program. */
+/**
+ * Throws if another program listens on this port at 127.0.0.1. macOS would still allow listening on all interfaces, but
+ * clients of localhost would reach the other program.
+ */
 async function checkLocalhost(port: number): Promise<void> {
   const probe = createServer();
   await listen(probe, { host: '127.0.0.1', port });

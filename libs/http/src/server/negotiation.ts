@@ -5,7 +5,7 @@ const firstToken = new RegExp(`^${TOKEN}`);
 const subtype = new RegExp(`^/${TOKEN}`);
 const parameter = new RegExp(`^\\s*;\\s*(${TOKEN})\\s*=\\s*(?:${TOKEN}|"(?:[^"\\\\\\r\\n]|\\\\.)*")`);
 
-/** Why a `Content-Type` is invalid; null if it is valid. Source: Go `mime.ParseMediaType`. */
+/** Returns why a `Content-Type` is invalid, or null if it is valid. Source: Go `mime.ParseMediaType`. */
 export function mediaTypeError(header: string): string | null {
   const [base = ''] = header.split(';', 1);
   const type = base.trim();
@@ -32,7 +32,7 @@ function parametersError(text: string): string | null {
   return null;
 }
 
-/** The error for a body that is not JSON. Without a type, Go assumes `application/octet-stream`. */
+/** Returns the problem for a body whose content type isn't JSON. Without a type, Go assumes `application/octet-stream`. */
 export function typeRefusal(header: string | undefined): Problem {
   const type = header === undefined || header === '' ? 'application/octet-stream' : header;
   const reason = mediaTypeError(type);
@@ -47,7 +47,7 @@ export function acceptsJson(accept: string | undefined): boolean {
   return types.has('*/*') || types.has('application/*') || types.has('application/json');
 }
 
-/** What a header such as `Accept` or `Accept-Encoding` lists and does not refuse. */
+/** Returns the lowercase values in a header such as `Accept` or `Accept-Encoding`, except those with `q=0`. */
 export function acceptedValues(header: string | undefined): ReadonlySet<string> {
   const names = (header ?? '').split(',').flatMap((value) => {
     const [name = '', ...parameters] = value.split(';').map((part) => part.trim().toLowerCase());
@@ -56,7 +56,7 @@ export function acceptedValues(header: string | undefined): ReadonlySet<string> 
   return new Set(names);
 }
 
-/** Whether an `Accept-Encoding` header lists gzip and does not refuse it. */
+/** Returns whether an `Accept-Encoding` header allows gzip. */
 export function acceptsGzip(encodings: string | undefined): boolean {
   return acceptedValues(encodings).has('gzip');
 }

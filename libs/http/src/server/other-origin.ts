@@ -1,9 +1,9 @@
-/** Sent by Tocsin's own page. Pages of other origins can send it only if they may use the API. */
+/** A header that the web UI sends. Other origins can send it only if CORS allows them to use the API. */
 const PAGE_HEADER = 'x-tocsin-page';
 
 const PROXY_HEADERS = ['x-forwarded-for', 'forwarded', 'via', 'x-real-ip'];
 
-/** Types that pages can send to other origins without a preflight. Source: Fetch, CORS. */
+/** The content types that browsers send across origins without a preflight. Source: the Fetch standard. */
 const SIMPLE_TYPES: ReadonlySet<string> = new Set([
   '',
   'application/x-www-form-urlencoded',
@@ -24,11 +24,12 @@ interface RequestHeaders {
 const PRIVATE_DOMAINS = /\.(?:localhost|local|internal|intranet|private|corp|home|lan|svc|home\.arpa)$/;
 
 /**
- * Whether a web page of another origin sent a request. Only browsers send `Sec-Fetch-Site` and `Origin`.
+ * Returns whether a browser sent a request on behalf of another origin, to prevent cross-site request forgery (CSRF).
+ * Only browsers send `Sec-Fetch-Site` and `Origin`.
  *
- * `allowed`: URLs whose origins count as the server's own. `hosts`: public names of the server; null: any name. An
- * attacker can point a name of his own to this server after a browser has loaded his page (DNS rebinding). To the
- * browser, page and server then have the same origin.
+ * `allowed` returns the URLs whose origins count as the server's own. `hosts` lists the server's public names, or is null
+ * to allow any. It defends against DNS rebinding, in which attackers point their own name at this server, so that the
+ * browser considers their site and the server to be the same origin.
  */
 export function isFromOtherOrigin(
   method: string,
@@ -39,19 +40,19 @@ export function isFromOtherOrigin(
   const { origin = '', host = '' } = headers;
   const site = headers['sec-fetch-site'];
   if (isOriginOf(origin, allowed())) return false;
-  // Decides alone: after DNS rebinding, the page can send any other header.
+  // This check comes first, because after DNS rebinding, the attacker's site can send any other header.
   if (isOriginOf(origin, [`http://${host}`]) && canBeRebound(new URL(origin), hosts)) return true;
   if (site === 'same-origin' || site === 'none' || (site === undefined && origin === '')) return false;
   if (site !== undefined) return true;
   // Over plain HTTP, browsers send only `Origin`.
   const forwardedHost = String(headers['x-forwarded-host'] ?? '').split(',')[0] ?? '';
-  // Any page can make browsers send `Origin: null`. Tocsin's own page does not.
+  // Any site can make browsers send `Origin: null`, which the web UI never does.
   if (!URL.canParse(origin)) return true;
   const { protocol } = new URL(origin);
   if (isOriginOf(origin, [`${protocol}//${host}`, `${protocol}//${forwardedHost.trim()}`])) return false;
-  // Proxies can replace `Host`. But a request that needs a preflight is from the proxy's own page: others were refused
-  // it. After DNS rebinding, an attacker's page counts as that, too, and looks the same as karma with `proxy: true`. Only the proxy
-  // knows its own names.
+  // A proxy may have rewritten `Host`. A request that needs a preflight must then be from the proxy's own origin, because
+  // other origins would have failed the preflight. DNS rebinding also passes this test and looks the same as karma with
+  // `proxy: true`, so only the proxy can prevent it.
   return !(
     PAGE_HEADER in headers ||
     (PROXY_HEADERS.some((name) => name in headers) && needsPreflight(method, headers))
@@ -96,7 +97,7 @@ export function isOriginOf(origin: string, urls: readonly string[]): boolean {
   );
 }
 
-/** Whether the name of a page with plain HTTP can belong to an attacker. With HTTPS he would need its certificate on this server. */
+/** Returns whether a plain HTTP origin may be an attacker's. With HTTPS, this server would need the attacker's certificate. */
 function canBeRebound({ hostname }: URL, hosts: readonly string[] | null): boolean {
   if (hosts === null) return false;
   const name = hostname.replace(/\.$/, '');
@@ -112,10 +113,10 @@ function needsPreflight(method: string, headers: RequestHeaders): boolean {
 
 const allowedMethods: ReadonlySet<string> = new Set(['GET', 'POST', 'HEAD', 'DELETE', 'PUT', 'OPTIONS']);
 
-/** Whether a page of another origin may use the API, and whether the browser may add its saved credentials. */
+/** Whether another origin may use the API through CORS, and whether the browser may add its saved credentials. */
 export type PageAccess = 'none' | 'without credentials' | 'with credentials';
 
-/** Headers that allow a page of another origin to use the API. */
+/** Returns the CORS headers for a response, and whether the request is a preflight. */
 export function corsHeaders(
   method: string,
   headers: RequestHeaders,
@@ -123,20 +124,20 @@ export function corsHeaders(
 ): { isPreflight: boolean; headers: Record<string, string> } {
   const { origin = '', 'access-control-request-method': wanted = '' } = headers;
   const isPreflight = method === 'OPTIONS' && wanted !== '';
-  const answer: Record<string, string> = {
+  const responseHeaders: Record<string, string> = {
     Vary: isPreflight ? 'Origin, Access-Control-Request-Method, Access-Control-Request-Headers' : 'Origin',
   };
   if (access === 'none' || origin === '' || !allowedMethods.has(isPreflight ? wanted : method)) {
-    return { isPreflight, headers: answer };
+    return { isPreflight, headers: responseHeaders };
   }
-  answer['Access-Control-Allow-Origin'] = origin;
-  if (access === 'with credentials') answer['Access-Control-Allow-Credentials'] = 'true';
+  responseHeaders['Access-Control-Allow-Origin'] = origin;
+  if (access === 'with credentials') responseHeaders['Access-Control-Allow-Credentials'] = 'true';
   if (isPreflight) {
-    answer['Access-Control-Allow-Methods'] = wanted;
+    responseHeaders['Access-Control-Allow-Methods'] = wanted;
     const names = headers['access-control-request-headers'] ?? '';
-    if (names !== '') answer['Access-Control-Allow-Headers'] = names;
+    if (names !== '') responseHeaders['Access-Control-Allow-Headers'] = names;
     // Otherwise browsers ask again after five seconds.
-    answer['Access-Control-Max-Age'] = '600';
+    responseHeaders['Access-Control-Max-Age'] = '600';
   }
-  return { isPreflight, headers: answer };
+  return { isPreflight, headers: responseHeaders };
 }

@@ -34,7 +34,7 @@ export class WebAccessControl {
   /** Rejected requests have their own budget, so that they cannot use up that of the users. */
   private readonly admittedBudget = new RequestBudget();
   private readonly rejectedBudget = new RequestBudget();
-  /** Whether connections use TLS. Does not change, so that no change of the file can turn off encryption. */
+  /** Whether connections use TLS. It is fixed at startup, so that editing the file can't turn encryption off. */
   readonly isSecure: boolean;
 
   constructor(
@@ -69,7 +69,7 @@ export class WebAccessControl {
     const { headers, users } = config.value;
     for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
     if (users.size === 0) return this.proceedWithinLimit(admission, config.value);
-    // Under the rate limit, anyone could make the probes fail, and with that restart the server.
+    // Probes bypass the rate limit. Otherwise, anyone could make them fail and get the server restarted.
     if (needs === 'nothing') return admission.proceed(true);
     const login = { header: request.headers.authorization, users, acceptsToken: needs === 'password' };
     const cached = this.auth.checkCached(login);
@@ -128,7 +128,7 @@ function rejectOverLimit({ response, onRejected }: Admission): void {
   sendError(response, 429, 'Too Many Requests');
 }
 
-/** The guard for a `--web.config.file`; null if there is none. Throws with all errors and their positions if the file is invalid. */
+/** Loads a `--web.config.file`, or returns null if `path` is null. Throws with all errors and their positions if it is invalid. */
 export function openWebGuard(path: string | null, clock: Pick<Clock, 'nowMs'>, log: Log): WebAccessControl | null {
   return path === null ? null : new WebAccessControl(new WebConfigFile(path, log), clock);
 }
@@ -141,13 +141,13 @@ function sendError(response: ServerResponse, status: number, text: string): void
   response.end(`${text}\n`);
 }
 
-/** Names at which browsers reach this machine: those of the external URLs, and the machine's own. */
+/** Returns the host names under which browsers reach this machine: those of the external URLs, and the machine's own. */
 export function readOwnHosts(externalUrls: readonly string[], hostname: string): readonly string[] {
   const external = externalUrls.flatMap((url) => URL.parse(url)?.hostname ?? []);
   return [...external, ...machineNames(hostname, readResolverConfig())];
 }
 
-/** The host name, alone and in each domain in which the machine looks up names. Source: resolv.conf(5). */
+/** Returns the host name by itself and qualified with each DNS search domain. Source: resolv.conf(5). */
 export function machineNames(hostname: string, resolverConfig: string): string[] {
   const domains = [...resolverConfig.matchAll(/^(?:search|domain)[ \t]+([^\r\n]+)/gm)].flatMap(([, list = '']) =>
     list.split(/[ \t]/).filter((domain) => domain !== ''),

@@ -27,7 +27,7 @@ type Result<T> = { readonly ok: true; readonly value: T } | { readonly ok: false
 /** The current content of a `--web.config.file`. Errors in certificates do not affect existing connections, so they are separate. */
 export interface LoadedWebConfig {
   readonly config: Result<WebConfig>;
-  /** Null: plain HTTP. */
+  /** The value is null for plain HTTP. */
   readonly tls: Result<ServerTls | null>;
 }
 
@@ -48,7 +48,7 @@ export class WebConfigFile {
     if (!tls.ok) throw new AppError(WEB_CONFIG_INVALID, tls.error);
   }
 
-  /** The same object unless something has changed. */
+  /** Returns the current configuration, which is the same object unless a file has changed. */
   current(): LoadedWebConfig {
     if (stateOfFiles([this.path, ...this.files]) === this.state) return this.loaded;
     this.loaded = this.read();
@@ -77,14 +77,14 @@ export class WebConfigFile {
     try {
       text = readTextFileSync(this.path);
     } catch (error) {
-      const refused: Result<never> = { ok: false, error: `${this.path}: ${describeFileError(error)}` };
-      return { config: refused, tls: refused };
+      const failure: Result<never> = { ok: false, error: `${this.path}: ${describeFileError(error)}` };
+      return { config: failure, tls: failure };
     }
     const parsed = parseYaml(text);
     const decoded = parsed.ok ? decodeDocument(parsed.document, webConfig) : parsed;
     if (!parsed.ok || !decoded.ok) {
-      const refused = failed(...(decoded.ok ? [] : decoded.findings));
-      return { config: refused, tls: refused };
+      const failure = failed(...(decoded.ok ? [] : decoded.findings));
+      return { config: failure, tls: failure };
     }
     const config = { ok: true, value: decoded.value } as const;
     const { tls, http2 } = config.value;
@@ -100,10 +100,10 @@ export class WebConfigFile {
     return { config, tls: { ok: true, value: { context, clientAuth, clientAllowedSans, http2 } } };
   }
 
-  /** Null after it has called `refuse`. */
+  /** Loads the certificates. On errors, it calls `reportError` for each one and returns null. */
   private readCertificates(
     tls: ServerTlsConfig,
-    refuse: (key: string, message: string) => null,
+    reportError: (key: string, message: string) => null,
   ): SecureContextOptions | null {
     const pem = (source: PemSource, key: string): string | null => {
       if ('text' in source) return source.text;
@@ -112,7 +112,7 @@ export class WebConfigFile {
       try {
         return readFileSync(file, 'utf8');
       } catch (error) {
-        return refuse(key, `failed to read ${key} (${file}): ${describeFileError(error)}`);
+        return reportError(key, `failed to read ${key} (${file}): ${describeFileError(error)}`);
       }
     };
     const cert = pem(tls.cert, 'cert_file');
@@ -125,15 +125,15 @@ export class WebConfigFile {
       minVersion: secureVersions[tls.minVersion],
       maxVersion: secureVersions[tls.maxVersion],
       honorCipherOrder: tls.preferServerCiphers,
-      ciphers: ciphersOf(tls),
+      ciphers: toCipherList(tls),
       ...(ca !== '' && { ca }),
       ...(tls.curves !== null && { ecdhCurve: tls.curves }),
     };
-    // Node ignores texts that are not certificates, and would refuse all clients.
-    if (ca !== '' && errorOf(() => new X509Certificate(ca)) !== null)
-      return refuse('client_ca_file', 'client CA: no certificate found');
-    const error = errorOf(() => createSecureContext(options));
-    return error === null ? options : refuse('cert_file', `failed to load X509KeyPair: ${error}`);
+    // Node silently ignores text that isn't a certificate, and would then reject all clients.
+    if (ca !== '' && catchMessage(() => new X509Certificate(ca)) !== null)
+      return reportError('client_ca_file', 'client CA: no certificate found');
+    const error = catchMessage(() => createSecureContext(options));
+    return error === null ? options : reportError('cert_file', `failed to load X509KeyPair: ${error}`);
   }
 }
 
@@ -143,13 +143,13 @@ function suggestFix(error: string, path: string): string {
   return `\nto add a user or set a password, run: tocsin set-password ${path} USER`;
 }
 
-/** OpenSSL only allows the signatures of TLS before 1.2 at security level 0. */
-function ciphersOf({ ciphers, minVersion }: ServerTlsConfig): string {
+/** Returns OpenSSL's cipher list. TLS versions before 1.2 need security level 0 for their signature algorithms. */
+function toCipherList({ ciphers, minVersion }: ServerTlsConfig): string {
   const names = ciphers ?? DEFAULT_CIPHERS;
   return minVersion < 'TLS12' ? `${names}:@SECLEVEL=0` : names;
 }
 
-function errorOf(read: () => unknown): string | null {
+function catchMessage(read: () => unknown): string | null {
   try {
     read();
     return null;

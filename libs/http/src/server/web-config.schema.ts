@@ -23,7 +23,7 @@ import { bcryptHashProblem, type ClientAuth, type PemSource, type ServerTlsConfi
 
 const text = withDefault(string, '');
 
-/** A name that must be known. `what`: its description in errors. */
+/** Returns a decoder that accepts only known names. `what` describes the name in errors. */
 function knownName(isKnown: (name: string) => boolean, what: string): Decoder<string> {
   return custom(string, (name, report) => (isKnown(name) ? name : report(`unknown ${what}: ${name}`)));
 }
@@ -44,7 +44,7 @@ const tlsFields = object({
   client_allowed_sans: optional(list(string)),
 });
 
-/** Headers that can be set, with their allowed values; empty: any value. */
+/** The headers that can be set, with their allowed values. An empty list allows any value. */
 const allowedHeaders: ReadonlyMap<string, readonly string[]> = new Map([
   ['Strict-Transport-Security', []],
   ['X-Content-Type-Options', ['nosniff']],
@@ -155,7 +155,7 @@ function checkedTls(raw: TlsFields, report: Report): TlsSection | undefined {
   };
 }
 
-/** If both are set, the file is used. */
+/** Returns the source of a certificate or key, or null if none is set. The file takes precedence. */
 function pemSource(file: string, inline: string): PemSource | null {
   if (file !== '') return { file };
   return inline === '' ? null : { text: inline };

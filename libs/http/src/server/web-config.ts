@@ -5,15 +5,15 @@ import type { TlsVersion } from '../client/http-config';
 
 /** A `--web.config.file`. Source: prometheus/exporter-toolkit. */
 export interface WebConfig {
-  /** Null: plain HTTP. */
+  /** Null for plain HTTP. */
   readonly tls: ServerTlsConfig | null;
   /** Whether TLS connections can use HTTP/2. Default true. */
   readonly http2: boolean;
   /** Added to all responses. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Null: no limit. */
+  /** Null if there is no limit. */
   readonly rateLimit: RateLimit | null;
-  /** bcrypt hashes by user; empty: no passwords. */
+  /** The bcrypt hashes by user name. If it is empty, no password is needed. */
   readonly users: ReadonlyMap<string, Secret>;
 }
 
@@ -23,18 +23,18 @@ export type PemSource = { readonly text: string } | { readonly file: string };
 /** Which client certificates are required. Source: Go `tls.ClientAuthType`. */
 export type ClientAuth = 'none' | 'request' | 'require-any' | 'verify-if-given' | 'require-and-verify';
 
-/** `tls_server_config`. */
+/** A `tls_server_config` section. */
 export interface ServerTlsConfig {
   readonly cert: PemSource;
   readonly key: PemSource;
-  /** Null: the authorities known to Node.js. */
+  /** If null, the CAs built into Node.js are used. */
   readonly clientCa: PemSource | null;
   readonly clientAuth: ClientAuth;
-  /** A client certificate must have one of these names; null: any name. */
+  /** The subject alternative names, one of which a client certificate must have. Null allows any. */
   readonly clientAllowedSans: readonly string[] | null;
-  /** OpenSSL names, including those of TLS 1.3; null: the default of Node.js. */
+  /** An OpenSSL cipher list, including the ciphers of TLS 1.3. Null for the default of Node.js. */
   readonly ciphers: string | null;
-  /** OpenSSL names; null: the default of Node.js. */
+  /** An OpenSSL curve list. Null for the default of Node.js. */
   readonly curves: string | null;
   readonly minVersion: TlsVersion;
   readonly maxVersion: TlsVersion;
@@ -48,7 +48,7 @@ interface ClientCertificate {
   readonly altNames: string;
 }
 
-/** Why a client is refused; null if it is accepted. Source: Go `tls.ClientAuthType`, exporter-toolkit `VerifyPeerCertificate`. */
+/** Returns why a TLS client is rejected, or null if it is accepted. Source: Go `tls.ClientAuthType`, exporter-toolkit. */
 export function clientProblem(
   certificate: ClientCertificate | null,
   rule: ClientAuth,
@@ -68,7 +68,7 @@ export function clientProblem(
   return `could not find allowed SANs in client cert, found: [${allowedSans.join(' ')}]`;
 }
 
-/** The names without their types. */
+/** Parses Node's list of subject alternative names, and drops their type prefixes. */
 function splitAltNames(text: string): string[] {
   // Node writes a value as a JSON string if it contains separators.
   const parts = text.match(/(?<=^|, )[^:,]+:(?:"(?:[^"\\]|\\.)*"|[^,]*)/g) ?? [];
@@ -81,7 +81,7 @@ function splitAltNames(text: string): string[] {
   });
 }
 
-/** Node and Go write IPv6 addresses differently. */
+/** Normalizes IPv6 addresses, which Node and Go format differently. */
 function canonicalName(name: string): string {
   return /^[0-9a-f:.]+$/i.test(name) && name.includes(':') && URL.canParse(`http://[${name}]`)
     ? new URL(`http://[${name}]`).hostname.slice(1, -1)
@@ -92,7 +92,7 @@ const MIN_LENGTH = 59;
 const MIN_COST = 4;
 const MAX_COST = 31;
 
-/** Why a text is not a bcrypt hash; null if it is one. Source: Go `bcrypt.Cost`, with which Alertmanager checks users. */
+/** Returns why a text isn't a bcrypt hash, or null if it is one. Source: Go `bcrypt.Cost`, which Alertmanager uses. */
 export function bcryptHashProblem(hash: string): string | null {
   if (hash.length < MIN_LENGTH) return 'crypto/bcrypt: hashedSecret too short to be a bcrypted password';
   const [first = '', version = ''] = hash;
@@ -111,7 +111,7 @@ export function bcryptHashProblem(hash: string): string | null {
   return `crypto/bcrypt: cost ${cost} is outside allowed inclusive range ${MIN_COST}..${MAX_COST}`;
 }
 
-/** A hash that no password matches. Comparing takes as long as for the slowest of these hashes. */
+/** Returns a hash that no password matches, with the highest cost among these hashes. */
 export function decoyHash(hashes: readonly string[]): string {
   const costs = hashes.map((hash) => Number(/^\$2[a-z]?\$(\d\d)\$/.exec(hash)?.[1] ?? 0));
   const cost = Math.max(MIN_COST, ...costs);

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach } from 'vitest';
 import { type Answer, HttpPeer } from './http-peer';
 
-/** A server for all tests of a `describe`. It is restarted for each of them, with the same `answer`. */
+/** Returns a server for all tests of a `describe`. Before each test, it is restarted with the original handler. */
 export function peerForTests(answer?: Answer): HttpPeer {
   const peer = new HttpPeer(answer);
   const { answer: first } = peer;

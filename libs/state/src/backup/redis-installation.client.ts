@@ -26,24 +26,26 @@ export async function rejectRunningInstances(backend: RedisBackend): Promise<voi
   }
 }
 
-/** Returns the last heartbeat of each live instance, by a text such as `notifier at host:9093`. */
+/** Returns the last heartbeat of each live instance, keyed by a description such as `notifier NAME at host:9093`. */
 async function readHeartbeats({ redis, keys, clock }: RedisBackend): Promise<Map<string, string>> {
   const heartbeats = new Map<string, string>();
   const nowMs = clock.nowMs();
   for (const app of ['notifier', 'evaluator']) {
-    const [fromMs, toMs] = [nowMs - INSTANCE_TTL_MS, nowMs + INSTANCE_TTL_MS];
+    const fromMs = nowMs - INSTANCE_TTL_MS;
+    const toMs = nowMs + INSTANCE_TTL_MS;
     const reply = await redis.commands.zrangebyscore(keys.instances(app), fromMs, toMs, 'WITHSCORES');
     for (let at = 0; at < reply.length; at += 2) {
-      const [name, address] = reply[at]!.split(' ');
-      heartbeats.set(`${app} ${name} at ${address}`, reply[at + 1]!);
+      const [member = '', heartbeat = ''] = reply.slice(at, at + 2);
+      const [name, address] = member.split(' ');
+      heartbeats.set(`${app} ${name} at ${address}`, heartbeat);
     }
   }
   return heartbeats;
 }
 
-/** Returns all keys of an installation. Needs the command `SCAN`, which a running Tocsin doesn't. */
+/** Returns all keys of an installation. It needs permission for `SCAN`, which Tocsin doesn't otherwise use. */
 export async function listKeys({ redis, keys }: RedisBackend): Promise<string[]> {
-  // The key of a table without a name is what all keys begin with.
+  // The key of a table with an empty name is the prefix that all keys share.
   const pattern = `${keys.rows('').replace(/[\\*?[\]]/g, '\\$&')}*`;
   const found = new Set<string>();
   try {

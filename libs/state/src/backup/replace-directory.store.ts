@@ -8,11 +8,11 @@ import { makeFilesPrivate } from '../disk/private-files.store';
 import { finishReplacing, stateFileIn } from '../disk/state-file.store';
 
 /**
- * Replaces the state in a storage directory by what `fill` writes into an empty store. Throws if a process is using the
- * directory.
+ * Replaces the state in a storage directory with what `fill` writes into an empty store. Throws if a process is using
+ * the directory.
  *
- * The old state stays in use until the new one is complete. Returns the file that keeps it afterwards, or null if there
- * was none.
+ * The old state stays in place until the new one is complete. Returns the path to which the old state was moved, or
+ * null if there was none.
  */
 export async function replaceDiskState(
   path: string,
@@ -49,7 +49,7 @@ async function lockUnused(path: string): Promise<DirectoryLock> {
   }
 }
 
-/** If the process ends between two steps, the next start of Tocsin finishes the swap. */
+/** Moves the staged file into place. If the process crashes between two steps, the next start finishes the swap. */
 function swapFiles(staged: string, path: string): string | null {
   const file = stateFileIn(path);
   const previous = `${file}.before-restore`;
@@ -68,7 +68,7 @@ function swapFiles(staged: string, path: string): string | null {
 /** The paths below a storage directory that a restore can create. */
 const CREATED_PATHS = /^(?:state\.sqlite$|lock(?:\/|$)|metrics$|metrics\/state(?:\/|$))/;
 
-/** After a restore by root, the user of the service could not read the new files. */
+/** Transfers new files to the directory's owner. After a restore by root, the service couldn't read them otherwise. */
 function giveFilesToOwner(path: string): void {
   const { uid, gid } = statSync(path);
   if (process.getuid?.() !== 0 || uid === 0) return;

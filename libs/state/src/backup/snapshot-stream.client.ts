@@ -27,6 +27,7 @@ const MAX_BATCH_ENTRIES = 128;
 
 const GZIP_MAGIC = Buffer.from([0x1f, 0x8b]);
 
+/** What a valid snapshot contains. */
 export interface SnapshotSummary extends SnapshotHeader {
   /** The number of entries of each kind that occurs. */
   readonly countsByKind: ReadonlyMap<string, number>;
@@ -65,7 +66,7 @@ async function* encodeChunks(header: SnapshotHeader, entries: AsyncIterable<Snap
 /**
  * Reads a whole snapshot. Throws `SNAPSHOT_UNUSABLE` if it is corrupt, truncated, or newer than this version.
  *
- * With `checks`, it also checks each entry, and takes an unknown kind for a newer version's.
+ * With `checks`, it also validates each entry, and assumes that an unknown kind of entry comes from a newer version.
  */
 export async function checkSnapshot(file: FileHandle, checks: EntryChecks | null): Promise<SnapshotSummary> {
   if (!(await file.stat()).isFile()) throw notASnapshot();
@@ -75,9 +76,9 @@ export async function checkSnapshot(file: FileHandle, checks: EntryChecks | null
   try {
     const header = await readSnapshot(file, ([kind, ...texts]) => {
       countsByKind.set(kind, (countsByKind.get(kind) ?? 0) + 1);
-      if (checks !== null && Object.hasOwn(checks, kind)) checks[kind]!(texts);
+      if (checks !== null && Object.hasOwn(checks, kind)) checks[kind]?.(texts);
     });
-    // Only the checksum at the end tells an unknown kind from a corrupt one.
+    // Report an unknown kind only now: until the gzip checksum has been verified, it could be corruption.
     const hasUnknownKind = checks !== null && [...countsByKind.keys()].some((kind) => !Object.hasOwn(checks, kind));
     if (hasUnknownKind) throw newerSnapshot(header.createdBy);
     return { ...header, countsByKind };
@@ -90,7 +91,12 @@ export async function checkSnapshot(file: FileHandle, checks: EntryChecks | null
 /** Passes the entries of a checked snapshot to the writers, in order and in batches of one kind. */
 export async function writeEntries(file: FileHandle, writers: EntryWriters): Promise<void> {
   let batch = { kind: '', items: [] as string[][], length: 0 };
-  const writeBatch = () => (batch.items.length > 0 ? writers[batch.kind]!(batch.items) : undefined);
+  const writeBatch = async (): Promise<void> => {
+    if (batch.items.length === 0) return;
+    const write = writers[batch.kind];
+    if (write === undefined) throw new Error(`cannot restore entries of the kind "${batch.kind}"`);
+    await write(batch.items);
+  };
   await readSnapshot(file, async ([kind, ...texts]) => {
     const isFull = batch.items.length === MAX_BATCH_ENTRIES || batch.length >= CHUNK_LENGTH;
     if (kind !== batch.kind || isFull) {
@@ -135,7 +141,7 @@ async function* readLines(file: FileHandle): AsyncGenerator<string> {
   for await (const chunk of text as AsyncIterable<string>) {
     const lines = chunk.split('\n');
     lines[0] = rest + lines[0];
-    rest = lines.pop()!;
+    rest = lines.pop() ?? '';
     yield* lines;
   }
 }

@@ -5,11 +5,13 @@ import { Platform } from '../instance/platform';
 import type { SnapshotEntry } from './snapshot';
 import { encodeSnapshot } from './snapshot-stream.client';
 
+/** The options of the admin API. */
 export abstract class AdminOptions {
   /** Absent or null if the admin API is off. Source: `--web.enable-admin-api`. */
   abstract readonly adminApi?: AdminApi | null;
 }
 
+/** What the admin API needs from outside the application. */
 export interface AdminApi {
   /** Reads the rule states and pushed metrics that this process can reach. */
   readEvaluatorState(): AsyncIterable<SnapshotEntry>;
@@ -22,7 +24,7 @@ export abstract class SnapshotSource {
   abstract readEntries(): AsyncIterable<SnapshotEntry>;
 }
 
-/** A client that reads nothing for this long is disconnected, because it blocks other backups, ms. */
+/** How long a client may stop reading before it is disconnected, because it blocks other backups. */
 const STALL_LIMIT_MS = 60_000;
 
 /** Streams a snapshot of the state to `tocsin backup`. */
@@ -36,7 +38,7 @@ export class SnapshotController {
     private readonly platform: Platform,
   ) {}
 
-  /** It is a POST, so that pages of other origins are rejected, and no cache keeps the response. */
+  /** Uses POST so that cross-origin requests are rejected and no cache stores the response. */
   @Post('-/snapshot')
   snapshot(@Res() reply: FastifyReply): void {
     const { adminApi } = this.options;
@@ -57,8 +59,8 @@ export class SnapshotController {
   }
 
   /**
-   * Rule states come last. An evaluator that is ahead of its notifier sends the difference again, but one that is
-   * behind can't.
+   * Reads rule states last. After a restore, an evaluator whose state is newer than the notifier's resends the missing
+   * alerts, whereas an older state couldn't make up for the difference.
    */
   private async *readEntries(adminApi: AdminApi): AsyncGenerator<SnapshotEntry> {
     yield* this.source.readEntries();

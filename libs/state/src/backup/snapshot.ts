@@ -3,13 +3,14 @@ import { isRecord, parseJson } from '@tocsin/common/json';
 import { checkStored, fields, text, time } from '@tocsin/common/shape';
 
 /**
- * One fact in a snapshot, such as an alert or a silence. The kind decides what the texts mean.
+ * One item in a snapshot, such as an alert or a silence. Its kind determines what the strings mean.
  *
  * A snapshot is gzipped JSON, one value per line: the header, the entries, and a trailer with the number of entries.
  * See ADR 35.
  */
 export type SnapshotEntry = readonly [kind: string, ...texts: string[]];
 
+/** The metadata in the first line of a snapshot. */
 export interface SnapshotHeader {
   /** The version of Tocsin that created the snapshot. */
   readonly createdBy: string;
@@ -25,7 +26,7 @@ export type EntryWriters<Checks extends EntryChecks = EntryChecks> = {
   readonly [Kind in keyof Checks]: (batch: readonly (readonly string[])[]) => Promise<void>;
 };
 
-/** A snapshot is corrupt, truncated, or from a newer version. */
+/** The error code for a snapshot that is corrupt, truncated, or from a newer version. */
 export const SNAPSHOT_UNUSABLE = 'snapshot.unusable';
 
 const FORMAT = 'tocsin-snapshot';

@@ -106,7 +106,7 @@ describe('a damaged state file', () => {
     change(`${stateFileIn(killed)}-wal`, (bytes) => overwritten(bytes, part));
     const { rows, isWritten, lost, logged } = await start(killed);
     expect([rows.size, rows.get('7')?.slice(0, 5), isWritten]).toEqual([1_500, 'old 7', true]);
-    expect([lost, logged]).toMatchObject([1, [{ err: expect.stringContaining('write-ahead log is damaged') }]]);
+    expect([lost, logged]).toMatchObject([1, [{ err: expect.stringContaining('write-ahead log is corrupt') }]]);
   });
 
   it.each(['isFull', 'isReadOnly'])('is read but stays as it is if the disk %s', async (fault) => {

@@ -12,7 +12,7 @@ export interface DirectoryLock {
   release(): Promise<void>;
 }
 
-/** A process that locked a folder. `socket`: where it listens while it runs, in the lock folder unless the path is absolute. */
+/** A process that has locked a directory. It listens on `socket`, which is absolute or relative to the lock directory. */
 interface Holder {
   number: number;
   socket: string;
@@ -22,11 +22,11 @@ interface Holder {
 /** Sockets of this process. */
 const ownSockets = new Set<string>();
 
-/** A stopped process can have this many pending connections. Further ones fail, but with another error than for a dead process. */
+/** The listen backlog. When a suspended process has filled it, connecting fails with a different error than for a dead one. */
 const BACKLOG = 8;
 
 /**
- * Locks a folder for this process. Rejects with the pid of the holder if it is locked.
+ * Locks a directory for this process. Throws `STORAGE_IN_USE`, with the holder's PID, if it is already locked.
  *
  * The holder listens on a socket, which the kernel closes when the process ends. This needs neither timeouts nor a comparison of
  * pids, which containers reuse. The symbolic link with the highest number names the socket. Each number can be created only once, so
@@ -34,24 +34,24 @@ const BACKLOG = 8;
  * full disk.
  */
 export async function lockDirectory(path: string): Promise<DirectoryLock> {
-  const folder = join(path, 'lock');
-  makeDirectory(folder);
-  const { server, socket } = await listen(folder);
+  const directory = join(path, 'lock');
+  makeDirectory(directory);
+  const { server, socket } = await listen(directory);
   try {
     for (;;) {
-      const holder = holdersOf(folder).at(-1);
-      if (holder && (await isListening(resolve(folder, holder.socket)))) throw inUse(path, holder);
+      const holder = holdersOf(directory).at(-1);
+      if (holder && (await isListening(resolve(directory, holder.socket)))) throw inUse(path, holder);
       const number = (holder?.number ?? 0) + 1;
-      if (!takeNumber(folder, number, socket)) continue;
-      const older = holdersOf(folder).filter((other) => other.number !== number);
+      if (!takeNumber(directory, number, socket)) continue;
+      const older = holdersOf(directory).filter((other) => other.number !== number);
       if (older.some((other) => other.number > number)) {
         // Another process took over in the meantime.
-        rmSync(linkOf(folder, number));
+        rmSync(linkOf(directory, number));
         continue;
       }
       for (const { number: old, socket: dead } of older) {
-        rmSync(resolve(folder, dead), { force: true });
-        rmSync(linkOf(folder, old), { force: true });
+        rmSync(resolve(directory, dead), { force: true });
+        rmSync(linkOf(directory, old), { force: true });
       }
       ownSockets.add(socket);
       return { release: () => end(server).then(() => void ownSockets.delete(socket)) };
@@ -62,23 +62,27 @@ export async function lockDirectory(path: string): Promise<DirectoryLock> {
   }
 }
 
-/** Whether `lockDirectory` failed because no file can be created. Only that shows it: a disk can look writable after the kernel has made
- *  it read-only. The lock needs an inode, but no space. */
+/**
+ * Returns whether `lockDirectory` failed because no file can be created. Trying is the only reliable test, because a disk
+ * can look writable after the kernel has made it read-only. The lock needs an inode, but no space.
+ */
 export function isReadOnlyError(error: unknown): boolean {
   return ['EROFS', 'ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '');
 }
 
 function inUse(path: string, holder: Holder): AppError {
   const who = ownSockets.has(holder.socket) ? 'this process already' : `another Tocsin process (pid ${holder.pid})`;
-  const advice = 'stop it, or give this one another folder with --storage.path';
+  const advice = 'stop it, or choose another directory with --storage.path';
   return new AppError(STORAGE_IN_USE, `storage path ${resolve(path)} is in use by ${who}: ${advice}`);
 }
 
-/** Listens in the folder, or in the system's temporary folder if the path is too long for a socket (about 100 bytes) or the file
- *  system does not support sockets. */
-async function listen(folder: string): Promise<{ server: Server; socket: string }> {
+/**
+ * Listens on a socket in the directory. Falls back to the system's temporary directory if the path is too long for a
+ * socket (about 100 bytes) or the file system doesn't support sockets.
+ */
+async function listen(directory: string): Promise<{ server: Server; socket: string }> {
   const name = `holder-${randomBytes(6).toString('hex')}.sock`;
-  const near = await listenOn(join(folder, name)).catch(() => null);
+  const near = await listenOn(join(directory, name)).catch(() => null);
   if (near) return { server: near, socket: name };
   const socket = join(tmpdir(), `tocsin-${name}`);
   return { server: await listenOn(socket), socket };
@@ -95,7 +99,7 @@ function end(server: Server): Promise<void> {
   return new Promise((done) => server.close(() => done()));
 }
 
-/** Whether a process listens. This includes stopped ones, for which the kernel accepts connections. */
+/** Returns whether a process is listening. This includes a suspended one, for which the kernel still accepts connections. */
 async function isListening(socketPath: string): Promise<boolean> {
   const connection = connect(socketPath);
   const error = await once(connection, 'connect').then(
@@ -108,22 +112,22 @@ async function isListening(socketPath: string): Promise<boolean> {
 
 const LINK = /^holder-(\d+)$/;
 
-function linkOf(folder: string, number: number): string {
-  return join(folder, `holder-${number}`);
+function linkOf(directory: string, number: number): string {
+  return join(directory, `holder-${number}`);
 }
 
-/** All holders by number; the last one is the current one. */
-function holdersOf(folder: string): Holder[] {
-  return readdirSync(folder)
+/** Lists all holders in ascending order. The last one is the current holder. */
+function holdersOf(directory: string): Holder[] {
+  return readdirSync(directory)
     .flatMap((name) => {
       const number = LINK.exec(name)?.[1];
-      const [, pid, socket] = (number !== undefined && /^(\d+):(.+)$/.exec(targetOf(join(folder, name)))) || [];
+      const [, pid, socket] = (number !== undefined && /^(\d+):(.+)$/.exec(targetOf(join(directory, name)))) || [];
       return socket === undefined ? [] : [{ number: Number(number), pid: Number(pid), socket }];
     })
     .sort((a, b) => a.number - b.number);
 }
 
-/** Empty if the link was removed in the meantime. */
+/** Returns the target of a symbolic link, or '' if the link has been removed in the meantime. */
 function targetOf(link: string): string {
   try {
     return readlinkSync(link);
@@ -132,10 +136,10 @@ function targetOf(link: string): string {
   }
 }
 
-/** False if another process was faster. */
-function takeNumber(folder: string, number: number, socket: string): boolean {
+/** Creates the link with this number. Returns false if another process has created it first. */
+function takeNumber(directory: string, number: number, socket: string): boolean {
   try {
-    symlinkSync(`${process.pid}:${socket}`, linkOf(folder, number));
+    symlinkSync(`${process.pid}:${socket}`, linkOf(directory, number));
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
@@ -143,11 +147,13 @@ function takeNumber(folder: string, number: number, socket: string): boolean {
   }
 }
 
-/** Creates a folder that only its owner can read, and its parents. Node's recursive `mkdir` never returns where that is impossible, such
- *  as in `/proc`. */
+/**
+ * Creates a directory, by default with access for its owner only, and any missing parents. Throws if that is impossible.
+ * Node's recursive `mkdir` isn't used because it hangs in such places as `/proc`.
+ */
 export function makeDirectory(path: string, mode = 0o700): void {
   if (existsSync(path)) {
-    if (!statSync(path).isDirectory()) throw new Error(`${path} is not a folder`);
+    if (!statSync(path).isDirectory()) throw new Error(`${path} is not a directory`);
     return;
   }
   const above = dirname(resolve(path));
@@ -157,6 +163,6 @@ export function makeDirectory(path: string, mode = 0o700): void {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     // Another process may have been faster.
-    if (code !== 'EEXIST') throw new Error(`cannot create a folder in ${above}`, { cause: code });
+    if (code !== 'EEXIST') throw new Error(`cannot create a directory in ${above}`, { cause: code });
   }
 }

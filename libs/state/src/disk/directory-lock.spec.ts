@@ -31,7 +31,7 @@ describe('lockDirectory', () => {
     const holder = await startHolder();
     await expect(lockDirectory(folder)).rejects.toMatchObject({
       code: STORAGE_IN_USE,
-      message: `storage path ${folder} is in use by another Tocsin process (pid ${holder.pid}): stop it, or give this one another folder with --storage.path`,
+      message: `storage path ${folder} is in use by another Tocsin process (pid ${holder.pid}): stop it, or choose another directory with --storage.path`,
     });
   });
 
@@ -106,13 +106,13 @@ describe('makeDirectory', () => {
   });
 
   it.runIf(process.platform === 'linux').each(['/proc/x', '/proc/x/y'])('refuses %s immediately', (path) => {
-    expect(() => makeDirectory(path)).toThrow('cannot create a folder in /proc');
+    expect(() => makeDirectory(path)).toThrow('cannot create a directory in /proc');
   });
 
   it('refuses a file, and a path below one', () => {
     const file = join(folder, 'file');
     writeFileSync(file, '');
-    expect(() => makeDirectory(file)).toThrow(`${file} is not a folder`);
-    expect(() => makeDirectory(join(file, 'x'))).toThrow(`${file} is not a folder`);
+    expect(() => makeDirectory(file)).toThrow(`${file} is not a directory`);
+    expect(() => makeDirectory(join(file, 'x'))).toThrow(`${file} is not a directory`);
   });
 });

@@ -19,7 +19,7 @@ import { makeFilesPrivate, PRIVATE_FILE_MODE } from './private-files.store';
 import { stateFileIn } from './state-file.store';
 import { DiskWriter } from './writer.client';
 
-/** What tests replace to play faults of the disk. */
+/** The disk operations of a store. Tests replace them to simulate failures. */
 export interface Disk {
   readonly lock: (path: string) => Promise<DirectoryLock>;
   readonly writer: (file: string, isNew: boolean) => Pick<DiskWriter, keyof DiskWriter>;
@@ -36,9 +36,9 @@ type Phase =
 
 const IN_MEMORY = 'the request took effect, but is kept in memory only';
 const READ_ONLY = 'the disk of --storage.path is read-only: state is not persisted until a restart';
-const HANGING = 'the disk of --storage.path does not answer';
+const HANGING = 'the disk of --storage.path does not respond';
 
-/** After this time, work continues without waiting for the disk, ms. */
+/** How long to wait for the disk before continuing in memory. */
 const ANSWER_LIMIT_MS = 5_000;
 
 /** Pause after a transaction that failed, ms. */
@@ -59,20 +59,20 @@ const MAX_KEPT_BYTES = 16 * 1_024 * 1_024;
  * committed transaction survives a crash of the process. A power failure can lose the last second, but never part of a
  * transaction.
  *
- * While the disk is slow, writes wait in memory and become one transaction. While it is full, fails or does not answer, they
- * wait as well, and `committed` fails so that callers can report it.
+ * While the disk is slow, writes queue in memory and are merged into one transaction. They also queue while the disk is
+ * full, failing, or unresponsive, and `committed` then throws so that callers can report the problem.
  */
 export class DiskStore extends MemoryStore {
   private phase: Phase = { kind: 'working' };
   private readonly failure;
   /** Tables whose rows are no longer in memory. */
   private readonly large = new Set<string>();
-  /** For the next transaction: the newest write of each row. */
+  /** The writes for the next transaction. Only the newest write of each row is kept. */
   private readonly waiting = new Map<string, Write>();
   private readonly deferred = new DeferredWrites();
-  /** The result of the next transaction. Null: none is needed. */
+  /** The result of the next transaction. Null if none is needed. */
   private next: PromiseWithResolvers<void> | null = null;
-  /** The result of the transaction that has begun last. */
+  /** The result of the most recently started transaction. */
   private last = Promise.resolve();
   private isCommitting = false;
 
@@ -81,7 +81,7 @@ export class DiskStore extends MemoryStore {
     { tables, lost }: LoadedState,
     private readonly packed: PackedRows,
     private readonly writer: ReturnType<Disk['writer']>,
-    /** Null: the disk is read-only. */
+    /** Null if the disk is read-only. */
     private readonly lock: DirectoryLock | null,
     private readonly log: Log,
   ) {
@@ -93,16 +93,20 @@ export class DiskStore extends MemoryStore {
     this.failure.failed('Storage is read-only, state is kept in memory only', READ_ONLY);
   }
 
-  /** Opens a storage path, or creates it. Rejects if it is in use. On a read-only disk, state is read and changes stay
-   *  in memory. A damaged file is replaced by a new one with all rows that are readable. */
+  /**
+   * Opens or creates a storage directory. Throws `STORAGE_IN_USE` if another process has it, or else `STORAGE_UNUSABLE`.
+   *
+   * On a read-only disk, it loads the state and keeps changes in memory. A corrupt file is replaced with a new one that
+   * has all readable rows.
+   */
   static async open(path: string, log: Log = nullLog, disk = REAL_DISK): Promise<DiskStore> {
     let lock: DirectoryLock | null = null;
     try {
       makeDirectory(path);
       lock = await disk.lock(path).catch((error: unknown) => {
-        // Without writers it needs no lock.
+        // Nothing can write to a read-only disk, so no lock is needed.
         if (!isReadOnlyError(error)) throw error;
-        log.error('No file can be created below --storage.path: is the disk read-only, or out of inodes?', {
+        log.error('Cannot create files in the storage directory; check that the disk is writable and has free inodes', {
           err: describeError(error),
         });
         return null;
@@ -159,7 +163,7 @@ export class DiskStore extends MemoryStore {
       await committedIfPossible(this);
     } while (this.deferred.isWaiting);
     this.phase = { kind: 'stopped', reason: '--storage.path is closed' };
-    // A disk that was full gets a last chance.
+    // Try the remaining writes once more, even if the disk was full.
     const closed = this.writer.close(this.takeWaiting());
     this.next?.resolve(closed);
     await closed.catch((error: unknown) =>
@@ -176,7 +180,7 @@ export class DiskStore extends MemoryStore {
     this.commitSoon();
   }
 
-  /** Also appends the row to a file. */
+  /** Reports a corrupt row, and saves it in `unreadable-rows.jsonl` for inspection. */
   protected override report(table: string, key: string, error: unknown, text: string): void {
     const file = join(this.path, UNREADABLE_ROWS);
     const isKept = this.lock !== null && keep(file, { table, key, text, err: describeError(error) });
@@ -205,7 +209,7 @@ export class DiskStore extends MemoryStore {
     if (!this.isCommitting) void this.commitWaiting();
   }
 
-  /** Runs one transaction after the other, each at the end of a turn, until none is needed. */
+  /** Runs transactions one at a time, each at the end of an event-loop turn, until no writes are left. */
   private async commitWaiting(): Promise<void> {
     this.isCommitting = true;
     while (this.next !== null) {
@@ -213,7 +217,8 @@ export class DiskStore extends MemoryStore {
       if (this.phase.kind === 'stopped') return;
       this.deferred.run();
       const { promise, resolve, reject } = this.next;
-      [this.last, this.next] = [promise, null];
+      this.last = promise;
+      this.next = null;
       try {
         await watched(this.writer.write(this.takeWaiting()), () => this.block(HANGING, reject));
         if (this.phase.kind === 'blocked') this.unblock();
@@ -234,7 +239,7 @@ export class DiskStore extends MemoryStore {
     return writes;
   }
 
-  /** Fails those who wait for the running transaction (`reject`) or for the next one. */
+  /** Enters the `blocked` phase, and fails the callers that wait for the running transaction (`reject`) or the next one. */
   private block(reason: string, reject: (error: AppError) => void): void {
     const blocked = { kind: 'blocked', reason } as const;
     if (this.phase.kind !== 'stopped') this.phase = blocked;
@@ -247,7 +252,7 @@ export class DiskStore extends MemoryStore {
   private unblock(): void {
     this.phase = { kind: 'working' };
     this.failure.recovered('State is persisted again');
-    // Results may have been rejected meanwhile. A new transaction gives later callers one that can succeed.
+    // `block` may have rejected `next`. Start a new transaction, so that later callers wait for one that can succeed.
     this.next = null;
     this.commitSoon();
   }
@@ -280,12 +285,12 @@ class DeferredWrites {
   }
 }
 
-/** Calls `onOverdue` if the disk takes too long. */
-function watched<T>(answer: Promise<T>, onOverdue: () => void): Promise<T> {
+/** Returns the result of a disk operation, and calls `onOverdue` if it takes too long. */
+function watched<T>(operation: Promise<T>, onOverdue: () => void): Promise<T> {
   let overdue: NodeJS.Immediate | undefined;
-  // If the event loop was busy, the answer of the disk is handled first.
+  // `setImmediate` lets a pending response be handled first, in case the event loop was busy rather than the disk.
   const limit = setTimeout(() => (overdue = setImmediate(onOverdue)), ANSWER_LIMIT_MS);
-  return answer.finally(() => {
+  return operation.finally(() => {
     clearTimeout(limit);
     clearImmediate(overdue);
   });

@@ -1,7 +1,7 @@
 import { type BigIntStats, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** What the file system says about the files of a store. A field is undefined if that file is missing. */
+/** The `stat` results for the SQLite file and its write-ahead log. A field is undefined if that file is missing. */
 export interface FileIdentities {
   readonly file: BigIntStats | undefined;
   readonly log: BigIntStats | undefined;
@@ -28,9 +28,10 @@ export function readLockIdentity(file: string): string {
   return lock === undefined ? '' : `${lock.dev} ${lock.ino}`;
 }
 
-/** Compares the files as this process left them with how they are now. */
+/** Detects changes by another program, by comparing the files as this process left them with their current state. */
 export function findChange(left: FileIdentities, now: FileIdentities): FileChange {
-  const [isSameFile, isSameLog] = [isSameInode(left.file, now.file), isSameInode(left.log, now.log)];
+  const isSameFile = isSameInode(left.file, now.file);
+  const isSameLog = isSameInode(left.log, now.log);
   // SQLite flushes the file after each change, so its modification time is final. Network file systems can still change
   // that of the write-ahead log.
   const hasFileChanged = left.file?.size !== now.file?.size || left.file?.mtimeNs !== now.file?.mtimeNs;

@@ -1,38 +1,40 @@
 /**
- * Reads rows from the pages of a file that SQLite cannot read. With SQL, one damaged page can hide a whole table.
+ * Recovers rows from a file that SQLite can't read, by parsing its pages. With SQL, one corrupt page can hide a whole table.
  * Source: the section "Database File Format" of SQLite's documentation.
  */
 import { rowId, Tables } from './disk-table';
 
 export const PAGE_BYTES = 4_096;
 
-/** Returns a page. The first one has the number 1. Undefined: it is missing or unreadable. */
+/** Returns a page by its number, starting at 1. Undefined if the page is missing or unreadable. */
 export type ReadPage = (number: number) => Buffer | undefined;
 
-/** `cellsAt`: where the list of cells begins. `skipped`: bytes before a cell's size. `maxBytes`: longest record that is not
- *  continued on other pages. */
+/** The layout of one type of B-tree page. */
 interface PageKind {
   readonly isIndex: boolean;
+  /** The offset of the cell pointer array. */
   readonly cellsAt: number;
+  /** The number of bytes that precede the payload size in a cell. */
   readonly skipped: number;
+  /** The largest payload that doesn't spill onto overflow pages. */
   readonly maxBytes: number;
 }
 
-/** By their first byte: leaves of the table, leaves of the index, and inner pages of the index, which have entries, too. */
+/** The layouts by page type: table leaf, index leaf, and index interior. Interior index pages contain entries, too. */
 const PAGE_KINDS: Readonly<Record<number, PageKind>> = {
   13: { isIndex: false, cellsAt: 8, skipped: 0, maxBytes: 4_061 },
   10: { isIndex: true, cellsAt: 8, skipped: 0, maxBytes: 1_002 },
   2: { isIndex: true, cellsAt: 12, skipped: 4, maxBytes: 1_002 },
 };
 
-/** A record that is continued on other pages has at least this much on its own. */
+/** The minimum part of a payload that stays in its cell when the rest spills onto overflow pages. */
 const MIN_BYTES = 489;
 const OVERFLOW_BYTES = PAGE_BYTES - 4;
 
 const LOG_HEADER = 32;
 const FRAME_HEADER = 24;
 
-/** All readable rows, and for each table the number of rows that only the index still knows. */
+/** Returns all readable rows, and for each table the number of lost rows: those that appear only in the index. */
 export function readPages(read: ReadPage, count: number): { tables: Tables; lost: Map<string, number> } {
   const tables = new Tables();
   const indexed = new Map<string, readonly [table: string, key: string]>();
@@ -55,13 +57,17 @@ export function readPages(read: ReadPage, count: number): { tables: Tables; lost
   return { tables, lost };
 }
 
-/** The committed pages of a write-ahead log by number, up to the first wrong checksum. They replace those of the file. `isCorrupt`:
- *  that checksum is not where a crash has ended the log. */
+/**
+ * Returns the committed pages of a write-ahead log by number, up to the first bad checksum. They override the pages of
+ * the main file. `isCorrupt` is true if a crash can't explain that checksum.
+ */
 export function readLog(log: Buffer): { pages: Map<number, Buffer>; isCorrupt: boolean } {
   const pages = new Map<number, Buffer>();
   if (log.length < LOG_HEADER) return { pages, isCorrupt: false };
-  const word = (at: number): number => (log[3]! % 2 === 0 ? log.readUInt32LE(at) : log.readUInt32BE(at));
-  let [first, second] = [0, 0];
+  const isLittleEndian = log.readUInt8(3) % 2 === 0;
+  const word = (at: number): number => (isLittleEndian ? log.readUInt32LE(at) : log.readUInt32BE(at));
+  let first = 0;
+  let second = 0;
   const addToChecksum = (start: number, bytes: number): void => {
     for (let at = start; at < start + bytes; at += 8) {
       first = (first + word(at) + second) >>> 0;
@@ -70,13 +76,14 @@ export function readLog(log: Buffer): { pages: Map<number, Buffer>; isCorrupt: b
   };
   addToChecksum(0, LOG_HEADER - 8);
   const hasChecksum = (at: number): boolean => first === log.readUInt32BE(at) && second === log.readUInt32BE(at + 4);
-  let [isCorrupt, hasEnded] = [!hasChecksum(LOG_HEADER - 8), false];
+  let isCorrupt = !hasChecksum(LOG_HEADER - 8);
+  let hasEnded = false;
   const transaction: [number, Buffer][] = [];
   for (let at = LOG_HEADER; at + FRAME_HEADER + PAGE_BYTES <= log.length; at += FRAME_HEADER + PAGE_BYTES) {
     addToChecksum(at, 8);
     addToChecksum(at + FRAME_HEADER, PAGE_BYTES);
     const isCommit = log.readUInt32BE(at + 4) !== 0;
-    // Frames with another salt than the header are left over from an earlier use of the file.
+    // Frames whose salt differs from the header's are left over from an earlier use of the file.
     isCorrupt ||= hasEnded && isCommit && log.readBigUInt64BE(at + 8) === log.readBigUInt64BE(16);
     hasEnded ||= !hasChecksum(at + 16);
     if (hasEnded) continue;
@@ -86,16 +93,16 @@ export function readLog(log: Buffer): { pages: Map<number, Buffer>; isCorrupt: b
   return { pages, isCorrupt };
 }
 
-/** The record of a cell. Null if a part of it is missing. */
+/** Returns the record in a cell, or null if part of it is missing. */
 function recordAt(page: Buffer, cell: number, { isIndex, skipped, maxBytes }: PageKind, read: ReadPage): Buffer | null {
   const [bytes, afterSize] = varint(page, cell + skipped);
-  // Cells of the table have the number of their row next.
+  // In a table cell, the row ID comes next.
   const start = isIndex ? afterSize : varint(page, afterSize)[1];
   if (bytes <= maxBytes) return start + bytes <= PAGE_BYTES ? page.subarray(start, start + bytes) : null;
   const rest = MIN_BYTES + ((bytes - MIN_BYTES) % OVERFLOW_BYTES);
   const end = start + (rest <= maxBytes ? rest : MIN_BYTES);
   if (end + 4 > PAGE_BYTES) return null;
-  // By page number, because damage can make a cycle of them.
+  // The parts are keyed by page number to detect a cycle, which corruption can create.
   const parts = new Map([[0, page.subarray(start, end)]]);
   let next = page.readUInt32BE(end);
   for (let left = bytes - (end - start); left > 0; left -= OVERFLOW_BYTES) {
@@ -107,7 +114,7 @@ function recordAt(page: Buffer, cell: number, { isIndex, skipped, maxBytes }: Pa
   return next === 0 ? Buffer.concat([...parts.values()]) : null;
 }
 
-/** The columns of a record, up to the first one that is not a text. */
+/** Returns the columns of a record, up to the first one that isn't a string. */
 function textsOf(record: Buffer | null): string[] {
   const texts: string[] = [];
   if (record === null) return texts;
@@ -117,12 +124,13 @@ function textsOf(record: Buffer | null): string[] {
     const end = start + (type - 13) / 2;
     if (type < 13 || type % 2 === 0 || end > record.length) break;
     texts.push(record.toString('utf8', start, end));
-    [at, start] = [nextType, end];
+    at = nextType;
+    start = end;
   }
   return texts;
 }
 
-/** A number with seven bits in each byte, and where it ends. */
+/** Decodes one of SQLite's variable-length integers. Returns its value and the offset after it. */
 function varint(bytes: Buffer, start: number): [value: number, end: number] {
   let value = 0;
   for (let at = start; ; at++) {

@@ -5,7 +5,7 @@ import { Tables, type Write } from './disk-table';
 import type { PackedRows } from './packed-rows.store';
 import { PRIVATE_FILE_MODE } from './private-files.store';
 
-/** One table for everything, so that each row says where it belongs, also when the pages above it are damaged. */
+/** All state is in one table, so that each row can be identified even if the B-tree pages above it are corrupt. */
 const SCHEMA = 'CREATE TABLE state (table_name TEXT, key TEXT, value TEXT, UNIQUE (table_name, key))';
 
 const PUT = 'INSERT INTO state VALUES (?, ?, ?) ON CONFLICT (table_name, key) DO UPDATE SET value = excluded.value';
@@ -14,27 +14,28 @@ const GET = 'SELECT value FROM state WHERE table_name = ? AND key = ?';
 
 /**
  * - `locking_mode` must come first. Then SQLite needs no file for shared memory, which could not be created on a full disk.
- * - `secure_delete` overwrites free pages. Otherwise the repair of a damaged file would bring removed rows back.
+ * - `secure_delete` overwrites free pages. Otherwise, repairing a corrupt file would bring deleted rows back.
  * - The cache is small (KiB), because the operating system has one, too.
  */
 const SETTINGS = 'PRAGMA locking_mode = EXCLUSIVE; PRAGMA secure_delete = ON; PRAGMA cache_size = -1024';
 
-/** Commits do not wait for a flush. After 4 000 pages, 16 MB, the write-ahead log is moved into the file. */
+/** Commits don't wait for fsync. A checkpoint runs after 4,000 pages (16 MB) of write-ahead log. */
 const WITH_LOG = 'PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 4000';
 
-/** For a file that nobody reads until it is complete. */
+/** The settings for a new file that nothing reads until it is complete. */
 const WITHOUT_LOG = 'PRAGMA journal_mode = MEMORY; PRAGMA synchronous = OFF';
 
 /** Result codes of SQLite. */
 const BUSY = 5;
 const FULL = 13;
 
-/** The problem of a store whose files another program has taken over. Only a restart helps. */
+/** The error message for a store whose files another program has replaced. Only a restart fixes this. */
 export const FILES_REPLACED =
   'state is not persisted until a restart, because another program has replaced the files in --storage.path';
 
-export function stateFileIn(folder: string): string {
-  return join(folder, 'state.sqlite');
+/** Returns the path of the SQLite file in a storage directory. */
+export function stateFileIn(directory: string): string {
+  return join(directory, 'state.sqlite');
 }
 
 /** A connection to the file of a store. Its methods block while the disk works, and throw if it fails. */
@@ -42,8 +43,13 @@ export class StateFile {
   private readonly statements;
 
   private constructor(private readonly database: Sqlite.DatabaseSync) {
-    const [put, remove, get] = [database.prepare(PUT), database.prepare(REMOVE), database.prepare(GET)];
-    this.statements = { put, remove, get, begin: database.prepare('BEGIN'), commit: database.prepare('COMMIT') };
+    this.statements = {
+      put: database.prepare(PUT),
+      remove: database.prepare(REMOVE),
+      get: database.prepare(GET),
+      begin: database.prepare('BEGIN'),
+      commit: database.prepare('COMMIT'),
+    };
   }
 
   static open(file: string, setup = WITH_LOG): StateFile {
@@ -58,12 +64,12 @@ export class StateFile {
     }
   }
 
-  /** Throws if SQLite finds any damage. The result lacks the rows that `packed` takes. */
+  /** Returns all rows except those that `packed` takes. Throws if SQLite finds any corruption. */
   readAll(packed?: PackedRows): Tables {
     const { database } = this;
     const [found] = Object.values(database.prepare('PRAGMA integrity_check(1)').get() ?? {});
     if (found !== 'ok') throw new Error(String(found));
-    // A damaged header can forbid writes.
+    // A corrupt header can make the file read-only, which only a write reveals.
     database.exec('DELETE FROM state WHERE false');
     const tables = new Tables();
     for (const row of this.rows()) {
@@ -76,7 +82,7 @@ export class StateFile {
   *rows(): Iterable<Write> {
     for (const { table_name: table, key, value } of this.database.prepare('SELECT * FROM state').iterate()) {
       if (typeof table !== 'string' || typeof key !== 'string' || typeof value !== 'string')
-        throw new Error('a row has something else than texts');
+        throw new Error('a row has a column that is not a string');
       yield [table, key, value];
     }
   }
@@ -85,7 +91,7 @@ export class StateFile {
     return this.statements.get.get(table, key)?.['value'] as string | undefined;
   }
 
-  /** Commits all of them or none. */
+  /** Commits the writes in one transaction. */
   write(writes: Iterable<Write>): void {
     const { begin, put, remove, commit } = this.statements;
     begin.run();
@@ -111,7 +117,7 @@ export class StateFile {
     }
   }
 
-  /** Turns the write-ahead log on; the file remembers that. Flushes are off now, so the first real connection saves three of them. */
+  /** Enables the write-ahead log, which is persistent. Doing so while fsync is off saves the next connection three of them. */
   useLog(): void {
     this.database.exec('PRAGMA journal_mode = WAL');
   }
@@ -121,7 +127,7 @@ export class StateFile {
   }
 }
 
-/** Writes a file that the next `open` puts in the place of `file`. If the process ends before that, the old one stays. */
+/** Writes a new file, which the next `open` moves to `file`. If the process crashes before it is complete, the old one stays. */
 export function createStateFile(file: string, rows: Iterable<Write>): void {
   const unfinished = `${file}.unfinished`;
   rmSync(unfinished, { force: true });
@@ -142,7 +148,7 @@ export function createStateFile(file: string, rows: Iterable<Write>): void {
   }
 }
 
-/** Puts a new file in its place, and keeps the damaged one. If the process ends between two steps, the next one continues. */
+/** Moves a pending new file into place, and keeps the old one as `.damaged`. After a crash, the next call continues. */
 export function finishReplacing(file: string): void {
   if (!existsSync(`${file}.new`)) return;
   if (existsSync(file)) {
@@ -172,12 +178,12 @@ export function isDiskFull(error: unknown): boolean {
   return errcode === FULL || code === 'ENOSPC' || code === 'EDQUOT';
 }
 
-/** Whether another program has opened the file. */
+/** Returns whether the error means that another program has the file open. */
 export function isBusy(error: unknown): boolean {
   return ((error as { errcode?: number }).errcode ?? 0) % 256 === BUSY;
 }
 
-/** Early versions of Node.js 24 warn that the module is experimental, which users can do nothing about. */
+/** Loads `node:sqlite` without the "experimental" warning of early Node.js 24 versions, which users can't act on. */
 function sqlite(): typeof Sqlite {
   const { emitWarning } = process;
   process.emitWarning = () => undefined;

@@ -3,7 +3,7 @@ import { describeError } from '@tocsin/common/log/log';
 import { startWorker } from '@tocsin/common/worker/worker-thread.client';
 import type { Write } from './disk-table';
 
-/** Asks the thread to serve a file on this port. `isNew`: the first transaction creates the file, or replaces it. */
+/** The message that makes the writer thread serve a file on a port. With `isNew`, the first transaction creates or replaces the file. */
 export interface Opening {
   readonly file: string;
   readonly isNew: boolean;
@@ -18,17 +18,17 @@ export type WriterReply = { readonly values: readonly (string | undefined)[] } |
 
 export const WRITER_ENDED = 'state is not persisted until a restart, because the thread for --storage.path has ended';
 
-/** A thread takes 10 MB, so all stores of this thread share one. */
+/** The writer thread. All stores share it, because each thread takes 10 MB. */
 let thread: Worker | null = null;
 let endedBecause = '';
 
-/** Starts the thread that writes, unless it runs. Otherwise the first write does, which then waits for it. */
+/** Starts the writer thread unless it is running. Calling it early saves the first write from waiting for it. */
 export function startWriterThread(): Worker {
   if (thread !== null) return thread;
   // Its young generation would grow to 190 MB while many alerts arrive.
   thread = startWorker('disk-writer', { resourceLimits: { maxYoungGenerationSizeMb: 12 } });
   thread.on('error', (error) => {
-    // The metrics thread ends with it, because it is started again. The process goes on, and fails its health check.
+    // Inside the metrics thread, rethrow so that the thread is restarted. The main thread continues and reports itself unhealthy.
     if (!isMainThread) throw error;
     endedBecause = `: ${describeError(error)}`;
   });
@@ -37,11 +37,13 @@ export function startWriterThread(): Worker {
   return thread;
 }
 
-/** Sends requests to the only connection to a file. That is in another thread, so that a slow disk stops nothing else. Requests are
- *  served in their order. They reject with a sentence for the user. */
+/**
+ * A client for the only connection to a file, which lives in another thread so that a slow disk blocks nothing else.
+ * Requests are served in order. Their errors have messages that can be shown to users.
+ */
 export class DiskWriter {
   private port: MessagePort | null = null;
-  private readonly asked: ((answer: WriterReply) => void)[] = [];
+  private readonly pendingReplies: ((reply: WriterReply) => void)[] = [];
   private hasEnded = false;
 
   constructor(
@@ -49,7 +51,7 @@ export class DiskWriter {
     private readonly isNew: boolean,
   ) {}
 
-  /** Commits them in one transaction. If that fails, they are part of the next one. */
+  /** Commits the writes in one transaction. If it fails, they are retried with the next one. */
   async write(writes: readonly Write[]): Promise<void> {
     await this.ask({ kind: 'write', writes });
   }
@@ -58,7 +60,7 @@ export class DiskWriter {
     return this.ask({ kind: 'read', table, keys });
   }
 
-  /** Closes the file, also if these last writes fail. */
+  /** Closes the file, even if these last writes fail. */
   async close(writes: readonly Write[]): Promise<void> {
     if (this.hasEnded || (this.port === null && writes.length === 0)) return;
     await this.ask({ kind: 'close', writes }).finally(() => (this.hasEnded = true));
@@ -67,23 +69,23 @@ export class DiskWriter {
   private async ask(request: Request): Promise<readonly (string | undefined)[]> {
     if (this.hasEnded) throw new Error(WRITER_ENDED + endedBecause);
     const port = (this.port ??= this.connect());
-    // Keeps the process alive until the answer.
+    // Keep the process alive until the reply arrives.
     port.ref();
     port.postMessage(request);
-    const answer = await new Promise<WriterReply>((resolve) => this.asked.push(resolve));
-    if (this.asked.length === 0) port.unref();
-    if ('problem' in answer) throw new Error(answer.problem);
-    return answer.values;
+    const reply = await new Promise<WriterReply>((resolve) => this.pendingReplies.push(resolve));
+    if (this.pendingReplies.length === 0) port.unref();
+    if ('problem' in reply) throw new Error(reply.problem);
+    return reply.values;
   }
 
   private connect(): MessagePort {
     const { port1, port2 } = new MessageChannel();
     const opening: Opening = { file: this.file, isNew: this.isNew, port: port2 };
     startWriterThread().postMessage(opening, [port2]);
-    port1.on('message', (answer: WriterReply) => this.asked.shift()?.(answer));
+    port1.on('message', (reply: WriterReply) => this.pendingReplies.shift()?.(reply));
     port1.on('close', () => {
       this.hasEnded = true;
-      for (const answer of this.asked.splice(0)) answer({ problem: WRITER_ENDED + endedBecause });
+      for (const resolve of this.pendingReplies.splice(0)) resolve({ problem: WRITER_ENDED + endedBecause });
     });
     return port1;
   }

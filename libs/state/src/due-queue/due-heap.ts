@@ -1,6 +1,7 @@
+/** An item in a `DueHeap`, with its due time in epoch ms. */
 export interface HeapEntry<T> {
   readonly dueMs: number;
-  /** Entries with equal due times are ordered by it. */
+  /** The tiebreaker for equal due times; lower comes first. */
   readonly order: number;
   readonly item: T;
 }
@@ -37,7 +38,7 @@ export class DueHeap<T> {
     return first;
   }
 
-  /** Removes all other entries. */
+  /** Keeps only the entries for which `wanted` returns true. */
   retain(wanted: (entry: HeapEntry<T>) => boolean): void {
     this.entries = this.entries.filter(wanted);
     for (let at = (this.entries.length >> 1) - 1; at >= 0; at--) this.sink(at);

@@ -1,11 +1,11 @@
 /**
- * Work that is due at a certain time, done by one instance at a time: group flushes, deliveries, rule evaluations.
+ * A scheduler for work that one instance at a time must do: group flushes, deliveries, and rule evaluations.
  *
- * A partition is a set of members ordered by time. A member is either waiting, until its due time, or leased, until the end of the
- * lease: then it is due again, so that a crash of the claimer only delays the work.
+ * A member is one piece of work, identified by its partition and ID. It either waits for its due time or is leased to
+ * the instance that claimed it. When a lease expires, the member is due again, so a crash only delays the work.
  */
 export abstract class DueQueue {
-  /** Adds work to members: increments their revision, and creates them or changes their due time as `mode` says. */
+  /** Schedules ("arms") members: creates them or changes their due time according to `mode`, and increments their revision. */
   abstract readonly arm: (arms: readonly Arm[]) => Promise<void>;
 
   /** Leases due members, those with the earliest due time first, at most `max` of each partition. */
@@ -24,8 +24,10 @@ export abstract class DueQueue {
   /** Ends claims: sets the next due time of each member or removes it. Does nothing for lost claims. */
   abstract readonly complete: (completions: readonly Completion[]) => Promise<readonly CompletionResult[]>;
 
-  /** Corrects members with later times than `latest`: these were set before the clock was set back. They are due now; if they are leased, a
-   *  lease from now. `ids`: default all. Returns the number of corrected members. */
+  /**
+   * Corrects members whose times are later than `latest`, which happens when the clock is set back. A waiting member
+   * becomes due now, and a lease restarts now. Checks all members unless `ids` is given. Returns the number corrected.
+   */
   abstract readonly bringForward: (
     partitions: readonly string[],
     latest: LatestTimes,
@@ -38,40 +40,48 @@ export abstract class DueQueue {
   /** Removes a partition that is no longer used, with all its members. */
   abstract readonly removePartition: (partition: string) => Promise<void>;
 
-  /** When the members can be claimed: their due time or the end of their lease; null for an unknown member. */
+  /** Returns when each member can be claimed (its due time or the end of its lease), or null for an unknown member. */
   abstract readonly dueTimes: (partition: string, ids: readonly string[]) => Promise<readonly (number | null)[]>;
 
-  /** Ids of all waiting and leased members, unordered. */
+  /** Returns the IDs of all waiting and leased members, in no particular order. */
   abstract readonly members: (partition: string) => Promise<readonly string[]>;
 
-  /** Number of waiting and leased members of all these partitions. */
+  /** Returns the total number of waiting and leased members in these partitions. */
   abstract readonly size: (partitions: readonly string[]) => Promise<number>;
 
   /** Calls `listener` when a member is due earlier than all others of its partition. */
   abstract readonly onArmed: (listener: (partition: string, dueMs: number) => void) => void;
 }
 
+/** A request to schedule a member of a `DueQueue` at `dueMs`, epoch ms. */
 export interface Arm {
   partition: string;
   id: string;
   dueMs: number;
-  /** What happens to the due time of an existing member. `keep`: nothing. `earlier`: it changes to an earlier one; for a leased
-   *  member, `complete` does that. `set`: it changes, unless the member is leased. `later`: the same,
-   *  but only to a later one; this adds no work. */
+  /**
+   * What happens to the due time if the member already exists:
+   *
+   * - `keep` leaves it unchanged.
+   * - `earlier` only moves it earlier. For a leased member, this takes effect when the claim completes.
+   * - `set` replaces it, unless the member is leased.
+   * - `later` only moves it later, unless the member is leased. It doesn't increment the revision.
+   */
   mode: 'keep' | 'earlier' | 'set' | 'later';
 }
 
-/** Later times are wrong, epoch ms. */
+/** The latest plausible due time and end of a lease, epoch ms. */
 export interface LatestTimes {
   dueMs: number;
   leaseMs: number;
 }
 
+/** The maximum number of members to claim from a partition. */
 export interface PartitionCapacity {
   partition: string;
   max: number;
 }
 
+/** One instance's exclusive, temporary right to work on a member of a `DueQueue`. */
 export interface Claim {
   partition: string;
   id: string;
@@ -84,28 +94,30 @@ export interface Claim {
   dueMs: number;
 }
 
+/** The members that one call of `DueQueue.claim` has leased. */
 export interface ClaimResult {
   claims: readonly Claim[];
   /** When the next member of these partitions can be claimed; null if they are empty. */
   nextDueMs: number | null;
 }
 
-/** `dueMs`: when the member can be claimed; null if it is unknown. */
+/** The result of claiming a specific member. `dueMs` is when it can be claimed, or null if the member is unknown. */
 export type MemberClaim = { kind: 'claimed'; claim: Claim } | { kind: 'not-due'; id: string; dueMs: number | null };
 
-/** When a member is due after its claim. */
+/** When a member is due again after its claim completes, epoch ms. */
 export interface NextDue {
-  /** If no work was added since the claim. Null removes the member. */
+  /** Applies if the member wasn't armed again during the claim. Null removes the member. */
   unchanged: number | null;
-  /** If work was added since the claim. An earlier due time requested by `arm` wins. */
+  /** Applies if the member was armed again during the claim. An earlier time requested by `arm` wins. */
   changed: number;
 }
 
+/** A finished claim, with the member's next due time. */
 export interface Completion extends NextDue {
   claim: Claim;
 }
 
-/** `changed`: work was added since the claim. `lost`: another claimer has the member, so nothing was done. */
+/** `changed` means that the member was armed again during the claim. `lost` means that the claim was no longer held. */
 export type CompletionResult = 'done' | 'changed' | 'lost';
 
 export interface MemberRevision {
@@ -117,15 +129,17 @@ export interface MemberRevision {
 /** Duration of a lease, ms. Short, because the work of a crashed claimer is delayed until its end. */
 export const LEASE_MS = 4_000;
 
-/** After this many unfinished claims, a member is handled alone: it may have crashed its claimers. */
+/** After this many unfinished claims, a member is handled in a batch of its own, because it may be crashing processes. */
 export const SUSPECT_CLAIMS = 3;
 
-/** After this many, it is retried only at this interval. */
+/** After this many unfinished claims, a member is retried only every `POISON_INTERVAL_MS`. */
 export const POISON_CLAIMS = 5;
 export const POISON_INTERVAL_MS = 60_000;
 
-/** Copies members with their due times from a partition that is no longer used. If the target has the member, too, the later due
- *  time wins; if it is leased there, it does not change. */
+/**
+ * Copies members and their due times from a partition that is no longer used. If a member exists in both, the later due
+ * time wins, unless it is leased in the target.
+ */
 export async function copyMembers(
   queue: DueQueue,
   from: string,
@@ -133,7 +147,9 @@ export async function copyMembers(
   ids: readonly string[],
 ): Promise<void> {
   const dueTimes = await queue.dueTimes(from, ids);
-  await queue.arm(
-    dueTimes.flatMap((dueMs, at) => (dueMs === null ? [] : { partition, id: ids[at]!, dueMs, mode: 'later' })),
-  );
+  const arms = ids.flatMap((id, at): Arm[] => {
+    const dueMs = dueTimes[at] ?? null;
+    return dueMs === null ? [] : [{ partition, id, dueMs, mode: 'later' }];
+  });
+  await queue.arm(arms);
 }

@@ -14,10 +14,9 @@ export interface DueRunnerOptions {
   readonly queue: DueQueue;
   readonly clock: Clock;
   readonly leaseMs: number;
-  /** How many members of which partitions can be claimed now. Called before every claim. `running`: number of claims that are
-   *  being worked on. */
+  /** Returns how many members may be claimed from each partition, given the number of claims in progress. */
   readonly partitions: (running: number) => readonly PartitionCapacity[];
-  /** Calls its argument when `partitions` will return more at a time, epoch ms. Default: it only changes when claims complete. */
+  /** Registers a listener for the time, epoch ms, at which capacity frees up. By default, only completed claims free capacity. */
   readonly onCapacity?: (listener: (atMs: number) => void) => void;
   /** Works on claims and completes them. If it throws, they are due again when their leases end. */
   readonly handle: (claims: readonly LeasedClaim[]) => Promise<void>;
@@ -25,8 +24,8 @@ export interface DueRunnerOptions {
   readonly mayClaim: () => boolean;
   /** Called for a member that did not complete in `POISON_CLAIMS` claims and is now tried once a minute. */
   readonly onPoison: (claim: Claim) => void;
-  /** The longest time for which members wait or are leased, ms. If one waits longer, the clock has been set back, and its due time is
-   *  corrected. Default: not checked. */
+  /** Returns the longest legitimate wait or lease, ms. A later due time means that the clock was set back, and is corrected.
+   *  By default, due times aren't checked. */
   readonly maxDelayMs?: () => number;
   /** Called with the number of members whose due time was corrected. */
   readonly onBroughtForward?: (count: number) => void;
@@ -36,7 +35,7 @@ export interface DueRunnerOptions {
 /** Delay after a failed claim, ms. Doubles up to the maximum. */
 const FIRST_RETRY_MS = 100;
 const MAX_RETRY_MS = 2_000;
-/** Interval between checks for due times that are too late, ms. They also happen whenever the clock is set back. */
+/** The interval between checks for due times that are too far in the future. Setting the clock back also triggers one. */
 const CHECK_MS = 10_000;
 /** Limit for one partition in one claim, so that no command blocks the queue for long. */
 const MAX_CLAIMS = 256;
@@ -59,7 +58,7 @@ export class DueRunner {
   /** When due times were last checked. */
   private checkedAtMs = Infinity;
 
-  /** When to claim next. During a claim: when to claim again, if earlier than the queue says. */
+  /** When to claim next, epoch ms. During a claim, it collects wake-up requests that arrive in the meantime. */
   private nextMs = Infinity;
   private timer: Timer | null = null;
   /** The claim that is running. */
@@ -83,7 +82,7 @@ export class DueRunner {
     this.wakeAt(-Infinity);
   }
 
-  /** Claims due members at this time or earlier. For when `partitions` will have changed. */
+  /** Schedules a claim for this time at the latest, epoch ms. Use it when capacity will free up. */
   wakeAt(atMs: number): void {
     if (this.isStopped || atMs >= this.nextMs) return;
     this.nextMs = atMs;
@@ -95,7 +94,7 @@ export class DueRunner {
     return this.active.size;
   }
 
-  /** Claims nothing more and waits for running handlers. */
+  /** Stops claiming, and waits for running handlers. */
   async stop(): Promise<void> {
     this.isStopped = true;
     this.timer?.cancel();
@@ -139,7 +138,7 @@ export class DueRunner {
     const { queue, clock, leaseMs } = this.options;
     await this.bringForward();
     while (!this.isStopped) {
-      // After a pause of the process its own members look free. Without renewal they would be claimed twice.
+      // After the process was suspended, its leases may have expired. Renew them, or it would claim its own members again.
       await this.active.renewIfOverdue();
       const partitions = this.options
         .partitions(this.load)
@@ -163,7 +162,7 @@ export class DueRunner {
     const { queue, clock, log, maxDelayMs, onBroughtForward } = this.options;
     const nowMs = clock.nowMs();
     if (maxDelayMs === undefined || (nowMs >= this.checkedAtMs && nowMs < this.checkedAtMs + CHECK_MS)) return;
-    // There may be many waiting members whose time is right and later than that of any lease. Reading them is too much for each check.
+    // Check leases strictly only at startup or after the clock went back, because that reads many correctly scheduled members.
     const checksLeases = nowMs < this.checkedAtMs;
     this.checkedAtMs = nowMs;
     const dueMs = nowMs + maxDelayMs() + MAX_AHEAD_MS;
@@ -175,7 +174,7 @@ export class DueRunner {
     onBroughtForward?.(count);
   }
 
-  /** Poison members get a longer lease: if one crashes the process again, it is not retried before that ends. */
+  /** Creates the leases. Poison members get a longer one, which delays the retry if they crash the process again. */
   private async lease(claims: readonly Claim[], requestedAtMs: number): Promise<Lease[]> {
     const { queue, clock, leaseMs } = this.options;
     const poison = claims.filter(isPoison);
@@ -190,7 +189,7 @@ export class DueRunner {
     await this.options.queue.complete(claims.map((claim) => ({ claim, unchanged: claim.dueMs, changed: claim.dueMs })));
   }
 
-  /** Starts a handler for all claims, and one for each suspect. */
+  /** Starts one handler for the regular claims, and a separate one for each member that may be crashing processes. */
   private handOut(leases: readonly Lease[]): void {
     const suspects = leases.filter(({ unfinished }) => unfinished >= SUSPECT_CLAIMS);
     const others = leases.filter(({ unfinished }) => unfinished < SUSPECT_CLAIMS);
@@ -224,17 +223,16 @@ function isPoison({ unfinished }: Claim): boolean {
   return unfinished >= POISON_CLAIMS;
 }
 
-/** A claim that knows whether its lease still lasts. */
+/** A claim whose holder can check that its lease is still valid. */
 export interface LeasedClaim extends Claim {
-  /** False if another claimer may have the member: it took it over, or this process was paused for longer than the lease and has
-   *  not renewed it yet. */
+  /** Returns false if another instance may have the member, because it took over or the lease wasn't renewed in time. */
   isHeld(): boolean;
   /** Stops renewing the lease, so that the member becomes due again without waiting for the rest of its batch. Absent if nothing
    *  renews the lease. */
   abandon?(): void;
 }
 
-/** This share at the end of a lease is not used, because clocks and timers differ slightly. */
+/** The fraction at the end of a lease that is treated as expired, because clocks and timers differ slightly. */
 const SAFETY_MARGIN = 0.1;
 
 /** A claim with its lease. */
@@ -249,7 +247,7 @@ export class Lease implements LeasedClaim {
   isLost = false;
   private safeUntilMs = 0;
 
-  /** `requestedAtMs`: when the claim was sent to the queue. */
+  /** `requestedAtMs` is when the claim was requested, epoch ms. The lease is counted from then. */
   constructor(
     claim: Claim,
     private readonly clock: Pick<Clock, 'nowMs'>,
@@ -278,7 +276,7 @@ export class Lease implements LeasedClaim {
   }
 }
 
-/** Renews leases, and marks those as lost whose member another claimer has. */
+/** Renews leases, and marks a lease as lost if another instance has claimed its member. */
 export async function renewLeases(
   queue: Pick<DueQueue, 'extend'>,
   clock: Pick<Clock, 'nowMs'>,

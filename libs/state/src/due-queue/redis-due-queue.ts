@@ -45,7 +45,7 @@ const removeUnchanged = luaCommand('removeUnchanged-N', removeUnchangedText, sni
 
 const ARM_MODES: Readonly<Record<Arm['mode'], string>> = { keep: '0', earlier: '1', set: '2', later: '3' };
 
-/** Keys and arguments of the snippet `arm`. They are the last ones of a command. */
+/** Returns the keys and arguments for the Lua snippet `arm`. They must come last in a command. */
 export function armArgs(keys: RedisKeys, queue: string, arms: readonly Arm[]): { keys: string[]; args: string[] } {
   const partitions = new PartitionNumbers();
   const members = arms.flatMap(({ partition, id, dueMs, mode }) => [
@@ -60,12 +60,12 @@ export function armArgs(keys: RedisKeys, queue: string, arms: readonly Arm[]): {
   };
 }
 
-/** The last three arguments of the snippet `complete`. */
+/** Returns the last three arguments for the Lua snippet `complete`. */
 export function nextDueArgs({ revision }: Claim, { unchanged, changed }: NextDue): (string | number)[] {
   return [revision, unchanged ?? '', changed];
 }
 
-/** Number of partitions in one command that reads all. Other commands run between two of them. */
+/** The maximum number of partitions per `bringForward` command, so that it doesn't block Redis for long. */
 const MAX_PARTITIONS = 256;
 
 export interface RedisDueQueueOptions {
@@ -113,8 +113,8 @@ export class RedisDueQueue implements DueQueue {
       },
     );
     let nextDueMs = othersDueMs;
-    const claims = (reply as string[][]).flatMap(([next = '', ...found], at) => {
-      const { partition } = asked[at]!;
+    const claims = asked.flatMap(({ partition }, at) => {
+      const [next = '', ...found] = (reply as string[][])[at] ?? [];
       if (next !== '') {
         nextDueMs = Math.min(nextDueMs, Number(next));
         this.firstDue.add(partition, Number(next));
@@ -162,7 +162,7 @@ export class RedisDueQueue implements DueQueue {
     });
   }
 
-  /** To be called after a command has completed a claim. `due`: second result of the snippet `complete`. */
+  /** Wakes the listeners after a command has completed a claim. `due` is the second result of the Lua snippet `complete`. */
   completed(claim: Claim, due: unknown): void {
     if (due !== '') this.notify(claim.partition, Number(due));
   }
@@ -177,7 +177,9 @@ export class RedisDueQueue implements DueQueue {
       commands.push(this.run(bringForward, keys, args) as Promise<number[]>);
     }
     const corrected = (await Promise.all(commands)).flat();
-    for (const [at, count] of corrected.entries()) if (count > 0) this.notify(partitions[at]!, nowMs);
+    for (const [at, partition] of partitions.entries()) {
+      if ((corrected[at] ?? 0) > 0) this.notify(partition, nowMs);
+    }
     return corrected.reduce((total, count) => total + count, 0);
   }
 
@@ -263,7 +265,7 @@ class PartitionNumbers {
   }
 }
 
-/** `flat`: member, its metadata (see the snippet `members`), next member, … */
+/** Parses a flat reply of alternating members and metadata. See the Lua snippet `members`. */
 function readClaims(partition: string, flat: readonly string[]): Claim[] {
   const claims: Claim[] = [];
   for (let at = 0; at + 1 < flat.length; at += 2) {
@@ -274,28 +276,31 @@ function readClaims(partition: string, flat: readonly string[]): Claim[] {
   return claims;
 }
 
-/** `code`: first result of the snippet `complete`. */
+/** Converts the first result of the Lua snippet `complete`. */
 function completionResult(code: number): CompletionResult {
   if (code < 0) return 'lost';
   return code === 0 ? 'done' : 'changed';
 }
 
-/** Up to this number of partitions, a claim always asks for all. */
+/** The number of partitions that each claim polls round-robin, even if nothing is known to be due in them. */
 export const MAX_IN_TURN = 256;
 
 /**
- * Remembers when the first member of each partition can be claimed. So a claim asks only for partitions in which something is due: each
- * integration has one, and most have nothing to do.
+ * A cache of when each partition next has work, so that a claim can skip idle partitions. Each integration has its own
+ * partition, and most are idle.
  *
- * Messages about new work may be lost. Therefore each claim also asks for some of the others, in turn. One claim runs at a time.
+ * Pub/sub messages about new work can be lost, so each claim also polls some idle partitions round-robin. Only one claim
+ * may run at a time.
  */
 export class FirstDueTimes {
-  /** Of the partitions of the last claim. Unless a message was lost, no member can be claimed earlier. */
+  /** The earliest due time of each partition in the last claim. It is a lower bound unless a message was lost. */
   private dueMs = new Map<string, number>();
   private turn = 0;
 
-  /** Selects the partitions to ask for. Afterwards, call `add` for each one that is not empty, or `forget` if there is no answer.
-   *  `othersDueMs`: when the first member of the others can be claimed; Infinity if they are empty. */
+  /**
+   * Selects the partitions to query. Afterward, call `add` for each one that isn't empty, or `forget` if the query failed.
+   * `othersDueMs` is the earliest due time of the skipped partitions, or Infinity if they are empty.
+   */
   select(partitions: readonly PartitionCapacity[], nowMs: number): { asked: PartitionCapacity[]; othersDueMs: number } {
     const { length } = partitions;
     const first = this.turn % Math.max(length, 1);
@@ -313,13 +318,13 @@ export class FirstDueTimes {
     return { asked, othersDueMs };
   }
 
-  /** A member of the partition can be claimed at `dueMs`. */
+  /** Records that a member of the partition can be claimed at `dueMs`. */
   add(partition: string, dueMs: number): void {
     const knownMs = this.dueMs.get(partition);
     if (knownMs !== undefined && dueMs < knownMs) this.dueMs.set(partition, dueMs);
   }
 
-  /** The next claim asks for all partitions. */
+  /** Clears the cache, so that the next claim queries all partitions. */
   forget(): void {
     this.dueMs = new Map();
   }

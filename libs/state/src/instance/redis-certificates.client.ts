@@ -6,7 +6,7 @@ import { TlsOptions } from '@tocsin/http/client/tls-options.client';
 /** `serverName` replaces the hosts of the URL for SNI and for checking certificates. */
 export type RedisTlsSettings = TlsFiles & { readonly serverName?: string };
 
-/** The certificates for `rediss`, read again when their files change. Throws if they cannot be used. */
+/** Loads the certificates for a `rediss://` URL, and reloads them when their files change. Throws if they are unusable. */
 export function redisCertificates(files: RedisTlsSettings | undefined): TlsOptions {
   try {
     return new TlsOptions({ ...NO_TLS_CONFIG, ...files });

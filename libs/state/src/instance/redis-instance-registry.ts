@@ -29,7 +29,12 @@ export class RedisInstanceRegistry implements InstanceRegistry {
   constructor(private readonly options: RedisInstanceRegistryOptions) {
     const { clock, log } = options;
     const report = { log, failed: 'Heartbeat failed', recovered: 'Heartbeats succeed again' };
-    this.heartbeats = new PeriodicTask({ clock, delayMs: () => HEARTBEAT_MS, round: () => this.sendHeartbeat(), report });
+    this.heartbeats = new PeriodicTask({
+      clock,
+      delayMs: () => HEARTBEAT_MS,
+      round: () => this.sendHeartbeat(),
+      report,
+    });
   }
 
   get self(): Instance {
@@ -68,7 +73,7 @@ export class RedisInstanceRegistry implements InstanceRegistry {
       .pipeline()
       .zadd(this.key, String(nowMs), this.member)
       .zremrangebyscore(this.key, '-inf', `(${nowMs - INSTANCE_TTL_MS}`)
-      // From before the clock was set back.
+      // Remove heartbeats from the future, which were written before the clock was set back.
       .zremrangebyscore(this.key, `(${nowMs + INSTANCE_TTL_MS}`, '+inf')
       .zrange(this.key, '0', '-1')
       .hset(this.detailsKey, this.self.name, JSON.stringify(this.self.details ?? {}))

@@ -7,7 +7,7 @@ import { aclRules, CLUSTER_RULES, harmlessCommands, missingRule } from '../redis
 import type { RedisConnection } from '../redis/redis-connection.client';
 import { redisKeys } from '../redis/redis-keys';
 
-/** Interval between checks while a command is refused, ms. */
+/** The interval between checks while a permission is missing. */
 const CHECK_INTERVAL_MS = 2_000;
 const LOG_INTERVAL_MS = 60_000;
 
@@ -24,11 +24,11 @@ export interface RedisPermissionsOptions {
 /**
  * Checks whether Redis allows all commands that Tocsin needs.
  *
- * Once Redis has refused a command, all are tried regularly until they are allowed. This does not need `ACL` commands,
+ * Once Redis has denied a command, it probes all of them periodically until they are allowed. It needs no `ACL` commands,
  * which managed servers often forbid.
  */
 export class RedisPermissions {
-  /** What is missing, and what would be enough. Null: nothing is known to be missing. */
+  /** A message that lists the missing ACL rules and a sufficient set. Null if nothing is known to be missing. */
   problem: string | null = null;
   private isChecking = false;
   private readonly stopping = new AbortController();
@@ -57,7 +57,7 @@ export class RedisPermissions {
       if (this.problem === null || this.stopping.signal.aborted) break;
       if (loggedAtMs === null || hasPassed(LOG_INTERVAL_MS, loggedAtMs, clock.nowMs())) {
         loggedAtMs = clock.nowMs();
-        log.error('Redis refuses commands', { err: this.problem });
+        log.error('Redis rejects commands', { err: this.problem });
       }
       await this.update();
     }
@@ -94,8 +94,8 @@ export class RedisPermissions {
 
   private missingRules(command: string, error: unknown): string[] {
     if (!isRedisCommandDenied(error)) return [];
-    // The client may have sent another command before.
-    const { command: refused, message } = error as Error & { command?: { name: string } };
-    return [missingRule(refused?.name ?? command, message, this.options.prefix)];
+    // The denied command may be one that the client sent implicitly before this one.
+    const { command: denied, message } = error as Error & { command?: { name: string } };
+    return [missingRule(denied?.name ?? command, message, this.options.prefix)];
   }
 }

@@ -89,7 +89,7 @@ describe('RedisPermissions', () => {
       }
     };
     await pass(50);
-    expect(lines).toEqual(['Redis refuses commands']);
+    expect(lines).toEqual(['Redis rejects commands']);
     await pass(60);
     expect(lines).toHaveLength(2);
     await permit('+xadd');

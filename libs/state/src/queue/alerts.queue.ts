@@ -5,8 +5,10 @@ import { swapNoDataNames } from '@tocsin/labels/stored-annotations';
 import * as z from 'zod';
 import type { QueueDefinition } from './queue';
 
-/** Why an alert resolved. `continuedBy`: the labels of the alert that continues it with the new labels of the rule.
- *  Reasons of newer versions are ignored. */
+/**
+ * The reason that an alert resolved. If its rule's labels changed, `continuedBy` has the labels of the alert that replaces
+ * it. An unknown reason from a newer version is ignored.
+ */
 export const resolutionSchema = z
   .object({
     because: z.enum(RESOLUTION_REASONS),
@@ -23,7 +25,7 @@ const alertMessage = z.object({
   startsAtMs: z.int(),
   endsAtMs: z.int(),
   generatorURL: z.string(),
-  /** What its end means. Absent: the evaluator is of an older version. */
+  /** Why the alert resolved, or will have resolved at `endsAtMs`. Older evaluators don't send it. */
   resolution: resolutionSchema,
   /** Evaluation time of an alert that was carried over from a replaced message, epoch ms. Default: the message's `slotMs`. */
   evaluatedAtMs: z.int().optional(),

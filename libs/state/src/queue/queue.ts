@@ -6,7 +6,7 @@ export interface QueueDefinition<Payload> {
   readonly payload: z.ZodType<Payload>;
   /** Converts a payload to the form that `payload` parses. By default, a payload is stored as it is. */
   encode?(payload: Payload): unknown;
-  /** Returns what a message is about. Only one message with the same key waits in the queue. */
+  /** Returns the deduplication key. At most one message per key waits in the queue. */
   readonly key: (payload: Payload) => string;
   /** Returns the message that replaces a waiting one when another message with the same key is added. */
   readonly merge: (waiting: Payload, added: Payload, nowMs: number) => Payload;
@@ -15,22 +15,24 @@ export interface QueueDefinition<Payload> {
   readonly backoffMs: number;
 }
 
+/** The sending end of a queue. */
 export interface QueueProducer<Payload> {
   /** Resolves when the message would survive a crash of this process. */
   add(payload: Payload): Promise<void>;
   close(): Promise<void>;
 }
 
+/** The receiving end of a queue. */
 export interface QueueConsumer {
   /** Stops accepting messages and waits for the current ones. */
   close(): Promise<void>;
 }
 
-/** `newer`: the version is unknown to this process, but not to a newer one. */
+/** The result of parsing a message. `newer` means that its version is unknown, so a newer process must handle it. */
 export type ReadPayload<Payload> =
   { kind: 'known'; payload: Payload } | { kind: 'newer'; version: number } | { kind: 'invalid'; reason: string };
 
-/** Checks a received message. */
+/** Parses a received message with the queue's schema. Never throws. */
 export function readPayload<Payload>(queue: QueueDefinition<Payload>, message: unknown): ReadPayload<Payload> {
   const result = queue.payload.safeParse(message);
   if (result.success) return { kind: 'known', payload: result.data };

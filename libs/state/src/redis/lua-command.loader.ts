@@ -3,19 +3,20 @@ import { AppError } from '@tocsin/common/errors/app-error';
 import type { Cluster, Redis } from 'ioredis';
 import guardText from './commands/guard.lua';
 
+/** An ioredis client for a single server, Sentinel, or Redis Cluster. */
 export type RedisClient = Redis | Cluster;
 
 /** A Lua file as a command. The file name contains the number of keys: `claimMembers-3.lua`, or `armDue-N.lua` for any number. */
 export interface LuaCommand {
   readonly name: string;
-  /** Null: any number. */
+  /** Null if the number of keys is variable. */
   readonly keyCount: number | null;
   readonly source: string;
 }
 
 const INCLUDE = /^--@include (\w+)$/gm;
 
-/** Creates a command. `file`: name without `.lua`. `snippets`: texts for lines such as `--@include NAME`. */
+/** Creates a command from a Lua file. `file` is its name without `.lua`, and `snippets` replace its `--@include NAME` lines. */
 export function luaCommand(file: string, text: string, snippets: Readonly<Record<string, string>> = {}): LuaCommand {
   const [, name, keys] = /^(\w+)-(\d+|N)$/.exec(file) ?? [];
   if (!name || !keys)
@@ -29,7 +30,7 @@ export function luaCommand(file: string, text: string, snippets: Readonly<Record
   return { name, keyCount: keys === 'N' ? null : Number(keys), source };
 }
 
-/** A condition that Redis checks in the same step as a command, which is refused if it is false. */
+/** A condition that Redis checks atomically with a Lua command. If it is false, Redis rejects the command. */
 export interface LuaPrecondition {
   readonly epochKey: string;
   readonly positionKey: string;
@@ -37,13 +38,13 @@ export interface LuaPrecondition {
   readonly epoch: string;
   /** Minimum position. */
   readonly position: number;
-  /** Called for each refused command. */
+  /** Called for each rejected command. */
   readonly onRefused: () => void;
 }
 
 const guards = new WeakMap<RedisClient, () => LuaPrecondition>();
 
-/** Adds a condition to all Lua commands of a client. `guard` is called for each command. */
+/** Adds a precondition to all Lua commands of a client. `guard` is called for each command. */
 export function guardLua(redis: RedisClient, guard: () => LuaPrecondition): void {
   guards.set(redis, guard);
 }
@@ -55,9 +56,10 @@ export function stopLuaDuring(redis: RedisClient, problem: () => string | null):
   problems.set(redis, problem);
 }
 
-/** Start of the error of a refused command. */
+/** The prefix of the error with which Redis rejects a command whose precondition is false. */
 const REFUSED = 'UNKNOWNEPOCH';
 
+/** Returns whether Redis rejected a command because its `LuaPrecondition` was false. */
 export function isRefusedByGuard(error: unknown): boolean {
   return error instanceof Error && error.message.startsWith(REFUSED);
 }
@@ -85,7 +87,7 @@ export function runLua(
   });
 }
 
-/** Runs a Lua command without the guard of the client. */
+/** Runs a Lua command without checking the client's precondition. */
 export function runLuaUnguarded(
   redis: RedisClient,
   command: LuaCommand,
@@ -105,7 +107,7 @@ function checkKeyCount({ name, keyCount }: LuaCommand, keys: readonly string[]):
 
 const guardedCommands = new WeakMap<LuaCommand, LuaCommand>();
 
-/** The command preceded by the guard, which uses the last two keys and arguments. */
+/** Returns the command with the precondition check prepended. The check consumes the last two keys and arguments. */
 function guarded(command: LuaCommand): LuaCommand {
   return getOrAdd(guardedCommands, command, () => ({
     name: `${command.name}Guarded`,
@@ -130,7 +132,7 @@ function defined(redis: RedisClient, command: LuaCommand): Run {
   return run;
 }
 
-/** `defineCommand` adds a method without types. */
+/** Returns the untyped method that `defineCommand` has added to the client. */
 function methodOf(redis: RedisClient, name: string): Run {
   return (redis as unknown as Record<string, Run>)[name] as Run;
 }

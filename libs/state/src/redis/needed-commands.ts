@@ -2,8 +2,8 @@
  * All Redis commands that Tocsin needs, including those in Lua commands and in BullMQ. The minimal ACL and the check at
  * the start are made from this list.
  *
- * Each is written in a form that changes no data: KEY is a key for the check only, and contains a text. Commands for
- * other types of data therefore fail, which shows that Redis allows them.
+ * Each is written as a harmless probe: KEY stands for a temporary key that holds a string. Commands for other data types
+ * therefore fail with a type error, which still shows that Redis allows them.
  */
 const NEEDED_COMMANDS = [
   'set KEY text PX 10000',
@@ -84,18 +84,18 @@ export const RESTORE_RULES = ['+scan'];
 /** The client needs these, too, for a Redis Cluster. */
 export const CLUSTER_RULES = ['+cluster|slots', '+info'];
 
-/** The needed commands for a key that nothing else uses. They remove it. */
+/** Returns a probe for each needed command. `key` must be otherwise unused, and the last probes delete it. */
 export function harmlessCommands(key: string): [name: string, ...args: string[]][] {
   return NEEDED_COMMANDS.map(([name, ...args]) => [name, ...args.map((arg) => (arg === 'KEY' ? key : arg))]);
 }
 
-/** The minimal rules for the user of an installation, as `ACL SETUSER` takes them. */
+/** Returns the minimal rules for an installation's Redis user, as arguments for `ACL SETUSER`. */
 export function aclRules(prefix: string): string[] {
   const commands = [...NEEDED_COMMANDS.map(([name]) => name), ...SUBSCRIPTIONS].sort();
   return [keyRule(prefix), channelRule(prefix), ...commands.map((name) => `+${name}`)];
 }
 
-/** The rule whose absence explains why Redis refused a command. */
+/** Returns the ACL rule that is missing, given a denied command and the error message from Redis. */
 export function missingRule(command: string, reason: string, prefix: string): string {
   if (/\bkeys?\b/.test(reason)) return keyRule(prefix);
   if (/\bchannels?\b/.test(reason)) return channelRule(prefix);

@@ -2,10 +2,10 @@
 const KEPT_ENTRIES = 1_000;
 
 /**
- * The ID before which the entries of a stream are removed, if `XADD` numbers them by time. `newest`: ID of a new entry.
+ * Returns the `MINID` that trims a stream with time-based IDs to `keptMs`. `newest` is the ID of a recent entry.
  *
- * After the clock of Redis was set back, IDs keep the latest time and only count on: `MS-1`, `MS-2`. Then the number of entries is
- * limited, because their age is unknown.
+ * After the clock of Redis was set back, IDs keep the latest timestamp and only increment: `MS-1`, `MS-2`. The age of the
+ * entries is then unknown, so their number is limited instead.
  */
 export function oldestKeptId(newest: string | null, keptMs: number): string {
   const [atMs = 0, count = 0] = (newest ?? '0-0').split('-').map(Number);

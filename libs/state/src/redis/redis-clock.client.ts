@@ -10,11 +10,11 @@ const ROUND_TRIPS = 3;
 /** Delay between attempts at the start, ms. */
 const RETRY_MS = 1_000;
 
-/** A jump of the machine's clock relative to monotonic time that causes a new measurement, ms. The clock was set, or the machine was
- *  suspended: monotonic time stops then. */
+/** How far the wall clock must jump relative to monotonic time to trigger a measurement. Such a jump means that the clock
+ *  was set or the machine was suspended. */
 const JUMP_MS = 500;
 
-/** Interval between two checks for such a jump, ms. They take most of the time of `nowMs`. */
+/** The minimum interval between checks for such a jump, which are the most expensive part of `nowMs`. */
 const JUMP_CHECK_MS = 10;
 
 export interface RedisClockOptions {
@@ -54,7 +54,11 @@ export class RedisClock implements Clock {
   constructor(private readonly options: RedisClockOptions) {
     this.monotonicMs = options.monotonicMs ?? (() => performance.now());
     this.failure = createFailureLog(options.log);
-    this.measurements = new PeriodicTask({ clock: options.clock, delayMs: () => MEASURE_MS, round: () => this.measure() });
+    this.measurements = new PeriodicTask({
+      clock: options.clock,
+      delayMs: () => MEASURE_MS,
+      round: () => this.measure(),
+    });
     this.offsetMs = this.machineOffsetMs = this.machineAheadMs();
   }
 
@@ -116,7 +120,7 @@ export class RedisClock implements Clock {
     this.isMeasuring = false;
   }
 
-  /** Forgets the time of this machine, which may have been hours ahead. */
+  /** Switches to the time of Redis without smoothing, because this machine's clock may be off by hours. */
   private begin({ minOffsetMs, tookMs }: RoundTrip): void {
     this.offsetMs = minOffsetMs + tookMs / 2;
     this.time = new SmoothedTime();

@@ -5,7 +5,7 @@ import type { RedisClient } from './lua-command.loader';
 import { openRedis, type RedisClientOptions, type RedisPlace } from './open-redis.client';
 
 export interface RedisConnectionOptions extends RedisPlace {
-  /** For `CLIENT LIST`. Default: none. */
+  /** The connection name that `CLIENT LIST` shows. */
   name?: string;
   /** After this time without a response, a command fails and the connection is opened again, ms: Redis may hang, or another server
    *  may have replaced it. Default 5 000. */
@@ -14,7 +14,7 @@ export interface RedisConnectionOptions extends RedisPlace {
 }
 
 const COMMAND_TIMEOUT_MS = 5_000;
-/** Pause after a refused subscription, ms. */
+/** The delay before retrying a failed subscription. */
 const SUBSCRIBE_AGAIN_MS = 2_000;
 /** Minimum time between two attempts to reach another master, ms. */
 const MASTER_SEARCH_MS = 1_000;
@@ -88,7 +88,7 @@ export class RedisConnection {
   }
 
   private openSubscriber(): RedisClient {
-    // The client's own way throws if it may not subscribe any more, which nobody could catch.
+    // ioredis's own resubscription throws an uncatchable error if the permission to subscribe has been revoked.
     const client = this.connect({ maxRetriesPerRequest: null, autoResubscribe: false });
     client.on('ready', () => void this.subscribeAgain(client));
     client.on('message', (channel: string, message: string) => {
@@ -120,7 +120,7 @@ export class RedisConnection {
     return client;
   }
 
-  /** Handles the errors that Redis answers. If it returns 2, the client opens the connection again and repeats the command. */
+  /** Returns the handler for error replies. Its result 2 tells ioredis to reconnect and resend the command. */
   private errorHandler(): (error: Error) => 2 | false {
     let searchedAtMs = -Infinity;
     return (error) => {

@@ -10,7 +10,7 @@ export async function checkRedisServer({ commands }: Pick<RedisConnection, 'comm
   if (info === null) return ['its settings are unknown, because INFO is not allowed'];
   const save = await commands.config('GET', 'save').then(
     (reply) => String((reply as string[])[1] ?? ''),
-    () => null, // managed servers refuse CONFIG
+    () => null, // Managed servers often deny CONFIG.
   );
   return redisWarnings({ info, save });
 }

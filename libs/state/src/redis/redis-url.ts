@@ -5,6 +5,7 @@ export interface RedisAddress {
   port: number;
 }
 
+/** A parsed Redis URL. */
 export type RedisTarget = RedisLogin &
   (
     | { kind: 'single'; node: RedisAddress }
@@ -25,7 +26,7 @@ const SENTINEL_PORT = 26379;
 const FORM = /^(?:redis|valkey)(s?)(?:\+(sentinel|cluster))?:\/\/(.*)$/i;
 const LOCATION = /^([^/?#]+)(?:\/([^?#]*))?(?:\?([^#]*))?$/;
 
-/** Parameters for other clients, with the values that ask for what Tocsin does anyway. */
+/** Parameters that are meant for other clients, each with the values that match what Tocsin does anyway. */
 const HARMLESS_PARAMETERS = new Map([
   ['family', ['0']],
   ['protocol', ['2', '3']],
@@ -74,7 +75,8 @@ export function shownRedisUrl(url: string): string {
 
 /** Returns a valid Redis URL with its password redacted, even if the password isn't percent-encoded. */
 export function hideRedisPassword(url: string): string {
-  const [start, end] = [url.indexOf(':', url.indexOf('://') + 1), url.lastIndexOf('@')];
+  const start = url.indexOf(':', url.indexOf('://') + 1);
+  const end = url.lastIndexOf('@');
   const hidden = start >= 0 && start < end ? `${url.slice(0, start)}:xxxxx${url.slice(end)}` : url;
   return hidden.replace(/([?&]password=)[^&]*/gi, '$1xxxxx');
 }
@@ -128,7 +130,10 @@ function parseCredentials(text: string | undefined): Pick<RedisLogin, 'username'
   // `name` is a user without password, `:password` a password without user.
   const username = decode(colon < 0 ? text : text.slice(0, colon));
   const password = colon < 0 ? '' : decode(text.slice(colon + 1));
-  return { ...(username && { username }), ...(password && { password }) };
+  const login: Pick<RedisLogin, 'username' | 'password'> = {};
+  if (username !== '') login.username = username;
+  if (password !== '') login.password = password;
+  return login;
 }
 
 function parseAddresses(text: string, defaultPort: number): RedisAddress[] {

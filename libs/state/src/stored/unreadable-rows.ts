@@ -9,13 +9,13 @@ const REMEMBERED_ROWS = 10_000;
 
 /** Counts and logs rows of the state that cannot be read. */
 export class UnreadableRows {
-  /** Since the start. */
+  /** The number of unreadable rows found since startup. */
   count = 0;
   private readonly known = new Set<string>();
 
   constructor(private readonly log: Log) {}
 
-  /** `fields`: further fields of the log message, such as where the row was kept. */
+  /** Reports an unreadable row, once per row. `fields` are added to the log line. */
   add(table: string, key: string, error: unknown, fields: { readonly [name: string]: string } = {}): void {
     const row = `${table}\0${key}`;
     if (this.known.has(row)) return;
@@ -28,7 +28,7 @@ export class UnreadableRows {
     }
   }
 
-  /** Reads a row; null if that fails. */
+  /** Returns the result of `read`. If it throws, reports the row and returns null. */
   read<T>(table: string, key: string, read: () => T): T | null {
     try {
       return read();
@@ -44,7 +44,7 @@ export class UnreadableRows {
   }
 }
 
-/** Both applications have it. */
+/** The gauge for `UnreadableRows.count`, which both the notifier and the evaluator expose. */
 export const unreadableRowsGauge = gauge(
   'tocsin_state_unreadable_rows',
   'Rows of the state that were lost or skipped since the start, because they cannot be read.',

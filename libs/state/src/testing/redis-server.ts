@@ -6,24 +6,24 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '@tocsin/common/testing/free-port';
 
-/** A Redis server for tests, on a free port and with its own folder. */
+/** A Redis server for tests, on a free port and with its own directory. */
 export class RedisServer {
   private child: ChildProcess | null = null;
 
   private constructor(
     readonly port: number,
-    private readonly folder: string,
+    private readonly directory: string,
     private readonly flags: readonly string[],
   ) {}
 
-  /** `settings`: additional lines of its configuration. `flags`: additional arguments. */
+  /** Starts a server. `settings` are extra lines for redis.conf, and `flags` are extra arguments. */
   static async start(settings: readonly string[] = [], flags: readonly string[] = []): Promise<RedisServer> {
     const port = await freePort();
-    const folder = mkdtempSync(join(tmpdir(), 'tocsin-redis-'));
-    const server = new RedisServer(port, folder, flags);
+    const directory = mkdtempSync(join(tmpdir(), 'tocsin-redis-'));
+    const server = new RedisServer(port, directory, flags);
     writeFileSync(
       server.configFile,
-      [`port ${port}`, 'bind 127.0.0.1', `dir ${folder}`, 'save ""', ...settings].join('\n'),
+      [`port ${port}`, 'bind 127.0.0.1', `dir ${directory}`, 'save ""', ...settings].join('\n'),
     );
     try {
       await server.run();
@@ -55,11 +55,11 @@ export class RedisServer {
   async stop(): Promise<void> {
     this.signal('SIGKILL');
     await this.exited();
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 
   private get configFile(): string {
-    return join(this.folder, 'redis.conf');
+    return join(this.directory, 'redis.conf');
   }
 
   private async run(): Promise<void> {

@@ -1,12 +1,13 @@
 import { committedIfPossible, type DiskTable, type TableStore } from '../disk/disk-table';
 import type { RedisClient } from '../redis/lua-command.loader';
 
-/** A few values by key that all instances of an installation share. They are read from the store each time. */
+/** A small map that all instances of an installation share. It isn't cached, so each read goes to the store. */
 export interface StoredMap<Value> {
   all(): Promise<ReadonlyMap<string, Value>>;
   change(written: ReadonlyMap<string, Value>, removed: readonly string[]): Promise<void>;
 }
 
+/** Returns a `StoredMap` in a table of the embedded store. Changes succeed in memory even if the disk is full. */
 export function diskMap<Value>(store: Pick<TableStore, 'committed'>, table: DiskTable<Value>): StoredMap<Value> {
   return {
     all: async () => new Map(Array.from(table.entries(), ({ key, value }) => [key, value])),
@@ -18,7 +19,7 @@ export function diskMap<Value>(store: Pick<TableStore, 'committed'>, table: Disk
   };
 }
 
-/** Texts in a hash. */
+/** Returns a `StoredMap` of strings in a Redis hash. */
 export function redisMap(redis: RedisClient, key: string): StoredMap<string> {
   return {
     all: async () => new Map(Object.entries(await redis.hgetall(key))),

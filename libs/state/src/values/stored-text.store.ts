@@ -4,13 +4,14 @@ import type { RedisClient } from '../redis/lua-command.loader';
 
 /** A single text that all instances of an installation share. Writes resolve when they are durable. */
 export interface StoredText {
-  /** Null: there is none. */
+  /** Returns the text, or null if none is stored. */
   read(): Promise<string | null>;
   write(value: string): Promise<void>;
-  /** Stores a text unless there is one, and returns the one that is stored. */
+  /** Stores the text unless one exists already, and returns the text that ends up stored. */
   keepFirst(value: string): Promise<string>;
 }
 
+/** A `StoredText` in one row of the embedded store. */
 export class DiskText implements StoredText {
   private readonly table: DiskTable<string>;
 
@@ -35,7 +36,7 @@ export class DiskText implements StoredText {
     return this.table.get(this.key) ?? this.write(value).then(() => value);
   }
 
-  /** Returns whether there was a text. */
+  /** Deletes the text, and returns whether there was one. */
   remove(): boolean {
     if (this.table.get(this.key) === undefined) return false;
     this.table.remove(this.key);
@@ -43,6 +44,7 @@ export class DiskText implements StoredText {
   }
 }
 
+/** Returns a `StoredText` in a Redis string. */
 export function redisText(redis: RedisClient, key: string): StoredText {
   return {
     read: () => redis.get(key),

@@ -1,4 +1,4 @@
---[[ commitAlerts-N: writes alerts that are still as expected, arms their groups, and appends one entry to the change stream.
+--[[ commitAlerts-N: writes the alerts that are in their expected state, schedules their groups, and appends one entry to the change stream.
   KEYS  1 position of the stream's last entry   2 hash: fingerprint -> body   3 hash: fingerprint -> meta
         4 hash: fingerprint -> settled   5 the change stream   6 list: the mark "epoch ms, position", to trim it by age
         from 7 as the snippet `arm` takes them
@@ -10,9 +10,9 @@
             forgets  fingerprints, expected (meta)
             arms     arguments of the snippet `arm`
         from 5 the bodies of the stores
-  Returns position, 1 if anything was written, then of each refused write: fingerprint, meta ('' = no such alert),
-  body (nil = still that of the expected version), settled.
-  Groups are armed first. If a write fails, a group without its alert does no harm, but an alert without its group would. ]]
+  Returns position, 1 if anything was written, then for each rejected write: fingerprint, meta ('' = no such alert),
+  body (nil = unchanged since the expected version), settled.
+  Groups are scheduled first. If a write fails, a group without its alert is harmless, but an alert without its group is never sent. ]]
 --@include numbers
 --@include members
 --@include arm
@@ -27,7 +27,7 @@ local function call(command, key, args)
   return #args == 0 and {} or redis.call(command, key, unpack(args))
 end
 
--- { key = value, ... } as { key, value, ... }
+-- Converts { key = value, ... } to { key, value, ... }.
 local function flattened(map)
   local list = {}
   for key, value in pairs(map) do

@@ -1,4 +1,4 @@
---[[ recoverLiveness-1: ends an outage, if the owner still holds the lock for restoring alerts.
+--[[ recoverLiveness-1: marks the recovery from downtime as complete, if the owner still holds the lock.
   KEYS  1 hash aliveMs, repairOwner, repairUntilMs, repairedTo
   ARGV  1 owner   2 now (epoch ms)
   Returns nothing. ]]

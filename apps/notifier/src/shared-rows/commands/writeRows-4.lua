@@ -1,4 +1,4 @@
---[[ writeRows-4: writes rows that are still as expected, all or none, and appends one entry to the change stream.
+--[[ writeRows-4: atomically writes rows that have their expected version, and appends one entry to the change stream.
   KEYS  1 last position of the change stream   2 hash: id -> "version body"   3 the change stream
         4 list: the mark "epoch ms, position", to trim it by age
   ARGV  1 now (epoch ms)   2 writer   3 age to keep of the stream (ms)   4 maximum number of rows
@@ -6,7 +6,7 @@
           lines {stored, deleted} (letters of these rows in the change stream)
         from 6 the bodies of the stores
   Returns position, then WRITTEN, UNCHANGED (there was nothing to delete), LIMIT, or CONFLICT followed by id and "version body"
-  (nil = no such row) of each row with another version than expected. ]]
+  (nil = no such row) of each row whose version isn't the expected one. ]]
 --@include numbers
 --@include appendChange
 local WRITTEN, UNCHANGED, CONFLICT, LIMIT = 1, 0, -1, -2

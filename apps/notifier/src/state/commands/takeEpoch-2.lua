@@ -1,8 +1,8 @@
---[[ takeEpoch-2: gets or renews the exclusive right to restore a Redis that lost its data.
+--[[ takeEpoch-2: acquires or renews the exclusive lock for restoring a Redis that lost its data.
   KEYS  1 epoch   2 last position of the change stream
-  ARGV  1 expected epoch ('' = none)   2 "restoring <instance>"   3 duration of the right (ms)
+  ARGV  1 expected epoch ('' = none)   2 "restoring <instance>"   3 TTL of the lock (ms)
         4 a position higher than all earlier ones: the stream continues there, so that every replica notices a gap
-  Returns 1, or 0 if the epoch is another one. ]]
+  Returns 1, or 0 if the epoch isn't the expected one. ]]
 local epoch = redis.call('GET', KEYS[1]) or ''
 if epoch ~= ARGV[1] and epoch ~= ARGV[2] then return 0 end
 if epoch ~= ARGV[2] then

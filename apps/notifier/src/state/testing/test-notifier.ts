@@ -4,7 +4,8 @@ import { planWrites } from '../../alerts/plan-writes';
 import { NO_RECORD } from '../../notifications/notification-record';
 import { type AcknowledgementFields, anAcknowledgement } from '../../on-call/testing/an-acknowledgement';
 import type { Silence } from '../../silences/silence';
-import { type LocalState, openLocalState, RememberedDueTimes } from '../local-state.store';
+import { type LocalState, openLocalState } from '../local-state.store';
+import { RememberedDueTimes } from '../remembered-due-times';
 import { MergeBackService, type MergedCounts } from '../merge-back.service';
 import { NotificationReplica, ReplicatedNotificationLog } from '../replicated-notification-log.store';
 import type { KnownGroups, StatePorts } from '../state-ports';
@@ -22,7 +23,7 @@ export class TestNotifier {
     has: (id) => this.replica.groups().has(id),
     recordsKeptMs: 1_000_000,
   };
-  /** Notifications sent while it worked alone. */
+  /** The number of notifications sent in outage mode. */
   sentInOutageMode = 0;
 
   constructor(

@@ -1,4 +1,4 @@
---[[ bringForward-N: corrects members whose due time or end of the lease is too late: waiting ones are due now, leases end after a new one.
+--[[ bringForward-N: corrects times that are too far in the future. A waiting member becomes due now, and a lease restarts now.
   KEYS     the partitions, see the snippet `members`
   ARGV     1 now (epoch ms); 2 latest correct due time; 3 latest correct end of a lease; 4 duration of a lease (ms);
            then the members to check (none: all, at most 10 000 in one call, latest first)
@@ -7,7 +7,7 @@
 local now, latestDue, latestLease = tonumber(ARGV[1]), tonumber(ARGV[2]), tonumber(ARGV[3])
 local left = 10000
 
--- Members that may be too late, and their times.
+-- Returns the members whose times may be too late, and those times.
 local function lateMembers(dueKey)
   local members, times = {}, {}
   if #ARGV > 4 then

@@ -5,7 +5,7 @@
   token      of this claim
   Appends to `out`: member; its new metadata, see the snippet `members`. ]]
 local function claim(out, partition, member, score, token, leaseEnd)
-  -- Without metadata, the member is still work to do.
+  -- A member whose metadata is missing must still be processed.
   local meta = partition.metas[member] or ('0 ' .. text(token) .. ' 0 - -')
   local revision, unfinished, claimedDue = string.match(meta, '^%d+ (%d+) (%d+) (%S+) %S+$')
   local due = claimedDue == '-' and score or claimedDue

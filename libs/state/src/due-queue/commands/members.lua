@@ -1,5 +1,5 @@
---[[ Snippet `members`: reads and writes members of a due queue, with a few calls for all of them: a call from Lua takes several times as
-  long as its command.
+--[[ Snippet `members`: reads and writes members of a due queue in batches, because the overhead of a call from Lua is
+  several times the cost of the command itself.
 
   readPartitions(key, args, first, step)  reads the metadata of members.
     KEYS from `key`     for each partition:
@@ -20,7 +20,7 @@
     due         due time of a leased member ("-": not leased)
     requested   earliest due time requested during the lease ("-": none) ]]
 
--- Calls `call` with all these arguments. Lua can pass at most 8000 of them at once.
+-- Passes the arguments to `call` in chunks, because Lua can unpack at most 8,000 values.
 local function inParts(args, call)
   local MAX = 4000
   for first = 1, #args, MAX do call(unpack(args, first, math.min(first + MAX - 1, #args))) end
@@ -40,7 +40,7 @@ end
 
 local function readPartition(dueKey, metaKey, members)
   local metas = readEach('HMGET', metaKey, members)
-  -- Damaged metadata counts as missing, so that it does not stop the queue.
+  -- Corrupt metadata is treated as missing, so that it doesn't block the queue.
   for member, meta in pairs(metas) do
     metas[member] = meta and string.match(meta, '^%d+ %d+ %d+ %S+ %S+$') or false
   end

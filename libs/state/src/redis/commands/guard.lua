@@ -1,4 +1,4 @@
---[[ Snippet `guard`: runs before a command, and refuses it if this Redis is not the expected one or has lost data.
+--[[ Snippet `guard`: runs before a command, and rejects it if this Redis is not the expected one or has lost data.
   KEYS     the last two: epoch; last position of the change stream
   ARGV     the last two: expected epoch; minimum position
   Removes these from KEYS and ARGV. ]]
