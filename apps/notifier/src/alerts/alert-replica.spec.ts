@@ -153,7 +153,7 @@ describe('AlertReplica', () => {
       expect(view.get('kept')!.endsAtMs).toBe(12);
     });
 
-    it('applies writes of this instance at once while it is read', () => {
+    it('applies writes of this instance immediately while it is read', () => {
       const view = replica();
       view.beginSnapshot(10, 0);
       view.apply(9, [store('x')]);
@@ -315,7 +315,7 @@ class World {
     return { kind: 'settle', fingerprint: name, version: current.version, groupId } as const;
   }
 
-  /** Redis answers the commands of a connection in order. Afterwards the replica has the written state or a newer
+  /** Redis responds to the commands of a connection in order. Afterwards the replica has the written state or a newer
    *  one. */
   private answer(): void {
     const answer = this.answers.shift();
@@ -328,7 +328,7 @@ class World {
     expect(position).toBeGreaterThanOrEqual(answer.position);
   }
 
-  /** Follows the change stream like `redis-change-follower.ts`: entries of own writes wait for the answer, and
+  /** Follows the change stream like `redis-change-follower.ts`: entries of own writes wait for the response, and
    *  stored alerts are read in their current state. */
   private nextEntry(): void {
     const position = this.replica.position + 1;

@@ -48,7 +48,7 @@ export function describeAlertStore(name: string, open: () => Promise<AlertStoreH
       expect(await Promise.all([a.reached(position, 10_000), b.reached(position, 10_000)])).toEqual([true, true]);
     }
 
-    it('shows a stored alert at once to its writer, and to others when they have reached its position', async () => {
+    it('shows a stored alert immediately to its writer, and to others when they have reached its position', async () => {
       expect(await a.commit({ writes: [store(null, anAlert('x'))], arms: [] })).toEqual([]);
       expect(a.alerts.get('x')).toMatchObject({ ...anAlert('x'), settledIn: [] });
       await synced();
@@ -92,7 +92,7 @@ export function describeAlertStore(name: string, open: () => Promise<AlertStoreH
       }
     });
 
-    it('refuses single writes of a commit, and accepts the others', async () => {
+    it('rejects single writes of a commit, and accepts the others', async () => {
       await a.commit({ writes: [store(null, anAlert('x')), store(null, anAlert('y'))], arms: [] });
       const { x, y } = { x: a.alerts.get('x')!, y: a.alerts.get('y')! };
       await a.commit({ writes: [touch(x, { endsAtMs: nowMs + 1 }), touch(y, { endsAtMs: nowMs + 1 })], arms: [] });
@@ -113,7 +113,7 @@ export function describeAlertStore(name: string, open: () => Promise<AlertStoreH
       }
     });
 
-    it('refuses to touch a deleted alert, and ignores that it is deleted again', async () => {
+    it('rejects a touch of a deleted alert, and ignores that it is deleted again', async () => {
       await a.commit({ writes: [store(null, anAlert('x'))], arms: [] });
       const x = a.alerts.get('x')!;
       await a.commit({ writes: [forget(x)], arms: [] });
@@ -184,7 +184,7 @@ export function describeAlertStore(name: string, open: () => Promise<AlertStoreH
       for await (const alertStore of everywhere()) expect(alertStore.alerts.get('x')).toMatchObject(expected);
     });
 
-    it('refuses a touch if the alert was settled since', async () => {
+    it('rejects a touch if the alert was settled since', async () => {
       await a.commit({ writes: [store(null, anAlert('x')), store(null, anAlert('y'))], arms: [] });
       await synced();
       const [x, y] = [a.alerts.get('x')!, a.alerts.get('y')!];
@@ -209,7 +209,7 @@ export function describeAlertStore(name: string, open: () => Promise<AlertStoreH
       }
     });
 
-    it('sets due times of groups, unless all writes are refused', async () => {
+    it('sets due times of groups, unless all writes are rejected', async () => {
       await a.commit({ writes: [store(null, anAlert('x'))], arms: [anArm('g1', nowMs + 30)] });
       expect(await harness.dueTimes('partition', ['g1', 'g2'])).toEqual([nowMs + 30, null]);
       await a.commit({ writes: [store(null, anAlert('x'))], arms: [anArm('g2', nowMs + 40)] });

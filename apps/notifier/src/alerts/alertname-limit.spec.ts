@@ -24,7 +24,7 @@ describe('AlertnameLimit', () => {
     expect(limit.admit(alert('1'), NOW)).toBe(false);
   });
 
-  it('does not look at all firing alerts for each one that it refuses', () => {
+  it('does not look at all firing alerts for each one that it rejects', () => {
     const limit = new AlertnameLimit(1_000);
     for (let at = 0; at < 1_000; at++) limit.admit(alert(`${at}`), NOW);
     const iterate = vi.spyOn(Map.prototype, Symbol.iterator);

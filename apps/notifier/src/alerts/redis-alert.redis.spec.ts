@@ -85,7 +85,7 @@ describe('RedisAlertStore', () => {
     await redis.admin.set(redis.keys.alertPosition(), position);
   }
 
-  it('appends nothing to the change stream if all writes were refused', async () => {
+  it('appends nothing to the change stream if all writes were rejected', async () => {
     const alertStore = await open('a');
     await alertStore.commit({ writes: [store(null, anAlert('x'))], arms: [] });
     const before = await redis.admin.xlen(redis.keys.alertChanges());
@@ -119,7 +119,7 @@ describe('RedisAlertStore', () => {
     expect(await redis.admin.exists(...written, redis.keys.dueMeta('groups', 'partition'))).toBe(0);
   });
 
-  it('returns the body of a refused alert only if it differs from the expected version', async () => {
+  it('returns the body of a rejected alert only if it differs from the expected version', async () => {
     const alertStore = await open('a');
     await alertStore.commit({ writes: [store(null, anAlert('x'))], arms: [] });
     const first = alertStore.alerts.get('x')!;
@@ -142,7 +142,7 @@ describe('RedisAlertStore', () => {
   it.each([
     ['the body', () => redis.keys.alerts(), '{"v":1,"labels":{"alertname":7}}'],
     ['the times', () => redis.keys.alertMeta(), '5 yesterday'],
-  ])('skips an alert with damage in %s, and replaces it when it is sent again', async (_, key, damaged) => {
+  ])('skips an alert with corruption in %s, and replaces it when it is sent again', async (_, key, damaged) => {
     const before = await open('a');
     await before.commit({ writes: [store(null, anAlert('x')), store(null, anAlert('y'))], arms: [] });
     await redis.admin.hset(key(), 'x', damaged);

@@ -285,7 +285,7 @@ describe('GET /alerts', () => {
     ['filter=v=~"a.*"&'.repeat(33), 'the matchers are too many'],
     [`receiver=${'.*a'.repeat(7_000)}`, 'regular expressions too large'],
     [`filter=v="${'a'.repeat(140_000)}"`, 'longer than 128 KiB'],
-  ])('refuses a filter that costs too much: %.20s', async (query, reason) => {
+  ])('rejects a filter that costs too much: %.20s', async (query, reason) => {
     await api.post([{ labels: { v: 'a'.repeat(60_000) } }]);
     expect(await api.get(`/api/v2/alerts?${query}`)).toMatchObject({
       status: 400,

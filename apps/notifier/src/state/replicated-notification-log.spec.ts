@@ -25,7 +25,7 @@ describe('ReplicatedNotificationLog', () => {
     expect(await load()).toEqual({ ...notified, revision: 4, isCancelled: true });
   });
 
-  it('replaces an unreadable record by a notification whose write is not answered yet', async () => {
+  it('replaces an unreadable record by a notification whose write has not returned yet', async () => {
     const inner = {
       load: async () => ({
         position: 1,
@@ -42,7 +42,7 @@ describe('ReplicatedNotificationLog', () => {
     expect(records.get('g')?.get('team/webhook/0')?.lastNotified).toEqual(notified.lastNotified);
   });
 
-  it('publishes a notification that it has read before its write was answered', async () => {
+  it('publishes a notification that it has read before its write returned', async () => {
     const written: string[] = [];
     const inner = {
       load: async () => ({ position: 1, records: new Map([['g', new Map([['team/webhook/0', notified]])]]) }),
@@ -61,7 +61,7 @@ describe('ReplicatedNotificationLog', () => {
     expect(written).toEqual(['1 1']);
   });
 
-  it('publishes a notification whose write was executed but not answered', async () => {
+  it('publishes a notification whose write was executed but not confirmed', async () => {
     const published: string[] = [];
     let isStored = false;
     const inner = {

@@ -4,7 +4,7 @@ import { StateSwitch } from './state-switch.service';
 import { diskPorts } from './testing/disk-ports';
 
 describe('StateSwitch', () => {
-  it('repeats durable work if the state was switched before the answer came', async () => {
+  it('repeats durable work if the state was switched before the response came', async () => {
     const clock = new FakeClock();
     const [before, after] = [diskPorts(clock), diskPorts(clock)];
     const state = new StateSwitch(before, clock);

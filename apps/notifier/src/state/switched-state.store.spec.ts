@@ -5,7 +5,7 @@ import { createSwitchedState } from './switched-state.store';
 import { diskPorts } from './testing/disk-ports';
 import { TestNotifier } from './testing/test-notifier';
 
-describeSharedTables('while a notifier works alone', async () => {
+describeSharedTables('while a notifier is in outage mode', async () => {
   const clock = new FakeClock();
   const { shared, ports, stateSwitch } = createSwitchedState(diskPorts(clock, CONTRACT_TABLES), clock);
   const local = await new TestNotifier(shared, clock).openLocalState();

@@ -32,7 +32,7 @@ describe('allowed hosts', () => {
     ['a longer name', 'hooks.slack.com.evil.test', '1.2.3.4', 'hooks.slack.com.evil.test is not an allowed host'],
     ['an address beside a range', 'x.test', '10.2.0.1', 'x.test is not an allowed host'],
     ['an address for a proxy', '10.2.0.1', null, '10.2.0.1 is not an allowed host'],
-  ])('refuses %s', (_, host, address, reason) => expect(policy.refusal(host, address)).toBe(reason));
+  ])('rejects %s', (_, host, address, reason) => expect(policy.refusal(host, address)).toBe(reason));
 
   it('returns invalid entries', () => {
     const allowedHosts = ['ok.test', 'http://x.test', '10.0.0.0/33', '10.0.0', '*', '', 'a b'];
@@ -66,7 +66,7 @@ describe('private addresses', () => {
     ['64:ff9b::a9fe:a9fe'],
     ['64:ff9b::10.0.0.1'],
     ['2002:a9fe:a9fe::1'],
-  ])('refuses %s', (address) => {
+  ])('rejects %s', (address) => {
     expect(policyOf({ refusePrivate: true }).refusal('x.test', address)).toContain('private address');
   });
 
@@ -79,7 +79,7 @@ describe('private addresses', () => {
     expect(policy.refusal('x.test', '127.0.0.1')).toBe('x.test resolves to the private address 127.0.0.1');
   });
 
-  it('refuses nothing by default', () => expect(policyOf({}).refusal('localhost', '127.0.0.1')).toBeNull());
+  it('rejects nothing by default', () => expect(policyOf({}).refusal('localhost', '127.0.0.1')).toBeNull());
 });
 
 describe('embeddedIpv4', () => {
@@ -184,7 +184,7 @@ describe('proxy_from_environment', () => {
   it.each([
     ['ftp://proxy.test/', 'HTTP_PROXY: unsupported proxy scheme "ftp": use http, https or socks5'],
     ['http://me:canary@a b/', 'HTTP_PROXY: cannot parse the URL of the proxy'],
-  ])('refuses %s', (url, message) => {
+  ])('rejects %s', (url, message) => {
     expect(() => chosen('http://example.test/', { fromEnvironment: true }, { HTTP_PROXY: url })).toThrow(message);
   });
 

@@ -62,7 +62,7 @@ describe('tls_config', () => {
     ['a certificate for another name', () => ({ ca: authority.ca, serverName: 'wrong.test' }), {}],
     ['a server that is too old', () => ({ ca: authority.ca, minVersion: 'TLS13' }), { maxVersion: 'TLSv1.2' }],
     ['a server that is too new', () => ({ ca: authority.ca, maxVersion: 'TLS12' }), { minVersion: 'TLSv1.3' }],
-  ])('refuses %s', async (_, tls, options) => {
+  ])('rejects %s', async (_, tls, options) => {
     const peer = await tlsPeer(options);
     expect(await post(peer.origin(), tls())).toMatchObject({ kind: 'error', code: 'tls' });
     expect(peer.requests).toEqual([]);
@@ -92,7 +92,7 @@ describe('tls_config', () => {
     ],
     ['an authority that is not a certificate', () => ({ ca: 'nonsense' }), /^unable to use tls_config: /],
     ['another kind of file', () => ({ certFile: authority.file('server.ext') }), /^unable to use tls_config: /],
-  ])('is refused with %s', (_, tls, message) => {
+  ])('is rejected with %s', (_, tls, message) => {
     expect(() => clientWith(tls())).toThrow(message);
   });
 

@@ -367,7 +367,7 @@ describe('HttpClient, on redirects,', () => {
     expect(other.requests).toHaveLength(1);
   });
 
-  it('name the address that answered with an error', async () => {
+  it('name the address that responded with an error', async () => {
     const other = await peerThat((_, response) => response.writeHead(405).end('only GET'));
     const peer = await peerThat(redirect(302, () => `${other.origin('me:p@localhost')}/login/abc12345?next=1`));
     const redirectedTo = `${other.origin('localhost')}/login/<redacted>`;

@@ -204,7 +204,7 @@ oauth2:
     ['{proxy_url: "http://u:canary@:99999"}', 'cannot parse the URL of the proxy'],
     ['{http_headers: {content-type: {values: [a]}}}', 'setting header "Content-Type" is not allowed'],
     ['{http_headers: {WWW-authenticate: {}}}', 'setting header "Www-Authenticate" is not allowed'],
-  ])('refuses %s', (yaml, message) => {
+  ])('rejects %s', (yaml, message) => {
     const decoded = decode(yaml);
     expect(decoded.ok ? [] : decoded.findings.map((finding) => finding.message)).toContain(message);
   });
@@ -216,7 +216,7 @@ oauth2:
 });
 
 describe('resolveHttpFiles', () => {
-  it('resolves relative file names from a folder', () => {
+  it('resolves relative file names from a directory', () => {
     const files = valid(`
 authorization: {credentials_file: token}
 tls_config: {ca_file: ../ca.pem, cert_file: /abs/c.pem, key_file: k.pem}

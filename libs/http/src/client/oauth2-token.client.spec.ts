@@ -102,7 +102,7 @@ describe('OAuth 2.0 client credentials', () => {
     expect(receiver.requests).toHaveLength(3);
   });
 
-  it('fetches another token after it was refused', async () => {
+  it('fetches another token after it was rejected', async () => {
     const { post } = await setUp(tokens());
     receiverStatus = 401;
     await post();

@@ -13,7 +13,7 @@ describe('checkHttpUrl', () => {
     ['http://u:p%zz@h/', '%zz'],
     ['http://h%41/', '%41'],
     ['http://h%zz/%yy', '%zz'],
-  ])('refuses the escape in %s', (url, escape) => {
+  ])('rejects the escape in %s', (url, escape) => {
     expect(checkHttpUrl(url)).toEqual({ ok: false, error: `invalid URL escape "${escape}"` });
   });
 

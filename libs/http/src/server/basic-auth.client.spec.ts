@@ -84,7 +84,7 @@ describe('BasicAuth, while a hundred wrong passwords are compared,', () => {
     expect(auth.checkCached(toLogin('x'.repeat(2000)))).toBe('wrong');
   });
 
-  it('admits a known right one at once', async () => {
+  it('admits a known right one immediately', async () => {
     await admits('right', '10.0.0.1');
     await Promise.all(guess('10.0.0.1'));
     refused = 0;

@@ -10,7 +10,7 @@ import { HttpServer, type HttpServerOptions } from './http-server.service';
 import { Listener } from './listener.client';
 import { RouteFlags } from './route-flags.controller';
 
-/** Requests to `/slow` that have not been answered yet. */
+/** Requests to `/slow` that have not received a response yet. */
 const held: (() => void)[] = [];
 
 @Controller()
@@ -72,7 +72,7 @@ describe('HttpServer with a limit for GET requests', () => {
     text: 'Limit of concurrent GET requests reached (2), try again later.\n\n',
   };
 
-  it('refuses further requests until others have ended', async () => {
+  it('rejects further requests until others have ended', async () => {
     const inFlight: number[] = [];
     let refused = 0;
     const getLimit = {

@@ -67,7 +67,7 @@ describe('HttpServer, for bodies,', () => {
     ['json', 'mediatype: malformed: \\"json\\" has no subtype'],
     ['text/plain; foo', 'mime: invalid media parameter'],
     ['application/json; foo', 'mime: invalid media parameter'],
-  ])('refuses the type %s', async (type, reason) => {
+  ])('rejects the type %s', async (type, reason) => {
     const answer = await call('POST', '/p/api/v2/echo', { 'content-type': type }, '[]');
     const message = `parsing Content-Type header from \\"${type}\\" failed, because ${reason}`;
     expect(answer).toMatchObject({ status: 400, text: `{"code":400,"message":"${message}"}` });

@@ -74,7 +74,7 @@ beforeEach(async () => {
 afterEach(() => server.close(0));
 
 describe('HttpServer with tracing', () => {
-  it('runs handlers in the context of the span, also after a body', async () => {
+  it('runs handlers in the context of the span, even after a body', async () => {
     const headers = { 'content-type': 'application/json', traceparent: 'abc' };
     await fetch(`${url}/api/v2/things`, { method: 'POST', headers, body: JSON.stringify('x'.repeat(200_000)) });
     expect(seen).toEqual(['POST /x/api/v2/things', 'POST /x/api/v2/things']);
@@ -88,7 +88,7 @@ describe('HttpServer with tracing', () => {
     await expect.poll(() => ended).toEqual([418]);
   });
 
-  it('traces refused requests', async () => {
+  it('traces rejected requests', async () => {
     await fetch(`${url}/api/v2/nowhere`);
     await expect.poll(() => ended).toEqual([404]);
   });
@@ -102,7 +102,7 @@ describe('HttpServer with tracing', () => {
     await expect.poll(() => ended).toEqual([null]);
   });
 
-  it('answers requests without a span', async () => {
+  it('serves requests without a span', async () => {
     await fetch(`${url}/api/v2/thing/7`, { headers: { 'x-untraced': 'yes' } });
     expect(seen).toEqual([undefined]);
     expect(ended).toEqual([]);

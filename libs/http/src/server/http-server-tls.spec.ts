@@ -165,7 +165,7 @@ describe('HttpServer with TLS', () => {
     expect(await call(old)).toMatchObject({ status: 200 });
   });
 
-  it('refuses connections without TLS', async () => {
+  it('rejects connections without TLS', async () => {
     await start(secured());
     await expect(fetch(`http://127.0.0.1:${port}/thing`)).rejects.toThrow();
   });
@@ -222,7 +222,7 @@ describe('HttpServer, after changes of the file,', () => {
     expect((await call()).certificate).toBe('other');
   });
 
-  it('responds 500 if there are errors, and refuses new connections', async () => {
+  it('responds 500 if there are errors, and rejects new connections', async () => {
     await start(secured());
     const session = connectHttp2(`https://127.0.0.1:${port}`, { ca: authority.ca });
     const status = async (): Promise<unknown> => {
@@ -279,7 +279,7 @@ describe('HttpServer with passwords', () => {
     expect((await get('/open/../thing')).status).toBe(401);
   });
 
-  it.each(['alice:wrong', 'alice:', 'bob:wonder', ':', 'alice', '__proto__:x'])('refuses %s', async (credentials) => {
+  it.each(['alice:wrong', 'alice:', 'bob:wonder', ':', 'alice', '__proto__:x'])('rejects %s', async (credentials) => {
     await start(users(['alice', 'wonder']));
     expect((await get('/thing', credentials)).status).toBe(401);
   });

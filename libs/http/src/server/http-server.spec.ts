@@ -367,7 +367,7 @@ describe('HttpServer, for JSON bodies,', () => {
     ['JSON', { 'content-type': 'application/json' }],
     ['a form', { 'content-type': 'application/x-www-form-urlencoded' }],
     ['any other body', { 'content-type': 'text/plain' }],
-  ])('refuses %s above 64 KiB where there is no other limit', async (_, type) => {
+  ])('rejects %s above 64 KiB where there is no other limit', async (_, type) => {
     await start();
     const post = (bytes: number) => call('POST', '/query', { headers: type, body: '1'.repeat(bytes) });
     expect(await post(65_536)).toMatchObject({ status: 201 });
@@ -422,7 +422,7 @@ describe('HttpServer, for pages of other origins,', () => {
     ['POST', '/api/v2/things'],
     ['DELETE', '/api/v2/thing/1'],
     ['POST', '/-/reload'],
-  ])('refuses %s %s', async (method, path) => {
+  ])('rejects %s %s', async (method, path) => {
     await start();
     seen.body = 'unchanged';
     expect(await call(method, path, { headers: evil })).toMatchObject({
@@ -432,7 +432,7 @@ describe('HttpServer, for pages of other origins,', () => {
     expect(seen.body).toBe('unchanged');
   });
 
-  it('answers reads, and queries sent by POST', async () => {
+  it('serves reads, and queries sent by POST', async () => {
     await start();
     expect(await call('GET', '/api/v2/thing/1', { headers: evil })).toMatchObject({ status: 200 });
     expect(await call('POST', '/query', { headers: evil })).toMatchObject({ status: 201 });
@@ -450,7 +450,7 @@ describe('HttpServer, for pages of other origins,', () => {
     expect(answer.headers.has('access-control-allow-origin')).toBe(false);
   });
 
-  it('refuses changes if the page was opened at a name of another server', async () => {
+  it('rejects changes if the page was opened at a name of another server', async () => {
     await start({ hosts: ['am.example'] });
     const post = (host: string) =>
       new Promise((resolve) => {

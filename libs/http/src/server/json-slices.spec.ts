@@ -17,7 +17,7 @@ async function sent(pieces: Iterable<string>): Promise<unknown> {
 }
 
 describe('sendJsonPieces', () => {
-  it('sends a short text at once, with its length', async () => {
+  it('sends a short text in one piece, with its length', async () => {
     expect(await sent(['[', '"é"', ']'])).toEqual(Buffer.from('["é"]'));
     expect(await sent([])).toEqual(Buffer.from(''));
   });

@@ -11,7 +11,7 @@ describe('listen addresses', () => {
     expect(parseListenAddress(text)).toEqual({ ok: true, address: { host, port } });
   });
 
-  it.each(['9093', 'host', 'host:', '::1:80', ':65536', 'host:x'])('refuses %s', (text) => {
+  it.each(['9093', 'host', 'host:', '::1:80', ':65536', 'host:x'])('rejects %s', (text) => {
     const error = `listen address "${text}": expected host:port or :port`;
     expect(parseListenAddress(text)).toEqual({ ok: false, error });
   });
@@ -28,7 +28,7 @@ describe('listen addresses', () => {
     ['10.0.0.0:80', 'http://10.0.0.0:80'],
   ])('makes a URL of %s', (address, url) => expect(localUrl('http', address)).toBe(url));
 
-  it('refuses vsock', () =>
+  it('rejects vsock', () =>
     expect(parseListenAddress('vsock://:9093')).toMatchObject({ error: expect.stringMatching('vsock') }));
 
   it.each([
@@ -73,7 +73,7 @@ describe('parseExternalUrl', () => {
     ['ftp://am.example/', `"ftp://am.example/": invalid "ftp" scheme, only 'http' and 'https' are supported`],
     ['am.example', '"am.example" is not a URL; write it as in --web.external-url=https://alerts.example.org'],
     ['"http://am.example"', 'URL must not begin or end with quotes'],
-  ])('refuses %s', (externalUrl, reason) => {
+  ])('rejects %s', (externalUrl, reason) => {
     const error = `failed to determine external URL: ${reason}`;
     expect(parseExternalUrl({ ...own, externalUrl })).toEqual({ ok: false, error });
   });

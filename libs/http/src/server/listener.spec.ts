@@ -38,7 +38,7 @@ describe('Listener', () => {
     await listener.close();
   });
 
-  it('refuses a port that is in use, or takes the next free one', async () => {
+  it('rejects a port that is in use, or takes the next free one', async () => {
     const first = await Listener.open({ host: '127.0.0.1', port: 0 });
     const { host, port } = first.bound;
     const error = `cannot listen on 127.0.0.1:${port}: another program uses this port`;

@@ -43,9 +43,9 @@ describe('WebConfigFile, at the start,', () => {
       'tls_server_config: {cert_file: server.pem, key_file: server.key, client_auth_type: RequestClientCert, client_ca_file: server.key}',
       /client CA: no certificate found/,
     ],
-  ])('refuses %j', (yaml, message) => expect(() => open(yaml)).toThrow(message));
+  ])('rejects %j', (yaml, message) => expect(() => open(yaml)).toThrow(message));
 
-  it('refuses a missing file', () => {
+  it('rejects a missing file', () => {
     expect(() => new WebConfigFile(authority.file('nope.yml'), nullLog)).toThrow(/nope\.yml: no such file/);
   });
 });

@@ -135,7 +135,7 @@ basic_auth_users: {alice: ${HASH}}
       'basic_auth_users: {a: secret, b: ""}',
       Array(2).fill('crypto/bcrypt: hashedSecret too short to be a bcrypted password'),
     ],
-  ])('refuses %s', (yaml, messages) => {
+  ])('rejects %s', (yaml, messages) => {
     const decoded = decode(yaml);
     expect(decoded.ok ? [] : decoded.findings.map(({ message }) => message)).toEqual(messages);
   });

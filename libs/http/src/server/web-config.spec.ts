@@ -57,7 +57,7 @@ describe('bcryptHashProblem', () => {
     [`$2y$1x$${rest}`, 'strconv.Atoi: parsing "1x": invalid syntax'],
     [`$2y$03$${rest}`, 'crypto/bcrypt: cost 3 is outside allowed inclusive range 4..31'],
     [`$2y$32$${rest}`, 'crypto/bcrypt: cost 32 is outside allowed inclusive range 4..31'],
-  ])('refuses %s', (hash, problem) => expect(bcryptHashProblem(hash)).toBe(problem));
+  ])('rejects %s', (hash, problem) => expect(bcryptHashProblem(hash)).toBe(problem));
 });
 
 describe('decoyHash', () => {

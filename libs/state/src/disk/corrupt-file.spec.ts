@@ -44,7 +44,7 @@ const overwritten = (bytes: Buffer, page: number, pages = 1): Buffer =>
   bytes.fill(0xa5, page * PAGE, Math.min((page + pages) * PAGE, bytes.length));
 const withoutText = (text: string) => (bytes: Buffer) => overwritten(bytes, Math.floor(bytes.indexOf(text) / PAGE));
 
-/** Opens the folder, writes to it, and closes it. */
+/** Opens the directory, writes to it, and closes it. */
 async function start(path: string, disk = new FaultyDisk()) {
   const logged: LogFields[] = [];
   const store = await DiskStore.open(path, { ...nullLog, error: (_, fields = {}) => void logged.push(fields) }, disk);
@@ -57,7 +57,7 @@ async function start(path: string, disk = new FaultyDisk()) {
   return { rows: rowsOf(store), lost: store.unreadable.count, logged, isWritten };
 }
 
-describe('a damaged state file', () => {
+describe('a corrupt state file', () => {
   const DAMAGES: readonly [name: string, damage: (bytes: Buffer) => Buffer, maxLost: number][] = [
     ['an overwritten page', withoutText('row 250 '), MAX_ROWS_OF_PAGE],
     ['an overwritten long value', withoutText('longlong'), MAX_ROWS_OF_PAGE],
@@ -101,7 +101,7 @@ describe('a damaged state file', () => {
     expect((await start(killed)).rows).toEqual(rows);
   });
 
-  it.each([0, 2])('has the state from before damage in part %i of its write-ahead log, and says so', async (part) => {
+  it.each([0, 2])('has the state from before the corruption in part %i of its write-ahead log, and says so', async (part) => {
     const { killed } = await writeState();
     change(`${stateFileIn(killed)}-wal`, (bytes) => overwritten(bytes, part));
     const { rows, isWritten, lost, logged } = await start(killed);
@@ -132,7 +132,7 @@ describe('a damaged state file', () => {
     expect(readdirSync(killed)).toEqual(['lock', 'state.sqlite', 'state.sqlite.damaged', 'state.sqlite.damaged-wal']);
   });
 
-  it('is opened and written, and loses at most the rows of one page, whichever byte or page is damaged', async () => {
+  it('is opened and written, and loses at most the rows of one page, whichever byte or page is corrupt', async () => {
     const { closed, rows } = await writeState();
     const clean = readFileSync(stateFileIn(closed));
     // Most headers are in the first bytes of a page.
@@ -168,7 +168,7 @@ describe('a sound state file', () => {
     expect(existsSync(`${stateFileIn(killed)}-wal`)).toBe(true);
   });
 
-  it('can be read by other programs, and is not taken for damaged while one has it open', async () => {
+  it('can be read by other programs, and is not mistaken for corrupt while one has it open', async () => {
     const { closed } = await writeState();
     const other = new DatabaseSync(stateFileIn(closed));
     expect(other.prepare("SELECT count(*) AS n FROM state WHERE table_name = 'a'").get()?.['n']).toBe(ROWS);

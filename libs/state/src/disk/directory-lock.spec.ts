@@ -27,7 +27,7 @@ async function startHolder(path = folder): Promise<ChildProgram> {
 }
 
 describe('lockDirectory', () => {
-  it('refuses a path that another process holds, naming path and pid', async () => {
+  it('rejects a path that another process holds, naming path and pid', async () => {
     const holder = await startHolder();
     await expect(lockDirectory(folder)).rejects.toMatchObject({
       code: STORAGE_IN_USE,
@@ -35,7 +35,7 @@ describe('lockDirectory', () => {
     });
   });
 
-  it('refuses a path that this process holds', async () => {
+  it('rejects a path that this process holds', async () => {
     const lock = await lockDirectory(folder);
     await expect(lockDirectory(folder)).rejects.toThrow('in use by this process already');
     await lock.release();
@@ -51,7 +51,7 @@ describe('lockDirectory', () => {
     expect(readdirSync(join(folder, 'lock')).filter((name) => name.endsWith('.sock'))).toEqual([]);
   });
 
-  it('keeps refusing a path whose holder is stopped', async () => {
+  it('keeps rejecting a path whose holder is stopped', async () => {
     const holder = await startHolder();
     holder.child.kill('SIGSTOP');
     for (let attempt = 0; attempt < 20; attempt++)
@@ -98,18 +98,18 @@ describe('lockDirectory', () => {
 });
 
 describe('makeDirectory', () => {
-  it('creates a folder and its parents, and accepts an existing one', () => {
+  it('creates a directory and its parents, and accepts an existing one', () => {
     const path = join(folder, 'a/b/c');
     makeDirectory(path);
     makeDirectory(path);
     expect(statSync(path).isDirectory()).toBe(true);
   });
 
-  it.runIf(process.platform === 'linux').each(['/proc/x', '/proc/x/y'])('refuses %s immediately', (path) => {
+  it.runIf(process.platform === 'linux').each(['/proc/x', '/proc/x/y'])('rejects %s immediately', (path) => {
     expect(() => makeDirectory(path)).toThrow('cannot create a directory in /proc');
   });
 
-  it('refuses a file, and a path below one', () => {
+  it('rejects a file, and a path below one', () => {
     const file = join(folder, 'file');
     writeFileSync(file, '');
     expect(() => makeDirectory(file)).toThrow(`${file} is not a directory`);

@@ -128,7 +128,7 @@ describe('DueRunner', () => {
     expect(batches()).toEqual([['x'], ['y'], ['z']]);
   });
 
-  it('claims at most 256 members of a partition at once', async () => {
+  it('claims at most 256 members of a partition at a time', async () => {
     await queue.arm(
       Array.from({ length: 300 }, (_, n) => ({ partition: 'a', id: `m${n}`, dueMs: startMs, mode: 'keep' as const })),
     );
@@ -184,7 +184,7 @@ describe('DueRunner', () => {
     expect(runner.load).toBe(0);
   });
 
-  it('passes a member alone after three unfinished claims', async () => {
+  it('passes a member in a batch of its own after three unfinished claims', async () => {
     await queue.arm(['x', 'y'].map((id) => ({ partition: 'a', id, dueMs: startMs, mode: 'keep' as const })));
     for (let n = 0; n < 3; n++) {
       await queue.claim([{ partition: 'a', max: 9 }], 1);

@@ -30,7 +30,7 @@ describe('RedisDueQueue', () => {
     expect(await revisionOf()).toBeGreaterThan(before);
   });
 
-  it('asks for few of thousands of partitions if nothing is due, and finds new work of others at once', async () => {
+  it('asks for few of thousands of partitions if nothing is due, and finds new work of others immediately', async () => {
     const clock = new FakeClock();
     const connection = redis.connect();
     const queue = new RedisDueQueue({ queue: 'q', redis: connection, keys: redis.keys, clock });
@@ -58,7 +58,7 @@ describe('RedisDueQueue', () => {
     expect(claims).toMatchObject([{ id: 'x', unfinished: 0, dueMs: clock.nowMs() - 1 }]);
   });
 
-  it('arms and claims members with damaged metadata', async () => {
+  it('arms and claims members with corrupt metadata', async () => {
     const clock = new FakeClock();
     const queue = new RedisDueQueue({ queue: 'q', redis: redis.connect(), keys: redis.keys, clock });
     const arm = (id: string) => queue.arm([{ partition: 'a', id, dueMs: clock.nowMs(), mode: 'keep' }]);

@@ -10,7 +10,7 @@ describe('FirstDueTimes', () => {
 
   beforeEach(() => {
     times = new FirstDueTimes();
-    // The answer to the first claim: only one partition has a member.
+    // The response to the first claim: only one partition has a member.
     expect(select(0)).toHaveLength(partitions.length);
     times.add(last, 100);
   });
@@ -35,12 +35,12 @@ describe('FirstDueTimes', () => {
     times.add('p2000', 50);
     expect(select(2)).toContain('p2000');
     times.add('p2000', 3);
-    // The answer does not know that yet.
+    // The response does not know that yet.
     times.add('p2000', 4_000);
     expect(select(3)).toContain('p2000');
   });
 
-  it('selects all partitions after a claim without answer, and those that were left out of the last one', () => {
+  it('selects all partitions after a claim without a response, and those that were left out of the last one', () => {
     times.forget();
     expect(select(1)).toHaveLength(partitions.length);
     times.select(partitions.slice(0, -1), 1);

@@ -10,7 +10,7 @@ describe('luaCommand', () => {
     expect(luaCommand('armDue-N', '')).toMatchObject({ name: 'armDue', keyCount: null });
   });
 
-  it.each(['claimDue', 'claimDue-', 'claimDue-x', '-3', 'claim due-3'])('refuses the file name "%s"', (file) => {
+  it.each(['claimDue', 'claimDue-', 'claimDue-x', '-3', 'claim due-3'])('rejects the file name "%s"', (file) => {
     expect(() => luaCommand(file, '')).toThrow('named');
   });
 
@@ -22,7 +22,7 @@ describe('luaCommand', () => {
     expect(command.source).toBe("local a = '$&'\nlocal b\nreturn '--@include a'");
   });
 
-  it('refuses an unknown snippet', () => {
+  it('rejects an unknown snippet', () => {
     expect(() => luaCommand('x-0', '--@include nothing')).toThrow('x-0.lua includes "nothing"');
   });
 });
@@ -43,7 +43,7 @@ describe('runLua', () => {
     expect(await Promise.all([old, young, old].map((command) => runLua(commands, command, [], [])))).toEqual([1, 2, 1]);
   });
 
-  it('refuses a wrong number of keys', () => {
+  it('rejects a wrong number of keys', () => {
     const { commands } = redis.connect();
     expect(() => runLua(commands, luaCommand('two-2', ''), ['a'], [])).toThrow('two takes 2 keys, not 1');
   });

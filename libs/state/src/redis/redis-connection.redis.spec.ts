@@ -223,7 +223,7 @@ describe('RedisConnection', () => {
     'ERR max number of clients reached',
     'DENIED Redis is running in protected mode',
     'ERR anything',
-  ])('tries ever more slowly while the server answers "%s"', async (answer) => {
+  ])('tries ever more slowly while the server responds "%s"', async (answer) => {
     let connections = 0;
     const server = createServer((client) => {
       connections++;

@@ -49,7 +49,7 @@ describe('parseRedisUrl and shownRedisUrl', () => {
     ['redis+sentinel://a', 'the master’s name'],
     ['redis+sentinel://a/main/0/x', 'the master’s name'],
     ['redis+cluster://a/1', 'no database number'],
-  ])('refuse "%s"', (url, reason) => expect(() => parseRedisUrl(url)).toThrow(reason));
+  ])('reject "%s"', (url, reason) => expect(() => parseRedisUrl(url)).toThrow(reason));
 
   it.each(['50%off', 'a/b', 'a?b=c', 'a#b', 'a@b/c', 'a+b=='])('accept and hide the raw password %s', (password) => {
     const url = `redis://me:${password}@host:1/2`;
