@@ -4,13 +4,13 @@ import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import type { Silence } from '@tocsin/api/silences';
 import { tocsin } from '@tocsin/cli/testing/fake-server';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
-import { aclRules, RESTORE_RULES } from '@tocsin/state/redis/needed-commands';
+import { listAclRules, RESTORE_RULES } from '@tocsin/state/redis/needed-commands';
 import { RedisServer } from '@tocsin/state/testing/redis-server';
 import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it } from 'vitest';
 import { getAlerts, postAlerts } from '../support/alertmanager-api';
 import { anAlert, toResolved } from '../support/alerts';
-import { type RedisPlace, startOwnRedis, startRedis } from '../support/redis';
+import { type RedisEndpoint, startOwnRedis, startRedis } from '../support/redis';
 import { Started } from '../support/started';
 import { TempDirectory } from '../support/temp-directory';
 import { waitFor } from '../support/wait-for';
@@ -35,10 +35,10 @@ receivers: [{ name: team, webhook_configs: [{ url: "${url}" }] }]
 class Installation {
   private constructor(
     readonly notifier: InProcessNotifier<MovableClock>,
-    readonly redis: RedisPlace | null,
+    readonly redis: RedisEndpoint | null,
   ) {}
 
-  static async start(config: string, redis: RedisPlace | null, clock = new MovableClock()): Promise<Installation> {
+  static async start(config: string, redis: RedisEndpoint | null, clock = new MovableClock()): Promise<Installation> {
     const notifier = await started.add(InProcessNotifier.start(config, clock, redis));
     const installation = new Installation(notifier, redis);
     await notifier.halt();
@@ -119,7 +119,7 @@ class Installation {
   }
 }
 
-async function openStore(store: (typeof STORES)[number]): Promise<RedisPlace | null> {
+async function openStore(store: (typeof STORES)[number]): Promise<RedisEndpoint | null> {
   return store === 'Redis' ? started.add(startRedis()) : null;
 }
 
@@ -321,7 +321,7 @@ describe('tocsin restore', () => {
   });
 
   it('replaces the state in the master of a Sentinel, with only the documented permissions', async () => {
-    const rules = [...aclRules('tocsin'), ...RESTORE_RULES].join(' ');
+    const rules = [...listAclRules('tocsin'), ...RESTORE_RULES].join(' ');
     const master = await started.add(RedisServer.start([`user limited on >secret ${rules}`]));
     const monitor = `sentinel monitor main 127.0.0.1 ${master.port} 1`;
     const sentinel = await started.add(RedisServer.start([monitor], ['--sentinel']));

@@ -1,9 +1,9 @@
 import { type PostableSilence, type Silence, UNTIL_RESOLVED } from '@tocsin/api/silences';
-import { OUTAGE_AFTER_MS } from '@tocsin/notifier/alerts/liveness.store';
+import { DOWNTIME_AFTER_MS } from '@tocsin/notifier/alerts/liveness.store';
 import { afterAll, describe, expect, it } from 'vitest';
 import { postAlerts } from '../support/alertmanager-api';
 import { anAlert, toResolved, type PostableAlert } from '../support/alerts';
-import { type RedisPlace, startRedis } from '../support/redis';
+import { type RedisEndpoint, startRedis } from '../support/redis';
 import { Started } from '../support/started';
 import { sleep, waitFor } from '../support/wait-for';
 import { gist, WebhookSink } from '../support/webhook-sink';
@@ -51,15 +51,15 @@ async function silenceStates(url: string): Promise<readonly string[]> {
 /** Moves time forward by slightly less than an outage, and waits for the next heartbeat. Do not call it often in a row:
  *  it is longer than the lease of a flush, so a flush might never complete. */
 async function leap(notifier: InProcessNotifier<MovableClock>): Promise<void> {
-  notifier.clock.move(OUTAGE_AFTER_MS - 1_000);
+  notifier.clock.move(DOWNTIME_AFTER_MS - 1_000);
   const movedMs = notifier.clock.nowMs();
   await waitFor('a heartbeat', async () => (await notifier.lastHeartbeatMs()) >= movedMs, { everyMs: 5 });
 }
 
 // They mostly wait, so they wait together.
 describe.concurrent.each([
-  ['embedded', async (): Promise<RedisPlace | null> => null],
-  ['in Redis', async (): Promise<RedisPlace | null> => started.add(startRedis())],
+  ['embedded', async (): Promise<RedisEndpoint | null> => null],
+  ['in Redis', async (): Promise<RedisEndpoint | null> => started.add(startRedis())],
 ])('notifier that was stopped for longer than its alerts last, state %s', (_, place) => {
   async function startNotified(lifetimeMs = 4 * MINUTE): Promise<{
     notifier: InProcessNotifier<MovableClock>;

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { getPort } from '../support/get-port';
-import { type RedisPlace, startRedis, type TestRedis } from '../support/redis';
+import { type RedisEndpoint, startRedis, type TestRedis } from '../support/redis';
 import { Started } from '../support/started';
 import { InProcessNotifier } from './support/in-process-notifier';
 import { MovableClock } from './support/movable-clock';
@@ -66,7 +66,7 @@ async function post(url: string, path: string, body: object): Promise<{ status: 
 
 const get = async (url: string, path: string) => (await fetch(url + path)).text();
 
-describe.each<[string, () => RedisPlace | null]>([
+describe.each<[string, () => RedisEndpoint | null]>([
   ['embedded', () => null],
   ['with Redis', () => redis],
 ])('test notification, %s', (_, place) => {

@@ -1,5 +1,5 @@
 import type { Clock } from '@tocsin/common/time/clock';
-import { AlertReplica, fingerprintOf } from '@tocsin/notifier/alerts/alert-replica';
+import { AlertReplica, getWriteFingerprint } from '@tocsin/notifier/alerts/alert-replica';
 import type { AlertChange, AlertCommit, AlertStore, AlertView } from '@tocsin/notifier/alerts/alert-store';
 import {
   type RowKind,
@@ -119,7 +119,7 @@ export class ReplicatedAlertStore implements AlertStore {
     const outdated = new Set(rejected.map(({ fingerprint }) => fingerprint));
     return commit.writes
       .filter(({ kind }) => kind === 'store' || kind === 'touch')
-      .map(fingerprintOf)
+      .map(getWriteFingerprint)
       .filter((fingerprint) => outdated.has(fingerprint));
   }
 
@@ -152,7 +152,7 @@ export class ReplicatedAlertStore implements AlertStore {
       return false;
     }
     // Their current state, which may be newer than the entry.
-    this.read(changes.filter(({ kind }) => kind === 'store').map(fingerprintOf));
+    this.read(changes.filter(({ kind }) => kind === 'store').map(getWriteFingerprint));
     this.silences.apply(this.shared.position, this.silenceStates(silenceIds));
     this.replica.apply(
       position,

@@ -6,13 +6,13 @@ import { waitFor } from './wait-for';
 import { Redis } from 'ioredis';
 
 /** The Redis and key prefix of an installation. */
-export interface RedisPlace {
+export interface RedisEndpoint {
   readonly url: string;
   readonly prefix: string;
 }
 
 /** A Redis for one test: its own server, or a shared one with its own prefix. */
-export interface TestRedis extends RedisPlace {
+export interface TestRedis extends RedisEndpoint {
   /** The server, if it was started for this test. */
   readonly process: RunningProcess | null;
   stop(): Promise<void>;

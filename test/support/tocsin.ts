@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { freePort } from '@tocsin/common/testing/free-port';
 import { type ExitStatus, RunningProcess } from './process';
-import { type RedisPlace } from './redis';
+import { type RedisEndpoint } from './redis';
 import { TempDirectory } from './temp-directory';
 import { waitFor } from './wait-for';
 
@@ -17,7 +17,7 @@ export interface TocsinOptions {
   ruleFile?: string;
   datasourceUrl?: string;
   /** Default: embedded state. */
-  redis?: RedisPlace;
+  redis?: RedisEndpoint;
   flags?: readonly string[];
   env?: Readonly<Record<string, string>>;
   /** How long it may take to listen, ms. Default 30 000. */

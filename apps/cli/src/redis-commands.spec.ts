@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { aclRules, CLUSTER_RULES, RESTORE_RULES } from '@tocsin/state/redis/needed-commands';
+import { listAclRules, CLUSTER_RULES, RESTORE_RULES } from '@tocsin/state/redis/needed-commands';
 import { Redis } from 'ioredis';
 import { describe, expect, it } from 'vitest';
 
@@ -45,11 +45,11 @@ const inCode = new Set(
     .getBuiltinCommands()
     .filter((name) => called.includes(name) && name !== 'exec' && !OPTIONAL.includes(name)),
 );
-const needed = [...aclRules('tocsin'), ...RESTORE_RULES].flatMap((rule) =>
+const needed = [...listAclRules('tocsin'), ...RESTORE_RULES].flatMap((rule) =>
   rule.startsWith('+') ? [rule.slice(1)] : [],
 );
 
-describe('aclRules', () => {
+describe('listAclRules', () => {
   it('allow every command in a Lua command', () => {
     expect(inScripts.size).toBeGreaterThan(40);
     expect([...inScripts].filter((name) => !needed.includes(name))).toEqual([]);
@@ -68,13 +68,13 @@ describe('aclRules', () => {
 
   it('are in the documentation', () => {
     const page = readFileSync(join(root, 'docs/reference/redis.md'), 'utf8');
-    const quoted = aclRules('tocsin').map((rule) => (rule.startsWith('+') ? rule : `'${rule}'`));
+    const quoted = listAclRules('tocsin').map((rule) => (rule.startsWith('+') ? rule : `'${rule}'`));
     expect(page).toContain(`\nredis-cli ACL SETUSER tocsin on '>PASSWORD' ${quoted.join(' ')}\n`);
     expect(page).toContain(`\`${CLUSTER_RULES.join(' ')}\``);
     expect(page).toContain(`\`${RESTORE_RULES.join(' ')}\``);
   });
 
   it('take a prefix literally', () => {
-    expect(aclRules('a*[b]').slice(0, 2)).toEqual(['~{a\\*\\[b\\]}:*', '&{a\\*\\[b\\]}:*']);
+    expect(listAclRules('a*[b]').slice(0, 2)).toEqual(['~{a\\*\\[b\\]}:*', '&{a\\*\\[b\\]}:*']);
   });
 });

@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { postAlerts } from '../../support/alertmanager-api';
 import { anAlert, toResolved } from '../../support/alerts';
-import { startRedis, type RedisPlace } from '../../support/redis';
+import { startRedis, type RedisEndpoint } from '../../support/redis';
 import { Started } from '../../support/started';
 import { sleep, waitFor } from '../../support/wait-for';
 import { gist, WebhookSink } from '../../support/webhook-sink';
@@ -21,7 +21,7 @@ receivers:
 interface Cluster {
   readonly notifiers: readonly InProcessNotifier[];
   readonly sink: WebhookSink;
-  readonly redis: RedisPlace;
+  readonly redis: RedisEndpoint;
 }
 
 async function cluster(size: number, delivery?: string): Promise<Cluster> {

@@ -10,7 +10,7 @@ import { Redis } from 'ioredis';
 import { afterAll, describe, expect, it } from 'vitest';
 import { postAlerts } from '../../support/alertmanager-api';
 import { anAlert } from '../../support/alerts';
-import { type RedisPlace, startOwnRedis, startRedis } from '../../support/redis';
+import { type RedisEndpoint, startOwnRedis, startRedis } from '../../support/redis';
 import { Started } from '../../support/started';
 import { sleep, waitFor } from '../../support/wait-for';
 import { gist, WebhookSink } from '../../support/webhook-sink';
@@ -42,7 +42,7 @@ function message(slotMs: number, ...alertnames: string[]): AlertsMessage {
 }
 
 /** Waits until Redis has the records of this many notifications, and half a second more for the other notifiers. */
-async function waitForRecords({ url, prefix }: RedisPlace, count: number): Promise<void> {
+async function waitForRecords({ url, prefix }: RedisEndpoint, count: number): Promise<void> {
   const redis = new Redis(url);
   const key = redisKeys(prefix).deliveredNotifications();
   const recorded = async (): Promise<number> => {
@@ -58,7 +58,7 @@ async function waitForRecords({ url, prefix }: RedisPlace, count: number): Promi
   await sleep(500);
 }
 
-async function redisBackend(place: RedisPlace) {
+async function redisBackend(place: RedisEndpoint) {
   const backend = await openBackend({
     redisUrl: place.url,
     redisPrefix: place.prefix,

@@ -5,7 +5,7 @@ import type { NotifierOptions } from '@tocsin/notifier/app/notifier-options';
 import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
 import { DEFAULT_OPTIONS } from '@tocsin/notifier/testing/default-options';
 import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
-import type { RedisPlace } from '../../support/redis';
+import type { RedisEndpoint } from '../../support/redis';
 import { TempDirectory } from '../../support/temp-directory';
 
 /** A complete notifier in the test's process, so that its clock can be moved. It keeps its state over `halt` and
@@ -19,14 +19,14 @@ export class InProcessNotifier<C extends Clock = Clock> {
   private constructor(
     private readonly directory: TempDirectory,
     readonly clock: C,
-    private redis: RedisPlace | null,
+    private redis: RedisEndpoint | null,
     private readonly redisOutageGraceMs: number,
   ) {}
 
   static async start<C extends Clock>(
     config: string,
     clock: C,
-    redis: RedisPlace | null = null,
+    redis: RedisEndpoint | null = null,
     redisOutageGraceMs = 30_000,
   ): Promise<InProcessNotifier<C>> {
     const directory = new TempDirectory();

@@ -1,11 +1,11 @@
 import { FakeClock, settle } from '@tocsin/common/testing/fake-clock';
 import { fromStored, type StoredRecord } from '@tocsin/notifier/notifications/record-codec';
 import { BLOCK_MS } from '@tocsin/notifier/shared-rows/redis-stream';
-import { aclRules } from '@tocsin/state/redis/needed-commands';
+import { listAclRules } from '@tocsin/state/redis/needed-commands';
 import { redisKeys } from '@tocsin/state/redis/redis-keys';
 import { RedisServer } from '@tocsin/state/testing/redis-server';
 import { Redis } from 'ioredis';
-import type { RedisPlace } from '../../support/redis';
+import type { RedisEndpoint } from '../../support/redis';
 import { Started } from '../../support/started';
 import { sleep, waitFor } from '../../support/wait-for';
 import { WebhookSink } from '../../support/webhook-sink';
@@ -38,7 +38,7 @@ export interface ClusterOptions {
  */
 export class SimulatedCluster {
   readonly clock = new FakeClock(Date.now());
-  readonly place: RedisPlace;
+  readonly place: RedisEndpoint;
   readonly notifiers: InProcessNotifier[] = [];
   private readonly started = new Started();
   /** The signal that interrupted Redis; null: it is available. */
@@ -62,7 +62,7 @@ export class SimulatedCluster {
     config: (url: string) => string,
     { redisSettings = [], graceMs, notifiers = 2 }: ClusterOptions,
   ): Promise<SimulatedCluster> {
-    const user = `user ${REDIS_USER} on nopass ${aclRules(PREFIX).join(' ')}`;
+    const user = `user ${REDIS_USER} on nopass ${listAclRules(PREFIX).join(' ')}`;
     const redis = await RedisServer.start([user, ...redisSettings]);
     const sink = await WebhookSink.start();
     const operator = new Redis(redis.url, { retryStrategy: () => 20, maxRetriesPerRequest: null });

@@ -1,5 +1,5 @@
 import { aNotifiedAlert } from '@tocsin/notifier/notifications/integration.contract';
-import { type Answer, HttpPeer } from '@tocsin/http/testing/http-peer';
+import { type PeerHandler, HttpPeer } from '@tocsin/http/testing/http-peer';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Notification } from '@tocsin/notifier/notifications/integration';
 import type { Kind } from '@tocsin/notifier/receivers/integration-kinds';
@@ -160,7 +160,7 @@ let sink: HttpPeer;
 let ours: HttpPeer;
 
 beforeAll(async () => {
-  const answer: Answer = ({ target }, response) => {
+  const answer: PeerHandler = ({ target }, response) => {
     const [, own] = responses.find(([path]) => target.startsWith(path)) ?? [];
     response.end(own === undefined ? 'ok' : JSON.stringify(own));
   };

@@ -3,7 +3,7 @@ import { NtfyPeer } from '@tocsin/notifier/receivers/ntfy/testing/ntfy-peer';
 import { afterAll, describe, expect, it } from 'vitest';
 import { postAlerts } from '../../support/alertmanager-api';
 import { anAlert, toResolved } from '../../support/alerts';
-import { type RedisPlace, startRedis } from '../../support/redis';
+import { type RedisEndpoint, startRedis } from '../../support/redis';
 import { Started } from '../../support/started';
 import { startNotifier, type Tocsin } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
@@ -14,7 +14,7 @@ const started = new Started();
 afterAll(() => started.stopAll());
 
 /** A group with two people on call, who get their notifications from a fake ntfy server. */
-async function startNight(redis?: RedisPlace, secondStep = `${STEP_MS / 1000}s`) {
+async function startNight(redis?: RedisEndpoint, secondStep = `${STEP_MS / 1000}s`) {
   const ntfy = await started.add(NtfyPeer.start());
   const config = `
 global: { ntfy_api_url: "${ntfy.url}" }

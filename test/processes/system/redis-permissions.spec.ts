@@ -1,4 +1,4 @@
-import { aclRules } from '@tocsin/state/redis/needed-commands';
+import { listAclRules } from '@tocsin/state/redis/needed-commands';
 import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it } from 'vitest';
 import { postAlerts } from '../../support/alertmanager-api';
@@ -6,7 +6,7 @@ import { anAlert } from '../../support/alerts';
 import { webhookConfig } from '../../support/configs';
 import { FakeQueryApi } from '../../support/fake-query-api';
 import { RunningProcess } from '../../support/process';
-import { type RedisPlace, startOwnRedis } from '../../support/redis';
+import { type RedisEndpoint, startOwnRedis } from '../../support/redis';
 import { Started } from '../../support/started';
 import { PROGRAM, startNotifier, startStandalone } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
@@ -18,7 +18,7 @@ afterEach(() => started.stopAll());
 const TIMERS = { groupWaitMs: 100, groupIntervalMs: 1_000 };
 const RULES = '{groups: [{name: g, interval: 1s, rules: [{alert: FromRule, expr: up == 0}]}]}';
 
-interface LimitedRedis extends RedisPlace {
+interface LimitedRedis extends RedisEndpoint {
   readonly admin: Redis;
   /** Changes the rules of the program's user. */
   permit(...rules: string[]): Promise<unknown>;
@@ -45,7 +45,7 @@ async function startLimitedRedis(): Promise<LimitedRedis> {
   const admin = new Redis(url);
   await started.add({ stop: async () => admin.disconnect() });
   const permit = (...rules: string[]) => admin.call('ACL', 'SETUSER', 'tocsin', 'on', 'nopass', ...rules);
-  await permit(...aclRules(prefix));
+  await permit(...listAclRules(prefix));
   return { url: url.replace('//', '//tocsin:any@'), prefix, admin, permit };
 }
 

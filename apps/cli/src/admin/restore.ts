@@ -13,7 +13,7 @@ import { replaceDiskState } from '@tocsin/state/backup/replace-directory.store';
 import { checkSnapshot, type SnapshotSummary, writeEntries } from '@tocsin/state/backup/snapshot-stream.client';
 import { hasState } from '@tocsin/state/disk/load-state.service';
 import { type Backend, type BackendOptions, openBackend } from '@tocsin/state/instance/backend.client';
-import { shownRedisUrl } from '@tocsin/state/redis/redis-url';
+import { toDisplayRedisUrl } from '@tocsin/state/redis/redis-url';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { formatUtcTime } from '../command-line/text-output';
 import { readBackendOptions } from '../servers/platform';
@@ -35,7 +35,7 @@ export const restore: RunCommand = async (flags, [path = '', extra], console) =>
   try {
     const snapshot = { ...(await checkSnapshot(file, ENTRY_CHECKS)), file };
     const previous = await (options.redisUrl === null ? restoreToDisk : restoreToRedis)(snapshot, options);
-    const place = options.redisUrl === null ? resolve(options.storagePath) : shownRedisUrl(options.redisUrl);
+    const place = options.redisUrl === null ? resolve(options.storagePath) : toDisplayRedisUrl(options.redisUrl);
     const time = formatUtcTime(new Date(snapshot.createdAtMs).toISOString());
     console.out(`Restored the backup of ${time} to ${place}.\n${describeSnapshot(snapshot)}`);
     if (previous !== null) console.out(`The previous state is in ${previous}.\n`);

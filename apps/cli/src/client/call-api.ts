@@ -5,9 +5,9 @@ import { describeError } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig, NO_PROXY_CONFIG } from '@tocsin/http/client/http-config';
-import { basicCredentialsIn } from '@tocsin/http/client/http-credentials.client';
+import { getUrlBasicCredentials } from '@tocsin/http/client/http-credentials.client';
 import {
-  headerOf,
+  getHeader,
   type HttpResponse,
   type HttpResult,
   isSuccess,
@@ -173,7 +173,7 @@ async function openClient(file: string) {
 }
 
 function isHtml(response: HttpResponse): boolean {
-  return headerOf(response, 'content-type')?.startsWith('text/html') ?? false;
+  return getHeader(response, 'content-type')?.startsWith('text/html') ?? false;
 }
 
 function describeProblem(response: HttpResponse, { pathname }: URL): string {
@@ -200,7 +200,7 @@ function withoutCredentials(text: string): { url: URL; headers: Record<string, s
     throw new UsageError(`expected a URL such as http://localhost:9093, got '${text}'`);
   }
   const url = new URL(text);
-  const basic = basicCredentialsIn(url);
+  const basic = getUrlBasicCredentials(url);
   if (basic === null) return { url, headers: {} };
   url.username = '';
   url.password = '';

@@ -63,11 +63,11 @@ export async function openNotificationTester(
 
 /** Builds a simulation scenario from the sent alerts. It runs until the end of the test's last evaluation interval. */
 async function buildScenario(test: RuleTest, sent: readonly AlertsMessage[], intervalMs: number): Promise<Scenario> {
-  const { alertOf } = await import('@tocsin/notifier/ingest/alerts.processor');
+  const { toReceivedAlert } = await import('@tocsin/notifier/ingest/alerts.processor');
   const { startMs } = test;
   const endMs = startMs + (Math.floor(getLastEvalTimeMs(test) / intervalMs) + 1) * intervalMs - 1;
   const alerts = sent.flatMap(({ slotMs, alerts }) =>
-    alerts.map((alert) => ({ atMs: slotMs, alert: alertOf(alert, slotMs, slotMs) })),
+    alerts.map((alert) => ({ atMs: slotMs, alert: toReceivedAlert(alert, slotMs, slotMs) })),
   );
   return { startMs, endMs, alerts, silences: [], acknowledgements: [] };
 }

@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { parseJson } from '@tocsin/common/json';
 import { describeError } from '@tocsin/common/log/log';
-import { hostPort, type TcpAddress } from '@tocsin/http/server/listen-address';
+import { formatHostPort, type TcpAddress } from '@tocsin/http/server/listen-address';
 import { resolveHost } from '@tocsin/http/server/listener.client';
 import { NO_DATA } from '@tocsin/labels/alert';
 import * as z from 'zod';
@@ -34,7 +34,7 @@ export async function startWebhookServer(address: string, print: (text: string) 
   await listen(server, toListenAddress(address), address);
   const bound = server.address() as AddressInfo;
   return {
-    address: hostPort(bound.address, bound.port),
+    address: formatHostPort(bound.address, bound.port),
     async stop() {
       server.closeAllConnections();
       await new Promise((resolve) => server.close(resolve));

@@ -1,7 +1,7 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { Secret } from '@tocsin/config/secret';
 import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
-import { type Answer, HttpPeer } from '@tocsin/http/testing/http-peer';
+import { type PeerHandler, HttpPeer } from '@tocsin/http/testing/http-peer';
 import { afterEach, describe, expect, it } from 'vitest';
 import { aDatasource } from '../testing/a-datasource';
 import type { QueryExtras } from './datasource';
@@ -17,9 +17,10 @@ afterEach(async () => {
   closeAll = [];
 });
 
-const empty: Answer = (_, response) => response.end('{"status":"success","data":{"resultType":"vector","result":[]}}');
+const empty: PeerHandler = (_, response) =>
+  response.end('{"status":"success","data":{"resultType":"vector","result":[]}}');
 
-async function start(answer: Answer = empty, options: Partial<DatasourceOptions> = {}, path = '') {
+async function start(answer: PeerHandler = empty, options: Partial<DatasourceOptions> = {}, path = '') {
   const peer = await HttpPeer.start(answer);
   const clock = new FakeClock();
   const http = { userAgent: 'Tocsin/0', clock, environment: {} };
@@ -44,7 +45,7 @@ describe('PrometheusClient', () => {
   });
 
   it.each([405, 501])('falls back to GET after a POST gets status %i', async (status) => {
-    const answer: Answer = (request, response, incoming) => {
+    const answer: PeerHandler = (request, response, incoming) => {
       if (request.method === 'GET') return empty(request, response, incoming);
       response.writeHead(status, { allow: 'GET' }).end('method not allowed');
     };
@@ -89,7 +90,7 @@ describe('PrometheusClient', () => {
     return { type: 'Bearer', credentials: new Secret(token), credentialsFile: '' };
   }
 
-  function answering(status: number, body: string): Answer {
+  function answering(status: number, body: string): PeerHandler {
     return (_, response) => {
       response.statusCode = status;
       response.end(body);

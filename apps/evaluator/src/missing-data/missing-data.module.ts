@@ -3,7 +3,7 @@ import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { displayUrl } from '@tocsin/http/client/http-result';
 import { Platform } from '@tocsin/state/instance/platform';
-import { diskMap, redisMap } from '@tocsin/state/values/stored-map.store';
+import { createDiskMap, createRedisMap } from '@tocsin/state/values/stored-map.store';
 import { DatasourceModule } from '../datasource/datasource.module';
 import { DatasourceService } from '../datasource/datasource.service';
 import { ScrapePoolsClient } from '../datasource/scrape-pools.client';
@@ -42,8 +42,8 @@ function createRemovedJobs({ connection }: DatasourceService, { backend, log }: 
   const { servers } = connection;
   const store =
     backend.kind === 'embedded'
-      ? diskMap(backend.store, backend.store.textTable('scrape-pools'))
-      : redisMap(backend.redis.commands, backend.keys.scrapePools());
+      ? createDiskMap(backend.store, backend.store.textTable('scrape-pools'))
+      : createRedisMap(backend.redis.commands, backend.keys.scrapePools());
   const urls = servers.options.urls.map((url) => displayUrl(url));
   const datasourceKey = urls.sort().join(' ');
   const api = new ScrapePoolsClient(servers);

@@ -2,7 +2,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
-import { diskMap, type StoredMap } from '@tocsin/state/values/stored-map.store';
+import { createDiskMap, type StoredMap } from '@tocsin/state/values/stored-map.store';
 import { afterEach, describe, expect, it } from 'vitest';
 import { DatasourceServers } from '../datasource/datasource-servers.client';
 import { PrometheusClient } from '../datasource/prometheus.client';
@@ -45,7 +45,7 @@ async function startServer(jobsByPool: ServerState['jobsByPool'], status = 200) 
 
 function createStore(): StoredMap<string> {
   const memory = new MemoryStore();
-  return diskMap(memory, memory.textTable('scrape-pools'));
+  return createDiskMap(memory, memory.textTable('scrape-pools'));
 }
 
 /**

@@ -6,7 +6,7 @@ import { RedisDueQueue } from '@tocsin/state/due-queue/redis-due-queue';
 import { RedisBackend } from '@tocsin/state/instance/backend.client';
 import { Instance, type InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { RedisInstanceRegistry } from '@tocsin/state/instance/redis-instance-registry';
-import { luaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
+import { createLuaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
 import { openDiskSamples } from '../remote-write/disk-sample-queue';
 import { RedisSampleQueue } from '../remote-write/redis-sample-queue';
 import { type SampleQueues, SAMPLES_QUEUE } from '../remote-write/sample-queue';
@@ -18,7 +18,7 @@ import { OutageModeService, OutageOptions } from './outage-mode.service';
 import { SwitchedGroups } from './switched-groups.store';
 import { SwitchedSampleQueue } from './switched-sample-queue.store';
 
-const checkWrite = luaCommand('checkWrite-1', checkWriteText);
+const checkWrite = createLuaCommand('checkWrite-1', checkWriteText);
 
 /** The evaluator's stores in Redis. Each of them falls back to memory during an outage. */
 @Injectable()

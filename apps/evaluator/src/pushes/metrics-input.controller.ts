@@ -1,5 +1,5 @@
 import { All, Controller, Get, Req, Res, UseFilters } from '@nestjs/common';
-import { pathOf } from '@tocsin/http/server/error.filter';
+import { getRequestPath } from '@tocsin/http/server/error.filter';
 import { MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { MetricsStore } from '@tocsin/promql-engine/metrics-store';
 import type { FastifyReply, FastifyRequest } from 'fastify';
@@ -57,7 +57,7 @@ export async function forwardToMetrics(
   signal?: AbortSignal,
 ): Promise<void> {
   if (metricsStore === null) throw new PrometheusError('unavailable', IS_OFF);
-  const path = pathOf(request);
+  const path = getRequestPath(request);
   const { status, headers, body } = await metricsStore.handle(
     {
       method: request.method,

@@ -1,7 +1,7 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
-import { armArgs, dueSnippets } from '@tocsin/state/due-queue/redis-due-queue';
-import { luaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
+import { toArmArgs, dueSnippets } from '@tocsin/state/due-queue/redis-due-queue';
+import { createLuaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import addSamplesText from './commands/addSamples-N.lua';
@@ -18,9 +18,9 @@ import {
   type SentRecords,
 } from './sample-queue';
 
-const addSamples = luaCommand('addSamples-N', addSamplesText, { ...dueSnippets, sampleCounts });
-const removeSentSamples = luaCommand('removeSentSamples-2', removeSentSamplesText, { sampleCounts });
-const countSamples = luaCommand('countSamples-1', countSamplesText, { sampleCounts });
+const addSamples = createLuaCommand('addSamples-N', addSamplesText, { ...dueSnippets, sampleCounts });
+const removeSentSamples = createLuaCommand('removeSentSamples-2', removeSentSamplesText, { sampleCounts });
+const countSamples = createLuaCommand('countSamples-1', countSamplesText, { sampleCounts });
 
 /** Maximum text in one command, UTF-16 units, so that none blocks Redis for long. A single record may be larger. */
 const MAX_TEXT = 256 * 1024;
@@ -108,7 +108,7 @@ export class RedisSampleQueue implements SampleQueue {
     const { redis, keys, clock, maxBytes = QUEUE_BYTES } = this.options;
     const dueMs = clock.nowMs();
     const arms = additions.map(({ remote, groupId }): Arm => ({ partition: remote, id: groupId, dueMs, mode: 'keep' }));
-    const arm = armArgs(keys, SAMPLES_QUEUE, arms);
+    const arm = toArmArgs(keys, SAMPLES_QUEUE, arms);
     const lists = additions.flatMap(({ remote, groupId }) => [keys.samples(remote, groupId), keys.samplesSize(remote)]);
     const records = additions.flatMap(({ samples, text }) => [samples, text]);
     const args = [dueMs, additions.length, maxBytes, RETENTION_MS, ...records, ...arm.args];

@@ -1,4 +1,4 @@
-import { diskMap } from '@tocsin/state/values/stored-map.store';
+import { createDiskMap } from '@tocsin/state/values/stored-map.store';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -31,7 +31,7 @@ afterEach(() => rm(folder, { recursive: true }));
 
 function restart(): void {
   files = new RuleFiles(
-    new ValidRulesService(diskMap(state, state.textTable('valid-rules-files')), new FakeClock(0), nullLog),
+    new ValidRulesService(createDiskMap(state, state.textTable('valid-rules-files')), new FakeClock(0), nullLog),
   );
 }
 

@@ -1,4 +1,4 @@
-import { diskMap } from '@tocsin/state/values/stored-map.store';
+import { createDiskMap } from '@tocsin/state/values/stored-map.store';
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
@@ -8,7 +8,7 @@ import { ValidRulesService } from './valid-rules.service';
 describe('ValidRulesService', () => {
   it('saves the latest rules as soon as that is possible again', async () => {
     const disk = new MemoryStore();
-    const store = diskMap(disk, disk.textTable('files'));
+    const store = createDiskMap(disk, disk.textTable('files'));
     const clock = new FakeClock(0);
     let isAvailable = false;
     const available = async <T>(result: () => Promise<T>): Promise<T> => {
@@ -32,7 +32,7 @@ describe('ValidRulesService', () => {
 
   it('saves the rules again after Redis lost its data, and keeps newer ones of other evaluators', async () => {
     const disk = new MemoryStore();
-    const store = diskMap(disk, disk.textTable('files'));
+    const store = createDiskMap(disk, disk.textTable('files'));
     const clock = new FakeClock(0);
     const rules = new ValidRulesService(store, clock, nullLog);
     rules.save(new Map([['a', 'text']]));

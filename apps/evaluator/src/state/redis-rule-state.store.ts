@@ -1,4 +1,4 @@
-import { luaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
+import { createLuaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import loadRuleStateText from './commands/loadRuleState-1.lua';
@@ -11,8 +11,8 @@ import {
   type StoredGroupSummary,
 } from './rule-state.store';
 
-const loadRuleState = luaCommand('loadRuleState-1', loadRuleStateText);
-const saveRuleState = luaCommand('saveRuleState-1', saveRuleStateText);
+const loadRuleState = createLuaCommand('loadRuleState-1', loadRuleStateText);
+const saveRuleState = createLuaCommand('saveRuleState-1', saveRuleStateText);
 
 /** Reply of saveRuleState-1 if the stored state is not older. */
 const OUTDATED = -1;

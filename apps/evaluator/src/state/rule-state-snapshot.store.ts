@@ -1,6 +1,6 @@
 import { checkStored, time } from '@tocsin/common/shape';
 import type { EntryChecks, EntryWriters, SnapshotEntry } from '@tocsin/state/backup/snapshot';
-import { committedIfPossible } from '@tocsin/state/disk/disk-table';
+import { waitForCommitIfPossible } from '@tocsin/state/disk/disk-table';
 import { RedisDueQueue } from '@tocsin/state/due-queue/redis-due-queue';
 import type { Backend, RedisBackend } from '@tocsin/state/instance/backend.client';
 import type { TrackedAlert } from './alert-state';
@@ -29,7 +29,7 @@ export const RULE_STATE_ENTRIES = {
 
 /** Reads the stored state of all rule groups. With Redis, that works in any process, even one without an evaluator. */
 export async function* readRuleStates(backend: Backend): AsyncGenerator<SnapshotEntry> {
-  if (backend.kind === 'embedded') await committedIfPossible(backend.store);
+  if (backend.kind === 'embedded') await waitForCommitIfPossible(backend.store);
   const groups = backend.kind === 'embedded' ? readStoredGroups(backend.store) : readGroupsInRedis(backend);
   for await (const [groupId, { evaluationTimeMs, summary, rules }] of groups) {
     yield ['rule-group', groupId, String(evaluationTimeMs), summary, ...[...rules].flat()];

@@ -1,4 +1,4 @@
-import { luaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
+import { createLuaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import writePushedGroupText from './commands/writePushedGroup-2.lua';
@@ -10,7 +10,7 @@ import {
   parseGroupRow,
 } from './pushed-group.store';
 
-const writePushedGroup = luaCommand('writePushedGroup-2', writePushedGroupText);
+const writePushedGroup = createLuaCommand('writePushedGroup-2', writePushedGroupText);
 
 /** First item of the reply of writePushedGroup-2. */
 const WRITTEN = 1;

@@ -1,5 +1,5 @@
 import { compress, uncompress } from '@tocsin/common/snappy/snappy';
-import { oldestKeptId } from '@tocsin/state/redis/oldest-kept-id';
+import { getOldestKeptId } from '@tocsin/state/redis/oldest-kept-id';
 import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 
@@ -31,7 +31,7 @@ export class RedisRuleSeriesStream implements RuleSeriesStream {
   ) {}
 
   async add(request: Uint8Array): Promise<void> {
-    const oldest = oldestKeptId(this.added, KEPT_MS);
+    const oldest = getOldestKeptId(this.added, KEPT_MS);
     const fields = ['writer', this.writer, 'request', Buffer.from(compress(request))];
     this.added = await this.redis.commands.xadd(this.keys.ruleSeries(), 'MINID', '~', oldest, '*', ...fields);
   }

@@ -6,7 +6,7 @@ import { runInSlices } from '@tocsin/common/time/slices';
 import type { CallMain } from '@tocsin/common/worker/channel.client';
 import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
-import { headerOf, type HttpResponse, statusText } from '@tocsin/http/client/http-result';
+import { getHeader, type HttpResponse, statusText } from '@tocsin/http/client/http-result';
 import { SCRAPE_PROTOCOLS, type ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import type { ExpositionFormat } from '../formats/exposition-parser';
 import { convertProtobufToText } from '../formats/pushed-protobuf';
@@ -91,12 +91,12 @@ export class ScrapeClient implements ScrapeFetcher {
 
   private async toScrapeResponse(response: HttpResponse, maxBytes: number): Promise<ScrapeResponse> {
     const { bytes = new Uint8Array(), truncated } = response;
-    const body = headerOf(response, 'content-encoding') === 'gzip' ? await unpacked(bytes, maxBytes) : bytes;
+    const body = getHeader(response, 'content-encoding') === 'gzip' ? await unpacked(bytes, maxBytes) : bytes;
     if (truncated || body === 'too long') return failed('body size limit exceeded', 'body size');
     if (typeof body === 'string') return failed(body);
     // As in Prometheus, an empty response is a success in any format.
     if (body.length === 0) return { ok: true, bytes: body, format: 'text' };
-    const type = headerOf(response, 'content-type') ?? '';
+    const type = getHeader(response, 'content-type') ?? '';
     const { fallbackProtocol } = this.config;
     const format = detectFormat(type) ?? detectFormat(fallbackProtocol ? SCRAPE_PROTOCOLS[fallbackProtocol] : '');
     if (format === undefined) {

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Log } from '@tocsin/common/log/log';
 import { type Clock, resultWithin } from '@tocsin/common/time/clock';
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
-import { redisCertificates } from '@tocsin/state/instance/redis-certificates.client';
+import { loadRedisCertificates } from '@tocsin/state/instance/redis-certificates.client';
 import { redisKeys } from '@tocsin/state/redis/redis-keys';
 import { DiskPushedGroupStore } from '../pushing/disk-pushed-group.store';
 import { decodePushedGroup } from '../pushing/pushed-group-codec';
@@ -39,7 +39,7 @@ export async function openSharedState(
   const { RedisConnection } = await import('@tocsin/state/redis/redis-connection.client');
   const { RedisClock } = await import('@tocsin/state/redis/redis-clock.client');
   const { url, prefix, credentials } = redis;
-  const tls = redisCertificates(redis.tls);
+  const tls = loadRedisCertificates(redis.tls);
   const connection = new RedisConnection({ url, prefix, tls, credentials, log });
   const keys = redisKeys(prefix);
   const shared = new RedisClock({ redis: connection, clock, log });

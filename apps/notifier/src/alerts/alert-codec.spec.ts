@@ -1,7 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { anAlert } from '../testing/an-alert';
 import { type StoredAlert } from './alert-store';
-import { decodeAlert, decodeMeta, decodeSettled, encodeBody, encodeMeta, encodeSettled, metaText } from './alert-codec';
+import {
+  decodeAlert,
+  decodeMeta,
+  decodeSettled,
+  encodeBody,
+  encodeMeta,
+  encodeSettled,
+  formatMeta,
+} from './alert-codec';
 
 const alert: StoredAlert = {
   ...anAlert('00ff', {
@@ -47,6 +55,6 @@ describe('alert codec', () => {
 
   it('keeps the times out of the body, so that a touch need not rewrite it', () => {
     expect(encodeBody({ ...alert, endsAtMs: 1, updatedAtMs: 1 })).toBe(encodeBody(alert));
-    expect(metaText(1, 2, 3)).toBe('1 2 3');
+    expect(formatMeta(1, 2, 3)).toBe('1 2 3');
   });
 });

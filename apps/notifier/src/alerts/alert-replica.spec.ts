@@ -2,7 +2,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { anAlert } from '../testing/an-alert';
-import { AlertReplica, type AlertState, fingerprintOf, isExpected, type StreamedChange } from './alert-replica';
+import { AlertReplica, type AlertState, getWriteFingerprint, isExpected, type StreamedChange } from './alert-replica';
 import { StringInterner } from './string-interner';
 import type { StoredAlert } from './alert-store';
 
@@ -254,7 +254,7 @@ class World {
       case 'entry':
         return this.unscanned === null ? this.nextEntry() : undefined;
       case 'read':
-        this.reads.push({ position: this.entries.length, states: [this.stateOf(fingerprint)] });
+        this.reads.push({ position: this.entries.length, states: [this.decodeState(fingerprint)] });
         return;
       case 'arrive': {
         const [read] = this.reads.splice(pick % Math.max(1, this.reads.length), 1);
@@ -322,9 +322,9 @@ class World {
     if (answer === undefined) return;
     this.replica.apply(answer.position, [answer.change]);
     if (answer.change.kind === 'settle') return;
-    const fingerprint = fingerprintOf(answer.change);
+    const fingerprint = getWriteFingerprint(answer.change);
     const current = this.replica.get(fingerprint);
-    const position = current ? this.positionOf(current) : (this.forgottenAt.get(fingerprint) ?? 0);
+    const position = current ? this.getPosition(current) : (this.forgottenAt.get(fingerprint) ?? 0);
     expect(position).toBeGreaterThanOrEqual(answer.position);
   }
 
@@ -338,7 +338,7 @@ class World {
     if (this.replica.has(position)) return;
     const { change } = entry;
     if (change.kind === 'store') {
-      this.replica.applyStates(this.entries.length, [this.stateOf(fingerprintOf(change))]);
+      this.replica.applyStates(this.entries.length, [this.decodeState(getWriteFingerprint(change))]);
       this.replica.apply(position, []);
     } else {
       this.replica.apply(position, [change]);
@@ -352,22 +352,22 @@ class World {
       this.unscanned = null;
       this.replica.endSnapshot();
     } else if (this.alertStore.has(name)) {
-      this.replica.applyStates(this.entries.length, [this.stateOf(name)]);
+      this.replica.applyStates(this.entries.length, [this.decodeState(name)]);
     }
   }
 
-  private stateOf(fingerprint: string): AlertState {
+  private decodeState(fingerprint: string): AlertState {
     return { fingerprint, alert: this.alertStore.get(fingerprint) ?? null };
   }
 
   /** Position of the last write to the alert. In this test, writes put it into version and end. */
-  private positionOf({ version, endsAtMs }: StoredAlert): number {
+  private getPosition({ version, endsAtMs }: StoredAlert): number {
     return Math.max(version, endsAtMs);
   }
 
   private expectNoOlder(fingerprint: string, after: StoredAlert | null): void {
     if (after === null) return;
-    const position = this.positionOf(after);
+    const position = this.getPosition(after);
     expect(position).toBeGreaterThanOrEqual(this.latest.get(fingerprint) ?? 0);
     this.latest.set(fingerprint, position);
   }

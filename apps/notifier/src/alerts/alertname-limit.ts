@@ -32,29 +32,29 @@ export class AlertnameLimit {
 
   /** Returns whether the alert may be stored. An admitted alert counts toward the limit immediately. */
   admit(alert: Limited, nowMs: number): boolean {
-    const bucket = this.bucketOf(alert);
+    const bucket = this.getBucket(alert);
     if (!bucket.has(alert) && bucket.size >= this.limit && !bucket.evictResolved(nowMs)) return false;
     bucket.set(alert);
     return true;
   }
 
   private take(alert: Limited): void {
-    const bucket = this.bucketOf(alert);
+    const bucket = this.getBucket(alert);
     if (bucket.has(alert) || bucket.size < this.limit) bucket.set(alert);
   }
 
   private free(alert: Limited): void {
-    const bucket = this.bucketOf(alert);
+    const bucket = this.getBucket(alert);
     bucket.delete(alert);
-    if (bucket.size === 0) this.buckets.delete(nameOf(alert));
+    if (bucket.size === 0) this.buckets.delete(getAlertname(alert));
   }
 
-  private bucketOf(alert: Limited): Bucket {
-    return getOrAdd(this.buckets, nameOf(alert), () => new Bucket());
+  private getBucket(alert: Limited): Bucket {
+    return getOrAdd(this.buckets, getAlertname(alert), () => new Bucket());
   }
 }
 
-function nameOf({ labels }: Limited): string {
+function getAlertname({ labels }: Limited): string {
   return labelValue(labels, 'alertname') ?? '';
 }
 

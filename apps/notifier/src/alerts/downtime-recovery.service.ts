@@ -4,10 +4,10 @@ import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duratio
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { MAX_AHEAD_MS, type TimeAhead, wasSetAhead } from '@tocsin/common/time/set-back';
 import type { AlertStore, AlertWrite, StoredAlert } from './alert-store';
-import { type Liveness, OUTAGE_AFTER_MS } from './liveness.store';
+import { type Liveness, DOWNTIME_AFTER_MS } from './liveness.store';
 import { MAX_BATCH_WRITES } from './plan-writes';
 import { rewriteAlerts } from './reopen-alerts';
-import { correctLifetime, type Extension, type Downtime, restoreLifetime } from './restore-lifetime';
+import { correctLifetime, type LifetimeExtension, type Downtime, restoreLifetime } from './restore-lifetime';
 
 /** How long the recovery lock lasts if its owner doesn't renew it. */
 const LOCK_TTL_MS = 10_000;
@@ -20,7 +20,7 @@ const LOCK_TTL_MS = 10_000;
 export class DowntimeRecoveryService {
   private clearAtMs: number | null = null;
   /** When the most recent downtime began, epoch ms. Null if this process hasn't detected any. */
-  outageSinceMs: number | null = null;
+  downtimeSinceMs: number | null = null;
   private readonly heartbeats: PeriodicTask;
   /** Time of the last heartbeat. */
   private latestMs = Infinity;
@@ -30,7 +30,7 @@ export class DowntimeRecoveryService {
   /** Monotonic time of the last heartbeat that was stored, ms. */
   private storedAtMs = -Infinity;
   /** The alerts that were extended after the most recent downtime, by fingerprint. */
-  private extended = new Map<string, Extension>();
+  private extended = new Map<string, LifetimeExtension>();
   private readonly attempt;
 
   constructor(
@@ -67,7 +67,7 @@ export class DowntimeRecoveryService {
    * means that this process was suspended or couldn't reach the state, so there may have been downtime.
    */
   isClear(nowMs: number): boolean {
-    return this.clearAtMs !== null && nowMs - this.clearAtMs <= OUTAGE_AFTER_MS;
+    return this.clearAtMs !== null && nowMs - this.clearAtMs <= DOWNTIME_AFTER_MS;
   }
 
   /**
@@ -106,7 +106,7 @@ export class DowntimeRecoveryService {
       return true;
     }
     this.clearAtMs = null;
-    this.outageSinceMs = beat.sinceMs;
+    this.downtimeSinceMs = beat.sinceMs;
     return !(await this.restoreAlerts({ sinceMs: beat.sinceMs, noticedMs: nowMs }));
   }
 
@@ -121,7 +121,7 @@ export class DowntimeRecoveryService {
       .map(({ fingerprint }) => fingerprint)
       .sort();
     if (fingerprints.length > 0) {
-      const wasRunning = this.monotonicMs() - this.storedAtMs <= OUTAGE_AFTER_MS;
+      const wasRunning = this.monotonicMs() - this.storedAtMs <= DOWNTIME_AFTER_MS;
       const cause = wasRunning
         ? 'The clock jumped forward, or the machine was suspended'
         : 'No notifier was running for a while';

@@ -5,7 +5,7 @@ import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it, vi } from 'vitest';
 import { anAlert } from '../testing/an-alert';
 import { FakeAlertStore } from './fake-alert-store';
-import { DiskLiveness, type Liveness, OUTAGE_AFTER_MS } from './liveness.store';
+import { DiskLiveness, type Liveness, DOWNTIME_AFTER_MS } from './liveness.store';
 import { DowntimeRecoveryService } from './downtime-recovery.service';
 
 const MINUTE_MS = 60_000;
@@ -57,9 +57,9 @@ describe('DowntimeRecoveryService', () => {
 
   it('changes no alert after a short restart', async () => {
     const setup = new Setup();
-    await setup.outage(OUTAGE_AFTER_MS, () => setup.put('x'));
+    await setup.outage(DOWNTIME_AFTER_MS, () => setup.put('x'));
     await setup.guard().start();
-    expect(setup.endsIn('x')).toBe(4 * MINUTE_MS - OUTAGE_AFTER_MS);
+    expect(setup.endsIn('x')).toBe(4 * MINUTE_MS - DOWNTIME_AFTER_MS);
     expect(setup.alertStore.commits).toEqual([]);
   });
 
@@ -169,7 +169,7 @@ describe('DowntimeRecoveryService', () => {
     setup.put('x');
     await setup.clock.advance(1_000);
     isUnavailable = true;
-    await setup.clock.advance(OUTAGE_AFTER_MS);
+    await setup.clock.advance(DOWNTIME_AFTER_MS);
     expect(guard.isClear(setup.clock.nowMs())).toBe(true);
     await setup.clock.advance(1);
     expect(guard.isClear(setup.clock.nowMs())).toBe(false);

@@ -1,6 +1,6 @@
 import type { Alert } from '@tocsin/labels/alert';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
-import { fingerprintOf, isAccepted } from './alert-replica';
+import { getWriteFingerprint, isAccepted } from './alert-replica';
 import type { AlertChange, AlertCommit, AlertStore, AlertView, AlertWrite, StoredAlert } from './alert-store';
 
 /** An alert store in memory. */
@@ -25,7 +25,7 @@ export class FakeAlertStore implements AlertStore {
     this.commits.push(commit);
     this.position++;
     const refused: string[] = [];
-    for (const write of commit.writes) if (!this.apply(write)) refused.push(fingerprintOf(write));
+    for (const write of commit.writes) if (!this.apply(write)) refused.push(getWriteFingerprint(write));
     return refused;
   }
 
@@ -48,7 +48,7 @@ export class FakeAlertStore implements AlertStore {
 
   /** Returns false if the write is rejected. */
   private apply(write: AlertWrite): boolean {
-    const fingerprint = fingerprintOf(write);
+    const fingerprint = getWriteFingerprint(write);
     const before = this.stored.get(fingerprint) ?? null;
     if (!isAccepted(write, before ?? undefined)) return write.kind === 'forget' || write.kind === 'settle';
     if (write.kind === 'settle' && before !== null) {

@@ -13,7 +13,7 @@ const SLICE = 2_000;
  * How long a resolved alert is kept by default, ms. Prometheus resends a resolved alert for 15 minutes, and each resend
  * of a deleted alert would be reported as having ended before it arrived.
  */
-export const KEPT_MS = 20 * 60_000;
+export const RESOLVED_KEPT_MS = 20 * 60_000;
 
 /** Periodically deletes resolved alerts that no longer belong to any group. */
 export class ForgetAlertsService {
@@ -26,7 +26,7 @@ export class ForgetAlertsService {
     intervalMs: number,
     /** Whether the alert is in any group. */
     private readonly isMember: (fingerprint: string) => boolean,
-    private readonly keptMs = KEPT_MS,
+    private readonly keptMs = RESOLVED_KEPT_MS,
   ) {
     this.rounds = new PeriodicTask({
       clock,

@@ -6,7 +6,7 @@ import { FakeAlertStore } from './fake-alert-store';
 import { ForgetAlertsService } from './forget-alerts.service';
 
 const INTERVAL_MS = 1_800_000;
-const KEPT_MS = 1_200_000;
+const RESOLVED_KEPT_MS = 1_200_000;
 
 function setup(members: readonly string[] = []) {
   const clock = new FakeClock();
@@ -25,8 +25,8 @@ describe('ForgetAlertsService', () => {
   it('deletes alerts 20 minutes after they resolved, unless they are in a group', async () => {
     const { alertStore, service, put } = setup(['in a group']);
     put('firing', 1);
-    put('just resolved', 1 - KEPT_MS);
-    put('resolved', -KEPT_MS);
+    put('just resolved', 1 - RESOLVED_KEPT_MS);
+    put('resolved', -RESOLVED_KEPT_MS);
     put('long resolved', -INTERVAL_MS);
     put('in a group', -INTERVAL_MS);
     await service.forgetResolved();
@@ -50,7 +50,7 @@ describe('ForgetAlertsService', () => {
 
   it('writes in batches, and does not block the event loop', async () => {
     const { alertStore, service, put } = setup();
-    for (let index = 0; index < 5_000; index++) put(`f${index}`, -KEPT_MS);
+    for (let index = 0; index < 5_000; index++) put(`f${index}`, -RESOLVED_KEPT_MS);
     let turns = 0;
     const turn = setInterval(() => turns++, 0);
     await service.forgetResolved();
@@ -62,7 +62,7 @@ describe('ForgetAlertsService', () => {
 
   it('keeps an alert that changed meanwhile', async () => {
     const { clock, alertStore, service, put } = setup();
-    put('x', -KEPT_MS);
+    put('x', -RESOLVED_KEPT_MS);
     alertStore.beforeCommit = (writtenTo) => {
       writtenTo.put({ ...anAlert('x'), endsAtMs: clock.nowMs() + 1_000 });
     };
@@ -72,7 +72,7 @@ describe('ForgetAlertsService', () => {
 
   it('logs a failure once, and continues', async () => {
     const { clock, alertStore, error, service, put } = setup();
-    put('x', -KEPT_MS);
+    put('x', -RESOLVED_KEPT_MS);
     alertStore.beforeCommit = () => Promise.reject(new Error('unavailable'));
     service.start();
     await clock.advance(INTERVAL_MS);

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type Liveness, OUTAGE_AFTER_MS } from './liveness.store';
+import { type Liveness, DOWNTIME_AFTER_MS } from './liveness.store';
 
 export interface LivenessHarness {
   /** Two notifiers of one installation. The same object if there can be only one. */
@@ -32,31 +32,31 @@ export function describeLiveness(name: string, open: () => Promise<LivenessHarne
 
     it('reports no outage at the first start', async () => {
       expect(await a.beat(startMs)).toEqual(ok);
-      expect(await b.beat(startMs + OUTAGE_AFTER_MS)).toEqual(ok);
+      expect(await b.beat(startMs + DOWNTIME_AFTER_MS)).toEqual(ok);
     });
 
     it('reports no outage while any notifier sends heartbeats', async () => {
-      for (let beat = 0; beat < 10; beat++) expect(await a.beat(startMs + beat * OUTAGE_AFTER_MS)).toEqual(ok);
-      expect(await b.beat(startMs + 9 * OUTAGE_AFTER_MS + 1)).toEqual(ok);
+      for (let beat = 0; beat < 10; beat++) expect(await a.beat(startMs + beat * DOWNTIME_AFTER_MS)).toEqual(ok);
+      expect(await b.beat(startMs + 9 * DOWNTIME_AFTER_MS + 1)).toEqual(ok);
     });
 
     it('reports an outage and its start to all notifiers until they have recovered', async () => {
       await a.beat(startMs);
       const outage = { kind: 'outage', sinceMs: startMs };
-      for (const laterMs of [OUTAGE_AFTER_MS + 1, OUTAGE_AFTER_MS + 1_000, 10 * OUTAGE_AFTER_MS]) {
+      for (const laterMs of [DOWNTIME_AFTER_MS + 1, DOWNTIME_AFTER_MS + 1_000, 10 * DOWNTIME_AFTER_MS]) {
         expect(await a.beat(startMs + laterMs)).toEqual(outage);
         expect(await b.beat(startMs + laterMs)).toEqual(outage);
       }
-      const laterMs = startMs + 11 * OUTAGE_AFTER_MS;
+      const laterMs = startMs + 11 * DOWNTIME_AFTER_MS;
       await lock(a, 'a', laterMs);
       await a.recovered('a', laterMs);
       expect(await b.beat(laterMs + 1)).toEqual(ok);
     });
 
     it('ignores a heartbeat that arrives late', async () => {
-      await a.beat(startMs + OUTAGE_AFTER_MS);
+      await a.beat(startMs + DOWNTIME_AFTER_MS);
       await b.beat(startMs);
-      expect(await a.beat(startMs + 2 * OUTAGE_AFTER_MS)).toEqual(ok);
+      expect(await a.beat(startMs + 2 * DOWNTIME_AFTER_MS)).toEqual(ok);
     });
 
     it('knows the last heartbeat of any notifier', async () => {
@@ -70,7 +70,7 @@ export function describeLiveness(name: string, open: () => Promise<LivenessHarne
     it('reports an outage after the clock was set back', async () => {
       await a.beat(startMs + 86_400_000);
       expect(await a.beat(startMs)).toEqual(ok);
-      expect(await a.beat(startMs + OUTAGE_AFTER_MS + 1)).toEqual({ kind: 'outage', sinceMs: startMs });
+      expect(await a.beat(startMs + DOWNTIME_AFTER_MS + 1)).toEqual({ kind: 'outage', sinceMs: startMs });
     });
 
     it('gives the lock to one notifier at a time, and its progress to the next', async () => {
@@ -100,8 +100,8 @@ export function describeLiveness(name: string, open: () => Promise<LivenessHarne
       await a.beat(startMs);
       await lock(a, 'a', startMs, 'f3');
       const reopened = await harness.reopen();
-      expect(await reopened.beat(startMs + OUTAGE_AFTER_MS + 1)).toEqual({ kind: 'outage', sinceMs: startMs });
-      expect(await lock(reopened, 'c', startMs + OUTAGE_AFTER_MS + 1)).toEqual({ doneTo: 'f3' });
+      expect(await reopened.beat(startMs + DOWNTIME_AFTER_MS + 1)).toEqual({ kind: 'outage', sinceMs: startMs });
+      expect(await lock(reopened, 'c', startMs + DOWNTIME_AFTER_MS + 1)).toEqual({ doneTo: 'f3' });
     });
   });
 }

@@ -1,6 +1,6 @@
 import { fields, text, time } from '@tocsin/common/shape';
 import type { DiskTable, TableStore } from '@tocsin/state/disk/disk-table';
-import { luaCommand, type RedisClient, runLua } from '@tocsin/state/redis/lua-command.loader';
+import { createLuaCommand, type RedisClient, runLua } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import beatLivenessLua from './commands/beatLiveness-1.lua';
 import lockLivenessLua from './commands/lockLiveness-1.lua';
@@ -9,7 +9,7 @@ import recoverLivenessLua from './commands/recoverLiveness-1.lua';
 /** Heartbeats of all notifiers of an installation. They show whether there was a time without any running notifier. */
 export abstract class Liveness {
   /**
-   * Records a heartbeat. If the previous one is older than `OUTAGE_AFTER_MS`, it reports the downtime instead, and keeps
+   * Records a heartbeat. If the previous one is older than `DOWNTIME_AFTER_MS`, it reports the downtime instead, and keeps
    * doing so until `recovered` is called. The first start of an installation doesn't count as downtime.
    */
   abstract beat(nowMs: number): Promise<Beat>;
@@ -41,7 +41,7 @@ export interface RestoreProgress {
 }
 
 /** A longer gap between heartbeats counts as downtime. */
-export const OUTAGE_AFTER_MS = 15_000;
+export const DOWNTIME_AFTER_MS = 15_000;
 
 const KEY = 'liveness';
 
@@ -65,9 +65,9 @@ export class DiskLiveness implements Liveness {
 
   async beat(nowMs: number): Promise<Beat> {
     const aliveMs = this.aliveMs ?? nowMs;
-    if (nowMs - aliveMs > OUTAGE_AFTER_MS) return { kind: 'outage', sinceMs: aliveMs };
+    if (nowMs - aliveMs > DOWNTIME_AFTER_MS) return { kind: 'outage', sinceMs: aliveMs };
     // A heartbeat far in the future was stored before the clock was set back, so discard it.
-    this.aliveMs = aliveMs - nowMs > OUTAGE_AFTER_MS ? nowMs : Math.max(aliveMs, nowMs);
+    this.aliveMs = aliveMs - nowMs > DOWNTIME_AFTER_MS ? nowMs : Math.max(aliveMs, nowMs);
     if (Math.abs(this.aliveMs - this.writtenMs) >= WRITE_INTERVAL_MS) this.save(this.aliveMs, this.doneTo);
     return { kind: 'ok' };
   }
@@ -94,9 +94,9 @@ export class DiskLiveness implements Liveness {
   }
 }
 
-const beatLiveness = luaCommand('beatLiveness-1', beatLivenessLua);
-const lockLiveness = luaCommand('lockLiveness-1', lockLivenessLua);
-const recoverLiveness = luaCommand('recoverLiveness-1', recoverLivenessLua);
+const beatLiveness = createLuaCommand('beatLiveness-1', beatLivenessLua);
+const lockLiveness = createLuaCommand('lockLiveness-1', lockLivenessLua);
+const recoverLiveness = createLuaCommand('recoverLiveness-1', recoverLivenessLua);
 
 /** Stores the latest heartbeat of any notifier in Redis. */
 export class RedisLiveness implements Liveness {
@@ -110,7 +110,7 @@ export class RedisLiveness implements Liveness {
   }
 
   async beat(nowMs: number): Promise<Beat> {
-    const sinceMs = (await runLua(this.redis, beatLiveness, [this.key], [nowMs, OUTAGE_AFTER_MS])) as number | null;
+    const sinceMs = (await runLua(this.redis, beatLiveness, [this.key], [nowMs, DOWNTIME_AFTER_MS])) as number | null;
     return sinceMs === null ? { kind: 'ok' } : { kind: 'outage', sinceMs };
   }
 

@@ -1,9 +1,9 @@
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
-import { armArgs } from '@tocsin/state/due-queue/redis-due-queue';
-import { luaCommand, type RedisClient, runLua } from '@tocsin/state/redis/lua-command.loader';
+import { toArmArgs } from '@tocsin/state/due-queue/redis-due-queue';
+import { createLuaCommand, type RedisClient, runLua } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import { changeSnippets, type RedisSource } from '../shared-rows/redis-stream';
-import { decodeAlert, decodeMeta, decodeSettled, encodeBody, encodeMeta, metaText } from './alert-codec';
+import { decodeAlert, decodeMeta, decodeSettled, encodeBody, encodeMeta, formatMeta } from './alert-codec';
 import type { AlertState } from './alert-replica';
 import type { AlertWrite, StoredAlert } from './alert-store';
 import commitAlertsLua from './commands/commitAlerts-N.lua';
@@ -11,10 +11,10 @@ import readAlertsLua from './commands/readAlerts-4.lua';
 import readHeadLua from './commands/readHead-1.lua';
 import scanAlertsLua from './commands/scanAlerts-4.lua';
 
-const commitAlerts = luaCommand('commitAlerts-N', commitAlertsLua, changeSnippets);
-const readAlerts = luaCommand('readAlerts-4', readAlertsLua);
-const readPosition = luaCommand('readHead-1', readHeadLua);
-const scanAlerts = luaCommand('scanAlerts-4', scanAlertsLua);
+const commitAlerts = createLuaCommand('commitAlerts-N', commitAlertsLua, changeSnippets);
+const readAlerts = createLuaCommand('readAlerts-4', readAlertsLua);
+const readPosition = createLuaCommand('readHead-1', readHeadLua);
+const scanAlerts = createLuaCommand('scanAlerts-4', scanAlertsLua);
 
 /** Due queue of group flushes. */
 const GROUPS_QUEUE = 'groups';
@@ -30,10 +30,10 @@ export interface CommitResult {
   position: number;
   written: boolean;
   /** The alerts whose writes were rejected, as they were stored at `position`. */
-  refused: readonly RefusedAlert[];
+  refused: readonly RawAlert[];
 }
 
-export interface RefusedAlert {
+export interface RawAlert {
   fingerprint: string;
   texts: StoredTexts;
 }
@@ -54,7 +54,7 @@ export async function runCommit(
 ): Promise<CommitResult> {
   const { writes, arms, nowMs, writer, keepMs } = commit;
   const { lists, bodies } = encodeWrites(writes);
-  const arming = armArgs(keys, GROUPS_QUEUE, arms);
+  const arming = toArmArgs(keys, GROUPS_QUEUE, arms);
   const reply = await runLua(
     redis,
     commitAlerts,
@@ -85,7 +85,7 @@ function encodeWrites(writes: readonly AlertWrite[]) {
         const isSettled = expected !== null && expected.settledIn.length > 0;
         touches.fingerprints.push(fingerprint);
         touches.expected.push(encodeMeta(expected) + (isSettled ? ' settled' : ''));
-        touches.metas.push(metaText(expected?.version ?? 0, endsAtMs, updatedAtMs));
+        touches.metas.push(formatMeta(expected?.version ?? 0, endsAtMs, updatedAtMs));
         break;
       }
       case 'settle':
@@ -112,7 +112,7 @@ export async function readStates(
     const part = fingerprints.slice(start, start + READ_COUNT);
     const reply = await runLua(source.redis, readAlerts, alertKeys(source.keys), part);
     const [position, ...rest] = reply as [number, ...(string | null)[]];
-    parts.push({ position, states: readAlertTexts(rest).map((alert) => stateOf(source, alert)) });
+    parts.push({ position, states: readAlertTexts(rest).map((alert) => decodeState(source, alert)) });
   }
   return parts;
 }
@@ -137,7 +137,7 @@ export async function scanStates(
     request?.catch(() => undefined);
     take(
       position,
-      readAlertTexts(rest).map((alert) => stateOf(source, alert)),
+      readAlertTexts(rest).map((alert) => decodeState(source, alert)),
     );
   }
 }
@@ -148,11 +148,11 @@ type ScanReply = [next: string, position: number, ...texts: (string | null)[]];
  * Returns the stored state of an alert whose write was rejected. Returns null if Redis omitted the body and the replica
  * no longer has the matching version.
  */
-export function refusedState(source: RedisSource, refused: RefusedAlert, known?: StoredAlert): AlertState | null {
+export function toRejectedState(source: RedisSource, refused: RawAlert, known?: StoredAlert): AlertState | null {
   const { fingerprint, texts } = refused;
   const meta = decodeMeta(texts.meta);
   if (meta === null || texts.body !== null) {
-    const state = stateOf(source, refused);
+    const state = decodeState(source, refused);
     // Delete a corrupt alert, or every further write of it would be rejected, too.
     if (texts.meta !== '' && state.alert === null) removeAlert(source, fingerprint);
     return state;
@@ -162,7 +162,7 @@ export function refusedState(source: RedisSource, refused: RefusedAlert, known?:
 }
 
 /** Decodes an alert. A corrupt one is treated as missing, because its sender will send it again. */
-function stateOf({ unreadable }: RedisSource, { fingerprint, texts }: RefusedAlert): AlertState {
+function decodeState({ unreadable }: RedisSource, { fingerprint, texts }: RawAlert): AlertState {
   const { meta, body, settled } = texts;
   const read = () => decodeAlert(fingerprint, { meta, body: body ?? '', settled });
   return { fingerprint, alert: meta === '' ? null : unreadable.read('alerts', fingerprint, read) };
@@ -176,8 +176,8 @@ function removeAlert({ redis, keys }: RedisSource, fingerprint: string): void {
 }
 
 /** Parses a flat reply that has four elements per alert: fingerprint, meta, body, and settled. */
-function readAlertTexts(reply: readonly (string | null)[]): RefusedAlert[] {
-  const alerts: RefusedAlert[] = [];
+function readAlertTexts(reply: readonly (string | null)[]): RawAlert[] {
+  const alerts: RawAlert[] = [];
   for (let at = 0; at < reply.length; at += 4) {
     const texts = { meta: reply[at + 1] ?? '', body: reply[at + 2] ?? null, settled: reply[at + 3] ?? null };
     alerts.push({ fingerprint: reply[at] ?? '', texts });

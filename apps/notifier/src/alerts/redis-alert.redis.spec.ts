@@ -9,7 +9,7 @@ import { anAlert } from '../testing/an-alert';
 import { encodeMeta } from './alert-codec';
 import type { AlertChange, StoredAlert } from './alert-store';
 import { describeAlertStore, forget, settle, sorted, store, touch } from './alert-store.contract';
-import { refusedState, runCommit } from './redis-alert-commands';
+import { toRejectedState, runCommit } from './redis-alert-commands';
 import { RedisAlertStore } from './redis-alert.store';
 
 const redis = useRedis();
@@ -133,10 +133,10 @@ describe('RedisAlertStore', () => {
     });
     expect(refused).toMatchObject([{ fingerprint: 'x', texts: { body: null, settled: `${first.version} g1` } }]);
     const source = { redis: redis.admin, keys: redis.keys, unreadable: new UnreadableRows(nullLog) };
-    expect(refused.flatMap((alert) => refusedState(source, alert, first)!.alert)).toEqual([
+    expect(refused.flatMap((alert) => toRejectedState(source, alert, first)!.alert)).toEqual([
       { ...first, endsAtMs: 7, settledIn: ['g1'] },
     ]);
-    expect(refusedState(source, refused[0]!, { ...first, version: first.version + 1 })).toBeNull();
+    expect(toRejectedState(source, refused[0]!, { ...first, version: first.version + 1 })).toBeNull();
   });
 
   it.each([

@@ -17,7 +17,7 @@ export interface Downtime {
  * `updatedAtMs` doesn't change, so that a message that was sent during the downtime still counts as newer.
  */
 export function restoreLifetime(alert: StoredAlert, outage: Downtime, nowMs: number): AlertWrite | null {
-  const leftMs = leftLifetimeMs(alert, outage);
+  const leftMs = getRemainingLifetimeMs(alert, outage);
   if (leftMs === null) return null;
   const { fingerprint, updatedAtMs } = alert;
   return { kind: 'touch', fingerprint, expected: alert, endsAtMs: nowMs + leftMs, updatedAtMs };
@@ -27,7 +27,7 @@ export function restoreLifetime(alert: StoredAlert, outage: Downtime, nowMs: num
  * Returns the lifetime that an alert had left when the downtime began, ms. Null if the alert had already resolved, has
  * left a group, or has been refreshed since.
  */
-export function leftLifetimeMs(alert: StoredAlert, { sinceMs, noticedMs }: Downtime): number | null {
+export function getRemainingLifetimeMs(alert: StoredAlert, { sinceMs, noticedMs }: Downtime): number | null {
   const { endsAtMs, updatedAtMs, settledIn } = alert;
   if (endsAtMs <= sinceMs || updatedAtMs >= noticedMs || settledIn.length > 0) return null;
   const leftMs = endsAtMs - Math.max(sinceMs, updatedAtMs);
@@ -35,7 +35,7 @@ export function leftLifetimeMs(alert: StoredAlert, { sinceMs, noticedMs }: Downt
 }
 
 /** The end of an alert before and after `restoreLifetime`. */
-export interface Extension {
+export interface LifetimeExtension {
   readonly beforeMs: number;
   readonly endsAtMs: number;
   /** Lifetime that was left, ms. */
@@ -49,7 +49,11 @@ export interface Extension {
  * - An alert that was extended, because the forward jump looked like downtime, gets its previous end time back.
  * - An alert that resolved only because the clock was ahead returns to its groups.
  */
-export function correctLifetime(alert: StoredAlert, extended: Extension | undefined, nowMs: number): AlertWrite | null {
+export function correctLifetime(
+  alert: StoredAlert,
+  extended: LifetimeExtension | undefined,
+  nowMs: number,
+): AlertWrite | null {
   const { fingerprint, endsAtMs, updatedAtMs } = alert;
   const touch = { kind: 'touch', fingerprint, expected: alert } as const;
   const isTimeoutAhead = alert.timeout && wasSetAhead(updatedAtMs, nowMs);

@@ -1,7 +1,7 @@
 import type { Alert, Resolution } from '@tocsin/labels/alert';
 import { describe, expect, it } from 'vitest';
 import { anAlert } from '../testing/an-alert';
-import { resolutionAfter, whyResolved } from './why-resolved';
+import { determineResolution, whyResolved } from './why-resolved';
 
 const nowMs = 1_000_000;
 const sentMs = nowMs - 60_000;
@@ -24,7 +24,7 @@ describe('whyResolved', () => {
   });
 });
 
-describe('resolutionAfter', () => {
+describe('determineResolution', () => {
   const graph = (expr: string, host = 'http://prometheus') => `${host}/graph?g0.expr=${expr}&g0.tab=1`;
   it.each<[string, string, string, Resolution | undefined, Resolution['because'] | undefined]>([
     ['the same expression', graph('up'), graph('up'), { because: 'no-result' }, 'no-result'],
@@ -35,6 +35,6 @@ describe('resolutionAfter', () => {
     ['a rule that was removed', graph('up'), 'http://new', { because: 'rule-removed' }, 'rule-removed'],
   ])('with %s', (_, before, generatorURL, resolution, because) => {
     const resolved = anAlert('a', { generatorURL, resolution });
-    expect(resolutionAfter({ generatorURL: before }, resolved)?.because).toBe(because);
+    expect(determineResolution({ generatorURL: before }, resolved)?.because).toBe(because);
   });
 });

@@ -39,16 +39,16 @@ export function resolvedText(alert: Ended, nowMs: number): string | null {
 }
 
 /** Returns the resolution to store when a firing alert resolves. It is `rule-changed` if the rule's expression has changed. */
-export function resolutionAfter(before: Pick<Alert, 'generatorURL'>, resolved: Alert): Resolution | undefined {
+export function determineResolution(before: Pick<Alert, 'generatorURL'>, resolved: Alert): Resolution | undefined {
   const { resolution, generatorURL } = resolved;
   if (resolution !== undefined && resolution.because !== 'no-result') return resolution;
   if (before.generatorURL === generatorURL) return resolution;
-  const old = expressionOf(before.generatorURL);
-  const current = expressionOf(generatorURL);
+  const old = parseGraphExpression(before.generatorURL);
+  const current = parseGraphExpression(generatorURL);
   return old === null || current === null || old === current ? resolution : { because: 'rule-changed' };
 }
 
 /** Returns the PromQL expression in a graph URL of Prometheus or Tocsin, or null if the URL has none. */
-function expressionOf(generatorURL: string): string | null {
+function parseGraphExpression(generatorURL: string): string | null {
   return URL.canParse(generatorURL) ? new URL(generatorURL).searchParams.get('g0.expr') : null;
 }

@@ -40,7 +40,7 @@ export class RestoreStateService {
     await this.earlyFlushes.rememberAll();
     await this.downtimeRecovery.start();
     this.readiness.stateRestored();
-    await this.announcement.announce(this.downtimeRecovery.outageSinceMs);
+    await this.announcement.announce(this.downtimeRecovery.downtimeSinceMs);
   }
 
   @OnStop('workers', 'group timers')

@@ -6,7 +6,7 @@ import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { listKeys, rejectRunningInstances } from '@tocsin/state/backup/redis-installation.client';
 import type { RedisBackend } from '@tocsin/state/instance/backend.client';
 import { RedisEpoch } from '../state/redis-epoch.store';
-import { restoringEpoch } from '../state/state-phase';
+import { toRestoringEpoch } from '../state/state-phase';
 
 const RENEW_INTERVAL_MS = 1_000;
 const KEYS_PER_COMMAND = 500;
@@ -30,7 +30,7 @@ export async function replaceRedisState(backend: RedisBackend, fill: () => Promi
   const epoch = new RedisEpoch(redis.commands, keys, randomUUID(), backend.unusableBecause);
   // Positions start at the time in microseconds, so that they are higher than those of any earlier state.
   const take = () => epoch.take(oldEpoch, clock.nowMs() * 1_000);
-  if (oldEpoch.startsWith(restoringEpoch('')) || !(await take())) {
+  if (oldEpoch.startsWith(toRestoringEpoch('')) || !(await take())) {
     throw new AppError(STORAGE_IN_USE, 'another process is restoring this Redis; try again in ten seconds');
   }
   const renewals = new PeriodicTask({

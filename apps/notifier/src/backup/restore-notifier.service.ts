@@ -1,7 +1,7 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import type { EntryWriters } from '@tocsin/state/backup/snapshot';
 import type { AlertWrite, StoredAlert } from '../alerts/alert-store';
-import { MAX_BATCH_WRITES, settleWrite } from '../alerts/plan-writes';
+import { MAX_BATCH_WRITES, createSettleWrite } from '../alerts/plan-writes';
 import type { RecordWrite } from '../notifications/notification-log';
 import type { NotificationRecord } from '../notifications/notification-record';
 import type { RowKind, RowStore } from '../shared-rows/row-store';
@@ -92,7 +92,7 @@ async function writeAlerts(ports: RestorePorts, alerts: readonly StoredAlert[], 
   });
   const version = await ports.commitAlerts(stores);
   const settles = alerts.flatMap(({ fingerprint, endsAtMs, settledIn }) =>
-    settledIn.map((groupId) => settleWrite({ fingerprint, version, endsAtMs }, groupId)),
+    settledIn.map((groupId) => createSettleWrite({ fingerprint, version, endsAtMs }, groupId)),
   );
   for (let start = 0; start < settles.length; start += MAX_BATCH_WRITES) {
     await ports.commitAlerts(settles.slice(start, start + MAX_BATCH_WRITES));

@@ -1,7 +1,7 @@
 import { nullLog } from '@tocsin/common/log/log';
 import type { Backend, DiskBackend, RedisBackend } from '@tocsin/state/instance/backend.client';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
-import { redisText, type StoredText } from '@tocsin/state/values/stored-text.store';
+import { createRedisText, type StoredText } from '@tocsin/state/values/stored-text.store';
 import type { AlertWrite } from '../alerts/alert-store';
 import { type Liveness, RedisLiveness } from '../alerts/liveness.store';
 import { runCommit } from '../alerts/redis-alert-commands';
@@ -56,7 +56,7 @@ function openInRedis({ redis: { commands: redis }, keys, clock }: RedisBackend):
   const noQueue = { completed: () => {} };
   return {
     liveness: new RedisLiveness(redis, keys),
-    linkKey: redisText(redis, keys.linkKey()),
+    linkKey: createRedisText(redis, keys.linkKey()),
     usedConfigs: new RedisUsedConfigs(redis, keys, source.unreadable),
     lastMatches: new RedisLastMatches(redis, keys),
     records: new RedisNotificationLog({ ...source, clock, queues: { groups: noQueue, deliveries: noQueue } }),

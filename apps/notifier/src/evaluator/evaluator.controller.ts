@@ -1,7 +1,7 @@
 import { Controller, Get, Param, Req, Res } from '@nestjs/common';
 import type { LastPush } from '@tocsin/api/pushes';
-import { pathOf } from '@tocsin/http/server/error.filter';
-import { pathPart, ProblemError } from '@tocsin/http/server/http.errors';
+import { getRequestPath } from '@tocsin/http/server/error.filter';
+import { encodePathSegment, ProblemError } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { DatasourceClient } from './datasource.client';
@@ -53,7 +53,10 @@ export class EvaluatorController {
     response: 'RuleEvaluations',
   })
   evaluations(@Param('group') group: string, @Param('rule') rule: string, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/tocsin/v1/rules/${pathPart(group)}/${pathPart(rule)}/evaluations`, reply);
+    return this.forward(
+      `api/tocsin/v1/rules/${encodePathSegment(group)}/${encodePathSegment(rule)}/evaluations`,
+      reply,
+    );
   }
 
   @Get('metrics/query')
@@ -136,7 +139,7 @@ export class EvaluatorController {
   @Get('metrics/label/:name/values')
   @Operation(describeQuery('label/{name}/values', { id: 'listLabelValues', response: STRINGS, query: SERIES_QUERY }))
   labelValues(@Param('name') name: string, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/label/${pathPart(name)}/values${getQueryString(request)}`, reply);
+    return this.forward(`api/v1/label/${encodePathSegment(name)}/values${getQueryString(request)}`, reply);
   }
 
   private async forward(path: string, reply: FastifyReply): Promise<void> {
@@ -153,5 +156,5 @@ export class EvaluatorController {
 }
 
 function getQueryString(request: FastifyRequest): string {
-  return request.url.slice(pathOf(request).length);
+  return request.url.slice(getRequestPath(request).length);
 }

@@ -14,7 +14,7 @@ import { DiskUsedConfigs, UsedConfigs } from '../reload/used-configs.store';
 import { RetentionOptions } from '../shared-rows/retention-options';
 import { getSilenceState } from '../silences/silence';
 import type { SilenceView } from '../silences/silence-store';
-import { movedToRedis, openDiskPorts } from '../state/disk-ports';
+import { openMovedToRedisMarker, openDiskPorts } from '../state/disk-ports';
 import { MergeBackService, type MergedCounts } from '../state/merge-back.service';
 import { NotificationReplica, ReplicatedNotificationLog } from '../state/replicated-notification-log.store';
 import { knownGroups, StatePorts } from '../state/state-ports';
@@ -64,7 +64,7 @@ export class ImportNotifierService {
 
   private async move(store: DiskStore, folder: string): Promise<void> {
     const ports = openDiskPorts(store, this.clock, this.options.dataRetentionMs, this.target.rows.kinds);
-    const progress = movedToRedis(store);
+    const progress = openMovedToRedisMarker(store);
     if ((await progress.read()) === 'done') return;
     const lastUsedMs = await ports.liveness.lastBeatMs();
     if (lastUsedMs !== null && (await this.isOutdated(lastUsedMs))) {

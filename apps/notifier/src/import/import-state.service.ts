@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { hasState } from '@tocsin/state/disk/load-state.service';
 import type { Backend } from '@tocsin/state/instance/backend.client';
 import { Platform } from '@tocsin/state/instance/platform';
-import { DiskText, redisText, type StoredText } from '@tocsin/state/values/stored-text.store';
+import { DiskText, createRedisText, type StoredText } from '@tocsin/state/values/stored-text.store';
 import { ActiveConfig } from '../pipeline/active-config';
 import { StatePorts } from '../state/state-ports';
 import { Timeline } from '../timeline/timeline-event';
@@ -55,5 +55,5 @@ export class ImportStateService {
 /** Returns the record of how far the import from Alertmanager has come. */
 function openProgress(backend: Backend): StoredText {
   if (backend.kind === 'embedded') return new DiskText(backend.store, 'moved-in', 'state');
-  return redisText(backend.redis.commands, backend.keys.importProgress());
+  return createRedisText(backend.redis.commands, backend.keys.importProgress());
 }

@@ -16,7 +16,7 @@ export abstract class IngestOptions {
 @Injectable()
 export class AlertLimitService {
   /** Null if there is no limit. */
-  readonly limit: { alerts: AlertnameLimit; onRefused: (dropped: readonly Alert[], sender: string) => void } | null =
+  readonly limit: { alerts: AlertnameLimit; onRejected: (dropped: readonly Alert[], sender: string) => void } | null =
     null;
 
   constructor(
@@ -30,7 +30,7 @@ export class AlertLimitService {
     if (perAlertnameLimit === null) return;
     const alerts = new AlertnameLimit(perAlertnameLimit, alertStore.alerts.values());
     alertStore.onChange((changes) => alerts.apply(changes));
-    this.limit = { alerts, onRefused: (dropped, sender) => this.report(dropped, sender) };
+    this.limit = { alerts, onRejected: (dropped, sender) => this.report(dropped, sender) };
   }
 
   private report(dropped: readonly Alert[], sender: string): void {

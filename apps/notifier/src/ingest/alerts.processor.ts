@@ -3,7 +3,7 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { type Alert, getEndOnArrivalMs, isResolved } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { AlertMessage, AlertsMessage } from '@tocsin/state/queue/alerts.queue';
-import { KEPT_MS } from '../alerts/forget-alerts.service';
+import { RESOLVED_KEPT_MS } from '../alerts/forget-alerts.service';
 import type { NotifierMetrics } from '../pipeline/notifier.metrics';
 
 /** Handles the alerts that Tocsin's evaluators send through the `alerts` queue. */
@@ -23,7 +23,7 @@ export class AlertsProcessor {
     const nowMs = this.clock.nowMs();
     const alerts = message.alerts
       .filter((alert) => !this.isOutdated(alert, message.slotMs, nowMs))
-      .map((alert) => alertOf(alert, message.slotMs, nowMs));
+      .map((alert) => toReceivedAlert(alert, message.slotMs, nowMs));
     const resolved = alerts.filter((alert) => isResolved(alert, nowMs)).length;
     this.metrics.alertsReceived('queue', { firing: alerts.length - resolved, resolved });
     // Alerts that the heap limit rejects don't fail the message, because the evaluator sends them again while they fire.
@@ -42,14 +42,14 @@ export class AlertsProcessor {
     const { labels, startsAtMs, endsAtMs, evaluatedAtMs = slotMs } = alert;
     const hasExpired = endsAtMs > evaluatedAtMs && endsAtMs <= nowMs;
     if (!hasExpired) return false;
-    if (nowMs - evaluatedAtMs > KEPT_MS) return true;
+    if (nowMs - evaluatedAtMs > RESOLVED_KEPT_MS) return true;
     const known = this.findAlert(fingerprint(labels));
     return known !== undefined && known.startsAtMs === startsAtMs && !isResolved(known, nowMs);
   }
 }
 
 /** Converts an evaluator's message that arrives at `nowMs` to an alert. `slotMs` is the default evaluation time, epoch ms. */
-export function alertOf(message: AlertMessage, slotMs: number, nowMs: number): Alert {
+export function toReceivedAlert(message: AlertMessage, slotMs: number, nowMs: number): Alert {
   const { evaluatedAtMs = slotMs, firedWhileQueued: _, ...fields } = message;
   return {
     ...fields,

@@ -79,19 +79,19 @@ class PostReader {
 
   private readItem(item: unknown, at: number): void {
     // Alertmanager crashes here and closes the connection, so it has no error message for this.
-    if (item === null) return this.refuseLater({ kind: 'required', where: `${at} in body` });
+    if (item === null) return this.deferProblem({ kind: 'required', where: `${at} in body` });
     if (item instanceof TooLongElement)
       return void this.invalid.push({ labels: null, reason: `alert ${at} is ${item.reason}` });
     if (typeof item !== 'object' || Array.isArray(item))
       throw createWrongTypeError('alerts', item, 'value of type models.PostableAlert');
-    const fields = fieldsOf(item as Record<string, unknown>);
+    const fields = pickFields(item as Record<string, unknown>);
     const posted = readTexts(fields.annotations, '.annotations') ?? NO_LABELS;
     const annotations = isFromOldEvaluator(item) ? swapNoDataNames({ annotations: posted }).annotations : posted;
     const endsAt = this.readTime(fields.endsAt, '.endsAt');
     const startsAt = this.readTime(fields.startsAt, '.startsAt');
     const texts = this.readPublicTexts(fields, at);
     const labels = readTexts(fields.labels, 'Alert.labels');
-    if (labels === null) return this.refuseLater({ kind: 'required', where: `${at}.labels in body` });
+    if (labels === null) return this.deferProblem({ kind: 'required', where: `${at}.labels in body` });
     if (this.problem === null) this.accept(withoutEmpty(labels), annotations, startsAt, endsAt, texts, item);
   }
 
@@ -110,7 +110,7 @@ class PostReader {
     const end = endsAt ?? { ms: nowMs + resolveTimeoutMs, offsetMin: 0 };
     if (end.ms > nowMs) this.firing++;
     else this.resolved++;
-    const reason = whyInvalid(labels, annotations, start.ms, end.ms, labelNames);
+    const reason = validateAlert(labels, annotations, start.ms, end.ms, labelNames);
     if (reason !== null) {
       this.invalid.push({ labels, reason });
       return;
@@ -131,7 +131,7 @@ class PostReader {
     });
   }
 
-  private refuseLater(problem: Problem): void {
+  private deferProblem(problem: Problem): void {
     this.problem ??= problem;
   }
 
@@ -158,7 +158,7 @@ class PostReader {
     }
     const { generatorURL: value } = texts;
     if (value === '' || value === this.lastUrl || isRequestUri(value)) this.lastUrl = value;
-    else this.refuseLater({ kind: 'wrong-format', where: `${at}.generatorURL in body`, format: 'uri', value });
+    else this.deferProblem({ kind: 'wrong-format', where: `${at}.generatorURL in body`, format: 'uri', value });
     return texts;
   }
 }
@@ -190,7 +190,7 @@ const FIELD_NAMES = ['annotations', 'endsAt', 'startsAt', 'labels', ...publicTex
 type Fields = Partial<Record<(typeof FIELD_NAMES)[number], unknown>>;
 
 /** Picks the known fields of an alert. Field names are case-insensitive, as in Go. */
-function fieldsOf(item: Readonly<Record<string, unknown>>): Fields {
+function pickFields(item: Readonly<Record<string, unknown>>): Fields {
   const fields: Fields = {};
   for (const key in item) {
     const name = fieldNames.get(key) ?? fieldNames.get(key.toLowerCase());
@@ -229,7 +229,7 @@ function readTexts(value: unknown, field: string): Labels | null {
 /** The maximum number of labels, and of annotations, per alert. Millions of them would stall every later step. */
 const MAX_TEXTS = 1_000;
 
-function whyInvalid(
+function validateAlert(
   labels: Labels,
   annotations: Labels,
   startsAtMs: number,

@@ -59,7 +59,7 @@ export class EndedOnArrivalService {
     setNewest(this.ended, MAX_REMEMBERED, fingerprint, ended);
     const alertname = labelValue(labels, 'alertname') ?? '';
     // The key includes the cause, so that the alert is logged again once an `unknown` cause has been identified.
-    const key = JSON.stringify([ended.because, alertname, senderOf(generatorURL)]);
+    const key = JSON.stringify([ended.because, alertname, getOrigin(generatorURL)]);
     if (this.logged.has(key)) return;
     setNewest(this.logged, MAX_REMEMBERED, key, true);
     this.log[ended.because === 'unknown' ? 'info' : 'warn']('Alert had already ended when it arrived', {
@@ -72,7 +72,7 @@ export class EndedOnArrivalService {
 }
 
 /** Returns the origin of a generator URL, such as `http://prometheus:9090`, or '' if the URL is invalid. */
-function senderOf(generatorURL: string): string {
+function getOrigin(generatorURL: string): string {
   return URL.canParse(generatorURL) ? new URL(generatorURL).origin : '';
 }
 

@@ -4,7 +4,7 @@ import { type Alert, isResolved } from '@tocsin/labels/alert';
 import { describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../alerts/alert-store';
 import type { Rejection } from '../timeline/rejection';
-import { AlertsProcessor, alertOf } from './alerts.processor';
+import { AlertsProcessor, toReceivedAlert } from './alerts.processor';
 import { HeapLimitService } from './heap-limit.service';
 
 const MINUTE_MS = 60_000;
@@ -14,7 +14,7 @@ function aMessage(alertname: string, endsAtMs = HOUR_MS) {
   return { labels: { alertname }, annotations: {}, startsAtMs: 0, endsAtMs, generatorURL: '' };
 }
 
-const anAlert = (alertname: string, endsAtMs?: number): Alert => alertOf(aMessage(alertname, endsAtMs), 0, 0);
+const anAlert = (alertname: string, endsAtMs?: number): Alert => toReceivedAlert(aMessage(alertname, endsAtMs), 0, 0);
 
 /** The heap holds 1,000 bytes. Each stored alert adds `bytesPerAlert`. */
 function setUp(bytesPerAlert = 0) {

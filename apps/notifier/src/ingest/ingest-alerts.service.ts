@@ -27,7 +27,7 @@ export class IngestAlertsService {
     /** Enforces `--alerts.per-alertname-limit`. Null if there is no limit. */
     private readonly limit: {
       readonly alerts: AlertnameLimit;
-      readonly onRefused: (alerts: readonly Alert[], sender: string) => void;
+      readonly onRejected: (alerts: readonly Alert[], sender: string) => void;
     } | null = null,
     private readonly endedOnArrival: Pick<EndedOnArrivalService, 'inspect'> | null = null,
   ) {}
@@ -49,7 +49,7 @@ export class IngestAlertsService {
     const { admitted = [], dropped = [] } = Object.groupBy(alerts, (alert) =>
       limit.alerts.admit(alert, nowMs) ? 'admitted' : 'dropped',
     );
-    if (dropped.length > 0) limit.onRefused(dropped, sender);
+    if (dropped.length > 0) limit.onRejected(dropped, sender);
     return admitted;
   }
 
@@ -63,7 +63,7 @@ export class IngestAlertsService {
       const batches = planned.length > 0 ? planned : [[]];
       const refused = await Promise.all(
         batches.map(async (writes) => {
-          const commit = { writes, arms: this.armsFor(writes, nowMs), isAwaited: true };
+          const commit = { writes, arms: this.planFirstFlushes(writes, nowMs), isAwaited: true };
           const conflicting = await this.alertStore.commit(commit);
           for (const event of buildReceivedEvents(writes, conflicting, nowMs)) this.timeline.record(event);
           return conflicting;
@@ -77,7 +77,7 @@ export class IngestAlertsService {
   }
 
   /** Returns the first flush time for each group of the stored alerts. A group that is already scheduled keeps its time. */
-  private armsFor(writes: readonly AlertWrite[], nowMs: number): Arm[] {
+  private planFirstFlushes(writes: readonly AlertWrite[], nowMs: number): Arm[] {
     const { groups, config } = this.active;
     const arms = new Map<string, Arm>();
     for (const write of writes) {

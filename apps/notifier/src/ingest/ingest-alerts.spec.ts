@@ -36,7 +36,7 @@ function setUp(limit: number | null = null) {
       ? null
       : {
           alerts: new AlertnameLimit(limit),
-          onRefused: (alerts) => void refused.push(...alerts.map(({ labels }) => labels['x'] ?? '')),
+          onRejected: (alerts) => void refused.push(...alerts.map(({ labels }) => labels['x'] ?? '')),
         },
   );
   const groupOf = (labels: Labels) => groups.listGroupsForAlert(anAlertWith(labels))[0]?.id;

@@ -9,7 +9,7 @@ export abstract class AlertIntake {
 }
 
 /** Wraps `inner` so that it creates a tracing span for each batch of alerts. */
-export function tracedIngest(tracing: Tracing, inner: AlertIntake): AlertIntake {
+export function traceIngest(tracing: Tracing, inner: AlertIntake): AlertIntake {
   return {
     ingest(alerts, nowMs, sender) {
       const { tracer } = tracing;
@@ -23,7 +23,7 @@ export function tracedIngest(tracing: Tracing, inner: AlertIntake): AlertIntake 
 }
 
 /** Wraps the store so that each commit records the request's trace as a cause of the next flush of its groups. */
-export function tracedAlertStore(
+export function traceAlertStore(
   tracing: Tracing,
   causes: TraceCauses,
   alertStore: Pick<AlertStore, 'alerts' | 'commit'>,

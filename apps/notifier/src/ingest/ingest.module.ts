@@ -20,7 +20,7 @@ import { AlertsProcessor } from './alerts.processor';
 import { HeapLimitService } from './heap-limit.service';
 import { EndedOnArrivalService } from './ended-on-arrival.service';
 import { IngestAlertsService } from './ingest-alerts.service';
-import { AlertIntake, tracedAlertStore, tracedIngest } from './ingest-spans.service';
+import { AlertIntake, traceAlertStore, traceIngest } from './ingest-spans.service';
 import { RejectedAlertsService } from './rejected-alerts.service';
 
 /** Accepts alerts over HTTP, from the queue in Redis, and from an evaluator in the same process. */
@@ -43,9 +43,9 @@ import { RejectedAlertsService } from './rejected-alerts.service';
         Clock,
       ],
       useFactory: (alertStore, active, { limit }, endedOnArrival, tracing, causes, timeline, clock) => {
-        const tracedStore = tracedAlertStore(tracing, causes, alertStore);
+        const tracedStore = traceAlertStore(tracing, causes, alertStore);
         const service = new IngestAlertsService(tracedStore, active, clock, timeline, limit, endedOnArrival);
-        return tracedIngest(tracing, service);
+        return traceIngest(tracing, service);
       },
     }),
     factory({

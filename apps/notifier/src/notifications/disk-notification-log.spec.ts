@@ -80,7 +80,7 @@ describe('DiskNotificationLog', () => {
     const { disk, store, log } = await openLog(path, new FakeClock(), () => 0);
     const changes = [{ integration: 'x', expectedRevision: 0, record: NO_RECORD }];
     await log.write([{ groupId: 'g', fence: null, changes, arms: [] }]);
-    expect(disk.committed.entriesOf('notification-log')).toHaveLength(1);
+    expect(disk.committed.listEntries('notification-log')).toHaveLength(1);
     await store.close();
     await rm(path, { recursive: true });
   });
@@ -99,9 +99,9 @@ describe('DiskNotificationLog', () => {
     await clock.advance(1_000);
     for (const id of ['later1', 'later2', 'later3']) await write(id);
     await store.committed();
-    const lines = disk.committed.entriesOf('notification-log').flatMap(({ value }) => value.split('\n'));
+    const lines = disk.committed.listEntries('notification-log').flatMap(({ value }) => value.split('\n'));
     expect(lines.map((line) => line.split(' ')[0])).toEqual(['6:later1x', '6:later2x', '6:later3x']);
-    expect(disk.committed.entriesOf('notification-expiry')).toHaveLength(0);
+    expect(disk.committed.listEntries('notification-expiry')).toHaveLength(0);
     await store.close();
     await rm(path, { recursive: true });
   });

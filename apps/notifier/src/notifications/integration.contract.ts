@@ -1,4 +1,4 @@
-import { type Answer, HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
+import { type PeerHandler, HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Templates } from '../receivers/templates/templates';
 import { BROKEN, fakeTemplates } from '../receivers/templates/testing/fake-templates';
@@ -16,14 +16,14 @@ export interface HttpIntegrationUnderTest {
   /** Default true. */
   readonly hasTemplates?: boolean;
   /** The receiver's response to an accepted notification. */
-  readonly success: Answer;
+  readonly success: PeerHandler;
   /** Further fields of the outcome `delivered`. */
   readonly kept?: object;
   /** HTTP status codes after which the notification is retried. */
   readonly retried: readonly number[];
   readonly rejected: readonly number[];
   /** Responses with status 2xx that report an error, and their outcome. Absent: only the status counts. */
-  readonly refusals?: readonly (readonly [what: string, answer: Answer, outcome: 'retryable' | 'rejected'])[];
+  readonly refusals?: readonly (readonly [what: string, answer: PeerHandler, outcome: 'retryable' | 'rejected'])[];
   /** Whether one notification may take several requests. Default false. */
   readonly sendsSeveral?: boolean;
   /** Whether the integration reads the header `Retry-After`. Default true. */
@@ -42,7 +42,7 @@ const templates = fakeTemplates({ huge: HUGE });
 export function httpIntegrationContract(subject: HttpIntegrationUnderTest): void {
   const secret = 'canary-0123456789';
 
-  async function outcomeOf(answer: Answer, signal = new AbortController().signal): Promise<DeliveryOutcome> {
+  async function outcomeOf(answer: PeerHandler, signal = new AbortController().signal): Promise<DeliveryOutcome> {
     const peer = await startPeer(answer);
     const integration = subject.create(peer.origin(), secret, templates);
     const outcome = await integration.notify(aNotification(), signal);
@@ -149,7 +149,7 @@ export function httpIntegrationContract(subject: HttpIntegrationUnderTest): void
     }
 
     const timedOut = { kind: 'retryable', reason: 'contextDeadlineExceeded' };
-    it.each<[string, Answer, object]>([
+    it.each<[string, PeerHandler, object]>([
       ['hangs', () => {}, timedOut],
       [
         'hangs after the headers',
@@ -158,7 +158,7 @@ export function httpIntegrationContract(subject: HttpIntegrationUnderTest): void
       ],
     ])('ends at the timeout if the receiver %s', async (_, answer, expected) => {
       const limit = new AbortController();
-      const hang: Answer = (request, response, incoming) => {
+      const hang: PeerHandler = (request, response, incoming) => {
         answer(request, response, incoming);
         // Two timers, so that the client has read the response before the abort.
         setTimeout(() => setTimeout(() => limit.abort(new DOMException('', 'TimeoutError')), 25), 25);
@@ -172,7 +172,7 @@ export function httpIntegrationContract(subject: HttpIntegrationUnderTest): void
       expect(outcome).toMatchObject({ kind: 'retryable', reason: 'contextCanceled' });
     });
 
-    it.each<[string, Answer]>([
+    it.each<[string, PeerHandler]>([
       ['breaks the connection', (_, response) => response.destroy()],
       ['does not respond with HTTP', (_, __, incoming) => incoming.socket.end('nonsense\r\n\r\n')],
     ])('reports a network error if the receiver %s', async (_, answer) => {
@@ -196,7 +196,7 @@ export function httpIntegrationContract(subject: HttpIntegrationUnderTest): void
   });
 }
 
-async function startPeer(answer: Answer): Promise<HttpPeer> {
+async function startPeer(answer: PeerHandler): Promise<HttpPeer> {
   const peer = await HttpPeer.start(answer);
   onTestFinished(() => peer.stop());
   return peer;

@@ -5,7 +5,7 @@ import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import type { Backend } from '@tocsin/state/instance/backend.client';
 import { Platform } from '@tocsin/state/instance/platform';
-import { redisText, type StoredText } from '@tocsin/state/values/stored-text.store';
+import { createRedisText, type StoredText } from '@tocsin/state/values/stored-text.store';
 import { sharedTable } from '../shared-rows/shared-table.provider';
 import { ACKNOWLEDGEMENTS, AcknowledgementStore } from './acknowledgement';
 import { LinkKeyService, openDiskLinkKey } from './link-key.store';
@@ -33,7 +33,7 @@ export class OnCallModule {}
 
 function openLinkKey(backend: Backend): StoredText {
   if (backend.kind === 'embedded') return openDiskLinkKey(backend.store);
-  return redisText(backend.redis.commands, backend.keys.linkKey());
+  return createRedisText(backend.redis.commands, backend.keys.linkKey());
 }
 
 function createLinkKey(): string {

@@ -2,7 +2,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import type { Alert } from '@tocsin/labels/alert';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { AlertStore } from '../alerts/alert-store';
-import { tracedAlertStore, tracedIngest } from '../ingest/ingest-spans.service';
+import { traceAlertStore, traceIngest } from '../ingest/ingest-spans.service';
 import type { DeliveryOutcome } from '../notifications/delivery';
 import type { Notification } from '../notifications/integration';
 import { anIntegration } from '../testing/a-config';
@@ -26,7 +26,7 @@ describe('tracing of received alerts', () => {
 
   it('creates one span for all alerts of a request', async () => {
     const ingest = vi.fn(async () => {});
-    await tracedIngest(tracer, { ingest }).ingest(alerts, 5, '10.0.0.7');
+    await traceIngest(tracer, { ingest }).ingest(alerts, 5, '10.0.0.7');
     expect(ingest).toHaveBeenCalledWith(alerts, 5, '10.0.0.7');
     expect(tracer.spans).toMatchObject([
       { start: { name: 'provider.mem.Put', kind: 'producer' }, attributes: { 'alerting.alerts.count': 2 } },
@@ -36,7 +36,7 @@ describe('tracing of received alerts', () => {
   it('creates no span while tracing is off', async () => {
     tracer.isOn = false;
     const ingest = vi.fn(async () => {});
-    await tracedIngest(tracer, { ingest }).ingest(alerts, 5, '10.0.0.7');
+    await traceIngest(tracer, { ingest }).ingest(alerts, 5, '10.0.0.7');
     expect([ingest.mock.calls.length, tracer.spans.length]).toEqual([1, 0]);
   });
 
@@ -47,7 +47,7 @@ describe('tracing of received alerts', () => {
   ])('%s', async (_, current, expected) => {
     tracer.currentRef = current;
     const commit = vi.fn(async () => ['conflict']);
-    const alertStore = tracedAlertStore(tracer, causes, {
+    const alertStore = traceAlertStore(tracer, causes, {
       alerts: new Map() as unknown as AlertStore['alerts'],
       commit,
     });

@@ -1,4 +1,4 @@
-import { type Answer, HttpPeer } from '@tocsin/http/testing/http-peer';
+import { type PeerHandler, HttpPeer } from '@tocsin/http/testing/http-peer';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Integration, Notification } from '../notifications/integration';
 import { aNotification, aNotifiedAlert } from '../notifications/integration.contract';
@@ -81,7 +81,7 @@ async function deliver(integration: Integration, changes: Partial<Notification>)
 
 /** The requests that a server gets for a notification. */
 async function received(kind: keyof typeof ENTRIES, changes: Partial<Notification>, own = {}): Promise<string> {
-  const answer: Answer = (_, response) => response.end(ANSWERS[kind] ?? JSON.stringify(ACCEPTED));
+  const answer: PeerHandler = (_, response) => response.end(ANSWERS[kind] ?? JSON.stringify(ACCEPTED));
   const peer = await HttpPeer.start(answer);
   onTestFinished(() => peer.stop());
   const url = `${peer.origin()}/`;

@@ -1,5 +1,5 @@
 import { fields, listOf, mapOf, number, optional, parseStored, text } from '@tocsin/common/shape';
-import { committedIfPossible, type DiskTable, type TableStore } from '@tocsin/state/disk/disk-table';
+import { waitForCommitIfPossible, type DiskTable, type TableStore } from '@tocsin/state/disk/disk-table';
 import type { RedisClient } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import type { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
@@ -43,12 +43,12 @@ export class DiskUsedConfigs implements UsedConfigs {
 
   async remember(config: UsedConfig): Promise<void> {
     this.table.put(String(config.hash), config);
-    await committedIfPossible(this.store);
+    await waitForCommitIfPossible(this.store);
   }
 
   async forget(hash: number): Promise<void> {
     this.table.remove(String(hash));
-    await committedIfPossible(this.store);
+    await waitForCommitIfPossible(this.store);
   }
 }
 

@@ -4,7 +4,7 @@ import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import type { EgressPolicy } from '@tocsin/http/client/egress.client';
 import { HttpClientOptions } from '@tocsin/http/client/http-client.client';
-import { openWebGuard, WebAccessControl } from '@tocsin/http/server/web-access-control.service';
+import { openWebAccessControl, WebAccessControl } from '@tocsin/http/server/web-access-control.service';
 import { Platform } from '@tocsin/state/instance/platform';
 import { OutgoingContext } from '../receivers/sending/sender';
 import { AddressOptions, ServerUrls } from './server-urls';
@@ -23,7 +23,7 @@ export class WebAccess {
   readonly guard: WebAccessControl | null;
 
   constructor({ webConfigFile }: AccessOptions, clock: Clock, log: Log) {
-    this.guard = openWebGuard(webConfigFile, clock, log);
+    this.guard = openWebAccessControl(webConfigFile, clock, log);
   }
 }
 

@@ -1,4 +1,4 @@
-import { committedIfPossible, readRow, type TableStore, type TextTable } from '@tocsin/state/disk/disk-table';
+import { waitForCommitIfPossible, readRow, type TableStore, type TextTable } from '@tocsin/state/disk/disk-table';
 import {
   decodeRow,
   encodeRow,
@@ -10,7 +10,7 @@ import {
   type RowStore,
   type RowWrite,
   type RowWriteResult,
-  stateAfter,
+  toRowState,
   toRowKey,
   type Versioned,
 } from './row-store';
@@ -38,7 +38,7 @@ export class DiskRowStore<Row> extends RowReplica<Row> implements RowStore<Row> 
   }
 
   async write(writes: readonly RowWrite<Row>[], maxCount = NO_LIMIT): Promise<RowWriteResult> {
-    const states = writes.map((write) => stateAfter(this.kind, write, this.lastVersion + 1));
+    const states = writes.map((write) => toRowState(this.kind, write, this.lastVersion + 1));
     let added = 0;
     for (const write of writes) {
       const { kind, expectedVersion } = write;
@@ -54,7 +54,7 @@ export class DiskRowStore<Row> extends RowReplica<Row> implements RowStore<Row> 
     this.apply(++this.lastVersion, states);
     // A client must get an error if its row isn't on disk, but cleanup should continue even on a full disk.
     const isRemoval = writes.every(({ kind }) => kind === 'delete');
-    await (isRemoval ? committedIfPossible(this.store) : this.store.committed());
+    await (isRemoval ? waitForCommitIfPossible(this.store) : this.store.committed());
     return 'written';
   }
 }

@@ -83,7 +83,7 @@ export class RedisStream {
 }
 
 /** Returns the value of a stream entry's field, or '' if the entry doesn't have it. */
-export function fieldOf(fields: readonly string[], name: string): string {
+export function getStreamField(fields: readonly string[], name: string): string {
   const index = fields.indexOf(name);
   return index === -1 ? '' : (fields[index + 1] ?? '');
 }

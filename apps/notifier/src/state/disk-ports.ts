@@ -37,6 +37,6 @@ export function openDiskPorts(
 }
 
 /** Returns the marker that is `done` once the state in this directory has been imported into Redis. */
-export function movedToRedis(store: DiskStore): DiskText {
+export function openMovedToRedisMarker(store: DiskStore): DiskText {
   return new DiskText(store, 'moved-in', 'to-redis');
 }

@@ -12,8 +12,8 @@ import { ActiveConfig } from '../pipeline/active-config';
 import { RetentionOptions } from '../shared-rows/retention-options';
 import { findSharedTables } from '../shared-rows/shared-table.provider';
 import { OpenPorts, WebModule } from '../web/web.module';
-import { movedToRedis, openDiskPorts } from './disk-ports';
-import { instanceDetails } from './instance-details';
+import { openMovedToRedisMarker, openDiskPorts } from './disk-ports';
+import { getInstanceDetails } from './instance-details';
 import { OutageMetrics } from './outage.metrics';
 import { portProviders } from './ports.provider';
 import { StatePorts } from './state-ports';
@@ -34,7 +34,7 @@ class DiskConnection implements StateConnection {
 
   @OnStart('stores')
   warnIfMoved(): void {
-    if (!movedToRedis(this.backend.store).remove()) return;
+    if (!openMovedToRedisMarker(this.backend.store).remove()) return;
     this.platform.log.warn('Starting without alerts and silences: they were moved to Redis', {
       hint: 'set REDIS_URL to continue there, or import the silences with "tocsin silence import"',
     });
@@ -73,7 +73,7 @@ class DiskConnection implements StateConnection {
 
   async join(address: string): Promise<void> {
     const self = { name: this.platform.instance, address };
-    this.registry = new SingleInstanceRegistry(self, () => instanceDetails(this.active));
+    this.registry = new SingleInstanceRegistry(self, () => getInstanceDetails(this.active));
   }
 }
 

@@ -5,14 +5,14 @@ import { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { Platform } from '@tocsin/state/instance/platform';
 import { RedisInstanceRegistry } from '@tocsin/state/instance/redis-instance-registry';
 import { type QueueStatus, readAlertsQueueStatus } from '@tocsin/state/queue/queue-status.client';
-import { guardLua } from '@tocsin/state/redis/lua-command.loader';
+import { setLuaPrecondition } from '@tocsin/state/redis/lua-command.loader';
 import { StateConnection } from '../cluster/state-connection';
 import type { StateStatus } from '../cluster/state-status';
 import { ActiveConfig } from '../pipeline/active-config';
 import { BLOCK_MS } from '../shared-rows/redis-stream';
 import { RetentionOptions } from '../shared-rows/retention-options';
 import { Timeline } from '../timeline/timeline-event';
-import { instanceDetails } from './instance-details';
+import { getInstanceDetails } from './instance-details';
 import { OutageModeService } from './outage-mode.service';
 import { OutageMetrics } from './outage.metrics';
 import { RedisEpoch } from './redis-epoch.store';
@@ -59,7 +59,7 @@ export class RedisConnectionService implements StateConnection {
     });
     // The precondition makes Redis reject Lua commands if it has lost data that this notifier has already seen.
     const getPrecondition = () => this.mode.getPrecondition({ epoch: keys.epoch(), position: keys.alertPosition() });
-    for (const connection of [redis.commands, state.blocking]) guardLua(connection, getPrecondition);
+    for (const connection of [redis.commands, state.blocking]) setLuaPrecondition(connection, getPrecondition);
     this.follower = new RedisNotificationFollower({ ...common, redis: redis.blocking(BLOCK_MS), unreadable, records });
   }
 
@@ -121,7 +121,7 @@ export class RedisConnectionService implements StateConnection {
     const { redis, keys, clock } = this.backend;
     const { instance, log } = this.platform;
     const self = { name: instance, address };
-    const details = () => instanceDetails(this.active);
+    const details = () => getInstanceDetails(this.active);
     const registry = new RedisInstanceRegistry({ app: 'notifier', self, details, redis, keys, clock, log });
     await registry.start();
     this.registry = registry;

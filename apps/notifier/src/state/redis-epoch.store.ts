@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
-import { luaCommand, type RedisClient, runLuaUnguarded } from '@tocsin/state/redis/lua-command.loader';
+import { createLuaCommand, type RedisClient, runLuaWithoutPrecondition } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import publishEpochLua from './commands/publishEpoch-1.lua';
 import takeEpochLua from './commands/takeEpoch-2.lua';
-import { type RedisCheck, restoringEpoch } from './state-phase';
+import { type RedisCheck, toRestoringEpoch } from './state-phase';
 
-const takeEpoch = luaCommand('takeEpoch-2', takeEpochLua);
-const publishEpoch = luaCommand('publishEpoch-1', publishEpochLua);
+const takeEpoch = createLuaCommand('takeEpoch-2', takeEpochLua);
+const publishEpoch = createLuaCommand('publishEpoch-1', publishEpochLua);
 
 /** The restore lock expires after this time unless it is renewed. */
 const RESTORE_TTL_MS = 10_000;
@@ -25,7 +25,7 @@ export class RedisEpoch {
     private readonly instance: string,
     private readonly unusableBecause: () => string | null,
   ) {
-    this.restoring = restoringEpoch(instance);
+    this.restoring = toRestoringEpoch(instance);
   }
 
   /** The value of the epoch key while this notifier holds the restore lock. */
@@ -51,13 +51,18 @@ export class RedisEpoch {
   async take(expected: string, position: number): Promise<boolean> {
     const keys = [this.keys.epoch(), this.keys.alertPosition()];
     const args = [expected, this.restoring, RESTORE_TTL_MS, position];
-    return (await runLuaUnguarded(this.redis, takeEpoch, keys, args)) === 1;
+    return (await runLuaWithoutPrecondition(this.redis, takeEpoch, keys, args)) === 1;
   }
 
   /** Completes a restore by setting a new epoch, and returns it. Null if another notifier has taken the lock. */
   async publish(): Promise<string | null> {
     const epoch = randomUUID();
-    const result = await runLuaUnguarded(this.redis, publishEpoch, [this.keys.epoch()], [this.restoring, epoch]);
+    const result = await runLuaWithoutPrecondition(
+      this.redis,
+      publishEpoch,
+      [this.keys.epoch()],
+      [this.restoring, epoch],
+    );
     return result === 1 ? epoch : null;
   }
 }

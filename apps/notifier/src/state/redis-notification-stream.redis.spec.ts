@@ -5,7 +5,7 @@ import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { useRedis } from '@tocsin/state/testing/redis-fixture';
 import { describe, expect, it } from 'vitest';
 import { RedisNotificationLog } from '../notifications/redis-notification-log.store';
-import { notificationPublisher, RedisNotificationFollower } from './redis-notification-stream.store';
+import { createNotificationPublisher, RedisNotificationFollower } from './redis-notification-stream.store';
 import { NotificationReplica, ReplicatedNotificationLog } from './replicated-notification-log.store';
 import { diskPorts } from './testing/disk-ports';
 import { notify } from './testing/test-notifier';
@@ -23,7 +23,7 @@ function open(instance: string, groupIds: readonly string[] = []) {
   const unreadable = new UnreadableRows(nullLog);
   const options = { redis: connection.commands, keys, clock, instance, unreadable };
   const inner = new RedisNotificationLog({ ...options, queues });
-  const log = new ReplicatedNotificationLog(inner, replica, notificationPublisher(options));
+  const log = new ReplicatedNotificationLog(inner, replica, createNotificationPublisher(options));
   const follower = new RedisNotificationFollower({
     ...options,
     redis: connection.blocking(1_000),

@@ -7,7 +7,7 @@ import { RedisAlertStore } from '../alerts/redis-alert.store';
 import { RedisNotificationLog } from '../notifications/redis-notification-log.store';
 import { BLOCK_MS } from '../shared-rows/redis-stream';
 import type { AnyRowKind } from '../shared-rows/row-tables';
-import { notificationPublisher } from './redis-notification-stream.store';
+import { createNotificationPublisher } from './redis-notification-stream.store';
 import { NotificationReplica, ReplicatedNotificationLog } from './replicated-notification-log.store';
 import { openRows } from './state-ports';
 import { createSwitchedState, type SwitchedState } from './switched-state.store';
@@ -41,7 +41,7 @@ export class RedisState {
       queues: { groups: flushQueue, deliveries: deliveryQueue },
       retentionMs: recordRetentionMs,
     });
-    const publish = notificationPublisher({ redis: redis.commands, keys, instance });
+    const publish = createNotificationPublisher({ redis: redis.commands, keys, instance });
     this.records = new ReplicatedNotificationLog(redisRecords, this.replica, publish);
     const shared = {
       alertStore: this.alertStore,

@@ -74,7 +74,7 @@ export class NotificationReplica {
 export class ReplicatedNotificationLog implements NotificationLog, FailedNotificationIndex {
   /** The keys of records whose write hasn't been confirmed. Redis may have executed it and lost the response, so the
    *  notification can be in the log without having been published to the other notifiers. */
-  private readonly unanswered = new Set<string>();
+  private readonly unconfirmed = new Set<string>();
 
   constructor(
     private readonly inner: NotificationLog & FailedNotificationIndex,
@@ -115,9 +115,9 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
     );
     // Determine this before the write, because a concurrent load may see the new records before the write returns.
     const unknown = new Set(
-      changed.flat().filter((record) => this.replica.isNew(record) || this.unanswered.has(keyOf(record))),
+      changed.flat().filter((record) => this.replica.isNew(record) || this.unconfirmed.has(toRecordKey(record))),
     );
-    for (const record of unknown) this.unanswered.add(keyOf(record));
+    for (const record of unknown) this.unconfirmed.add(toRecordKey(record));
     // Receivers have already accepted these notifications, so the replica gets them even if the write fails or is slow.
     writes.forEach(({ fence }, index) => {
       if (fence?.queue !== 'groups') for (const sent of changed[index] ?? []) this.replica.put(sent);
@@ -129,7 +129,7 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
       if (results[index] !== 'written') return;
       for (const written of changed[index] ?? []) {
         this.replica.put(written);
-        this.unanswered.delete(keyOf(written));
+        this.unconfirmed.delete(toRecordKey(written));
         const isNew = unknown.has(written);
         // A write without a claim comes from a merge, and can contain notifications that were sent in outage mode.
         const isMerged = fence === null && written.record.lastNotified !== null;
@@ -154,6 +154,6 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
   }
 }
 
-function keyOf({ groupId, integration }: ReplicatedRecord): string {
+function toRecordKey({ groupId, integration }: ReplicatedRecord): string {
   return `${groupId} ${integration}`;
 }

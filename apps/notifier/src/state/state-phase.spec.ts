@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { type LocalState } from './local-state.store';
 import {
-  nextStep,
-  noteCheck,
+  planNextStep,
+  applyCheck,
   type RedisCheck,
-  restoringEpoch,
+  toRestoringEpoch,
   type StatePhase,
-  type Step,
-  waitedMs,
+  type OutageStep,
+  getWaitedMs,
 } from './state-phase';
 
 const GRACE_MS = 30_000;
@@ -30,17 +30,17 @@ const FOUND = {
   'lost its latest alerts': { epoch: 'e1', position: 9, checks: 6 },
   'lost its latest writes, but no alerts': { epoch: 'e1', position: 10, checks: 5 },
   'was restored by another notifier': { epoch: 'e2', position: 20, checks: 6 },
-  'is being restored by another notifier': { epoch: restoringEpoch('other'), position: 20, checks: 6 },
-  'is being restored by this notifier': { epoch: restoringEpoch('self'), position: 20, checks: 6 },
+  'is being restored by another notifier': { epoch: toRestoringEpoch('other'), position: 20, checks: 6 },
+  'is being restored by this notifier': { epoch: toRestoringEpoch('self'), position: 20, checks: 6 },
 } satisfies Record<string, RedisCheck | null>;
 
 const check = (state: StatePhase, found: RedisCheck | null, startedAtMs = 0, suspendedMs = 0): StatePhase =>
-  noteCheck(state, { found, position: POSITION, startedAtMs, suspendedMs });
-const step = (state: StatePhase, found: RedisCheck | null, nowMs = 0): Step['kind'] =>
-  nextStep(state, found, { restoring: restoringEpoch('self'), graceMs: GRACE_MS, nowMs }).kind;
+  applyCheck(state, { found, position: POSITION, startedAtMs, suspendedMs });
+const step = (state: StatePhase, found: RedisCheck | null, nowMs = 0): OutageStep['kind'] =>
+  planNextStep(state, found, { restoring: toRestoringEpoch('self'), graceMs: GRACE_MS, nowMs }).kind;
 
-describe('nextStep', () => {
-  it.each<[keyof typeof FOUND, ...Step['kind'][]]>([
+describe('planNextStep', () => {
+  it.each<[keyof typeof FOUND, ...OutageStep['kind'][]]>([
     // starting, shared, restoring, alone, alone since the start
     ['is unavailable', 'wait', 'wait', 'wait', 'wait', 'wait'],
     ['has all its data', 'merge', 'stay', 'restore', 'merge', 'merge'],
@@ -55,7 +55,7 @@ describe('nextStep', () => {
     expect(Object.values(PHASES).map((state) => step(check(state, found), found))).toEqual(steps);
   });
 
-  it.each<[keyof typeof FOUND, ...Step['kind'][]]>([
+  it.each<[keyof typeof FOUND, ...OutageStep['kind'][]]>([
     ['is unavailable', 'enter outage mode', 'enter outage mode', 'enter outage mode', 'wait', 'wait'],
     [
       'is being restored by another notifier',
@@ -72,7 +72,7 @@ describe('nextStep', () => {
   });
 });
 
-describe('noteCheck', () => {
+describe('applyCheck', () => {
   it.each(['shared', 'alone'] as const)('remembers in the phase %s that Redis lost data', (phase) => {
     const lost = check(PHASES[phase], FOUND['lost its latest writes, but no alerts']);
     expect(check(lost, FOUND['has all its data'])).toMatchObject({ lostData: true, redis });
@@ -88,7 +88,7 @@ describe('noteCheck', () => {
   it('counts the time since the first failed check, but not that in which the process was suspended', () => {
     const once = check(PHASES.shared, null, 1_000);
     const twice = check(once, null, 3_000, 60_000);
-    expect([waitedMs(once, 2_000), waitedMs(twice, 65_000)]).toEqual([1_000, 4_000]);
-    expect(waitedMs(check(twice, FOUND['has all its data'], 66_000), 67_000)).toBe(0);
+    expect([getWaitedMs(once, 2_000), getWaitedMs(twice, 65_000)]).toEqual([1_000, 4_000]);
+    expect(getWaitedMs(check(twice, FOUND['has all its data'], 66_000), 67_000)).toBe(0);
   });
 });

@@ -14,17 +14,17 @@ import type { LocalState } from './local-state.store';
  * In `restoring`, no group is flushed and access to the state waits. `alone` is the released name of outage mode, in
  * which the notifier uses its local state.
  *
- * `nextStep` decides, and `OutageModeService` carries it out.
+ * `planNextStep` decides, and `OutageModeService` carries it out.
  */
-export type StatePhase = Starting | Shared | Restoring | Alone;
+export type StatePhase = StartingPhase | SharedPhase | RestoringPhase | OutagePhase;
 
-export interface Starting {
+export interface StartingPhase {
   readonly phase: 'starting';
   /** When the phase began, epoch ms. */
   readonly sinceMs: number;
 }
 
-export interface Shared {
+export interface SharedPhase {
   readonly phase: 'shared';
   readonly sinceMs: number;
   readonly redis: KnownRedis;
@@ -34,7 +34,7 @@ export interface Shared {
   readonly lostData: boolean;
 }
 
-export interface Restoring {
+export interface RestoringPhase {
   readonly phase: 'restoring';
   readonly sinceMs: number;
   /** The identity of Redis before it lost its data. */
@@ -42,7 +42,7 @@ export interface Restoring {
   readonly local: LocalState;
 }
 
-export interface Alone {
+export interface OutagePhase {
   readonly phase: 'alone';
   readonly sinceMs: number;
   /** Null if Redis has been unavailable since startup. */
@@ -68,7 +68,7 @@ export interface RedisCheck {
 const RESTORING = 'restoring ';
 
 /** Returns the value of the epoch key while this instance is restoring Redis. */
-export function restoringEpoch(instance: string): string {
+export function toRestoringEpoch(instance: string): string {
   return `${RESTORING}${instance}`;
 }
 
@@ -84,7 +84,7 @@ export interface CheckResult {
 }
 
 /** Returns the state updated with the result of a check. */
-export function noteCheck(state: StatePhase, check: CheckResult): StatePhase {
+export function applyCheck(state: StatePhase, check: CheckResult): StatePhase {
   const { found, startedAtMs, suspendedMs } = check;
   switch (state.phase) {
     case 'starting':
@@ -109,7 +109,7 @@ function hasLost(known: KnownRedis, found: RedisCheck, position: number): boolea
 }
 
 /** What a notifier does after a check of Redis. */
-export type Step =
+export type OutageStep =
   /** Continue with this Redis, which has all its data. */
   | { readonly kind: 'stay' }
   /** Check again soon: Redis is unavailable, or another notifier is restoring it. */
@@ -122,25 +122,25 @@ export type Step =
   /** Like `merge`, but under the restore lock, because this Redis lacks data. */
   | { readonly kind: 'restore'; readonly into: RedisCheck };
 
-/** Decides what to do after a check. `found` is null if it failed, and `restoring` is this notifier's `restoringEpoch`. */
-export function nextStep(
+/** Decides what to do after a check. `found` is null if it failed, and `restoring` is this notifier's `toRestoringEpoch`. */
+export function planNextStep(
   state: StatePhase,
   found: RedisCheck | null,
   { restoring, graceMs, nowMs }: { restoring: string; graceMs: number; nowMs: number },
-): Step {
+): OutageStep {
   const wait = { kind: isGraceOver(state, graceMs, nowMs) ? 'enter outage mode' : 'wait' } as const;
   if (found === null) return wait;
   if (state.phase === 'shared')
     return state.lostData ? { kind: 'start restoring', known: state.redis } : { kind: 'stay' };
   const isRestoring = found.epoch === restoring;
   if (found.epoch.startsWith(RESTORING) && !isRestoring) return wait;
-  const isKnown = found.epoch === knownRedis(state)?.epoch;
+  const isKnown = found.epoch === getKnownRedis(state)?.epoch;
   const lacksData = found.epoch === '' || isRestoring || (isKnown && hasLostData(state));
   return { kind: lacksData ? 'restore' : 'merge', into: found };
 }
 
 /** Returns the identity of the Redis that this notifier last used, or null if it hasn't used one yet. */
-export function knownRedis(state: StatePhase): KnownRedis | null {
+export function getKnownRedis(state: StatePhase): KnownRedis | null {
   return state.phase === 'starting' ? null : state.redis;
 }
 
@@ -150,10 +150,10 @@ export function hasLostData(state: StatePhase): boolean {
 
 /** Returns whether the notifier has waited long enough for Redis to enter outage mode. */
 export function isGraceOver(state: StatePhase, graceMs: number, nowMs: number): boolean {
-  return state.phase !== 'alone' && waitedMs(state, nowMs) >= graceMs;
+  return state.phase !== 'alone' && getWaitedMs(state, nowMs) >= graceMs;
 }
 
-/** Returns how long the notifier has waited for Redis in this phase, ms. See `noteCheck` for time spent suspended. */
-export function waitedMs(state: StatePhase, nowMs: number): number {
+/** Returns how long the notifier has waited for Redis in this phase, ms. See `applyCheck` for time spent suspended. */
+export function getWaitedMs(state: StatePhase, nowMs: number): number {
   return nowMs - (state.phase === 'shared' ? (state.unavailableSinceMs ?? nowMs) : state.sinceMs);
 }

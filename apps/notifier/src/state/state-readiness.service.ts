@@ -13,7 +13,7 @@ export class StateReadiness implements Readiness {
   constructor(
     private readonly options: RedisStateOptions,
     private readonly connection: StateConnection,
-    private readonly outageGuard: DowntimeRecoveryService,
+    private readonly downtimeRecovery: DowntimeRecoveryService,
   ) {}
 
   /** Lets requests that need the state through from now on. */
@@ -23,7 +23,9 @@ export class StateReadiness implements Readiness {
 
   notReadyBecause(): string | null {
     const state = this.connection.status();
-    return (state && notReadyBecause(state, this.options.redisOutageGraceMs)) ?? this.outageGuard.notReadyBecause();
+    return (
+      (state && notReadyBecause(state, this.options.redisOutageGraceMs)) ?? this.downtimeRecovery.notReadyBecause()
+    );
   }
 
   /** Returns why the API is unavailable, or null once the state has been restored. Unlike readiness, it stays null in a later

@@ -2,7 +2,7 @@ import { describeRedisProblem } from '@tocsin/common/errors/redis-unreachable';
 import { type Clock, sleep, type Timer } from '@tocsin/common/time/clock';
 import { wasSetAhead } from '@tocsin/common/time/set-back';
 import { ProblemError } from '@tocsin/http/server/http.errors';
-import { isRefusedByGuard } from '@tocsin/state/redis/lua-command.loader';
+import { isPreconditionError } from '@tocsin/state/redis/lua-command.loader';
 import type { StatePorts } from './state-ports';
 
 /** How long an operation waits for a paused switch before it fails. */
@@ -59,7 +59,7 @@ export class StateSwitch {
       } catch (error) {
         const problem = describeRedisProblem(error);
         if (problem !== null) throw new StateUnavailableError(problem, { cause: error });
-        if (!isRefusedByGuard(error) || attempt === MAX_ATTEMPTS) throw error;
+        if (!isPreconditionError(error) || attempt === MAX_ATTEMPTS) throw error;
         await sleep(this.clock, RETRY_MS);
       }
     }

@@ -3,7 +3,7 @@ import type * as api from '@tocsin/api/status';
 import { LifecycleService } from '@tocsin/common/lifecycle/lifecycle.service';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { pathOf, sendJson } from '@tocsin/http/server/error.filter';
+import { getRequestPath, sendJson } from '@tocsin/http/server/error.filter';
 import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { Platform } from '@tocsin/state/instance/platform';
 import type { FastifyReply, FastifyRequest } from 'fastify';
@@ -44,7 +44,7 @@ export class StatusController {
   /** Serves the OpenAPI document. Alertmanager has the same document, but doesn't serve it. */
   @Get('openapi.json')
   openApi(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
-    const serverUrl = pathOf(request).replace(/\/openapi\.json\/?$/, '');
+    const serverUrl = getRequestPath(request).replace(/\/openapi\.json\/?$/, '');
     const info = { ...document.info, version: this.platform.build.version };
     sendJson(reply, { ...document, info, servers: [{ url: serverUrl }] });
   }

@@ -1,6 +1,6 @@
 import { time } from '@tocsin/common/shape';
 import type { Clock } from '@tocsin/common/time/clock';
-import { committedIfPossible, type LargeTable, readRow, type TableStore } from '@tocsin/state/disk/disk-table';
+import { waitForCommitIfPossible, type LargeTable, readRow, type TableStore } from '@tocsin/state/disk/disk-table';
 import type { TimelineEvent } from './timeline-event';
 import {
   encodeEvent,
@@ -62,7 +62,7 @@ export class DiskTimeline implements TimelineStore {
     this.add(batch, keptAtMs, entriesIn(texts));
     this.table.put(batch, value);
     this.trim(keptAtMs);
-    await committedIfPossible(store);
+    await waitForCommitIfPossible(store);
   }
 
   async *batches(upTo: string | null, after: string | null = null): AsyncGenerator<readonly TimelineBatch[]> {

@@ -1,5 +1,5 @@
 import type { Clock } from '@tocsin/common/time/clock';
-import { luaCommand, type RedisClient, runLua } from '@tocsin/state/redis/lua-command.loader';
+import { createLuaCommand, type RedisClient, runLua } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import appendTimelineLua from './commands/appendTimeline-3.lua';
 import type { TimelineEvent } from './timeline-event';
@@ -11,7 +11,7 @@ import {
   type TimelineStore,
 } from './timeline-store';
 
-const appendTimeline = luaCommand('appendTimeline-3', appendTimelineLua);
+const appendTimeline = createLuaCommand('appendTimeline-3', appendTimelineLua);
 
 /** The number of batches that one Redis command reads. */
 const PAGE = 32;

@@ -4,7 +4,7 @@ import { gzip } from 'node:zlib';
 import { describeError } from '@tocsin/common/log/log';
 import { lookupName } from '@tocsin/common/network/name-lookup.client';
 import { tryDecodeUriComponent } from '@tocsin/go/net/url';
-import { checkAddress, lookupWithin } from '@tocsin/http/client/egress.client';
+import { checkAddress, restrictLookup } from '@tocsin/http/client/egress.client';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, NO_PROXY_CONFIG, NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
 import { requestCredentials } from '@tocsin/http/client/http-credentials.client';
@@ -180,7 +180,7 @@ export class OtlpGrpcTransport implements OtlpTransport {
     const { egress } = this.options;
     const url = new URL(`${this.config.insecure ? 'http' : 'https'}://${this.config.endpoint}`);
     if (egress !== undefined) checkAddress(egress, url.hostname);
-    const session = connect(url, { ...tls, lookup: egress ? lookupWithin(egress) : lookupName });
+    const session = connect(url, { ...tls, lookup: egress ? restrictLookup(egress) : lookupName });
     // Running calls report their own errors. The idle connection must not keep the process alive.
     session.on('error', () => {});
     session.unref();

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { counter, DEFAULT_BUCKETS, gauge, histogram } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
-import type { AnsweredRequest, GetLimit } from '@tocsin/http/server/http-server.service';
+import type { CompletedRequest, GetLimit } from '@tocsin/http/server/http-server.service';
 
 /** Names, types and labels are those of Alertmanager. */
 export const httpMetrics = {
@@ -47,7 +47,7 @@ export class HttpMetrics {
   }
 
   /** Records a finished request. `handler` is the route's path pattern, or '' if no route matched. */
-  answered({ handler, method, status, durationMs, responseBytes }: AnsweredRequest): void {
+  answered({ handler, method, status, durationMs, responseBytes }: CompletedRequest): void {
     const labels = { handler: handler.replace(/:(\w+)/g, '{$1}'), method: method.toLowerCase() };
     this.metrics.duration.observe({ ...labels, code: status }, durationMs / 1000);
     if (handler === '' || handler.startsWith('/api/v2/')) return;

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { Controller, Get, Param, Req, Res } from '@nestjs/common';
-import { pathOf } from '@tocsin/http/server/error.filter';
-import { type Home, homePage } from '@tocsin/http/server/http-base.module';
+import { getRequestPath } from '@tocsin/http/server/error.filter';
+import { type Home, renderHomePage } from '@tocsin/http/server/http-base.module';
 import { ProblemError } from '@tocsin/http/server/http.errors';
-import { acceptedValues } from '@tocsin/http/server/negotiation';
+import { parseAcceptedValues } from '@tocsin/http/server/negotiation';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { WebUiFiles } from './web-ui-files.loader';
@@ -28,10 +28,10 @@ export class WebUiController {
 
   @Get()
   async get(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    const path = pathOf(request);
+    const path = getRequestPath(request);
     const index = wantsHtml(request.headers.accept) ? await this.files.index() : null;
     if (index === null) {
-      void reply.headers(buildHtmlHeaders(null)).send(homePage(this.home, path));
+      void reply.headers(buildHtmlHeaders(null)).send(renderHomePage(this.home, path));
     } else if (!path.endsWith('/')) {
       // The web UI uses relative URLs so that it works behind any proxy, and those need the trailing slash.
       void reply.redirect(`./${path.slice(path.lastIndexOf('/') + 1)}/`, 302);
@@ -44,7 +44,7 @@ export class WebUiController {
   @Get('assets/:name')
   @RouteFlags({ isUnlimited: true })
   async asset(@Param('name') name: string, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    const file = await this.files.asset(name, acceptedValues(request.headers['accept-encoding']));
+    const file = await this.files.asset(name, parseAcceptedValues(request.headers['accept-encoding']));
     if (file === null) throw new ProblemError({ kind: 'not-found', message: '404 page not found' });
     void reply
       .headers({

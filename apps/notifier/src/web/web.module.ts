@@ -4,7 +4,7 @@ import type { ListenAddress } from '@tocsin/http/server/listen-address';
 import { Listener, listenOn } from '@tocsin/http/server/listener.client';
 import { Platform } from '@tocsin/state/instance/platform';
 import { ConfigModule, InitialConfig } from '../config/config.module';
-import { hostPort } from '@tocsin/http/server/listen-address';
+import { formatHostPort } from '@tocsin/http/server/listen-address';
 import { AddressOptions, ServerUrls } from '../server-urls/server-urls';
 import { ServerUrlsModule } from '../server-urls/server-urls.module';
 import { HttpMetrics } from './http.metrics';
@@ -47,5 +47,5 @@ async function openPorts(addresses: readonly ListenAddress[], urls: ServerUrls):
   const listeners = await listenOn(addresses);
   const { host, port } = listeners[0]?.bound ?? { host: '', port: 0 };
   urls.setPort(port);
-  return { listeners, address: hostPort(host, port) };
+  return { listeners, address: formatHostPort(host, port) };
 }

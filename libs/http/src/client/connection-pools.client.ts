@@ -1,6 +1,6 @@
 import { lookupName } from '@tocsin/common/network/name-lookup.client';
 import type { Dispatcher } from 'undici';
-import { isForwarded, isSocks5, proxyAuthorization, throughSocks5 } from './egress.client';
+import { isForwarded, isSocks5, proxyAuthorization, createSocks5Connector } from './egress.client';
 import type { ProxyConfig } from './http-config';
 import type { TlsConnect } from './tls-options.client';
 import { buildConnector, MAX_HEAD_BYTES, Pool, ProxyAgent } from './undici.client';
@@ -63,7 +63,10 @@ export class ConnectionPools {
     };
     if (proxy === null) return new Pool(url.origin, { ...options, connect });
     if (isSocks5(proxy)) {
-      return new Pool(url.origin, { ...options, connect: throughSocks5(proxy, buildConnector(connect), CONNECT_MS) });
+      return new Pool(url.origin, {
+        ...options,
+        connect: createSocks5Connector(proxy, buildConnector(connect), CONNECT_MS),
+      });
     }
     if (isForwarded(url, proxy)) return new Pool(proxy.origin, { ...options, connect });
     const token = proxyAuthorization(proxy);

@@ -1,10 +1,10 @@
 import { BlockList, isIP, type LookupFunction, type Socket } from 'node:net';
 import { lookupName } from '@tocsin/common/network/name-lookup.client';
 import type { buildConnector } from 'undici';
-import { type ProxyConfig, proxyUrlProblem } from './http-config';
-import { basicCredentialsIn, secretsSentTo } from './http-credentials.client';
-import { plainReason } from './http-result';
-import { percentDecoded } from './redact';
+import { type ProxyConfig, findProxyUrlProblem } from './http-config';
+import { getUrlBasicCredentials, listSecretsSentTo } from './http-credentials.client';
+import { describeNetworkError } from './http-result';
+import { decodePercent } from './redact';
 import { Socks5Client } from './undici.client';
 
 /** The restrictions on outgoing connections, which protect against server-side request forgery (SSRF). */
@@ -51,7 +51,7 @@ export function egressPolicy(rules: EgressRules): { ok: true; policy: EgressPoli
   for (const range of PRIVATE) addRange(forbidden, range);
   const isListed = rules.allowedHosts.length > 0;
   const refusal = (rawHost: string, rawAddress: string | null): string | null => {
-    const host = bareHost(rawHost);
+    const host = toBareHost(rawHost);
     const address = rawAddress ?? (isIP(host) === 0 ? null : host);
     if (address !== null && has(allowed, address)) return null;
     if (isListed && !names.some((name) => matches(name, host))) return `${host} is not an allowed host`;
@@ -74,7 +74,7 @@ function matches(name: string, host: string): boolean {
 
 /** Adds an IP address or CIDR range to the list. Returns false if the text is neither. */
 export function addRange(list: BlockList, text: string): boolean {
-  const [network = '', bits, ...rest] = bareHost(text).split('/');
+  const [network = '', bits, ...rest] = toBareHost(text).split('/');
   const version = isIP(network);
   const width = version === 6 ? 128 : 32;
   const prefix = bits === undefined ? width : Number(bits);
@@ -88,12 +88,12 @@ function has(list: BlockList, addressOrZoned: string): boolean {
   const address = addressOrZoned.replace(/%[^]*$/, '');
   if (isIP(address) !== 6) return list.check(address, 'ipv4');
   // The same host can have an IPv6 address that contains its IPv4 address.
-  const ipv4 = embeddedIpv4(address);
+  const ipv4 = getEmbeddedIpv4(address);
   return list.check(address, 'ipv6') || (ipv4 !== null && list.check(ipv4, 'ipv4'));
 }
 
 /** Removes the brackets of an IPv6 address and the final dot of a name. */
-export function bareHost(host: string): string {
+export function toBareHost(host: string): string {
   return host
     .replace(/^\[|\](?=\/|$)/g, '')
     .replace(/\.$/, '')
@@ -107,12 +107,12 @@ export interface EgressPolicy {
 }
 
 /** An `EgressPolicy` has blocked a connection. */
-export class EgressRefused extends Error {
+export class EgressBlockedError extends Error {
   readonly code = 'ERR_EGRESS_REFUSED';
 }
 
 /** Wraps a DNS lookup so that it returns only the addresses that the policy allows. */
-export function lookupWithin(policy: EgressPolicy, lookup: LookupFunction = lookupName): LookupFunction {
+export function restrictLookup(policy: EgressPolicy, lookup: LookupFunction = lookupName): LookupFunction {
   return (host, options, callback) => {
     lookup(host, { ...options, all: true }, (error, result) => {
       if (error !== null) return callback(error, '');
@@ -120,31 +120,31 @@ export function lookupWithin(policy: EgressPolicy, lookup: LookupFunction = look
       const refusals = found.map(({ address }) => policy.refusal(host, address));
       const allowed = found.filter((_, at) => refusals[at] === null);
       const [first] = allowed;
-      if (first === undefined) return callback(new EgressRefused(refusals[0] ?? `${host} has no address`), '');
+      if (first === undefined) return callback(new EgressBlockedError(refusals[0] ?? `${host} has no address`), '');
       if (options.all === true) return callback(null, allowed);
       return callback(null, first.address, first.family);
     });
   };
 }
 
-/** Throws `EgressRefused` if `host` is a blocked IP address. `lookupWithin` can't check those, because they need no lookup. */
+/** Throws `EgressBlockedError` if `host` is a blocked IP address. `restrictLookup` can't check those, because they need no lookup. */
 export function checkAddress(policy: EgressPolicy, host: string): void {
-  const refusal = isIP(bareHost(host)) === 0 ? null : policy.refusal(host, null);
-  if (refusal !== null) throw new EgressRefused(refusal);
+  const refusal = isIP(toBareHost(host)) === 0 ? null : policy.refusal(host, null);
+  if (refusal !== null) throw new EgressBlockedError(refusal);
 }
 
 /** Returns the IPv4 address in a mapped, NAT64, or 6to4 address, or else null. Source: RFC 4291, RFC 6052, RFC 3056. */
-export function embeddedIpv4(ipv6: string): string | null {
-  const groups = groupsOf(ipv6);
+export function getEmbeddedIpv4(ipv6: string): string | null {
+  const groups = parseIpv6Groups(ipv6);
   const starts = (...prefix: readonly number[]): boolean => prefix.every((group, at) => groups[at] === group);
   if (starts(0, 0, 0, 0, 0, 0xffff) || starts(0x64, 0xff9b, 0, 0, 0, 0)) return dotted(groups[6], groups[7]);
   return starts(0x2002) ? dotted(groups[1], groups[2]) : null;
 }
 
 /** Returns the eight 16-bit groups of an IPv6 address. */
-function groupsOf(ipv6: string): number[] {
+function parseIpv6Groups(ipv6: string): number[] {
   // `URL` normalizes all groups to hexadecimal, including a trailing IPv4 address.
-  const text = bareHost(new URL(`http://[${ipv6.replace(/%[^]*$/, '')}]`).hostname);
+  const text = toBareHost(new URL(`http://[${ipv6.replace(/%[^]*$/, '')}]`).hostname);
   const [front = [], back = []] = text
     .split('::')
     .map((part) => (part === '' ? [] : part.split(':').map((group) => parseInt(group, 16))));
@@ -161,14 +161,14 @@ export type Environment = Readonly<Record<string, string | undefined>>;
  * Returns the proxy for a request, or null if there is none. Throws if an environment variable has an invalid proxy URL.
  * Source: prometheus/common `ProxyConfig`, Go `httpproxy`.
  */
-export function proxyFor(config: ProxyConfig, url: URL, environment: Environment): URL | null {
+export function selectProxy(config: ProxyConfig, url: URL, environment: Environment): URL | null {
   const configured = config.url.reveal();
   if (config.fromEnvironment) {
     const name = url.protocol === 'https:' ? 'https_proxy' : 'http_proxy';
     const value = variable(environment, name);
     if (value === '' || isDirect(url, variable(environment, 'no_proxy'))) return null;
     const proxy = value.includes('://') ? value : `http://${value}`;
-    const problem = proxyUrlProblem(proxy);
+    const problem = findProxyUrlProblem(proxy);
     if (problem !== null) throw new Error(`${name.toUpperCase()}: ${problem}`);
     return new URL(proxy);
   }
@@ -186,7 +186,7 @@ function variable(environment: Environment, name: string): string {
  * subdomains), `.name` (only subdomains), addresses, and ranges, each with an optional port, or `*`.
  */
 function isDirect(url: URL, noProxy: string): boolean {
-  const host = bareHost(url.hostname);
+  const host = toBareHost(url.hostname);
   const port = url.port || (url.protocol === 'https:' ? '443' : '80');
   if (host === 'localhost' || (isIP(host) !== 0 && within(host, '127.0.0.0/8', '::1/128'))) return true;
   return noProxy
@@ -219,27 +219,27 @@ export function isForwarded(url: URL, proxy: URL): boolean {
 
 /** Returns the `Proxy-Authorization` header for the credentials in a proxy's URL, or null if it has none. */
 export function proxyAuthorization(proxy: URL): string | null {
-  const basic = basicCredentialsIn(proxy);
+  const basic = getUrlBasicCredentials(proxy);
   return basic === null ? null : `Basic ${basic}`;
 }
 
 /** Lists the secrets that are sent to the proxy for a URL. Without a tunnel, the target may receive them, too. */
-export function secretsSentToProxy(config: ProxyConfig, url: URL, environment: Environment): string[] {
+export function listProxySecrets(config: ProxyConfig, url: URL, environment: Environment): string[] {
   const proxy = proxyOrNone(config, url, environment);
   if (proxy === null) return [];
   const authorization = proxyAuthorization(proxy);
   const headers = Object.values(config.connectHeader).flat();
   return [
-    ...secretsSentTo(proxy),
+    ...listSecretsSentTo(proxy),
     ...(authorization === null ? [] : [authorization]),
     ...headers.map((value) => value.reveal()),
   ];
 }
 
-/** Like `proxyFor`, but returns null for an invalid proxy, because nothing can have been sent to it. */
-function proxyOrNone(...asked: Parameters<typeof proxyFor>): URL | null {
+/** Like `selectProxy`, but returns null for an invalid proxy, because nothing can have been sent to it. */
+function proxyOrNone(...asked: Parameters<typeof selectProxy>): URL | null {
   try {
-    return proxyFor(...asked);
+    return selectProxy(...asked);
   } catch {
     return null;
   }
@@ -258,7 +258,7 @@ export function isSocks5({ protocol }: URL): boolean {
  * Returns a connector that reaches targets through a SOCKS5 proxy, which must respond within `timeoutMs`. `connect` opens
  * the connection to the proxy, and starts TLS inside the tunnel.
  */
-export function throughSocks5(proxy: URL, connect: Connect, timeoutMs: number): Connect {
+export function createSocks5Connector(proxy: URL, connect: Connect, timeoutMs: number): Connect {
   const hostname = proxy.hostname.replace(/^\[|\]$/g, '');
   return (target, callback) => {
     connect({ protocol: 'http:', hostname, port: proxy.port || DEFAULT_PORT }, (...[error, socket]) => {
@@ -276,12 +276,12 @@ export function throughSocks5(proxy: URL, connect: Connect, timeoutMs: number): 
 
 function openTunnel(socket: Socket, proxy: URL, target: buildConnector.Options, timeoutMs: number): Promise<void> {
   const port = Number(target.port) || (target.protocol === 'https:' ? 443 : 80);
-  const username = percentDecoded(proxy.username);
-  const password = percentDecoded(proxy.password);
+  const username = decodePercent(proxy.username);
+  const password = decodePercent(proxy.password);
   return new Promise((resolve, reject) => {
     const client = new Socks5Client(socket, { username, password });
     const fail = (message: string): void => {
-      const reason = plainReason(message.replace(/^SOCKS5 connection failed: /, ''));
+      const reason = describeNetworkError(message.replace(/^SOCKS5 connection failed: /, ''));
       reject(new Error(`SOCKS5 proxy: ${reason}`));
     };
     const endAfterTimeout = (): void => void socket.destroy(new Error('no response'));

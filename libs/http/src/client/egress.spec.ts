@@ -1,7 +1,7 @@
 import type { LookupFunction } from 'node:net';
 import { Secret } from '@tocsin/config/secret';
 import { describe, expect, it } from 'vitest';
-import { egressPolicy, type EgressRules, embeddedIpv4, lookupWithin, proxyFor } from './egress.client';
+import { egressPolicy, type EgressRules, getEmbeddedIpv4, restrictLookup, selectProxy } from './egress.client';
 import { NO_PROXY_CONFIG } from './http-config';
 
 const policyOf = (rules: Partial<EgressRules>) => {
@@ -82,7 +82,7 @@ describe('private addresses', () => {
   it('rejects nothing by default', () => expect(policyOf({}).refusal('localhost', '127.0.0.1')).toBeNull());
 });
 
-describe('embeddedIpv4', () => {
+describe('getEmbeddedIpv4', () => {
   it.each([
     ['::ffff:10.1.2.3', '10.1.2.3'],
     ['::ffff:a01:203', '10.1.2.3'],
@@ -97,10 +97,10 @@ describe('embeddedIpv4', () => {
     ['fe80::1%eth0', null],
     ['::1', null],
     ['::', null],
-  ])('%s contains %s', (ipv6, ipv4) => expect(embeddedIpv4(ipv6)).toBe(ipv4));
+  ])('%s contains %s', (ipv6, ipv4) => expect(getEmbeddedIpv4(ipv6)).toBe(ipv4));
 });
 
-describe('lookupWithin', () => {
+describe('restrictLookup', () => {
   it('checks each lookup, and returns only the addresses that it has checked', async () => {
     const answers = [['1.2.3.4', '10.0.0.1'], ['10.0.0.1']];
     const lookup: LookupFunction = (_host, _options, callback) =>
@@ -108,7 +108,7 @@ describe('lookupWithin', () => {
         null,
         (answers.shift() ?? []).map((address) => ({ address, family: 4 })),
       );
-    const within = lookupWithin(policyOf({ refusePrivate: true }), lookup);
+    const within = restrictLookup(policyOf({ refusePrivate: true }), lookup);
     const found = () =>
       new Promise((resolve) =>
         within('x.test', { all: true }, (error, addresses) => resolve(error?.message ?? addresses)),
@@ -122,7 +122,7 @@ const proxy = 'http://proxy.test:3128/';
 
 function chosen(url: string, config: { url?: string; noProxy?: string; fromEnvironment?: boolean }, environment = {}) {
   const full = { ...NO_PROXY_CONFIG, ...config, url: new Secret(config.url ?? '') };
-  return proxyFor(full, new URL(url), environment)?.href ?? null;
+  return selectProxy(full, new URL(url), environment)?.href ?? null;
 }
 
 describe('proxy_url', () => {

@@ -2,9 +2,9 @@ import { Readable } from 'node:stream';
 import { unzip } from 'node:zlib';
 import type { Clock, Timer } from '@tocsin/common/time/clock';
 import type { Dispatcher } from 'undici';
-import { EgressRefused } from './egress.client';
+import { EgressBlockedError } from './egress.client';
 import { CredentialError } from './http-credentials.client';
-import { headerOf, type HttpFailure, type HttpResult, type HttpStream } from './http-result';
+import { getHeader, type HttpFailure, type HttpResult, type HttpStream } from './http-result';
 import { wasIdle } from './undici.client';
 
 /** The content and options of an outgoing request. */
@@ -38,7 +38,7 @@ export interface HttpRequest {
 const MAX_BODY_BYTES = 64 * 1024;
 
 /** A request that is being sent, including its redirects. */
-export interface Call {
+export interface OutgoingRequest {
   readonly method: string;
   readonly request: HttpRequest;
   /** Whether to return the body of a successful response as a stream of any length. */
@@ -50,7 +50,7 @@ export interface Call {
 export function exchange(
   dispatcher: Dispatcher,
   sent: Dispatcher.DispatchOptions,
-  call: Call,
+  call: OutgoingRequest,
 ): Promise<HttpResult | HttpStream> {
   return new Promise((resolve) => {
     if (call.limit.reached) return resolve(call.limit.reached);
@@ -76,7 +76,7 @@ class Handler implements Dispatcher.DispatchHandler {
   private body: Readable | null = null;
 
   constructor(
-    private readonly call: Call,
+    private readonly call: OutgoingRequest,
     private readonly resolve: (result: HttpResult | HttpStream) => void,
     private readonly sendAgain: () => void,
   ) {
@@ -156,7 +156,7 @@ class Handler implements Dispatcher.DispatchHandler {
 
 /** Returns whether the body is compressed. Some servers compress every response, even without `Accept-Encoding`. */
 function isCompressed(headers: HttpHeaders): boolean {
-  return /^(?:x-)?gzip$|^deflate$/i.test(headerOf({ headers }, 'content-encoding') ?? '');
+  return /^(?:x-)?gzip$|^deflate$/i.test(getHeader({ headers }, 'content-encoding') ?? '');
 }
 
 /** Returns the body as a stream with backpressure. Destroying it closes the connection. */
@@ -179,7 +179,7 @@ export function failure(error: unknown): HttpFailure {
   const cause = firstCause(error);
   const code = 'code' in cause ? String(cause.code) : '';
   const message = cause.message || code || 'unknown error';
-  if (cause instanceof EgressRefused) return { ...unsent, code: 'refused', message };
+  if (cause instanceof EgressBlockedError) return { ...unsent, code: 'refused', message };
   if (code === 'UND_ERR_CONNECT_TIMEOUT' || code === 'ETIMEDOUT') return { ...unsent, code: 'timeout', message };
   return { ...unsent, code: tlsCode.test(code) ? 'tls' : 'network', message };
 }

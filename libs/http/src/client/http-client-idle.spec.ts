@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { machineClock } from '@tocsin/common/time/clock';
 import { afterEach, describe, expect, it } from 'vitest';
-import { type Answer, HttpPeer } from '../testing/http-peer';
+import { type PeerHandler, HttpPeer } from '../testing/http-peer';
 import type { HttpRequest } from './exchange.client';
 import { HttpClient } from './http-client.client';
 import { DEFAULT_HTTP_CONFIG } from './http-config';
@@ -13,7 +13,7 @@ afterEach(async () => {
   for (const end of ends.splice(0)) await end();
 });
 
-async function started(answer: Answer): Promise<{ peer: HttpPeer; client: HttpClient }> {
+async function started(answer: PeerHandler): Promise<{ peer: HttpPeer; client: HttpClient }> {
   const peer = await HttpPeer.start(answer);
   const client = new HttpClient(DEFAULT_HTTP_CONFIG, { userAgent: 'x', clock: machineClock, environment: {} });
   ends.push(

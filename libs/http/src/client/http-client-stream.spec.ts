@@ -1,14 +1,14 @@
 import { text } from 'node:stream/consumers';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type Answer, HttpPeer } from '../testing/http-peer';
+import { type PeerHandler, HttpPeer } from '../testing/http-peer';
 import { HttpClient } from './http-client.client';
 import { DEFAULT_HTTP_CONFIG } from './http-config';
 import type { HttpStream } from './http-result';
 
 let peer: HttpPeer;
 let client: HttpClient;
-let answer: Answer;
+let answer: PeerHandler;
 
 beforeEach(async () => {
   peer = await HttpPeer.start((...asked) => answer(...asked));

@@ -6,7 +6,7 @@ import { machineClock } from '@tocsin/common/time/clock';
 import { Secret } from '@tocsin/config/secret';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { TestAuthority } from '../testing/certificates';
-import { type Answer, HttpPeer } from '../testing/http-peer';
+import { type PeerHandler, HttpPeer } from '../testing/http-peer';
 import { HttpClient } from './http-client.client';
 import { DEFAULT_HTTP_CONFIG, NO_TLS_CONFIG, type TlsConfig } from './http-config';
 import type { HttpResult } from './http-result';
@@ -29,7 +29,7 @@ afterEach(async () => {
   ends = [];
 });
 
-async function tlsPeer(options: ServerOptions = {}, answer?: Answer): Promise<HttpPeer> {
+async function tlsPeer(options: ServerOptions = {}, answer?: PeerHandler): Promise<HttpPeer> {
   const peer = await HttpPeer.start(answer, { ...server, ...options });
   ends.push(() => peer.stop());
   return peer;

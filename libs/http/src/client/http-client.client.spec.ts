@@ -7,7 +7,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { machineClock } from '@tocsin/common/time/clock';
 import { Secret } from '@tocsin/config/secret';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type Answer, HttpPeer } from '../testing/http-peer';
+import { type PeerHandler, HttpPeer } from '../testing/http-peer';
 import type { HttpRequest } from './exchange.client';
 import { HttpClient } from './http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig, NO_PROXY_CONFIG } from './http-config';
@@ -30,7 +30,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-async function peerThat(answer?: Answer): Promise<HttpPeer> {
+async function peerThat(answer?: PeerHandler): Promise<HttpPeer> {
   const peer = await HttpPeer.start(answer);
   peers.push(peer);
   return peer;
@@ -122,7 +122,7 @@ describe('HttpClient.post', () => {
 });
 
 describe('HttpClient, on errors,', () => {
-  it.each<[string, Answer, HttpRequest, string, RegExp]>([
+  it.each<[string, PeerHandler, HttpRequest, string, RegExp]>([
     ['a server that hangs', () => {}, { timeoutMs: 50 }, 'timeout', /timed out after 50 ms$/],
     [
       'a server that hangs in the middle of the body',
@@ -325,7 +325,7 @@ describe('HttpClient, with compressed responses,', () => {
 });
 
 describe('HttpClient, on redirects,', () => {
-  const redirect = (status: number, to: () => string): Answer => {
+  const redirect = (status: number, to: () => string): PeerHandler => {
     return (request, response) => {
       if (request.target.startsWith('/hook')) response.writeHead(status, { location: to() });
       response.end('final');

@@ -17,7 +17,7 @@ export function httpConfigView(config: HttpConfig): ConfigView {
     ...(config.basicAuth && { basic_auth: sectionView(config.basicAuth) }),
     ...(config.authorization && { authorization: sectionView(config.authorization) }),
     ...(config.oauth2 && { oauth2: oauth2View(config.oauth2) }),
-    ...set({ tls_config: shownTlsConfig(config.tls) }),
+    ...set({ tls_config: toOptionalTlsConfigView(config.tls) }),
     follow_redirects: config.followRedirects,
     enable_http2: config.enableHttp2,
     ...proxyView(config.proxy),
@@ -31,7 +31,7 @@ export function tlsConfigView(tls: TlsConfig): ConfigView {
 }
 
 /** Like `tlsConfigView`, but includes `insecure_skip_verify`, as Alertmanager does. Returns undefined if nothing is set. */
-export function shownTlsConfig(tls: TlsConfig): ConfigView | undefined {
+export function toOptionalTlsConfigView(tls: TlsConfig): ConfigView | undefined {
   const view = tlsConfigView(tls);
   return Object.keys(view).length > 0 ? { ...view, insecure_skip_verify: tls.insecureSkipVerify } : undefined;
 }
@@ -42,7 +42,7 @@ function oauth2View(oauth2: OAuth2): ConfigView {
     ...sectionView({ clientId, clientSecret, clientSecretFile }),
     ...(signedGrant && signedGrantView(signedGrant)),
     ...sectionView({ scopes, tokenUrl: hideUrlSecrets(tokenUrl), endpointParams: hideSecretValues(endpointParams) }),
-    ...set({ tls_config: shownTlsConfig(oauth2.tls) }),
+    ...set({ tls_config: toOptionalTlsConfigView(oauth2.tls) }),
     ...proxyView(oauth2.proxy),
   };
 }

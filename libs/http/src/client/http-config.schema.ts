@@ -21,11 +21,11 @@ import {
   type HttpConfig,
   type OAuth2,
   type ProxyConfig,
-  proxyUrlProblem,
+  findProxyUrlProblem,
   SIGNED_GRANT,
   type SignedGrant,
 } from './http-config';
-import { NO_SECRET_MANAGER, type Rules, several, tlsConfig, violations } from './tls-config.schema';
+import { NO_SECRET_MANAGER, type ValidationRules, hasSeveral, tlsConfig, listViolations } from './tls-config.schema';
 import { checkHttpUrl } from './url.schema';
 
 const text = withDefault(string, '');
@@ -45,7 +45,7 @@ const authorization = object({ type: text, credentials: secret, credentials_file
 
 const proxyUrl: Decoder<Secret> = withDefault(
   custom(string, (value, report) => {
-    const problem = value === '' ? null : proxyUrlProblem(value);
+    const problem = value === '' ? null : findProxyUrlProblem(value);
     return problem === null ? new Secret(value) : report(problem);
   }),
   new Secret(''),
@@ -132,8 +132,8 @@ function authProblems(raw: Fields): string[] {
   const hasToken = token !== '' || raw.bearer_token_file !== '';
   const sections = [raw.basic_auth, raw.authorization, raw.oauth2].filter((section) => section !== undefined);
   return [
-    ...violations([
-      [several(token, raw.bearer_token_file), 'at most one of bearer_token & bearer_token_file must be configured'],
+    ...listViolations([
+      [hasSeveral(token, raw.bearer_token_file), 'at most one of bearer_token & bearer_token_file must be configured'],
       [
         hasToken && (raw.basic_auth !== undefined || raw.oauth2 !== undefined),
         'at most one of basic_auth, oauth2, bearer_token & bearer_token_file must be configured',
@@ -141,18 +141,18 @@ function authProblems(raw: Fields): string[] {
     ]),
     ...(raw.basic_auth ? basicAuthProblems(raw.basic_auth) : []),
     ...(raw.authorization ? authorizationProblems(raw.authorization, hasToken) : []),
-    ...violations([[sections.length > 1, 'at most one of basic_auth, oauth2 & authorization must be configured']]),
+    ...listViolations([[sections.length > 1, 'at most one of basic_auth, oauth2 & authorization must be configured']]),
   ];
 }
 
 function basicAuthProblems(raw: Decoded<typeof basicAuth>): string[] {
-  return violations([
+  return listViolations([
     [
-      several(raw.username, raw.username_file, raw.username_ref),
+      hasSeveral(raw.username, raw.username_file, raw.username_ref),
       'at most one of basic_auth username, username_file & username_ref must be configured',
     ],
     [
-      several(raw.password.reveal(), raw.password_file, raw.password_ref),
+      hasSeveral(raw.password.reveal(), raw.password_file, raw.password_ref),
       'at most one of basic_auth password, password_file & password_ref must be configured',
     ],
     [raw.username_ref + raw.password_ref !== '', NO_SECRET_MANAGER],
@@ -160,10 +160,10 @@ function basicAuthProblems(raw: Decoded<typeof basicAuth>): string[] {
 }
 
 function authorizationProblems(raw: Decoded<typeof authorization>, hasToken: boolean): string[] {
-  return violations([
+  return listViolations([
     [hasToken, 'authorization is not compatible with bearer_token & bearer_token_file'],
     [
-      several(raw.credentials.reveal(), raw.credentials_file, raw.credentials_ref),
+      hasSeveral(raw.credentials.reveal(), raw.credentials_file, raw.credentials_ref),
       'at most one of authorization credentials & credentials_file must be configured',
     ],
     [
@@ -176,31 +176,31 @@ function authorizationProblems(raw: Decoded<typeof authorization>, hasToken: boo
 
 function oauth2Problems(raw: Decoded<typeof oauth2>): string[] {
   return [
-    ...violations([
+    ...listViolations([
       [raw.client_id === '', 'oauth2 client_id must be configured'],
       [raw.token_url === '', 'oauth2 token_url must be configured'],
       [raw.token_url !== '' && !checkHttpUrl(raw.token_url).ok, 'oauth2 token_url must be an http or https URL'],
     ]),
-    ...violations(raw.grant_type === SIGNED_GRANT ? signedGrantRules(raw) : clientSecretRules(raw)),
+    ...listViolations(raw.grant_type === SIGNED_GRANT ? signedGrantRules(raw) : clientSecretRules(raw)),
     ...proxyProblems(raw),
   ];
 }
 
-function clientSecretRules(raw: Decoded<typeof oauth2>): Rules {
+function clientSecretRules(raw: Decoded<typeof oauth2>): ValidationRules {
   return [
     [
-      several(raw.client_secret.reveal(), raw.client_secret_file, raw.client_secret_ref),
+      hasSeveral(raw.client_secret.reveal(), raw.client_secret_file, raw.client_secret_ref),
       'at most one of oauth2 client_secret, client_secret_file & client_secret_ref must be configured',
     ],
     [raw.client_secret_ref !== '', NO_SECRET_MANAGER],
   ];
 }
 
-function signedGrantRules(raw: Decoded<typeof oauth2>): Rules {
+function signedGrantRules(raw: Decoded<typeof oauth2>): ValidationRules {
   const keys = [raw.client_certificate_key.reveal(), raw.client_certificate_key_file, raw.client_certificate_key_ref];
   return [
     [
-      several(...keys),
+      hasSeveral(...keys),
       'at most one of oauth2 client_certificate_key, client_certificate_key_file & client_certificate_key_ref must be configured',
     ],
     [
@@ -222,7 +222,7 @@ function isAlgorithm(name: string): name is SignedGrant['algorithm'] {
 function proxyProblems(raw: Pick<Fields, keyof typeof proxyFields>): string[] {
   const hasUrl = raw.proxy_url.reveal() !== '';
   const fromEnvironment = raw.proxy_from_environment;
-  return violations([
+  return listViolations([
     [
       Object.keys(raw.proxy_connect_header).length > 0 && !fromEnvironment && !hasUrl,
       'if proxy_connect_header is configured, proxy_url or proxy_from_environment must also be configured',

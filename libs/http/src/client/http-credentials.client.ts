@@ -1,7 +1,7 @@
 import type { Secret } from '@tocsin/config/secret';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import type { HttpConfig } from './http-config';
-import { percentDecoded, secretsOfUrl } from './redact';
+import { decodePercent, listUrlSecrets } from './redact';
 
 export type Headers = Record<string, string | string[]>;
 
@@ -37,7 +37,7 @@ export async function requestCredentials(
     if (hidden.length > 0) secret[name] = [...header.values, ...hidden];
     else plain[name] = [...header.values];
   }
-  const authorization = await authorizationOf(config, url, oauth2Token, secrets);
+  const authorization = await buildAuthorization(config, url, oauth2Token, secrets);
   if (authorization !== null) secret['authorization'] = authorization;
   return { plain, secret, secrets };
 }
@@ -46,7 +46,7 @@ export async function requestCredentials(
  * Returns the `Authorization` header, or null, and appends its secrets to `secrets`. Credentials in the URL take precedence
  * over `basic_auth` and `authorization`, but not over `oauth2`. Source: Go's HTTP client, and prometheus/common.
  */
-async function authorizationOf(
+async function buildAuthorization(
   { basicAuth, authorization, oauth2 }: HttpConfig,
   url: URL | null,
   oauth2Token: (() => Promise<string>) | null,
@@ -57,17 +57,17 @@ async function authorizationOf(
     secrets.push(token);
     return `Bearer ${token}`;
   }
-  const inUrl = url && basicCredentialsIn(url);
+  const inUrl = url && getUrlBasicCredentials(url);
   if (inUrl !== null) return `Basic ${inUrl}`;
   if (basicAuth) {
-    const username = await secretOrFile(basicAuth.username, basicAuth.usernameFile, 'basic auth username');
-    const password = await secretOrFile(basicAuth.password, basicAuth.passwordFile, 'basic auth password');
+    const username = await resolveSecret(basicAuth.username, basicAuth.usernameFile, 'basic auth username');
+    const password = await resolveSecret(basicAuth.password, basicAuth.passwordFile, 'basic auth password');
     const encoded = basicCredentials(username, password);
     secrets.push(password, encoded);
     return `Basic ${encoded}`;
   }
   if (authorization) {
-    const credentials = await secretOrFile(
+    const credentials = await resolveSecret(
       authorization.credentials,
       authorization.credentialsFile,
       'authorization credentials',
@@ -79,7 +79,7 @@ async function authorizationOf(
 }
 
 /** Returns the current content of `file` if it is set, or else the value. `what` names the secret in errors. */
-export async function secretOrFile(value: string | Secret, file: string, what: string): Promise<string> {
+export async function resolveSecret(value: string | Secret, file: string, what: string): Promise<string> {
   if (file !== '') return readSecretFile(file, what);
   return typeof value === 'string' ? value : value.reveal();
 }
@@ -100,18 +100,18 @@ export function basicCredentials(username: string, password: string): string {
 }
 
 /** Returns the `Basic` value for the credentials in a URL, or null if it has none. */
-export function basicCredentialsIn({ username, password }: URL): string | null {
+export function getUrlBasicCredentials({ username, password }: URL): string | null {
   if (username === '' && password === '') return null;
-  return basicCredentials(percentDecoded(username), percentDecoded(password));
+  return basicCredentials(decodePercent(username), decodePercent(password));
 }
 
 /** Lists the parts of a URL that may be secret, in the forms in which they are sent. */
-export function secretsSentTo(url: URL): string[] {
-  const basic = basicCredentialsIn(url);
-  return [...secretsOfUrl(url), ...(basic === null ? [] : [basic])];
+export function listSecretsSentTo(url: URL): string[] {
+  const basic = getUrlBasicCredentials(url);
+  return [...listUrlSecrets(url), ...(basic === null ? [] : [basic])];
 }
 
 /** Lists everything that a request reveals of a URL, except its host. */
-export function partsSentTo(url: URL): string[] {
-  return [url.username, url.password, url.pathname, url.search, basicCredentialsIn(url) ?? ''];
+export function listSentUrlParts(url: URL): string[] {
+  return [url.username, url.password, url.pathname, url.search, getUrlBasicCredentials(url) ?? ''];
 }

@@ -5,7 +5,7 @@ import { TestAuthority } from '../testing/certificates';
 import { HttpPeer } from '../testing/http-peer';
 import { HttpClient } from './http-client.client';
 import { DEFAULT_HTTP_CONFIG, NO_TLS_CONFIG } from './http-config';
-import { type HttpResponse, plainReason, retryAfter } from './http-result';
+import { type HttpResponse, describeNetworkError, retryAfter } from './http-result';
 
 const nowMs = Date.UTC(2026, 0, 1);
 
@@ -36,7 +36,7 @@ describe('retryAfter', () => {
 });
 
 /** The messages are those of the installed versions, so that an update that changes them is noticed. */
-describe('plainReason', () => {
+describe('describeNetworkError', () => {
   const authority = new TestAuthority();
   const servers: Server[] = [];
   let tls: HttpPeer;
@@ -91,7 +91,7 @@ describe('plainReason', () => {
     ['certificate has expired', 'the certificate has expired'],
     ['timed out after 1500 ms', 'timed out after 1500 ms'],
     ['something else', 'something else'],
-  ])('says for %s: %s', (message, reason) => expect(plainReason(message)).toBe(reason));
+  ])('says for %s: %s', (message, reason) => expect(describeNetworkError(message)).toBe(reason));
 
   async function reasonFor(url: string, caFile = ''): Promise<string> {
     const config = { ...DEFAULT_HTTP_CONFIG, tls: { ...NO_TLS_CONFIG, caFile } };

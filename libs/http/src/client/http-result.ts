@@ -46,7 +46,7 @@ export function isSuccess(status: number): boolean {
 }
 
 /** Returns a response header by its lowercase name. If it occurs several times, returns the first value. */
-export function headerOf(response: Pick<HttpResponse, 'headers'>, name: string): string | undefined {
+export function getHeader(response: Pick<HttpResponse, 'headers'>, name: string): string | undefined {
   const value = response.headers[name];
   return Array.isArray(value) ? value[0] : value;
 }
@@ -73,8 +73,8 @@ export function isRateLimited({ status, body }: Pick<HttpResponse, 'status' | 'b
  */
 export function retryAfter(response: HttpResponse, nowMs: number): number | null {
   // Without a version in the URL, Discord sends `Retry-After` in milliseconds. Its other header is always in seconds.
-  const discord = response.status === 429 ? headerOf(response, 'x-ratelimit-reset-after') : undefined;
-  const header = (discord ?? headerOf(response, 'retry-after') ?? '').trim();
+  const discord = response.status === 429 ? getHeader(response, 'x-ratelimit-reset-after') : undefined;
+  const header = (discord ?? getHeader(response, 'retry-after') ?? '').trim();
   if (/^\d+(?:\.\d+)?$/.test(header)) return Math.ceil(Number(header) * 1000);
   // `Date.parse` also accepts other texts, such as -5.
   const dateMs = /^[A-Za-z]{3}/.test(header) ? Date.parse(header) : NaN;
@@ -108,7 +108,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Rewrites a low-level connection error in plain words. Returns unknown messages unchanged. */
-export function plainReason(message: string): string {
+export function describeNetworkError(message: string): string {
   const reason = message.trim();
   const known = REASONS.find(([pattern]) => pattern.test(reason));
   if (known === undefined) return reason;
@@ -120,7 +120,7 @@ export function plainReason(message: string): string {
  * Explains why a URL is invalid if its host name ends in a number, or else returns null. Go resolves such names, but the
  * WHATWG URL standard treats them as IP addresses.
  */
-export function whyNoAddress(url: string): string | null {
+export function describeNumericHost(url: string): string | null {
   const [, host = ''] = /^\w+:\/\/(?:[^/?#]*@)?([^/?#:]*)/.exec(url) ?? [];
   const last = host.replace(/\.$/, '').split('.').at(-1) ?? '';
   if (URL.canParse(url) || !/^(?:\d+|0x[\da-f]*)$/i.test(last)) return null;

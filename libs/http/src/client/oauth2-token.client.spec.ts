@@ -2,7 +2,7 @@ import { generateKeyPairSync, verify } from 'node:crypto';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { Secret } from '@tocsin/config/secret';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type Answer, HttpPeer } from '../testing/http-peer';
+import { type PeerHandler, HttpPeer } from '../testing/http-peer';
 import { HttpClient } from './http-client.client';
 import { DEFAULT_HTTP_CONFIG, NO_PROXY_CONFIG, NO_TLS_CONFIG, type OAuth2, SIGNED_GRANT } from './http-config';
 
@@ -23,13 +23,13 @@ afterEach(async () => {
 });
 
 /** Gives out tokens `t1`, `t2`, …. */
-function tokens(fields: Record<string, unknown> = { expires_in: 60 }): Answer {
+function tokens(fields: Record<string, unknown> = { expires_in: 60 }): PeerHandler {
   let count = 0;
   return (_, response) =>
     response.end(JSON.stringify({ access_token: `t${++count}`, token_type: 'bearer', ...fields }));
 }
 
-async function setUp(answer: Answer, config: Partial<OAuth2> = {}) {
+async function setUp(answer: PeerHandler, config: Partial<OAuth2> = {}) {
   const issuer = await HttpPeer.start(answer);
   const oauth2: OAuth2 = {
     clientId: 'id',
@@ -127,7 +127,7 @@ describe('OAuth 2.0 client credentials', () => {
     });
   });
 
-  it.each<[string, Answer, RegExp]>([
+  it.each<[string, PeerHandler, RegExp]>([
     [
       'a refusal',
       (request, response) => response.writeHead(400).end(`bad s3cret/ in ${request.body}`),

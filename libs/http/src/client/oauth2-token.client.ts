@@ -3,7 +3,7 @@ import { isRecord, parseJson } from '@tocsin/common/json';
 import type { Clock } from '@tocsin/common/time/clock';
 import { isSecretName } from '@tocsin/config/secret';
 import { type OAuth2, SIGNED_GRANT, type SignedGrant } from './http-config';
-import { basicCredentials, CredentialError, secretOrFile } from './http-credentials.client';
+import { basicCredentials, CredentialError, resolveSecret } from './http-credentials.client';
 import { excerpt, type HttpResult } from './http-result';
 import { redact } from './redact';
 
@@ -49,8 +49,8 @@ export class OAuth2Token {
   async get(): Promise<string> {
     const { clientSecret, clientSecretFile, signedGrant } = this.config;
     const secret = await (signedGrant === null
-      ? secretOrFile(clientSecret, clientSecretFile, 'oauth2 client secret')
-      : secretOrFile(signedGrant.key, signedGrant.keyFile, 'oauth2 client certificate key'));
+      ? resolveSecret(clientSecret, clientSecretFile, 'oauth2 client secret')
+      : resolveSecret(signedGrant.key, signedGrant.keyFile, 'oauth2 client certificate key'));
     const { token } = this;
     if (token?.secret === secret && this.clock.nowMs() < token.expiresAtMs) return token.text;
     this.fetching ??= this.fetch(secret).finally(() => {

@@ -1,5 +1,5 @@
 import { expect, it, describe } from 'vitest';
-import { percentDecoded, redact, redactWords, redirectTarget, secretsOfUrl } from './redact';
+import { decodePercent, redact, redactWords, formatRedirectTarget, listUrlSecrets } from './redact';
 
 describe('redact', () => {
   it.each([
@@ -27,19 +27,19 @@ describe('redactWords', () => {
   ])('replaces %s', (_, text, expected) => expect(redactWords(text, parts)).toBe(expected));
 });
 
-describe('redirectTarget', () => {
+describe('formatRedirectTarget', () => {
   it.each([
     ['https://u:p@login.test:8443/accounts/start?next=1#x', 'https://login.test:8443/accounts/start'],
     ['http://a.test/hooks/T0/abcdefgh', 'http://a.test/hooks/T0/<redacted>'],
     ['http://a.test/again/CANARY-x/0a1b2c3d', 'http://a.test/again/<redacted>/<redacted>'],
   ])('hides what may be secret in %s', (url, expected) => {
-    expect(redirectTarget(new URL(url), new URL('http://a.test/hooks/abcdefgh'))).toBe(expected);
+    expect(formatRedirectTarget(new URL(url), new URL('http://a.test/hooks/abcdefgh'))).toBe(expected);
   });
 });
 
-describe('secretsOfUrl', () => {
+describe('listUrlSecrets', () => {
   it('returns password, path, query and long words', () => {
-    const secrets = secretsOfUrl(new URL('https://me:p%40ss@host.test/services/T0/abcdefgh%2F?key=ijklmnop&n=1'));
+    const secrets = listUrlSecrets(new URL('https://me:p%40ss@host.test/services/T0/abcdefgh%2F?key=ijklmnop&n=1'));
     const wanted = ['p@ss', 'services', 'abcdefgh%2F', 'abcdefgh/', 'ijklmnop', '?key=ijklmnop&n=1'];
     expect(secrets).toEqual(expect.arrayContaining(wanted));
     expect(secrets).not.toContain('host.test');
@@ -48,22 +48,22 @@ describe('secretsOfUrl', () => {
   });
 
   it('does not make texts unreadable', () => {
-    const secrets = secretsOfUrl(new URL('http://u:p@host.test/x'));
+    const secrets = listUrlSecrets(new URL('http://u:p@host.test/x'));
     const text = 'POST "http://u:p@host.test/x": open /etc/xyz: no such path, proxy refused';
     expect(redact(text, secrets)).toBe('POST "<redacted>": open /etc/xyz: no such path, proxy refused');
   });
 
   it('ignores the root path', () => {
-    expect(redact('GET / failed', secretsOfUrl(new URL('http://host.test/')))).toBe('GET / failed');
+    expect(redact('GET / failed', listUrlSecrets(new URL('http://host.test/')))).toBe('GET / failed');
   });
 });
 
-describe('percentDecoded', () => {
+describe('decodePercent', () => {
   it.each([
     ['nothing to decode', 'abc', 'abc'],
     ['what is encoded', 'p%40ss%20%C3%A4', 'p@ss ä'],
     ['a stray %', '50%', '50%'],
     ['a stray % beside what is encoded', '50%%20%C3%A4', '50% ä'],
     ['bytes that are no UTF-8', '%FF', '%FF'],
-  ])('decodes %s', (_, text, decoded) => expect(percentDecoded(text)).toBe(decoded));
+  ])('decodes %s', (_, text, decoded) => expect(decodePercent(text)).toBe(decoded));
 });

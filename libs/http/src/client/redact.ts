@@ -14,7 +14,7 @@ export function redact(text: string, secrets: readonly string[]): string {
   let redacted = text;
   for (const secret of new Set(secrets.flatMap(spellings).sort((a, b) => b.length - a.length))) {
     if (secret !== '')
-      redacted = redacted.replaceAll(secret.length < MIN_PART_OF_WORD ? asWord(secret) : secret, HIDDEN);
+      redacted = redacted.replaceAll(secret.length < MIN_PART_OF_WORD ? toWordPattern(secret) : secret, HIDDEN);
   }
   return redacted;
 }
@@ -33,7 +33,7 @@ export function redactWords(text: string, parts: readonly string[]): string {
 }
 
 /** Returns a pattern that matches the secret only as a whole word. */
-function asWord(secret: string): RegExp {
+function toWordPattern(secret: string): RegExp {
   return new RegExp(
     `${/^\w/.test(secret) ? '(?<!\\w)' : ''}${quoteMeta(secret)}${/\w$/.test(secret) ? '(?!\\w)' : ''}`,
     'g',
@@ -46,24 +46,24 @@ function spellings(secret: string): string[] {
 }
 
 /** Lists the parts of a URL that may be secret: its credentials, path, and query, both whole and in segments. */
-export function secretsOfUrl(url: URL): string[] {
+export function listUrlSecrets(url: URL): string[] {
   const words = [url.username, ...url.pathname.split('/'), ...url.searchParams.values()];
   const long = words.filter((word) => word.length >= MIN_URL_PART);
   const whole = [url.href, url.pathname + url.search, url.pathname, url.search].filter((part) => part.length > 1);
-  return [url.password, ...whole, ...long].flatMap((secret) => [secret, percentDecoded(secret)]);
+  return [url.password, ...whole, ...long].flatMap((secret) => [secret, decodePercent(secret)]);
 }
 
 /**
  * Formats a redirect target for messages, without its credentials and query. Long path segments are redacted if they look
  * like a key or also occur in the `first` URL.
  */
-export function redirectTarget(url: URL, first: URL): string {
+export function formatRedirectTarget(url: URL, first: URL): string {
   const isSecret = (word: string): boolean =>
     word.length >= MIN_URL_PART && (/[\dA-Z%]/.test(word) || first.href.includes(word));
   return `${url.protocol}//${url.host}${url.pathname.replace(/[^/]+/g, (word) => (isSecret(word) ? HIDDEN : word))}`;
 }
 
 /** Decodes percent-encoded characters. Other `%` stay unchanged: passwords can contain them. */
-export function percentDecoded(text: string): string {
+export function decodePercent(text: string): string {
   return text.replace(/(?:%[0-9a-f]{2})+/gi, tryDecodeUriComponent);
 }

@@ -32,10 +32,13 @@ export const tlsConfig: Decoder<TlsConfig> = withDefault(
     const key = raw.key.reveal();
     const hasCert = raw.cert !== '' || raw.cert_file !== '' || raw.cert_ref !== '';
     const hasKey = key !== '' || raw.key_file !== '' || raw.key_ref !== '';
-    const violated = violations([
-      [several(raw.ca, raw.ca_file, raw.ca_ref), 'at most one of ca, ca_file & ca_ref must be configured'],
-      [several(raw.cert, raw.cert_file, raw.cert_ref), 'at most one of cert, cert_file & cert_ref must be configured'],
-      [several(key, raw.key_file, raw.key_ref), 'at most one of key and key_file must be configured'],
+    const violated = listViolations([
+      [hasSeveral(raw.ca, raw.ca_file, raw.ca_ref), 'at most one of ca, ca_file & ca_ref must be configured'],
+      [
+        hasSeveral(raw.cert, raw.cert_file, raw.cert_ref),
+        'at most one of cert, cert_file & cert_ref must be configured',
+      ],
+      [hasSeveral(key, raw.key_file, raw.key_ref), 'at most one of key and key_file must be configured'],
       [hasCert && !hasKey, 'exactly one of key or key_file must be configured when a client certificate is configured'],
       [hasKey && !hasCert, 'exactly one of cert or cert_file must be configured when a client key is configured'],
       [raw.ca_ref + raw.cert_ref + raw.key_ref !== '', NO_SECRET_MANAGER],
@@ -62,14 +65,14 @@ export const tlsConfig: Decoder<TlsConfig> = withDefault(
 export const NO_SECRET_MANAGER = 'cannot use secret ref without manager';
 
 /** Returns whether more than one of the values is non-empty. */
-export function several(...values: readonly string[]): boolean {
+export function hasSeveral(...values: readonly string[]): boolean {
   return values.filter((value) => value !== '').length > 1;
 }
 
 /** Validation rules, each as a pair of its result and its error message. */
-export type Rules = readonly (readonly [isViolated: boolean, message: string])[];
+export type ValidationRules = readonly (readonly [isViolated: boolean, message: string])[];
 
 /** Returns the messages of the violated rules. */
-export function violations(rules: Rules): string[] {
+export function listViolations(rules: ValidationRules): string[] {
   return rules.filter(([isViolated]) => isViolated).map(([, message]) => message);
 }

@@ -96,7 +96,7 @@ export class ResponseHead {
     this.chunks = [received];
     const text = received.toString('latin1', 0, MAX_HEAD_BYTES);
     if (COMMON_HEAD.test(text)) return received;
-    const final = finalHead(text);
+    const final = findFinalHead(text);
     if (final !== null) return Buffer.concat([Buffer.from(final.head, 'latin1'), received.subarray(final.length)]);
     const isHttp = 'HTTP/'.startsWith(text.trimStart().slice(0, 5));
     return isHttp && this.bytes <= MAX_HEAD_BYTES ? null : received;
@@ -116,7 +116,7 @@ function commonHead(): RegExp {
  * Returns the repaired first head that isn't an interim (1xx) response, or null if it is incomplete. `length` is the offset
  * of its end in `text`.
  */
-export function finalHead(text: string): { readonly head: string; readonly length: number } | null {
+export function findFinalHead(text: string): { readonly head: string; readonly length: number } | null {
   let start = 0;
   const end = /[^\r\n]\r?\n\r?\n/g;
   while (end.exec(text) !== null) {
@@ -138,7 +138,7 @@ function corrected(head: string): string {
     .split(/\r?\n/);
   const [, version = '', status = ''] = STATUS_LINE.exec(first) ?? [];
   if (status === '') return head;
-  const headers = withOneLength(lines.flatMap(headerIn), status);
+  const headers = withOneLength(lines.flatMap(parseHeaderLine), status);
   const isOld = version === '1.0' || version.startsWith('0');
   return [`HTTP/${isOld ? '1.0' : '1.1'} ${status} `, ...headers.map((pair) => pair.join(': ')), '', ''].join('\r\n');
 }
@@ -146,7 +146,7 @@ function corrected(head: string): string {
 type Header = readonly [name: string, value: string];
 
 /** Parses a header line. Returns an empty list if the name has invalid characters, because Tocsin needs no such header. */
-function headerIn(line: string): Header[] {
+function parseHeaderLine(line: string): Header[] {
   const colon = line.indexOf(':');
   const name = line.slice(0, Math.max(0, colon)).trimEnd();
   if (!/^[\w!#$%&'*+.^`|~-]+$/.test(name)) return [];

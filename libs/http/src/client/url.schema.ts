@@ -1,7 +1,7 @@
 import { custom, type Decoder, string } from '@tocsin/config/decode';
 import { VARIABLE_NOT_REPLACED } from '@tocsin/config/variables';
 import { quote } from '@tocsin/go/text/quote';
-import { whyNoAddress } from './http-result';
+import { describeNumericHost } from './http-result';
 
 export type CheckedUrl = { ok: true; url: string } | { ok: false; error: string };
 
@@ -16,7 +16,7 @@ export function checkHttpUrl(text: string): CheckedUrl {
   if (escape !== null) return { ok: false, error: `invalid URL escape ${quote(escape)}` };
   if (URL.canParse(text)) return { ok: true, url: text };
   // The message does not contain the URL, because it may contain credentials.
-  return { ok: false, error: `cannot parse URL: ${whyNoAddress(text) ?? 'invalid host or port'}` };
+  return { ok: false, error: `cannot parse URL: ${describeNumericHost(text) ?? 'invalid host or port'}` };
 }
 
 function hintFor(text: string): string {

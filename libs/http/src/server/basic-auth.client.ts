@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads';
 import { setNewest } from '@tocsin/common/collections';
 import type { Secret } from '@tocsin/config/secret';
 import { FairSet, toClientKey } from './fair-set';
-import { decoyHash } from './web-config';
+import { createSlowestDecoyHash } from './web-config';
 
 /** The number of cached results, separately for right and wrong passwords. */
 const MAX_CACHED = 1000;
@@ -216,11 +216,11 @@ export class BasicAuth {
 }
 
 function createDecoyHash(users: Login['users']): string {
-  return decoyHash([...users.values()].map((hash) => hash.reveal()));
+  return createSlowestDecoyHash([...users.values()].map((hash) => hash.reveal()));
 }
 
 /** Returns the user name in an `Authorization` header, without checking the password. */
-export function userOf(header: string | undefined): string | undefined {
+export function parseUserName(header: string | undefined): string | undefined {
   return parseBasicCredentials(header)?.user;
 }
 

@@ -7,7 +7,7 @@ import { type Log, describeError } from '@tocsin/common/log/log';
 import { quote } from '@tocsin/go/text/quote';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type Problem, ProblemError } from './http.errors';
-import { typeRefusal } from './negotiation';
+import { toContentTypeProblem } from './negotiation';
 import { getClientAddress, readJsonValue, type RejectionWatcher } from './rejected-request';
 
 /** The settings that determine the format of error responses. */
@@ -37,7 +37,11 @@ export class ErrorFilter implements ExceptionFilter {
     const reply = host.switchToHttp().getResponse<FastifyReply>();
     const rejection = this.toRejection(error, request);
     if (rejection.kind === 'failed') {
-      this.log.error('Request failed', { method: request.method, path: pathOf(request), err: describeError(error) });
+      this.log.error('Request failed', {
+        method: request.method,
+        path: getRequestPath(request),
+        err: describeError(error),
+      });
     }
     this.reportRejection(rejection, request);
     // The response may have been sent already, for example at the time limit.
@@ -46,7 +50,7 @@ export class ErrorFilter implements ExceptionFilter {
       void reply.header('Retry-After', Math.max(1, Math.ceil(rejection.againMs / 1000)));
     // Closing the connection shows the client that the response is incomplete.
     if (reply.raw.headersSent) return void reply.raw.destroy();
-    const isJson = rejection.kind !== 'overloaded' && isBelow(request, this.style);
+    const isJson = rejection.kind !== 'overloaded' && isJsonApiRequest(request, this.style);
     if (rejection.kind === 'no-route')
       return isJson ? this.noRouteJson(request, reply) : this.noRouteText(request, reply);
     if (rejection.kind === 'bad-request-json') return sendJson(reply, rejection.body, 400);
@@ -58,7 +62,7 @@ export class ErrorFilter implements ExceptionFilter {
   }
 
   private reportRejection(rejection: RejectionReason, request: FastifyRequest): void {
-    const path = pathOf(request);
+    const path = getRequestPath(request);
     if (!this.rejections?.watches(request.method, path)) return;
     const [status, reason] =
       rejection.kind === 'no-route' ? describeMissingRoute(request) : describeRejection(rejection);
@@ -83,12 +87,12 @@ export class ErrorFilter implements ExceptionFilter {
     const status = error.getStatus();
     if (status === 404 && request.is404) return { kind: 'no-route' };
     if (status === 413) return { kind: 'body-too-large', limitBytes: request.routeOptions.bodyLimit };
-    if (status === 415) return typeRefusal(request.headers['content-type']);
+    if (status === 415) return toContentTypeProblem(request.headers['content-type']);
     return status < 500 || status === 503 ? { kind: 'status', status, message: error.message } : { kind: 'failed' };
   }
 
   private noRouteJson(request: FastifyRequest, reply: FastifyReply): void {
-    const path = pathOf(request);
+    const path = getRequestPath(request);
     const methods = listAllowedMethods(request);
     if (methods.length === 0) {
       return sendOpenApiError(reply, 404, 404, `path ${path.slice(this.style.routePrefix.length)} was not found`);
@@ -166,12 +170,12 @@ const OTHER_ORIGIN =
 
 function describeMissingRoute(request: FastifyRequest): [status: number, reason: string] {
   if (listAllowedMethods(request).length > 0) return [405, `method ${request.method} is not allowed`];
-  return [404, `path ${quote(pathOf(request))} was not found`];
+  return [404, `path ${quote(getRequestPath(request))} was not found`];
 }
 
 /** Returns the methods that are allowed for the request's path, sorted. The list is empty for an unknown path. */
 function listAllowedMethods(request: FastifyRequest): string[] {
-  const url = pathOf(request);
+  const url = getRequestPath(request);
   return ['DELETE', 'GET', 'HEAD', 'POST', 'PUT'].filter((method) => request.server.findRoute({ method, url }));
 }
 
@@ -180,13 +184,16 @@ function isTimeout(error: unknown): boolean {
 }
 
 /** Returns the path of a request, without the query. */
-export function pathOf(request: { url: string }): string {
+export function getRequestPath(request: { url: string }): string {
   const query = request.url.indexOf('?');
   return query === -1 ? request.url : request.url.slice(0, query);
 }
 
 /** Returns whether the path of a request is below `jsonBase`. */
-export function isBelow(request: { url: string }, style: Pick<ErrorStyle, 'routePrefix' | 'jsonBase'>): boolean {
+export function isJsonApiRequest(
+  request: { url: string },
+  style: Pick<ErrorStyle, 'routePrefix' | 'jsonBase'>,
+): boolean {
   return style.jsonBase !== null && request.url.startsWith(`${style.routePrefix}${style.jsonBase}/`);
 }
 

@@ -10,10 +10,10 @@ import type { Socket } from 'node:net';
 import { createServer as createTlsServer, type Server as TlsServer, type TLSSocket } from 'node:tls';
 import type { Log } from '@tocsin/common/log/log';
 import { AnonymousConnections } from './anonymous-connections';
-import { hostPort } from './listen-address';
+import { formatHostPort } from './listen-address';
 import type { Listener } from './listener.client';
 import { onRequestEnd } from './request-end.client';
-import { clientProblem } from './web-config';
+import { findClientProblem } from './web-config';
 import type { LoadedWebConfig, ServerTls } from './web-config.loader';
 
 /** How long idle connections stay open, ms. Longer than in clients (Prometheus: 5 minutes), so that the server does not close a
@@ -76,7 +76,7 @@ export class HttpListeners {
   private tls: { readonly of: ServerTls; readonly server: TlsServer } | null = null;
 
   private readonly sockets = new Set<Socket>();
-  /** Connections during the TLS handshake, by `nameOf`. */
+  /** Connections during the TLS handshake, by `toConnectionKey`. */
   private readonly handshakes = new Map<string, Socket>();
   /** HTTP/1 connections with their number of running requests. */
   private readonly busy = new Map<Socket, number>();
@@ -202,13 +202,13 @@ export class HttpListeners {
   /** Without valid certificates, connections are closed rather than served unencrypted. */
   private secure(socket: Socket, tls: LoadedWebConfig['tls']): void {
     if (!tls.ok || tls.value === null) return void socket.destroy();
-    const name = nameOf(socket);
+    const name = toConnectionKey(socket);
     this.handshakes.set(name, socket);
     socket.once('close', () => this.handshakes.delete(name));
-    this.serverOf(tls.value).emit('connection', socket);
+    this.getTlsServer(tls.value).emit('connection', socket);
   }
 
-  private serverOf(tls: ServerTls): TlsServer {
+  private getTlsServer(tls: ServerTls): TlsServer {
     if (this.tls?.of !== tls) this.tls = { of: tls, server: this.secureServer(tls) };
     return this.tls.server;
   }
@@ -218,21 +218,21 @@ export class HttpListeners {
       ...tls.context,
       ALPNProtocols: tls.http2 ? ['h2', 'http/1.1'] : ['http/1.1'],
       requestCert: tls.clientAuth !== 'none',
-      // `clientProblem` decides which clients are accepted.
+      // `findClientProblem` decides which clients are accepted.
       rejectUnauthorized: false,
     });
     server.on('tlsClientError', (error, socket) => {
-      this.options.log.debug('TLS handshake failed', { client: clientOf(socket), err: error });
+      this.options.log.debug('TLS handshake failed', { client: formatClient(socket), err: error });
       socket.destroy();
     });
     server.on('secureConnection', (socket) => {
-      const plain = this.handshakes.get(nameOf(socket));
-      this.handshakes.delete(nameOf(socket));
+      const plain = this.handshakes.get(toConnectionKey(socket));
+      this.handshakes.delete(toConnectionKey(socket));
       if (plain !== undefined) this.anonymous.release(plain);
       if (this.options.requiresLogin?.()) this.limitUntilTrusted(socket);
-      const problem = clientProblem(certificateOf(socket), tls.clientAuth, tls.clientAllowedSans);
+      const problem = findClientProblem(getClientCertificate(socket), tls.clientAuth, tls.clientAllowedSans);
       if (problem !== null) {
-        this.options.log.debug('TLS client rejected', { client: clientOf(socket), err: problem });
+        this.options.log.debug('TLS client rejected', { client: formatClient(socket), err: problem });
         socket.destroy();
       } else if (socket.alpnProtocol === 'h2') this.serveHttp2(socket);
       else this.http1.emit('connection', socket);
@@ -248,17 +248,17 @@ export class HttpListeners {
   }
 }
 
-function certificateOf(socket: TLSSocket): Parameters<typeof clientProblem>[0] {
+function getClientCertificate(socket: TLSSocket): Parameters<typeof findClientProblem>[0] {
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) return null;
   return { isTrusted: socket.authorized, altNames: certificate.subjectAltName ?? '' };
 }
 
 /** Returns a key for a connection that is the same for its TLS socket and the underlying TCP socket. */
-function nameOf({ remoteAddress, remotePort, localAddress, localPort }: Socket): string {
+function toConnectionKey({ remoteAddress, remotePort, localAddress, localPort }: Socket): string {
   return `${remoteAddress} ${remotePort} ${localAddress} ${localPort}`;
 }
 
-function clientOf({ remoteAddress = '', remotePort = 0 }: Socket): string {
-  return hostPort(remoteAddress, remotePort);
+function formatClient({ remoteAddress = '', remotePort = 0 }: Socket): string {
+  return formatHostPort(remoteAddress, remotePort);
 }

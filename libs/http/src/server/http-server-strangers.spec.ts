@@ -14,7 +14,7 @@ import { TestAuthority } from '../testing/certificates';
 import { ANONYMOUS_LIMITS } from './anonymous-connections';
 import { HttpServer, type HttpServerOptions } from './http-server.service';
 import { MIB, RouteFlags } from './route-flags.controller';
-import { openWebGuard } from './web-access-control.service';
+import { openWebAccessControl } from './web-access-control.service';
 
 let runningHandlers = 0;
 
@@ -62,7 +62,7 @@ async function start(yaml: string, options: Partial<HttpServerOptions> = {}, sta
   server = await HttpServer.create({
     module: ThingsModule,
     log: nullLog,
-    guard: openWebGuard(authority.file('web.yml'), machineClock, nullLog),
+    guard: openWebAccessControl(authority.file('web.yml'), machineClock, nullLog),
     isOpen: (path) => path.startsWith('/open'),
     getLimit: { max: 2, stalledReadMs, inFlightChanged: (now) => (inFlight = now), refused: () => undefined },
     ...options,

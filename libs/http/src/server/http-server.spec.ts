@@ -28,7 +28,7 @@ import { HttpBaseModule } from './http-base.module';
 import { HttpServer, type HttpServerOptions } from './http-server.service';
 import { type Problem, ProblemError } from './http.errors';
 import { RouteFlags } from './route-flags.controller';
-import { openWebGuard } from './web-access-control.service';
+import { openWebAccessControl } from './web-access-control.service';
 
 const seen: { problem: Problem | Error; body?: unknown; release?: () => void } = { problem: new Error() };
 
@@ -492,7 +492,7 @@ describe('HttpServer.listen', () => {
     const log: Log = { ...nullLog, warn: (message) => void lines.push(message) };
     const file = join(testDirectory(), 'web.yml');
     writeFileSync(file, `${config}\n`);
-    await start({ log, guard: config === null ? null : openWebGuard(file, machineClock, nullLog) });
+    await start({ log, guard: config === null ? null : openWebAccessControl(file, machineClock, nullLog) });
     await server.listen({ host, port: 0 });
     expect(lines).toEqual(Array.from({ length: warnings }, () => expect.stringContaining('without authentication')));
   });

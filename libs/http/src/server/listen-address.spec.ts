@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hostPort, localUrl, parseExternalUrl, parseListenAddress, systemdSockets } from './listen-address';
+import { formatHostPort, localUrl, parseExternalUrl, parseListenAddress, listSystemdSockets } from './listen-address';
 
 describe('listen addresses', () => {
   it.each([
@@ -19,7 +19,7 @@ describe('listen addresses', () => {
   it.each([
     ['127.0.0.1', '127.0.0.1:80'],
     ['::', '[::]:80'],
-  ])('prints %s', (host, text) => expect(hostPort(host, 80)).toBe(text));
+  ])('prints %s', (host, text) => expect(formatHostPort(host, 80)).toBe(text));
 
   it.each([
     ['[::]:80', 'http://localhost:80'],
@@ -38,7 +38,7 @@ describe('listen addresses', () => {
     ['nonsense', { LISTEN_PID: '7', LISTEN_FDS: 'x' }, []],
     ['nothing at all', {}, []],
   ])('reads sockets of systemd: %s', (_, environment, sockets) =>
-    expect(systemdSockets(environment, 7)).toEqual(sockets),
+    expect(listSystemdSockets(environment, 7)).toEqual(sockets),
   );
 });
 

@@ -30,7 +30,7 @@ export function parseListenAddress(text: string): ParsedListenAddress {
 }
 
 /** Formats an address as `host:port`, with brackets for IPv6. */
-export function hostPort(host: string, port: number): string {
+export function formatHostPort(host: string, port: number): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
@@ -48,7 +48,7 @@ export function isLoopback(address: string): boolean {
 const FIRST_SYSTEMD_FD = 3;
 
 /** Returns the sockets that systemd has opened for this process. Source: sd_listen_fds(3). */
-export function systemdSockets(
+export function listSystemdSockets(
   environment: Readonly<Record<string, string | undefined>>,
   pid: number,
 ): readonly InheritedSocket[] {

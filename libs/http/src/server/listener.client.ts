@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { createServer, type Server, type Socket } from 'node:net';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { ANONYMOUS_LIMITS } from './anonymous-connections';
-import { hostPort, type ListenAddress, type TcpAddress } from './listen-address';
+import { formatHostPort, type ListenAddress, type TcpAddress } from './listen-address';
 
 /** The error code for a listen address that is already in use. */
 export const PORT_IN_USE = 'http.port-in-use';
@@ -62,7 +62,7 @@ export class Listener {
       const { host = '', port, orNext } = address;
       if (orNext) return Listener.open({ ...address, port: port + 1 }, addressesOf);
       const reason = 'another program uses this port, or another flag of Tocsin names it, too';
-      throw new AppError(PORT_IN_USE, `cannot listen on ${hostPort(host, port)}: ${reason}`);
+      throw new AppError(PORT_IN_USE, `cannot listen on ${formatHostPort(host, port)}: ${reason}`);
     }
     return listener;
   }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { acceptsGzip, acceptsJson, mediaTypeError } from './negotiation';
+import { acceptsGzip, acceptsJson, findMediaTypeError } from './negotiation';
 import { corsHeaders } from './other-origin';
 
-describe('mediaTypeError', () => {
+describe('findMediaTypeError', () => {
   it.each([
     ['application/json', null],
     [' Application/JSON ;charset=utf-8', null],
@@ -24,7 +24,7 @@ describe('mediaTypeError', () => {
     ['application/json; a="x', 'mime: invalid media parameter'],
     ['application/json;a=', 'mime: invalid media parameter'],
     ['application/json; A=b;a=c', 'mime: duplicate parameter name'],
-  ])('%j: %s', (header, error) => expect(mediaTypeError(header)).toBe(error));
+  ])('%j: %s', (header, error) => expect(findMediaTypeError(header)).toBe(error));
 });
 
 describe('content negotiation and CORS', () => {

@@ -6,7 +6,7 @@ const subtype = new RegExp(`^/${TOKEN}`);
 const parameter = new RegExp(`^\\s*;\\s*(${TOKEN})\\s*=\\s*(?:${TOKEN}|"(?:[^"\\\\\\r\\n]|\\\\.)*")`);
 
 /** Returns why a `Content-Type` is invalid, or null if it is valid. Source: Go `mime.ParseMediaType`. */
-export function mediaTypeError(header: string): string | null {
+export function findMediaTypeError(header: string): string | null {
   const [base = ''] = header.split(';', 1);
   const type = base.trim();
   const afterType = type.replace(firstToken, '');
@@ -33,9 +33,9 @@ function parametersError(text: string): string | null {
 }
 
 /** Returns the problem for a body whose content type isn't JSON. Without a type, Go assumes `application/octet-stream`. */
-export function typeRefusal(header: string | undefined): Problem {
+export function toContentTypeProblem(header: string | undefined): Problem {
   const type = header === undefined || header === '' ? 'application/octet-stream' : header;
-  const reason = mediaTypeError(type);
+  const reason = findMediaTypeError(type);
   if (reason !== null) return { kind: 'unreadable-type', header: type, reason };
   return { kind: 'body-type', met: type.split(';', 1)[0]?.trim().toLowerCase() ?? '' };
 }
@@ -43,12 +43,12 @@ export function typeRefusal(header: string | undefined): Problem {
 /** Whether an `Accept` header allows JSON. */
 export function acceptsJson(accept: string | undefined): boolean {
   if (accept === undefined || accept.trim() === '') return true;
-  const types = acceptedValues(accept);
+  const types = parseAcceptedValues(accept);
   return types.has('*/*') || types.has('application/*') || types.has('application/json');
 }
 
 /** Returns the lowercase values in a header such as `Accept` or `Accept-Encoding`, except those with `q=0`. */
-export function acceptedValues(header: string | undefined): ReadonlySet<string> {
+export function parseAcceptedValues(header: string | undefined): ReadonlySet<string> {
   const names = (header ?? '').split(',').flatMap((value) => {
     const [name = '', ...parameters] = value.split(';').map((part) => part.trim().toLowerCase());
     return parameters.some((parameter) => /^q=0(\.0*)?$/.test(parameter)) ? [] : [name];
@@ -58,5 +58,5 @@ export function acceptedValues(header: string | undefined): ReadonlySet<string> 
 
 /** Returns whether an `Accept-Encoding` header allows gzip. */
 export function acceptsGzip(encodings: string | undefined): boolean {
-  return acceptedValues(encodings).has('gzip');
+  return parseAcceptedValues(encodings).has('gzip');
 }

@@ -39,9 +39,9 @@ export function isFromOtherOrigin(
 ): boolean {
   const { origin = '', host = '' } = headers;
   const site = headers['sec-fetch-site'];
-  if (isOriginOf(origin, allowed())) return false;
+  if (matchesOrigin(origin, allowed())) return false;
   // This check comes first, because after DNS rebinding, the attacker's site can send any other header.
-  if (isOriginOf(origin, [`http://${host}`]) && canBeRebound(new URL(origin), hosts)) return true;
+  if (matchesOrigin(origin, [`http://${host}`]) && canBeRebound(new URL(origin), hosts)) return true;
   if (site === 'same-origin' || site === 'none' || (site === undefined && origin === '')) return false;
   if (site !== undefined) return true;
   // Over plain HTTP, browsers send only `Origin`.
@@ -49,7 +49,7 @@ export function isFromOtherOrigin(
   // Any site can make browsers send `Origin: null`, which the web UI never does.
   if (!URL.canParse(origin)) return true;
   const { protocol } = new URL(origin);
-  if (isOriginOf(origin, [`${protocol}//${host}`, `${protocol}//${forwardedHost.trim()}`])) return false;
+  if (matchesOrigin(origin, [`${protocol}//${host}`, `${protocol}//${forwardedHost.trim()}`])) return false;
   // A proxy may have rewritten `Host`. A request that needs a preflight must then be from the proxy's own origin, because
   // other origins would have failed the preflight. DNS rebinding also passes this test and looks the same as karma with
   // `proxy: true`, so only the proxy can prevent it.
@@ -91,7 +91,7 @@ function isKnownProgram(headers: RequestHeaders): boolean {
 }
 
 /** Whether one of the URLs has this origin. */
-export function isOriginOf(origin: string, urls: readonly string[]): boolean {
+export function matchesOrigin(origin: string, urls: readonly string[]): boolean {
   return (
     URL.canParse(origin) && urls.some((url) => URL.canParse(url) && new URL(url).origin === new URL(origin).origin)
   );
@@ -114,13 +114,13 @@ function needsPreflight(method: string, headers: RequestHeaders): boolean {
 const allowedMethods: ReadonlySet<string> = new Set(['GET', 'POST', 'HEAD', 'DELETE', 'PUT', 'OPTIONS']);
 
 /** Whether another origin may use the API through CORS, and whether the browser may add its saved credentials. */
-export type PageAccess = 'none' | 'without credentials' | 'with credentials';
+export type CorsAccess = 'none' | 'without credentials' | 'with credentials';
 
 /** Returns the CORS headers for a response, and whether the request is a preflight. */
 export function corsHeaders(
   method: string,
   headers: RequestHeaders,
-  access: PageAccess,
+  access: CorsAccess,
 ): { isPreflight: boolean; headers: Record<string, string> } {
   const { origin = '', 'access-control-request-method': wanted = '' } = headers;
   const isPreflight = method === 'OPTIONS' && wanted !== '';

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { machineNames, readOwnHosts } from './web-access-control.service';
+import { listMachineNames, readOwnHosts } from './web-access-control.service';
 
-describe('machineNames', () => {
+describe('listMachineNames', () => {
   it.each([
     ['nameserver 10.0.0.2\n', ['am-1']],
     ['search prod.example  example.\noptions ndots:5\n', ['am-1', 'am-1.prod.example', 'am-1.example']],
     ['domain lan\n', ['am-1', 'am-1.lan']],
   ])('with the resolver configuration %j are %j', (config, names) => {
-    expect(machineNames('am-1', config)).toEqual(names);
+    expect(listMachineNames('am-1', config)).toEqual(names);
   });
 });
 

@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { type RateLimit, takeToken, type TokenBucket } from '@tocsin/common/time/token-bucket';
-import { BasicAuth, type LoginResult, userOf } from './basic-auth.client';
+import { BasicAuth, type LoginResult, parseUserName } from './basic-auth.client';
 import { onRequestEnd } from './request-end.client';
 import type { WebConfig } from './web-config';
 import { type LoadedWebConfig, WebConfigFile } from './web-config.loader';
@@ -25,7 +25,7 @@ const authenticatedRequests = new WeakSet<IncomingMessage>();
 
 /** Returns the user whose password this server has checked for the request. Undefined if the server has no users, or needed none. */
 export function getLogin(request: IncomingMessage): string | undefined {
-  return authenticatedRequests.has(request) ? userOf(request.headers.authorization) : undefined;
+  return authenticatedRequests.has(request) ? parseUserName(request.headers.authorization) : undefined;
 }
 
 /** Applies a `--web.config.file` to connections and requests: TLS, passwords, headers, rate limit. */
@@ -129,7 +129,11 @@ function rejectOverLimit({ response, onRejected }: Admission): void {
 }
 
 /** Loads a `--web.config.file`, or returns null if `path` is null. Throws with all errors and their positions if it is invalid. */
-export function openWebGuard(path: string | null, clock: Pick<Clock, 'nowMs'>, log: Log): WebAccessControl | null {
+export function openWebAccessControl(
+  path: string | null,
+  clock: Pick<Clock, 'nowMs'>,
+  log: Log,
+): WebAccessControl | null {
   return path === null ? null : new WebAccessControl(new WebConfigFile(path, log), clock);
 }
 
@@ -144,11 +148,11 @@ function sendError(response: ServerResponse, status: number, text: string): void
 /** Returns the host names under which browsers reach this machine: those of the external URLs, and the machine's own. */
 export function readOwnHosts(externalUrls: readonly string[], hostname: string): readonly string[] {
   const external = externalUrls.flatMap((url) => URL.parse(url)?.hostname ?? []);
-  return [...external, ...machineNames(hostname, readResolverConfig())];
+  return [...external, ...listMachineNames(hostname, readResolverConfig())];
 }
 
 /** Returns the host name by itself and qualified with each DNS search domain. Source: resolv.conf(5). */
-export function machineNames(hostname: string, resolverConfig: string): string[] {
+export function listMachineNames(hostname: string, resolverConfig: string): string[] {
   const domains = [...resolverConfig.matchAll(/^(?:search|domain)[ \t]+([^\r\n]+)/gm)].flatMap(([, list = '']) =>
     list.split(/[ \t]/).filter((domain) => domain !== ''),
   );

@@ -9,7 +9,7 @@ import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFileSync } from '@tocsin/config/text-file.loader';
 import { formatFindings, type YamlFinding } from '@tocsin/config/yaml-document';
-import { secureVersions, stateOfFiles } from '../client/tls-options.client';
+import { secureVersions, readFilesSignature } from '../client/tls-options.client';
 import { WEB_CONFIG_INVALID } from './http.errors';
 import type { ClientAuth, PemSource, ServerTlsConfig, WebConfig } from './web-config';
 import { webConfig } from './web-config.schema';
@@ -50,7 +50,7 @@ export class WebConfigFile {
 
   /** Returns the current configuration, which is the same object unless a file has changed. */
   current(): LoadedWebConfig {
-    if (stateOfFiles([this.path, ...this.files]) === this.state) return this.loaded;
+    if (readFilesSignature([this.path, ...this.files]) === this.state) return this.loaded;
     this.loaded = this.read();
     const { config, tls } = this.loaded;
     for (const part of [config, tls].filter((one) => !one.ok).slice(0, 1)) {
@@ -61,10 +61,10 @@ export class WebConfigFile {
 
   private read(): LoadedWebConfig {
     // Determined before reading, so that a change in between is noticed the next time.
-    const before = stateOfFiles([this.path, ...this.files]);
+    const before = readFilesSignature([this.path, ...this.files]);
     const named = this.files.join();
     const loaded = this.readFiles();
-    this.state = this.files.join() === named ? before : stateOfFiles([this.path, ...this.files]);
+    this.state = this.files.join() === named ? before : readFilesSignature([this.path, ...this.files]);
     return loaded;
   }
 

@@ -19,7 +19,13 @@ import { Secret } from '@tocsin/config/secret';
 import { isGoCipher, isGoCurve, toOpensslCiphers, toOpensslCurves, supportsHttp2 } from '@tocsin/go/net/tls-names';
 import { quote } from '@tocsin/go/text/quote';
 import { tlsVersion } from '../client/tls-config.schema';
-import { bcryptHashProblem, type ClientAuth, type PemSource, type ServerTlsConfig, type WebConfig } from './web-config';
+import {
+  findBcryptHashProblem,
+  type ClientAuth,
+  type PemSource,
+  type ServerTlsConfig,
+  type WebConfig,
+} from './web-config';
 
 const text = withDefault(string, '');
 
@@ -71,7 +77,7 @@ function headerProblem(name: string, value: string): string | null {
 
 const users = custom(map(string), (hashes, report) => {
   for (const [user, hash] of Object.entries(hashes)) {
-    const problem = bcryptHashProblem(hash);
+    const problem = findBcryptHashProblem(hash);
     if (problem !== null) report(problem, [user]);
   }
   return new Map(Object.entries(hashes).map(([user, hash]) => [user, new Secret(hash)]));

@@ -1,13 +1,13 @@
 import { compareSync } from 'bcryptjs';
 import { describe, expect, it } from 'vitest';
-import { bcryptHashProblem, type ClientAuth, clientProblem, decoyHash } from './web-config';
+import { findBcryptHashProblem, type ClientAuth, findClientProblem, createSlowestDecoyHash } from './web-config';
 
 const trusted = { isTrusted: true, altNames: '' };
 const stranger = { isTrusted: false, altNames: '' };
 const MISSING = "tls: client didn't provide a certificate";
 const UNTRUSTED = 'tls: failed to verify certificate of the client';
 
-describe('clientProblem', () => {
+describe('findClientProblem', () => {
   it.each<[ClientAuth, none: string | null, any: string | null, trusted: string | null]>([
     ['none', null, null, null],
     ['request', null, null, null],
@@ -15,11 +15,11 @@ describe('clientProblem', () => {
     ['verify-if-given', null, UNTRUSTED, null],
     ['require-and-verify', MISSING, UNTRUSTED, null],
   ])('%s', (rule, ...problems) => {
-    expect([null, stranger, trusted].map((shown) => clientProblem(shown, rule, null))).toEqual(problems);
+    expect([null, stranger, trusted].map((shown) => findClientProblem(shown, rule, null))).toEqual(problems);
   });
 });
 
-describe('clientProblem, with allowed names,', () => {
+describe('findClientProblem, with allowed names,', () => {
   const allowed = ['two.example', 'me@example.test', '10.0.0.1', '::1', 'spiffe://a, DNS:evil'];
   it.each([
     ['DNS:one.example, DNS:two.example', true],
@@ -32,22 +32,22 @@ describe('clientProblem, with allowed names,', () => {
     ['DirName:two.example', false],
     ['', false],
   ])('%s', (altNames, isAllowed) => {
-    const problem = clientProblem({ isTrusted: true, altNames }, 'require-and-verify', allowed);
+    const problem = findClientProblem({ isTrusted: true, altNames }, 'require-and-verify', allowed);
     expect(problem === null).toBe(isAllowed);
     if (problem !== null) expect(problem).toMatch(/^could not find allowed SANs in client cert, found: \[two/);
   });
 
   it('requires a certificate', () => {
-    expect(clientProblem(null, 'verify-if-given', ['a'])).toBe(MISSING);
-    expect(clientProblem(stranger, 'request', [])).toMatch('could not find allowed SANs');
+    expect(findClientProblem(null, 'verify-if-given', ['a'])).toBe(MISSING);
+    expect(findClientProblem(stranger, 'request', [])).toMatch('could not find allowed SANs');
   });
 });
 
 const rest = `${'a'.repeat(22)}${'b'.repeat(31)}`;
 
-describe('bcryptHashProblem', () => {
+describe('findBcryptHashProblem', () => {
   it.each(['$2y$10$', '$2a$04$', '$2b$31$', '$2$12$x'])('accepts %s…', (start) => {
-    expect(bcryptHashProblem(start + rest)).toBeNull();
+    expect(findBcryptHashProblem(start + rest)).toBeNull();
   });
 
   it.each([
@@ -57,14 +57,14 @@ describe('bcryptHashProblem', () => {
     [`$2y$1x$${rest}`, 'strconv.Atoi: parsing "1x": invalid syntax'],
     [`$2y$03$${rest}`, 'crypto/bcrypt: cost 3 is outside allowed inclusive range 4..31'],
     [`$2y$32$${rest}`, 'crypto/bcrypt: cost 32 is outside allowed inclusive range 4..31'],
-  ])('rejects %s', (hash, problem) => expect(bcryptHashProblem(hash)).toBe(problem));
+  ])('rejects %s', (hash, problem) => expect(findBcryptHashProblem(hash)).toBe(problem));
 });
 
-describe('decoyHash', () => {
+describe('createSlowestDecoyHash', () => {
   it('has the cost of the slowest hash, and matches no password', () => {
-    expect(decoyHash([`$2y$05$${rest}`, `$2a$07$${rest}`])).toMatch(/^\$2b\$07\$/);
-    const decoy = decoyHash([`$2y$04$${rest}`]);
-    expect(bcryptHashProblem(decoy)).toBeNull();
+    expect(createSlowestDecoyHash([`$2y$05$${rest}`, `$2a$07$${rest}`])).toMatch(/^\$2b\$07\$/);
+    const decoy = createSlowestDecoyHash([`$2y$04$${rest}`]);
+    expect(findBcryptHashProblem(decoy)).toBeNull();
     expect(compareSync('', decoy)).toBe(false);
   });
 });

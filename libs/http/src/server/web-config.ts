@@ -49,7 +49,7 @@ interface ClientCertificate {
 }
 
 /** Returns why a TLS client is rejected, or null if it is accepted. Source: Go `tls.ClientAuthType`, exporter-toolkit. */
-export function clientProblem(
+export function findClientProblem(
   certificate: ClientCertificate | null,
   rule: ClientAuth,
   allowedSans: readonly string[] | null,
@@ -93,7 +93,7 @@ const MIN_COST = 4;
 const MAX_COST = 31;
 
 /** Returns why a text isn't a bcrypt hash, or null if it is one. Source: Go `bcrypt.Cost`, which Alertmanager uses. */
-export function bcryptHashProblem(hash: string): string | null {
+export function findBcryptHashProblem(hash: string): string | null {
   if (hash.length < MIN_LENGTH) return 'crypto/bcrypt: hashedSecret too short to be a bcrypted password';
   const [first = '', version = ''] = hash;
   if (first !== '$') {
@@ -112,7 +112,7 @@ export function bcryptHashProblem(hash: string): string | null {
 }
 
 /** Returns a hash that no password matches, with the highest cost among these hashes. */
-export function decoyHash(hashes: readonly string[]): string {
+export function createSlowestDecoyHash(hashes: readonly string[]): string {
   const costs = hashes.map((hash) => Number(/^\$2[a-z]?\$(\d\d)\$/.exec(hash)?.[1] ?? 0));
   const cost = Math.max(MIN_COST, ...costs);
   return `$2b$${String(cost).padStart(2, '0')}$${'.'.repeat(22)}${'/'.repeat(31)}`;

@@ -12,7 +12,7 @@ export interface ReceivedRequest {
   readonly body: string;
 }
 
-export type Answer = (request: ReceivedRequest, response: ServerResponse, incoming: IncomingMessage) => void;
+export type PeerHandler = (request: ReceivedRequest, response: ServerResponse, incoming: IncomingMessage) => void;
 
 /** A server for tests that records requests. */
 export class HttpPeer {
@@ -24,7 +24,7 @@ export class HttpPeer {
   private readonly scheme: 'http' | 'https';
 
   constructor(
-    public answer: Answer = (_, response) => response.end(),
+    public answer: PeerHandler = (_, response) => response.end(),
     tls?: ServerOptions,
   ) {
     const listener: RequestListener = (incoming, response) => {
@@ -50,7 +50,7 @@ export class HttpPeer {
     });
   }
 
-  static async start(answer?: Answer, tls?: ServerOptions): Promise<HttpPeer> {
+  static async start(answer?: PeerHandler, tls?: ServerOptions): Promise<HttpPeer> {
     const peer = new HttpPeer(answer, tls);
     await peer.listen();
     return peer;

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach } from 'vitest';
-import { type Answer, HttpPeer } from './http-peer';
+import { type PeerHandler, HttpPeer } from './http-peer';
 
 /** Returns a server for all tests of a `describe`. Before each test, it is restarted with the original handler. */
-export function peerForTests(answer?: Answer): HttpPeer {
+export function peerForTests(answer?: PeerHandler): HttpPeer {
   const peer = new HttpPeer(answer);
   const { answer: first } = peer;
 

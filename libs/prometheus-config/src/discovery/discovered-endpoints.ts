@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { hideUrlSecrets } from '@tocsin/config/secret';
 import { quote } from '@tocsin/go/text/quote';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
-import { whyNoAddress } from '@tocsin/http/client/http-result';
+import { describeNumericHost } from '@tocsin/http/client/http-result';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { relabel, type RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import type { AlertmanagerConfig } from '../prometheus-config';
@@ -61,7 +61,7 @@ export function describeInvalidAddress(address: string, pathSetting = 'path_pref
   const url = URL.parse(address.includes('://') ? address : `http://${address}`);
   const invalid = `${quote(hideUrlSecrets(address))} is not a valid hostname: write`;
   if (url === null || url.host === '')
-    return whyNoAddress(`http://${address}`) ?? `${invalid} one HOST:PORT for each target`;
+    return describeNumericHost(`http://${address}`) ?? `${invalid} one HOST:PORT for each target`;
   // A URL leaves out the usual port of its scheme, which need not be the scheme of the job.
   const port = url.port === '' ? (/:(?:80|443)(?=[/?#]|$)/.exec(address)?.[0] ?? '') : '';
   const settings = [

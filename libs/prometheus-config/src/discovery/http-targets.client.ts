@@ -2,7 +2,7 @@ import { type Log, createFailureLog, type FailureLog } from '@tocsin/common/log/
 import { hideUrlSecrets } from '@tocsin/config/secret';
 import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
-import { headerOf, statusText } from '@tocsin/http/client/http-result';
+import { getHeader, statusText } from '@tocsin/http/client/http-result';
 import type { HttpDiscovery, TargetGroup, TargetSource } from './target-group';
 import { parseTargetGroups } from './target-list.schema';
 
@@ -60,7 +60,7 @@ export class HttpTargets implements TargetSource {
     });
     if (response.kind === 'error') throw new Error(response.message);
     if (response.status !== 200) throw new Error(`server returned HTTP status ${statusText(response)}`);
-    const type = headerOf(response, 'content-type') ?? '';
+    const type = getHeader(response, 'content-type') ?? '';
     if (!JSON_TYPE.test(type.trim())) throw new Error(`unsupported content type ${quote(type)}`);
     if (response.truncated) throw new Error('the response is larger than 64 MiB');
     return parseTargetGroups(response.body, { __meta_url: url });

@@ -4,10 +4,10 @@ import { describeError } from '@tocsin/common/log/log';
 import { sleep } from '@tocsin/common/time/clock';
 import type { RedisBackend } from '../instance/backend.client';
 import { INSTANCE_TTL_MS } from '../instance/instance-registry';
-import { luaCommand, runLua } from '../redis/lua-command.loader';
+import { createLuaCommand, runLua } from '../redis/lua-command.loader';
 import scanKeysLua from './commands/scanKeys-1.lua';
 
-const scanKeys = luaCommand('scanKeys-1', scanKeysLua);
+const scanKeys = createLuaCommand('scanKeys-1', scanKeysLua);
 
 const POLL_INTERVAL_MS = 200;
 

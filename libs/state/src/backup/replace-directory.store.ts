@@ -5,7 +5,7 @@ import { STORAGE_IN_USE } from '@tocsin/common/errors/disk.errors';
 import { type DirectoryLock, lockDirectory, makeDirectory } from '../disk/directory-lock.client';
 import { DiskStore } from '../disk/disk-store.client';
 import { makeFilesPrivate } from '../disk/private-files.store';
-import { finishReplacing, stateFileIn } from '../disk/state-file.store';
+import { finishReplacing, getStateFilePath } from '../disk/state-file.store';
 
 /**
  * Replaces the state in a storage directory with what `fill` writes into an empty store. Throws if a process is using
@@ -31,8 +31,8 @@ export async function replaceDiskState(
       await store.close();
     }
     // SQLite keeps its write-ahead log if the disk had no space to move it into the file.
-    if (existsSync(`${stateFileIn(staging)}-wal`)) throw new Error(`the disk of ${resolve(path)} is full`);
-    return swapFiles(stateFileIn(staging), path);
+    if (existsSync(`${getStateFilePath(staging)}-wal`)) throw new Error(`the disk of ${resolve(path)} is full`);
+    return swapFiles(getStateFilePath(staging), path);
   } finally {
     rmSync(staging, { recursive: true, force: true });
     await lock.release();
@@ -51,7 +51,7 @@ async function lockUnused(path: string): Promise<DirectoryLock> {
 
 /** Moves the staged file into place. If the process crashes between two steps, the next start finishes the swap. */
 function swapFiles(staged: string, path: string): string | null {
-  const file = stateFileIn(path);
+  const file = getStateFilePath(path);
   const previous = `${file}.before-restore`;
   const hasPrevious = existsSync(file);
   renameSync(staged, `${file}.new`);

@@ -5,15 +5,15 @@ import { AppError } from '@tocsin/common/errors/app-error';
 import { describeError } from '@tocsin/common/log/log';
 import { pause } from '@tocsin/common/time/slices';
 import {
-  corruptSnapshot,
+  createCorruptSnapshotError,
   decodeEntry,
   decodeHeader,
   encodeHeader,
   encodeTrailer,
   type EntryChecks,
   type EntryWriters,
-  newerSnapshot,
-  notASnapshot,
+  createNewerSnapshotError,
+  createNotASnapshotError,
   SNAPSHOT_UNUSABLE,
   type SnapshotEntry,
   type SnapshotHeader,
@@ -69,9 +69,9 @@ async function* encodeChunks(header: SnapshotHeader, entries: AsyncIterable<Snap
  * With `checks`, it also validates each entry, and assumes that an unknown kind of entry comes from a newer version.
  */
 export async function checkSnapshot(file: FileHandle, checks: EntryChecks | null): Promise<SnapshotSummary> {
-  if (!(await file.stat()).isFile()) throw notASnapshot();
+  if (!(await file.stat()).isFile()) throw createNotASnapshotError();
   const { buffer: magic } = await file.read(Buffer.alloc(GZIP_MAGIC.length), 0, GZIP_MAGIC.length, 0);
-  if (!magic.equals(GZIP_MAGIC)) throw notASnapshot();
+  if (!magic.equals(GZIP_MAGIC)) throw createNotASnapshotError();
   const countsByKind = new Map<string, number>();
   try {
     const header = await readSnapshot(file, ([kind, ...texts]) => {
@@ -80,11 +80,11 @@ export async function checkSnapshot(file: FileHandle, checks: EntryChecks | null
     });
     // Report an unknown kind only now: until the gzip checksum has been verified, it could be corruption.
     const hasUnknownKind = checks !== null && [...countsByKind.keys()].some((kind) => !Object.hasOwn(checks, kind));
-    if (hasUnknownKind) throw newerSnapshot(header.createdBy);
+    if (hasUnknownKind) throw createNewerSnapshotError(header.createdBy);
     return { ...header, countsByKind };
   } catch (error) {
     const isExplained = error instanceof AppError && error.code === SNAPSHOT_UNUSABLE;
-    throw isExplained ? error : corruptSnapshot(describeError(error));
+    throw isExplained ? error : createCorruptSnapshotError(describeError(error));
   }
 }
 
@@ -128,7 +128,7 @@ async function readSnapshot(
       count++;
     }
   }
-  if (header === null) throw notASnapshot();
+  if (header === null) throw createNotASnapshotError();
   if (!hasEnded) throw new Error('its end is missing');
   return header;
 }

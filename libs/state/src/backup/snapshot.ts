@@ -45,8 +45,8 @@ export function encodeHeader(header: SnapshotHeader): string {
 /** Throws if the line is not the header of a snapshot that this version can read. */
 export function decodeHeader(line: string): SnapshotHeader {
   const header = parseJson(line);
-  if (!isRecord(header) || header['format'] !== FORMAT) throw notASnapshot();
-  if (header['version'] !== VERSION) throw newerSnapshot(String(header['createdBy']));
+  if (!isRecord(header) || header['format'] !== FORMAT) throw createNotASnapshotError();
+  if (header['version'] !== VERSION) throw createNewerSnapshotError(String(header['createdBy']));
   const { createdBy, createdAtMs } = checkStored(header, headerShape);
   return { createdBy, createdAtMs };
 }
@@ -63,14 +63,14 @@ export function decodeEntry(line: string): SnapshotEntry {
   return entry as unknown as SnapshotEntry;
 }
 
-export function notASnapshot(): AppError {
+export function createNotASnapshotError(): AppError {
   return new AppError(SNAPSHOT_UNUSABLE, 'it is not a Tocsin backup; create one with "tocsin backup"');
 }
 
-export function newerSnapshot(createdBy: string): AppError {
+export function createNewerSnapshotError(createdBy: string): AppError {
   return new AppError(SNAPSHOT_UNUSABLE, `a newer version of Tocsin created it; use ${createdBy} or later`);
 }
 
-export function corruptSnapshot(reason: string): AppError {
+export function createCorruptSnapshotError(reason: string): AppError {
   return new AppError(SNAPSHOT_UNUSABLE, `it is corrupt or truncated (${reason})`);
 }

@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FaultyDisk } from '../testing/faulty-disk';
 import { DiskStore } from './disk-store.client';
-import { createStateFile, stateFileIn } from './state-file.store';
+import { createStateFile, getStateFilePath } from './state-file.store';
 
 const PAGE = 4_096;
 const ROWS = 502;
@@ -15,7 +15,7 @@ const ROWS = 502;
 /** More than fit on one page. */
 const MAX_ROWS_OF_PAGE = 40;
 
-const rowsOf = (store: DiskStore) =>
+const getRows = (store: DiskStore) =>
   new Map(Array.from(store.textTable('a').entries(), ({ key, value }) => [key, value]));
 
 /** The same state after an orderly stop and after a kill, which leaves its newest rows only in the write-ahead log. */
@@ -33,7 +33,7 @@ async function writeState() {
   await store.committed();
   cpSync(closed, killed, { recursive: true, filter: (name) => !name.endsWith('lock') });
   await store.close();
-  return { closed, killed, rows: rowsOf(store) };
+  return { closed, killed, rows: getRows(store) };
 }
 
 function change(file: string, damage: (bytes: Buffer) => Buffer): void {
@@ -54,7 +54,7 @@ async function start(path: string, disk = new FaultyDisk()) {
     () => false,
   );
   await store.close();
-  return { rows: rowsOf(store), lost: store.unreadable.count, logged, isWritten };
+  return { rows: getRows(store), lost: store.unreadable.count, logged, isWritten };
 }
 
 describe('a corrupt state file', () => {
@@ -71,7 +71,7 @@ describe('a corrupt state file', () => {
 
   it.each(DAMAGES)('with %s is replaced by one with the other rows, and kept', async (_, damage, maxLost) => {
     const { closed, rows } = await writeState();
-    const file = stateFileIn(closed);
+    const file = getStateFilePath(closed);
     change(file, damage);
     const damaged = readFileSync(file);
     const first = await start(closed);
@@ -85,7 +85,7 @@ describe('a corrupt state file', () => {
 
   it('is reported with the number of lost rows of each table', async () => {
     const { closed } = await writeState();
-    change(stateFileIn(closed), withoutText('row 250 '));
+    change(getStateFilePath(closed), withoutText('row 250 '));
     const { rows, lost, logged } = await start(closed);
     expect(lost).toBe(ROWS - rows.size);
     expect(logged).toEqual([expect.objectContaining({ lost, tables: `a: ${lost}` })]);
@@ -97,28 +97,31 @@ describe('a corrupt state file', () => {
     ['removed', (file: string) => rmSync(file)],
   ])('that was %s gets the rows of its write-ahead log', async (_, damage) => {
     const { killed, rows } = await writeState();
-    damage(stateFileIn(killed));
+    damage(getStateFilePath(killed));
     expect((await start(killed)).rows).toEqual(rows);
   });
 
-  it.each([0, 2])('has the state from before the corruption in part %i of its write-ahead log, and says so', async (part) => {
-    const { killed } = await writeState();
-    change(`${stateFileIn(killed)}-wal`, (bytes) => overwritten(bytes, part));
-    const { rows, isWritten, lost, logged } = await start(killed);
-    expect([rows.size, rows.get('7')?.slice(0, 5), isWritten]).toEqual([1_500, 'old 7', true]);
-    expect([lost, logged]).toMatchObject([1, [{ err: expect.stringContaining('write-ahead log is corrupt') }]]);
-  });
+  it.each([0, 2])(
+    'has the state from before the corruption in part %i of its write-ahead log, and says so',
+    async (part) => {
+      const { killed } = await writeState();
+      change(`${getStateFilePath(killed)}-wal`, (bytes) => overwritten(bytes, part));
+      const { rows, isWritten, lost, logged } = await start(killed);
+      expect([rows.size, rows.get('7')?.slice(0, 5), isWritten]).toEqual([1_500, 'old 7', true]);
+      expect([lost, logged]).toMatchObject([1, [{ err: expect.stringContaining('write-ahead log is corrupt') }]]);
+    },
+  );
 
   it.each(['isFull', 'isReadOnly'])('is read but stays as it is if the disk %s', async (fault) => {
     const { closed, rows } = await writeState();
-    change(stateFileIn(closed), (bytes) => overwritten(bytes, 0));
+    change(getStateFilePath(closed), (bytes) => overwritten(bytes, 0));
     expect(await start(closed, new FaultyDisk({ [fault]: true }))).toMatchObject({ rows, isWritten: false });
     expect(await start(closed)).toMatchObject({ rows, isWritten: true });
   });
 
   it.each([0, 1, 2, 3])('is repaired if the process ended after step %i of the repair', async (last) => {
     const { killed, rows } = await writeState();
-    const file = stateFileIn(killed);
+    const file = getStateFilePath(killed);
     writeFileSync(file, '');
     const writes = Array.from(rows, ([key, value]) => ['a', key, value] as const);
     const steps = [
@@ -134,14 +137,14 @@ describe('a corrupt state file', () => {
 
   it('is opened and written, and loses at most the rows of one page, whichever byte or page is corrupt', async () => {
     const { closed, rows } = await writeState();
-    const clean = readFileSync(stateFileIn(closed));
+    const clean = readFileSync(getStateFilePath(closed));
     // Most headers are in the first bytes of a page.
     const offset = fc.oneof(fc.nat(110), fc.nat(PAGE - 1), fc.constant(null));
     const page = fc.nat(clean.length / PAGE - 1);
     const property = fc.asyncProperty(page, offset, fc.nat(255), async (page, offset, byte) => {
       const path = testDirectory();
       const from = page * PAGE + (offset ?? 0);
-      writeFileSync(stateFileIn(path), Buffer.from(clean).fill(byte, from, from + (offset === null ? PAGE : 1)));
+      writeFileSync(getStateFilePath(path), Buffer.from(clean).fill(byte, from, from + (offset === null ? PAGE : 1)));
       const after = await start(path);
       expect(after.isWritten).toBe(true);
       const missing = [...rows].filter(([key, value]) => after.rows.get(key) !== value);
@@ -158,21 +161,21 @@ describe('a sound state file', () => {
     ['is followed by frames of an earlier one', (log: Buffer) => Buffer.concat([log, Buffer.alloc(5 * PAGE, 1)])],
   ])('is not reported after a crash if its write-ahead log %s', async (_, crash) => {
     const { killed } = await writeState();
-    change(`${stateFileIn(killed)}-wal`, crash);
+    change(`${getStateFilePath(killed)}-wal`, crash);
     expect(await start(killed)).toMatchObject({ lost: 0, logged: [] });
   });
 
   it('is read with its write-ahead log on a read-only disk', async () => {
     const { killed, rows } = await writeState();
     expect(await start(killed, new FaultyDisk({ isReadOnly: true }))).toMatchObject({ rows, lost: 0 });
-    expect(existsSync(`${stateFileIn(killed)}-wal`)).toBe(true);
+    expect(existsSync(`${getStateFilePath(killed)}-wal`)).toBe(true);
   });
 
   it('can be read by other programs, and is not mistaken for corrupt while one has it open', async () => {
     const { closed } = await writeState();
-    const other = new DatabaseSync(stateFileIn(closed));
+    const other = new DatabaseSync(getStateFilePath(closed));
     expect(other.prepare("SELECT count(*) AS n FROM state WHERE table_name = 'a'").get()?.['n']).toBe(ROWS);
-    const cause = new Error(`another program has opened ${stateFileIn(closed)}`);
+    const cause = new Error(`another program has opened ${getStateFilePath(closed)}`);
     await expect(DiskStore.open(closed)).rejects.toMatchObject({ cause });
     other.close();
     expect((await start(closed)).logged).toEqual([]);

@@ -39,19 +39,19 @@ export async function lockDirectory(path: string): Promise<DirectoryLock> {
   const { server, socket } = await listen(directory);
   try {
     for (;;) {
-      const holder = holdersOf(directory).at(-1);
+      const holder = listHolders(directory).at(-1);
       if (holder && (await isListening(resolve(directory, holder.socket)))) throw inUse(path, holder);
       const number = (holder?.number ?? 0) + 1;
       if (!takeNumber(directory, number, socket)) continue;
-      const older = holdersOf(directory).filter((other) => other.number !== number);
+      const older = listHolders(directory).filter((other) => other.number !== number);
       if (older.some((other) => other.number > number)) {
         // Another process took over in the meantime.
-        rmSync(linkOf(directory, number));
+        rmSync(getLinkPath(directory, number));
         continue;
       }
       for (const { number: old, socket: dead } of older) {
         rmSync(resolve(directory, dead), { force: true });
-        rmSync(linkOf(directory, old), { force: true });
+        rmSync(getLinkPath(directory, old), { force: true });
       }
       ownSockets.add(socket);
       return { release: () => end(server).then(() => void ownSockets.delete(socket)) };
@@ -112,23 +112,24 @@ async function isListening(socketPath: string): Promise<boolean> {
 
 const LINK = /^holder-(\d+)$/;
 
-function linkOf(directory: string, number: number): string {
+function getLinkPath(directory: string, number: number): string {
   return join(directory, `holder-${number}`);
 }
 
 /** Lists all holders in ascending order. The last one is the current holder. */
-function holdersOf(directory: string): Holder[] {
+function listHolders(directory: string): Holder[] {
   return readdirSync(directory)
     .flatMap((name) => {
       const number = LINK.exec(name)?.[1];
-      const [, pid, socket] = (number !== undefined && /^(\d+):(.+)$/.exec(targetOf(join(directory, name)))) || [];
+      const [, pid, socket] =
+        (number !== undefined && /^(\d+):(.+)$/.exec(readLinkTarget(join(directory, name)))) || [];
       return socket === undefined ? [] : [{ number: Number(number), pid: Number(pid), socket }];
     })
     .sort((a, b) => a.number - b.number);
 }
 
 /** Returns the target of a symbolic link, or '' if the link has been removed in the meantime. */
-function targetOf(link: string): string {
+function readLinkTarget(link: string): string {
   try {
     return readlinkSync(link);
   } catch {
@@ -139,7 +140,7 @@ function targetOf(link: string): string {
 /** Creates the link with this number. Returns false if another process has created it first. */
 function takeNumber(directory: string, number: number, socket: string): boolean {
   try {
-    symlinkSync(`${process.pid}:${socket}`, linkOf(directory, number));
+    symlinkSync(`${process.pid}:${socket}`, getLinkPath(directory, number));
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;

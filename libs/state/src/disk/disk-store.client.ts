@@ -4,7 +4,7 @@ import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_FULL, STORAGE_UNUSABLE, STORAGE_WRITE_FAILED } from '@tocsin/common/errors/disk.errors';
 import { type Log, type LogFields, nullLog, createFailureLog, describeError } from '@tocsin/common/log/log';
 import {
-  committedIfPossible,
+  waitForCommitIfPossible,
   DEFERRED_MS,
   type LargeTable,
   MemoryStore,
@@ -16,7 +16,7 @@ import { type DirectoryLock, isReadOnlyError, lockDirectory, makeDirectory } fro
 import { type LoadedState, loadState } from './load-state.service';
 import { PackedRows } from './packed-rows.store';
 import { makeFilesPrivate, PRIVATE_FILE_MODE } from './private-files.store';
-import { stateFileIn } from './state-file.store';
+import { getStateFilePath } from './state-file.store';
 import { DiskWriter } from './writer.client';
 
 /** The disk operations of a store. Tests replace them to simulate failures. */
@@ -39,7 +39,7 @@ const READ_ONLY = 'the disk of --storage.path is read-only: state is not persist
 const HANGING = 'the disk of --storage.path does not respond';
 
 /** How long to wait for the disk before continuing in memory. */
-const ANSWER_LIMIT_MS = 5_000;
+const RESPONSE_LIMIT_MS = 5_000;
 
 /** Pause after a transaction that failed, ms. */
 const RETRY_MS = 1_000;
@@ -114,7 +114,14 @@ export class DiskStore extends MemoryStore {
       makeFilesPrivate(path, STATE_FILES);
       const packed = new PackedRows();
       const state = loadState(path, lock === null, log, packed);
-      const store = new DiskStore(path, state, packed, disk.writer(stateFileIn(path), state.needsNewFile), lock, log);
+      const store = new DiskStore(
+        path,
+        state,
+        packed,
+        disk.writer(getStateFilePath(path), state.needsNewFile),
+        lock,
+        log,
+      );
       if (state.needsNewFile) await store.writeAll();
       return store;
     } catch (cause) {
@@ -138,7 +145,7 @@ export class DiskStore extends MemoryStore {
     if (this.large.has(name)) throw new Error(`the table ${name} is open already`);
     this.large.add(name);
     const entries = () => {
-      const rows = [...this.tables.entriesOf(name), ...this.packed.take(name)];
+      const rows = [...this.tables.listEntries(name), ...this.packed.take(name)];
       this.tables.delete(name);
       return rows.sort((a, b) => (a.key < b.key ? -1 : 1));
     };
@@ -160,7 +167,7 @@ export class DiskStore extends MemoryStore {
   async close(): Promise<void> {
     do {
       this.deferred.run();
-      await committedIfPossible(this);
+      await waitForCommitIfPossible(this);
     } while (this.deferred.isWaiting);
     this.phase = { kind: 'stopped', reason: '--storage.path is closed' };
     // Try the remaining writes once more, even if the disk was full.
@@ -189,7 +196,7 @@ export class DiskStore extends MemoryStore {
 
   private async writeAll(): Promise<void> {
     for (const [table, rows] of this.tables) for (const [key, value] of rows) this.write([table, key, value]);
-    await committedIfPossible(this);
+    await waitForCommitIfPossible(this);
   }
 
   private async read(table: string, keys: readonly string[]): Promise<readonly (string | undefined)[]> {
@@ -289,7 +296,7 @@ class DeferredWrites {
 function watched<T>(operation: Promise<T>, onOverdue: () => void): Promise<T> {
   let overdue: NodeJS.Immediate | undefined;
   // `setImmediate` lets a pending response be handled first, in case the event loop was busy rather than the disk.
-  const limit = setTimeout(() => (overdue = setImmediate(onOverdue)), ANSWER_LIMIT_MS);
+  const limit = setTimeout(() => (overdue = setImmediate(onOverdue)), RESPONSE_LIMIT_MS);
   return operation.finally(() => {
     clearTimeout(limit);
     clearImmediate(overdue);

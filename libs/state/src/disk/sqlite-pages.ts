@@ -44,7 +44,7 @@ export function readPages(read: ReadPage, count: number): { tables: Tables; lost
     if (!page || !kind) continue;
     const end = Math.min(kind.cellsAt + 2 * page.readUInt16BE(3), PAGE_BYTES);
     for (let at = kind.cellsAt; at < end; at += 2) {
-      const [table, key, value] = textsOf(recordAt(page, page.readUInt16BE(at), kind, read));
+      const [table, key, value] = readTextColumns(readCellRecord(page, page.readUInt16BE(at), kind, read));
       if (table === undefined || key === undefined) continue;
       if (kind.isIndex) indexed.set(rowId(table, key), [table, key]);
       else if (value !== undefined) tables.apply([table, key, value]);
@@ -52,7 +52,7 @@ export function readPages(read: ReadPage, count: number): { tables: Tables; lost
   }
   const lost = new Map<string, number>();
   for (const [table, key] of indexed.values()) {
-    if (!tables.rowsOf(table).has(key)) lost.set(table, (lost.get(table) ?? 0) + 1);
+    if (!tables.getRows(table).has(key)) lost.set(table, (lost.get(table) ?? 0) + 1);
   }
   return { tables, lost };
 }
@@ -94,7 +94,12 @@ export function readLog(log: Buffer): { pages: Map<number, Buffer>; isCorrupt: b
 }
 
 /** Returns the record in a cell, or null if part of it is missing. */
-function recordAt(page: Buffer, cell: number, { isIndex, skipped, maxBytes }: PageKind, read: ReadPage): Buffer | null {
+function readCellRecord(
+  page: Buffer,
+  cell: number,
+  { isIndex, skipped, maxBytes }: PageKind,
+  read: ReadPage,
+): Buffer | null {
   const [bytes, afterSize] = varint(page, cell + skipped);
   // In a table cell, the row ID comes next.
   const start = isIndex ? afterSize : varint(page, afterSize)[1];
@@ -115,7 +120,7 @@ function recordAt(page: Buffer, cell: number, { isIndex, skipped, maxBytes }: Pa
 }
 
 /** Returns the columns of a record, up to the first one that isn't a string. */
-function textsOf(record: Buffer | null): string[] {
+function readTextColumns(record: Buffer | null): string[] {
   const texts: string[] = [];
   if (record === null) return texts;
   const [headerBytes, firstType] = varint(record, 0);

@@ -34,7 +34,7 @@ export const FILES_REPLACED =
   'state is not persisted until a restart, because another program has replaced the files in --storage.path';
 
 /** Returns the path of the SQLite file in a storage directory. */
-export function stateFileIn(directory: string): string {
+export function getStateFilePath(directory: string): string {
   return join(directory, 'state.sqlite');
 }
 

@@ -4,13 +4,13 @@ import { startWorker } from '@tocsin/common/worker/worker-thread.client';
 import type { Write } from './disk-table';
 
 /** The message that makes the writer thread serve a file on a port. With `isNew`, the first transaction creates or replaces the file. */
-export interface Opening {
+export interface WriterOpenMessage {
   readonly file: string;
   readonly isNew: boolean;
   readonly port: MessagePort;
 }
 
-export type Request =
+export type WriterRequest =
   | { readonly kind: 'write' | 'close'; readonly writes: readonly Write[] }
   | { readonly kind: 'read'; readonly table: string; readonly keys: readonly string[] };
 
@@ -53,20 +53,20 @@ export class DiskWriter {
 
   /** Commits the writes in one transaction. If it fails, they are retried with the next one. */
   async write(writes: readonly Write[]): Promise<void> {
-    await this.ask({ kind: 'write', writes });
+    await this.send({ kind: 'write', writes });
   }
 
   read(table: string, keys: readonly string[]): Promise<readonly (string | undefined)[]> {
-    return this.ask({ kind: 'read', table, keys });
+    return this.send({ kind: 'read', table, keys });
   }
 
   /** Closes the file, even if these last writes fail. */
   async close(writes: readonly Write[]): Promise<void> {
     if (this.hasEnded || (this.port === null && writes.length === 0)) return;
-    await this.ask({ kind: 'close', writes }).finally(() => (this.hasEnded = true));
+    await this.send({ kind: 'close', writes }).finally(() => (this.hasEnded = true));
   }
 
-  private async ask(request: Request): Promise<readonly (string | undefined)[]> {
+  private async send(request: WriterRequest): Promise<readonly (string | undefined)[]> {
     if (this.hasEnded) throw new Error(WRITER_ENDED + endedBecause);
     const port = (this.port ??= this.connect());
     // Keep the process alive until the reply arrives.
@@ -80,7 +80,7 @@ export class DiskWriter {
 
   private connect(): MessagePort {
     const { port1, port2 } = new MessageChannel();
-    const opening: Opening = { file: this.file, isNew: this.isNew, port: port2 };
+    const opening: WriterOpenMessage = { file: this.file, isNew: this.isNew, port: port2 };
     startWriterThread().postMessage(opening, [port2]);
     port1.on('message', (reply: WriterReply) => this.pendingReplies.shift()?.(reply));
     port1.on('close', () => {

@@ -98,7 +98,7 @@ describe('DiskDueQueue after a restart', () => {
     queue.armNow([{ partition: 'a', id: 'x', dueMs: 1, mode: 'keep' }]);
     await store.committed();
     expect(table.get('x')).toBe('v');
-    expect(disk.committed.entriesOf('due-log-q').map(({ value }) => value)).toEqual([
+    expect(disk.committed.listEntries('due-log-q').map(({ value }) => value)).toEqual([
       expect.stringMatching(/^1:ax 1 \d+ 0$/),
     ]);
   });

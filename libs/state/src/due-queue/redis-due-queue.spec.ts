@@ -1,7 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { FirstDueTimes, MAX_IN_TURN } from './redis-due-queue';
+import { FirstDueTimes, MAX_POLLED_PARTITIONS } from './redis-due-queue';
 
-const partitions = Array.from({ length: 10 * MAX_IN_TURN }, (_, index) => ({ partition: `p${index}`, max: 1 }));
+const partitions = Array.from({ length: 10 * MAX_POLLED_PARTITIONS }, (_, index) => ({
+  partition: `p${index}`,
+  max: 1,
+}));
 const last = partitions.at(-1)!.partition;
 
 describe('FirstDueTimes', () => {
@@ -17,9 +20,9 @@ describe('FirstDueTimes', () => {
 
   it('selects partitions in which something is due, and some others in turn', () => {
     const { asked, othersDueMs } = times.select(partitions, 99);
-    expect([asked.length, othersDueMs]).toEqual([MAX_IN_TURN, 100]);
+    expect([asked.length, othersDueMs]).toEqual([MAX_POLLED_PARTITIONS, 100]);
     const selected = select(100);
-    expect(selected).toHaveLength(MAX_IN_TURN + 1);
+    expect(selected).toHaveLength(MAX_POLLED_PARTITIONS + 1);
     expect(selected).toContain(last);
     expect(select(100)).not.toContain(last);
   });

@@ -1,6 +1,6 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import type { Clock } from '@tocsin/common/time/clock';
-import { type LuaCommand, luaCommand, runLua } from '../redis/lua-command.loader';
+import { type LuaCommand, createLuaCommand, runLua } from '../redis/lua-command.loader';
 import type { RedisConnection } from '../redis/redis-connection.client';
 import type { RedisKeys } from '../redis/redis-keys';
 import arm from './commands/arm.lua';
@@ -35,18 +35,18 @@ import {
 export const dueSnippets = { numbers, members, arm, complete };
 
 const snippets = { ...dueSnippets, claim };
-const armDue = luaCommand('armDue-N', armDueText, snippets);
-const claimDue = luaCommand('claimDue-N', claimDueText, snippets);
-const claimMembers = luaCommand('claimMembers-3', claimMembersText, snippets);
-const extendClaims = luaCommand('extendClaims-N', extendClaimsText, snippets);
-const completeClaims = luaCommand('completeClaims-N', completeClaimsText, snippets);
-const bringForward = luaCommand('bringForward-N', bringForwardText, snippets);
-const removeUnchanged = luaCommand('removeUnchanged-N', removeUnchangedText, snippets);
+const armDue = createLuaCommand('armDue-N', armDueText, snippets);
+const claimDue = createLuaCommand('claimDue-N', claimDueText, snippets);
+const claimMembers = createLuaCommand('claimMembers-3', claimMembersText, snippets);
+const extendClaims = createLuaCommand('extendClaims-N', extendClaimsText, snippets);
+const completeClaims = createLuaCommand('completeClaims-N', completeClaimsText, snippets);
+const bringForward = createLuaCommand('bringForward-N', bringForwardText, snippets);
+const removeUnchanged = createLuaCommand('removeUnchanged-N', removeUnchangedText, snippets);
 
 const ARM_MODES: Readonly<Record<Arm['mode'], string>> = { keep: '0', earlier: '1', set: '2', later: '3' };
 
 /** Returns the keys and arguments for the Lua snippet `arm`. They must come last in a command. */
-export function armArgs(keys: RedisKeys, queue: string, arms: readonly Arm[]): { keys: string[]; args: string[] } {
+export function toArmArgs(keys: RedisKeys, queue: string, arms: readonly Arm[]): { keys: string[]; args: string[] } {
   const partitions = new PartitionNumbers();
   const members = arms.flatMap(({ partition, id, dueMs, mode }) => [
     String(partitions.of(partition)),
@@ -61,7 +61,7 @@ export function armArgs(keys: RedisKeys, queue: string, arms: readonly Arm[]): {
 }
 
 /** Returns the last three arguments for the Lua snippet `complete`. */
-export function nextDueArgs({ revision }: Claim, { unchanged, changed }: NextDue): (string | number)[] {
+export function toNextDueArgs({ revision }: Claim, { unchanged, changed }: NextDue): (string | number)[] {
   return [revision, unchanged ?? '', changed];
 }
 
@@ -97,7 +97,7 @@ export class RedisDueQueue implements DueQueue {
 
   async arm(arms: readonly Arm[]): Promise<void> {
     if (arms.length === 0) return;
-    const { keys, args } = armArgs(this.options.keys, this.options.queue, arms);
+    const { keys, args } = toArmArgs(this.options.keys, this.options.queue, arms);
     await this.run(armDue, keys, [this.now(), ...args]);
   }
 
@@ -153,7 +153,7 @@ export class RedisDueQueue implements DueQueue {
     const partitions = new PartitionNumbers();
     const each = completions.flatMap((completion) => {
       const { partition, id, token } = completion.claim;
-      return [partitions.of(partition), id, token, ...nextDueArgs(completion.claim, completion)];
+      return [partitions.of(partition), id, token, ...toNextDueArgs(completion.claim, completion)];
     });
     const reply = (await this.run(completeClaims, this.partitionKeys(partitions), each)) as (number | string)[];
     return completions.map(({ claim }, at) => {
@@ -283,7 +283,7 @@ function completionResult(code: number): CompletionResult {
 }
 
 /** The number of partitions that each claim polls round-robin, even if nothing is known to be due in them. */
-export const MAX_IN_TURN = 256;
+export const MAX_POLLED_PARTITIONS = 256;
 
 /**
  * A cache of when each partition next has work, so that a claim can skip idle partitions. Each integration has its own
@@ -304,13 +304,13 @@ export class FirstDueTimes {
   select(partitions: readonly PartitionCapacity[], nowMs: number): { asked: PartitionCapacity[]; othersDueMs: number } {
     const { length } = partitions;
     const first = this.turn % Math.max(length, 1);
-    this.turn = first + MAX_IN_TURN;
+    this.turn = first + MAX_POLLED_PARTITIONS;
     const before = this.dueMs;
     this.dueMs = new Map();
     let othersDueMs = Infinity;
     const asked = partitions.filter(({ partition }, index) => {
       const knownMs = before.get(partition) ?? -Infinity;
-      const isAsked = knownMs <= nowMs || (index - first + length) % length < MAX_IN_TURN;
+      const isAsked = knownMs <= nowMs || (index - first + length) % length < MAX_POLLED_PARTITIONS;
       this.dueMs.set(partition, isAsked ? Infinity : knownMs);
       if (!isAsked) othersDueMs = Math.min(othersDueMs, knownMs);
       return isAsked;

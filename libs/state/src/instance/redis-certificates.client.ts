@@ -7,7 +7,7 @@ import { TlsOptions } from '@tocsin/http/client/tls-options.client';
 export type RedisTlsSettings = TlsFiles & { readonly serverName?: string };
 
 /** Loads the certificates for a `rediss://` URL, and reloads them when their files change. Throws if they are unusable. */
-export function redisCertificates(files: RedisTlsSettings | undefined): TlsOptions {
+export function loadRedisCertificates(files: RedisTlsSettings | undefined): TlsOptions {
   try {
     return new TlsOptions({ ...NO_TLS_CONFIG, ...files });
   } catch (error) {

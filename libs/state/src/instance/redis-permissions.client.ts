@@ -3,7 +3,7 @@ import { isRedisCommandDenied, isRedisRejecting, isRedisUnreachable } from '@toc
 import type { Log } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
-import { aclRules, CLUSTER_RULES, harmlessCommands, missingRule } from '../redis/needed-commands';
+import { listAclRules, CLUSTER_RULES, listProbeCommands, findMissingRule } from '../redis/needed-commands';
 import type { RedisConnection } from '../redis/redis-connection.client';
 import { redisKeys } from '../redis/redis-keys';
 
@@ -73,7 +73,7 @@ export class RedisPermissions {
   private async findProblem(): Promise<string | null> {
     const { redis, prefix } = this.options;
     const key = redisKeys(prefix).permissionCheck(randomUUID());
-    const commands = harmlessCommands(key);
+    const commands = listProbeCommands(key);
     const pipeline = redis.commands.pipeline();
     for (const [name, ...args] of commands) pipeline.call(name, ...args);
     const replies = (await pipeline.exec()) ?? [];
@@ -88,7 +88,7 @@ export class RedisPermissions {
     redis.unsubscribe(key, ignore);
     if (missing.length === 0) return null;
     const rules = [...new Set(missing)].join(' ');
-    const sufficient = [...aclRules(prefix), ...(redis.commands.isCluster ? CLUSTER_RULES : [])];
+    const sufficient = [...listAclRules(prefix), ...(redis.commands.isCluster ? CLUSTER_RULES : [])];
     return `Redis does not allow everything that Tocsin needs. Missing: ${rules}. Sufficient rules for the user: ${sufficient.join(' ')}`;
   }
 
@@ -96,6 +96,6 @@ export class RedisPermissions {
     if (!isRedisCommandDenied(error)) return [];
     // The denied command may be one that the client sent implicitly before this one.
     const { command: denied, message } = error as Error & { command?: { name: string } };
-    return [missingRule(denied?.name ?? command, message, this.options.prefix)];
+    return [findMissingRule(denied?.name ?? command, message, this.options.prefix)];
   }
 }

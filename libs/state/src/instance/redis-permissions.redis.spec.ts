@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { afterEach, describe, expect, it } from 'vitest';
-import { aclRules } from '../redis/needed-commands';
+import { listAclRules } from '../redis/needed-commands';
 import { RedisConnection } from '../redis/redis-connection.client';
 import { useRedis } from '../testing/redis-fixture';
 import { RedisPermissions } from './redis-permissions.client';
@@ -34,7 +34,7 @@ function open(log: Log = nullLog, url = redis.url.replace('//', `//${redis.prefi
 
 describe('RedisPermissions', () => {
   it.each([
-    ['the minimal rules', aclRules],
+    ['the minimal rules', listAclRules],
     ['all but administrative commands', () => ['~*', '&*', '+@all', '-@admin', '-@dangerous']],
   ])('accepts %s, and leaves no key', async (_, rulesFor) => {
     await permit(...rulesFor(redis.prefix));
@@ -45,7 +45,7 @@ describe('RedisPermissions', () => {
   });
 
   it('names each missing rule', async () => {
-    const rules = aclRules(redis.prefix);
+    const rules = listAclRules(redis.prefix);
     // A subscription that stays is no problem.
     for (const missing of rules.filter((rule) => rule !== '+unsubscribe')) {
       await permit('reset', 'on', 'nopass', ...rules.filter((rule) => rule !== missing));
@@ -77,7 +77,7 @@ describe('RedisPermissions', () => {
   it('follows changes, and logs a missing rule once a minute', async () => {
     const lines: string[] = [];
     const say = (message: string): void => void lines.push(message);
-    await permit(...aclRules(redis.prefix));
+    await permit(...listAclRules(redis.prefix));
     const permissions = open({ ...nullLog, error: say, info: say });
     await permit('-xadd');
     await permissions.check();

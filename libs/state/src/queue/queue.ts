@@ -36,13 +36,13 @@ export type ReadPayload<Payload> =
 export function readPayload<Payload>(queue: QueueDefinition<Payload>, message: unknown): ReadPayload<Payload> {
   const result = queue.payload.safeParse(message);
   if (result.success) return { kind: 'known', payload: result.data };
-  const version = versionOf(message);
+  const version = readVersion(message);
   const isVersionUnknown = result.error.issues.some(({ path }) => path.length === 1 && path[0] === 'v');
   if (version !== null && isVersionUnknown) return { kind: 'newer', version };
   return { kind: 'invalid', reason: z.prettifyError(result.error) };
 }
 
-function versionOf(message: unknown): number | null {
+function readVersion(message: unknown): number | null {
   if (typeof message !== 'object' || message === null || !('v' in message)) return null;
   return typeof message.v === 'number' ? message.v : null;
 }

@@ -17,7 +17,11 @@ export interface LuaCommand {
 const INCLUDE = /^--@include (\w+)$/gm;
 
 /** Creates a command from a Lua file. `file` is its name without `.lua`, and `snippets` replace its `--@include NAME` lines. */
-export function luaCommand(file: string, text: string, snippets: Readonly<Record<string, string>> = {}): LuaCommand {
+export function createLuaCommand(
+  file: string,
+  text: string,
+  snippets: Readonly<Record<string, string>> = {},
+): LuaCommand {
   const [, name, keys] = /^(\w+)-(\d+|N)$/.exec(file) ?? [];
   if (!name || !keys)
     throw new AppError('lua_command_name', `a Lua file is named <command>-<number of keys or N>, not "${file}"`);
@@ -39,29 +43,29 @@ export interface LuaPrecondition {
   /** Minimum position. */
   readonly position: number;
   /** Called for each rejected command. */
-  readonly onRefused: () => void;
+  readonly onRejected: () => void;
 }
 
-const guards = new WeakMap<RedisClient, () => LuaPrecondition>();
+const preconditions = new WeakMap<RedisClient, () => LuaPrecondition>();
 
 /** Adds a precondition to all Lua commands of a client. `guard` is called for each command. */
-export function guardLua(redis: RedisClient, guard: () => LuaPrecondition): void {
-  guards.set(redis, guard);
+export function setLuaPrecondition(redis: RedisClient, guard: () => LuaPrecondition): void {
+  preconditions.set(redis, guard);
 }
 
 const problems = new WeakMap<RedisClient, () => string | null>();
 
 /** Makes all Lua commands of a client fail while there is a problem. `problem` is called for each command. */
-export function stopLuaDuring(redis: RedisClient, problem: () => string | null): void {
+export function blockLuaWhile(redis: RedisClient, problem: () => string | null): void {
   problems.set(redis, problem);
 }
 
 /** The prefix of the error with which Redis rejects a command whose precondition is false. */
-const REFUSED = 'UNKNOWNEPOCH';
+const PRECONDITION_ERROR = 'UNKNOWNEPOCH';
 
 /** Returns whether Redis rejected a command because its `LuaPrecondition` was false. */
-export function isRefusedByGuard(error: unknown): boolean {
-  return error instanceof Error && error.message.startsWith(REFUSED);
+export function isPreconditionError(error: unknown): boolean {
+  return error instanceof Error && error.message.startsWith(PRECONDITION_ERROR);
 }
 
 /** Runs a Lua command by its hash, and sends its source only if the server does not know it. */
@@ -71,24 +75,24 @@ export function runLua(
   keys: readonly string[],
   args: readonly (string | number)[],
 ): Promise<unknown> {
-  const guard = guards.get(redis)?.();
-  if (guard === undefined) return runLuaUnguarded(redis, command, keys, args);
+  const guard = preconditions.get(redis)?.();
+  if (guard === undefined) return runLuaWithoutPrecondition(redis, command, keys, args);
   checkKeyCount(command, keys);
-  const { epochKey, positionKey, epoch, position, onRefused } = guard;
-  const running = runLuaUnguarded(
+  const { epochKey, positionKey, epoch, position, onRejected } = guard;
+  const running = runLuaWithoutPrecondition(
     redis,
     guarded(command),
     [...keys, epochKey, positionKey],
     [...args, epoch, position],
   );
   return running.catch((error: unknown) => {
-    if (isRefusedByGuard(error)) onRefused();
+    if (isPreconditionError(error)) onRejected();
     throw error;
   });
 }
 
 /** Runs a Lua command without checking the client's precondition. */
-export function runLuaUnguarded(
+export function runLuaWithoutPrecondition(
   redis: RedisClient,
   command: LuaCommand,
   keys: readonly string[],
@@ -126,13 +130,13 @@ function defined(redis: RedisClient, command: LuaCommand): Run {
   let run = commands.get(command);
   if (!run) {
     redis.defineCommand(command.name, { lua: command.source });
-    run = methodOf(redis, command.name).bind(redis);
+    run = getCommandMethod(redis, command.name).bind(redis);
     commands.set(command, run);
   }
   return run;
 }
 
 /** Returns the untyped method that `defineCommand` has added to the client. */
-function methodOf(redis: RedisClient, name: string): Run {
+function getCommandMethod(redis: RedisClient, name: string): Run {
   return (redis as unknown as Record<string, Run>)[name] as Run;
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { missingRule } from './needed-commands';
+import { findMissingRule } from './needed-commands';
 
-describe('missingRule', () => {
+describe('findMissingRule', () => {
   it.each([
     ["NOPERM this user has no permissions to run the 'xadd' command", '+xadd'],
     ["NOPERM User tocsin has no permissions to run the 'xadd' command", '+xadd'],
@@ -11,6 +11,6 @@ describe('missingRule', () => {
     ['NOPERM this user has no permissions to access one of the channels used as arguments', '&{tocsin}:*'],
     ['NOPERM No permissions to access a channel', '&{tocsin}:*'],
   ])('%s', (reason, rule) => {
-    expect(missingRule('xadd', reason, 'tocsin')).toBe(rule);
+    expect(findMissingRule('xadd', reason, 'tocsin')).toBe(rule);
   });
 });

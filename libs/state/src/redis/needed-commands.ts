@@ -85,31 +85,31 @@ export const RESTORE_RULES = ['+scan'];
 export const CLUSTER_RULES = ['+cluster|slots', '+info'];
 
 /** Returns a probe for each needed command. `key` must be otherwise unused, and the last probes delete it. */
-export function harmlessCommands(key: string): [name: string, ...args: string[]][] {
+export function listProbeCommands(key: string): [name: string, ...args: string[]][] {
   return NEEDED_COMMANDS.map(([name, ...args]) => [name, ...args.map((arg) => (arg === 'KEY' ? key : arg))]);
 }
 
 /** Returns the minimal rules for an installation's Redis user, as arguments for `ACL SETUSER`. */
-export function aclRules(prefix: string): string[] {
+export function listAclRules(prefix: string): string[] {
   const commands = [...NEEDED_COMMANDS.map(([name]) => name), ...SUBSCRIPTIONS].sort();
   return [keyRule(prefix), channelRule(prefix), ...commands.map((name) => `+${name}`)];
 }
 
 /** Returns the ACL rule that is missing, given a denied command and the error message from Redis. */
-export function missingRule(command: string, reason: string, prefix: string): string {
+export function findMissingRule(command: string, reason: string, prefix: string): string {
   if (/\bkeys?\b/.test(reason)) return keyRule(prefix);
   if (/\bchannels?\b/.test(reason)) return channelRule(prefix);
   return `+${command}`;
 }
 
 function keyRule(prefix: string): string {
-  return `~${patternOf(prefix)}`;
+  return `~${toKeyPattern(prefix)}`;
 }
 
 function channelRule(prefix: string): string {
-  return `&${patternOf(prefix)}`;
+  return `&${toKeyPattern(prefix)}`;
 }
 
-function patternOf(prefix: string): string {
+function toKeyPattern(prefix: string): string {
   return `{${prefix.replace(/[\\*?[\]]/g, '\\$&')}}:*`;
 }

@@ -17,7 +17,7 @@ import { RedisDueQueue } from '../due-queue/redis-due-queue';
 import { openBackend } from '../instance/backend.client';
 import { RedisPermissions } from '../instance/redis-permissions.client';
 import { RedisServer } from '../testing/redis-server';
-import { aclRules, CLUSTER_RULES } from './needed-commands';
+import { listAclRules, CLUSTER_RULES } from './needed-commands';
 import { reconnectDelayMs } from './open-redis.client';
 import { RedisConnection, type RedisConnectionOptions } from './redis-connection.client';
 import { redisKeys } from './redis-keys';
@@ -209,7 +209,7 @@ describe('a connection to a Redis Cluster', () => {
   });
 
   it('needs only the documented permissions', async () => {
-    const rules = [...aclRules('test'), ...CLUSTER_RULES].join(' ');
+    const rules = [...listAclRules('test'), ...CLUSTER_RULES].join(' ');
     const server = await startCluster([`user limited on nopass ${rules}`]);
     const connection = connect(`redis+cluster://limited:any@127.0.0.1:${server.port}`);
     const received: string[] = [];

@@ -2,9 +2,9 @@ import { getOrAdd } from '@tocsin/common/collections';
 import { isRedisCommandDenied, describeConnectionError } from '@tocsin/common/errors/redis-unreachable';
 import type { Log } from '@tocsin/common/log/log';
 import type { RedisClient } from './lua-command.loader';
-import { openRedis, type RedisClientOptions, type RedisPlace } from './open-redis.client';
+import { openRedis, type RedisClientOptions, type RedisEndpoint } from './open-redis.client';
 
-export interface RedisConnectionOptions extends RedisPlace {
+export interface RedisConnectionOptions extends RedisEndpoint {
   /** The connection name that `CLIENT LIST` shows. */
   name?: string;
   /** After this time without a response, a command fails and the connection is opened again, ms: Redis may hang, or another server
@@ -39,7 +39,7 @@ export class RedisConnection {
 
   constructor(private readonly options: RedisConnectionOptions) {
     this.commands = this.connect({
-      commandTimeout: this.answerLimitMs,
+      commandTimeout: this.responseLimitMs,
       // Commands fail immediately when the connection breaks, and are not sent later.
       maxRetriesPerRequest: 0,
     });
@@ -47,7 +47,7 @@ export class RedisConnection {
 
   /** Opens a connection for commands that block for up to `blockMs`. It waits for Redis without limit. */
   blocking(blockMs: number): RedisClient {
-    const client = this.connect({ maxRetriesPerRequest: null, socketTimeout: blockMs + this.answerLimitMs });
+    const client = this.connect({ maxRetriesPerRequest: null, socketTimeout: blockMs + this.responseLimitMs });
     this.others.add(client);
     return client;
   }
@@ -83,7 +83,7 @@ export class RedisConnection {
     this.listeners.clear();
   }
 
-  private get answerLimitMs(): number {
+  private get responseLimitMs(): number {
     return this.options.commandTimeoutMs ?? COMMAND_TIMEOUT_MS;
   }
 
@@ -109,7 +109,7 @@ export class RedisConnection {
 
   private connect(options: RedisClientOptions): RedisClient {
     const client = openRedis(this.options, {
-      socketTimeout: this.answerLimitMs,
+      socketTimeout: this.responseLimitMs,
       reconnectOnError: this.errorHandler(),
       ...options,
       ...(this.options.name && { connectionName: this.options.name }),

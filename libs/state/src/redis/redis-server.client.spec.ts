@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { redisWarnings } from './redis-server.client';
+import { listRedisWarnings } from './redis-server.client';
 
 const GOOD = { redis_version: '7.0.15', maxmemory_policy: 'noeviction', aof_enabled: '1', role: 'master' };
 const infoOf = (facts: Record<string, string>): string =>
@@ -7,7 +7,7 @@ const infoOf = (facts: Record<string, string>): string =>
     .map(([name, value]) => `${name}:${value}\r\n`)
     .join('')}\r\n# Keyspace\r\n`;
 
-describe('redisWarnings', () => {
+describe('listRedisWarnings', () => {
   it.each([
     ['is content with the append-only file', {}, '', []],
     ['is content with snapshots', { aof_enabled: '0' }, '3600 1', []],
@@ -27,12 +27,12 @@ describe('redisWarnings', () => {
       [/5\.0/, /volatile/, /persist/, /replica/],
     ],
   ] as const)('%s', (_, facts, save, wanted) => {
-    const warnings = redisWarnings({ info: infoOf(facts), save });
+    const warnings = listRedisWarnings({ info: infoOf(facts), save });
     expect(warnings).toHaveLength(wanted.length);
     wanted.forEach((pattern, index) => expect(warnings[index]).toMatch(pattern));
   });
 
   it('warns if everything is unknown', () => {
-    expect(redisWarnings({ info: '', save: null })).toHaveLength(3);
+    expect(listRedisWarnings({ info: '', save: null })).toHaveLength(3);
   });
 });

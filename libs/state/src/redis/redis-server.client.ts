@@ -12,10 +12,10 @@ export async function checkRedisServer({ commands }: Pick<RedisConnection, 'comm
     (reply) => String((reply as string[])[1] ?? ''),
     () => null, // Managed servers often deny CONFIG.
   );
-  return redisWarnings({ info, save });
+  return listRedisWarnings({ info, save });
 }
 
-export interface RedisFacts {
+export interface RedisServerSettings {
   /** Response of `INFO`. */
   info: string;
   /** Setting `save`; null if the server does not allow `CONFIG`. */
@@ -25,7 +25,7 @@ export interface RedisFacts {
 /** The first version with `ZMSCORE` and `ZADD LT`. */
 const MIN_VERSION = [6, 2] as const;
 
-export function redisWarnings({ info, save }: RedisFacts): string[] {
+export function listRedisWarnings({ info, save }: RedisServerSettings): string[] {
   const facts = parseInfo(info);
   const warnings: string[] = [];
 

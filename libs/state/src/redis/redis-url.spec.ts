@@ -1,10 +1,10 @@
 import { AppError } from '@tocsin/common/errors/app-error';
 import { describe, expect, it } from 'vitest';
-import { hideRedisPassword, parseRedisUrl, shownRedisUrl } from './redis-url';
+import { hideRedisPassword, parseRedisUrl, toDisplayRedisUrl } from './redis-url';
 
 const node = (host: string, port: number) => ({ host, port });
 
-describe('parseRedisUrl and shownRedisUrl', () => {
+describe('parseRedisUrl and toDisplayRedisUrl', () => {
   it.each([
     ['redis://localhost', { kind: 'single', tls: false, node: node('localhost', 6379), db: 0 }],
     ['redis://10.0.0.1:6380/3', { kind: 'single', tls: false, node: node('10.0.0.1', 6380), db: 3 }],
@@ -54,7 +54,7 @@ describe('parseRedisUrl and shownRedisUrl', () => {
   it.each(['50%off', 'a/b', 'a?b=c', 'a#b', 'a@b/c', 'a+b=='])('accept and hide the raw password %s', (password) => {
     const url = `redis://me:${password}@host:1/2`;
     expect(parseRedisUrl(url)).toMatchObject({ username: 'me', password, node: node('host', 1), db: 2 });
-    expect([shownRedisUrl(url), hideRedisPassword(url)]).toEqual(['redis://host:1/2', 'redis://me:xxxxx@host:1/2']);
+    expect([toDisplayRedisUrl(url), hideRedisPassword(url)]).toEqual(['redis://host:1/2', 'redis://me:xxxxx@host:1/2']);
   });
 
   it.each([
@@ -85,5 +85,5 @@ describe('parseRedisUrl and shownRedisUrl', () => {
     ['redis://host', 'redis://host'],
     ['rediss://user:p%40ss@host:1/2', 'rediss://host:1/2'],
     ['redis+sentinel://:secret@a,b:2/main', 'redis+sentinel://a,b:2/main'],
-  ])('remove the user from %s', (url, shown) => expect(shownRedisUrl(url)).toBe(shown));
+  ])('remove the user from %s', (url, shown) => expect(toDisplayRedisUrl(url)).toBe(shown));
 });

@@ -66,7 +66,7 @@ export function parseRedisUrl(url: string): RedisTarget {
 }
 
 /** Returns a Redis URL without its credentials and parameters. Throws if it is invalid. */
-export function shownRedisUrl(url: string): string {
+export function toDisplayRedisUrl(url: string): string {
   parseRedisUrl(url);
   const { hosts, path } = splitUrl(url);
   const [scheme] = url.trim().split('://', 1);

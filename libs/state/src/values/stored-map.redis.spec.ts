@@ -1,7 +1,9 @@
 import { useRedis } from '../testing/redis-fixture';
 import { storedMapContract } from './stored-map.contract';
-import { redisMap } from './stored-map.store';
+import { createRedisMap } from './stored-map.store';
 
 const redis = useRedis();
 
-storedMapContract('redisMap', (source) => redisMap(redis.connect().commands, redis.keys.validRules(source)));
+storedMapContract('createRedisMap', (source) =>
+  createRedisMap(redis.connect().commands, redis.keys.validRules(source)),
+);

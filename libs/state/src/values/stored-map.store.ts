@@ -1,4 +1,4 @@
-import { committedIfPossible, type DiskTable, type TableStore } from '../disk/disk-table';
+import { waitForCommitIfPossible, type DiskTable, type TableStore } from '../disk/disk-table';
 import type { RedisClient } from '../redis/lua-command.loader';
 
 /** A small map that all instances of an installation share. It isn't cached, so each read goes to the store. */
@@ -8,19 +8,19 @@ export interface StoredMap<Value> {
 }
 
 /** Returns a `StoredMap` in a table of the embedded store. Changes succeed in memory even if the disk is full. */
-export function diskMap<Value>(store: Pick<TableStore, 'committed'>, table: DiskTable<Value>): StoredMap<Value> {
+export function createDiskMap<Value>(store: Pick<TableStore, 'committed'>, table: DiskTable<Value>): StoredMap<Value> {
   return {
     all: async () => new Map(Array.from(table.entries(), ({ key, value }) => [key, value])),
     async change(written, removed) {
       for (const [key, value] of written) table.put(key, value);
       for (const key of removed) table.remove(key);
-      await committedIfPossible(store);
+      await waitForCommitIfPossible(store);
     },
   };
 }
 
 /** Returns a `StoredMap` of strings in a Redis hash. */
-export function redisMap(redis: RedisClient, key: string): StoredMap<string> {
+export function createRedisMap(redis: RedisClient, key: string): StoredMap<string> {
   return {
     all: async () => new Map(Object.entries(await redis.hgetall(key))),
     async change(written, removed) {

@@ -45,7 +45,7 @@ export class DiskText implements StoredText {
 }
 
 /** Returns a `StoredText` in a Redis string. */
-export function redisText(redis: RedisClient, key: string): StoredText {
+export function createRedisText(redis: RedisClient, key: string): StoredText {
   return {
     read: () => redis.get(key),
     write: async (value) => void (await redis.set(key, value)),

@@ -1,6 +1,6 @@
 import type { DueQueue, MemberRevision } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore, AlertWrite } from '../../alerts/alert-store';
-import { MAX_BATCH_WRITES, settleWrite } from '../../alerts/plan-writes';
+import { MAX_BATCH_WRITES, createSettleWrite } from '../../alerts/plan-writes';
 import type { NotificationLog } from '../../notifications/notification-log';
 import {
   getEarliestExpiryMs,
@@ -51,7 +51,7 @@ export class SettleDeliveredService {
     if (alerts.length === 0) return;
     const records = await this.loads.add(groupId);
     if (this.isAnyStillDue(records, delivered, alerts, nowMs)) return;
-    await Promise.all(alerts.map((alert) => this.writes.add(settleWrite(alert, groupId))));
+    await Promise.all(alerts.map((alert) => this.writes.add(createSettleWrite(alert, groupId))));
     if (!isGroupEmpty) return;
 
     const { partition, revision } = delivered.group;

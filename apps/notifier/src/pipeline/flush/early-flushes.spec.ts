@@ -3,7 +3,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import { describe, expect, it } from 'vitest';
 import { FakeAlertStore } from '../../alerts/fake-alert-store';
-import { settleWrite } from '../../alerts/plan-writes';
+import { createSettleWrite } from '../../alerts/plan-writes';
 import { SilenceLookup } from '../../silences/silence-lookup';
 import type { SilenceChange } from '../../silences/silence-store';
 import { aStoredSilence } from '../../silences/testing/a-silence';
@@ -61,7 +61,7 @@ describe('EarlyFlushesService', () => {
 
   it('forgets which alerts were suppressed when their group ends', async () => {
     const { alertStore, service, arms, alert, groupId } = setUp();
-    await alertStore.commit({ writes: [settleWrite(alert, groupId)], arms: [] });
+    await alertStore.commit({ writes: [createSettleWrite(alert, groupId)], arms: [] });
     const expected = alertStore.stored.get('a')!;
     await alertStore.commit({ writes: [{ kind: 'forget', fingerprint: 'a', expected }], arms: [] });
     expect(alertStore.stored.size).toBe(0);

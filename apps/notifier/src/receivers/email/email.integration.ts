@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { EgressRefused } from '@tocsin/http/client/egress.client';
+import { EgressBlockedError } from '@tocsin/http/client/egress.client';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { redact } from '@tocsin/http/client/redact';
 import { type TlsConnect, TlsOptions } from '@tocsin/http/client/tls-options.client';
@@ -63,7 +63,7 @@ export class EmailSender implements Sender {
       return { kind: 'delivered', receiverData: { thread: mail.thread } };
     } catch (error) {
       if (signal.aborted) return abortedOutcome(signal, isSending);
-      if (error instanceof EgressRefused) return rejected(error.message);
+      if (error instanceof EgressBlockedError) return rejected(error.message);
       const { message, replyCode } = error instanceof SmtpFailure ? error : new SmtpFailure(String(error), 0);
       const failure = { reason: toFailureReason(replyCode), message: redact(message, listSecrets(credentials)) };
       if (failure.reason === 'authError') this.oauth2?.token?.invalidate();

@@ -1,5 +1,5 @@
 import type { LookupFunction } from 'node:net';
-import { egressPolicy, EgressRefused } from '@tocsin/http/client/egress.client';
+import { egressPolicy, EgressBlockedError } from '@tocsin/http/client/egress.client';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
 import type { SMTPServerOptions } from 'smtp-server';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -91,7 +91,7 @@ describe('SmtpSession.open', () => {
 
   it('checks IP addresses, too', async () => {
     const server = serverAt(25, { host: '127.0.0.1' });
-    await expect(SmtpSession.open(server, {}, credentials, signal, { egress })).rejects.toThrow(EgressRefused);
+    await expect(SmtpSession.open(server, {}, credentials, signal, { egress })).rejects.toThrow(EgressBlockedError);
   });
 
   it.each([[false], [true]])('aborts a lookup that does not finish, implicit TLS: %s', async (implicitTls) => {

@@ -3,8 +3,8 @@ import { Readable } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { lookupName } from '@tocsin/common/network/name-lookup.client';
 import { quote } from '@tocsin/go/text/quote';
-import { checkAddress, type EgressPolicy, EgressRefused, lookupWithin } from '@tocsin/http/client/egress.client';
-import { plainReason } from '@tocsin/http/client/http-result';
+import { checkAddress, type EgressPolicy, EgressBlockedError, restrictLookup } from '@tocsin/http/client/egress.client';
+import { describeNetworkError } from '@tocsin/http/client/http-result';
 import type { TlsConnect } from '@tocsin/http/client/tls-options.client';
 import type SMTPConnection from 'nodemailer/lib/smtp-connection';
 import type { RenderedEmail } from './email-message';
@@ -71,7 +71,7 @@ export class SmtpSession {
     // Nodemailer is loaded lazily, when the first email is sent.
     const { default: Connection } = await import('nodemailer/lib/smtp-connection');
     const socket = await smtpSocket(server, tls, reach, signal).catch((error: unknown) => {
-      throw error instanceof EgressRefused ? error : toSmtpFailure(connectStep(server), error);
+      throw error instanceof EgressBlockedError ? error : toSmtpFailure(connectStep(server), error);
     });
     const connection = new Connection({
       connection: socket,
@@ -227,7 +227,10 @@ function toSmtpFailure(what: string, error: unknown): SmtpFailure {
   if (!(error instanceof Error)) return new SmtpFailure(`${what}: ${String(error)}`, 0);
   const { response, responseCode, command } = error as Error & SmtpDetails;
   const replyCode = responseCode ?? (error instanceof SmtpFailure ? error.replyCode : 0);
-  return new SmtpFailure(`${commands[command ?? ''] ?? what}: ${response || plainReason(error.message)}`, replyCode);
+  return new SmtpFailure(
+    `${commands[command ?? ''] ?? what}: ${response || describeNetworkError(error.message)}`,
+    replyCode,
+  );
 }
 
 interface SmtpDetails {
@@ -248,7 +251,7 @@ function tlsFor({ host }: SmtpServer, tls: TlsConnect): TlsConnect {
   return isIP(host) === 0 ? { servername: host, ...tls } : tls;
 }
 
-/** Connects to the first address of the host that responds, with implicit TLS if configured. Rejects with `EgressRefused`, with
+/** Connects to the first address of the host that responds, with implicit TLS if configured. Rejects with `EgressBlockedError`, with
  *  the connection error, or if it is aborted. */
 async function smtpSocket(
   server: SmtpServer,
@@ -259,7 +262,7 @@ async function smtpSocket(
   const { host, port, implicitTls } = server;
   signal.throwIfAborted();
   if (egress !== undefined) checkAddress(egress, host);
-  const lookup = egress === undefined ? plainLookup : lookupWithin(egress, plainLookup);
+  const lookup = egress === undefined ? plainLookup : restrictLookup(egress, plainLookup);
   const options = { host, port, lookup };
   const socket = implicitTls ? connectTls({ ...tlsFor(server, tls), ...options }) : connect(options);
   const abort = (): void => void socket.destroy(new Error('aborted'));

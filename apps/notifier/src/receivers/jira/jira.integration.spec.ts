@@ -1,4 +1,4 @@
-import type { Answer } from '@tocsin/http/testing/http-peer';
+import type { PeerHandler } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
 import type { DeliveryOutcome } from '../../notifications/delivery';
@@ -7,7 +7,7 @@ import { builtIntegration } from '../testing/built-integration';
 
 /** Responses by request: `POST search`, `GET issue/OPS-1/transitions`, … */
 const jira =
-  (responses: Readonly<Record<string, object | string>>): Answer =>
+  (responses: Readonly<Record<string, object | string>>): PeerHandler =>
   ({ method, target }, response) => {
     const body = responses[`${method} ${target.replace('/rest/api/2/', '')}`] ?? {};
     response.end(typeof body === 'string' ? body : JSON.stringify(body));

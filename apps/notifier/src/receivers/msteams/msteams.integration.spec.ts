@@ -1,5 +1,5 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
-import type { Answer } from '@tocsin/http/testing/http-peer';
+import type { PeerHandler } from '@tocsin/http/testing/http-peer';
 import { describe, expect, it } from 'vitest';
 import { aNotifiedAlert, httpIntegrationContract } from '../../notifications/integration.contract';
 import { fakeTemplates } from '../templates/testing/fake-templates';
@@ -7,7 +7,7 @@ import { builtIntegration, configOf, rendered } from '../testing/built-integrati
 import { buildMsteamsMessage } from './msteams.integration';
 
 const teamsError =
-  (status: number): Answer =>
+  (status: number): PeerHandler =>
   (_, response) =>
     response.end(`Webhook message delivery failed with error: Microsoft Teams endpoint returned HTTP error ${status}`);
 

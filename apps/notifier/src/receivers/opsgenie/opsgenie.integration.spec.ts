@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { encodeJson } from '@tocsin/go/encoding/json';
-import type { Answer } from '@tocsin/http/testing/http-peer';
+import type { PeerHandler } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
 import type { Notification } from '../../notifications/integration';
@@ -11,7 +11,7 @@ import { BROKEN_SECRET, fakeTemplates } from '../templates/testing/fake-template
 import { builtIntegration, configOf, rendered } from '../testing/built-integration';
 import { buildOpsgenieRequests } from './opsgenie.integration';
 
-const accepted: Answer = (_, response) => response.writeHead(202).end('{"result":"Request will be processed"}');
+const accepted: PeerHandler = (_, response) => response.writeHead(202).end('{"result":"Request will be processed"}');
 
 httpIntegrationContract({
   kind: 'opsgenie',

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { testDirectory } from '@tocsin/common/testing/test-directory';
-import type { Answer, ReceivedRequest } from '@tocsin/http/testing/http-peer';
+import type { PeerHandler, ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
 import type { Integration, Notification } from '../../notifications/integration';
@@ -11,7 +11,7 @@ import { BROKEN_SECRET, fakeTemplates } from '../templates/testing/fake-template
 import { builtIntegration, builtWithSender, configOf, rendered } from '../testing/built-integration';
 import { eventV1, eventV2, send } from './pagerduty.integration';
 
-const accepted: Answer = (_, response) => response.writeHead(202).end('{"status":"success"}');
+const accepted: PeerHandler = (_, response) => response.writeHead(202).end('{"status":"success"}');
 
 /** PagerDuty rejects events larger than 512 kB. */
 const tooLarge = (requests: readonly ReceivedRequest[]): string | undefined =>

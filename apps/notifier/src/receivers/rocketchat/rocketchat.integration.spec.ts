@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { encodeJson } from '@tocsin/go/encoding/json';
-import type { Answer } from '@tocsin/http/testing/http-peer';
+import type { PeerHandler } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
 import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
@@ -11,7 +11,7 @@ import { builtIntegration, configOf, rendered } from '../testing/built-integrati
 import { buildRocketchatMessage } from './rocketchat.integration';
 
 const responds =
-  (body: string): Answer =>
+  (body: string): PeerHandler =>
   (_, response) =>
     response.end(body);
 

@@ -1,8 +1,8 @@
 import { Secret } from '@tocsin/config/secret';
-import type { Rules } from '@tocsin/http/client/tls-config.schema';
+import type { ValidationRules } from '@tocsin/http/client/tls-config.schema';
 
 /** Checks of a section, in the order in which their messages are reported. */
-export type Checks = Rules;
+export type Checks = ValidationRules;
 
 /** A string, secret, or file name. An empty value means that the setting isn't set. */
 type Setting = string | Secret;

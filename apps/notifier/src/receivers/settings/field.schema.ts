@@ -20,9 +20,9 @@ import { hideUrlSecrets, type Secret } from '@tocsin/config/secret';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { formatDurationMs, parseDurationMs } from '@tocsin/go/time/duration';
 import type { HttpConfig, TlsConfig } from '@tocsin/http/client/http-config';
-import { type ConfigView, httpConfigView, shownTlsConfig } from '@tocsin/http/client/http-config-view';
+import { type ConfigView, httpConfigView, toOptionalTlsConfigView } from '@tocsin/http/client/http-config-view';
 import { httpConfig, onlyOAuth2 } from '@tocsin/http/client/http-config.schema';
-import { tlsConfig, violations } from '@tocsin/http/client/tls-config.schema';
+import { tlsConfig, listViolations } from '@tocsin/http/client/tls-config.schema';
 import type { Checks } from './checks';
 import { hostPort as hostPortDecoder, secretUrl as secretUrlDecoder, urlOr } from './url.schema';
 
@@ -57,7 +57,7 @@ export function section<F extends FieldTable>(
   const decoders = Object.fromEntries(Object.values(fields).map(({ key, decoder }) => [key, decoder]));
   return custom(object(decoders), (raw, report) => {
     const values = Object.fromEntries(entries.map(([name, { key }]) => [name, raw[key]])) as ValuesOf<F>;
-    const errors = violations(checks(values));
+    const errors = listViolations(checks(values));
     for (const error of errors) report(error);
     return errors.length === 0 ? values : undefined;
   });
@@ -196,7 +196,7 @@ export const oauth2Field: Field<HttpConfig | null> = tocsinField(
 
 /** Defines a TLS section. Null if the integration inherits `global.smtp_tls_config`. */
 export function tls(key: string): Field<TlsConfig | null> {
-  return field(key, orNull(tlsConfig), (value) => (value === null ? undefined : shownTlsConfig(value)));
+  return field(key, orNull(tlsConfig), (value) => (value === null ? undefined : toOptionalTlsConfigView(value)));
 }
 
 /** Wraps a decoder so that an absent or null value decodes to null. */

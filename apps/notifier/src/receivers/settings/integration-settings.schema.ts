@@ -3,7 +3,7 @@ import { parseYaml } from '@tocsin/config/parse-yaml';
 import type { Secret } from '@tocsin/config/secret';
 import { type HttpConfig, resolveHttpFiles } from '@tocsin/http/client/http-config';
 import type { ConfigView } from '@tocsin/http/client/http-config-view';
-import { violations } from '@tocsin/http/client/tls-config.schema';
+import { listViolations } from '@tocsin/http/client/tls-config.schema';
 import type { Integration } from '../../notifications/integration';
 import { type DeliveryLimits, type DeliverySettings, mergeLimits } from '../../notifications/delivery';
 import type { OnMuted } from '../../routing/route';
@@ -159,7 +159,7 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
 
   function inherit(written: Written<F>, global: GlobalConfig): Inherited<Complete<F, P>> {
     const config = complete(written, global);
-    const errors = violations(spec.checksWithGlobal?.(config) ?? []);
+    const errors = listViolations(spec.checksWithGlobal?.(config) ?? []);
     return errors.length > 0 ? { ok: false, errors } : { ok: true, config: spec.finish?.(config) ?? config };
   }
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { Secret } from '@tocsin/config/secret';
 import { encodeJson } from '@tocsin/go/encoding/json';
-import type { Answer } from '@tocsin/http/testing/http-peer';
+import type { PeerHandler } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
 import type { Notification } from '../../notifications/integration';
@@ -13,11 +13,11 @@ import { builtIntegration, builtWithSender, configOf, rendered } from '../testin
 import { previousMessages, buildSlackMessage, send } from './slack.integration';
 
 const json =
-  (body: string, type = 'application/json; charset=utf-8'): Answer =>
+  (body: string, type = 'application/json; charset=utf-8'): PeerHandler =>
   (_, response) =>
     response.writeHead(200, { 'content-type': type }).end(body);
 
-const text: Answer = (_, response) => response.end('ok');
+const text: PeerHandler = (_, response) => response.end('ok');
 
 const refusals = [
   ['an error text', (_, response) => response.end('invalid_token'), 'rejected'],
@@ -25,7 +25,7 @@ const refusals = [
   ['JSON with success false', json('{"success":false,"error":"no such room"}', 'text/plain'), 'rejected'],
   ['JSON with only an error', json('{"error":"no such room"}'), 'rejected'],
   ['JSON with a temporary error', json('{"ok":false,"error":"ratelimited"}'), 'retryable'],
-] as const satisfies readonly (readonly [string, Answer, 'retryable' | 'rejected'])[];
+] as const satisfies readonly (readonly [string, PeerHandler, 'retryable' | 'rejected'])[];
 
 httpIntegrationContract({
   kind: 'slack',

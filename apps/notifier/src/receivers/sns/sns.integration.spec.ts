@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
-import { type Answer, HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
+import { type PeerHandler, HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import type { Integration } from '../../notifications/integration';
@@ -15,13 +15,13 @@ const sigv4 = { region: 'eu-west-1', access_key: 'AKIDEXAMPLE', secret_key: SECR
 const NAMESPACE = 'http://sns.amazonaws.com/doc/2010-03-31/';
 const { signal } = new AbortController();
 
-const success: Answer = (_, response) =>
+const success: PeerHandler = (_, response) =>
   response.end(
     `<PublishResponse xmlns="${NAMESPACE}"><PublishResult><MessageId>1</MessageId></PublishResult></PublishResponse>`,
   );
 
 const refusal =
-  (status: number, code: string, headers = {}): Answer =>
+  (status: number, code: string, headers = {}): PeerHandler =>
   (_, response) =>
     response
       .writeHead(status, headers)
@@ -31,7 +31,7 @@ const refusal =
       );
 
 describe('SnsSender', () => {
-  let answer: Answer;
+  let answer: PeerHandler;
   let peer: HttpPeer;
   let integrations: Integration[];
 
@@ -147,7 +147,7 @@ describe('SnsSender', () => {
     expect(await notify(built())).toMatchObject({ kind: 'retryable', retryAfterMs: 7_000 });
   });
 
-  it.each<[string, Answer]>([
+  it.each<[string, PeerHandler]>([
     ['breaks the connection', (_, response) => response.destroy()],
     ['does not speak HTTP', (_, __, incoming) => incoming.socket.end('nonsense\r\n\r\n')],
   ])('is retried if the service %s', async (_, failing) => {

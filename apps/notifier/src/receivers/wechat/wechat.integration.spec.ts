@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { encodeJson } from '@tocsin/go/encoding/json';
-import type { Answer } from '@tocsin/http/testing/http-peer';
+import type { PeerHandler } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
 import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
@@ -13,7 +13,7 @@ import { buildWechatMessage } from './wechat.integration';
 
 /** Responds with `token` to token requests, and with `message` to messages. */
 const wechat =
-  (message: string, token = '{"access_token":"tok-0123456789","errcode":0}'): Answer =>
+  (message: string, token = '{"access_token":"tok-0123456789","errcode":0}'): PeerHandler =>
   ({ target }, response) =>
     response.end(target.includes('/gettoken') ? token : message);
 
