@@ -14,7 +14,7 @@ mkdir upper work root
 mount -t overlay overlay -o "lowerdir=$SYSTEM,upperdir=upper,workdir=work" root
 mkdir root/packages
 mount --bind "$PACKAGES" root/packages
-mount --bind "$FOLDER" root/mnt
+mount --bind "$DIRECTORY" root/mnt
 echo '127.0.0.1 localhost' > root/etc/hosts
 ip link set lo up
 `;
