@@ -178,8 +178,8 @@ describe.each(POINTS_OF_LAST_FLUSH)('at await %i of a flush with resolved alerts
 describe('a receiver that is slow or down', () => {
   it('is notified of an alert that resolves during its firing notification', async () => {
     await pipeline.fire('a');
-    pipeline.answer = async () => {
-      pipeline.answer = async () => ({ kind: 'delivered' });
+    pipeline.respond = async () => {
+      pipeline.respond = async () => ({ kind: 'delivered' });
       await pipeline.resolve('a');
       pipeline.clock.set(pipeline.clock.nowMs() + GROUP_INTERVAL_MS);
       await pipeline.flush();
@@ -192,8 +192,8 @@ describe('a receiver that is slow or down', () => {
 
   it('is notified once if it needs longer than group_interval', async () => {
     await pipeline.fire('a');
-    pipeline.answer = async () => {
-      pipeline.answer = async () => ({ kind: 'delivered' });
+    pipeline.respond = async () => {
+      pipeline.respond = async () => ({ kind: 'delivered' });
       pipeline.clock.set(pipeline.clock.nowMs() + GROUP_INTERVAL_MS);
       await pipeline.flush();
       return { kind: 'delivered' };
@@ -207,12 +207,12 @@ describe('a receiver that is slow or down', () => {
   const up = async () => ({ kind: 'delivered' }) as const;
 
   it('is not notified of an alert that fired and resolved while it was down', async () => {
-    pipeline.answer = down;
+    pipeline.respond = down;
     await pipeline.fire('a');
     await pipeline.workFor(2 * GROUP_INTERVAL_MS);
     await pipeline.resolve('a');
     await pipeline.workFor(2 * GROUP_INTERVAL_MS);
-    pipeline.answer = up;
+    pipeline.respond = up;
     await pipeline.workFor(4 * GROUP_INTERVAL_MS);
     expect(pipeline.received).toEqual([]);
     expect(await pipeline.countScheduledGroups()).toBe(0);
@@ -220,21 +220,21 @@ describe('a receiver that is slow or down', () => {
 
   it('is notified after it is up again that an alert has resolved', async () => {
     await notifyFiring('a');
-    pipeline.answer = down;
+    pipeline.respond = down;
     await pipeline.resolve('a');
     await pipeline.workFor(4 * GROUP_INTERVAL_MS);
-    pipeline.answer = up;
+    pipeline.respond = up;
     await pipeline.workFor(4 * GROUP_INTERVAL_MS);
     expect(pipeline.received).toEqual(['firing a', 'resolved a']);
     expect(await pipeline.countScheduledGroups()).toBe(0);
   });
 
   it('is notified of the current alerts at the next flush after it rejected a notification', async () => {
-    pipeline.answer = async () => ({ kind: 'rejected', reason: 'clientError', message: 'unexpected status code 400' });
+    pipeline.respond = async () => ({ kind: 'rejected', reason: 'clientError', message: 'unexpected status code 400' });
     await pipeline.fire('a');
     await pipeline.workFor(GROUP_WAIT_MS);
     await pipeline.fire('b');
-    pipeline.answer = up;
+    pipeline.respond = up;
     await pipeline.workFor(GROUP_INTERVAL_MS);
     expect(pipeline.received).toEqual(['firing a,b']);
   });
@@ -245,10 +245,10 @@ describe('a receiver that is slow or down', () => {
     await pipeline.fire('a');
     await pipeline.workFor(GROUP_WAIT_MS);
     const busy = { kind: 'rejected', reason: 'rateLimited', message: 'unexpected status code 429' } as const;
-    pipeline.answer = async (_, index) => (index === 0 ? busy : up());
+    pipeline.respond = async (_, index) => (index === 0 ? busy : up());
     await pipeline.resolve('a');
     await pipeline.workFor(GROUP_INTERVAL_MS);
-    pipeline.answer = up;
+    pipeline.respond = up;
     await pipeline.workFor(2 * GROUP_INTERVAL_MS);
     expect([...pipeline.received].sort()).toEqual(['1: firing a', '1: resolved a', 'firing a', 'resolved a']);
     expect(await pipeline.countScheduledGroups()).toBe(0);

@@ -103,7 +103,7 @@ describe.each(cases)('state of version %s, %s', (version, mode) => {
     const state = await SavedState.load(started, version, mode);
     const datasource = await started.add(FakeQueryApi.start());
     const results = new Set(['api', 'db', 'firing', 'pending']);
-    datasource.answers((expr) => seriesOf(expr, results));
+    datasource.setResults((expr) => seriesOf(expr, results));
     const notifier = await state.startNotifier();
     const evaluator = await state.startEvaluator(datasource.url);
     await waitFor('three evaluations', () => datasource.seen.filter(({ expr }) => expr === 'pending').length > 3);

@@ -58,7 +58,7 @@ export class ActualState {
     return isSilenced || isInhibited || isMutedByTime(route, nowMs);
   }
 
-  /** Why an alert is suppressed on a route, and when that ends if nothing changes; null: it is not. */
+  /** Why an alert is suppressed on a route, and when that ends if nothing changes, or null if it is not. */
   suppressorOf(alert: KnownAlert, route: RouteSpecification, nowMs: number): Suppressor | null {
     const source = ALERTS.findIndex(
       (other, index) => this.scenario.inhibits && inhibits(other, alert) && this.fires(index, nowMs),
@@ -131,7 +131,7 @@ function windowEndMs({ window }: RouteSpecification, nowMs: number): number {
   return limits.find(isEnd) ?? Infinity;
 }
 
-/** The routes that an alert matches. */
+/** Returns the routes that an alert matches. */
 export function listMatchingRoutes(
   { routes }: Pick<Scenario, 'routes'>,
   alert: KnownAlert,
@@ -146,7 +146,7 @@ export function listMatchingRoutes(
   return taken.length > 0 || root === undefined ? taken : [root];
 }
 
-/** The group of an alert on a route, by its labels. */
+/** Returns the key of an alert's group on a route, which consists of the group's labels. */
 export function getGroupKey(route: RouteSpecification, alert: KnownAlert): string {
   return JSON.stringify(Object.fromEntries([...route.groupBy].sort().map((name) => [name, alert.labels[name]])));
 }

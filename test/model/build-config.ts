@@ -44,7 +44,7 @@ export function integrationKeys({ receivers }: Scenario): string[] {
   );
 }
 
-/** The integrations of a scenario. All call `notify`. */
+/** Builds the integrations of a scenario, all of which call `notify`. */
 export function buildIntegrations(
   { receivers }: Scenario,
   notify: (key: string, ...args: Parameters<Integration['notify']>) => ReturnType<Integration['notify']>,

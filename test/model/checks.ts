@@ -13,7 +13,7 @@ export interface IntegrationGroup {
   readonly alerts: readonly number[];
 }
 
-/** All groups that a scenario can have. */
+/** Returns all groups that a scenario can have. */
 export function integrationGroups(scenario: Scenario): IntegrationGroup[] {
   const byKey = new Map<string, IntegrationGroup & { alerts: number[] }>();
   ALERTS.forEach((alert, index) => {

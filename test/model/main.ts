@@ -11,7 +11,7 @@ import { runSeed } from './run-trace';
 /** Sent by a process after each trace. */
 interface Played {
   readonly seed: number;
-  /** Violations and the events before them; null: none. */
+  /** Violations and the events before them, or null if there are none. */
   readonly report: string | null;
 }
 

@@ -35,7 +35,7 @@ export async function playMany(isExact: boolean, extent: Extent): Promise<void> 
   console.log(`${seeds.length} traces from seed ${seeds[0]} on passed`);
 }
 
-/** The violations, the seed to reproduce them, and the events of a shorter trace that also fails. */
+/** Describes a failed trace: its violations, its seed, and the events of a shorter trace that also fails. */
 export async function describeFailure(failed: Awaited<ReturnType<typeof runSeed>>): Promise<string> {
   const { scenario, found, events } = await explain(failed);
   return [

@@ -85,7 +85,7 @@ export function wrapPort<Port extends object>(
       }
       const call = await run(method, args);
       const isResponseSlow = !isImmediate || (method === 'claim' && hasClaims(call.result));
-      if (isResponseSlow) await world.gate(process, `answer to ${command}`, 'state');
+      if (isResponseSlow) await world.gate(process, `response to ${command}`, 'state');
       onCall(call, true);
       return call.result;
     };

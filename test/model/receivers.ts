@@ -19,7 +19,7 @@ export interface Attempt {
   /** Start times of the firing alerts, by name. */
   readonly starts: ReadonlyMap<string, number>;
   readonly beganMs: number;
-  /** World time at which the receiver got it; null: it did not. */
+  /** World time at which the receiver got it, or null if it did not. */
   receivedAtMs: number | null;
   /** It may be repeated, because its process was killed, paused or lost the state during the attempt, or got no
    *  response. */
@@ -41,7 +41,7 @@ const NAMES = new Map(ALERTS.map(({ fingerprint, name }) => [fingerprint, name])
 
 const GROUP_NAMES = new Map<string, string>();
 
-/** `receiver/webhook/0 {}/{team="y"} {"alertname":"A"}`: the name of a group for one integration. */
+/** Returns the name of a group for one integration, such as `receiver/webhook/0 {}/{team="y"} {"alertname":"A"}`. */
 export function groupName(
   integration: string,
   { groupKey, groupLabels }: Pick<Notification, 'groupKey' | 'groupLabels'>,
@@ -79,7 +79,7 @@ export class Receivers {
     for (const attempt of this.attempts) attempt.isRecorded &&= attempt.isRecordConfirmed;
   }
 
-  /** All attempts of a process may be repeated. Null: of all processes. */
+  /** Allows all attempts of a process to be repeated, or those of all processes if it is null. */
   disturb(process: SimulatedProcess | null): void {
     for (const attempt of this.attempts) {
       if (attempt.isRecorded || (process !== null && attempt.process !== process)) continue;
@@ -111,7 +111,8 @@ export class Receivers {
       await new Promise((resolve) => signal.addEventListener('abort', resolve));
       return this.timedOut(attempt);
     }
-    if (!(await inTime(world.gate(process, `answer of ${integration}`, 'send'), signal))) return this.timedOut(attempt);
+    if (!(await inTime(world.gate(process, `response of ${integration}`, 'send'), signal)))
+      return this.timedOut(attempt);
     if (behavior === 'ok') return { kind: 'delivered' };
     attempt.isRecorded = true;
     if (behavior === 'rejecting') return { kind: 'rejected', reason: 'clientError', message: 'refused' };
@@ -123,7 +124,7 @@ export class Receivers {
   private timedOut(attempt: Attempt): DeliveryOutcome {
     attempt.isDisturbed = true;
     attempt.untilMs = Math.min(attempt.untilMs, this.world.nowMs);
-    return { kind: 'retryable', reason: 'contextDeadlineExceeded', message: 'no answer', mayBeDelivered: true };
+    return { kind: 'retryable', reason: 'contextDeadlineExceeded', message: 'no response', mayBeDelivered: true };
   }
 
   private begin(process: SimulatedProcess, key: string, { alerts, sequence, reason }: Notification): Attempt {
@@ -165,7 +166,7 @@ export class Receivers {
   }
 }
 
-/** A line about an attempt. */
+/** Describes a delivery attempt in one line. */
 export function describeAttempt({ key, sequence, reason, firing, resolved }: Attempt): string {
   return `${key} #${sequence % 1_000_000}: firing [${firing.join(' ')}] resolved [${resolved.join(' ')}] (${reason})`;
 }

@@ -210,7 +210,7 @@ export class Reference {
     for (const index of leaving ?? ended) members.delete(index);
   }
 
-  /** The alerts that leave the group with the notification; null: there is no notification. */
+  /** The alerts that leave the group with the notification, or null if there is no notification. */
   private notify(
     group: Group,
     { key, spec, closes }: IntegrationGroup,

@@ -17,7 +17,7 @@ describeAlertStore('replicated, in memory', async (): Promise<AlertStoreHarness>
   const open = async (): Promise<ReplicatedAlertStore> => {
     const alertStore = new ReplicatedAlertStore(shared, `notifier ${++opened}`, clock, {
       call: turn,
-      answer: turn,
+      respond: turn,
       read: turn,
       listen,
     });

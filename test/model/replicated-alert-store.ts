@@ -19,7 +19,7 @@ export interface StateAccess {
    * of it, `runPart`, before.
    */
   readonly call: (label: string, runPart?: () => void) => Promise<void>;
-  readonly answer: (label: string) => Promise<void>;
+  readonly respond: (label: string) => Promise<void>;
   /** Waits for its turn to read. Throws if the state is unavailable. */
   readonly read: (label: string) => Promise<void>;
   /** Waits until the known state is available and has changes. */
@@ -113,7 +113,7 @@ export class ReplicatedAlertStore implements AlertStore {
     const armGroups = (): void => void this.shared.commit(this.writer, { ...commit, writes: [] });
     await this.access.call('commit', armGroups);
     const { position, accepted, rejected } = this.shared.commit(this.writer, commit);
-    await this.access.answer('committed');
+    await this.access.respond('committed');
     if (accepted.length > 0) this.replica.apply(position, accepted);
     this.replica.applyStates(position, rejected);
     const outdated = new Set(rejected.map(({ fingerprint }) => fingerprint));
@@ -128,7 +128,7 @@ export class ReplicatedAlertStore implements AlertStore {
     const position = this.shared.writeSilences(this.writer, writes);
     const states = this.silenceStates(writes.map((write) => (write.kind === 'store' ? write.row.id : write.id)));
     const head = this.shared.position;
-    await this.access.answer('silences written');
+    await this.access.respond('silences written');
     this.silences.apply(position ?? head, states);
     if (position !== null) this.replica.apply(position, []);
     return position === null ? 'conflict' : 'written';

@@ -27,7 +27,7 @@ export interface IntegrationSpec {
 }
 
 export interface RouteSpecification {
-  /** Alerts of this team; null: all. */
+  /** The route matches the alerts of this team, or all alerts if it is null. */
   readonly team: string | null;
   readonly receiver: string;
   readonly groupBy: readonly string[];
@@ -50,7 +50,7 @@ export type Action = { readonly atMs: number } & (
   | { readonly kind: 'unsilence' }
   | { readonly kind: 'receiver'; readonly integration: number; readonly behavior: Behavior }
   | { readonly kind: 'outage'; readonly forMs: number }
-  /** See `RefusalBurst`. */
+  /** See `RejectionBurst`. */
   | { readonly kind: 'rejection'; readonly forMs: number; readonly kinds: number; readonly share: number }
   | { readonly kind: 'empty' }
   | { readonly kind: 'damage'; readonly record: number }
@@ -71,7 +71,7 @@ export interface Scenario {
    * do not crash: data known only to them would be lost.
    */
   readonly isOutage: boolean;
-  /** The clock that all notifiers share is wrong for some time. Null: it never is. */
+  /** The clock that all notifiers share is wrong for some time. Null if it never is. */
   readonly jump: ClockJump | null;
   readonly faults: FaultRates;
   /** Clock error of each notifier, ms. */

@@ -29,7 +29,7 @@ import { MAX_PAUSE_MS, NO_FAULTS, SimulatedProcess, World } from './world';
 const metrics = new NotifierMetrics(new MetricsRegistry(), NO_BUILD);
 
 /** Timeout and retry interval of a sender, ms. */
-const ANSWER_MS = 3_000;
+const RESPONSE_TIMEOUT_MS = 3_000;
 const TRY_AGAIN_MS = 500;
 /** Minimum time between two outages of the shared state, ms. */
 const REACHABLE_MS = 4_000;
@@ -380,7 +380,10 @@ export class Trace {
       if (ready.length > 0) {
         const notifier = world.random.pick(ready) as ModelNotifier;
         world.log(() => `${what()} ${notifier.process.name}`);
-        const answer = await Promise.race([ask(notifier).catch(() => false), this.sleep(ANSWER_MS).then(() => false)]);
+        const answer = await Promise.race([
+          ask(notifier).catch(() => false),
+          this.sleep(RESPONSE_TIMEOUT_MS).then(() => false),
+        ]);
         if (answer) return attempts;
       }
       await this.sleep(TRY_AGAIN_MS);

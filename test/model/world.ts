@@ -57,7 +57,7 @@ interface Poll {
 interface WorldTimer {
   readonly process: SimulatedProcess;
   dueMs: number;
-  /** Null: it does not only look for work. */
+  /** Null if it does not only look for work. */
   readonly poll: Poll | null;
   readonly run: () => void;
 }
@@ -189,7 +189,7 @@ export class World {
     this.nowMs = Math.max(this.nowMs, untilMs);
   }
 
-  /** One of the processes that can continue, or of the timers that are due. Null: there is none. */
+  /** One of the processes that can continue, or of the timers that are due. Null if there is none. */
   private pickNext(): Wait | WorldTimer | null {
     const { ready } = this;
     ready.length = 0;

@@ -220,7 +220,7 @@ class Recording {
   private async evaluatorFlags(prefix: '' | 'evaluator.'): Promise<string[]> {
     const { started, temp, evaluatorUrl, folder } = this;
     const datasource = await started.add(FakeQueryApi.start());
-    datasource.answers((expr) => seriesOf(expr, this.results));
+    datasource.setResults((expr) => seriesOf(expr, this.results));
     return [
       `--${prefix}config.file=${temp.write('evaluator.yml', this.addressed(EVALUATOR_CONFIG))}`,
       `--${prefix}web.listen-address=${new URL(evaluatorUrl).host}`,

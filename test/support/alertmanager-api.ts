@@ -26,7 +26,10 @@ export async function getAlerts(url: string, query = ''): Promise<GettableAlert[
   return (await response.json()) as GettableAlert[];
 }
 
-/** The value of one series of `/metrics`, written as it is exposed: `name{label="value"}`; null when absent. */
+/**
+ * Returns the value of one series of `/metrics`, or null if it is absent. Write the series as exposed:
+ * `name{label="value"}`.
+ */
 export async function metric(url: string, series: string): Promise<number | null> {
   const response = await fetch(`${url}/metrics`);
   const line = (await response.text()).split('\n').find((text) => text.startsWith(`${series} `));

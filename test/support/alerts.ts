@@ -10,7 +10,7 @@ export interface PostableAlert {
 const SEVERITIES = ['critical', 'warning', 'info'];
 const TEAMS = ['platform', 'payments', 'search', 'storage', 'frontend'];
 
-/** The n-th alert of a Kubernetes cluster: 8 labels, 3 annotations, 800 bytes. Each `n` gives another alert. */
+/** Returns the n-th alert of a Kubernetes cluster, with 8 labels, 3 annotations, and about 800 bytes. */
 export function realisticAlert(n: number, times: { startsAtMs: number; endsAtMs: number }): PostableAlert {
   const kind = n % 200;
   const cluster = `eu-central-${1 + (Math.floor(n / 200) % 5)}`;
@@ -42,7 +42,7 @@ export function realisticAlert(n: number, times: { startsAtMs: number; endsAtMs:
   };
 }
 
-/** A small alert. By default it fires from now on for ten minutes. */
+/** Returns a small alert. By default, it fires for ten minutes from now. */
 export function anAlert(
   labels: Record<string, string>,
   times: { startsAtMs?: number; endsAtMs?: number } = {},

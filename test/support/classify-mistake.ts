@@ -9,7 +9,7 @@ const KINDS: readonly (readonly [RegExp, string])[] = [
   [/cannot unmarshal .*|expected (?:a |true or false).*, got .*/g, 'wrong type'],
 ];
 
-/** The same text for the same mistake, in the words of either program. Other messages stay as they are. */
+/** Maps both programs' messages for the same mistake to one text. Other messages are returned unchanged. */
 export function classifyMistake(message: string): string {
   return KINDS.reduce((text, [words, kind]) => text.replace(words, kind), message);
 }

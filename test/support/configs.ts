@@ -5,7 +5,7 @@ export interface Timers {
   repeatIntervalMs?: number;
 }
 
-/** An `alertmanager.yml` with one webhook receiver, grouped by the label `group`. */
+/** Returns an `alertmanager.yml` with one webhook receiver, which groups by the label `group`. */
 export function webhookConfig(
   sinkUrl: string,
   { groupWaitMs, groupIntervalMs, repeatIntervalMs = 14_400_000 }: Timers,

@@ -66,7 +66,7 @@ exit $code
 `;
 const NAMESPACES = ['--mount', '--net', '--pid', '--fork', '--kill-child'];
 
-/** Why there can be no empty system here; '' if there can. */
+/** Returns why this machine cannot run an empty system, or '' if it can. */
 export function whyNoEmptySystem(): string {
   if (process.getuid?.() !== 0) return 'root';
   for (const program of ['debootstrap', 'ip', 'npm', 'unshare']) {

@@ -24,7 +24,7 @@ const JOINED = /label_replace\(\((.*?)\), "(__\w+__)", "(\d+)", "", "\.\*"\)/gs;
  */
 export class FakeQueryApi {
   readonly seen: SeenQuery[] = [];
-  private answer: (expr: string, evaluationTimeMs: number) => readonly FakeSeries[] = () => [];
+  private evaluate: (expr: string, evaluationTimeMs: number) => readonly FakeSeries[] = () => [];
 
   private constructor(private readonly server: Server) {}
 
@@ -45,8 +45,8 @@ export class FakeQueryApi {
     return `http://127.0.0.1:${getPort(this.server.address())}`;
   }
 
-  answers(answer: (expr: string, evaluationTimeMs: number) => readonly FakeSeries[]): void {
-    this.answer = answer;
+  setResults(evaluate: (expr: string, evaluationTimeMs: number) => readonly FakeSeries[]): void {
+    this.evaluate = evaluate;
   }
 
   async stop(): Promise<void> {
@@ -63,7 +63,7 @@ export class FakeQueryApi {
     }));
     const result = (joined.length > 0 ? joined : [{ expr: query, marks: {} }]).flatMap(({ expr, marks }) => {
       this.seen.push({ expr, evaluationTimeMs, atMs: Date.now() });
-      return this.answer(expr, evaluationTimeMs).map(({ labels, value }) => ({
+      return this.evaluate(expr, evaluationTimeMs).map(({ labels, value }) => ({
         metric: { ...labels, ...marks },
         value: [evaluationTimeMs / 1000, `${value}`],
       }));

@@ -4,7 +4,10 @@ import { findPackageFiles } from './package-files';
 /** Where Alpine, Fedora and Debian put libfaketime. */
 const LIBRARY = 'usr/{lib,lib64,lib/*}/faketime/libfaketime.so.1';
 
-/** Environment that moves a process's wall clock by this many seconds; its monotonic clock stays honest, as with NTP. */
+/**
+ * Returns environment variables that shift a process's wall clock by this many seconds. As with NTP, its monotonic
+ * clock is unaffected.
+ */
 export function clockOffBy(seconds: number): Record<string, string> {
   const [library] = findPackageFiles(LIBRARY);
   if (library === undefined) throw new Error('libfaketime is missing: install Debian package "libfaketime"');

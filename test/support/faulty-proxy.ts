@@ -43,13 +43,13 @@ export class FaultyProxy {
     if (fault === 'cut') return void request.socket.destroy();
     if (fault !== null && fault !== 'response lost') return void response.writeHead(fault.status, fault.headers).end();
     const { method, headers, url = '/' } = request;
-    const passed = send(new URL(url, this.target), { method, headers }, (answer) => {
+    const passed = send(new URL(url, this.target), { method, headers }, (upstream) => {
       if (fault === 'response lost') {
-        answer.resume().on('end', () => request.socket.destroy());
+        upstream.resume().on('end', () => request.socket.destroy());
         return;
       }
-      response.writeHead(answer.statusCode ?? 502, answer.headers);
-      answer.pipe(response);
+      response.writeHead(upstream.statusCode ?? 502, upstream.headers);
+      upstream.pipe(response);
     });
     passed.on('error', () => response.writeHead(502).end());
     passed.end(Buffer.concat(chunks));

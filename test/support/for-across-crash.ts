@@ -30,7 +30,7 @@ export interface EvaluatorUnderCrash {
 /** Crashes twice within `for`, the second time so late that a restart of `for` would be noticed. It counts evaluations
  *  instead of seconds, because the duration of a restart does not count towards `for`. */
 export async function expectForIsKept({ sink, datasource, random, crash }: EvaluatorUnderCrash): Promise<void> {
-  datasource.answers(() => [{ labels: { __name__: 'slow' }, value: 1 }]);
+  datasource.setResults(() => [{ labels: { __name__: 'slow' }, value: 1 }]);
   let countBefore = 0;
   for (const count of [3, 7]) {
     await waitFor(`${count} evaluations`, () => countEvaluations(datasource) >= count, { limitMs: 30_000 });
@@ -53,7 +53,7 @@ function countEvaluations(datasource: FakeQueryApi): number {
 /** Crashes just after the evaluation in which the alert resolves. The resolved notification must not be lost. */
 export async function expectResolvedIsSent({ sink, datasource, random, crash }: EvaluatorUnderCrash): Promise<void> {
   const before = datasource.seen.length;
-  datasource.answers(() => []);
+  datasource.setResults(() => []);
   await waitFor('an evaluation without a result', () => datasource.seen.length > before, { everyMs: 1 });
   await sleep(random.integer(0, 30));
   await crash();

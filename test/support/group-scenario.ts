@@ -140,7 +140,7 @@ export class GroupScenario {
     const startMs = this.firstDueMs - this.timers.groupWaitMs;
     const lines = this.arrivals().map((arrival) => ({
       atMs: arrival.atMs,
-      text: `sent ${gist(arrival)} (answered ${answerOf(arrival)})`,
+      text: `sent ${gist(arrival)} (responded ${describeResponse(arrival)})`,
     }));
     for (const { killedAtMs, readyAtMs } of this.downtime.crashes) {
       lines.push({ atMs: killedAtMs, text: `kill -9, ready after ${readyAtMs - killedAtMs} ms` });
@@ -152,7 +152,7 @@ export class GroupScenario {
   }
 }
 
-function answerOf({ atMs, respondedAtMs }: Arrival): string {
+function describeResponse({ atMs, respondedAtMs }: Arrival): string {
   return respondedAtMs === null ? 'never' : `after ${respondedAtMs - atMs} ms`;
 }
 

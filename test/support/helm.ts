@@ -14,12 +14,15 @@ const TSC = fileURLToPath(new URL('../../node_modules/.bin/tsc', import.meta.url
 
 const works = (program: string): boolean => spawnSync(program, ['--help']).status === 0;
 
-/** What is missing for tests with Helm; '' if nothing is. */
+/** Returns what is missing for tests with Helm, or '' if nothing is. */
 export function whyNoHelm(): string {
   return ['helm', 'micromamba', 'go'].some(works) ? '' : 'helm, micromamba or go';
 }
 
-/** The machine's program, else the one of conda-forge. The last resort is to build it from source, which takes five minutes, once. */
+/**
+ * Finds Helm on this machine or installs it from conda-forge. The last resort is to build it from source, which takes
+ * five minutes, once.
+ */
 export function provideHelm(): string {
   if (works('helm')) return 'helm';
   const prefix = join(CACHE, 'program');

@@ -9,7 +9,7 @@ export class PushServer {
   readonly push = new PushInstance({ clock: machineClock });
   /** `METHOD PATH` and the header `content-type` of each request. */
   readonly requests: string[] = [];
-  private readonly server: Server = createServer((req, res) => void this.answer(req, res));
+  private readonly server: Server = createServer((req, res) => void this.respond(req, res));
 
   static async start(): Promise<PushServer> {
     const server = new PushServer();
@@ -26,13 +26,13 @@ export class PushServer {
     await new Promise((resolve) => this.server.close(resolve));
   }
 
-  private async answer(req: IncomingMessage, res: ServerResponse): Promise<void> {
+  private async respond(req: IncomingMessage, res: ServerResponse): Promise<void> {
     const { method = '', url = '' } = req;
     const [path = '', search = ''] = url.split('?', 2);
     const headers = Object.fromEntries(Object.entries(req.headers).map(([name, value]) => [name, String(value)]));
     this.requests.push(`${method} ${path} ${headers['content-type'] ?? '-'}`);
-    const answer = await this.push.handler.handle({ method, path, search, headers, body: await buffer(req) });
-    res.writeHead(answer.status, answer.headers).end(answer.body);
+    const result = await this.push.handler.handle({ method, path, search, headers, body: await buffer(req) });
+    res.writeHead(result.status, result.headers).end(result.body);
   }
 }
 

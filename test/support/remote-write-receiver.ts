@@ -94,9 +94,9 @@ export class RemoteWriteReceiver {
       if (path === '/metrics') return void response.end(await this.registry.metrics());
       if (!this.isAvailable) return void response.writeHead(503).end();
       const headers = Object.fromEntries(Object.entries(request.headers).map(([name, value]) => [name, `${value}`]));
-      const answer = await handle({ method, path, search: '', headers, body: Buffer.concat(chunks) });
-      if (method === 'POST' && answer.status !== 204) this.rejections.push(`${answer.status} ${answer.body}`);
-      response.writeHead(answer.status, answer.headers).end(answer.body);
+      const result = await handle({ method, path, search: '', headers, body: Buffer.concat(chunks) });
+      if (method === 'POST' && result.status !== 204) this.rejections.push(`${result.status} ${result.body}`);
+      response.writeHead(result.status, result.headers).end(result.body);
     });
   }
 }

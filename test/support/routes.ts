@@ -12,12 +12,12 @@ export interface Route {
   readonly handlerName: string;
 }
 
-/** All endpoints of the notifier. */
+/** Returns all endpoints of the notifier. */
 export function notifierRoutes(): Route[] {
   return routesOf(NotifierModule);
 }
 
-/** All endpoints of the evaluator. */
+/** Returns all endpoints of the evaluator. */
 export function evaluatorRoutes(): Route[] {
   return routesOf(EvaluatorModule);
 }

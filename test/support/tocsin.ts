@@ -16,21 +16,21 @@ export interface TocsinOptions {
   /** Path of a rule file that several evaluators share: the path is part of a rule group's identity. */
   ruleFile?: string;
   datasourceUrl?: string;
-  /** Default: embedded state. */
+  /** By default, Tocsin uses its embedded state. */
   redis?: RedisEndpoint;
   flags?: readonly string[];
   env?: Readonly<Record<string, string>>;
   /** How long it may take to listen, ms. Default 30 000. */
   startLimitMs?: number;
-  /** Default: PROGRAM. */
+  /** Defaults to `PROGRAM`. */
   program?: string;
-  /** Its directory, with the state in `data/`, which `stop` removes. Default: a new one. */
+  /** The process's directory, with the state in `data/`. `stop` removes it. Defaults to a new directory. */
   directory?: TempDirectory;
 }
 
 type App = 'standalone' | 'notifier' | 'evaluator';
 
-/** Both apps in one process, state embedded. */
+/** Starts the evaluator and the notifier in one process, with embedded state. */
 export function startStandalone(options: TocsinOptions): Promise<Tocsin> {
   return Tocsin.start('standalone', options);
 }

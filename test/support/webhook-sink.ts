@@ -142,7 +142,7 @@ export class WebhookSink {
   }
 }
 
-/** Summary of a notification, such as `firing a, b; resolved c`, with the values of `label`. */
+/** Summarizes a notification by the values of `label`, such as `firing a, b; resolved c`. */
 export function gist({ body }: Arrival, label = 'alertname'): string {
   const named = (status: string) =>
     body.alerts

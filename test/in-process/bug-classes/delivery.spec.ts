@@ -148,13 +148,13 @@ describe('receiver that responds after 40 s', () => {
   it('gets a notification once', async () => {
     const run = await NotifierRun.start(started, config);
     const { notifier, sink } = run;
-    let answer = (): void => {};
-    await sink.behave({ kind: 'accept', after: new Promise((resolve) => (answer = resolve)) });
+    let respond = (): void => {};
+    await sink.behave({ kind: 'accept', after: new Promise((resolve) => (respond = resolve)) });
     notifier.pendingDeliveries = 1;
     await notifier.fire(['a']);
     await notifier.pass(50_000);
     notifier.pendingDeliveries = 0;
-    answer();
+    respond();
     await notifier.pass(2 * MINUTE_MS);
     expect(run.attempts).toEqual(['10s firing a']);
   });
@@ -165,8 +165,8 @@ describe('integrations of a receiver', () => {
     const other = await started.add(WebhookSink.start());
     const run = await NotifierRun.start(started, (url) => config(url, '', `, { url: "${other.url}" }`));
     const { notifier, sink } = run;
-    let answer = (): void => {};
-    await sink.behave({ kind: 'accept', after: new Promise((resolve) => (answer = resolve)) });
+    let respond = (): void => {};
+    await sink.behave({ kind: 'accept', after: new Promise((resolve) => (respond = resolve)) });
     notifier.pendingDeliveries = 3;
     await notifier.fire(['a', 'b', 'c']);
     await notifier.pass(10_000);
@@ -174,7 +174,7 @@ describe('integrations of a receiver', () => {
     expect(sink.accepted).toEqual([]);
     await waitFor('the attempts', () => sink.arrivals.length === 3);
     notifier.pendingDeliveries = 0;
-    answer();
+    respond();
     await sink.behave({ kind: 'accept' });
     await notifier.pass(MINUTE_MS);
     expect([...run.gists].sort()).toEqual(['firing a', 'firing b', 'firing c']);
@@ -184,7 +184,7 @@ describe('integrations of a receiver', () => {
     const pipeline = await Pipeline.open(2);
     try {
       const seen: string[] = [];
-      pipeline.answer = async ({ alerts, groupLabels, routeLabels }, index) => {
+      pipeline.respond = async ({ alerts, groupLabels, routeLabels }, index) => {
         seen.push(`${index} ${alerts.map(({ labels, annotations }) => JSON.stringify([labels, annotations])).join()}`);
         for (const { labels, annotations } of alerts) {
           Object.assign(labels, { spoilt: 'yes' });

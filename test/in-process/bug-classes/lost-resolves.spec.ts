@@ -235,7 +235,7 @@ receivers:
         const pipeline = Pipeline.inMemory({ onMuted: 'close' });
         try {
           for (const { fires, isDown, isLost, restarts } of [...trace, { ...CALM, fires: last }]) {
-            pipeline.answer = async (notification) => {
+            pipeline.respond = async (notification) => {
               if (!isDown) return { kind: 'delivered' };
               if (!isLost) return { kind: 'retryable', reason: 'serverError', message: 'unexpected status code 503' };
               pipeline.receive(notification);

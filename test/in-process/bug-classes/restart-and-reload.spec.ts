@@ -117,7 +117,7 @@ describe('repeat_interval', () => {
     const pipeline = Pipeline.inMemory({ repeatIntervalMs: 30 * DAY_MS, groupIntervalMs });
     const beganMs = pipeline.clock.nowMs();
     const notifiedOnDay: number[] = [];
-    pipeline.answer = async () => {
+    pipeline.respond = async () => {
       notifiedOnDay.push(Math.floor((pipeline.clock.nowMs() - beganMs) / DAY_MS));
       return { kind: 'delivered' };
     };

@@ -180,7 +180,7 @@ describe.concurrent('notification that crashes the process (OptimalBits/bull#182
   it('does not delay others, and is retried with the fallback message, then once a minute', async () => {
     const pipeline = Pipeline.inMemory({ groupBy: ['alertname'] });
     const attempts: { atMs: number; isFallback: boolean }[] = [];
-    pipeline.answer = async ({ groupLabels, useFallback }) => {
+    pipeline.respond = async ({ groupLabels, useFallback }) => {
       if (groupLabels['alertname'] !== 'poison') return { kind: 'delivered' };
       attempts.push({ atMs: pipeline.clock.nowMs(), isFallback: useFallback === true });
       throw new Killed();

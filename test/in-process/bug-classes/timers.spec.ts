@@ -56,23 +56,23 @@ describe('re-sent alerts', () => {
 
 describe('receiver slower than group_interval', () => {
   it('is notified once (AM#2486, AM#4348, AM#3999)', async () => {
-    const { run, notifier, answer } = await slowReceiver();
+    const { run, notifier, respond } = await slowReceiver();
     await notifier.pass(20_000);
     expect(run.notifications).toEqual([]);
-    await answer();
+    await respond();
     await notifier.pass(60_000);
     expect(run.attempts).toEqual(['10s firing a']);
     expect(run.notifications).toEqual(['10s firing a']);
   });
 
   it('is notified of later changes after it has responded (AM#3999)', async () => {
-    const { run, notifier, answer } = await slowReceiver();
+    const { run, notifier, respond } = await slowReceiver();
     await notifier.fire(['b'], { team: 'a' });
     await notifier.pass(9_000);
     await notifier.fire(['c'], { team: 'a' });
     await notifier.pass(9_000);
     expect(run.attempts).toEqual(['10s firing a']);
-    await answer();
+    await respond();
     await notifier.pass(30_000);
     expect(run.notifications.map((line) => line.replace(/^\S+ /, ''))).toEqual(['firing a', 'firing a, b, c']);
   });
@@ -88,10 +88,10 @@ async function slowReceiver() {
   await notifier.fire(['a'], { team: 'a' });
   await notifier.pass(10_000);
   await waitFor('the attempt', () => sink.arrivals.length === 1);
-  const answer = async (): Promise<void> => {
+  const respond = async (): Promise<void> => {
     notifier.pendingDeliveries = 0;
     release();
     await sink.behave({ kind: 'accept' });
   };
-  return { run, notifier, answer };
+  return { run, notifier, respond };
 }

@@ -25,19 +25,19 @@ export class EchoServers {
     const authority = new TestAuthority();
     const { cert, key } = authority.issue('echo', 'IP:127.0.0.1');
     authority.remove();
-    const answer = (request: ReceivedRequest, response: ServerResponse): void => respondWith(mode, request, response);
-    const secure = await HttpPeer.start(answer, { cert, key });
-    const proxy = await HttpPeer.start(answer);
+    const respond = (request: ReceivedRequest, response: ServerResponse): void => respondWith(mode, request, response);
+    const secure = await HttpPeer.start(respond, { cert, key });
+    const proxy = await HttpPeer.start(respond);
     proxy.onConnect((_, socket) => {
       socket.write('HTTP/1.1 200 Connection established\r\n\r\n');
       tunnel(socket, connect(secure.port, '127.0.0.1'));
     });
-    const rejectingProxy = await HttpPeer.start(answer);
+    const rejectingProxy = await HttpPeer.start(respond);
     rejectingProxy.onConnect(({ url, rawHeaders }, socket) => {
       const echo = `${url} ${rawHeaders.join(' ')}`;
       socket.end(`HTTP/1.1 407 No ${echo}\r\nX-Echo: ${echo}\r\nContent-Length: ${echo.length}\r\n\r\n${echo}`);
     });
-    return new EchoServers(await HttpPeer.start(answer), secure, proxy, rejectingProxy, await smtpPeer());
+    return new EchoServers(await HttpPeer.start(respond), secure, proxy, rejectingProxy, await smtpPeer());
   }
 
   async stop(): Promise<void> {

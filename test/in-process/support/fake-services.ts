@@ -34,7 +34,7 @@ export class FakeServices {
     const services = new FakeServices(http, secure, await SmtpPeer.start());
     http.answer = secure.answer = (request, response) => {
       services.requests.push(request);
-      const [status, body] = services.answer(request);
+      const [status, body] = services.respond(request);
       response.writeHead(status).end(typeof body === 'string' ? body : JSON.stringify(body));
     };
     http.onConnect((_, socket) => {
@@ -55,7 +55,7 @@ export class FakeServices {
     for (const peer of [this.http, this.secure, this.smtp]) await peer.stop();
   }
 
-  private answer({ target, body }: ReceivedRequest): [status: number, body: object | string] {
+  private respond({ target, body }: ReceivedRequest): [status: number, body: object | string] {
     const url = new URL(target, 'http://service.test');
     const [, name = '', kind = '', ...rest] = url.pathname.split('/');
     const id = this.requests.length;

@@ -11,7 +11,7 @@ const ENCODED: readonly string[] = ['43414e415259', 'Q0FOQVJZ', 'NBTkFSW', 'DQU5
 
 const MAX_LEAKS = 3;
 
-/** The text around each secret that was found. */
+/** Returns the text around each secret that it finds. */
 export function leaks(where: string, text: string): string[] {
   const plain = [...text.matchAll(CANARY)].map(({ index }) => index);
   const encoded = ENCODED.map((part) => text.indexOf(part)).filter((at) => at >= 0);
@@ -47,7 +47,7 @@ export async function apiLeaks(notifier: ClockedNotifier, alertname: string): Pr
   const look = async (path: string, init: RequestInit = {}): Promise<string[]> => {
     const response = await fetch(`${notifier.url}${path}`, init);
     const text = await (path === EVENTS ? firstEvents(response) : response.text());
-    if (!response.ok || text === '') throw new Error(`${path} answers ${response.status} ${text}`);
+    if (!response.ok || text === '') throw new Error(`${path} returned ${response.status} ${text}`);
     return leaks(path, `${JSON.stringify([...response.headers])}\n${text}`);
   };
   const found: string[] = [];
@@ -70,7 +70,7 @@ async function firstEvents({ body }: Response): Promise<string> {
 
 const TABLES = ['due-log-groups', 'due-log-deliveries', 'notification-log', 'timeline', 'silences'];
 
-/** The lines of the stored state. */
+/** Returns the lines of the stored state. */
 export function stateLines(notifier: ClockedNotifier): string[] {
   const entries = TABLES.flatMap((table) => [...notifier.store.textTable(table).entries()]);
   return entries.flatMap(({ value }) => value.split('\n'));

@@ -41,7 +41,7 @@ export class SimulatedCluster {
   readonly place: RedisEndpoint;
   readonly notifiers: InProcessNotifier[] = [];
   private readonly started = new Started();
-  /** The signal that interrupted Redis; null: it is available. */
+  /** The signal that interrupted Redis, or null if it is available. */
   private interruption: 'SIGKILL' | 'SIGSTOP' | null = null;
   private connections = 0;
   private isStopping = false;

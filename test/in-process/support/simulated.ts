@@ -19,7 +19,10 @@ export async function simulated(config: string, written: unknown, startMs = NOON
   return service.simulate(read.config, built.scenario);
 }
 
-/** The notifications, such as `30s firing a, b; resolved c`. With `isNaming`, the receiver follows the time. */
+/**
+ * Returns a line for each notification, such as `30s firing a, b; resolved c`. With `isNaming`, the receiver follows
+ * the time.
+ */
 export function formatNotifications({ startMs, notifications }: Simulation, isNaming = false): string[] {
   return notifications.map((notification) => {
     const seconds = (notification.atMs - startMs) / 1_000;
@@ -29,7 +32,7 @@ export function formatNotifications({ startMs, notifications }: Simulation, isNa
   });
 }
 
-/** `firing a, b; resolved c` */
+/** Summarizes a notification, such as `firing a, b; resolved c`. */
 export function summarizeNotification({ alerts }: SimulatedNotification): string {
   const named = (isFiring: boolean) =>
     alerts

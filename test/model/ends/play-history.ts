@@ -70,7 +70,7 @@ async function alertsAt({ service, sender, clock }: Evaluator, group: RuleGroup,
   });
 }
 
-/** When each problem ended in truth; null: it goes on. */
+/** When each problem ended in truth, or null if it goes on. */
 class ProblemsByTime {
   private readonly endedAtMs = new Map<string, number | null>();
 

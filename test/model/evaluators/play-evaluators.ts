@@ -86,7 +86,7 @@ class Trace implements Surroundings {
         return { rule, id: `${rule.alert} ${at}`, fromMs, untilMs, hasFired: false };
       }),
     );
-    this.datasource.answer = (expr, atMs) => this.answer(expr, atMs);
+    this.datasource.answer = (expr, atMs) => this.respond(expr, atMs);
     // Stored series would hide most faults of the states.
     this.writer =
       random.integer(0, 4) > 0 ? null : { write: async (batch) => this.write(batch), takeRejection: () => null };
@@ -187,7 +187,7 @@ class Trace implements Surroundings {
     return untilMs;
   }
 
-  private answer(expr: string, atMs: number) {
+  private respond(expr: string, atMs: number) {
     if (expr.includes('ALERTS_FOR_STATE')) {
       const samples = [...this.written.values()].filter(({ labels }) => expr.includes(labels['alertname'] ?? ''));
       const live = samples.flatMap(({ value, ...rest }) => (typeof value === 'number' ? [{ ...rest, value }] : []));

@@ -13,7 +13,7 @@ const PAGERDUTY = 'carol/pagerduty/0';
 
 const SLACK_MS = 15 * SECOND_MS;
 
-const CALM_KINDS: readonly NightEvent['kind'][] = ['fires', 'resolves', 'silence', 'acknowledges', 'withdraws'];
+const CALM_KINDS: readonly NightEvent['kind'][] = ['fires', 'resolves', 'silence', 'acknowledges', 'unacknowledges'];
 
 /** Returns a random night in which nothing fails, so that no notification is lost or repeated. */
 function aCalmNight(seed: number): Night {

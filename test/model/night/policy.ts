@@ -3,7 +3,7 @@ import { buildPolicy, type EscalationPolicy } from '@tocsin/notifier/on-call/esc
 import { type Schedule } from '@tocsin/notifier/on-call/schedule';
 import { type NightPolicy, type NightShift, PEOPLE, START_MS } from './night';
 
-/** All that the nights need to know of how policies and schedules are built. */
+/** Builds an escalation policy. Only this file depends on how the notifier builds policies and schedules. */
 export function toEscalationPolicy(
   { steps, repeat }: NightPolicy,
   schedules: ReadonlyMap<string, Schedule>,

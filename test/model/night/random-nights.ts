@@ -3,7 +3,7 @@ import { playNight } from './play-night';
 import { listBrokenPromises } from './promises';
 import { describeNight } from './story';
 
-/** The promises that the night of a seed breaks, and its story. Null: it keeps all. */
+/** Plays the night of a seed. Returns the promises that it breaks and its events, or null if it keeps them all. */
 export async function checkNight(seed: number): Promise<string | null> {
   const played = await playNight(randomNight(seed));
   const broken = listBrokenPromises(played);

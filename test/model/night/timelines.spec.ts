@@ -61,7 +61,7 @@ function parseEvent(atMs: number, text: string): NightEvent {
     case 'silenced':
       return { atMs, kind: 'silence', alert: subject, forMs: toMs(argument) };
     case 'unacknowledges':
-      return { atMs, kind: 'withdraws' };
+      return { atMs, kind: 'unacknowledges' };
     case 'acknowledges': {
       const alerts = word === 'only' ? [argument] : ALERTS;
       return { atMs, kind: verb, by: subject, alerts, forMs: word === 'for' ? toMs(argument) : null };

@@ -39,7 +39,7 @@ async function startSurroundings() {
   const sink = await started.add(WebhookSink.start());
   const datasource = await started.add(FakeQueryApi.start());
   const problems = new Set<string>();
-  datasource.answers((expr) =>
+  datasource.setResults((expr) =>
     (expr === 'problem' ? [...problems] : []).map((problem) => ({ labels: { problem }, value: 1 })),
   );
   const listNotified = () => sink.accepted.flatMap(({ body }) => body.alerts);

@@ -51,7 +51,7 @@ async function startSurroundings() {
   const sink = await started.add(WebhookSink.start());
   const datasource = await started.add(FakeQueryApi.start());
   const problems = new Set<string>();
-  datasource.answers((expr) => {
+  datasource.setResults((expr) => {
     const names = expr === 'problem' ? [...problems] : expr === 'always' ? ['always'] : [];
     return names.map((problem) => ({ labels: { problem }, value: 1 }));
   });

@@ -40,7 +40,7 @@ describe.each(CLOCKS)('two evaluators and two notifiers with one Redis, %s', (_,
   beforeAll(async () => {
     sink = await started.add(WebhookSink.start());
     datasource = await started.add(FakeQueryApi.start());
-    datasource.answers(() => [{ labels: { instance: 'here' }, value: 1 }]);
+    datasource.setResults(() => [{ labels: { instance: 'here' }, value: 1 }]);
     const redis = await started.add(startRedis());
     const ruleFile = (await started.add(new TempDirectory())).write('rules.yml', RULES);
     const config = webhookConfig(sink.url, { groupWaitMs: GROUP_WAIT_MS, groupIntervalMs: GROUP_INTERVAL_MS });

@@ -19,7 +19,7 @@ describe('queued samples of a killed evaluator', () => {
     const datasource = await started.add(FakeQueryApi.start());
     const store = await started.add(RemoteStore.start());
     const ruleFile = (await started.add(new TempDirectory())).write('rules.yml', `groups: [${RULES.join(', ')}]`);
-    datasource.answers((expr, evaluationTimeMs) => [{ labels: { of: expr }, value: evaluationTimeMs }]);
+    datasource.setResults((expr, evaluationTimeMs) => [{ labels: { of: expr }, value: evaluationTimeMs }]);
     const flags = [`--remote-write.url=${store.url}`, '--rules.system-alerts=none'];
     const evaluator = { ruleFile, datasourceUrl: datasource.url, redis, flags };
     const [one, two] = [await started.add(startEvaluator(evaluator)), await started.add(startEvaluator(evaluator))];

@@ -149,13 +149,13 @@ escalation_policies:
     await startSink();
     const redis = await started.add(startRedis());
     const datasource = await started.add(FakeQueryApi.start());
-    datasource.answers(() => [{ labels: {}, value: 1 }]);
+    datasource.setResults(() => [{ labels: {}, value: 1 }]);
     const [notifier, evaluator] = old === 'notifier' ? [released, PROGRAM] : [PROGRAM, released];
     await started.add(startNotifier({ config, redis, program: notifier }));
     const evaluating = { rules: RULES, datasourceUrl: datasource.url, redis, program: evaluator };
     await started.add(startEvaluator(evaluating));
     await waitFor('the notification of the rule', () => notified('rule').length > 0);
-    datasource.answers(() => []);
+    datasource.setResults(() => []);
     await waitFor('the resolved notification of the rule', () => notified('rule').length > 1);
     await expectNotifiedOnce([], ['rule']);
   });

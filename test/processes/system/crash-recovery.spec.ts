@@ -61,7 +61,7 @@ describe('kill -9 of a standalone process', () => {
         seededRandom('kills under load'),
         KILLS,
       );
-      console.log(`${KILLS} kills: accepted ${JSON.stringify(accepted)}, refused ${rejected}`);
+      console.log(`${KILLS} kills: accepted ${JSON.stringify(accepted)}, rejected ${rejected}`);
       expect({ lost, problems }).toEqual({ lost: [], problems: [] });
     },
   );

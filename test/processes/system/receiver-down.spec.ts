@@ -15,7 +15,7 @@ const TIMERS = { groupWaitMs: 500, groupIntervalMs: GROUP_INTERVAL_MS };
 
 const OUTAGES: readonly [name: string, outage: SinkBehavior][] = [
   ['refuses connections', { kind: 'refuse' }],
-  ['answers 503', { kind: 'status', status: 503 }],
+  ['returns 503', { kind: 'status', status: 503 }],
   ['hangs', { kind: 'hang' }],
 ];
 

@@ -60,14 +60,14 @@ describe('the built program with limited permissions in Redis', () => {
     const redis = await startLimitedRedis();
     const sink = await started.add(WebhookSink.start());
     const datasource = await started.add(FakeQueryApi.start());
-    datasource.answers((expr) => (expr === 'up == 0' ? [{ labels: { job: 'a' }, value: 0 }] : []));
+    datasource.setResults((expr) => (expr === 'up == 0' ? [{ labels: { job: 'a' }, value: 0 }] : []));
     const config = webhookConfig(sink.url, TIMERS);
     const tocsin = await started.add(startStandalone({ config, rules: RULES, datasourceUrl: datasource.url, redis }));
     await postAlerts(tocsin.url, [anAlert({ alertname: 'Posted', group: 'posted' })]);
     const gists = () => sink.accepted.map((arrival) => gist(arrival)).sort();
     await waitFor('both notifications', () => gists().length === 2);
     expect(gists()).toEqual(['firing FromRule', 'firing Posted']);
-    datasource.answers(() => []);
+    datasource.setResults(() => []);
     await waitFor('the resolved notification', () => gists().includes('resolved FromRule'));
     await sink.behave({ kind: 'status', status: 400 });
     await postAlerts(tocsin.url, [anAlert({ alertname: 'Refused', group: 'refused' })]);

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { ROOT } from './reader';
 import { parseSteps } from './steps';
 
-/** The commands of a page, or of its section with this heading. */
+/** Returns the commands of a guide, or of its section with this heading. */
 export function listCommands(page: string, heading?: string): string[] {
   const whole = readFileSync(ROOT + page, 'utf8');
   const text = heading === undefined ? whole : whole.split(/^## /m).find((part) => part.startsWith(`${heading}\n`));
@@ -10,7 +10,10 @@ export function listCommands(page: string, heading?: string): string[] {
   return parseSteps(text).flatMap((step) => (step.kind === 'command' ? [step.text] : []));
 }
 
-/** A script for an `EmptySystem` that runs documented commands. A server or service must accept an alert; a server is stopped then. */
+/**
+ * Returns a script that runs documented commands in an `EmptySystem`. Each server or service must accept an alert,
+ * after which a server is stopped.
+ */
 export function buildRootScript(commands: readonly string[]): string {
   return commands.map((command) => linesFor(command.replace(/^sudo /, ''))).join('\n');
 }

@@ -45,7 +45,7 @@ function listCommands(block: string): string[] {
   return commands.map((command) => command.trim());
 }
 
-/** The documented lines that the output lacks. Times and spaces may differ, and `…` stands for any text. */
+/** Returns the documented lines that the output lacks. Times and spaces may differ, and `…` matches any text. */
 export function missingLines(documented: readonly string[], output: string): string[] {
   const plain = (line: string) =>
     line

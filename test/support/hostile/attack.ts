@@ -25,7 +25,7 @@ const USED_RECEIVERS = 50;
 export interface AttackReport {
   readonly requests: number;
   /** Endpoints that responded, such as `POST /api/v2/alerts`. */
-  readonly answered: ReadonlySet<string>;
+  readonly responded: ReadonlySet<string>;
   readonly expected: readonly string[];
   readonly hostileResponses: number;
   /** Tracked alerts whose receiver was not notified. */
@@ -52,7 +52,7 @@ async function attackWith(started: Started, random: Random, durationMs: number):
   const receivers = await started.add(HostileReceivers.start(random));
   const sink = await started.add(WebhookSink.start());
   const datasource = await started.add(FakeQueryApi.start());
-  datasource.answers(() => [{ labels: { __name__: 'up', instance: 'a' }, value: 0 }]);
+  datasource.setResults(() => [{ labels: { __name__: 'up', instance: 'a' }, value: 0 }]);
   const files = await started.add(new TempDirectory());
   let count = 0;
   const config = withTracked(
@@ -65,7 +65,7 @@ async function attackWith(started: Started, random: Random, durationMs: number):
   );
   // The first notification of each kind loads its package, which takes longer than all that follows.
   await postAlerts(tocsin.url, [anAlert({ alertname: 'First' })]);
-  await waitFor('the first notifications', () => receivers.answers >= USED_RECEIVERS, { limitMs: 60_000 });
+  await waitFor('the first notifications', () => receivers.responseCount >= USED_RECEIVERS, { limitMs: 60_000 });
   const health = await started.add(HealthWatch.start(tocsin.url, tocsin.process.pid));
 
   const targets = [
@@ -73,14 +73,14 @@ async function attackWith(started: Started, random: Random, durationMs: number):
     ...evaluatorRoutes().map((route) => ({ url: tocsin.evaluatorUrl, route })),
   ];
   const expected = new Set(targets.map(({ route }) => nameOf(route)));
-  const answered = new Set<string>();
+  const responded = new Set<string>();
   const endMs = Date.now() + durationMs;
-  const isOver = () => Date.now() >= endMs + (answered.size < expected.size ? MAX_EXTENSION_MS : 0);
+  const isOver = () => Date.now() >= endMs + (responded.size < expected.size ? MAX_EXTENSION_MS : 0);
   let requests = 0;
   const client = async (): Promise<void> => {
     while (!isOver()) {
       const { url, route } = targets[requests++ % targets.length] ?? random.pick(targets);
-      if ((await sendBytes(url, hostileRequest(route, random))) > 0) answered.add(nameOf(route));
+      if ((await sendBytes(url, hostileRequest(route, random))) > 0) responded.add(nameOf(route));
     }
   };
   const tracked: string[] = [];
@@ -98,9 +98,9 @@ async function attackWith(started: Started, random: Random, durationMs: number):
   await waitFor('all notifications', () => lost().length === 0, { limitMs: 60_000 }).catch(() => undefined);
   return {
     requests,
-    answered,
+    responded,
     expected: [...expected],
-    hostileResponses: receivers.answers,
+    hostileResponses: receivers.responseCount,
     lost: lost(),
     tracked: tracked.length,
     health,

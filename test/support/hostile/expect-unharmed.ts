@@ -7,12 +7,12 @@ const MAX_MEMORY_MIB = 1_024;
 
 /** Checks that an attack reached everything and harmed nothing, and prints what it did. */
 export function expectUnharmed(report: AttackReport, run: keyof typeof MAX_DELAY_MS): void {
-  const { requests, hostileResponses, tracked, lost, health, peakMib, answered, expected, defects } = report;
+  const { requests, hostileResponses, tracked, lost, health, peakMib, responded, expected, defects } = report;
   const delays = health.worstMs.join(', ');
   console.log(
-    `${requests} hostile requests, ${hostileResponses} hostile answers, ${tracked} alerts; memory ${peakMib} MiB; longest delays ${delays} ms`,
+    `${requests} hostile requests, ${hostileResponses} hostile responses, ${tracked} alerts; memory ${peakMib} MiB; longest delays ${delays} ms`,
   );
-  expect(expected.filter((route) => !answered.has(route))).toEqual([]);
+  expect(expected.filter((route) => !responded.has(route))).toEqual([]);
   expect(hostileResponses).toBeGreaterThan(0);
   expect(lost).toEqual([]);
   expect(defects).toEqual([]);

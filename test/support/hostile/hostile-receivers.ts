@@ -31,7 +31,7 @@ const endless =
 /** HTTP responses by what is wrong with them. */
 const HTTP: Readonly<Record<string, Responder>> = {
   'nothing at all': () => undefined,
-  'closed at once': (socket) => void socket.destroy(),
+  'closed immediately': (socket) => void socket.destroy(),
   'reset in the middle': (socket) => {
     socket.write('HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{"ok":', () => socket.resetAndDestroy());
   },
@@ -40,7 +40,7 @@ const HTTP: Readonly<Record<string, Responder>> = {
   'endless body': endless('HTTP/1.1 200 OK\r\n\r\n', ENDLESS, 5),
   'slow header': endless('HTTP/1.1 200 OK\r\nX-Slow: ', 'x', 200),
   'slow body': endless('HTTP/1.1 500 No\r\nContent-Length: 100000\r\n\r\n', 'x', 200),
-  'endless interim answers': endless('', 'HTTP/1.1 103 Early Hints\r\nLink: </x>\r\n\r\n', 10),
+  'endless interim responses': endless('', 'HTTP/1.1 103 Early Hints\r\nLink: </x>\r\n\r\n', 10),
   'not HTTP': raw('\0\x01\x02SSH-2.0-x\r\n\r\n'),
   'broken status': raw('HTTP/1.1 abc OK\r\n\r\n'),
   'status 999': raw('HTTP/1.1 999 \x00\r\nContent-Length: 0\r\n\r\n'),
@@ -88,21 +88,21 @@ const SMTP: readonly Responder[] = [
 /** Servers for all kinds of receivers, which respond to each request in a different wrong way. */
 export class HostileReceivers {
   /** Number of responses. */
-  answers = 0;
+  responseCount = 0;
   private readonly sockets = new Set<Socket>();
   private readonly http: Server;
   private readonly smtp: Server;
 
   private constructor(random: Random) {
-    const answers = Object.values(HTTP);
+    const responders = Object.values(HTTP);
     this.http = this.serve((socket) => {
       socket.once('data', () => {
-        this.answers++;
-        random.pick(answers)(socket, random);
+        this.responseCount++;
+        random.pick(responders)(socket, random);
       });
     });
     this.smtp = this.serve((socket) => {
-      this.answers++;
+      this.responseCount++;
       random.pick(SMTP)(socket, random);
     });
   }
@@ -126,11 +126,11 @@ export class HostileReceivers {
     await Promise.all([this.http, this.smtp].map((server) => new Promise((resolve) => server.close(resolve))));
   }
 
-  private serve(answer: (socket: Socket) => void): Server {
+  private serve(respond: (socket: Socket) => void): Server {
     return createServer((socket) => {
       this.sockets.add(socket);
       socket.on('error', () => undefined).on('close', () => this.sockets.delete(socket));
-      answer(socket);
+      respond(socket);
     });
   }
 }

@@ -32,7 +32,7 @@ const BODIES: Readonly<Record<string, unknown>> = {
 /** Tracked alerts do not have this label, so no hostile silence can apply to them. */
 const ONLY_HOSTILE = { name: 'alertname', value: 'Hostile', isRegex: false, isEqual: true };
 
-/** The bytes of a request to an endpoint, mostly almost valid. */
+/** Returns the bytes of a request to an endpoint. Most of these requests are almost valid. */
 export function hostileRequest({ method: right, path }: Route, random: Random): Buffer {
   const method =
     random.integer(1, 15) === 1 ? random.pick(['GET', 'POST', 'PUT', 'DELETE', 'OPTIONS', 'TRACE']) : right;

@@ -18,7 +18,10 @@ export function responseSchema(endpoint: Endpoint): Schema | undefined {
   return { type: 'object', properties, required: ['status', 'data'] };
 }
 
-/** `io` selects the side of a zod schema: `input` for requests, and `output` for responses. */
+/**
+ * Converts a payload type to JSON Schema. `io` selects the side of a zod schema: `input` for requests, and `output` for
+ * responses.
+ */
 export function toJsonSchema(type: PayloadType, io: 'input' | 'output' = 'input'): Schema {
   if (type instanceof z.ZodType) {
     const { $schema: _, ...schema } = z.toJSONSchema(type, {

@@ -26,12 +26,12 @@ function evaluationTimesOf(store: RemoteStore, group: GroupCase): number[] {
   return beats.map(({ atMs }) => atMs);
 }
 
-/** Whether the samples of all groups up to this time have arrived. */
+/** Returns whether the samples of all groups up to this time have arrived. */
 export function hasReached(store: RemoteStore, atMs: number): boolean {
   return GROUPS.every((group) => (evaluationTimesOf(store, group).at(-1) ?? 0) >= atMs);
 }
 
-/** Evaluation times at which a group wrote nothing. */
+/** Returns the evaluation times at which a group wrote nothing. */
 export function missedEvaluations(store: RemoteStore, { fromMs, toMs }: Omit<Span, 'missed'>): Missed[] {
   return GROUPS.flatMap((group) => {
     const times = evaluationTimesOf(store, group);
@@ -44,7 +44,7 @@ export function missedEvaluations(store: RemoteStore, { fromMs, toMs }: Omit<Spa
   });
 }
 
-/** The samples of each series, as `time value`. */
+/** Returns the samples of each series, as `time value`. */
 export function seriesHistories(store: RemoteStore, { fromMs, toMs, missed }: Span): Histories {
   const histories = new Map<string, string[]>();
   for (const [series, samples] of store.series) {
@@ -59,7 +59,7 @@ export function seriesHistories(store: RemoteStore, { fromMs, toMs, missed }: Sp
   return histories;
 }
 
-/** The messages about each alert. `generatorURL` is without the address of the sender. */
+/** Returns the messages about each alert, with the sender's address removed from `generatorURL`. */
 export function alertHistories(sink: AlertSink, { fromMs, toMs, missed }: Span): Histories {
   const histories = new Map<string, string[]>();
   for (const alert of sink.alerts) {

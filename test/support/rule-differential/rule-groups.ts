@@ -62,12 +62,12 @@ export const GROUPS: readonly GroupCase[] = [
   },
 ];
 
-/** A series that a group writes at each evaluation, to detect missed ones. */
+/** Returns the metric that a group writes at each evaluation, so that tests can detect missed evaluations. */
 export function getHeartbeatMetric({ name }: GroupCase): string {
   return `heartbeat:${name}`;
 }
 
-/** The group of the rule with this name. */
+/** Returns the group of the rule with this name. */
 export function findGroup(ruleName: string): GroupCase | undefined {
   return GROUPS.find((group) => {
     return (
@@ -76,7 +76,7 @@ export function findGroup(ruleName: string): GroupCase | undefined {
   });
 }
 
-/** The file of one group. */
+/** Returns the rule file for one group. */
 export function groupFile(group: GroupCase): string {
   const { name, intervalMs } = group;
   const rules = `\n      - { record: '${getHeartbeatMetric(group)}', expr: '1' }${group.rules}`;
