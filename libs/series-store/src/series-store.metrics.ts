@@ -22,7 +22,7 @@ export const seriesStoreMetrics = {
   ),
   unwritten: counter(
     'tocsin_store_unwritten_samples_total',
-    'Samples that could not be written to disk: rejected, or in memory only.',
+    'Samples that could not be written to disk, and were either rejected or kept only in memory.',
   ),
   memory: gauge('tocsin_store_memory_bytes', 'Memory used by series and samples.'),
   logBytes: gauge('prometheus_tsdb_wal_storage_size_bytes', 'Size of the logs on disk.'),

@@ -48,7 +48,7 @@ export class TryRuleController {
   @RouteFlags({ isReadOnly: true, maxBodyBytes: MIB })
   @Operation({
     id: 'evaluateRule',
-    summary: 'Evaluates a rule once, without effect',
+    summary: 'Evaluates a rule once, without sending or storing anything',
     body: RULE_BODY,
     response: 'TriedRule',
   })

@@ -34,7 +34,7 @@ export const evaluatorMetrics = {
   ),
   timesCorrected: counter(
     'tocsin_rule_group_times_corrected_total',
-    'Evaluation times of rule groups that were in the future, because the clock was ahead and has been set back.',
+    'Times that the schedule of a rule group was corrected after the clock was set back.',
     ['rule_group'],
   ),
   evaluations: counter('prometheus_rule_evaluations_total', 'Rule evaluations.', ['rule_group']),
@@ -79,7 +79,7 @@ export const evaluatorMetrics = {
   ),
   kubernetesUnavailable: gauge(
     'tocsin_kubernetes_api_unavailable',
-    'Whether the Kubernetes API is unavailable, so that the last rules read from it stay in use.',
+    'Whether the Kubernetes API is unavailable. Meanwhile, the last rules read from it stay in use.',
   ),
   resourceErrors: gauge('tocsin_kubernetes_rule_errors', 'Errors in PrometheusRule resources.'),
   buildInfo: gauge(
@@ -89,7 +89,7 @@ export const evaluatorMetrics = {
   ),
   lateness: histogram(
     'tocsin_rule_group_lateness_seconds',
-    'Delay between the evaluation time of a rule group and the start of its evaluation.',
+    'Delay between the scheduled and the actual start of a rule group evaluation.',
     [0.01, 0.05, 0.1, 0.25, 0.5, 1, 2, 5, 10, 30],
   ),
   incomplete: counter(

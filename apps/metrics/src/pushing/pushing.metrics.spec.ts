@@ -4,7 +4,7 @@ import { pushingMetrics } from './pushing.metrics';
 
 describe('metrics of pushes', () => {
   it('are documented in docs/reference/metrics.md', () => {
-    expect(documentedMetrics('Metrics source, pushed metrics')).toEqual(
+    expect(documentedMetrics('Built-in metrics store, pushed metrics')).toEqual(
       Object.values(pushingMetrics).map(toMetricDocRow),
     );
   });

@@ -10,7 +10,7 @@ export const pushingMetrics = {
   groups: gauge('tocsin_pushed_groups', 'Groups of pushed metrics.'),
   unreadable: gauge(
     'tocsin_pushed_groups_unreadable',
-    'Stored groups of pushed metrics that were skipped since the start, because they cannot be read.',
+    'Stored groups of pushed metrics that were skipped since startup because they are corrupt.',
   ),
 } as const;
 

@@ -446,7 +446,7 @@ describe('limits of remote write', () => {
 describe('remote write receiver metrics', () => {
   it('are documented in docs/reference/metrics.md', () => {
     const rows = Object.values(remoteWriteReceiverMetrics).map(toMetricDocRow);
-    expect(documentedMetrics('Metrics source, remote write receiver')).toEqual(rows);
+    expect(documentedMetrics('Built-in metrics store, remote write receiver')).toEqual(rows);
   });
 
   it('count stored and rejected samples', async () => {

@@ -37,7 +37,7 @@ export const scrapeMetrics = {
   ),
   rejectedSeries: counter(
     'tocsin_scraped_series_refused_total',
-    'Series that a scrape found and that were not stored, because the store is full.',
+    'Scraped series that were dropped because the built-in metrics store is full.',
   ),
   duplicates: counter(
     'prometheus_target_scrapes_sample_duplicate_timestamp_total',

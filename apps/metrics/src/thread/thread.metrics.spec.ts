@@ -4,6 +4,6 @@ import { THREAD_METRICS } from '../main';
 
 describe('THREAD_METRICS', () => {
   it('are documented in docs/reference/metrics.md', () => {
-    expect(documentedMetrics('Metrics source')).toEqual(Object.values(THREAD_METRICS).map(toMetricDocRow));
+    expect(documentedMetrics('Built-in metrics store')).toEqual(Object.values(THREAD_METRICS).map(toMetricDocRow));
   });
 });

@@ -64,7 +64,7 @@ export class GroupsController {
   @RouteFlags({ needsState: true })
   @Operation({
     id: 'listGroups',
-    summary: 'Groups with firing alerts, and who has acknowledged them',
+    summary: 'Lists the groups with firing alerts, and who has acknowledged them',
     query: {
       filter: 'A matcher such as `alertname="DiskFull"`. It can be repeated: all must match.',
       receiver: 'A regular expression for the name of the receiver.',
@@ -115,7 +115,7 @@ export class GroupsController {
   @RouteFlags({ maxBodyBytes: MAX_BODY_BYTES, needsState: true })
   @Operation({
     id: 'withdrawAcknowledgement',
-    summary: 'Unacknowledges alerts',
+    summary: 'Unacknowledges the alerts of a group',
     query: { by: 'Who unacknowledges them.', of: 'Only what this person has acknowledged.' },
     body: 'Unacknowledgement',
     errors: { 404: 'There is no such acknowledgement.' },

@@ -13,7 +13,7 @@ export class ClusterController {
   constructor(private readonly connection: StateConnection) {}
 
   @Get('cluster')
-  @Operation({ id: 'getCluster', summary: 'The notifiers, and whether they reach Redis', response: 'Cluster' })
+  @Operation({ id: 'getCluster', summary: 'Lists the notifiers, and whether each can reach Redis', response: 'Cluster' })
   async cluster(): Promise<Cluster> {
     const queue = await this.connection.readQueueStatus();
     return clusterJson(this.connection.instances(), this.connection.status(), queue);

@@ -35,7 +35,7 @@ export class OnCallController {
   ) {}
 
   @Get('schedules')
-  @Operation({ id: 'listSchedules', summary: 'Who is on call, now and in the next weeks', response: 'Schedules' })
+  @Operation({ id: 'listSchedules', summary: 'Lists who is on call now and in the coming weeks', response: 'Schedules' })
   schedules(@Query(new QueryPipe(schedulesQuery)) { weeks }: Parsed<typeof schedulesQuery>): Promise<api.Schedules> {
     const nowMs = this.clock.nowMs();
     const endMs = nowMs + (weeks ?? DEFAULT_WEEKS) * WEEK_MS;
@@ -46,7 +46,7 @@ export class OnCallController {
   @RouteFlags({ needsState: true })
   @Operation({
     id: 'listIncidents',
-    summary: 'Who was paged for each group with an escalation policy, and who is next',
+    summary: 'Lists the active escalations, with who was paged and who is next',
     isInternal: true,
     response: 'Incidents',
   })

@@ -12,7 +12,7 @@ const STRINGS = { type: 'array', items: { type: 'string' } };
 
 /** Describes a route that forwards to `/api/v1/PATH` of the evaluator. */
 function describeQuery(path: string, facts: Pick<Operation, 'id' | 'query' | 'response'>): Operation {
-  return { ...facts, summary: `The evaluator's \`/api/v1/${path}\``, isInternal: true, isForwarded: true };
+  return { ...facts, summary: `Forwards the request to the evaluator's \`/api/v1/${path}\``, isInternal: true, isForwarded: true };
 }
 
 /**
@@ -28,7 +28,7 @@ export class EvaluatorController {
 
   /** Lists the pushed groups of jobs whose last push is overdue. */
   @Get('pushes')
-  @Operation({ id: 'listLatePushes', summary: 'Jobs that push late', isInternal: true, response: 'LastPush[]' })
+  @Operation({ id: 'listLatePushes', summary: 'Lists the jobs whose push of metrics is overdue', isInternal: true, response: 'LastPush[]' })
   pushes(): Promise<readonly LastPush[]> {
     return this.datasource.lastPushes();
   }
@@ -48,7 +48,7 @@ export class EvaluatorController {
   @Get('rules/:group/:rule/evaluations')
   @Operation({
     id: 'listEvaluations',
-    summary: 'The last evaluations of a rule, by the IDs in `/api/v1/rules`. The evaluator has it, too',
+    summary: 'Lists the recent evaluations of a rule, given its IDs from `/api/v1/rules` (on either server)',
     isForwarded: true,
     response: 'RuleEvaluations',
   })

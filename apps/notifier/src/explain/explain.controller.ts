@@ -35,7 +35,7 @@ export class ExplainController {
 
   @Post()
   @RouteFlags({ isReadOnly: true, rejectsOtherOrigins: true, needsState: true })
-  @Operation({ id: 'explain', summary: 'Why an alert is or is not notified', response: 'Explanation' })
+  @Operation({ id: 'explain', summary: 'Explains why an alert did or did not cause a notification', response: 'Explanation' })
   async post(
     @Body(new BodyPipe(explainRequest)) { labels, at, exact }: Parsed<typeof explainRequest>,
   ): Promise<api.Explanation> {

@@ -25,7 +25,7 @@ export class SimulateController {
   @RouteFlags({ maxBodyBytes: MIB, isReadOnly: true, rejectsOtherOrigins: true })
   @Operation({
     id: 'simulate',
-    summary: 'Which notifications given alerts would cause',
+    summary: 'Simulates the notifications that the given alerts would cause',
     body: scenarioFile,
     response: 'Simulation',
   })
@@ -46,7 +46,7 @@ export class RenderTemplateController {
   @RouteFlags({ maxBodyBytes: 256 * KIB, isReadOnly: true, rejectsOtherOrigins: true })
   @Operation({
     id: 'renderTemplate',
-    summary: 'Renders a template, with those of the running configuration',
+    summary: 'Renders a template, which can use the templates of the running configuration',
     response: 'RenderedTemplate',
     errors: { 400: 'The request is invalid, or the template fails: then the JSON field `error` names the place.' },
     hasJsonErrors: true,

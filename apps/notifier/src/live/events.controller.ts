@@ -27,7 +27,7 @@ export class EventsController {
   @RouteFlags({ isUnlimited: true })
   @Operation({
     id: 'streamEvents',
-    summary: 'Alerts, groups and silences as server-sent events',
+    summary: 'Streams alerts, groups, and silences as server-sent events',
     isInternal: true,
     query: { after: 'ID of the last event `ready`: only later changes follow.' },
     events: {

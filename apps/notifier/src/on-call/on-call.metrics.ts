@@ -7,7 +7,7 @@ import { ESCALATION } from '../notifications/notification-record';
 import { type Schedule, findShift } from './schedule';
 
 export const onCallMetrics = {
-  unreached: gauge('tocsin_oncall_unreached', 'Whether everyone on call is unreachable for an alert.'),
+  unreached: gauge('tocsin_oncall_unreached', 'Whether there is an alert for which no one on call could be paged.'),
   uncovered: gauge('tocsin_oncall_uncovered', 'Whether no one is on call in the schedule.', ['schedule']),
 } as const;
 
@@ -40,7 +40,7 @@ export const acknowledgementsMetrics = {
   groups: gauge('tocsin_acknowledgements', 'Groups with acknowledged firing alerts.'),
   changes: counter(
     'tocsin_acknowledgement_changes_total',
-    'How often alerts were acknowledged, or unacknowledged (action withdrawn).',
+    'Times that alerts were acknowledged or unacknowledged. The action label is withdrawn for the latter.',
     ['action'],
   ),
 } as const;

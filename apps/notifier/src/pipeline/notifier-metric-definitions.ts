@@ -20,12 +20,12 @@ export const notifierMetrics = {
   limited: counter('alertmanager_alerts_limited_total', 'Alerts dropped because of that limit.', ['alertname']),
   rejections: counter(
     'tocsin_alert_rejections_total',
-    'Rejections of alerts, each of which may affect several alerts. Code is the HTTP status, or none if the sender received no error.',
+    'Times that the notifier rejected one or more alerts. The code label is the HTTP status, or none if the sender got no error.',
     ['code'],
   ),
   ended: counter(
     'tocsin_alerts_ended_on_arrival_total',
-    'Alerts that were not firing before, and had already ended when they arrived. No one is notified of them.',
+    'New alerts that arrived with an end time in the past, and so caused no notification.',
   ),
   groups: gauge('alertmanager_dispatcher_aggregation_groups', 'Groups with alerts.'),
   notifications: counter('alertmanager_notifications_total', 'Notifications that became due.', [
@@ -65,7 +65,7 @@ export const notifierMetrics = {
   reloadedAt: gauge('alertmanager_config_last_reload_success_timestamp_seconds', 'Time of the last successful reload.'),
   ignoredSettings: gauge(
     'tocsin_config_ignored_settings',
-    'Settings of the on-call file and the extensions that are ignored because they do not fit alertmanager.yml.',
+    'Settings in the on-call or extensions file that are ignored because they do not match alertmanager.yml.',
   ),
   receivers: gauge('alertmanager_receivers', 'Receivers used by routes.'),
   integrations: gauge('alertmanager_integrations', 'Integrations of those receivers.'),
@@ -82,7 +82,7 @@ export const notifierMetrics = {
   ),
   configDivergent: gauge(
     'tocsin_cluster_config_divergent_instances',
-    'Running notifiers with another configuration than this one.',
+    'Running notifiers whose configuration differs from the one on this notifier.',
   ),
   buildInfo: gauge(
     'alertmanager_build_info',
@@ -91,10 +91,10 @@ export const notifierMetrics = {
   ),
   flushLateness: histogram(
     'tocsin_flush_lateness_seconds',
-    'Delay between the due time of a group and its flush.',
+    'Delay between the time when an alert group was due and the time when the notifier processed it.',
     [0.01, 0.05, 0.1, 0.25, 0.5, 1, 2, 5, 10, 30],
   ),
-  queueDepth: gauge('tocsin_due_queue_depth', 'Entries of a due queue, including those being processed.', ['queue']),
+  queueDepth: gauge('tocsin_due_queue_depth', 'Alert groups or deliveries that are scheduled or in progress, by queue.', ['queue']),
   failedPermanently: counter('tocsin_dead_letters_total', 'Notifications that failed permanently.', ['integration']),
   inFlight: gauge('tocsin_deliveries_in_flight', 'Attempts to send a notification that are in progress.', [
     'integration',
@@ -102,12 +102,12 @@ export const notifierMetrics = {
   retries: counter('tocsin_delivery_retries_total', 'Failed attempts that are retried.', ['integration']),
   unrecorded: counter(
     'tocsin_notifications_unrecorded_total',
-    'Notifications that were delivered but not recorded immediately. They may be sent again.',
+    'Notifications whose delivery could not be saved immediately. They may be sent again.',
     ['integration'],
   ),
   rateLimited: counter(
     'tocsin_delivery_rate_limited_total',
-    'How often an integration reached its rate limit, or its receiver asked to wait because of one.',
+    'Times that an integration had to wait for its own rate limit or for that of the receiving service.',
     ['integration'],
   ),
   // The name dates from Tocsin 0.3, where these failures opened a circuit breaker.
@@ -120,19 +120,19 @@ export const notifierMetrics = {
   failedStored: gauge('tocsin_dead_letters', 'Failed notifications that can be retried or dismissed.'),
   unfinishedRetries: counter(
     'tocsin_poison_members_total',
-    'Attempts at flushes or deliveries that did not finish several times before. They are retried once a minute.',
+    'Attempts to process an alert group or delivery that has repeatedly failed to finish. Such work is retried once a minute.',
     ['queue'],
   ),
   dueTimesCorrected: counter(
     'tocsin_due_times_corrected_total',
-    'Flushes and deliveries that were due too far in the future, because the clock was ahead and has been set back.',
+    'Timers of alert groups and deliveries that were corrected after the clock was set back.',
     ['queue'],
   ),
-  clockSkew: gauge('tocsin_clock_skew_seconds', 'How far the local clock is ahead of that of Redis.'),
-  replicaPosition: gauge('tocsin_replica_position', 'Last entry of the change stream that this notifier has applied.'),
+  clockSkew: gauge('tocsin_clock_skew_seconds', 'How far the local clock is ahead of the clock of the Redis server.'),
+  replicaPosition: gauge('tocsin_replica_position', 'Sequence number of the last change to alerts, silences, or acknowledgements that this notifier has applied.'),
   timelineEvents: counter('tocsin_timeline_events_total', 'Events recorded in the timeline.'),
   timelineDropped: counter(
     'tocsin_timeline_dropped_total',
-    'Events that were lost because the timeline could not be written for too long.',
+    'Timeline events that were dropped because storage was unavailable for too long.',
   ),
 } as const;

@@ -34,7 +34,7 @@ export class ReceiversController {
   ) {}
 
   @Get()
-  @Operation({ id: 'listReceivers', summary: 'Receivers, and whether they work', response: 'Receivers' })
+  @Operation({ id: 'listReceivers', summary: 'Lists the receivers, and whether their notifications are being delivered', response: 'Receivers' })
   list(): Promise<api.Receivers> {
     return this.health.list();
   }

@@ -24,14 +24,14 @@ export class ConfigController {
   ) {}
 
   @Get('config')
-  @Operation({ id: 'getConfig', summary: 'The running configuration, without secrets', response: 'RunningConfig' })
+  @Operation({ id: 'getConfig', summary: 'Returns the running configuration, without secrets', response: 'RunningConfig' })
   get(): RunningConfig {
     const { printed, hash } = this.active.config;
     return { config: printed(), hash: String(hash) };
   }
 
   @Get('config/lint')
-  @Operation({ id: 'lintConfig', summary: 'Warnings about the configuration', response: 'ConfigLint' })
+  @Operation({ id: 'lintConfig', summary: 'Lists lint warnings about the configuration', response: 'ConfigLint' })
   lint(): ConfigLint {
     const { lint } = this.active.config;
     const findings = lint.map(({ code, file, line, column, path, message }) => ({
@@ -46,7 +46,7 @@ export class ConfigController {
   }
 
   @Get('routes')
-  @Operation({ id: 'getRoutes', summary: 'The routing tree and the time intervals', response: 'Routes' })
+  @Operation({ id: 'getRoutes', summary: 'Returns the routing tree and the time intervals', response: 'Routes' })
   routes(): api.Routes {
     const { active, clock } = this;
     return routesJson(active.config, active.groups, clock.nowMs());

@@ -13,7 +13,7 @@ export class SilenceMatchesController {
   @RouteFlags({ needsState: true })
   @Operation({
     id: 'listSilenceMatches',
-    summary: 'When each silence last matched an alert',
+    summary: 'Returns when each silence last matched an alert',
     response: 'SilenceMatches',
   })
   async silenceMatches(): Promise<SilenceMatches> {

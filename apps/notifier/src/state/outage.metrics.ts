@@ -6,12 +6,12 @@ import { type UnreadableRows, unreadableRowsGauge } from '@tocsin/state/stored/u
 import type { StateStatus } from '../cluster/state-status';
 
 export const outageMetrics = {
-  available: gauge('tocsin_state_available', 'Whether the state was available and writable at the last check.'),
+  available: gauge('tocsin_state_available', 'Whether the disk or Redis that holds the state was available and writable at the last check.'),
   unreadableRows: unreadableRowsGauge,
   outageMode: gauge('tocsin_outage_mode', 'Whether this notifier is in outage mode because Redis is unavailable.'),
   notifications: counter(
     'tocsin_outage_notifications_total',
-    'Notifications sent in outage mode; other notifiers may have sent the same ones.',
+    'Notifications sent in outage mode. Other notifiers may have sent duplicates.',
   ),
 } as const;
 

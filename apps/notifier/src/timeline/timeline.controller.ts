@@ -80,7 +80,7 @@ export class TimelineController {
   ) {}
 
   @Get()
-  @Operation({ id: 'listEvents', summary: 'What happened, newest first', response: 'TimelinePage' })
+  @Operation({ id: 'listEvents', summary: 'Lists timeline events, such as alerts received and notifications sent, newest first', response: 'TimelinePage' })
   async get(@Query(new QueryPipe(timelineQuery)) query: Parsed<typeof timelineQuery>): Promise<api.TimelinePage> {
     const { from, to, kind, filter, ...rest } = query;
     const question = { ...rest, kinds: kind, matchers: compileQueryMatchers(filter ?? []), fromMs: from, toMs: to };
@@ -90,7 +90,7 @@ export class TimelineController {
   @Get('history')
   @Operation({
     id: 'getHistory',
-    summary: 'What became of the alerts of a period',
+    summary: 'Lists the alerts that fired in a time range, and the outcome of each',
     isInternal: true,
     response: 'History',
   })
@@ -104,7 +104,7 @@ export class TimelineController {
   @Get('notifications')
   @Operation({
     id: 'countNotifications',
-    summary: 'Numbers of notifications in the last 24 hours',
+    summary: 'Counts the notifications of the last 24 hours',
     response: 'NotificationHistory',
   })
   notifications(): Promise<api.NotificationHistory> {

@@ -3,7 +3,7 @@ import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/re
 import type { QueueStatus } from './queue-status.client';
 
 export const queueMetrics = {
-  depth: gauge('tocsin_alerts_queue_depth', 'Jobs with alerts that no notifier has finished processing.'),
+  depth: gauge('tocsin_alerts_queue_depth', 'Jobs in the alerts queue that no notifier has finished processing.'),
   oldestAge: gauge(
     'tocsin_alerts_queue_oldest_job_age_seconds',
     'Age of the oldest unfinished job. A job inherits the age of the job that it replaces.',

@@ -47,5 +47,5 @@ export class UnreadableRows {
 /** The gauge for `UnreadableRows.count`, which both the notifier and the evaluator expose. */
 export const unreadableRowsGauge = gauge(
   'tocsin_state_unreadable_rows',
-  'Rows of the state that were lost or skipped since the start, because they cannot be read.',
+  'Stored records that were lost or skipped since startup because they are corrupt.',
 );
