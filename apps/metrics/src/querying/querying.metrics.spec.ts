@@ -6,7 +6,9 @@ import { queryingMetrics, QueryRunner, registerQueryingMetrics } from '../reques
 
 describe('metrics of queries', () => {
   it('are documented in docs/reference/metrics.md', () => {
-    expect(documentedMetrics('Built-in metrics store, queries')).toEqual(Object.values(queryingMetrics).map(toMetricDocRow));
+    expect(documentedMetrics('Built-in metrics store, queries')).toEqual(
+      Object.values(queryingMetrics).map(toMetricDocRow),
+    );
   });
 
   it('count running and waiting queries', async () => {

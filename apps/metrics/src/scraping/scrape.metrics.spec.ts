@@ -5,7 +5,9 @@ import { ScrapeMetrics, scrapeMetrics } from './scrape.metrics';
 
 describe('scrape metrics', () => {
   it('are documented in docs/reference/metrics.md', () => {
-    expect(documentedMetrics('Built-in metrics store, scraping')).toEqual(Object.values(scrapeMetrics).map(toMetricDocRow));
+    expect(documentedMetrics('Built-in metrics store, scraping')).toEqual(
+      Object.values(scrapeMetrics).map(toMetricDocRow),
+    );
   });
 
   it('exist while the job is configured', async () => {

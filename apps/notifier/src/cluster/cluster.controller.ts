@@ -13,7 +13,11 @@ export class ClusterController {
   constructor(private readonly connection: StateConnection) {}
 
   @Get('cluster')
-  @Operation({ id: 'getCluster', summary: 'Lists the notifiers, and whether each can reach Redis', response: 'Cluster' })
+  @Operation({
+    id: 'getCluster',
+    summary: 'Lists the notifiers, and whether each can reach Redis',
+    response: 'Cluster',
+  })
   async cluster(): Promise<Cluster> {
     const queue = await this.connection.readQueueStatus();
     return clusterJson(this.connection.instances(), this.connection.status(), queue);

@@ -35,7 +35,11 @@ export class OnCallController {
   ) {}
 
   @Get('schedules')
-  @Operation({ id: 'listSchedules', summary: 'Lists who is on call now and in the coming weeks', response: 'Schedules' })
+  @Operation({
+    id: 'listSchedules',
+    summary: 'Lists who is on call now and in the coming weeks',
+    response: 'Schedules',
+  })
   schedules(@Query(new QueryPipe(schedulesQuery)) { weeks }: Parsed<typeof schedulesQuery>): Promise<api.Schedules> {
     const nowMs = this.clock.nowMs();
     const endMs = nowMs + (weeks ?? DEFAULT_WEEKS) * WEEK_MS;

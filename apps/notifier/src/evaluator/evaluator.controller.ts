@@ -12,7 +12,12 @@ const STRINGS = { type: 'array', items: { type: 'string' } };
 
 /** Describes a route that forwards to `/api/v1/PATH` of the evaluator. */
 function describeQuery(path: string, facts: Pick<Operation, 'id' | 'query' | 'response'>): Operation {
-  return { ...facts, summary: `Forwards the request to the evaluator's \`/api/v1/${path}\``, isInternal: true, isForwarded: true };
+  return {
+    ...facts,
+    summary: `Forwards the request to the evaluator's \`/api/v1/${path}\``,
+    isInternal: true,
+    isForwarded: true,
+  };
 }
 
 /**
@@ -28,7 +33,12 @@ export class EvaluatorController {
 
   /** Lists the pushed groups of jobs whose last push is overdue. */
   @Get('pushes')
-  @Operation({ id: 'listLatePushes', summary: 'Lists the jobs whose push of metrics is overdue', isInternal: true, response: 'LastPush[]' })
+  @Operation({
+    id: 'listLatePushes',
+    summary: 'Lists the jobs whose push of metrics is overdue',
+    isInternal: true,
+    response: 'LastPush[]',
+  })
   pushes(): Promise<readonly LastPush[]> {
     return this.datasource.lastPushes();
   }

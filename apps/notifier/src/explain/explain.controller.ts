@@ -35,7 +35,11 @@ export class ExplainController {
 
   @Post()
   @RouteFlags({ isReadOnly: true, rejectsOtherOrigins: true, needsState: true })
-  @Operation({ id: 'explain', summary: 'Explains why an alert did or did not cause a notification', response: 'Explanation' })
+  @Operation({
+    id: 'explain',
+    summary: 'Explains why an alert did or did not cause a notification',
+    response: 'Explanation',
+  })
   async post(
     @Body(new BodyPipe(explainRequest)) { labels, at, exact }: Parsed<typeof explainRequest>,
   ): Promise<api.Explanation> {

@@ -20,7 +20,7 @@ export const notifierMetrics = {
   limited: counter('alertmanager_alerts_limited_total', 'Alerts dropped because of that limit.', ['alertname']),
   rejections: counter(
     'tocsin_alert_rejections_total',
-    'Times that the notifier rejected one or more alerts. The code label is the HTTP status, or none if the sender got no error.',
+    'Times that alerts were rejected. The code label is the HTTP status, or none if the sender got no error.',
     ['code'],
   ),
   ended: counter(
@@ -94,7 +94,11 @@ export const notifierMetrics = {
     'Delay between the time when an alert group was due and the time when the notifier processed it.',
     [0.01, 0.05, 0.1, 0.25, 0.5, 1, 2, 5, 10, 30],
   ),
-  queueDepth: gauge('tocsin_due_queue_depth', 'Alert groups or deliveries that are scheduled or in progress, by queue.', ['queue']),
+  queueDepth: gauge(
+    'tocsin_due_queue_depth',
+    'Alert groups or deliveries that are scheduled or in progress, by queue.',
+    ['queue'],
+  ),
   failedPermanently: counter('tocsin_dead_letters_total', 'Notifications that failed permanently.', ['integration']),
   inFlight: gauge('tocsin_deliveries_in_flight', 'Attempts to send a notification that are in progress.', [
     'integration',
@@ -120,7 +124,7 @@ export const notifierMetrics = {
   failedStored: gauge('tocsin_dead_letters', 'Failed notifications that can be retried or dismissed.'),
   unfinishedRetries: counter(
     'tocsin_poison_members_total',
-    'Attempts to process an alert group or delivery that has repeatedly failed to finish. Such work is retried once a minute.',
+    'Attempts to process an alert group or delivery that repeatedly failed to finish. Retries happen once a minute.',
     ['queue'],
   ),
   dueTimesCorrected: counter(
@@ -129,7 +133,10 @@ export const notifierMetrics = {
     ['queue'],
   ),
   clockSkew: gauge('tocsin_clock_skew_seconds', 'How far the local clock is ahead of the clock of the Redis server.'),
-  replicaPosition: gauge('tocsin_replica_position', 'Sequence number of the last change to alerts, silences, or acknowledgements that this notifier has applied.'),
+  replicaPosition: gauge(
+    'tocsin_replica_position',
+    'Sequence number of the last change to alerts, silences, or acknowledgements that this notifier has applied.',
+  ),
   timelineEvents: counter('tocsin_timeline_events_total', 'Events recorded in the timeline.'),
   timelineDropped: counter(
     'tocsin_timeline_dropped_total',

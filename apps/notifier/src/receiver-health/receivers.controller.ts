@@ -34,7 +34,11 @@ export class ReceiversController {
   ) {}
 
   @Get()
-  @Operation({ id: 'listReceivers', summary: 'Lists the receivers, and whether their notifications are being delivered', response: 'Receivers' })
+  @Operation({
+    id: 'listReceivers',
+    summary: 'Lists the receivers, and whether their notifications are being delivered',
+    response: 'Receivers',
+  })
   list(): Promise<api.Receivers> {
     return this.health.list();
   }

@@ -24,7 +24,11 @@ export class ConfigController {
   ) {}
 
   @Get('config')
-  @Operation({ id: 'getConfig', summary: 'Returns the running configuration, without secrets', response: 'RunningConfig' })
+  @Operation({
+    id: 'getConfig',
+    summary: 'Returns the running configuration, without secrets',
+    response: 'RunningConfig',
+  })
   get(): RunningConfig {
     const { printed, hash } = this.active.config;
     return { config: printed(), hash: String(hash) };

@@ -6,7 +6,10 @@ import { type UnreadableRows, unreadableRowsGauge } from '@tocsin/state/stored/u
 import type { StateStatus } from '../cluster/state-status';
 
 export const outageMetrics = {
-  available: gauge('tocsin_state_available', 'Whether the disk or Redis that holds the state was available and writable at the last check.'),
+  available: gauge(
+    'tocsin_state_available',
+    'Whether the disk or Redis that holds the state was available and writable at the last check.',
+  ),
   unreadableRows: unreadableRowsGauge,
   outageMode: gauge('tocsin_outage_mode', 'Whether this notifier is in outage mode because Redis is unavailable.'),
   notifications: counter(

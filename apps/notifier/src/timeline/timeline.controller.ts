@@ -80,7 +80,11 @@ export class TimelineController {
   ) {}
 
   @Get()
-  @Operation({ id: 'listEvents', summary: 'Lists timeline events, such as alerts received and notifications sent, newest first', response: 'TimelinePage' })
+  @Operation({
+    id: 'listEvents',
+    summary: 'Lists timeline events, such as alerts received and notifications sent, newest first',
+    response: 'TimelinePage',
+  })
   async get(@Query(new QueryPipe(timelineQuery)) query: Parsed<typeof timelineQuery>): Promise<api.TimelinePage> {
     const { from, to, kind, filter, ...rest } = query;
     const question = { ...rest, kinds: kind, matchers: compileQueryMatchers(filter ?? []), fromMs: from, toMs: to };
