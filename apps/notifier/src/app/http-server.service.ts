@@ -16,6 +16,7 @@ import { API_BASE } from '../web/api-base';
 import { HttpMetrics } from '../web/http.metrics';
 import { OpenPorts } from '../web/web.module';
 
+/** The flags that limit the HTTP server's requests and control cross-origin access. */
 export abstract class WebOptions {
   /** The maximum number of concurrent GET requests. Default: the number of CPUs, at least 8. Source: `--web.get-concurrency`. */
   abstract readonly getConcurrency: number;

@@ -110,7 +110,7 @@ describe('the on-call file', () => {
     ]);
   });
 
-  it('lets the receivers of its steps learn about the end, unless they do not want to', () => {
+  it('lets the receivers of its steps get resolved notifications, unless they opt out', () => {
     const sendResolved = (onCall: string) =>
       configOf(onCall).receivers[1]?.integrations.map(({ config }) => config.sendResolved);
     expect(sendResolved(FILE)).toEqual([true, false]);
@@ -141,7 +141,7 @@ describe('the on-call file', () => {
     expect(Object.keys(again.buttons)).toEqual(['slack', 'telegram']);
   });
 
-  it('reports all errors at once', () => {
+  it('reports all errors in one run', () => {
     const onCall = `people:
   alice: {contacts: [{mail: a}, {email: a@b.example}]}
 escalation_policies:
@@ -248,7 +248,7 @@ escalation_policies:
     ['buttons: {telegram: {secret: a b}}', '1:30: Telegram accepts up to 256 letters, digits, - and _'],
     ['buttons: {discord: {secret: a}}', '1:11: unknown field "discord", expected slack, telegram'],
     ['peple: {}', '1:1: unknown field "peple", did you mean "people"?'],
-  ])('refuses %j with its place', (onCall, ...errors) => {
+  ])('rejects %j with its position', (onCall, ...errors) => {
     expect(errorsOf(onCall)).toEqual(errors.map((error) => `oncall.yml:${error}`));
   });
 
@@ -262,7 +262,7 @@ escalation_policies:
     ]);
   });
 
-  it('refuses Slack contacts that only an incoming webhook could notify', () => {
+  it('rejects Slack contacts that only an incoming webhook could notify', () => {
     const onCall = 'people: {bob: {contacts: [{slack: U024BE7LH}]}}';
     const withGlobal = (settings: string) => errorsOf(onCall, `global: {${settings}}`);
     expect(withGlobal('slack_api_url: "http://slack.example/a"')).toEqual([

@@ -50,7 +50,9 @@ const exclusive = Object.keys(getFieldDecoders(globalConfig)).filter(
   (key) => `${key}_file` in getFieldDecoders(globalConfig),
 );
 
-/** `slack_api_url` may repeat the URL of the app. A redacted URL could be the same. */
+/**
+ * Returns whether `slack_api_url` only repeats the app's URL, which is allowed. A redacted URL gets the same treatment.
+ */
 function isSlackAppUrl(url: string, appUrl: string): boolean {
   return url !== '' && (url === HIDDEN || url === (appUrl || NEWER_DEFAULTS.slack_app_url));
 }

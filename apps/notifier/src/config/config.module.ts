@@ -13,6 +13,7 @@ import { TracingService } from '../tracing/tracing.service';
 import { createConfigFileSource, ConfigSource } from './config-source.service';
 import type { NotifierConfig } from './notifier-config';
 
+/** The flags that name the configuration files and control how they are parsed. */
 export abstract class ConfigFileOptions {
   /** Source: `--config.file`. */
   abstract readonly configFile: string;

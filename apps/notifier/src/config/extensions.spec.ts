@@ -120,5 +120,5 @@ receivers:
     ],
     ['global: {delivery: {timeout: soon}}', 'tocsin.yml:1:30: not a valid duration string: "soon"'],
     ['a: b: c', 'tocsin.yml:1:4: unexpected ": " in a value: put it in quotes, or check the indentation'],
-  ])('refuses %j with its place', (extensions, error) => expect(errorsOf(extensions)).toEqual([error]));
+  ])('rejects %j with its position', (extensions, error) => expect(errorsOf(extensions)).toEqual([error]));
 });

@@ -139,7 +139,7 @@ function isTemplate(text: string): boolean {
   return text.includes('{{');
 }
 
-/** The path of a value, or of the setting in `global` from which it is inherited. */
+/** Returns the YAML path of a value, or of the `global` setting from which it is inherited. */
 function findPath(document: YamlDocument, entry: YamlPath, field: YamlPath, prefix: string): YamlPath {
   const path = [...entry, ...field];
   const isInherited = document.findOffset(path) === document.findOffset(entry);

@@ -53,7 +53,7 @@ describe('lintSchedules', () => {
     expect(lint(rotations, overrides)).toEqual(times === null ? [] : [`schedule "db": no one is on call ${times}`]);
   });
 
-  it('finds a schedule that nobody uses', () => {
+  it('finds a schedule that no one uses', () => {
     expect(lint('{people: [bob]}', '', 'web')).toEqual(['no escalation policy uses schedule "db"']);
   });
 });

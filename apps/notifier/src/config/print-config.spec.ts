@@ -223,7 +223,7 @@ buttons: {slack: {secret: a}}`)}`;
     expect(printConfig(read(file((text) => text)), 'alertmanager')).toBe(print(read(file(() => ''))));
   });
 
-  it('shows the public URL of Slack, without which Alertmanager refuses update_message', () => {
+  it('shows the public URL of Slack, without which Alertmanager rejects update_message', () => {
     expect(original('slack-with-token')).toContain('api_url: https://slack.com/api/chat.postMessage');
   });
 

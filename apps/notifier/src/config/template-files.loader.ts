@@ -5,6 +5,7 @@ import type { LintFinding } from './notifier-config';
 
 const SIMILAR = /\.(?:tmpl|tpl|gotmpl|template|hbs|handlebars)$/;
 
+/** The lint warnings about `templates` patterns that match no file. */
 export interface MissingTemplates {
   readonly findings: readonly LintFinding[];
   /** Whether missing files could explain why a template is undefined, which then needn't be reported as well. */

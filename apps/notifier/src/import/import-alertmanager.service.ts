@@ -12,6 +12,7 @@ import type { PeerSilencesClient } from './peer-silences.client';
 import { planRecords, unexpiredSilences } from './plan-import';
 import { readNflogSnapshot, readSilenceSnapshot } from './snapshot';
 
+/** The sources and targets of an import from Alertmanager. */
 export interface ImportOptions {
   /** The directory that may contain Alertmanager's files. Null if there is none. Source: `--storage.path`. */
   readonly folder: string | null;

@@ -201,7 +201,7 @@ describe('ImportAlertmanagerService', () => {
     expect(silences.kept.size).toBe(4);
   });
 
-  it('imports the readable entries of damaged files', async () => {
+  it('imports the readable entries of corrupt files', async () => {
     addFile('silences');
     truncateSync(join(folder, 'silences'), 300);
     writeFileSync(join(folder, 'nflog'), 'rubbish');

@@ -19,6 +19,7 @@ import { MergeBackService, type MergedCounts } from '../state/merge-back.service
 import { NotificationReplica, ReplicatedNotificationLog } from '../state/replicated-notification-log.store';
 import { knownGroups, StatePorts } from '../state/state-ports';
 
+/** The flag that names the directory from which earlier state is imported. */
 export abstract class StorageOptions extends RetentionOptions {
   /** The directory that may contain the state of an Alertmanager, or of a notifier without Redis. Null if there is none. Source:
    *  `--storage.path`. */

@@ -4,6 +4,7 @@ import { DEFAULT_HTTP_CONFIG, NO_TLS_CONFIG } from '@tocsin/http/client/http-con
 import { AddressOptions, ServerUrls } from '../server-urls/server-urls';
 import type { Silence } from '../silences/silence';
 
+/** The flag that names running Alertmanagers from which silences can be imported. */
 export abstract class PeerOptions {
   /** The gossip addresses of Alertmanagers, as `HOST:PORT`. Default: none. Source: `--cluster.peer`. */
   abstract readonly clusterPeers?: readonly string[];

@@ -19,6 +19,7 @@ export interface ImportedGroup {
   expiresAtMs: number;
 }
 
+/** The notification records to write for an imported notification log, and the entries that are skipped. */
 export interface RecordPlan {
   readonly groups: readonly ImportedGroup[];
   /** Number of notifications that Alertmanager would have deleted by now. */

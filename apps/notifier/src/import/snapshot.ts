@@ -44,6 +44,7 @@ export function timestampMs(message: WireMessage, field: number, name: string): 
   return Number(seconds) * 1_000 + Math.floor(Number(nanos) / 1e6);
 }
 
+/** A silence from Alertmanager's snapshot file. */
 export interface SavedSilence {
   readonly silence: Silence;
   /** When Alertmanager would have deleted the silence, epoch ms. */

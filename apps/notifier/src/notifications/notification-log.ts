@@ -18,6 +18,7 @@ export abstract class NotificationLog {
   abstract expire(groups: readonly { groupId: string; expiresAtMs: number }[]): Promise<void>;
 }
 
+/** The notification records of some groups, read at a known position of the change stream. */
 export interface LoadedRecords {
   /** The position of the alert store's change stream when the records were read. */
   position: number;
@@ -65,12 +66,14 @@ export abstract class FailedNotificationIndex {
   abstract failedCount(): Promise<number>;
 }
 
+/** One batch of a paginated list of failed notifications. */
 export interface FailedNotificationPage {
   readonly entries: readonly FailedNotificationEntry[];
   /** The cursor for the next request. Null if there are no more entries. */
   readonly next: string | null;
 }
 
+/** A failed notification with the group and integration that it belongs to. */
 export interface FailedNotificationEntry {
   readonly groupId: string;
   /** `receiver/kind/index`. */
@@ -93,6 +96,7 @@ export function toFailedNotificationKey(groupId: string, integration: string): s
   return `${groupId} ${integration}`;
 }
 
+/** Splits a key from `toFailedNotificationKey` into its group ID and integration key. */
 export function parseFailedNotificationKey(key: string): { groupId: string; integration: string } {
   // Integrations may contain spaces, group ids do not.
   const space = key.indexOf(' ');

@@ -218,7 +218,7 @@ export interface NotifiedResolution {
   readonly isInferred?: true;
 }
 
-/** Whether a notification says that the alert fires. It may have resolved since, or fire although it is sent as resolved. */
+/** Returns whether a notification reports the alert as firing. The alert's current state may be different. */
 export function isNotifiedAsFiring({ endsAtMs }: Pick<NotifiedAlert, 'endsAtMs'>): boolean {
   return endsAtMs === 0;
 }
@@ -274,7 +274,9 @@ export function openFingerprints(lastNotified: DeliveredNotification | null): re
   return lastNotified === null ? [] : (lastNotified.open ?? lastNotified.firing);
 }
 
-/** Whether an integration still has to be notified that any of these alerts resolved. `resolved` are fingerprints. */
+/**
+ * Returns whether an integration may still have to be notified that any of the alerts with these fingerprints resolved.
+ */
 export function isStillDue(record: NotificationRecord, resolved: ReadonlySet<string>): boolean {
   if (record.pending !== null || record.isCancelled) return true;
   const open = openFingerprints(record.lastNotified);
@@ -291,7 +293,10 @@ export function nextSequence({ sequence, lastNotified }: NotificationRecord, now
   return Math.max(sequence + 1, (lastNotified?.sequence ?? 0) + 1, nowMs);
 }
 
-/** Whether a notification has failed because its deadline has passed. One that had to wait for a rate limit is sent late instead. */
+/**
+ * Returns whether a notification has failed by missing its deadline. One that only waited for a rate limit is sent
+ * late.
+ */
 export function isOverdue(pending: PendingNotification, heldBackUntilMs: number, nowMs: number): boolean {
   return nowMs >= pending.deadlineMs && !wasHeldBack(pending, heldBackUntilMs);
 }

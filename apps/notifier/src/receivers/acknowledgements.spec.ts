@@ -32,7 +32,7 @@ function acknowledged<T>(make: (rendering: Rendering) => T, changes: Partial<Not
 const withoutFallback = (rendering: Rendering): Rendering =>
   new Rendering(rendering.facts, null, () => fakeTemplates().of(rendering.facts));
 
-describe('the notification that somebody has acknowledged', () => {
+describe('the notification that someone has acknowledged', () => {
   it('is a short text in chats', () => {
     const config = configOf('slack', { api_url: 'https://x.test', channel: '#ops' });
     expect(acknowledged((rendering) => buildSlackMessage(config, rendering, null))).toMatchObject({
@@ -45,7 +45,7 @@ describe('the notification that somebody has acknowledged', () => {
     });
   });
 
-  it('names the alerts that nobody has acknowledged', () => {
+  it('names the alerts that no one has acknowledged', () => {
     const unacknowledged = [{ alertname: 'DiskFull', instance: 'db3' }];
     const changes = { acknowledgement: { by: 'bob', atMs, note: '', untilMs: null, unacknowledged } };
     const slack = configOf('slack', { api_url: 'https://x.test', channel: '#ops' });
@@ -132,7 +132,7 @@ describe('a notification to an incident that was acknowledged there', () => {
     };
   };
 
-  it('makes the service notify people again if nobody works on one of the alerts', () => {
+  it('makes the service notify people again if one of the alerts is unacknowledged', () => {
     expect(sent({ alerts: [db1, db2], previous: known })).toEqual({
       v2: ['resolve', 'trigger'],
       v1: ['resolve', 'trigger'],

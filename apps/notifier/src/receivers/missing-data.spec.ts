@@ -97,10 +97,10 @@ async function received(kind: keyof typeof ENTRIES, changes: Partial<Notificatio
     .join('\n');
 }
 
-describe('The notification that alerts have ended without data', () => {
+describe('The notification that alerts timed out with no data', () => {
   const email = emailTest();
 
-  it('is no good news in any receiver, whatever its templates say', async () => {
+  it('does not look like a recovery in any receiver, whatever its templates say', async () => {
     const shown: string[] = [];
     for (const kind of integrationKinds) {
       if (kind === 'email') continue;
@@ -113,7 +113,7 @@ describe('The notification that alerts have ended without data', () => {
     await expect(shown.join('\n')).toMatchFileSnapshot('../../../../test/messages/ended-without-data.txt');
   });
 
-  it('is no good news in a mail', async () => {
+  it('does not look like a recovery in an email', async () => {
     const peer = await email.peerWith();
     await deliver(email.integrationTo(peer.port, { html: GOOD, headers: { Subject: GOOD } }, { templates: go }), {});
     const mail = JSON.stringify(peer.mails);
@@ -153,7 +153,7 @@ describe('Templates, while other alerts fire', () => {
     return result.ok ? result.text : result.error;
   };
 
-  it('do not get an alert that has ended without data as resolved', () => {
+  it('do not get an alert that timed out with no data as resolved', () => {
     const source = '{{ range .Alerts }}{{ .Status }} {{ end }}{{ len .Alerts.Resolved }} {{ len .Alerts.Unknown }}';
     expect(render(go, source)).toBe('firing unknown resolved 1 1');
     expect(render(handlebars, '{{#each alerts}}{{status}} {{/each}}{{count resolved}} {{count unknown}}')).toBe(
@@ -171,7 +171,7 @@ describe('Templates, while other alerts fire', () => {
     'email.default.html',
   ];
 
-  it.each(names)('%s says in words why alerts are in doubt or have ended', (name) => {
+  it.each(names)('%s says in words why alerts have no data or have resolved', (name) => {
     for (const text of [render(go, `{{ template "${name}" . }}`), render(handlebars, `{{> ${name}}}`)]) {
       expect(text).toContain('No data: target db1:9100 is down (connection refused)');
       expect(text).toContain('No data for one hour: the problem may still be there');

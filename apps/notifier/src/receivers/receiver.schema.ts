@@ -76,7 +76,7 @@ function groupEntriesByKind(raw: Readonly<Record<string, unknown>>): EntriesByKi
   return entries as unknown as EntriesByKind;
 }
 
-/** The receiver with inherited values, as the status API shows it. */
+/** Returns a receiver as the status API shows it, with inherited settings and without secrets. */
 export function receiverView(receiver: ReceiverFields, global: GlobalConfig): ConfigView {
   const { name, labels, templateLanguage } = receiver;
   return {

@@ -17,6 +17,7 @@ import type { Timeline } from '../timeline/timeline-event';
 import type { CarryOverService } from './carry-over.service';
 import type { RemovedByReload } from './removed-groups.service';
 
+/** The dependencies of `ConfigReloadService`. */
 export interface ConfigReloadParts {
   readonly source: ConfigSource;
   readonly active: ActiveConfig;

@@ -39,7 +39,7 @@ afterAll(() => server.close());
 const get = async () => (await fetch(url)).json();
 
 describe('GET /api/tocsin/v1/config/lint', () => {
-  it('returns the warnings of the running configuration, also after a reload', async () => {
+  it('returns the warnings of the running configuration, even after a reload', async () => {
     expect(await get()).toEqual({ findings: [{ ...finding, path: 'receivers[1].name' }] });
     active.config = aNotifierConfig();
     expect(await get()).toEqual({ findings: [] });

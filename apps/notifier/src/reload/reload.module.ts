@@ -30,6 +30,7 @@ import { RemovedGroupsService } from './removed-groups.service';
 import { type UsedConfigsParts, UsedConfigsService } from './used-configs.service';
 import { DiskUsedConfigs, RedisUsedConfigs, UsedConfigs } from './used-configs.store';
 
+/** The flag that controls what a reload does to group timers. */
 export abstract class ReloadOptions {
   /** Whether a reload restarts all group timers, as in Alertmanager. Source: `--dispatch.restart-timers-on-reload`. */
   abstract readonly restartTimersOnReload: boolean;

@@ -9,6 +9,7 @@ import { Platform } from '@tocsin/state/instance/platform';
 import { OutgoingContext } from '../receivers/sending/sender';
 import { AddressOptions, ServerUrls } from './server-urls';
 
+/** The flags that restrict who can access the notifier, and which hosts it may connect to. */
 export abstract class AccessOptions {
   /** The file with the server's TLS settings, users, and headers. Source: `--web.config.file`. */
   abstract readonly webConfigFile: string | null;

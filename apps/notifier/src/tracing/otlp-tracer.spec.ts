@@ -129,7 +129,7 @@ describe('openOtlpTracer', () => {
       expect(lines.map(({ message }) => message)).toEqual(['Spans could not be exported', 'Spans are exported again']);
     });
 
-    it('does not block spans if the collector does not answer, and stops at its time limit', async () => {
+    it('does not block spans if the collector does not respond, and stops at its time limit', async () => {
       sink.answers.push(null);
       const clock = new FakeClock();
       const tracer = tracerFor({ clientType }, clock);

@@ -63,6 +63,7 @@ export function parseTraceparent(header: string | string[] | undefined): SpanRef
   return { traceId, spanId, isSampled: (Number.parseInt(flags, 16) & SAMPLED) !== 0, isRemote: true };
 }
 
+/** Formats a span as a W3C Trace Context `traceparent` header. */
 export function formatTraceparent({ traceId, spanId, isSampled }: SpanRef): string {
   return `00-${traceId}-${spanId}-${isSampled ? '01' : '00'}`;
 }

@@ -25,7 +25,7 @@ export class TracingModule {
   }
 }
 
-/** The SDK is loaded only if a configuration has a `tracing` section. */
+/** Creates the tracing service. It loads the OpenTelemetry SDK only if a configuration has a `tracing` section. */
 function createTracing({ build, instance, log }: Platform, outgoing: OutgoingContext): TracingService {
   return new TracingService(async (config) => {
     const { openOtlpTracer } = await import('./otlp-tracer.client');

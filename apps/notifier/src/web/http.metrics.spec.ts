@@ -17,7 +17,7 @@ describe('HttpMetrics', () => {
     expect(documentedMetrics('Notifier, HTTP server')).toEqual(Object.values(httpMetrics).map(toMetricDocRow));
   });
 
-  it('count GET requests in progress and refused ones, starting at 0', async () => {
+  it('count GET requests in progress and rejected ones, starting at 0', async () => {
     const counts = () => samples(/^alertmanager_http_(?:requests|concurrency).*$/gm);
     const expected = (inFlight: number, refused: number) => [
       `alertmanager_http_requests_in_flight{method="get"} ${inFlight}`,

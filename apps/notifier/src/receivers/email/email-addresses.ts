@@ -1,3 +1,4 @@
+/** One mailbox of an address header, such as `Ops <ops@example.org>`. */
 export interface EmailAddress {
   /** The display name; '' for none. */
   readonly name: string;

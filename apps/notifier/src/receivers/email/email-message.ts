@@ -21,6 +21,7 @@ export interface RenderedEmail {
   readonly thread: string;
 }
 
+/** The time and host name that go into an email's `Date` and `Message-Id` headers. */
 export interface EmailOrigin {
   readonly nowMs: number;
   readonly hostname: string;

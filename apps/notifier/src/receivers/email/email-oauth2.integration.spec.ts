@@ -14,7 +14,7 @@ describe('EmailSender with oauth2', () => {
     token_url: `http://127.0.0.1:${tokens.port}/token`,
   });
 
-  /** As Microsoft 365: it still offers passwords, but refuses them. Accepts the token with this number. */
+  /** Like Microsoft 365, the server still offers passwords, but rejects them. Accepts the token with this number. */
   const modernPeer = (valid = 1) =>
     peerWith({
       authOptional: false,
@@ -26,7 +26,7 @@ describe('EmailSender with oauth2', () => {
       },
     });
 
-  it('logs in as the sender, with one token for all mails', async () => {
+  it('logs in as the sender, with one token for all emails', async () => {
     const peer = await modernPeer();
     const password = { auth_username: 'me', auth_password: 'x' };
     const integration = integrationTo(peer.port, { oauth2: oauth2() });
@@ -47,7 +47,7 @@ describe('EmailSender with oauth2', () => {
     expect(peer.only.user).toBe('me');
   });
 
-  it('gets a new token after the server has refused one', async () => {
+  it('gets a new token after the server has rejected one', async () => {
     const integration = integrationTo((await modernPeer(2)).port, { oauth2: oauth2() });
     expect(await notify(integration)).toMatchObject({ kind: 'retryable', reason: 'authError' });
     expect(await notify(integration)).toEqual({ kind: 'delivered' });

@@ -1,6 +1,7 @@
 import type { FailureReason } from '../../notifications/delivery';
 import type { EmailConfig } from './email.schema';
 
+/** The address of an SMTP server, and how to negotiate TLS with it. */
 export interface SmtpServer {
   readonly host: string;
   readonly port: number;
@@ -23,6 +24,9 @@ const PORTS: ReadonlyMap<string, number> = new Map([
 /** The port for an unknown service name. Connecting to it fails. */
 const NO_PORT = -1;
 
+/**
+ * Derives the connection settings from `smarthost`, whose port can be a number or a service name such as `submission`.
+ */
 export function smtpServer(
   config: Pick<EmailConfig, 'smarthost' | 'hello' | 'requireTls' | 'forceImplicitTls'>,
 ): SmtpServer {
@@ -42,6 +46,7 @@ export function smtpServer(
 /** A password or CRAM-MD5 secret, or the error from reading its file. */
 export type Credential = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly error: string };
 
+/** The credentials for all supported SMTP authentication mechanisms. An empty `username` skips the login. */
 export interface SmtpCredentials {
   readonly username: string;
   readonly identity: string;
@@ -82,13 +87,16 @@ export function chooseLogin(offered: readonly string[], credentials: SmtpCredent
   return { ok: false, error: problems.join('; ') };
 }
 
-/** The initial response of XOAUTH2 if there is a token, otherwise of PLAIN. Source: Gmail, "OAuth 2.0 Mechanism"; RFC 4616. */
+/** Builds the base64 initial response for XOAUTH2 if there is a token, and otherwise for PLAIN (RFC 4616). */
 export function initialResponse({ identity, username, token }: SmtpCredentials, secret: string): string {
   const text = token ? `user=${username}\x01auth=Bearer ${secret}\x01\x01` : `${identity}\0${username}\0${secret}`;
   return Buffer.from(text).toString('base64');
 }
 
-/** Whether a password may be sent unencrypted to this host. Source: Go `smtp.PlainAuth`. */
+/**
+ * Returns whether the host is this machine, the only one that may get a password without TLS. Source: Go
+ * `smtp.PlainAuth`.
+ */
 export function isLocalhost(host: string): boolean {
   return host === 'localhost' || host === '127.0.0.1' || host === '::1';
 }

@@ -17,6 +17,7 @@ import {
   type SmtpServer,
 } from './smtp-auth';
 
+/** An error in an SMTP session. Its message starts with the step that failed. */
 export class SmtpFailure extends Error {
   constructor(
     message: string,
@@ -239,6 +240,7 @@ interface SmtpDetails {
   readonly command?: string;
 }
 
+/** The options that control how Tocsin resolves and connects to mail servers. */
 export interface SmtpNetworkOptions {
   /** Restricts which mail server addresses Tocsin may connect to. By default, all are allowed. */
   readonly egress?: EgressPolicy;

@@ -15,6 +15,7 @@ import type { JiraConfig } from './jira.schema';
 const MAX_LENGTH = { summary: 255, description: 32_767, label: 255 };
 const WIKI: FieldRules = { max: MAX_LENGTH.description, escape: wikiText };
 
+/** The rendered request bodies with which Tocsin creates, updates, or comments on a group's Jira issue. */
 export interface JiraIssue {
   readonly project: string;
   /** Request bodies for a new and for an existing issue. */
@@ -24,6 +25,7 @@ export interface JiraIssue {
   readonly comment: object;
 }
 
+/** The body of a request that creates or updates an issue, with its values by Jira field ID. */
 export interface JiraFields {
   readonly fields: ReadonlyMap<string, unknown>;
 }
@@ -111,11 +113,12 @@ function toDocument(text: string): object {
   return { type: 'doc', version: 1, content: paragraphs };
 }
 
-/** The label that identifies the issue of a group. */
+/** Returns the Jira label that identifies a group's issue, `ALERT{<hash of the group key>}`. */
 function alertLabel({ keyHash }: NotificationFacts): string {
   return `ALERT{${keyHash}}`;
 }
 
+/** Appends an API path such as `issue` to the configured `api_url`. */
 export function jiraUrl({ apiUrl }: JiraConfig, path: string): string {
   return joinUrl(withTrailingSlash(apiUrl), path);
 }
@@ -150,6 +153,7 @@ function buildJql(config: JiraConfig, facts: NotificationFacts, project: string)
   return `${conditions.join(' and ')} order by status ASC,resolutiondate DESC`;
 }
 
+/** The existing issue that a search found for an alert group. */
 export interface FoundIssue {
   readonly key: string;
   /** Whether the issue's status is in Jira's "done" category. Null if the issue has no status. */
@@ -171,7 +175,7 @@ export function parseFoundIssue(body: string): FoundIssue | null | undefined {
   return { key, isDone: key === '' || Object.keys(status).length === 0 ? null : category === 'done' };
 }
 
-/** The errors of the fields that Jira rejected, by name. */
+/** Parses the errors in a Jira 400 response, by the name of the rejected field. */
 export function fieldErrors(body: string): ReadonlyMap<string, string> {
   const errors = toRecord(parseJsonObject(body)?.['errors']);
   return new Map(Object.entries(errors).map(([name, error]) => [name, String(error)]));

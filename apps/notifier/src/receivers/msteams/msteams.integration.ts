@@ -31,8 +31,10 @@ export function buildMsteamsMessage({ title, summary, text }: MsteamsConfig, ren
   };
 }
 
-/** The outcome of a response with status 2xx: connectors report errors of Teams only in the body.
- *  Source: Microsoft, rate limiting for connectors. */
+/**
+ * Classifies a 2xx response, because connectors report errors from Teams only in the body. Source: Microsoft, rate
+ * limiting for connectors.
+ */
 export function msteamsResponseOutcome(response: HttpResponse, nowMs: number): DeliveryOutcome {
   const [, status] = /Microsoft Teams endpoint returned HTTP error (\d{3})/.exec(response.body) ?? [];
   if (status === undefined) return DELIVERED;

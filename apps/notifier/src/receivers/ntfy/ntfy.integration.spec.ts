@@ -88,7 +88,7 @@ describe('sending to ntfy', () => {
     [{ topic: 'ops', token: 'tk_bob' }, 'unexpected status code 401: unauthorized'],
     [{ topic: 'private', token: 'tk_alice' }, 'unexpected status code 403: forbidden'],
     [{ topic: '{{ team }}', token: 'tk_alice' }, 'unexpected status code 400: invalid request: topic invalid'],
-  ])('reports why ntfy refuses a message: %j', async (entry, message) => {
+  ])('reports why ntfy rejects a message: %j', async (entry, message) => {
     const ntfy = await startNtfy(alice);
     const integration = builtIntegration('ntfy', { api_url: ntfy.url, ...entry });
     expect(await integration.notify(aNotification(), signal)).toMatchObject({ kind: 'rejected', message });
@@ -118,7 +118,7 @@ function renderMessageText(
   return rendered((rendering) => buildNtfyMessage(config, rendering), notification, templates);
 }
 
-/** As the server of ntfy reads it. Throws if it is refused. */
+/** Parses the message as the ntfy server does. Throws if ntfy would reject it. */
 function published(message: NtfyMessage): object {
   const result = publish(encodeJson(message));
   if (!result.ok) throw new Error(result.error.error);
@@ -203,7 +203,7 @@ describe('buildNtfyMessage', () => {
     expect(renderMessageText({ priority: 'urgent' }, notification).priority).toBe(priority);
   });
 
-  it('omits what ntfy would refuse or show empty', () => {
+  it('omits what ntfy would reject or show empty', () => {
     const own = {
       title: '',
       message: ' ',

@@ -70,6 +70,7 @@ export interface NtfyAction {
   readonly extras?: Readonly<Record<string, string>> | undefined;
 }
 
+/** The JSON body of an ntfy publish request. Undefined members are omitted. */
 export interface NtfyMessage {
   readonly topic: string;
   readonly title: string | undefined;
@@ -112,7 +113,7 @@ function renderTone(config: NtfyConfig, rendering: Rendering): Pick<NtfyMessage,
   return { priority, tags: omitEmpty(parseTags(rendering.text(config.tags))) };
 }
 
-/** The highest priority that the template names, so that it can name one for each alert. */
+/** Renders the priority. The template can give one for each alert, and the highest wins. */
 function renderPriority({ priority }: NtfyConfig, rendering: Rendering): number | undefined {
   const words = rendering.text(priority).toLowerCase().split(/\s+/).filter(Boolean);
   if (words.length === 0 && rendering.fallback === null) return undefined;

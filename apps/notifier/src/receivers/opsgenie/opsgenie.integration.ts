@@ -40,6 +40,7 @@ const MAX_ITEM = 50;
 /** The maximum total length of all names and values in `details`. */
 const MAX_DETAILS = 8000;
 
+/** One request to the Opsgenie Alert API. */
 export interface OpsgenieRequest {
   readonly method: 'POST' | 'PUT';
   readonly url: string;

@@ -56,6 +56,7 @@ export function eventsV2(config: PagerdutyConfig, routingKey: string, rendering:
   return afterEnd(end, eventV2(config, routingKey, rendering), rendering);
 }
 
+/** Builds the JSON bodies for the Events API v1, in the order in which they must be sent. */
 export function eventsV1(config: PagerdutyConfig, serviceKey: string, rendering: Rendering): readonly string[] {
   const { keyHash, unacknowledgedNote } = rendering.facts;
   const end = {
@@ -75,7 +76,7 @@ function afterEnd(end: object, event: string, { facts }: Rendering): readonly st
   return facts.unacknowledgedNote === '' ? [event] : [encodeJson(end), event];
 }
 
-/** An event of the Events API v2, in JSON. Source: Alertmanager, `pagerduty`. */
+/** Encodes one event for the Events API v2. Source: Alertmanager, `pagerduty`. */
 export function eventV2(config: PagerdutyConfig, routingKey: string, rendering: Rendering): string {
   const text = (source: string): string => truncateRunes(rendering.text(source), MAX_OTHER_LENGTH);
   const url = (source: string): string => renderField(rendering, source, LINK);
@@ -105,7 +106,7 @@ export function eventV2(config: PagerdutyConfig, routingKey: string, rendering: 
   }));
 }
 
-/** An event of the Events API v1, in JSON. Like Alertmanager, it contains some members of v2. */
+/** Encodes one event for the Events API v1. As in Alertmanager, it also has some empty members of v2. */
 export function eventV1(config: PagerdutyConfig, serviceKey: string, rendering: Rendering): string {
   const action = getEventAction(rendering);
   const isTrigger = action === 'trigger';

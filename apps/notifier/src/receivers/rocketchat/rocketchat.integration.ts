@@ -73,7 +73,7 @@ function attachment(config: RocketchatConfig, rendering: Rendering): object {
   };
 }
 
-/** The outcome of a response with status 2xx. It may come from a proxy, such as a login page. */
+/** Classifies a 2xx response by its body, because it may be a proxy's login screen instead of a confirmation. */
 export function rocketchatResponseOutcome(response: HttpResponse): DeliveryOutcome {
   if (isConfirmedBy('success', response)) return DELIVERED;
   const error = findErrorInBody(response.body);

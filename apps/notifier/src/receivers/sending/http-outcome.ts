@@ -84,7 +84,7 @@ function statusReason(status: number): FailureReason {
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
-/** The JSON object in a response; null if it contains anything else. */
+/** Parses a response body as a JSON object. Null if it is anything else. */
 export function parseJsonObject(text: string): JsonObject | null {
   const value = parseJson(text);
   return isRecord(value) ? value : null;
@@ -105,7 +105,7 @@ export function errorMembers(body: string, names: readonly string[], listSeparat
   return parts.filter((part) => part !== '').join(': ');
 }
 
-/** The strings in a member that is a list; empty if there is none. */
+/** Returns the strings in the named member if it is an array, and an empty array otherwise. */
 export function stringList(object: JsonObject, name: string): string[] {
   const value = object[name];
   return Array.isArray(value) ? value.filter((item) => typeof item === 'string') : [];

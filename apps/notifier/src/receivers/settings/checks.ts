@@ -7,10 +7,12 @@ export type Checks = ValidationRules;
 /** A string, secret, or file name. An empty value means that the setting isn't set. */
 type Setting = string | Secret;
 
+/** Returns whether a string or secret isn't empty. */
 export function isSet(value: Setting): boolean {
   return (value instanceof Secret ? value.reveal() : value) !== '';
 }
 
+/** Returns `first` unless it is empty, and `second` otherwise. */
 export function firstSet<T extends Setting>(first: T, second: T): T {
   return isSet(first) ? first : second;
 }
@@ -32,18 +34,22 @@ export function hasEither<Name extends string>(own: ValueAndFile<NoInfer<Name>>,
   return valueAndFile(own, name).some(isSet);
 }
 
+/** Creates a check that fails if both a setting and its `_file` variant are set. */
 export function atMostOne<Name extends string>(own: ValueAndFile<NoInfer<Name>>, name: Name): Checks[number] {
   const key = toYamlKey(name);
   return [valueAndFile(own, name).every(isSet), `at most one of ${key} & ${key}_file must be configured`];
 }
 
+/** Creates a check that fails unless exactly one of a setting and its `_file` variant is set. */
 export function exactlyOne<Name extends string>(own: ValueAndFile<NoInfer<Name>>, name: Name): Checks[number] {
   const key = toYamlKey(name);
   return hasEither(own, name) ? atMostOne(own, name) : [true, `one of ${key} or ${key}_file must be configured`];
 }
 
-/** A secret and its file, which the entry inherits from `key` and `key_file` in `global`. It inherits both or none: a file in
- *  `global` must not replace the entry's own value. */
+/**
+ * Returns an entry's own secret and `_file` variant or, if it has neither, the pair `key` and `key_file` from `global`.
+ * They are inherited together, so that a global file can't override the entry's own value.
+ */
 export function ownOrGlobal<Name extends string, Key extends string>(
   own: ValueAndFile<NoInfer<Name>>,
   name: Name,

@@ -56,7 +56,7 @@ describe('configuration block `delivery`', () => {
     expect(decode(text)).toMatchObject({ ok: false, findings: [{ path, message }] });
   });
 
-  it('reports all errors at once', () => {
+  it('reports all errors in one run', () => {
     const result = decode('timeout: 0s\nrate_limit: { per_second: -1, burst: 0 }');
     expect(result.ok ? [] : result.findings.map(({ message }) => message)).toEqual([
       'timeout must be longer than 0s',

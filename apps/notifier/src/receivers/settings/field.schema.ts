@@ -39,6 +39,7 @@ export type FieldTable = Readonly<Record<string, Field<unknown>>>;
 
 export type ValuesOf<F> = { readonly [K in keyof F]: F[K] extends Field<infer T> ? T : never };
 
+/** Defines a field from its YAML key, its decoder, and the function that formats it for the status API. */
 export function field<T>(key: string, decoder: Decoder<T>, show: (value: T) => unknown): Field<T> {
   return { key, decoder, show };
 }
@@ -144,14 +145,17 @@ export function durationMs(key: string): Field<number> {
   return field(key, withDefault(duration, 0), (ms) => (ms === 0 ? undefined : formatPrometheusDuration(ms)));
 }
 
+/** Defines a list of strings, which is empty if absent. */
 export function texts(key: string): Field<readonly string[]> {
   return field(key, withDefault(list(string), []), (value) => (value.length > 0 ? value : undefined));
 }
 
+/** Defines a map of strings, which is empty if absent. */
 export function textMap(key: string): Field<Readonly<Record<string, string>>> {
   return field(key, withDefault(map(string), {}), sorted);
 }
 
+/** Defines a map of arbitrary YAML values, which is empty if absent. */
 export function anyMap(key: string): Field<Readonly<Record<string, unknown>>> {
   return field(key, withDefault(map(any), {}), sorted);
 }

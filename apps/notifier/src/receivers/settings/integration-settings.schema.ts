@@ -187,7 +187,7 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
   };
 }
 
-/** Null if the entry has no such section. */
+/** Returns the entry's own `http_config`, or the section with another `key`. Null if the entry doesn't have it. */
 function getHttpConfig(written: object, key = 'httpConfig'): HttpConfig | null {
   return (written as Record<string, HttpConfig | null>)[key] ?? null;
 }

@@ -3,7 +3,7 @@ import { HIDDEN, Secret } from '@tocsin/config/secret';
 import { quote } from '@tocsin/go/text/quote';
 import { checkHttpUrl, httpUrl } from '@tocsin/http/client/url.schema';
 
-/** An HTTP URL; '' for null, `fallback` if absent. An empty text is invalid. */
+/** Creates a decoder for an HTTP URL. It gives `fallback` if the value is absent and '' for null, and rejects ''. */
 export function urlOr(fallback: string): Decoder<string> {
   return withDefault(nullAs('', httpUrl), fallback);
 }

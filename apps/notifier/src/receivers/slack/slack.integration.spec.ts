@@ -268,7 +268,7 @@ describe('buildSlackMessage', () => {
     ['an acknowledgement', { loudness: 'quiet', acknowledgement }, undefined, '#439fe0'],
     ['an acknowledgement of some alerts', { loudness: 'quiet', acknowledgement: partly }, undefined, 'danger'],
     ['an acknowledgement without an escalation policy', { acknowledgement }, undefined, '#439fe0'],
-  ])('has for %s its own pretext and colour', (_, notification, pretext, color) => {
+  ])('has for %s its own pretext and color', (_, notification, pretext, color) => {
     const message = JSON.parse(renderMessageText({ pretext: '<!channel>', color: 'danger' }, notification));
     const [attachment] = message.attachments;
     expect([attachment.pretext, attachment.color]).toEqual([pretext, color]);

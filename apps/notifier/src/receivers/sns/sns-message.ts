@@ -9,6 +9,7 @@ const MAX_SMS_BYTES = 1600;
 const MAX_SUBJECT_LENGTH = 99;
 const MAX_ATTRIBUTE_NAME = 256;
 
+/** A rendered SNS message and the endpoint to publish it to. */
 export interface SnsMessage {
   /** The SNS endpoint, or '' to use the region's default. */
   readonly apiUrl: string;

@@ -53,8 +53,10 @@ const MAX_LENGTH = 4096;
 /** Telegram's limit on the size of a message including its markup. */
 const MAX_BYTES = 32_768;
 
-/** The request body. After Telegram rejected the markup, `rejectedMarkup` is its error, and the message has no markup.
- *  Source: Alertmanager, `telegram`. */
+/**
+ * Builds the parameters of `sendMessage`. If `rejectedMarkup` has Telegram's error for an earlier try, it builds a
+ * fallback message without markup. Source: Alertmanager, `telegram`.
+ */
 export function buildTelegramMessage(
   config: TelegramConfig,
   rendering: Rendering,
@@ -125,6 +127,7 @@ export function parseChatId(text: string): string | null {
   return /^[+-]?\d{1,19}$/.test(text) ? String(BigInt(text.replace('+', ''))) : null;
 }
 
+/** Classifies a response from Telegram. Every error status is retried, and a 2xx response must contain `"ok": true`. */
 export function telegramOutcome(result: HttpResult, nowMs: number): DeliveryOutcome {
   const describeError = (): string => readDescription(result);
   const outcome = toDeliveryOutcome(result, nowMs, RETRY_ALL, describeError);

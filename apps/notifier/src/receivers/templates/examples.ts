@@ -89,6 +89,7 @@ function toTypicalGroup({ description, ...fields }: TypicalCase, receiver: strin
   return { description, facts: new NotificationFacts(notification, receiver, externalUrl) };
 }
 
+/** A sample notification that templates are checked against. */
 export interface TypicalGroup {
   /** Names the case in error messages, such as `a firing group`. */
   readonly description: string;

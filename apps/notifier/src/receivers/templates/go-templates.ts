@@ -106,7 +106,7 @@ class CompiledTemplates {
 
 const NO_LABEL: Rendered = { ok: true, text: '' };
 
-/** The labels in a notification are already rendered. */
+/** Creates a lookup for a notification's route labels, which are already rendered. */
 function labelsIn(routeLabels: Labels): RouteLabelLookup {
   return (name) => ({ ok: true, text: labelValue(routeLabels, name) ?? '' });
 }

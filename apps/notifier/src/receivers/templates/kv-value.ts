@@ -64,12 +64,12 @@ export const KV: MapType = mapType(STRING, 'template.KV', {
   String: method(signature([], STRING), (self) => pairsText(listPairs(self))),
 });
 
-/** The value of labels or annotations in templates. It does not copy them. */
+/** Wraps labels or annotations as Alertmanager's `template.KV`, without copying them. */
 export function kvValue(labels: Labels): GoMap {
   return new RecordMap(KV, labels);
 }
 
-/** `alertname` first, the others by bytes. */
+/** Orders label names with `alertname` first and the rest by their bytes. */
 function compareNames(a: string, b: string): number {
   if (a === 'alertname' || b === 'alertname') return a === b ? 0 : a === 'alertname' ? -1 : 1;
   return compareBytes(a, b);

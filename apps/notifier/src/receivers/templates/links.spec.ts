@@ -43,7 +43,7 @@ describe('buildGroupLinks', () => {
     expect(decodeURIComponent(buildGroupLinks(facts).group)).toBe(`http://a.test/#/alerts?${query}`);
   });
 
-  it('open the only alert, and name the receiver of the route if somebody else is notified in a step', () => {
+  it('open the only alert, and name the receiver of the route if someone else is notified in a step', () => {
     const facts = new NotificationFacts(
       aNotification({ groupLabels: {}, groupReceiver: 'db' }),
       'alice',

@@ -10,6 +10,7 @@ export interface GroupLinks {
   readonly group: string;
 }
 
+/** Builds the web UI links for a notification's receiver and alert group. */
 export function buildGroupLinks({
   externalUrl,
   groupReceiver,
@@ -23,7 +24,7 @@ export function buildGroupLinks({
   return { alerts, group: `${alerts}${filter === '' ? '' : `&filter=${urlPart(filter)}`}${only}` };
 }
 
-/** Alerts can contain any text instead of a URL, also `javascript:` URLs. */
+/** Returns whether the text is an HTTP or HTTPS URL. Alerts can contain anything, including `javascript:` URLs. */
 export function isHttpUrl(text: string): boolean {
   return /^https?:\/\//i.test(text);
 }
@@ -31,7 +32,7 @@ export function isHttpUrl(text: string): boolean {
 /** Characters that are invalid in URLs, or end a link in Markdown or Slack's markup. */
 const UNSAFE = /[\s\p{Cc}"()<>\\|`]/gu;
 
-/** An HTTP URL that is safe in links of any markup; '' for other texts. */
+/** Escapes an HTTP URL so that it is safe as a link in any markup. Returns '' for any other text. */
 export function httpUrl(text: string): string {
   const url = text.trim();
   return isHttpUrl(url) ? url.replace(UNSAFE, percentEncode) : '';

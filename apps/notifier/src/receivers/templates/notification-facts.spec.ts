@@ -55,7 +55,7 @@ describe.each([
     expect(render(name, {})).not.toContain('silenced');
   });
 
-  it.each(BODIES)('say who works on which alerts: %s', (name) => {
+  it.each(BODIES)('say who acknowledged which alerts: %s', (name) => {
     const [db1, db2, db3] = ['db1', 'db2', 'db3'].map((instance) =>
       aNotifiedAlert({ labels: { alertname: 'DiskFull', instance } }),
     );
@@ -90,7 +90,7 @@ describe.each([
     expect(render('slack.default.text', { alerts: [taken] })).toContain('by &lt;!here&gt;');
   });
 
-  it('have another title and colour than for resolved alerts', () => {
+  it('have another title and color than for resolved alerts', () => {
     expect(render('slack.default.title', { suppression })).toContain('[SILENCED]');
     expect(render('slack.default.title', {})).toContain('[RESOLVED]');
     expect(render('slack.default.color', { suppression })).toBe('#808080');

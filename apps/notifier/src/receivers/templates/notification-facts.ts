@@ -190,7 +190,7 @@ export class NotificationFacts {
   }
 }
 
-/** The pairs that all label sets contain. */
+/** Returns the labels that have the same value in all sets. */
 export function commonPairs(sets: readonly Labels[]): Labels {
   const [first, ...others] = sets;
   if (first === undefined || others.length === 0) return first ?? NO_LABELS;

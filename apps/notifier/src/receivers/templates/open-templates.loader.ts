@@ -18,6 +18,7 @@ export interface TemplateFile {
   readonly at: number;
 }
 
+/** An error in a template file, or in the pattern that names it. */
 export interface TemplateFileError {
   /** Position of the pattern in `templates`. */
   readonly at: number;

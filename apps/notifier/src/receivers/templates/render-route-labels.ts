@@ -2,6 +2,7 @@ import { type Labels, createLabels, labelValue } from '@tocsin/labels/label-set'
 import type { NotificationFacts } from './notification-facts';
 import type { Rendered, Templates } from './templates';
 
+/** The result of rendering a route's labels, with an error for each template that failed. */
 export interface RenderedLabels {
   /** The labels that rendered successfully. */
   readonly labels: Labels;

@@ -105,7 +105,7 @@ describe('renderMessage', () => {
     expect(of).toHaveBeenCalledOnce();
   });
 
-  it('creates a fallback message also if a bug prevents the configured one', () => {
+  it('creates a fallback message even if a bug prevents the configured one', () => {
     const make = (rendering: Rendering): string => {
       if (rendering.fallback === null) throw new TypeError('a bug');
       return rendering.text('{{ .Status }}', 'subject');

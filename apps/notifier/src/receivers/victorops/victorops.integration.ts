@@ -36,7 +36,7 @@ export function buildVictoropsMessages(
   return [new Map(Object.entries(end)), message];
 }
 
-/** Source: Alertmanager, `victorops`. */
+/** Builds the body of one request. Source: Alertmanager, `victorops`. */
 export function buildVictoropsMessage(config: VictoropsConfig, rendering: Rendering): ReadonlyMap<string, string> {
   const own = Object.entries(config.customFields).map(
     ([name, source]) => [name, renderField(rendering, source, RULES.message)] as const,

@@ -182,7 +182,7 @@ describe('buildWebhookMessage', () => {
     expect(bodyOf([resolved, aNotifiedAlert()])['status']).toBe('firing');
   });
 
-  it('says who works on an alert', () => {
+  it('says who acknowledged an alert', () => {
     const { alerts } = bodyOf([aNotifiedAlert({ acknowledgedBy: 'alice' }), aNotifiedAlert()]);
     expect(alerts).toEqual([
       expect.objectContaining({ acknowledgedBy: 'alice' }),

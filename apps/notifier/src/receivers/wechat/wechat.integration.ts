@@ -94,7 +94,7 @@ const EXPIRED_TOKEN: ReadonlySet<number> = new Set([40_014, 42_001]);
 /** The error codes that mean that WeChat is busy or rate limiting. Source: WeChat, global error codes. */
 const BUSY: ReadonlySet<unknown> = new Set([-1, 45_009, 45_011, 45_033]);
 
-/** The outcome of a response with status 2xx to a message. */
+/** Classifies a 2xx response by its `errcode`. Calls `onTokenExpired` if WeChat no longer accepts the token. */
 function messageOutcome({ body }: HttpResponse, onTokenExpired: () => void): DeliveryOutcome {
   const json = parseJsonObject(body);
   const code = json?.['errcode'] ?? (json === null ? -1 : 0);

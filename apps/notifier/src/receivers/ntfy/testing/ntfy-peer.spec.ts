@@ -11,7 +11,7 @@ function ofSize(bytes: number): string {
   return JSON.stringify({ ...message, click: 'x'.repeat(bytes - JSON.stringify(message).length) });
 }
 
-/** The answers of ntfy's server to messages for the topic `ops`: the code of the error, or members of the message. */
+/** The responses of ntfy's server to messages for the topic `ops`: the code of the error, or members of the message. */
 const ANSWERS: readonly (readonly [what: string, message: object | string, answer: number | object])[] = [
   ['a topic only', {}, { topic: 'ops', message: 'triggered', event: 'message' }],
   ['text with white space', { title: ' a ', message: '\nb\n' }, { title: 'a', message: 'b' }],
@@ -57,7 +57,7 @@ describe('NtfyPeer', () => {
     return answer;
   }
 
-  it.each(ANSWERS)('answers like ntfy to %s', async (_, message, answer) => {
+  it.each(ANSWERS)('responds like ntfy to %s', async (_, message, answer) => {
     const { url } = await startNtfy();
     expect(await post(url, message)).toMatchObject(typeof answer === 'number' ? { code: answer } : answer);
   });
@@ -77,7 +77,7 @@ describe('NtfyPeer', () => {
     [`Basic ${btoa('alice:wrong')}`, 40101],
     ['Bearer tk_wrong', 40101],
     ['', 40301],
-  ])('answers to the authorization %j with the error %s', async (authorization, code) => {
+  ])('responds to the authorization %j with the error %s', async (authorization, code) => {
     const { url } = await startNtfy({ name: 'alice', password: 'pass', token: 'tk_alice', topics: ['ops'] });
     expect((await post(url, {}, { authorization })).code).toBe(code);
   });

@@ -18,7 +18,7 @@ const toZone = memoize(MAX_ZONES, (name: string): Zone => {
   return zone;
 });
 
-/** The zone of an offset such as `+02:00` or `UTC+2`. */
+/** Parses an offset such as `+02:00` or `UTC+2` as a fixed time zone. Null if the name isn't an offset. */
 function offsetZone(name: string): Zone | null {
   const [, sign, hours, minutes = 0] = /^(?:UTC|GMT)?([+-])(\d{1,2})(?::?(\d\d))?$/i.exec(name) ?? [];
   if (sign === undefined) return null;
@@ -26,7 +26,7 @@ function offsetZone(name: string): Zone | null {
   return fixedZone(name, sign === '-' ? -offsetSec : offsetSec);
 }
 
-/** `Europe/Berlin` for `europe/berlin`; the same name if there is no such zone. */
+/** Corrects the case of a zone name such as `europe/berlin`. An unknown name is returned unchanged. */
 function canonicalName(name: string): string {
   try {
     return new Intl.DateTimeFormat('en-GB', { timeZone: name }).resolvedOptions().timeZone;
@@ -35,8 +35,10 @@ function canonicalName(name: string): string {
   }
 }
 
-/** The format consists of tokens of Moment or Java (`YYYY-MM-DD HH:mm`), or is a layout of Go (`2006-01-02 15:04`) or of `strftime`
- *  (`%Y-%m-%d %H:%M`), or the name of a standard. */
+/**
+ * Formats a time. The format can use Moment or Java tokens (`YYYY-MM-DD HH:mm`), a Go layout (`2006-01-02 15:04`),
+ * `strftime` directives (`%Y-%m-%d %H:%M`), or the name of a standard (`RFC3339`).
+ */
 export function formatDate(instant: Instant, format: string): string {
   const standard = STANDARDS[format.toUpperCase().replace(/[- ]/g, '')];
   if (standard !== undefined) return formatTime(instant, standard);

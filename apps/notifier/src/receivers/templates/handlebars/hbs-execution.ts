@@ -41,6 +41,7 @@ export class HbsExecution {
   }
 }
 
+/** Builds the error message for an unknown name, suggesting a similar one from `known`. */
 export function unknownName(kind: '' | 'helper ' | 'option ', name: string, known: readonly string[]): string {
   const similar = findSimilarName(name, known);
   return `there is no ${kind}"${name}"${similar === null ? '' : `; did you mean "${similar}"?`}`;
@@ -229,7 +230,7 @@ interface HandlebarsError extends Error {
   readonly column?: number;
 }
 
-/** An error of Handlebars in the form of errors of Go templates, in one line: `handlebars:NAME:LINE:COLUMN: …`. */
+/** Formats a Handlebars error as one line in the style of Go's template errors: `handlebars:NAME:LINE:COLUMN: …`. */
 export function hbsErrorText(error: unknown, name: string, source: string, helpers: readonly string[]): string {
   if (error instanceof HbsTemplateError) return error.message;
   const { message, lineNumber, column } = error as HandlebarsError;

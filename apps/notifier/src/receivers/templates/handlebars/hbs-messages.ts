@@ -82,7 +82,7 @@ function section(markup: Markup, heading: string, list: string): string {
   );
 }
 
-/** The alerts of a notification: first what is firing, then what is resolved. `end` follows after an empty line. */
+/** Builds the template that lists the firing alerts, then the resolved ones. `end` follows after a blank line. */
 function message(markup: Markup, end = ''): string {
   const sections = [
     section(markup, 'New', 'new'),

@@ -37,21 +37,23 @@ export class HbsDuration {
 /** Marks objects in which every name exists: a missing label is empty, not a mistake. */
 const HAS_ALL_NAMES = Symbol('has all names');
 
+/** Wraps labels so that a template renders a missing one as empty instead of failing. */
 export function emptyIfMissing(labels: Labels): Labels {
   return new Proxy(labels, { has: () => true });
 }
 
+/** Returns whether a template may look up this name in the object. Every name is allowed in labels. */
 export function hasName(value: object, name: string): boolean {
   return HAS_ALL_NAMES in value || Object.hasOwn(value, name);
 }
 
-/** Whether `if` treats the value as false. */
+/** Returns whether `{{#if}}` treats the value as false. */
 export function isEmpty(value: unknown): boolean {
   if (Array.isArray(value)) return value.length === 0;
   return value === undefined || value === null || value === false || value === '' || value === 0;
 }
 
-/** How a template shows a value: labels as `name=value`, alerts by their titles. */
+/** Converts a value to the text that a template shows: labels become `name=value`, and alerts become their titles. */
 export function toText(value: unknown): string {
   if (value === undefined || value === null) return '';
   if (typeof value !== 'object') return String(value as string | number | boolean);

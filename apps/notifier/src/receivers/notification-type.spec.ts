@@ -12,7 +12,7 @@ import { buildWebhookMessage } from './webhook/webhook.integration';
 import { wantsAcknowledgements } from './webhook/webhook.schema';
 
 const go = new GoTemplates(() => 0);
-// As the file of the built-in templates is called.
+// This is the name of the file with the built-in templates.
 go.add('default.tmpl', '{{ define "a b" }}{{ template "c" . }}{{ end }}{{ define "c" }}{{ .News }}{{ end }}');
 go.add('loop.tmpl', '{{ define "loop" }}{{ if false }}{{ template "loop" . }}{{ end }}{{ end }}');
 const handlebars = new HbsTemplates([{ name: 'own', text: '{{#if acknowledgement}}!{{/if}}' }], () => 0);
@@ -22,7 +22,7 @@ const taken = { ...free, fingerprint: 'b', acknowledgedBy: 'bob' };
 const acknowledgement = { by: 'bob', atMs: 1, note: 'db1: looking', untilMs: null };
 const acknowledged = { reason: 'acknowledged', alerts: [taken], acknowledgement } as const;
 
-describe('the news in templates', () => {
+describe('.News in templates', () => {
   const previous = { sequence: 1, atMs: 1, firing: ['a'], resolved: [], acknowledged: { a: 1 } };
   it.each<[string, Partial<Notification>]>([
     ['call', { reason: 'new alerts added', alerts: [taken, free] }],
@@ -36,7 +36,7 @@ describe('the news in templates', () => {
     ['unacknowledged', { reason: 'some alerts resolved', previous }],
     ['resolved', { reason: 'all alerts resolved', alerts: [{ ...free, endsAtMs: 1 }] }],
     ['unknown', { reason: 'no data', alerts: [{ ...free, endsAtMs: 1 }] }],
-  ])('is %s, also with max_alerts (%#)', (text, changes) => {
+  ])('is %s, even with max_alerts (%#)', (text, changes) => {
     const facts = new NotificationFacts(aNotification({ alerts: [free], ...changes }), 'team', '').limitedTo(1);
     expect(go.of(facts).text('{{ .News }}')).toEqual({ ok: true, text });
     expect(handlebars.of(facts).text('{{news}}')).toEqual({ ok: true, text });
@@ -72,13 +72,13 @@ describe('the payload of a webhook', () => {
     [{ text: '{{ .Acknowledgement }}' }, acknowledged, 'Acknowledged by bob (db1, looking)'],
     ['text: {{ .Acknowledgement }}', acknowledged, 'Acknowledged by bob (db1, looking)'],
     [{ text: '{{ .Acknowledgement }}' }, { alerts: [taken] }, 'Acknowledged by bob (DiskFull db1)'],
-  ])('%j has who works on the alerts as a text, although it is read as YAML', (payload, changes, text) => {
+  ])('%j has who acknowledged the alerts as a text, although it is read as YAML', (payload, changes, text) => {
     const message = rendered((rendering) => buildWebhookMessage({ payload }, rendering, 0), changes, go);
     expect(JSON.parse(message)).toEqual({ text });
   });
 });
 
-describe('an own priority', () => {
+describe('a configured priority', () => {
   it.each<[string, Partial<Notification>, string]>([
     ['quiet news in a step', { reason: 'some alerts resolved', loudness: 'quiet' }, '1'],
     ['an acknowledgement', acknowledged, '-1'],

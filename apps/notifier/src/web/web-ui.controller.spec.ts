@@ -41,7 +41,7 @@ afterEach(async () => {
 const browser = { accept: 'text/html,application/xhtml+xml,*/*;q=0.8' };
 
 describe('GET /', () => {
-  it('returns the web page to browsers, each time with a new nonce', async () => {
+  it('returns the web UI to browsers, each time with a new nonce', async () => {
     await start();
     const nonces = await Promise.all(
       [1, 2].map(async () => {
