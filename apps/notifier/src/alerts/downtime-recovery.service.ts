@@ -71,8 +71,8 @@ export class DowntimeRecoveryService {
   }
 
   /**
-   * Blocks flushes until the next heartbeat. Call it when Redis is back after an outage: the alerts there may have timed
-   * out because no notifier could refresh them, and the next heartbeat detects that.
+   * Blocks flushes until the next heartbeat. Call it when Redis is back after an outage: the alerts there may have
+   * timed out because no notifier could refresh them, and the next heartbeat detects that.
    */
   waitForHeartbeat(): void {
     this.clearAtMs = null;

@@ -9,8 +9,8 @@ import recoverLivenessLua from './commands/recoverLiveness-1.lua';
 /** Heartbeats of all notifiers of an installation. They show whether there was a time without any running notifier. */
 export abstract class Liveness {
   /**
-   * Records a heartbeat. If the previous one is older than `DOWNTIME_AFTER_MS`, it reports the downtime instead, and keeps
-   * doing so until `recovered` is called. The first start of an installation doesn't count as downtime.
+   * Records a heartbeat. If the previous one is older than `DOWNTIME_AFTER_MS`, it reports the downtime instead, and
+   * keeps doing so until `recovered` is called. The first start of an installation doesn't count as downtime.
    */
   abstract beat(nowMs: number): Promise<Beat>;
 

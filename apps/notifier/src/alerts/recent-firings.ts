@@ -5,7 +5,10 @@ const WINDOW_MS = 60 * 60_000;
 /** Limits the size of an alert that flaps every few seconds. */
 const MAX_RETURNS = 99;
 
-/** Returns the `returnsAtMs` of an alert after `merged` has replaced `stored`, with `nowMs` appended if the alert is firing again. */
+/**
+ * Returns the `returnsAtMs` of an alert after `merged` has replaced `stored`, with `nowMs` appended if the alert is
+ * firing again.
+ */
 export function trackReturns(stored: Alert, merged: Alert, nowMs: number): Alert['returnsAtMs'] {
   // Only the merge after a Redis outage brings alerts that already have this field.
   if (merged.returnsAtMs !== undefined) return merged.returnsAtMs;

@@ -65,7 +65,9 @@ export async function runCommit(
   return { position, written: written === 1, refused: readAlertTexts(rest) };
 }
 
-/** Builds the lists that `commitAlerts-N.lua` describes. Bodies are passed separately, because they are already JSON. */
+/**
+ * Builds the lists that `commitAlerts-N.lua` describes. Bodies are passed separately, because they are already JSON.
+ */
 function encodeWrites(writes: readonly AlertWrite[]) {
   const bodies: string[] = [];
   const stores = { fingerprints: [] as string[], expected: [] as string[], times: [] as string[] };
@@ -168,7 +170,9 @@ function decodeState({ unreadable }: RedisSource, { fingerprint, texts }: RawAle
   return { fingerprint, alert: meta === '' ? null : unreadable.read('alerts', fingerprint, read) };
 }
 
-/** Deletes an alert without waiting. Redis runs commands in order, so the next one on this connection sees the deletion. */
+/**
+ * Deletes an alert without waiting. Redis runs commands in order, so the next one on this connection sees the deletion.
+ */
 function removeAlert({ redis, keys }: RedisSource, fingerprint: string): void {
   for (const key of [keys.alerts(), keys.alertMeta(), keys.alertSettled()]) {
     redis.hdel(key, fingerprint).catch(() => undefined);

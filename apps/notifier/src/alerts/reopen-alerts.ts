@@ -6,7 +6,10 @@ import { batchWrites } from './plan-writes';
 /** The maximum number of attempts when other notifiers change the same alerts concurrently. */
 const MAX_ATTEMPTS = 10;
 
-/** Commits the write that `plan` returns for each alert. Retries alerts with a conflict, and gives up silently after 10 attempts. */
+/**
+ * Commits the write that `plan` returns for each alert. Retries alerts with a conflict, and gives up silently after 10
+ * attempts.
+ */
 export async function rewriteAlerts(
   store: Pick<AlertStore, 'alerts' | 'commit'>,
   fingerprints: readonly string[],
@@ -25,7 +28,9 @@ export async function rewriteAlerts(
   }
 }
 
-/** Puts resolved alerts back into groups that they have left, so that the next flush can send a resolved notification. */
+/**
+ * Puts resolved alerts back into groups that they have left, so that the next flush can send a resolved notification.
+ */
 export function reopenAlerts(
   store: Pick<AlertStore, 'alerts' | 'commit'>,
   fingerprints: readonly string[],

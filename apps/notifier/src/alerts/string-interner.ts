@@ -9,7 +9,10 @@ const OVERHEAD_BYTES = 64;
 /** Longer strings aren't interned. The limit leaves room for a `generatorURL`, which contains the rule's expression. */
 const MAX_LENGTH = 4_096;
 
-/** The number of distinct values after which the interner decides whether a label's values repeat (`job`) or not (`pod`). */
+/**
+ * The number of distinct values after which the interner decides whether a label's values repeat (`job`) or not
+ * (`pod`).
+ */
 const SAMPLE_SIZE = 1_000;
 
 interface LabelValues {
@@ -18,7 +21,9 @@ interface LabelValues {
   hits: number;
 }
 
-/** Deduplicates equal strings to save memory: 100,000 alerts typically have only a few thousand distinct label values. */
+/**
+ * Deduplicates equal strings to save memory: 100,000 alerts typically have only a few thousand distinct label values.
+ */
 export class StringInterner {
   /** The interned values by label name. Null for a high-cardinality label, whose values aren't interned. */
   private known = new Map<string, LabelValues | null>();

@@ -31,14 +31,19 @@ export function whyResolved(alert: Ended, nowMs: number): WhyResolved | null {
 /** An end time at most this far after the alert's arrival is taken to mean "now", from a sender whose clock is fast. */
 const CLOCK_DIFFERENCE_MS = 10_000;
 
-/** Describes why an alert has ended, such as "71, threshold 80" or "its series is gone". Returns null if it is firing. */
+/**
+ * Describes why an alert has ended, such as "71, threshold 80" or "its series is gone". Returns null if it is firing.
+ */
 export function resolvedText(alert: Ended, nowMs: number): string | null {
   const why = whyResolved(alert, nowMs);
   if (why === null) return null;
   return getNoDataEndReason(alert, nowMs) ?? why.value ?? RESOLVED_TEXTS[why.because];
 }
 
-/** Returns the resolution to store when a firing alert resolves. It is `rule-changed` if the rule's expression has changed. */
+/**
+ * Returns the resolution to store when a firing alert resolves. It is `rule-changed` if the rule's expression has
+ * changed.
+ */
 export function determineResolution(before: Pick<Alert, 'generatorURL'>, resolved: Alert): Resolution | undefined {
   const { resolution, generatorURL } = resolved;
   if (resolution !== undefined && resolution.because !== 'no-result') return resolution;

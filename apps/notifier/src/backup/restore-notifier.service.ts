@@ -17,9 +17,9 @@ interface EncodedRow {
 /**
  * Returns the functions that write a notifier's entries into an empty state.
  *
- * Alerts and notification records are marked with `snapshotAtMs`, because the installation may have kept running after the
- * snapshot. See `pipeline/steps/restored-state.ts`. Due times are not restored: a notifier sets the missing ones when
- * it starts.
+ * Alerts and notification records are marked with `snapshotAtMs`, because the installation may have kept running after
+ * the snapshot. See `pipeline/steps/restored-state.ts`. Due times are not restored: a notifier sets the missing ones
+ * when it starts.
  */
 export function createNotifierWriters(ports: RestorePorts, snapshotAtMs: number): EntryWriters<typeof DECODE> {
   const tablesByName = new Map<string, RowStore<EncodedRow>>();
@@ -80,7 +80,9 @@ async function writeRecords(
   );
 }
 
-/** Marks the last notification as restored. A mark from an earlier restore stays, because nothing has been sent since. */
+/**
+ * Marks the last notification as restored. A mark from an earlier restore stays, because nothing has been sent since.
+ */
 function markRecord(record: NotificationRecord, snapshotAtMs: number): NotificationRecord {
   const { lastNotified } = record;
   return lastNotified === null ? record : { ...record, lastNotified: { snapshotAtMs, ...lastNotified } };

@@ -8,7 +8,9 @@ import { RejectedAlertsService } from './rejected-alerts.service';
 
 /** The command-line options for accepting alerts. */
 export abstract class IngestOptions {
-  /** The maximum number of alerts with the same name. Null if there is no limit. Source: `--alerts.per-alertname-limit`. */
+  /**
+   * The maximum number of alerts with the same name. Null if there is no limit. Source: `--alerts.per-alertname-limit`.
+   */
   abstract readonly perAlertnameLimit: number | null;
 }
 

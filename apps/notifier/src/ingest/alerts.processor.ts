@@ -16,8 +16,8 @@ export class AlertsProcessor {
   ) {}
 
   /**
-   * Stores the alerts of a message. On a full disk, it succeeds even though the alerts are only in memory. Otherwise, an
-   * evaluator in the same process would keep retrying and stop evaluating rules.
+   * Stores the alerts of a message. On a full disk, it succeeds even though the alerts are only in memory. Otherwise,
+   * an evaluator in the same process would keep retrying and stop evaluating rules.
    */
   async process(message: AlertsMessage): Promise<void> {
     const nowMs = this.clock.nowMs();
@@ -26,17 +26,20 @@ export class AlertsProcessor {
       .map((alert) => toReceivedAlert(alert, message.slotMs, nowMs));
     const resolved = alerts.filter((alert) => isResolved(alert, nowMs)).length;
     this.metrics.alertsReceived('queue', { firing: alerts.length - resolved, resolved });
-    // Alerts that the heap limit rejects don't fail the message, because the evaluator sends them again while they fire.
+    // Alerts that the heap limit rejects don't fail the message, because the evaluator sends them again while they
+    // fire.
     await this.ingestAlerts.ingest(alerts, nowMs).catch((error: unknown) => {
       if (!tookEffect(error)) throw error;
     });
   }
 
   /**
-   * Returns whether a firing alert has waited in Redis past its end and must be ignored. If it still fires, its evaluator sends it again.
+   * Returns whether a firing alert has waited in Redis past its end and must be ignored. If it still fires, its
+   * evaluator sends it again.
    *
-   * A delayed alert normally gets a new lifetime. That is wrong for an alert that is already firing here, because it would
-   * keep a Watchdog alive for a dead evaluator, and for a very old alert, which may have resolved and been deleted since.
+   * A delayed alert normally gets a new lifetime. That is wrong for an alert that is already firing here, because it
+   * would keep a Watchdog alive for a dead evaluator, and for a very old alert, which may have resolved and been
+   * deleted since.
    */
   private isOutdated(alert: AlertMessage, slotMs: number, nowMs: number): boolean {
     const { labels, startsAtMs, endsAtMs, evaluatedAtMs = slotMs } = alert;
@@ -48,7 +51,10 @@ export class AlertsProcessor {
   }
 }
 
-/** Converts an evaluator's message that arrives at `nowMs` to an alert. `slotMs` is the default evaluation time, epoch ms. */
+/**
+ * Converts an evaluator's message that arrives at `nowMs` to an alert. `slotMs` is the default evaluation time, epoch
+ * ms.
+ */
 export function toReceivedAlert(message: AlertMessage, slotMs: number, nowMs: number): Alert {
   const { evaluatedAtMs = slotMs, firedWhileQueued: _, ...fields } = message;
   return {

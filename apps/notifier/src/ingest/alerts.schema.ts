@@ -40,8 +40,8 @@ export interface PostDefaults {
 }
 
 /**
- * Parses the body of `POST /api/v2/alerts` and fills in defaults. A wrong type or a missing field throws a `ProblemError`, other
- * errors reject only their alert. Source: Alertmanager's API, also for error messages and codes.
+ * Parses the body of `POST /api/v2/alerts` and fills in defaults. A wrong type or a missing field throws a
+ * `ProblemError`, other errors reject only their alert. Source: Alertmanager's API, also for error messages and codes.
  *
  * This is the hottest code of the notifier, so it is written by hand and reads the body in one pass.
  */
@@ -163,16 +163,24 @@ class PostReader {
   }
 }
 
-/** Whether an evaluator of version 0.3 sent the alert. Only Tocsin's evaluators send `resolution`, and later versions add `v`. */
+/**
+ * Whether an evaluator of version 0.3 sent the alert. Only Tocsin's evaluators send `resolution`, and later versions
+ * add `v`.
+ */
 function isFromOldEvaluator(item: object): boolean {
   return 'resolution' in item && !('v' in item);
 }
 
-/** Fields that only Tocsin's evaluators send. Invalid values are ignored, because Alertmanager ignores unknown fields. */
+/**
+ * Fields that only Tocsin's evaluators send. Invalid values are ignored, because Alertmanager ignores unknown fields.
+ */
 interface EvaluatorFields {
   /** Why the alert resolved. See `Resolution`. */
   readonly resolution?: unknown;
-  /** The evaluation time, epoch ms. It orders this alert among those that arrive through the queue or from other evaluators. */
+  /**
+   * The evaluation time, epoch ms. It orders this alert among those that arrive through the queue or from other
+   * evaluators.
+   */
   readonly evaluatedAtMs?: unknown;
 }
 

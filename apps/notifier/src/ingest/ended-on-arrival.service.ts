@@ -14,8 +14,8 @@ const MAX_REMEMBERED = 10_000;
 const STEPS = 256;
 
 /**
- * Detects alerts that have already ended when they arrive, which means that no one is notified of them. Counts them, and
- * logs the first one of each sender and rule.
+ * Detects alerts that have already ended when they arrive, which means that no one is notified of them. Counts them,
+ * and logs the first one of each sender and rule.
  */
 export class EndedOnArrivalService {
   private readonly ended = new Map<string, EndedOnArrival>();
@@ -86,8 +86,8 @@ export interface EndedOnArrival {
 }
 
 /**
- * An alert that arrives this many times with an ever later end must still be firing at its sender. The end of a resolved
- * alert doesn't change, although two senders can report different ones.
+ * An alert that arrives this many times with an ever later end must still be firing at its sender. The end of a
+ * resolved alert doesn't change, although two senders can report different ones.
  */
 const MIN_MESSAGES = 3;
 

@@ -17,7 +17,9 @@ const FULL_SHARE = 0.9;
 /** The share by which the heap must grow between two forced collections while it isn't full. */
 const MIN_GROWTH_SHARE = 0.02;
 
-/** The time between two checks in the background, and the minimum time between two forced collections of a full heap. */
+/**
+ * The time between two checks in the background, and the minimum time between two forced collections of a full heap.
+ */
 const CHECK_INTERVAL_MS = 30_000;
 
 /** How long the heap must have had room before the alert resolves, so that it doesn't flap. */
@@ -45,7 +47,10 @@ export interface HeapLimitParts {
   readonly log: Log;
 }
 
-/** Rejects new alerts while the heap is nearly full, and raises the built-in alert `TocsinMemoryFull` meanwhile (ADR 36). */
+/**
+ * Rejects new alerts while the heap is nearly full, and raises the built-in alert `TocsinMemoryFull` meanwhile (ADR
+ * 36).
+ */
 export class HeapLimitService {
   /** The result of the last forced collection. Null if there was none. */
   private collected: { readonly atMs: number; readonly liveBytes: number } | null = null;
@@ -101,7 +106,10 @@ export class HeapLimitService {
     return admitted;
   }
 
-  /** Returns whether the heap is full. It forces a garbage collection to confirm that, but only when usage is near the limit. */
+  /**
+   * Returns whether the heap is full. It forces a garbage collection to confirm that, but only when usage is near the
+   * limit.
+   */
   private isFull(): boolean {
     const { heap, clock } = this.parts;
     const fullBytes = heap.limitBytes * FULL_SHARE;
@@ -169,7 +177,10 @@ function toAlertLabels(hostname: string): Alert['labels'] {
   return { alertname: 'TocsinMemoryFull', instance: hostname, severity: 'critical' };
 }
 
-/** Returns whether an alert is about Tocsin itself. The names of all built-in alerts and monitoring rules have this prefix. */
+/**
+ * Returns whether an alert is about Tocsin itself. The names of all built-in alerts and monitoring rules have this
+ * prefix.
+ */
 function isBuiltIn({ labels }: Alert): boolean {
   return labelValue(labels, 'alertname')?.startsWith('Tocsin') ?? false;
 }

@@ -56,7 +56,8 @@ export class IngestAlertsService {
   private async ingestSlice(alerts: readonly Alert[], nowMs: number): Promise<void> {
     let pending = alerts;
     for (let round = 0; round < MAX_ROUNDS; round++) {
-      // Don't use `nowMs`: if this request had to wait, alerts stored in the meantime would appear to be from the future.
+      // Don't use `nowMs`: if this request had to wait, alerts stored in the meantime would appear to be from the
+      // future.
       const currentMs = Math.max(nowMs, this.clock.nowMs());
       const planned = batchWrites(planWrites(this.alertStore.alerts, pending, currentMs));
       // Alerts that need no write may not have reached the disk yet. An empty commit waits until they have.
@@ -76,7 +77,9 @@ export class IngestAlertsService {
     throw new IngestContentionError(pending.length);
   }
 
-  /** Returns the first flush time for each group of the stored alerts. A group that is already scheduled keeps its time. */
+  /**
+   * Returns the first flush time for each group of the stored alerts. A group that is already scheduled keeps its time.
+   */
   private planFirstFlushes(writes: readonly AlertWrite[], nowMs: number): Arm[] {
     const { groups, config } = this.active;
     const arms = new Map<string, Arm>();

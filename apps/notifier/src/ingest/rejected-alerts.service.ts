@@ -95,7 +95,8 @@ export class RejectedAlertsService {
     const source = this.sourcesByKey.get(sourceKey) ?? { loggedAtMs: null, repeats: 0, events: null };
     setNewest(this.sourcesByKey, MAX_REMEMBERED_SOURCES, sourceKey, source);
     const isLogDue = source.loggedAtMs === null || hasPassed(LOG_INTERVAL_MS, source.loggedAtMs, nowMs);
-    // Neither unauthenticated clients nor one noisy sender may use up the budgets and hide the mistake of another sender.
+    // Neither unauthenticated clients nor one noisy sender may use up the budgets and hide the mistake of another
+    // sender.
     const mayUseReserve = isLogDue && rejection.status !== 401 && rejection.status !== 429;
 
     if (isLogDue && this.logBudget.spend(1, mayUseReserve, nowMs)) this.writeLog(rejection, source, nowMs);
@@ -128,7 +129,10 @@ export class RejectedAlertsService {
     source.repeats = 0;
   }
 
-  /** Stores the rejection for each of its alerts, and returns these entries. A request whose alerts are unknown has one entry. */
+  /**
+   * Stores the rejection for each of its alerts, and returns these entries. A request whose alerts are unknown has one
+   * entry.
+   */
   private remember(rejection: Rejection, sourceKey: string, nowMs: number): RejectedAlert[] {
     const reasonKey = toReasonKey(rejection.reason);
     const rememberOne = (key: string, labelSets: readonly Labels[]): RejectedAlert => {
@@ -141,7 +145,9 @@ export class RejectedAlertsService {
     return rejection.labelSets.map((labels) => rememberOne(fingerprint(labels), [labels]));
   }
 
-  /** Returns the time of the timeline event that already describes this rejection. Null if the timeline needs a new one. */
+  /**
+   * Returns the time of the timeline event that already describes this rejection. Null if the timeline needs a new one.
+   */
   private findCurrentEventMs(key: string, reasonKey: string, nowMs: number): number | null {
     const known = this.rejectedByFingerprint.get(key);
     if (known?.reasonKey !== reasonKey || known.recordedAtMs === null) return null;

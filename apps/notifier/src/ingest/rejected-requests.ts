@@ -17,7 +17,10 @@ export function watchAlertRequests(rejectedAlerts: { report(rejection: Rejection
   };
 }
 
-/** Returns the labels of the alerts in a request body, as far as they are readable. The body may be a single alert instead of a list. */
+/**
+ * Returns the labels of the alerts in a request body, as far as they are readable. The body may be a single alert
+ * instead of a list.
+ */
 export function findLabelSets(body: unknown): Labels[] {
   const items: unknown[] = Array.isArray(body) ? body.slice(0, MAX_REJECTED_ALERTS) : [body];
   return items.flatMap((item) => {

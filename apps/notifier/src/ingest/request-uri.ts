@@ -1,4 +1,7 @@
-/** Returns whether Go's `url.ParseRequestURI` accepts the text: an absolute URI or path. Source: go-openapi, format `uri`. */
+/**
+ * Returns whether Go's `url.ParseRequestURI` accepts the text: an absolute URI or path. Source: go-openapi, format
+ * `uri`.
+ */
 export function isRequestUri(text: string): boolean {
   if (commonUrl.test(text) || text === '*') return true;
   if (/[\x00-\x1f\x7f]/.test(text)) return false;

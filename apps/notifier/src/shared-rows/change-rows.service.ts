@@ -4,8 +4,10 @@ import type { RowTables } from './row-tables';
 
 const MAX_ATTEMPTS = 100;
 
-/** Repeats `attempt` while it returns `conflict`, so `attempt` must read the row again each time. Throws after 100 conflicts, with
- *  `row` as the row's name in the error. */
+/**
+ * Repeats `attempt` while it returns `conflict`, so `attempt` must read the row again each time. Throws after 100
+ * conflicts, with `row` as the row's name in the error.
+ */
 export async function retryConflicts<Result>(
   row: string,
   attempt: () => Promise<Result | 'conflict'>,

@@ -36,8 +36,8 @@ export function trackChangedRows(tables: RowTables, clock: Clock): ChangedRows {
 /**
  * Merges the tables of a notifier that ran without Redis into the shared tables.
  *
- * Of two versions of a row, the one that was changed last wins. A deletion applies to the version that was deleted and to older
- * ones, so a change that the deleting notifier never saw survives.
+ * Of two versions of a row, the one that was changed last wins. A deletion applies to the version that was deleted and
+ * to older ones, so a change that the deleting notifier never saw survives.
  */
 export class MergeRowsService {
   constructor(
@@ -45,7 +45,9 @@ export class MergeRowsService {
     private readonly clock: Clock,
   ) {}
 
-  /** Returns the number of rows written or deleted, by table name. With `lostData`, it also merges the unchanged rows. */
+  /**
+   * Returns the number of rows written or deleted, by table name. With `lostData`, it also merges the unchanged rows.
+   */
   async merge(local: RowTables, changedRows: ChangedRows, lostData: boolean): Promise<Record<string, number>> {
     await this.removeOldTombstones();
     const counts: Record<string, number> = {};
@@ -76,8 +78,8 @@ export class MergeRowsService {
     for (const row of rows) {
       if (!this.isDeleted(kind, row) && (await this.storeIfNewer(kind, row))) written.push(row);
     }
-    // Another notifier may be merging a deletion right now. It writes the tombstone and then reads the row, and this notifier
-    // writes the row and then reads the tombstone, so at least one of them sees both.
+    // Another notifier may be merging a deletion right now. It writes the tombstone and then reads the row, and this
+    // notifier writes the row and then reads the tombstone, so at least one of them sees both.
     await this.readTombstones(written.map((row) => toDeletedRowId(kind.table, kind.idOf(row))));
     for (const row of written) {
       if (this.isDeleted(kind, row)) await this.applyTombstone(kind, kind.idOf(row));
@@ -110,7 +112,10 @@ export class MergeRowsService {
     return false;
   }
 
-  /** Brings these tombstones into the replica. A deletion that expects no row changes nothing, and its conflict loads the row. */
+  /**
+   * Brings these tombstones into the replica. A deletion that expects no row changes nothing, and its conflict loads
+   * the row.
+   */
   private async readTombstones(ids: readonly string[]): Promise<void> {
     if (ids.length === 0) return;
     await this.shared.of(DELETED_ROWS).write(ids.map((id) => ({ kind: 'delete', id, expectedVersion: 0 })));
@@ -129,7 +134,10 @@ export class MergeRowsService {
     return tombstone !== undefined && this.isCurrent(tombstone.changedAtMs, kind.changedAtMs(row));
   }
 
-  /** Returns whether the shared version wins. A timestamp from a clock that was ahead doesn't, or it would mask later changes. */
+  /**
+   * Returns whether the shared version wins. A timestamp from a clock that was ahead doesn't, or it would mask later
+   * changes.
+   */
   private isCurrent(sharedMs: number, localMs: number): boolean {
     return sharedMs === localMs || (sharedMs > localMs && !wasSetAhead(sharedMs, this.clock.nowMs()));
   }

@@ -11,7 +11,9 @@ export type OpenTable = <Row>(kind: RowKind<Row>) => RowStore<Row>;
 export class RowTables {
   private readonly storesByKind = new Map<RowKind<unknown>, RowStore<unknown>>();
 
-  /** Opens each table once, and adds `DELETED_ROWS`. Throws if a name is invalid or if two tables have the same name. */
+  /**
+   * Opens each table once, and adds `DELETED_ROWS`. Throws if a name is invalid or if two tables have the same name.
+   */
   constructor(kinds: readonly AnyRowKind[], open: OpenTable) {
     const names = new Set<string>();
     for (const kind of new Set([...kinds, DELETED_ROWS]) as Set<RowKind<unknown>>) {

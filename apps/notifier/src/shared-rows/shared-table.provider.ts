@@ -8,7 +8,8 @@ import { type AnyRowKind, RowTables } from './row-tables';
 const kindsByFactory = new WeakMap<object, AnyRowKind>();
 
 /**
- * Declares a shared table, and returns the provider of its store. List it in the `providers` of the module that owns the table.
+ * Declares a shared table, and returns the provider of its store. List it in the `providers` of the module that owns
+ * the table.
  *
  * `store` is the class by which services inject the table: `abstract class NoteStore extends RowStore<Note> {}`.
  */
@@ -18,7 +19,10 @@ export function sharedTable<Row>(store: Token<RowStore<Row>>, kind: RowKind<Row>
   return { provide: store, inject: [RowTables], useFactory };
 }
 
-/** Returns the tables that the modules of an application declare. NestJS scans all modules before it creates the first provider. */
+/**
+ * Returns the tables that the modules of an application declare. NestJS scans all modules before it creates the first
+ * provider.
+ */
 export function findSharedTables(discovery: DiscoveryService): AnyRowKind[] {
   return discovery.getProviders().flatMap(({ metatype }) => (metatype && kindsByFactory.get(metatype)) ?? []);
 }

@@ -22,7 +22,10 @@ import { knownGroups } from './state-ports';
 import { createOutageMode } from './switched-state.store';
 
 export abstract class RedisStateOptions extends RetentionOptions {
-  /** How long Redis may be unavailable before this notifier enters outage mode, ms. Default 30 000. Source: `--redis.outage-grace`. */
+  /**
+   * How long Redis may be unavailable before this notifier enters outage mode, ms. Default 30 000. Source:
+   * `--redis.outage-grace`.
+   */
   abstract readonly redisOutageGraceMs: number;
 }
 

@@ -25,7 +25,8 @@ import { StatePorts } from './state-ports';
     ...portProviders,
     OutageMetrics,
     { provide: StateConnection, useClass: RedisConnectionService },
-    // `OpenPorts` is injected so that connections are made only after the configuration and the ports have been checked.
+    // `OpenPorts` is injected so that connections are made only after the configuration and the ports have been
+    // checked.
     factory({
       provide: RedisState,
       inject: [RedisBackend, Platform, RetentionOptions, DiscoveryService, OpenPorts],

@@ -2,8 +2,8 @@
 const KEPT_MS = 90_000;
 
 /**
- * A cache of each group's next flush time, so that outage mode can continue the schedule. It has two generations, so that
- * the entries of removed groups expire.
+ * A cache of each group's next flush time, so that outage mode can continue the schedule. It has two generations, so
+ * that the entries of removed groups expire.
  */
 export class RememberedDueTimes {
   private recent = new Map<string, number>();

@@ -20,8 +20,8 @@ export interface ReplicatedRecord {
 /**
  * An in-memory copy of the last notification of each group and integration, from any notifier, and of each escalation.
  *
- * It is used while the shared notification log is unavailable, and to restore a log that was lost. It also knows which groups
- * have pending notifications, but not these notifications themselves.
+ * It is used while the shared notification log is unavailable, and to restore a log that was lost. It also knows which
+ * groups have pending notifications, but not these notifications themselves.
  */
 export class NotificationReplica {
   private readonly byGroup = new Map<string, Map<string, NotificationRecord>>();
@@ -95,8 +95,9 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
   }
 
   /**
-   * Replaces corrupt records with the replica's copies. Otherwise, the receiver would get a duplicate or miss a resolved
-   * notification. A pending notification is lost, and is marked as canceled because its delivery may be in progress.
+   * Replaces corrupt records with the replica's copies. Otherwise, the receiver would get a duplicate or miss a
+   * resolved notification. A pending notification is lost, and is marked as canceled because its delivery may be in
+   * progress.
    */
   private repaired(groupId: string, records: ReadonlyMap<string, NotificationRecord>) {
     const unreadable = [...records].filter(([, record]) => isUnreadable(record));

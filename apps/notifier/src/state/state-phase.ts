@@ -122,7 +122,10 @@ export type OutageStep =
   /** Like `merge`, but under the restore lock, because this Redis lacks data. */
   | { readonly kind: 'restore'; readonly into: RedisCheck };
 
-/** Decides what to do after a check. `found` is null if it failed, and `restoring` is this notifier's `toRestoringEpoch`. */
+/**
+ * Decides what to do after a check. `found` is null if it failed, and `restoring` is this notifier's
+ * `toRestoringEpoch`.
+ */
 export function planNextStep(
   state: StatePhase,
   found: RedisCheck | null,

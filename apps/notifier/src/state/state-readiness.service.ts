@@ -28,8 +28,10 @@ export class StateReadiness implements Readiness {
     );
   }
 
-  /** Returns why the API is unavailable, or null once the state has been restored. Unlike readiness, it stays null in a later
-   *  Redis outage. The server checks it for routes below `/api/v2` and those with the flag `needsState`. */
+  /**
+   * Returns why the API is unavailable, or null once the state has been restored. Unlike readiness, it stays null in a
+   * later Redis outage. The server checks it for routes below `/api/v2` and those with the flag `needsState`.
+   */
   readonly apiUnavailableBecause = (): string | null =>
     this.isRestored ? null : (this.notReadyBecause() ?? 'the state is being restored');
 

@@ -8,7 +8,10 @@ import type { StatePorts } from './state-ports';
 /** How long an operation waits for a paused switch before it fails. */
 const WAIT_LIMIT_MS = 10_000;
 
-/** How often, and at what interval, to retry a command that Redis rejected after losing data. A retry may use the local state. */
+/**
+ * How often, and at what interval, to retry a command that Redis rejected after losing data. A retry may use the local
+ * state.
+ */
 const MAX_ATTEMPTS = 20;
 const RETRY_MS = 100;
 

@@ -9,7 +9,10 @@ import { buildConnector, MAX_HEAD_BYTES, Pool, ProxyAgent } from './undici.clien
 const IDLE_MS = 300_000;
 const CONNECT_MS = 10_000;
 
-/** The default number of pools. URLs from templates or files can name many hosts, so the least recently used pool is closed. */
+/**
+ * The default number of pools. URLs from templates or files can name many hosts, so the least recently used pool is
+ * closed.
+ */
 const maxPools = (): number => 32;
 
 /**

@@ -9,7 +9,10 @@ import { Socks5Client } from './undici.client';
 
 /** The restrictions on outgoing connections, which protect against server-side request forgery (SSRF). */
 export interface EgressRules {
-  /** Names (`hooks.slack.com`), domains (`*.slack.com`), addresses, and ranges (`10.1.0.0/16`). An empty list allows all hosts. */
+  /**
+   * Names (`hooks.slack.com`), domains (`*.slack.com`), addresses, and ranges (`10.1.0.0/16`). An empty list allows all
+   * hosts.
+   */
   readonly allowedHosts: readonly string[];
   /** Whether to block loopback, private, and cloud metadata addresses that `allowedHosts` doesn't list explicitly. */
   readonly refusePrivate: boolean;
@@ -127,7 +130,10 @@ export function restrictLookup(policy: EgressPolicy, lookup: LookupFunction = lo
   };
 }
 
-/** Throws `EgressBlockedError` if `host` is a blocked IP address. `restrictLookup` can't check those, because they need no lookup. */
+/**
+ * Throws `EgressBlockedError` if `host` is a blocked IP address. `restrictLookup` can't check those, because they need
+ * no lookup.
+ */
 export function checkAddress(policy: EgressPolicy, host: string): void {
   const refusal = isIP(toBareHost(host)) === 0 ? null : policy.refusal(host, null);
   if (refusal !== null) throw new EgressBlockedError(refusal);
@@ -158,7 +164,8 @@ function dotted(high = 0, low = 0): string {
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * Returns the proxy for a request, or null if there is none. Throws if an environment variable has an invalid proxy URL.
+ * Returns the proxy for a request, or null if there is none. Throws if an environment variable has an invalid proxy
+ * URL.
  * Source: prometheus/common `ProxyConfig`, Go `httpproxy`.
  */
 export function selectProxy(config: ProxyConfig, url: URL, environment: Environment): URL | null {
@@ -249,14 +256,17 @@ type Connect = buildConnector.connector;
 
 const DEFAULT_PORT = '1080';
 
-/** Returns whether a proxy uses SOCKS5. With both schemes, the proxy resolves the target's name. Source: Go's HTTP client. */
+/**
+ * Returns whether a proxy uses SOCKS5. With both schemes, the proxy resolves the target's name. Source: Go's HTTP
+ * client.
+ */
 export function isSocks5({ protocol }: URL): boolean {
   return protocol === 'socks5:' || protocol === 'socks5h:';
 }
 
 /**
- * Returns a connector that reaches targets through a SOCKS5 proxy, which must respond within `timeoutMs`. `connect` opens
- * the connection to the proxy, and starts TLS inside the tunnel.
+ * Returns a connector that reaches targets through a SOCKS5 proxy, which must respond within `timeoutMs`. `connect`
+ * opens the connection to the proxy, and starts TLS inside the tunnel.
  */
 export function createSocks5Connector(proxy: URL, connect: Connect, timeoutMs: number): Connect {
   const hostname = proxy.hostname.replace(/^\[|\]$/g, '');

@@ -22,7 +22,10 @@ export interface HttpRequest {
   readonly asBytes?: boolean | undefined;
   /** Whether the request may be resent if the server closes an idle connection just then. By default, only GET is. */
   readonly isRepeatable?: boolean | undefined;
-  /** Whether a 301, 302, or 303 is followed with a GET without a body, as in Go. By default, the method and body are repeated. */
+  /**
+   * Whether a 301, 302, or 303 is followed with a GET without a body, as in Go. By default, the method and body are
+   * repeated.
+   */
   readonly redirectsAsGet?: boolean | undefined;
   /** Secrets in headers and body. They are removed from the result if the server repeats them. */
   readonly secrets?: readonly string[] | undefined;
@@ -116,7 +119,8 @@ class Handler implements Dispatcher.DispatchHandler {
 
   onResponseError(_: Dispatcher.DispatchController, error: Error): void {
     const { isRepeatable = this.call.method === 'GET' } = this.call.request;
-    // Retry on a stale keep-alive connection, as Go does. Each failure closes one, so a new connection is used eventually.
+    // Retry on a stale keep-alive connection, as Go does. Each failure closes one, so a new connection is used
+    // eventually.
     if (!this.ended && isRepeatable && wasIdle(error)) return queueMicrotask(this.sendAgain);
     this.body?.destroy(error);
     this.end({ ...failure(error), isSent: this.controller !== null, ...(this.status > 0 && { status: this.status }) });
@@ -192,8 +196,10 @@ function firstCause(error: unknown): Error {
   return error instanceof Error ? error : new Error(String(error));
 }
 
-/** Ends a request after a timeout or when its caller aborts it. Much cheaper than `AbortSignal.any`, and every notification needs
- *  one. */
+/**
+ * Ends a request after a timeout or when its caller aborts it. Much cheaper than `AbortSignal.any`, and every
+ * notification needs one.
+ */
 export class RequestLimit {
   private why: HttpFailure | null = null;
   private isSent = false;

@@ -30,7 +30,9 @@ export function tlsConfigView(tls: TlsConfig): ConfigView {
   return sectionView(tls);
 }
 
-/** Like `tlsConfigView`, but includes `insecure_skip_verify`, as Alertmanager does. Returns undefined if nothing is set. */
+/**
+ * Like `tlsConfigView`, but includes `insecure_skip_verify`, as Alertmanager does. Returns undefined if nothing is set.
+ */
 export function toOptionalTlsConfigView(tls: TlsConfig): ConfigView | undefined {
   const view = tlsConfigView(tls);
   return Object.keys(view).length > 0 ? { ...view, insecure_skip_verify: tls.insecureSkipVerify } : undefined;

@@ -19,8 +19,8 @@ export interface RequestCredentials {
 export class CredentialError extends Error {}
 
 /**
- * Collects the credentials for a request. `url` is null if the request has no URL. Files are read on every call, so that
- * rotated secrets take effect immediately. Throws a `CredentialError` if one is unavailable.
+ * Collects the credentials for a request. `url` is null if the request has no URL. Files are read on every call, so
+ * that rotated secrets take effect immediately. Throws a `CredentialError` if one is unavailable.
  */
 export async function requestCredentials(
   config: HttpConfig,
@@ -43,8 +43,9 @@ export async function requestCredentials(
 }
 
 /**
- * Returns the `Authorization` header, or null, and appends its secrets to `secrets`. Credentials in the URL take precedence
- * over `basic_auth` and `authorization`, but not over `oauth2`. Source: Go's HTTP client, and prometheus/common.
+ * Returns the `Authorization` header, or null, and appends its secrets to `secrets`. Credentials in the URL take
+ * precedence over `basic_auth` and `authorization`, but not over `oauth2`. Source: Go's HTTP client, and
+ * prometheus/common.
  */
 async function buildAuthorization(
   { basicAuth, authorization, oauth2 }: HttpConfig,
@@ -84,7 +85,9 @@ export async function resolveSecret(value: string | Secret, file: string, what: 
   return typeof value === 'string' ? value : value.reveal();
 }
 
-/** Returns the trimmed content of a file. Throws a `CredentialError` if it is unreadable or empty, as during a rewrite. */
+/**
+ * Returns the trimmed content of a file. Throws a `CredentialError` if it is unreadable or empty, as during a rewrite.
+ */
 export async function readSecretFile(file: string, what: string): Promise<string> {
   const text = await readTextFile(file).catch((error: unknown) => {
     throw new CredentialError(`unable to read ${what}: ${(error as Error).message}`, { cause: error });

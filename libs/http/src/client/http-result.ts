@@ -15,7 +15,9 @@ export interface HttpResponse {
   readonly bytes?: Uint8Array;
   /** Whether the body was longer than the limit. */
   readonly truncated: boolean;
-  /** The redacted target of the last redirect, for messages. If it wasn't followed, `status` is that of the redirect. */
+  /**
+   * The redacted target of the last redirect, for messages. If it wasn't followed, `status` is that of the redirect.
+   */
   readonly redirectedTo?: string;
   /** The status of the redirect that turned the request into a GET without a body. Absent if there was none. */
   readonly turnedIntoGetBy?: number;
@@ -31,7 +33,10 @@ export interface HttpStream extends Pick<HttpResponse, 'status' | 'headers'> {
 /** A request that got no complete response. */
 export interface HttpFailure {
   readonly kind: 'error';
-  /** `credentials` means that a secret file or an OAuth token was unavailable, and `refused` that `EgressPolicy` blocked it. */
+  /**
+   * `credentials` means that a secret file or an OAuth token was unavailable, and `refused` that `EgressPolicy` blocked
+   * it.
+   */
   readonly code: 'timeout' | 'aborted' | 'network' | 'tls' | 'credentials' | 'refused';
   /** A readable reason, without the URL. */
   readonly message: string;
@@ -51,7 +56,10 @@ export function getHeader(response: Pick<HttpResponse, 'headers'>, name: string)
   return Array.isArray(value) ? value[0] : value;
 }
 
-/** Formats a status for messages: `401`, or `401 (redirected to https://login.example/start)`. `phrase` follows the number. */
+/**
+ * Formats a status for messages: `401`, or `401 (redirected to https://login.example/start)`. `phrase` follows the
+ * number.
+ */
 export function statusText(
   { status, redirectedTo }: Pick<HttpResponse, 'status' | 'redirectedTo'>,
   phrase = '',
@@ -60,7 +68,10 @@ export function statusText(
   return redirectedTo === undefined ? text : `${text} (redirected to ${redirectedTo})`;
 }
 
-/** Returns whether a response reports a rate limit. Old Rocket.Chat uses 400 for that; GitHub and PagerDuty's v1 API use 403. */
+/**
+ * Returns whether a response reports a rate limit. Old Rocket.Chat uses 400 for that; GitHub and PagerDuty's v1 API use
+ * 403.
+ */
 export function isRateLimited({ status, body }: Pick<HttpResponse, 'status' | 'body'>): boolean {
   return (
     status === 429 || ((status === 400 || status === 403) && /\b(?:too[- ]many[- ]requests|rate[- ]limit)/i.test(body))
@@ -68,8 +79,8 @@ export function isRateLimited({ status, body }: Pick<HttpResponse, 'status' | 'b
 }
 
 /**
- * Returns how long a response asks the client to wait, ms, or null if it doesn't say. It reads `Retry-After`, and the JSON
- * field `retry_after` of Telegram and Discord.
+ * Returns how long a response asks the client to wait, ms, or null if it doesn't say. It reads `Retry-After`, and the
+ * JSON field `retry_after` of Telegram and Discord.
  */
 export function retryAfter(response: HttpResponse, nowMs: number): number | null {
   // Without a version in the URL, Discord sends `Retry-After` in milliseconds. Its other header is always in seconds.
@@ -117,8 +128,8 @@ export function describeNetworkError(message: string): string {
 }
 
 /**
- * Explains why a URL is invalid if its host name ends in a number, or else returns null. Go resolves such names, but the
- * WHATWG URL standard treats them as IP addresses.
+ * Explains why a URL is invalid if its host name ends in a number, or else returns null. Go resolves such names, but
+ * the WHATWG URL standard treats them as IP addresses.
  */
 export function describeNumericHost(url: string): string | null {
   const [, host = ''] = /^\w+:\/\/(?:[^/?#]*@)?([^/?#:]*)/.exec(url) ?? [];

@@ -129,7 +129,10 @@ function describeTokenError(response: HttpResult, secrets: readonly string[]): s
 /** Lifetime of the signed token, s. Source: prometheus/common. */
 const LIFETIME_S = 600;
 
-/** Creates the JWT that identifies the client. `key` is an RSA key in PEM format. Throws a `CredentialError` if it is invalid. */
+/**
+ * Creates the JWT that identifies the client. `key` is an RSA key in PEM format. Throws a `CredentialError` if it is
+ * invalid.
+ */
 function createSignedToken(
   { clientId, tokenUrl, scopes }: OAuth2,
   { algorithm, keyId, issuer, audience, claims }: SignedGrant,

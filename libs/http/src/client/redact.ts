@@ -54,8 +54,8 @@ export function listUrlSecrets(url: URL): string[] {
 }
 
 /**
- * Formats a redirect target for messages, without its credentials and query. Long path segments are redacted if they look
- * like a key or also occur in the `first` URL.
+ * Formats a redirect target for messages, without its credentials and query. Long path segments are redacted if they
+ * look like a key or also occur in the `first` URL.
  */
 export function formatRedirectTarget(url: URL, first: URL): string {
   const isSecret = (word: string): boolean =>

@@ -19,8 +19,8 @@ export { buildConnector, Pool, ProxyAgent, Socks5Client };
 const idleErrors = new WeakSet<Error>();
 
 /**
- * Returns whether a request failed because a reused connection closed before any response arrived. That usually means that
- * the server closed it for being idle, and never read the request.
+ * Returns whether a request failed because a reused connection closed before any response arrived. That usually means
+ * that the server closed it for being idle, and never read the request.
  */
 export function wasIdle(error: Error): boolean {
   return idleErrors.has(error);
@@ -36,7 +36,8 @@ interface Parser {
   onMessageComplete(): number;
 }
 
-// Undici has no option for lenient parsing. This diagnostics channel is the only hook that sees every kind of connection.
+// Undici has no option for lenient parsing. This diagnostics channel is the only hook that sees every kind of
+// connection.
 subscribe('undici:client:connected', (event) => {
   const { socket } = event as { readonly socket: Readonly<Record<symbol, unknown>> };
   const parser = socket[symbols.kParser] as Parser | undefined;
@@ -73,20 +74,25 @@ function behaveAsGoDoes(parser: Parser): void {
   });
 }
 
-/** Longer heads are left to the parser, which rejects them. Thousands of headers would block the process for too long. */
+/**
+ * Longer heads are left to the parser, which rejects them. Thousands of headers would block the process for too long.
+ */
 export const MAX_HEAD_BYTES = 128 * 1024;
 
 const LINE_FEED = 10;
 
 /**
- * Buffers the head of a response (its status line and headers), and repairs it. Many servers violate HTTP here unnoticed,
- * because Go's client and browsers tolerate it. A strict parser would report a delivered notification as failed.
+ * Buffers the head of a response (its status line and headers), and repairs it. Many servers violate HTTP here
+ * unnoticed, because Go's client and browsers tolerate it. A strict parser would report a delivered notification as
+ * failed.
  */
 export class ResponseHead {
   private chunks: Buffer[] = [];
   private bytes = 0;
 
-  /** Adds a chunk. Returns everything received so far with a valid HTTP/1.1 head, or null while the head is incomplete. */
+  /**
+   * Adds a chunk. Returns everything received so far with a valid HTTP/1.1 head, or null while the head is incomplete.
+   */
   add(chunk: Buffer): Buffer | null {
     this.chunks.push(chunk);
     this.bytes += chunk.length;
@@ -113,8 +119,8 @@ function commonHead(): RegExp {
 }
 
 /**
- * Returns the repaired first head that isn't an interim (1xx) response, or null if it is incomplete. `length` is the offset
- * of its end in `text`.
+ * Returns the repaired first head that isn't an interim (1xx) response, or null if it is incomplete. `length` is the
+ * offset of its end in `text`.
  */
 export function findFinalHead(text: string): { readonly head: string; readonly length: number } | null {
   let start = 0;
@@ -145,7 +151,9 @@ function corrected(head: string): string {
 
 type Header = readonly [name: string, value: string];
 
-/** Parses a header line. Returns an empty list if the name has invalid characters, because Tocsin needs no such header. */
+/**
+ * Parses a header line. Returns an empty list if the name has invalid characters, because Tocsin needs no such header.
+ */
 function parseHeaderLine(line: string): Header[] {
   const colon = line.indexOf(':');
   const name = line.slice(0, Math.max(0, colon)).trimEnd();
@@ -161,7 +169,9 @@ function parseHeaderLine(line: string): Header[] {
   ];
 }
 
-/** Removes conflicting `Content-Length` and `Transfer-Encoding` headers; `chunked` wins. Source: RFC 9112, section 6.3. */
+/**
+ * Removes conflicting `Content-Length` and `Transfer-Encoding` headers; `chunked` wins. Source: RFC 9112, section 6.3.
+ */
 function withOneLength(headers: readonly Header[], status: string): Header[] {
   const isAbout = (wanted: string) => (header: Header) => header[0].toLowerCase() === wanted;
   const isLength = isAbout('content-length');

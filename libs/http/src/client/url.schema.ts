@@ -26,7 +26,8 @@ function hintFor(text: string): string {
 }
 
 /**
- * Returns the first invalid percent escape, or null. The host may escape only non-ASCII bytes, and the query isn't checked.
+ * Returns the first invalid percent escape, or null. The host may escape only non-ASCII bytes, and the query isn't
+ * checked.
  * Source: Go `url.Parse`.
  */
 function badEscape(text: string, authority: string): string | null {

@@ -20,7 +20,10 @@ export interface ErrorStyle {
   readonly timeout: string;
 }
 
-/** Why a request failed. `failed` is an unexpected error, whose details are hidden from clients because they may be secret. */
+/**
+ * Why a request failed. `failed` is an unexpected error, whose details are hidden from clients because they may be
+ * secret.
+ */
 type RejectionReason = Problem | { kind: 'failed' };
 
 /** Turns all errors into responses. Source: Alertmanager's API, and Go's `net/http` for other paths. */
@@ -111,7 +114,10 @@ export class ErrorFilter implements ExceptionFilter {
   }
 }
 
-/** Returns the status and message of an error. With a `code`, it is sent as go-openapi's `{"code","message"}`, not as a string. */
+/**
+ * Returns the status and message of an error. With a `code`, it is sent as go-openapi's `{"code","message"}`, not as a
+ * string.
+ */
 function describeRejection(
   rejection: Exclude<RejectionReason, { kind: 'no-route' }>,
 ): [status: number, message: string, code?: number] {
@@ -218,7 +224,10 @@ export function sendJsonText(reply: FastifyReply, text: string, status = 200): v
   void reply.status(status).header('Content-Type', 'application/json').serializer(String).send(text);
 }
 
-/** Removes `//`, `.`, and `..` from a path, or returns null if it has none. Go's `http.ServeMux` redirects to the result. */
+/**
+ * Removes `//`, `.`, and `..` from a path, or returns null if it has none. Go's `http.ServeMux` redirects to the
+ * result.
+ */
 export function cleanPath(path: string): string | null {
   const cleaned = posix.normalize(path);
   return cleaned !== path && path.startsWith('/') ? cleaned : null;

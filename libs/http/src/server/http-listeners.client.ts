@@ -16,8 +16,10 @@ import { onRequestEnd } from './request-end.client';
 import { findClientProblem } from './web-config';
 import type { LoadedWebConfig, ServerTls } from './web-config.loader';
 
-/** How long idle connections stay open, ms. Longer than in clients (Prometheus: 5 minutes), so that the server does not close a
- *  connection while a client starts a request. */
+/**
+ * How long idle connections stay open, ms. Longer than in clients (Prometheus: 5 minutes), so that the server does not
+ * close a connection while a client starts a request.
+ */
 const KEEP_ALIVE_MS = 360_000;
 
 /** The same limit as in Go, because queries with filters can be long. */
@@ -65,8 +67,8 @@ interface RunningRequest {
 /**
  * Accepts connections at any number of addresses, with or without TLS, and closes without interrupting responses.
  *
- * Listeners pass each connection to a server for its protocol. Changed TLS settings therefore apply to the next connection, while the
- * listeners stay open.
+ * Listeners pass each connection to a server for its protocol. Changed TLS settings therefore apply to the next
+ * connection, while the listeners stay open.
  */
 export class HttpListeners {
   private readonly listeners: Listener[] = [];

@@ -11,8 +11,8 @@ export const PORT_IN_USE = 'http.port-in-use';
 type AddressesOf = (host: string) => Promise<readonly { readonly address: string; readonly family: number }[]>;
 
 /**
- * Resolves a host name, preferring IPv4 as Go's `net.Listen` does. Many systems resolve `localhost` to `::1` first, where
- * clients of `127.0.0.1` wouldn't find the server.
+ * Resolves a host name, preferring IPv4 as Go's `net.Listen` does. Many systems resolve `localhost` to `::1` first,
+ * where clients of `127.0.0.1` wouldn't find the server.
  */
 export async function resolveHost(
   { host, port }: TcpAddress,
@@ -34,8 +34,8 @@ export async function listenOn(addresses: readonly ListenAddress[] = []): Promis
 /**
  * A listening socket whose connections wait until `accept` is called.
  *
- * Like `net.Listen` and `http.Serve` in Go, this separates listening from serving: the address is known before the server is
- * created.
+ * Like `net.Listen` and `http.Serve` in Go, this separates listening from serving: the address is known before the
+ * server is created.
  */
 export class Listener {
   private readonly waiting: Socket[] = [];

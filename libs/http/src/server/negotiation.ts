@@ -32,7 +32,9 @@ function parametersError(text: string): string | null {
   return null;
 }
 
-/** Returns the problem for a body whose content type isn't JSON. Without a type, Go assumes `application/octet-stream`. */
+/**
+ * Returns the problem for a body whose content type isn't JSON. Without a type, Go assumes `application/octet-stream`.
+ */
 export function toContentTypeProblem(header: string | undefined): Problem {
   const type = header === undefined || header === '' ? 'application/octet-stream' : header;
   const reason = findMediaTypeError(type);

@@ -6,7 +6,8 @@ export type PayloadType = string | object;
 /**
  * The description of a route of Tocsin's own API.
  *
- * The OpenAPI description and the table in docs/reference/api.md are generated from it, and from the route's method, path, flags, and pipes.
+ * The OpenAPI description and the table in docs/reference/api.md are generated from it, and from the route's method,
+ * path, flags, and pipes.
  */
 export interface Operation {
   /** OpenAPI's `operationId`, unique in the API. Generated clients use it as a function name. */
@@ -16,7 +17,10 @@ export interface Operation {
   readonly isInternal?: true;
   /** The notifier passes the request on to its evaluator. */
   readonly isForwarded?: true;
-  /** Descriptions of the query parameters, by name. Begin with "Required." if one is. Default: those in the route's `QueryPipe`. */
+  /**
+   * Descriptions of the query parameters, by name. Begin with "Required." if one is. Default: those in the route's
+   * `QueryPipe`.
+   */
   readonly query?: Readonly<Record<string, string>>;
   /** Default: the schema of the route's `BodyPipe`. */
   readonly body?: PayloadType;
@@ -32,7 +36,10 @@ export interface Operation {
 
 export const OPERATION_METADATA = Symbol('Operation');
 
-/** Describes a route of Tocsin's own API. The route responds with status 200, even to `POST`, where NestJS's default is 201. */
+/**
+ * Describes a route of Tocsin's own API. The route responds with status 200, even to `POST`, where NestJS's default is
+ * 201.
+ */
 export function Operation(operation: Operation): MethodDecorator {
   return applyDecorators(SetMetadata(OPERATION_METADATA, operation), HttpCode(200));
 }

@@ -27,9 +27,9 @@ const PRIVATE_DOMAINS = /\.(?:localhost|local|internal|intranet|private|corp|hom
  * Returns whether a browser sent a request on behalf of another origin, to prevent cross-site request forgery (CSRF).
  * Only browsers send `Sec-Fetch-Site` and `Origin`.
  *
- * `allowed` returns the URLs whose origins count as the server's own. `hosts` lists the server's public names, or is null
- * to allow any. It defends against DNS rebinding, in which attackers point their own name at this server, so that the
- * browser considers their site and the server to be the same origin.
+ * `allowed` returns the URLs whose origins count as the server's own. `hosts` lists the server's public names, or is
+ * null to allow any. It defends against DNS rebinding, in which attackers point their own name at this server, so that
+ * the browser considers their site and the server to be the same origin.
  */
 export function isFromOtherOrigin(
   method: string,
@@ -50,9 +50,9 @@ export function isFromOtherOrigin(
   if (!URL.canParse(origin)) return true;
   const { protocol } = new URL(origin);
   if (matchesOrigin(origin, [`${protocol}//${host}`, `${protocol}//${forwardedHost.trim()}`])) return false;
-  // A proxy may have rewritten `Host`. A request that needs a preflight must then be from the proxy's own origin, because
-  // other origins would have failed the preflight. DNS rebinding also passes this test and looks the same as karma with
-  // `proxy: true`, so only the proxy can prevent it.
+  // A proxy may have rewritten `Host`. A request that needs a preflight must then be from the proxy's own origin,
+  // because other origins would have failed the preflight. DNS rebinding also passes this test and looks the same as
+  // karma with `proxy: true`, so only the proxy can prevent it.
   return !(
     PAGE_HEADER in headers ||
     (PROXY_HEADERS.some((name) => name in headers) && needsPreflight(method, headers))
@@ -97,7 +97,10 @@ export function matchesOrigin(origin: string, urls: readonly string[]): boolean 
   );
 }
 
-/** Returns whether a plain HTTP origin may be an attacker's. With HTTPS, this server would need the attacker's certificate. */
+/**
+ * Returns whether a plain HTTP origin may be an attacker's. With HTTPS, this server would need the attacker's
+ * certificate.
+ */
 function canBeRebound({ hostname }: URL, hosts: readonly string[] | null): boolean {
   if (hosts === null) return false;
   const name = hostname.replace(/\.$/, '');

@@ -9,13 +9,18 @@ export interface RejectedRequest {
   readonly status: number;
   /** The error that the client received. */
   readonly reason: string;
-  /** The body, parsed as JSON whatever its content type. Undefined if the server did not read it, or if it is not JSON. */
+  /**
+   * The body, parsed as JSON whatever its content type. Undefined if the server did not read it, or if it is not JSON.
+   */
   readonly body: unknown;
 }
 
 /** An observer of rejected requests. */
 export interface RejectionWatcher {
-  /** Returns whether to report such requests. The server also reads their body if the path is unknown, after authentication. */
+  /**
+   * Returns whether to report such requests. The server also reads their body if the path is unknown, after
+   * authentication.
+   */
   watches(method: string, path: string): boolean;
   report(request: RejectedRequest): void;
 }
@@ -25,7 +30,10 @@ export function getClientAddress({ socket }: { socket: { remoteAddress?: string 
   return (socket.remoteAddress ?? 'unknown').replace(/^::ffff:/, '');
 }
 
-/** Returns the JSON value in a request body, which is a `JsonBody` or bytes. Undefined if there is none, or too many bytes. */
+/**
+ * Returns the JSON value in a request body, which is a `JsonBody` or bytes. Undefined if there is none, or too many
+ * bytes.
+ */
 export function readJsonValue(body: unknown): unknown {
   if (body instanceof Uint8Array) {
     return body.length > MAX_UNCHECKED_BYTES ? undefined : readJsonValue(parseJsonBody(new TextDecoder().decode(body)));

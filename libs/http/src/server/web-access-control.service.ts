@@ -23,7 +23,10 @@ export interface Admission {
 /** Requests whose user name and password have been checked. */
 const authenticatedRequests = new WeakSet<IncomingMessage>();
 
-/** Returns the user whose password this server has checked for the request. Undefined if the server has no users, or needed none. */
+/**
+ * Returns the user whose password this server has checked for the request. Undefined if the server has no users, or
+ * needed none.
+ */
 export function getLogin(request: IncomingMessage): string | undefined {
   return authenticatedRequests.has(request) ? parseUserName(request.headers.authorization) : undefined;
 }
@@ -128,7 +131,10 @@ function rejectOverLimit({ response, onRejected }: Admission): void {
   sendError(response, 429, 'Too Many Requests');
 }
 
-/** Loads a `--web.config.file`, or returns null if `path` is null. Throws with all errors and their positions if it is invalid. */
+/**
+ * Loads a `--web.config.file`, or returns null if `path` is null. Throws with all errors and their positions if it is
+ * invalid.
+ */
 export function openWebAccessControl(
   path: string | null,
   clock: Pick<Clock, 'nowMs'>,
@@ -145,7 +151,9 @@ function sendError(response: ServerResponse, status: number, text: string): void
   response.end(`${text}\n`);
 }
 
-/** Returns the host names under which browsers reach this machine: those of the external URLs, and the machine's own. */
+/**
+ * Returns the host names under which browsers reach this machine: those of the external URLs, and the machine's own.
+ */
 export function readOwnHosts(externalUrls: readonly string[], hostname: string): readonly string[] {
   const external = externalUrls.flatMap((url) => URL.parse(url)?.hostname ?? []);
   return [...external, ...listMachineNames(hostname, readResolverConfig())];

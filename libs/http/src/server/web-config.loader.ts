@@ -24,7 +24,10 @@ export interface ServerTls {
 
 type Result<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: string };
 
-/** The current content of a `--web.config.file`. Errors in certificates do not affect existing connections, so they are separate. */
+/**
+ * The current content of a `--web.config.file`. Errors in certificates do not affect existing connections, so they are
+ * separate.
+ */
 export interface LoadedWebConfig {
   readonly config: Result<WebConfig>;
   /** The value is null for plain HTTP. */

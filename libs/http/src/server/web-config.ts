@@ -48,7 +48,9 @@ interface ClientCertificate {
   readonly altNames: string;
 }
 
-/** Returns why a TLS client is rejected, or null if it is accepted. Source: Go `tls.ClientAuthType`, exporter-toolkit. */
+/**
+ * Returns why a TLS client is rejected, or null if it is accepted. Source: Go `tls.ClientAuthType`, exporter-toolkit.
+ */
 export function findClientProblem(
   certificate: ClientCertificate | null,
   rule: ClientAuth,

@@ -12,7 +12,9 @@ export interface DirectoryLock {
   release(): Promise<void>;
 }
 
-/** A process that has locked a directory. It listens on `socket`, which is absolute or relative to the lock directory. */
+/**
+ * A process that has locked a directory. It listens on `socket`, which is absolute or relative to the lock directory.
+ */
 interface Holder {
   number: number;
   socket: string;
@@ -22,16 +24,19 @@ interface Holder {
 /** Sockets of this process. */
 const ownSockets = new Set<string>();
 
-/** The listen backlog. When a suspended process has filled it, connecting fails with a different error than for a dead one. */
+/**
+ * The listen backlog. When a suspended process has filled it, connecting fails with a different error than for a dead
+ * one.
+ */
 const BACKLOG = 8;
 
 /**
  * Locks a directory for this process. Throws `STORAGE_IN_USE`, with the holder's PID, if it is already locked.
  *
- * The holder listens on a socket, which the kernel closes when the process ends. This needs neither timeouts nor a comparison of
- * pids, which containers reuse. The symbolic link with the highest number names the socket. Each number can be created only once, so
- * that exactly one of several processes takes over from a dead holder. Dangling links are used because they can be created on a
- * full disk.
+ * The holder listens on a socket, which the kernel closes when the process ends. This needs neither timeouts nor a
+ * comparison of pids, which containers reuse. The symbolic link with the highest number names the socket. Each number
+ * can be created only once, so that exactly one of several processes takes over from a dead holder. Dangling links are
+ * used because they can be created on a full disk.
  */
 export async function lockDirectory(path: string): Promise<DirectoryLock> {
   const directory = join(path, 'lock');
@@ -63,8 +68,8 @@ export async function lockDirectory(path: string): Promise<DirectoryLock> {
 }
 
 /**
- * Returns whether `lockDirectory` failed because no file can be created. Trying is the only reliable test, because a disk
- * can look writable after the kernel has made it read-only. The lock needs an inode, but no space.
+ * Returns whether `lockDirectory` failed because no file can be created. Trying is the only reliable test, because a
+ * disk can look writable after the kernel has made it read-only. The lock needs an inode, but no space.
  */
 export function isReadOnlyError(error: unknown): boolean {
   return ['EROFS', 'ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '');
@@ -99,7 +104,10 @@ function end(server: Server): Promise<void> {
   return new Promise((done) => server.close(() => done()));
 }
 
-/** Returns whether a process is listening. This includes a suspended one, for which the kernel still accepts connections. */
+/**
+ * Returns whether a process is listening. This includes a suspended one, for which the kernel still accepts
+ * connections.
+ */
 async function isListening(socketPath: string): Promise<boolean> {
   const connection = connect(socketPath);
   const error = await once(connection, 'connect').then(
@@ -149,8 +157,8 @@ function takeNumber(directory: string, number: number, socket: string): boolean 
 }
 
 /**
- * Creates a directory, by default with access for its owner only, and any missing parents. Throws if that is impossible.
- * Node's recursive `mkdir` isn't used because it hangs in such places as `/proc`.
+ * Creates a directory, by default with access for its owner only, and any missing parents. Throws if that is
+ * impossible. Node's recursive `mkdir` isn't used because it hangs in such places as `/proc`.
  */
 export function makeDirectory(path: string, mode = 0o700): void {
   if (existsSync(path)) {

@@ -94,7 +94,8 @@ export class DiskStore extends MemoryStore {
   }
 
   /**
-   * Opens or creates a storage directory. Throws `STORAGE_IN_USE` if another process has it, or else `STORAGE_UNUSABLE`.
+   * Opens or creates a storage directory. Throws `STORAGE_IN_USE` if another process has it, or else
+   * `STORAGE_UNUSABLE`.
    *
    * On a read-only disk, it loads the state and keeps changes in memory. A corrupt file is replaced with a new one that
    * has all readable rows.
@@ -246,7 +247,9 @@ export class DiskStore extends MemoryStore {
     return writes;
   }
 
-  /** Enters the `blocked` phase, and fails the callers that wait for the running transaction (`reject`) or the next one. */
+  /**
+   * Enters the `blocked` phase, and fails the callers that wait for the running transaction (`reject`) or the next one.
+   */
   private block(reason: string, reject: (error: AppError) => void): void {
     const blocked = { kind: 'blocked', reason } as const;
     if (this.phase.kind !== 'stopped') this.phase = blocked;

@@ -1,5 +1,6 @@
 /**
- * Recovers rows from a file that SQLite can't read, by parsing its pages. With SQL, one corrupt page can hide a whole table.
+ * Recovers rows from a file that SQLite can't read, by parsing its pages. With SQL, one corrupt page can hide a whole
+ * table.
  * Source: the section "Database File Format" of SQLite's documentation.
  */
 import { rowId, Tables } from './disk-table';

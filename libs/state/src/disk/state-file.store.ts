@@ -13,7 +13,8 @@ const REMOVE = 'DELETE FROM state WHERE table_name = ? AND key = ?';
 const GET = 'SELECT value FROM state WHERE table_name = ? AND key = ?';
 
 /**
- * - `locking_mode` must come first. Then SQLite needs no file for shared memory, which could not be created on a full disk.
+ * - `locking_mode` must come first. Then SQLite needs no file for shared memory, which could not be created on a full
+ *   disk.
  * - `secure_delete` overwrites free pages. Otherwise, repairing a corrupt file would bring deleted rows back.
  * - The cache is small (KiB), because the operating system has one, too.
  */
@@ -117,7 +118,10 @@ export class StateFile {
     }
   }
 
-  /** Enables the write-ahead log, which is persistent. Doing so while fsync is off saves the next connection three of them. */
+  /**
+   * Enables the write-ahead log, which is persistent. Doing so while fsync is off saves the next connection three of
+   * them.
+   */
   useLog(): void {
     this.database.exec('PRAGMA journal_mode = WAL');
   }
@@ -127,7 +131,10 @@ export class StateFile {
   }
 }
 
-/** Writes a new file, which the next `open` moves to `file`. If the process crashes before it is complete, the old one stays. */
+/**
+ * Writes a new file, which the next `open` moves to `file`. If the process crashes before it is complete, the old one
+ * stays.
+ */
 export function createStateFile(file: string, rows: Iterable<Write>): void {
   const unfinished = `${file}.unfinished`;
   rmSync(unfinished, { force: true });

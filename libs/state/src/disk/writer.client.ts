@@ -3,7 +3,10 @@ import { describeError } from '@tocsin/common/log/log';
 import { startWorker } from '@tocsin/common/worker/worker-thread.client';
 import type { Write } from './disk-table';
 
-/** The message that makes the writer thread serve a file on a port. With `isNew`, the first transaction creates or replaces the file. */
+/**
+ * The message that makes the writer thread serve a file on a port. With `isNew`, the first transaction creates or
+ * replaces the file.
+ */
 export interface WriterOpenMessage {
   readonly file: string;
   readonly isNew: boolean;
@@ -28,7 +31,8 @@ export function startWriterThread(): Worker {
   // Its young generation would grow to 190 MB while many alerts arrive.
   thread = startWorker('disk-writer', { resourceLimits: { maxYoungGenerationSizeMb: 12 } });
   thread.on('error', (error) => {
-    // Inside the metrics thread, rethrow so that the thread is restarted. The main thread continues and reports itself unhealthy.
+    // Inside the metrics thread, rethrow so that the thread is restarted. The main thread continues and reports itself
+    // unhealthy.
     if (!isMainThread) throw error;
     endedBecause = `: ${describeError(error)}`;
   });

@@ -5,7 +5,10 @@
  * the instance that claimed it. When a lease expires, the member is due again, so a crash only delays the work.
  */
 export abstract class DueQueue {
-  /** Schedules ("arms") members: creates them or changes their due time according to `mode`, and increments their revision. */
+  /**
+   * Schedules ("arms") members: creates them or changes their due time according to `mode`, and increments their
+   * revision.
+   */
   abstract readonly arm: (arms: readonly Arm[]) => Promise<void>;
 
   /** Leases due members, those with the earliest due time first, at most `max` of each partition. */
@@ -129,7 +132,9 @@ export interface MemberRevision {
 /** Duration of a lease, ms. Short, because the work of a crashed claimer is delayed until its end. */
 export const LEASE_MS = 4_000;
 
-/** After this many unfinished claims, a member is handled in a batch of its own, because it may be crashing processes. */
+/**
+ * After this many unfinished claims, a member is handled in a batch of its own, because it may be crashing processes.
+ */
 export const SUSPECT_CLAIMS = 3;
 
 /** After this many unfinished claims, a member is retried only every `POISON_INTERVAL_MS`. */

@@ -16,7 +16,10 @@ export interface DueRunnerOptions {
   readonly leaseMs: number;
   /** Returns how many members may be claimed from each partition, given the number of claims in progress. */
   readonly partitions: (running: number) => readonly PartitionCapacity[];
-  /** Registers a listener for the time, epoch ms, at which capacity frees up. By default, only completed claims free capacity. */
+  /**
+   * Registers a listener for the time, epoch ms, at which capacity frees up. By default, only completed claims free
+   * capacity.
+   */
   readonly onCapacity?: (listener: (atMs: number) => void) => void;
   /** Works on claims and completes them. If it throws, they are due again when their leases end. */
   readonly handle: (claims: readonly LeasedClaim[]) => Promise<void>;
@@ -24,8 +27,10 @@ export interface DueRunnerOptions {
   readonly mayClaim: () => boolean;
   /** Called for a member that did not complete in `POISON_CLAIMS` claims and is now tried once a minute. */
   readonly onPoison: (claim: Claim) => void;
-  /** Returns the longest legitimate wait or lease, ms. A later due time means that the clock was set back, and is corrected.
-   *  By default, due times aren't checked. */
+  /**
+   * Returns the longest legitimate wait or lease, ms. A later due time means that the clock was set back, and is
+   * corrected. By default, due times aren't checked.
+   */
   readonly maxDelayMs?: () => number;
   /** Called with the number of members whose due time was corrected. */
   readonly onBroughtForward?: (count: number) => void;
@@ -35,7 +40,9 @@ export interface DueRunnerOptions {
 /** Delay after a failed claim, ms. Doubles up to the maximum. */
 const FIRST_RETRY_MS = 100;
 const MAX_RETRY_MS = 2_000;
-/** The interval between checks for due times that are too far in the future. Setting the clock back also triggers one. */
+/**
+ * The interval between checks for due times that are too far in the future. Setting the clock back also triggers one.
+ */
 const CHECK_MS = 10_000;
 /** Limit for one partition in one claim, so that no command blocks the queue for long. */
 const MAX_CLAIMS = 256;
@@ -138,7 +145,8 @@ export class DueRunner {
     const { queue, clock, leaseMs } = this.options;
     await this.bringForward();
     while (!this.isStopped) {
-      // After the process was suspended, its leases may have expired. Renew them, or it would claim its own members again.
+      // After the process was suspended, its leases may have expired. Renew them, or it would claim its own members
+      // again.
       await this.active.renewIfOverdue();
       const partitions = this.options
         .partitions(this.load)
@@ -162,7 +170,8 @@ export class DueRunner {
     const { queue, clock, log, maxDelayMs, onBroughtForward } = this.options;
     const nowMs = clock.nowMs();
     if (maxDelayMs === undefined || (nowMs >= this.checkedAtMs && nowMs < this.checkedAtMs + CHECK_MS)) return;
-    // Check leases strictly only at startup or after the clock went back, because that reads many correctly scheduled members.
+    // Check leases strictly only at startup or after the clock went back, because that reads many correctly scheduled
+    // members.
     const checksLeases = nowMs < this.checkedAtMs;
     this.checkedAtMs = nowMs;
     const dueMs = nowMs + maxDelayMs() + MAX_AHEAD_MS;
@@ -225,10 +234,14 @@ function isPoison({ unfinished }: Claim): boolean {
 
 /** A claim whose holder can check that its lease is still valid. */
 export interface LeasedClaim extends Claim {
-  /** Returns false if another instance may have the member, because it took over or the lease wasn't renewed in time. */
+  /**
+   * Returns false if another instance may have the member, because it took over or the lease wasn't renewed in time.
+   */
   isHeld(): boolean;
-  /** Stops renewing the lease, so that the member becomes due again without waiting for the rest of its batch. Absent if nothing
-   *  renews the lease. */
+  /**
+   * Stops renewing the lease, so that the member becomes due again without waiting for the rest of its batch. Absent if
+   * nothing renews the lease.
+   */
   abandon?(): void;
 }
 

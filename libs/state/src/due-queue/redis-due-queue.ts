@@ -30,8 +30,10 @@ import {
   type PartitionCapacity,
 } from './due-queue';
 
-/** Snippets for commands that add work or complete a claim in the same step in which they store data: `--@include numbers`,
- *  `--@include members`, then `--@include arm` or `--@include complete`. */
+/**
+ * Snippets for commands that add work or complete a claim in the same step in which they store data: `--@include
+ * numbers`, `--@include members`, then `--@include arm` or `--@include complete`.
+ */
 export const dueSnippets = { numbers, members, arm, complete };
 
 const snippets = { ...dueSnippets, claim };
@@ -162,7 +164,10 @@ export class RedisDueQueue implements DueQueue {
     });
   }
 
-  /** Wakes the listeners after a command has completed a claim. `due` is the second result of the Lua snippet `complete`. */
+  /**
+   * Wakes the listeners after a command has completed a claim. `due` is the second result of the Lua snippet
+   * `complete`.
+   */
   completed(claim: Claim, due: unknown): void {
     if (due !== '') this.notify(claim.partition, Number(due));
   }
@@ -289,8 +294,8 @@ export const MAX_POLLED_PARTITIONS = 256;
  * A cache of when each partition next has work, so that a claim can skip idle partitions. Each integration has its own
  * partition, and most are idle.
  *
- * Pub/sub messages about new work can be lost, so each claim also polls some idle partitions round-robin. Only one claim
- * may run at a time.
+ * Pub/sub messages about new work can be lost, so each claim also polls some idle partitions round-robin. Only one
+ * claim may run at a time.
  */
 export class FirstDueTimes {
   /** The earliest due time of each partition in the last claim. It is a lower bound unless a message was lost. */
@@ -298,8 +303,8 @@ export class FirstDueTimes {
   private turn = 0;
 
   /**
-   * Selects the partitions to query. Afterward, call `add` for each one that isn't empty, or `forget` if the query failed.
-   * `othersDueMs` is the earliest due time of the skipped partitions, or Infinity if they are empty.
+   * Selects the partitions to query. Afterward, call `add` for each one that isn't empty, or `forget` if the query
+   * failed. `othersDueMs` is the earliest due time of the skipped partitions, or Infinity if they are empty.
    */
   select(partitions: readonly PartitionCapacity[], nowMs: number): { asked: PartitionCapacity[]; othersDueMs: number } {
     const { length } = partitions;

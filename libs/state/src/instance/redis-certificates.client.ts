@@ -6,7 +6,9 @@ import { TlsOptions } from '@tocsin/http/client/tls-options.client';
 /** `serverName` replaces the hosts of the URL for SNI and for checking certificates. */
 export type RedisTlsSettings = TlsFiles & { readonly serverName?: string };
 
-/** Loads the certificates for a `rediss://` URL, and reloads them when their files change. Throws if they are unusable. */
+/**
+ * Loads the certificates for a `rediss://` URL, and reloads them when their files change. Throws if they are unusable.
+ */
 export function loadRedisCertificates(files: RedisTlsSettings | undefined): TlsOptions {
   try {
     return new TlsOptions({ ...NO_TLS_CONFIG, ...files });

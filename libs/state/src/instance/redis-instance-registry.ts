@@ -110,7 +110,9 @@ export class RedisInstanceRegistry implements InstanceRegistry {
   }
 }
 
-/** Returns whether the named instance of an application has a recent heartbeat in this Redis. Rejects if Redis fails. */
+/**
+ * Returns whether the named instance of an application has a recent heartbeat in this Redis. Rejects if Redis fails.
+ */
 export async function isInstanceLive(
   { redis, keys, clock }: Pick<RedisInstanceRegistryOptions, 'redis' | 'keys' | 'clock'>,
   app: string,

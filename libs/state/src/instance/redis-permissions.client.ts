@@ -24,8 +24,8 @@ export interface RedisPermissionsOptions {
 /**
  * Checks whether Redis allows all commands that Tocsin needs.
  *
- * Once Redis has denied a command, it probes all of them periodically until they are allowed. It needs no `ACL` commands,
- * which managed servers often forbid.
+ * Once Redis has denied a command, it probes all of them periodically until they are allowed. It needs no `ACL`
+ * commands, which managed servers often forbid.
  */
 export class RedisPermissions {
   /** A message that lists the missing ACL rules and a sufficient set. Null if nothing is known to be missing. */

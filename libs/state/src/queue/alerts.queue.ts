@@ -6,8 +6,8 @@ import * as z from 'zod';
 import type { QueueDefinition } from './queue';
 
 /**
- * The reason that an alert resolved. If its rule's labels changed, `continuedBy` has the labels of the alert that replaces
- * it. An unknown reason from a newer version is ignored.
+ * The reason that an alert resolved. If its rule's labels changed, `continuedBy` has the labels of the alert that
+ * replaces it. An unknown reason from a newer version is ignored.
  */
 export const resolutionSchema = z
   .object({
@@ -27,9 +27,15 @@ const alertMessage = z.object({
   generatorURL: z.string(),
   /** Why the alert resolved, or will have resolved at `endsAtMs`. Older evaluators don't send it. */
   resolution: resolutionSchema,
-  /** Evaluation time of an alert that was carried over from a replaced message, epoch ms. Default: the message's `slotMs`. */
+  /**
+   * Evaluation time of an alert that was carried over from a replaced message, epoch ms. Default: the message's
+   * `slotMs`.
+   */
   evaluatedAtMs: z.int().optional(),
-  /** True if the alert began to fire while its group's message was waiting, so no notifier has read about it in the queue. */
+  /**
+   * True if the alert began to fire while its group's message was waiting, so no notifier has read about it in the
+   * queue.
+   */
   firedWhileQueued: z.boolean().optional(),
 });
 export type AlertMessage = z.infer<typeof alertMessage>;
@@ -63,13 +69,16 @@ export const alertsQueue: QueueDefinition<AlertsMessage> = {
 /**
  * The response header of `POST /api/v2/alerts` that tells an evaluator whether a notifier reads its queue.
  *
- * Its value is the notifier's URL-encoded instance name, or `NO_CONSUMER` while the notifier can't use its Redis. A notifier that has
- * no Redis doesn't send it.
+ * Its value is the notifier's URL-encoded instance name, or `NO_CONSUMER` while the notifier can't use its Redis. A
+ * notifier that has no Redis doesn't send it.
  */
 export const CONSUMER_HEADER = 'tocsin-queue-consumer';
 export const NO_CONSUMER = 'none';
 
-/** The response header of `POST /api/v2/alerts` with the number of new alerts that didn't fit into memory. The others were stored. */
+/**
+ * The response header of `POST /api/v2/alerts` with the number of new alerts that didn't fit into memory. The others
+ * were stored.
+ */
 export const REJECTED_HEADER = 'tocsin-rejected-alerts';
 
 /** How long an evaluator repeats a resolved alert. This must equal the evaluator's `RESOLVED_RETENTION_MS`. */
@@ -78,9 +87,9 @@ const RESOLVED_REPEAT_MS = 15 * 60_000;
 /**
  * Returns one message with the latest state of every alert in two messages of a rule group.
  *
- * An evaluation only sends the alerts that are due, so the other alerts of `waiting` are carried over with their own evaluation
- * times. Only an alert that both fired and ended while the message was waiting is dropped, after 15 minutes: no notifier knows it,
- * and short-lived label values would otherwise make the message grow without limit.
+ * An evaluation only sends the alerts that are due, so the other alerts of `waiting` are carried over with their own
+ * evaluation times. Only an alert that both fired and ended while the message was waiting is dropped, after 15 minutes:
+ * no notifier knows it, and short-lived label values would otherwise make the message grow without limit.
  */
 export function mergeAlertsMessages(waiting: AlertsMessage, added: AlertsMessage, nowMs: number): AlertsMessage {
   const carriedByFingerprint = new Map(
@@ -102,7 +111,10 @@ export function mergeAlertsMessages(waiting: AlertsMessage, added: AlertsMessage
   return { ...added, alerts: [...stillNeeded, ...current] };
 }
 
-/** Returns whether one evaluation came after another. A time in the future is from before the clock was set back, so it didn't. */
+/**
+ * Returns whether one evaluation came after another. A time in the future is from before the clock was set back, so it
+ * didn't.
+ */
 export function isLaterEvaluation(evaluatedAtMs: number, otherMs: number, nowMs: number): boolean {
   return evaluatedAtMs > otherMs && !wasSetAhead(evaluatedAtMs, Math.max(nowMs, otherMs));
 }

@@ -7,7 +7,10 @@ import { alertsQueue } from './alerts.queue';
 export interface QueueStatus {
   /** Number of jobs that are waiting, being processed, or due for a retry. */
   readonly depth: number;
-  /** Time since the oldest of them was added, ms. A job inherits the age of the job that it replaces. 0 if there are none. */
+  /**
+   * Time since the oldest of them was added, ms. A job inherits the age of the job that it replaces. 0 if there are
+   * none.
+   */
   readonly oldestAgeMs: number;
   /** Number of jobs that failed their last attempt within the past hour, at most 100. */
   readonly failed: number;
@@ -25,7 +28,10 @@ const MAX_EXAMINED_JOBS = 1_000;
 /** A scrape or API request waits this long for Redis, ms. */
 const READ_TIMEOUT_MS = 1_000;
 
-/** Returns the status of the queue `alerts`. Never rejects; returns null if Redis fails or doesn't respond within a second. */
+/**
+ * Returns the status of the queue `alerts`. Never rejects; returns null if Redis fails or doesn't respond within a
+ * second.
+ */
 export function readAlertsQueueStatus(location: QueueLocation): Promise<QueueStatus | null> {
   const reading = readStatus(location).catch(() => null);
   return resultWithin(location.clock, READ_TIMEOUT_MS, reading);

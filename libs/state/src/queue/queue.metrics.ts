@@ -14,7 +14,10 @@ export const queueMetrics = {
 /** What a notifier without Redis reports, so that the same dashboards and rules work for it. */
 export const EMPTY_QUEUE: QueueStatus = { depth: 0, oldestAgeMs: 0, failed: 0 };
 
-/** Reports the status of the queue `alerts` at every scrape. The metrics have no samples while `readStatus` returns null. */
+/**
+ * Reports the status of the queue `alerts` at every scrape. The metrics have no samples while `readStatus` returns
+ * null.
+ */
 export function observeAlertsQueue(registry: MetricsRegistry, readStatus: () => Promise<QueueStatus | null>): void {
   const metrics = registerMetrics(registry, queueMetrics);
   registry.beforeScrape(async () => {

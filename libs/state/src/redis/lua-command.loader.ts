@@ -6,7 +6,10 @@ import guardText from './commands/guard.lua';
 /** An ioredis client for a single server, Sentinel, or Redis Cluster. */
 export type RedisClient = Redis | Cluster;
 
-/** A Lua file as a command. The file name contains the number of keys: `claimMembers-3.lua`, or `armDue-N.lua` for any number. */
+/**
+ * A Lua file as a command. The file name contains the number of keys: `claimMembers-3.lua`, or `armDue-N.lua` for any
+ * number.
+ */
 export interface LuaCommand {
   readonly name: string;
   /** Null if the number of keys is variable. */
@@ -16,7 +19,10 @@ export interface LuaCommand {
 
 const INCLUDE = /^--@include (\w+)$/gm;
 
-/** Creates a command from a Lua file. `file` is its name without `.lua`, and `snippets` replace its `--@include NAME` lines. */
+/**
+ * Creates a command from a Lua file. `file` is its name without `.lua`, and `snippets` replace its `--@include NAME`
+ * lines.
+ */
 export function createLuaCommand(
   file: string,
   text: string,

@@ -2,8 +2,8 @@
  * All Redis commands that Tocsin needs, including those in Lua commands and in BullMQ. The minimal ACL and the check at
  * the start are made from this list.
  *
- * Each is written as a harmless probe: KEY stands for a temporary key that holds a string. Commands for other data types
- * therefore fail with a type error, which still shows that Redis allows them.
+ * Each is written as a harmless probe: KEY stands for a temporary key that holds a string. Commands for other data
+ * types therefore fail with a type error, which still shows that Redis allows them.
  */
 const NEEDED_COMMANDS = [
   'set KEY text PX 10000',

@@ -1,11 +1,14 @@
-/** Entries that are kept while the clock of Redis is behind the newest one. About as many as an installation writes in a minute. */
+/**
+ * Entries that are kept while the clock of Redis is behind the newest one. About as many as an installation writes in a
+ * minute.
+ */
 const KEPT_ENTRIES = 1_000;
 
 /**
  * Returns the `MINID` that trims a stream with time-based IDs to `keptMs`. `newest` is the ID of a recent entry.
  *
- * After the clock of Redis was set back, IDs keep the latest timestamp and only increment: `MS-1`, `MS-2`. The age of the
- * entries is then unknown, so their number is limited instead.
+ * After the clock of Redis was set back, IDs keep the latest timestamp and only increment: `MS-1`, `MS-2`. The age of
+ * the entries is then unknown, so their number is limited instead.
  */
 export function getOldestKeptId(newest: string | null, keptMs: number): string {
   const [atMs = 0, count = 0] = (newest ?? '0-0').split('-').map(Number);

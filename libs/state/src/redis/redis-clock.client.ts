@@ -10,8 +10,10 @@ const ROUND_TRIPS = 3;
 /** Delay between attempts at the start, ms. */
 const RETRY_MS = 1_000;
 
-/** How far the wall clock must jump relative to monotonic time to trigger a measurement. Such a jump means that the clock
- *  was set or the machine was suspended. */
+/**
+ * How far the wall clock must jump relative to monotonic time to trigger a measurement. Such a jump means that the
+ * clock was set or the machine was suspended.
+ */
 const JUMP_MS = 500;
 
 /** The minimum interval between checks for such a jump, which are the most expensive part of `nowMs`. */
@@ -33,8 +35,9 @@ interface RoundTrip {
 }
 
 /**
- * A clock shared by all instances: the time of Redis, measured regularly and continued with monotonic time. If it is slightly ahead of
- * Redis, it runs at half speed until Redis has caught up. Until the first response of Redis it shows the time of this machine.
+ * A clock shared by all instances: the time of Redis, measured regularly and continued with monotonic time. If it is
+ * slightly ahead of Redis, it runs at half speed until Redis has caught up. Until the first response of Redis it shows
+ * the time of this machine.
  */
 export class RedisClock implements Clock {
   private readonly monotonicMs: () => number;

@@ -7,8 +7,10 @@ import { openRedis, type RedisClientOptions, type RedisEndpoint } from './open-r
 export interface RedisConnectionOptions extends RedisEndpoint {
   /** The connection name that `CLIENT LIST` shows. */
   name?: string;
-  /** After this time without a response, a command fails and the connection is opened again, ms: Redis may hang, or another server
-   *  may have replaced it. Default 5 000. */
+  /**
+   * After this time without a response, a command fails and the connection is opened again, ms: Redis may hang, or
+   * another server may have replaced it. Default 5 000.
+   */
   commandTimeoutMs?: number;
   log: Log;
 }
@@ -22,8 +24,8 @@ const MASTER_SEARCH_MS = 1_000;
 /**
  * The connections of a process to Redis: one for commands, one for subscriptions, and one for each blocking caller.
  *
- * If Redis is unavailable, commands fail immediately, so that callers can react. Commands that were running when the connection
- * broke are not repeated, because Redis may have executed them.
+ * If Redis is unavailable, commands fail immediately, so that callers can react. Commands that were running when the
+ * connection broke are not repeated, because Redis may have executed them.
  */
 export class RedisConnection {
   /** For all commands that do not block. */

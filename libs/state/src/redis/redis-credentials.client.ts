@@ -11,10 +11,11 @@ export interface RedisCredentials {
 }
 
 /**
- * Returns a password for ioredis that follows the changes of a file. Undefined if `file` is empty. Throws if the file is unusable.
+ * Returns a password for ioredis that follows the changes of a file. Undefined if `file` is empty. Throws if the file
+ * is unusable.
  *
- * The result is really an object, which ioredis converts to text each time it logs in. Unlike a getter, it survives the copies of the
- * options that BullMQ and the cluster client make.
+ * The result is really an object, which ioredis converts to text each time it logs in. Unlike a getter, it survives the
+ * copies of the options that BullMQ and the cluster client make.
  */
 export function openPasswordFile(file: string | undefined): string | undefined {
   if (!file) return undefined;

@@ -19,7 +19,8 @@ export interface RedisFixture {
 }
 
 /**
- * Uses the server at TOCSIN_TEST_REDIS_URL or starts one. After each test, removes its keys and checks that its connections are closed.
+ * Uses the server at TOCSIN_TEST_REDIS_URL or starts one. After each test, removes its keys and checks that its
+ * connections are closed.
  */
 export function useRedis(): RedisFixture {
   let server: RedisServer | null = null;
