@@ -21,7 +21,7 @@ describe('OutageMetrics', () => {
     ['shared state', (metrics) => metrics.stateChanged({ ...view, phase: 'shared', isAvailable: true }), 1, 0],
     ['an unavailable Redis', (metrics) => metrics.stateChanged({ ...view, phase: 'shared', isAvailable: false }), 0, 0],
     [
-      'a notifier that works alone',
+      'a notifier in outage mode',
       (metrics) => metrics.stateChanged({ ...view, phase: 'alone', isAvailable: false }),
       0,
       1,

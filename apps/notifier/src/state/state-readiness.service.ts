@@ -65,6 +65,6 @@ export function notReadyBecause({ phase, isAvailable }: StateStatus, graceMs: nu
 export function readyNote({ phase, reachedAtMs }: StateStatus): string | null {
   if (phase !== 'alone') return null;
   const since = reachedAtMs === null ? 'since the start' : `since ${new Date(reachedAtMs).toISOString()}`;
-  // `alone` is the name that the API and existing probe scripts know this mode by.
+  // The note includes `alone` because that is the name of this mode in the API.
   return `Redis unavailable ${since}: this notifier is in outage mode ("alone"); notifications may be duplicated`;
 }

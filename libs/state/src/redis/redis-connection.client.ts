@@ -54,7 +54,7 @@ export class RedisConnection {
     return client;
   }
 
-  /** Calls `listener` for every message of a channel, also after reconnecting. Resolves when subscribed. */
+  /** Calls `listener` for every message of a channel, even after reconnecting. Resolves when subscribed. */
   async subscribe(channel: string, listener: (message: string) => void): Promise<void> {
     const subscriber = (this.subscriber ??= this.openSubscriber());
     getOrAdd(this.listeners, channel, () => new Set()).add(listener);
