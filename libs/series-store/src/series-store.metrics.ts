@@ -25,7 +25,7 @@ export const seriesStoreMetrics = {
     'Samples that could not be written to disk, and were either rejected or kept only in memory.',
   ),
   memory: gauge('tocsin_store_memory_bytes', 'Memory used by series and samples.'),
-  logBytes: gauge('prometheus_tsdb_wal_storage_size_bytes', 'Size of the logs on disk.'),
+  logBytes: gauge('prometheus_tsdb_wal_storage_size_bytes', 'Size of the write-ahead log on disk.'),
   chunkBytes: gauge('prometheus_tsdb_storage_blocks_bytes', 'Size of the compressed samples on disk.'),
   corruptions: counter('prometheus_tsdb_wal_corruptions_total', 'Corrupt sections of data files found at startup.'),
 } as const;

@@ -61,7 +61,7 @@ export const evaluatorMetrics = {
   ),
   restoreDuration: gauge(
     'prometheus_rule_group_last_restore_duration_seconds',
-    'Duration of the last restoration of a rule group without stored state from its series.',
+    'Time it last took to restore the alerts of a rule group from ALERTS_FOR_STATE.',
     ['rule_group'],
   ),
   templates: counter('prometheus_template_text_expansions_total', 'Expanded templates of rules.'),
@@ -99,7 +99,7 @@ export const evaluatorMetrics = {
   ),
   alertsSent: counter(
     'prometheus_notifications_sent_total',
-    'Alerts sent; `queue` is the notifier of the installation.',
+    'Alerts sent. The alertmanager label is `queue` for the Tocsin notifier.',
     ['alertmanager'],
   ),
   sendErrors: counter('prometheus_notifications_errors_total', 'Alerts in failed requests; they are sent again.', [
@@ -123,7 +123,7 @@ export const evaluatorMetrics = {
   ),
   alertmanagers: gauge(
     'prometheus_notifications_alertmanagers_discovered',
-    'Number of Alertmanagers that alerts are sent to; the notifier of the installation is one of them.',
+    'Number of Alertmanagers that alerts are sent to, including the Tocsin notifier.',
   ),
   unreadableRows: unreadableRowsGauge,
   outageMode: gauge(

@@ -240,8 +240,8 @@ class Turns {
 }
 
 export const queryingMetrics = {
-  active: gauge('prometheus_engine_queries', 'Queries of clients that run or wait.'),
-  limit: gauge('prometheus_engine_queries_concurrent_max', 'Queries of clients that can run at the same time.'),
+  active: gauge('prometheus_engine_queries', 'Client queries that are running or waiting.'),
+  limit: gauge('prometheus_engine_queries_concurrent_max', 'Maximum number of concurrent client queries.'),
 } as const;
 
 /** Registers gauges for the runner's concurrency limit and its active queries, which are counted at each scrape. */

@@ -40,7 +40,7 @@ export const acknowledgementsMetrics = {
   groups: gauge('tocsin_acknowledgements', 'Groups with acknowledged firing alerts.'),
   changes: counter(
     'tocsin_acknowledgement_changes_total',
-    'Times that alerts were acknowledged or unacknowledged. The action label is withdrawn for the latter.',
+    'Times that alerts were acknowledged or unacknowledged. The action `withdrawn` means unacknowledged.',
     ['action'],
   ),
 } as const;

@@ -17,7 +17,9 @@ export const notifierMetrics = {
     'alertmanager_alerts_per_alert_limit',
     'Maximum number of alerts with the same alertname; 0 if unlimited.',
   ),
-  limited: counter('alertmanager_alerts_limited_total', 'Alerts dropped because of that limit.', ['alertname']),
+  limited: counter('alertmanager_alerts_limited_total', 'Alerts dropped because of --alerts.per-alertname-limit.', [
+    'alertname',
+  ]),
   rejections: counter(
     'tocsin_alert_rejections_total',
     'Times that alerts were rejected. The code label is the HTTP status, or none if the sender got no error.',
@@ -68,7 +70,7 @@ export const notifierMetrics = {
     'Settings in the on-call or extensions file that are ignored because they do not match alertmanager.yml.',
   ),
   receivers: gauge('alertmanager_receivers', 'Receivers used by routes.'),
-  integrations: gauge('alertmanager_integrations', 'Integrations of those receivers.'),
+  integrations: gauge('alertmanager_integrations', 'Integrations of the receivers that routes use.'),
   inhibitionRules: gauge('alertmanager_inhibition_rules', 'Inhibition rules.'),
   clusterEnabled: gauge('alertmanager_cluster_enabled', 'Whether notifiers share their state in Redis.'),
   clusterMembers: gauge('alertmanager_cluster_members', 'Running notifiers, including this one.'),

@@ -9,7 +9,7 @@ const NFLOG = 'Always 0: notification records are stored in another way.';
 export const alwaysZeroMetrics = {
   channelWrites: counter(
     'alertmanager_alerts_subscriber_channel_writes_total',
-    'Always 0: there are no such channels.',
+    'Always 0: Tocsin has no subscriber channels.',
     ['subscriber'],
   ),
   processing: summary(
