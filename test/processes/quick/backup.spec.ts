@@ -1,4 +1,4 @@
-import { lstatSync, readdirSync } from 'node:fs';
+import { rmSync, lstatSync, readdirSync } from 'node:fs';
 import { tocsin as runInThisProcess } from '@tocsin/cli/testing/fake-server';
 import { machineClock } from '@tocsin/common/time/clock';
 import { afterEach, describe, expect, it, vi } from 'vitest';
@@ -72,32 +72,45 @@ describe('tocsin backup and tocsin restore', () => {
     expect(await readState(await started.add(startStandalone({ ...options, directory })))).toEqual(state);
   });
 
-  it('page for an alert of an old backup that has resolved since and is firing again', async () => {
-    const sink = await started.add(WebhookSink.start());
-    const config = `
+  it.each([
+    { restore: 'over the same state', ageMs: 0, isLost: false, restoreFlags: [] },
+    { restore: 'of an old backup', ageMs: 3_600_000, isLost: true, restoreFlags: [] },
+    { restore: 'with --notify-again', ageMs: 0, isLost: true, restoreFlags: ['--notify-again'] },
+  ])(
+    'page for an alert that has resolved and fired again, after a restore $restore',
+    async ({ ageMs, isLost, restoreFlags }) => {
+      const sink = await started.add(WebhookSink.start());
+      const config = `
 route: { receiver: team, group_by: [alertname], group_wait: 0s, group_interval: 1s }
 receivers: [{ name: team, webhook_configs: [{ url: "${sink.url}" }] }]
 `;
-    const flags = [...FLAGS, '--rules.alert.resend-delay=1s'];
-    const tocsin = await started.add(startStandalone({ config, rules: RULES, flags }));
-    const listSent = () => sink.accepted.map((arrival) => gist(arrival));
-    await waitFor('the first notification', () => listSent().length === 1);
-    const backup = tocsin.directory.file('backup');
-    expect(await run('backup', backup, `--notifier.url=${tocsin.url}`)).toMatchObject({ code: 0 });
-    tocsin.writeRules(RULES.replace('vector(1)', 'vector(1) > 1'));
-    await fetch(`${tocsin.evaluatorUrl}/-/reload`, { method: 'POST' });
-    await waitFor('the resolution', () => listSent().length === 2);
-    await tocsin.kill();
+      const flags = [...FLAGS, '--rules.alert.resend-delay=1s'];
+      const tocsin = await started.add(startStandalone({ config, rules: RULES, flags }));
+      const listSent = () => sink.accepted.map((arrival) => gist(arrival));
+      await waitFor('the first notification', () => listSent().length === 1);
+      const backup = tocsin.directory.file('backup');
+      expect(await run('backup', backup, `--notifier.url=${tocsin.url}`)).toMatchObject({ code: 0 });
+      tocsin.writeRules(RULES.replace('vector(1)', 'vector(1) > 1'));
+      await fetch(`${tocsin.evaluatorUrl}/-/reload`, { method: 'POST' });
+      await waitFor('the resolution', () => listSent().length === 2);
+      await tocsin.kill();
 
-    const later = vi.spyOn(machineClock, 'nowMs').mockReturnValue(Date.now() + 3_600_000);
-    const restored = await runInThisProcess('restore', backup, `--storage.path=${tocsin.directory.file('data')}`);
-    later.mockRestore();
-    expect(restored).toMatchObject({ code: 0 });
-    tocsin.writeRules(RULES);
-    await tocsin.restart();
-    await waitFor('the second page', () => listSent().length === 3);
-    expect(listSent()).toEqual(['firing Slow', 'resolved Slow', 'firing Slow']);
-  });
+      if (isLost) rmSync(tocsin.directory.file('data'), { recursive: true });
+      const later = vi.spyOn(machineClock, 'nowMs').mockReturnValue(Date.now() + ageMs);
+      const restored = await runInThisProcess(
+        'restore',
+        backup,
+        `--storage.path=${tocsin.directory.file('data')}`,
+        ...restoreFlags,
+      );
+      later.mockRestore();
+      expect(restored).toMatchObject({ code: 0 });
+      tocsin.writeRules(RULES);
+      await tocsin.restart();
+      await waitFor('the second page', () => listSent().length === 3);
+      expect(listSent()).toEqual(['firing Slow', 'resolved Slow', 'firing Slow']);
+    },
+  );
 });
 
 describe('tocsin reload', () => {

@@ -38,7 +38,11 @@ export const ADMIN_COMMANDS: readonly Command[] = [
     summary: 'Replaces the state of a stopped installation with a backup.',
     details:
       'Restores to Redis if --redis.url is set, and otherwise to --storage.path, wherever the backup came from. Changes nothing if Tocsin is running there, or if the file is corrupt or from a newer version.',
-    sections: singleSection(text('storage.path', 'PATH', 'Data directory to restore to.', 'data/'), ...REDIS_FLAGS),
+    sections: singleSection(
+      text('storage.path', 'PATH', 'Data directory to restore to.', 'data/'),
+      optIn('notify-again', 'Notify again about alerts of rules that are still firing, even if the backup is recent.'),
+      ...REDIS_FLAGS,
+    ),
     load: async () => (await import('./restore')).restore,
   },
 ];

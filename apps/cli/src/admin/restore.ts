@@ -21,9 +21,14 @@ import { describeSnapshot } from './describe-snapshot';
 
 const ENTRY_CHECKS = { ...NOTIFIER_ENTRIES, ...RULE_STATE_ENTRIES, ...PUSHED_GROUP_ENTRIES };
 
+/** A snapshot is assumed to be part of a planned move if it is restored to an empty store within this time. */
+const PLANNED_MOVE_MS = 15 * 60_000;
+
 /** A snapshot that has been checked. */
 interface Snapshot extends SnapshotSummary {
   readonly file: FileHandle;
+  /** Whether the installation has stopped right after the snapshot, so that its firing alerts need no new page. */
+  readonly isPlannedMove: boolean;
 }
 
 export const restore: RunCommand = async (flags, [path = '', extra], console) => {
@@ -33,12 +38,20 @@ export const restore: RunCommand = async (flags, [path = '', extra], console) =>
     throw new UsageError(`cannot read ${path}: ${describeFileError(error)}`);
   });
   try {
-    const snapshot = { ...(await checkSnapshot(file, ENTRY_CHECKS)), file };
+    const summary = await checkSnapshot(file, ENTRY_CHECKS);
+    const isRecent = machineClock.nowMs() - summary.createdAtMs < PLANNED_MOVE_MS;
+    const isPlannedMove = isRecent && !flags.isOn('notify-again') && !(await isTargetInUse(options));
+    const snapshot = { ...summary, file, isPlannedMove };
     const previous = await (options.redisUrl === null ? restoreToDisk : restoreToRedis)(snapshot, options);
     const place = options.redisUrl === null ? resolve(options.storagePath) : toDisplayRedisUrl(options.redisUrl);
     const time = formatUtcTime(new Date(snapshot.createdAtMs).toISOString());
     console.out(`Restored the backup of ${time} to ${place}.\n${describeSnapshot(snapshot)}`);
     if (previous !== null) console.out(`The previous state is in ${previous}.\n`);
+    if (isPlannedMove) {
+      console.out(
+        'Firing alerts are not sent again. If the old installation has sent notifications since the backup, restore with --notify-again.\n',
+      );
+    }
     if (!isEvaluatorSnapshot(snapshot)) {
       console.out(
         'Start Tocsin and review its silences and acknowledgements: any that were ended since the backup are back.\n',
@@ -90,17 +103,28 @@ function isEvaluatorSnapshot({ countsByKind }: Snapshot): boolean {
  * nothing.
  */
 async function protectNotifierState(options: BackendOptions): Promise<void> {
-  const target = await openBackend(options);
-  const heartbeatMs = await openRestorePorts(target).liveness.lastBeatMs().finally(target.close);
-  if (heartbeatMs === null) return;
+  if (!(await hasNotifierState(options))) return;
   throw new Error("it contains only an evaluator's state, and would delete the alerts and silences of a notifier");
 }
 
-async function writeSnapshot({ file, createdAtMs }: Snapshot, backend: Backend, storagePath: string): Promise<void> {
+/** Returns whether the restore replaces an earlier state. A Redis that can't be read counts as in use. */
+async function isTargetInUse(options: BackendOptions): Promise<boolean> {
+  return options.redisUrl === null ? hasState(options.storagePath) : hasNotifierState(options).catch(() => true);
+}
+
+async function hasNotifierState(options: BackendOptions): Promise<boolean> {
+  const target = await openBackend(options);
+  const heartbeatMs = await openRestorePorts(target).liveness.lastBeatMs().finally(target.close);
+  return heartbeatMs !== null;
+}
+
+async function writeSnapshot(snapshot: Snapshot, backend: Backend, storagePath: string): Promise<void> {
+  const { file, createdAtMs, isPlannedMove } = snapshot;
+  const ruleStates = createRuleStateWriters(backend, isPlannedMove ? null : createdAtMs + 1);
   const pushed = openPushedGroupWriters(backend, join(storagePath, 'metrics'));
   const notifier = createNotifierWriters(openRestorePorts(backend), createdAtMs);
   try {
-    await writeEntries(file, { ...notifier, ...createRuleStateWriters(backend, createdAtMs), ...pushed.writers });
+    await writeEntries(file, { ...notifier, ...ruleStates, ...pushed.writers });
   } finally {
     await pushed.close();
   }

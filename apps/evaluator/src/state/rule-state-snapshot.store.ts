@@ -10,9 +10,6 @@ import { RedisRuleStateStore } from './redis-rule-state.store';
 import { decodeRule, encodeRuleState } from './rule-state-codec';
 import type { StoredGroup } from './rule-state.store';
 
-/** A snapshot that is restored within this time counts as a planned move, which must not page anyone again, ms. */
-const PLANNED_MOVE_MS = 15 * 60_000;
-
 /**
  * Decodes the entry of a rule group. `pairs` has the ID and the state of each rule. Evaluators check these texts when
  * they load them.
@@ -51,23 +48,22 @@ async function* readGroupsInRedis({ redis, keys, clock }: RedisBackend): AsyncGe
  * The groups are not scheduled. If the rule files have another path on the new machine, the old groups would otherwise
  * count as removed, and their alerts would resolve.
  *
- * Unless the snapshot is recent, its firing alerts count as new. See `restartFiringAlerts`.
+ * Firing alerts get `restartAtMs` (epoch ms) as their start, so that they count as new. If it is null, they keep theirs.
  */
 export function createRuleStateWriters(
   backend: Backend,
-  snapshotAtMs: number,
+  restartAtMs: number | null,
 ): EntryWriters<typeof RULE_STATE_ENTRIES> {
   const store =
     backend.kind === 'embedded'
       ? new DiskRuleStateStore(backend.store, backend.clock)
       : new RedisRuleStateStore(backend.redis, backend.keys);
-  const isPlannedMove = backend.clock.nowMs() - snapshotAtMs < PLANNED_MOVE_MS;
   return {
     'rule-group': async (batch) => {
       const groups = batch.map(RULE_STATE_ENTRIES['rule-group']);
-      for (const { change } of isPlannedMove ? [] : groups) {
-        for (const [ruleId, stored] of change.written) {
-          change.written.set(ruleId, restartFiringAlerts(stored, snapshotAtMs + 1));
+      if (restartAtMs !== null) {
+        for (const { change } of groups) {
+          for (const [id, stored] of change.written) change.written.set(id, restartFiringAlerts(stored, restartAtMs));
         }
       }
       await Promise.all(groups.map(({ groupId, change }) => store.save(groupId, change)));

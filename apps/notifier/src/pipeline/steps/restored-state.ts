@@ -12,9 +12,6 @@ type RecordsByIntegration = ReadonlyMap<string, NotificationRecord>;
  */
 const CONFIRMATION_WAIT_MS = 120_000;
 
-/** The longest `for` that a sender is given to report an alert again, ms. */
-const MAX_PENDING_MS = 3_600_000;
-
 /**
  * Returns whether an alert is resolved according to a backup only. It may have fired again since, so its end must not
  * be sent yet.
@@ -26,7 +23,7 @@ const MAX_PENDING_MS = 3_600_000;
 export function isUnconfirmedEnd(alert: StoredAlert, startedAtMs: number, nowMs: number): boolean {
   if (alert.snapshotAtMs === undefined || !isResolved(alert, nowMs)) return false;
   const isRepeated = alert.updatedAtMs >= startedAtMs;
-  const pendingMs = isRepeated ? 0 : Math.min(Math.max(startedAtMs - alert.endsAtMs, 0), MAX_PENDING_MS);
+  const pendingMs = isRepeated ? 0 : Math.max(startedAtMs - alert.endsAtMs, 0);
   return Math.abs(nowMs - startedAtMs) < CONFIRMATION_WAIT_MS + pendingMs;
 }
 
