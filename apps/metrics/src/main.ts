@@ -26,7 +26,7 @@ export const THREAD_METRICS = {
 export interface OwnServer {
   /** The server's base URL. Other machines get its metrics at `/metrics` below it. */
   readonly url: string;
-  /** Its metrics in the text format. */
+  /** Returns the server's metrics in Prometheus's text format. */
   metrics(): Promise<string>;
 }
 

@@ -113,7 +113,7 @@ export const DEFAULT_LOOKBACK_MS = 300_000;
 export function getLookbackMs(expression: Expression, subqueryMs = 0): number {
   switch (expression.kind) {
     case 'vectorSelector':
-      // Without an offset, it usually needs only the newest sample.
+      // Without an offset, a selector usually needs only the newest sample.
       return getOffsetMs(expression) + Math.max(subqueryMs, expression.offset === 0 ? 0 : DEFAULT_LOOKBACK_MS);
     case 'matrixSelector':
       return getOffsetMs(expression.selector) + Math.max(subqueryMs, getSpanMs(expression.range));

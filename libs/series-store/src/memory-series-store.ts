@@ -85,7 +85,7 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'getOrC
   }
 
   /**
-   * The number of the next new series. Numbers only grow: the series since then are those up to `nextSeries` for which
+   * The ID of the next new series. IDs only grow: the series since then are those up to `nextSeries` for which
    * `has` is true.
    */
   get nextSeries(): number {

@@ -11,7 +11,7 @@ export interface SeriesSink {
    */
   getOrCreateSeries(labels: Labels, isEssential?: boolean): number | null;
 
-  /** Whether the series still exists. Series without recent samples are removed, and their numbers never used again. */
+  /** Whether the series still exists. Series without recent samples are removed, and their IDs are never reused. */
   has(series: number): boolean;
 
   /**
@@ -71,7 +71,7 @@ export const MAX_AHEAD_MS = 600_000;
 
 /** Samples that arrived together, of any number of series. A batch is used again after `clear`. */
 export class SampleBatch {
-  /** The number of each sample's series. */
+  /** The ID of each sample's series. */
   series = new Uint32Array(256);
   readonly samples = new SampleColumns();
   /**

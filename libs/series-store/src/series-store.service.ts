@@ -78,7 +78,7 @@ export async function openSeriesStore(options: SeriesStoreOptions): Promise<Seri
 /** Interval of removing old samples and compressing full logs, in milliseconds. */
 const MAINTENANCE_MS = 120_000;
 
-/** The time span of a part, which is capped at `PART_SHARE` of the retention window. */
+/** The time span of one data file on disk (a part), which is capped at `PART_SHARE` of the retention window. */
 const PART_MS = 900_000;
 const PART_SHARE = 1 / 4;
 

@@ -20,7 +20,7 @@ interface GroupTimes {
 interface RuleOutcome extends Omit<GroupTimes, 'queryAtMs'> {
   /** Number of series in the result; 0 if it failed. */
   readonly sampleCount: number;
-  /** Null if it succeeded. */
+  /** Null if the evaluation succeeded. */
   readonly error: string | null;
 }
 

@@ -197,7 +197,7 @@ export interface FiringPeriod {
   readonly annotations: Labels;
   readonly activeAtMs: number;
   readonly firedAtMs: number;
-  /** Null if it is still firing. */
+  /** Null if the alert is still firing. */
   readonly resolvedAtMs: number | null;
 }
 

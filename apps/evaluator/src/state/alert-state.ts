@@ -24,7 +24,7 @@ export interface Inactive {
 
 export interface Pending {
   readonly phase: 'pending';
-  /** When it was first seen, plus the time without evaluations or data since then. */
+  /** When the alert was first seen, plus the time without evaluations or data since then. */
   readonly activeAtMs: number;
   /** Set while the alert has no data. The name is part of the stored format. */
   readonly doubt?: NoDataState | undefined;
@@ -37,7 +37,7 @@ export interface Firing {
   readonly lastSentMs: number | null;
   /** Since when there is no result, while `keep_firing_for` keeps it firing. */
   readonly keepFiringSinceMs: number | null;
-  /** Why it will resolve, while `keep_firing_for` keeps it firing. */
+  /** Why the alert will resolve, while `keep_firing_for` keeps it firing. */
   readonly resolution?: Resolution | undefined;
   /** Set while the alert has no data. The name is part of the stored format. */
   readonly doubt?: NoDataState | undefined;

@@ -197,7 +197,7 @@ const INVALID = '\ud800';
 export interface SeriesLabels {
   /** With `__name__`. */
   readonly labels: Labels;
-  /** Why they are not valid; null if they are. */
+  /** Why the labels are invalid. Null if they are valid. */
   readonly error: string | null;
 }
 

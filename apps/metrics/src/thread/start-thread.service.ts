@@ -62,7 +62,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
   const first = await load(options.configFile, configText);
   if (!first.ok) throw new Error(first.errors.join('\n'));
   const config = { current: first.config };
-  // As a parent of other directories, it would follow the umask.
+  // Create the directory first, with mode 0700. If it were created as a subdirectory's parent, the umask would decide.
   makeDirectory(options.directory);
   const registry = new MetricsRegistry(false);
   const metadata = new MetricMetadata();

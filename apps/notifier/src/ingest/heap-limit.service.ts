@@ -31,7 +31,10 @@ const ALERT_LIFETIME_MS = 10 * 60_000;
 /** The number of alerts that are stored between two checks of the heap. */
 const SLICE_SIZE = 1_024;
 
-/** Any sender can choose a name that starts with `Tocsin`, so only this many such alerts are added to a full heap. */
+/**
+ * How many new built-in alerts are still accepted while the heap is full. They need a limit because they are recognized
+ * by the name prefix `Tocsin`, which any sender can use.
+ */
 const MAX_BUILT_IN_ALERTS = 500;
 
 export const HEAP_FULL_REASON = 'the notifier is low on memory and only accepts updates of alerts that it already has';

@@ -40,7 +40,7 @@ export function combineNotifications(
   const isTie = !isLater(later, earlier) && !isDeepStrictEqual(later, earlier);
   if (addsNothing && !isTie) return later;
   const hasOpen = later.open !== undefined || earlier.open !== undefined || open.length > firing.length;
-  // The result is newer than both inputs, so that it replaces them in the replicas of all notifiers.
+  // The result is newer than both inputs, so that it replaces them in every notifier's in-memory copy.
   return { ...later, atMs: later.atMs + 1, firing, resolved, ...(hasOpen && { open }) };
 }
 

@@ -14,7 +14,7 @@ interface StoredAlert {
   /** Anyone whose last page is older still has to be paged for this alert. */
   readonly sinceMs: number;
   readonly isAcknowledged?: true;
-  /** When it resolved or was suppressed. Absent while it fires. */
+  /** When the alert resolved or was suppressed. Absent while it fires. */
   readonly goneMs?: number;
 }
 

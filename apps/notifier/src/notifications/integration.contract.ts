@@ -22,7 +22,7 @@ export interface HttpIntegrationUnderTest {
   /** HTTP status codes after which the notification is retried. */
   readonly retried: readonly number[];
   readonly rejected: readonly number[];
-  /** Responses with status 2xx that report an error, and their outcome. Absent: only the status counts. */
+  /** Responses with status 2xx that report an error, and their outcome. If absent, only the status counts. */
   readonly refusals?: readonly (readonly [what: string, answer: PeerHandler, outcome: 'retryable' | 'rejected'])[];
   /** Whether one notification may take several requests. Default false. */
   readonly sendsSeveral?: boolean;

@@ -200,7 +200,7 @@ export interface NotifiedAlert extends NotifiedFields {
   readonly fingerprint: string;
   /** When the alert ended, in epoch ms, or 0 if it is firing. */
   readonly endsAtMs: number;
-  /** It still fires, and is sent as resolved because it is suppressed (`on_muted: close`). */
+  /** Set if the alert still fires, but is sent as resolved because it is suppressed (`on_muted: close`). */
   readonly muted?: true;
   /** Who acknowledged the alert. Absent if it is unacknowledged or sent as resolved. */
   readonly acknowledgedBy?: string;

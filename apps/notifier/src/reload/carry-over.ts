@@ -108,7 +108,7 @@ function continueContact(
   const acknowledged = parts.flatMap((part) => Object.entries(part.acknowledged ?? {}));
   const lastNotified: DeliveredNotification = {
     ...latest,
-    // The replicas of other notifiers replace a notification only with a later one.
+    // Other notifiers update their in-memory copy of the last notification only if the new one has a later time.
     atMs: Math.max(latest.atMs, (current.lastNotified?.atMs ?? 0) + 1),
     firing: [...new Set(parts.flatMap(({ firing }) => firing))],
     open: [...new Set(parts.flatMap(openFingerprints))],

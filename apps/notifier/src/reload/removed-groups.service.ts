@@ -19,7 +19,7 @@ import type { CarryOverService } from './carry-over.service';
 export interface RemovedByReload {
   /** Hash of the previous configuration. Null if only the IDs of its routes were replaced. */
   readonly configHash: number | null;
-  /** Its partition of the due queue `groups`. Null if that is still in use. */
+  /** The previous configuration's partition of the due queue `groups`. Null if that is still in use. */
   readonly partition: string | null;
   /** All groups of the previous configuration. */
   readonly previousGroups: GroupIndex;

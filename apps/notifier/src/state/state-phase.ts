@@ -75,7 +75,7 @@ export function toRestoringEpoch(instance: string): string {
 export interface CheckResult {
   /** Null if Redis is unavailable. */
   readonly found: RedisCheck | null;
-  /** The position of this notifier's replica before the check. */
+  /** The change stream position of this notifier's in-memory replica before the check. */
   readonly position: number;
   /** Epoch ms. */
   readonly startedAtMs: number;
@@ -115,7 +115,7 @@ export type OutageStep =
   /** Check again soon: Redis is unavailable, or another notifier is restoring it. */
   | { readonly kind: 'wait' }
   | { readonly kind: 'enter outage mode' }
-  /** Redis has lost data. Preserve this notifier's replicas, and then decide again. */
+  /** Redis has lost data. Preserve this notifier's in-memory replicas, and then decide again. */
   | { readonly kind: 'start restoring'; readonly known: KnownRedis }
   /** Merge the local state into this Redis, and use it. */
   | { readonly kind: 'merge'; readonly into: RedisCheck }

@@ -164,7 +164,7 @@ function classifyChange({ expected, alert }: Extract<AlertWrite, { kind: 'store'
   if (expected === null) return isFiring ? 'started' : 'ended';
   const wasFiring = !isResolved(expected, nowMs);
   if (isFiring) return wasFiring ? changeWhileFiring(expected.annotations ?? {}, alert.annotations) : 'started';
-  // It may have timed out a moment ago, before any flush has seen that.
+  // The alert may have timed out a moment ago, before any flush has seen that.
   return wasFiring || expected.endsAtMs > expected.updatedAtMs ? 'resolved' : 'changed';
 }
 

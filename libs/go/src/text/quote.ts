@@ -126,7 +126,7 @@ function escapeChar(char: string): string {
   return code < 0x10000 ? `\\u${hex(code, 4)}` : `\\U${hex(code, 8)}`;
 }
 
-/** Whether it is an unpaired surrogate that does not stand for a byte. */
+/** Returns whether the character is an unpaired surrogate that does not stand for a byte. */
 function isReplaced(char: string): boolean {
   return !char.isWellFormed() && getInvalidByte(char) === null;
 }

@@ -59,7 +59,7 @@ export interface HttpListenersOptions {
 
 /** An HTTP/1 or HTTP/2 request. */
 interface RunningRequest {
-  /** Whether it has arrived completely. */
+  /** Whether the request has arrived completely. */
   readonly complete: boolean;
   destroy(): unknown;
 }

@@ -88,7 +88,7 @@ interface KnownFile {
 
 interface WatchedDirectory {
   readonly identity: string;
-  /** Null if it cannot be watched. */
+  /** Null if the directory cannot be watched. */
   readonly watcher: FSWatcher | null;
 }
 

@@ -101,7 +101,7 @@ type Grouping = Pick<Aggregation, 'grouping' | 'labels'>;
 /** The series that an aggregation combines. */
 interface Group {
   labels: SeriesLabels;
-  /** Their rows in the vector, ascending. */
+  /** The rows of these series in the vector, in ascending order. */
   readonly rows: number[];
 }
 

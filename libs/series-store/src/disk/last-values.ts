@@ -27,14 +27,14 @@ export interface ReadSamples {
  * one more byte.
  */
 export class LastValues {
-  /** By number of the series. */
+  /** The last values, indexed by series ID. */
   private values = new Float64Array(1_024);
   /** Low and high half of each value: a NaN may lose its bits outside of typed arrays. */
   private halves = new Uint32Array(this.values.buffer);
   /** The decimal places of each series' differences, taken from the last value that was written in full. */
   private decimals = new Uint8Array(1_024).fill(UNKNOWN);
 
-  /** Makes room for series up to this number. */
+  /** Makes room for series up to this ID. */
   reserve(series: number): void {
     if (series < this.values.length) return;
     this.values = ensureLength(this.values, series + 1);

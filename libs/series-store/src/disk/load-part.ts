@@ -122,12 +122,12 @@ class FoundSeries {
     }
   }
 
-  /** Whether the store still has all of them. During a start, it may remove some to make room for others. */
+  /** Whether the store still has all series of the file. At startup, it may remove some to make room for others. */
   areIn(store: MemorySeriesStore): boolean {
     return this.numbers.every((series) => store.has(series));
   }
 
-  /** Replaces the numbers in a batch by those in the store. */
+  /** Replaces the file's series IDs in a batch with the store's series IDs. */
   renamed(batch: SampleBatch): SampleBatch {
     for (let at = 0; at < batch.length; at++) batch.series[at] = this.numbers[batch.series[at]!]!;
     return batch;

@@ -12,7 +12,7 @@ export class LocalNumbers {
    */
   private pages = new Uint32Array(64);
   private lastPage = 0;
-  /** By page and number in the store: the local number plus one, 0 if there is none. The first page stays empty. */
+  /** The file's ID plus one, or 0 if there is none, indexed by page and store ID. The first page stays empty. */
   private locals = new Uint32Array(4 * PAGE_NUMBERS);
   /** The store's IDs, indexed by local ID. */
   private readonly globals: number[] = [];

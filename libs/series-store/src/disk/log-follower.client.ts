@@ -9,7 +9,7 @@ import type { StoredParts } from './stored-parts.store';
 /** A position in the write-ahead log that stays valid across restarts. */
 export interface LogPosition {
   readonly part: number;
-  /** The byte offset within the part. */
+  /** The byte offset within the log file that `part` identifies. */
   readonly offset: number;
 }
 
@@ -17,13 +17,13 @@ export interface LogPosition {
 export interface LogBatch {
   /** Where to continue after them. */
   readonly end: LogPosition;
-  /** The samples. Their series IDs are local to the part, and differ from those of the store. */
+  /** The samples. Their series IDs are local to the log file, and differ from those of the store. */
   readonly samples: SampleBatch;
   labels(series: number): Labels;
 }
 
 export interface FollowerEvents {
-  /** Called if parts of the log were removed before they were read, or cannot be read. */
+  /** Called with the number of write-ahead log files that were removed before they were read, or cannot be read. */
   missed(parts: number): void;
   closed(follower: LogFollower): void;
 }

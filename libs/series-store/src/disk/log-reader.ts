@@ -9,7 +9,7 @@ import { SeriesTable } from './series-table';
 
 /** A record whose new series were read, but not its samples yet. */
 export interface LogRecord {
-  /** When it was written, epoch ms. */
+  /** When the record was written, epoch ms. */
   readonly nowMs: number;
   /** The ID range that the record's series belong to; see `getSeriesRange`. */
   readonly range: number;
@@ -24,7 +24,7 @@ export interface LogRecord {
 export class LogReader {
   readonly table = new SeriesTable();
   readonly last = new LastValues();
-  /** The samples of the last record, with the numbers that series have in the log. */
+  /** The samples of the last record, with the IDs that series have in the log. */
   readonly batch = new SampleBatch();
   private series = new Uint32Array(256);
   private timesMs = new Float64Array(256);

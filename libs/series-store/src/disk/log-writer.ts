@@ -41,7 +41,7 @@ export class LogWriter {
   private readonly recordWriter = new ByteWriter();
   /** Empty after a start, so the next value of each series is written with all bits. */
   private readonly last = new LastValues();
-  /** The samples to write, ordered by range: the numbers of their series in the log, and their places in the batch. */
+  /** The samples to write, ordered by range: the IDs of their series in the log, and their places in the batch. */
   private series = new Uint32Array(256);
   private which = new Uint32Array(256);
   /** How many series are in the records so far. */

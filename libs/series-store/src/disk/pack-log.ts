@@ -113,7 +113,7 @@ export function readTable(bytes: Buffer): SeriesTable {
 }
 
 /**
- * Calls `use` with each chunk of a block and the number of its series in the table. The chunk shares the bytes of the
+ * Calls `use` with each chunk of a block and the ID of its series in the table. The chunk shares the bytes of the
  * block.
  */
 export function readChunks(content: Buffer, use: (series: number, chunk: Chunk) => void): void {

@@ -26,7 +26,7 @@ interface OpenLog {
 }
 
 export interface SampleLogOptions {
-  /** Length of a part, in milliseconds. */
+  /** The time span that one part (a log file, and later its chunk file) covers, ms. */
   readonly partMs: number;
   readonly freeBytes: () => number;
   readonly isReadOnly: boolean;
@@ -115,7 +115,7 @@ export class SampleLog {
     await this.closing;
   }
 
-  /** Whether all series of the part still exist. Otherwise the numbers of their pairs may be used for others. */
+  /** Whether all series in the open log still exist. If not, the IDs of their label pairs may be reused. */
   refersTo(has: (series: number) => boolean): boolean {
     const series = this.open?.writer.state.series;
     if (series === undefined) return true;

@@ -81,17 +81,17 @@ export class SeriesTable implements LabelPairs {
   /** The pairs of all series, one after the other. */
   private pairs = new Uint32Array(1_024);
   private pairsEnd = 0;
-  /** Of each series: where its pairs start, and their number plus one; 0 if its labels were lost. */
+  /** For each series, where its label pairs start, and their count plus one (0 if its labels were lost). */
   private starts = new Uint32Array(256);
   private lengths = new Uint32Array(256);
   private count = 0;
 
-  /** The number of the next new series. */
+  /** The ID of the next new series. */
   get seriesCount(): number {
     return this.count;
   }
 
-  /** One more than the highest number of a pair. */
+  /** One more than the highest ID of a label pair. */
   get pairCount(): number {
     return this.values.length;
   }

@@ -7,7 +7,7 @@ import type { PartFiles, PartKind } from './part-files.store';
 export interface Part {
   readonly number: number;
   readonly kinds: Set<PartKind>;
-  /** When it began, epoch ms. */
+  /** When the part's time span began, epoch ms. */
   startMs: number;
   /** Epoch ms of the newest sample. */
   lastMs: number;
@@ -15,7 +15,7 @@ export interface Part {
   isReadable: boolean;
 }
 
-/** The parts on disk, in their order. */
+/** The parts on disk, in order. A part holds the samples of one time span, like a Prometheus block. */
 export class StoredParts {
   private readonly parts: Part[] = [];
   /** The number of the next new part. */
@@ -67,7 +67,7 @@ export class StoredParts {
     if (failure !== null) throw failure;
   }
 
-  /** Removes parts without newer samples. */
+  /** Removes the parts whose samples are all older than `startMs`, except for `current`. */
   removeBefore(startMs: number, current: Part | null): void {
     for (const part of [...this.parts]) if (part.lastMs < startMs && part !== current) this.remove(part);
   }

@@ -1,7 +1,7 @@
 /** A label name with all its pairs. */
 export interface LabelName {
   readonly name: string;
-  /** The number of the pair with each value. */
+  /** The ID of the label pair with each value. */
   readonly pairs: Map<string, number>;
 }
 
@@ -18,7 +18,7 @@ export class LabelPairs {
   /** The pair that `findOrAdd` returned last. */
   private last = -1;
 
-  /** One more than the highest number of a pair. */
+  /** One more than the highest ID of a label pair. */
   get end(): number {
     return this.values.length;
   }
@@ -38,7 +38,7 @@ export class LabelPairs {
 
   /** Returns a pair's ID, adding the pair if it is new. Copy substrings of larger strings with `copyText` first. */
   findOrAdd(name: string, value: string): number {
-    // Files mostly have the pairs in the order of their numbers.
+    // Files mostly have the pairs in the order of their IDs.
     const next = this.last + 1;
     if (this.values[next] === value && this.nameByPair[next]!.name === name) return (this.last = next);
     const entry = this.byName.get(name) ?? this.addName(name);
@@ -62,7 +62,7 @@ export class LabelPairs {
     this.removed.push(pair);
   }
 
-  /** Allows the numbers of removed pairs to be used again. */
+  /** Allows the IDs of removed label pairs to be reused. */
   releaseNumbers(): void {
     this.free.push(...this.removed.splice(0));
   }

@@ -8,7 +8,7 @@ type RowTest = (row: number) => boolean;
 
 const NO_SERIES = new Uint32Array();
 
-/** The numbers of the series that match all matchers and pass a test, each once. */
+/** The IDs of the series that match all matchers and pass a test, each once. */
 export function selectSeries(index: SeriesIndex, matchers: readonly LabelMatcher[], isWanted: RowTest): Uint32Array {
   const start = findStart(index, matchers);
   if (start?.series === 0) return NO_SERIES;

@@ -24,7 +24,7 @@ export class SeriesIndex {
   /** One match cache per matcher position in a selector. */
   private readonly verdicts: PairMatchCache[] = [];
   private readonly identities = new IdentityTable(this.labels);
-  /** The number of the series in each row. */
+  /** The ID of the series in each row. */
   private series = new Uint32Array(64);
   /** One more than the highest row in use. */
   rows = 0;
@@ -137,7 +137,7 @@ export class SeriesIndex {
   }
 
   /**
-   * Removes the numbers of removed series from the lists of their pairs, and pairs without series. The numbers of these
+   * Removes the IDs of removed series from the postings lists, and label pairs without series. The IDs of these
    * pairs are used again after the next call.
    */
   *clean(): Sliced<void> {

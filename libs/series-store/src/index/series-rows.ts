@@ -93,7 +93,7 @@ export const NO_ROW = -1;
 
 /** Maps series IDs to data rows. Rows are reused, but IDs never are. */
 export class SeriesNumbers {
-  /** The next number. */
+  /** The ID of the next new series. */
   next = 0;
   /** Pages without series are removed. */
   private readonly pages: (Page | undefined)[] = [];
@@ -117,7 +117,7 @@ export class SeriesNumbers {
     const page = this.pages[index]!;
     page.rows[series % PAGE_SERIES] = 0;
     page.count--;
-    // The last page still gets new numbers.
+    // The last page still gets new IDs.
     if (page.count === 0 && this.next >= (index + 1) * PAGE_SERIES) this.pages[index] = undefined;
   }
 }

@@ -28,7 +28,7 @@ let endedBecause = '';
 /** Starts the writer thread unless it is running. Calling it early saves the first write from waiting for it. */
 export function startWriterThread(): Worker {
   if (thread !== null) return thread;
-  // Its young generation would grow to 190 MB while many alerts arrive.
+  // Without a limit, the young generation of the thread's heap would grow to 190 MB while many alerts arrive.
   thread = startWorker('disk-writer', { resourceLimits: { maxYoungGenerationSizeMb: 12 } });
   thread.on('error', (error) => {
     // Inside the metrics thread, rethrow so that the thread is restarted. The main thread continues and reports itself

@@ -14,7 +14,10 @@ export interface DueRunnerOptions {
   readonly queue: DueQueue;
   readonly clock: Clock;
   readonly leaseMs: number;
-  /** Returns how many members may be claimed from each partition, given the number of claims in progress. */
+  /**
+   * Returns how many queue members (pieces of work) may be claimed from each partition, given the number of claims in
+   * progress.
+   */
   readonly partitions: (running: number) => readonly PartitionCapacity[];
   /**
    * Registers a listener for the time, epoch ms, at which capacity frees up. By default, only completed claims free
@@ -25,14 +28,14 @@ export interface DueRunnerOptions {
   readonly handle: (claims: readonly LeasedClaim[]) => Promise<void>;
   /** Whether anything can be claimed now. */
   readonly mayClaim: () => boolean;
-  /** Called for a member that did not complete in `POISON_CLAIMS` claims and is now tried once a minute. */
+  /** Called for a queue member that did not complete in `POISON_CLAIMS` claims and is now tried once a minute. */
   readonly onPoison: (claim: Claim) => void;
   /**
    * Returns the longest legitimate wait or lease, ms. A later due time means that the clock was set back, and is
    * corrected. By default, due times aren't checked.
    */
   readonly maxDelayMs?: () => number;
-  /** Called with the number of members whose due time was corrected. */
+  /** Called with the number of queue members whose due time was corrected. */
   readonly onBroughtForward?: (count: number) => void;
   readonly log: Log;
 }
@@ -84,7 +87,7 @@ export class DueRunner {
     this.wake();
   }
 
-  /** Claims due members now. */
+  /** Claims the queue members that are due now. */
   wake(): void {
     this.wakeAt(-Infinity);
   }
@@ -235,11 +238,11 @@ function isPoison({ unfinished }: Claim): boolean {
 /** A claim whose holder can check that its lease is still valid. */
 export interface LeasedClaim extends Claim {
   /**
-   * Returns false if another instance may have the member, because it took over or the lease wasn't renewed in time.
+   * Returns false if another instance may be doing this work, because it took over or the lease wasn't renewed in time.
    */
   isHeld(): boolean;
   /**
-   * Stops renewing the lease, so that the member becomes due again without waiting for the rest of its batch. Absent if
+   * Stops renewing the lease, so that the work becomes due again without waiting for the rest of its batch. Absent if
    * nothing renews the lease.
    */
   abandon?(): void;
@@ -256,7 +259,7 @@ export class Lease implements LeasedClaim {
   readonly revision: number;
   readonly unfinished: number;
   readonly dueMs: number;
-  /** Whether another claimer has the member, or the claim was abandoned. */
+  /** Whether another claimer has taken over the work, or the claim was abandoned. */
   isLost = false;
   private safeUntilMs = 0;
 
@@ -289,7 +292,7 @@ export class Lease implements LeasedClaim {
   }
 }
 
-/** Renews leases, and marks a lease as lost if another instance has claimed its member. */
+/** Renews leases, and marks a lease as lost if another instance has claimed the same work. */
 export async function renewLeases(
   queue: Pick<DueQueue, 'extend'>,
   clock: Pick<Clock, 'nowMs'>,

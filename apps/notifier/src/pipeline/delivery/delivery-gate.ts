@@ -16,7 +16,7 @@ import type { ActiveConfig } from '../active-config';
 /** The slot that one delivery occupies in a `DeliveryGate`. */
 export interface GateSlot {
   readonly enteredMs: number;
-  /** Whether it counts towards the rate limit. */
+  /** Whether this delivery counts towards the rate limit. */
   isAttempted: boolean;
   hasLeft: boolean;
 }

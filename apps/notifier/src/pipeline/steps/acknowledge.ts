@@ -16,7 +16,8 @@ export const notifyOfAcknowledgements = forEachDraft((draft, { members }) => {
   const { kind, isOwn, ignoresAcknowledgements } = integration;
   if (ignoresAcknowledgements) return draft;
   const unreported = findUnreportedAcknowledgements(kind, record.lastNotified, members);
-  // Unacknowledging a PagerDuty incident would page immediately. If it is an escalation step, it waits for that step.
+  // Unacknowledging a PagerDuty incident would page immediately. So if PagerDuty is a target of an escalation policy,
+  // Tocsin waits until its step runs.
   const outdated = isOwn || canAcknowledgeSome(kind) ? findOutdatedAcknowledgements(record, members) : [];
   const verdict = decideAcknowledgement(draft.verdict, record.lastNotified, {
     hasUnreported: unreported.length > 0,
@@ -96,7 +97,7 @@ export function listReportedAcknowledgements(
   return reported.length === 0 ? undefined : Object.fromEntries<number | null>(reported);
 }
 
-/** Turns the draft into an acknowledgement update. Resolved alerts are left for the next notification. */
+/** Turns a draft notification into an acknowledgement update. Resolved alerts are left for the next notification. */
 function toAcknowledgementDraft(
   draft: NotificationDraft,
   unreported: readonly StoredAlert[],

@@ -140,7 +140,7 @@ function inheritedDefault(name: string): string {
   return `\`global.${name}\`${value === undefined ? '' : ` (${value})`}`;
 }
 
-/** Undefined if it is empty, zero or null. */
+/** Returns a setting's default. Undefined if the default is empty, zero or null. */
 function defaultOf(setting: Setting): string | undefined {
   const { value } = (decode(object({ value: setting }), '{}') ?? {}) as { value?: unknown };
   const shown = typeof value === 'object' && value !== null && 'template' in value ? value.template : value;
