@@ -10,7 +10,7 @@ import { downloadFromServer } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { describeSnapshot } from './describe-snapshot';
 
-/** Writes to a temporary file first, so that a failed backup never replaces a good one. */
+/** Runs `tocsin backup`. Writes to a temporary file first, so that a failed backup never replaces a good one. */
 export const backup: RunCommand = async (flags, [path = '', extra], console) => {
   if (extra !== undefined) throw new UsageError(`unexpected ${extra}, try --help`);
   const urlFlag = flags.isOn('evaluator-only') ? 'evaluator.url' : 'notifier.url';

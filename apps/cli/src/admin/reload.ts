@@ -2,11 +2,15 @@ import { callServer, UnreachableError } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 
-/** `isOptional` means that nothing listens on a default URL. Many installations run only one of the two servers. */
+/**
+ * The result of reloading one server. `isOptional` is true if the user gave no URL and nothing listens on the default
+ * URL. Such a server can be skipped, because many installations run only a notifier or only an evaluator.
+ */
 type Outcome = { readonly ok: true } | { readonly ok: false; readonly error: string; readonly isOptional: boolean };
 
 const SERVERS = ['notifier', 'evaluator'] as const;
 
+/** Runs `tocsin reload`, which tells the notifier and the evaluator to reload their configuration files. */
 export const reload: RunCommand = async (flags, _args, console) => {
   const outcomes = await Promise.all(SERVERS.map((server) => reloadServer(flags, `${server}.url`)));
   const isAnyRunning = outcomes.some((outcome) => outcome.ok || !outcome.isOptional);

@@ -21,16 +21,23 @@ import { describeSnapshot } from './describe-snapshot';
 
 const ENTRY_CHECKS = { ...NOTIFIER_ENTRIES, ...RULE_STATE_ENTRIES, ...PUSHED_GROUP_ENTRIES };
 
-/** A snapshot is assumed to be part of a planned move if it is restored to an empty store within this time. */
+/**
+ * If a snapshot is younger than this and is restored to an empty store, the user is assumed to be migrating Tocsin
+ * rather than recovering lost data. Alerts that are still firing are then not notified again.
+ */
 const PLANNED_MOVE_MS = 15 * 60_000;
 
-/** A snapshot that has been checked. */
+/** An open backup file whose contents have passed `checkSnapshot`. */
 interface Snapshot extends SnapshotSummary {
   readonly file: FileHandle;
-  /** Whether the installation has stopped right after the snapshot, so that its firing alerts need no new page. */
+  /**
+   * Whether this is a migration, in which the old installation stopped right after the snapshot. The snapshot is then
+   * up to date, so its firing alerts don't need to be notified again.
+   */
   readonly isPlannedMove: boolean;
 }
 
+/** Runs `tocsin restore`, which replaces the state in Redis or in the data directory with a backup file. */
 export const restore: RunCommand = async (flags, [path = '', extra], console) => {
   if (extra !== undefined) throw new UsageError(`unexpected ${extra}, try --help`);
   const options = { ...readBackendOptions(flags), clock: machineClock, log: nullLog };
@@ -99,8 +106,8 @@ function isEvaluatorSnapshot({ countsByKind }: Snapshot): boolean {
 }
 
 /**
- * Throws if a notifier has used the state. The backup of a separate evaluator would replace all alerts and silences by
- * nothing.
+ * Throws if the restore target holds a notifier's state. An evaluator-only backup has no alerts or silences, so
+ * restoring it there would delete all of the notifier's alerts and silences.
  */
 async function protectNotifierState(options: BackendOptions): Promise<void> {
   if (!(await hasNotifierState(options))) return;

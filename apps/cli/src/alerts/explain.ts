@@ -8,7 +8,7 @@ import type { RunCommand } from '../command-line/command';
 import { formatLocalDateTime, formatLocalOffset, formatLocalTime } from '../command-line/local-time';
 import { formatOutput, stripControlCharacters } from '../command-line/text-output';
 
-/** Runs `tocsin explain`. Text has its times in the user's time zone, and JSON is the response of the API. */
+/** Runs `tocsin explain`. Text output shows times in the user's time zone; JSON output is the raw API response. */
 export const explain: RunCommand = async (flags, args, console) => {
   const at = flags.text('at');
   const explanation = await callNotifier<api.Explanation>(flags, {
@@ -18,7 +18,7 @@ export const explain: RunCommand = async (flags, args, console) => {
   });
   const formatAnswer = flags.isOn('verbose') ? formatVerboseExplanation : formatExplanation;
   const format = explanation.matching.length === 0 ? formatAnswer : matchingText;
-  // The sentences are joined first, because `stripControlCharacters` would trim the spaces between their parts.
+  // Join each sentence's parts before `stripControlCharacters` runs, because it could trim the spaces between them.
   console.out(formatOutput(flags, explanation, () => format(stripControlCharacters(localizeSentences(explanation)))));
   return 0;
 };
@@ -139,7 +139,7 @@ function groupLines(group: api.ExplainedGroup, formatTime: FormatTime): string[]
   ];
 }
 
-/** Returns what is recorded for the whole group, not just for this alert. */
+/** Returns lines for an integration's last sent, pending, and failed notifications, which cover the whole group. */
 function integrationLines(integration: api.ExplainedIntegration, formatTime: FormatTime): string[] {
   const { told: lastNotified, pending, deadLetter: lastFailed } = integration;
   const lines: string[] = [];

@@ -18,12 +18,14 @@ import { UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { VERSION } from '../command-line/version';
 
+/** The options for all HTTP clients that CLI commands create. */
 export const HTTP_OPTIONS: HttpClientOptions = {
   userAgent: `Tocsin/${VERSION}`,
   clock: machineClock,
   environment: process.env,
 };
 
+/** An HTTP request that a CLI command sends to a notifier or an evaluator. */
 export interface CliRequest {
   readonly method: 'GET' | 'POST' | 'DELETE';
   /** The path and optional query string, which are appended to the server's URL. */
@@ -32,6 +34,7 @@ export interface CliRequest {
   readonly body?: unknown;
 }
 
+/** The connection settings for a request by `callApi`. */
 export interface CallOptions {
   readonly timeoutMs: number;
   /** The path of a file with an `http_config`. Empty if there is none. */
@@ -46,7 +49,7 @@ const DEFAULT_CLIENT_CONFIG: HttpConfig = {
   proxy: { ...NO_PROXY_CONFIG, fromEnvironment: true },
 };
 
-/** The body that Tocsin and Go servers return for an unknown path, such as Tocsin's own API on an Alertmanager. */
+/** The response body for an unknown path. An Alertmanager returns it if the CLI requests a Tocsin-only API path. */
 const UNKNOWN_PATH = '404 page not found';
 
 /** A limit that is far above the size of any real response. */
@@ -86,7 +89,7 @@ function withAdvice(error: unknown, urlFlag: string): unknown {
 /** A request that got no HTTP response. */
 export class UnreachableError extends UsageError {}
 
-/** Throws a `UsageError` with the server's message if the status is not 2xx. */
+/** Sends a request and returns the response body. Throws a `UsageError` with the server's message unless it is 2xx. */
 export async function callApi(baseUrl: string, call: CliRequest, options: CallOptions): Promise<string> {
   const { url, headers } = toTarget(baseUrl, call, options);
   const client = await openClient(options.httpConfigFile);
@@ -104,8 +107,8 @@ export async function callApi(baseUrl: string, call: CliRequest, options: CallOp
 }
 
 /**
- * Like `callServer`, but passes a successful response to `read` while it arrives. `--timeout` ends when the response
- * begins.
+ * Like `callServer`, but streams the body of a successful response to `read`. `--timeout` limits only the wait for the
+ * response headers, not the download.
  */
 export async function downloadFromServer<Result>(
   flags: FlagValues,

@@ -4,7 +4,10 @@ import { listFlags } from '../command-line/command';
 import { parseFlags } from '../command-line/parse-flags';
 import { SERVER_COMMANDS } from '../servers/commands';
 
-/** The parts of Tocsin's rendered Helm chart that can stop a server, apart from the notifier's files and the rules. */
+/**
+ * The parts of Tocsin's rendered Helm chart that `tocsin check config` checks in addition to alertmanager.yml. An
+ * error in them would prevent a server from starting.
+ */
 export interface ChartParts {
   /** One complete message for each StatefulSet with invalid flags. */
   readonly flagErrors: readonly string[];
@@ -12,7 +15,7 @@ export interface ChartParts {
   readonly prometheusConfigs: readonly string[];
 }
 
-/** Returns empty lists if the text has no manifests of Tocsin's chart. */
+/** Reads server flags and Prometheus configurations from `helm template` output. Ignores other charts' manifests. */
 export async function readChartParts(text: string): Promise<ChartParts> {
   const manifests: Manifest[] = [];
   const collect = (manifest: Manifest): [] => {

@@ -63,8 +63,8 @@ export async function checkPrometheusConfig(
 }
 
 /**
- * Finds the rule files, and checks that all referenced files are readable. Files that aren't essential cause
- * `warnings`.
+ * Finds the rule files, and checks that all files that the configuration refers to are readable. An unreadable file
+ * is listed in `problems`, or in `warnings` if it is a scrape job's file that promtool doesn't require.
  */
 async function checkReferencedFiles(
   config: PrometheusConfig,
@@ -84,7 +84,7 @@ async function checkReferencedFiles(
   for (const section of [...receivers, ...(config.scraping?.configs ?? [])]) {
     const { authorization, tls } = section.http;
     for (const file of listSecretFiles(section.http)) {
-      // A server starts even if a scrape job's files are missing, but `promtool` fails for these three.
+      // A scrape job's missing file is only a warning, except for the three files that promtool also requires.
       const isNeeded =
         !('jobName' in section) || [authorization?.credentialsFile, tls.certFile, tls.keyFile].includes(file);
       await access(file).catch((error: unknown) =>

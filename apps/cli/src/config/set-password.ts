@@ -38,7 +38,7 @@ export const setPassword: RunCommand = async (_flags, args, console) => {
   return 0;
 };
 
-/** Returns the YAML text with this user and its comments intact. Null if the text is not a web configuration. */
+/** Sets a user's password hash in a web config's YAML text, keeping comments. Null if the text isn't a web config. */
 export function putUser(text: string, user: string, passwordHash: string): string | null {
   const document = parseDocument(text, { schema: 'failsafe' });
   const sections: unknown = document.errors.length === 0 ? (document.toJS() ?? {}) : null;
@@ -54,7 +54,7 @@ async function readPassword(): Promise<string> {
 }
 
 async function askForPassword(console: Console): Promise<string> {
-  // Without an output, the terminal shows nothing of what is typed.
+  // The readline interface has no `output` stream, so the typed password isn't echoed.
   const terminal = createInterface({ input: process.stdin, terminal: true });
   const lines = terminal[Symbol.asyncIterator]();
   const ask = async (prompt: string): Promise<string> => {

@@ -1,7 +1,10 @@
 import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
 import type { RuleSample } from '@tocsin/promql-engine/metrics-store';
 
-/** The content of `examples/demo/day.yml`, which explains it. Times are minutes before the start of the demo. */
+/**
+ * The 24 hours that the demo simulates, as defined and documented in `examples/demo/day.yml`. All times are in minutes
+ * before the start of the demo.
+ */
 export interface Day {
   readonly targets: readonly Target[];
   readonly actions: readonly Action[];
@@ -22,6 +25,7 @@ interface Series {
   readonly noise?: number;
 }
 
+/** A simulated user action in the demo: an acknowledgement, or a silence if `hours` is set. */
 export interface Action {
   readonly at: number;
   readonly by: string;
@@ -59,7 +63,7 @@ export function buildScrapedSamples(
 }
 
 function interpolateSamples({ labels, each = {}, values, noise = 0 }: Series, ago: number): [Labels, number][] {
-  // Keys that are numbers come in ascending order.
+  // JavaScript lists integer keys in ascending order, so `times` is sorted.
   const times = Object.keys(values).map(Number);
   const before = times.find((time) => time >= ago) ?? times.at(-1)!;
   const after = times.findLast((time) => time <= ago) ?? times[0]!;

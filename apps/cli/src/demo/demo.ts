@@ -54,7 +54,7 @@ export async function openDemo(example: (name: string) => string, { out }: Conso
       `--storage.path=${join(directory, 'data')}`,
       ...['--metrics.retention=2d', '--metrics.out-of-order-window=2d', '--rules.no-data-grace=30d'],
       '--no-metrics.scrape-self',
-      // Both would report each jump of the clock.
+      // Built-in alerts and warning logs would otherwise report each jump of the simulated clock as a problem.
       ...['--rules.system-alerts=none', '--log.level=error'],
     ],
 
@@ -65,7 +65,8 @@ export async function openDemo(example: (name: string) => string, { out }: Conso
           hour.flatMap((at) => day.targets.flatMap((target) => buildScrapedSamples(target, at, toEpochMs(at)))),
         );
       }
-      // Results for times before the first scrapes count as partial, and would never resolve an alert.
+      // The store marks query results as partial for times before its first real scrape, and a partial result never
+      // resolves an alert. The backfilled data is complete, so clear that mark.
       const queryAll: RunningMetrics['queryAll'] = async (...query) => {
         const response = await metrics.queryAll(...query);
         if (response.kind !== 'done') return response;
@@ -86,7 +87,8 @@ export async function openDemo(example: (name: string) => string, { out }: Conso
       const tenth = Math.ceil(minutes.length / 10);
       for (const [step, ago] of minutes.entries()) {
         if (step % tenth === 0) out(`  ${(step / tenth) * 10} %\n`);
-        // The notifier treats a long jump as downtime, and resumes notifying only after its next heartbeat.
+        // The notifier mistakes a long clock jump for downtime, and pauses notifications until its next heartbeat.
+        // Stop two seconds early, so that the second, short jump lets it resume.
         await moveTo(toEpochMs(ago) - 2_000);
         for (const action of day.actions) if (action.at === ago) await act(url, action, clock.nowMs());
         await moveTo(toEpochMs(ago));
@@ -138,7 +140,7 @@ async function call<Body>(url: string, body?: object): Promise<Body> {
 
 /** A clock that runs at normal speed, but behind the system clock until `moveTo` advances it. */
 class LateClock implements Clock {
-  /** For each timer, a function that sets it again. */
+  /** For each pending timer, a function that reschedules the timer after the clock has jumped. */
   private readonly timers = new Set<() => void>();
 
   constructor(private lateMs: number) {}

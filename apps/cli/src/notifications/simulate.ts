@@ -11,8 +11,8 @@ import { loadLocalConfig, rejectAddedFiles } from '../options/local-config';
 import { formatSimulation, formatVerboseSimulation } from './simulation-text';
 
 /**
- * Runs `tocsin simulate`: in this process if a configuration is given, otherwise on a notifier with its own
- * configuration.
+ * Runs `tocsin simulate`. If a configuration file is given, the simulation runs in this process. Otherwise, a running
+ * notifier simulates the scenario with the configuration that it has loaded.
  */
 export const simulate: RunCommand = async (flags, args, console) => {
   const [file = '', unexpected] = args;
@@ -30,7 +30,7 @@ export const simulate: RunCommand = async (flags, args, console) => {
       ? await callNotifier<Simulation>(flags, { method: 'POST', path: '/api/tocsin/v1/simulate', body })
       : await simulateWith(await loadLocalConfig(configFile, flags), scenario);
   const labelSets = scenario.alerts.map(({ alert }) => alert.labels);
-  // Without `start`, the scenario begins now. Leaving out the clock keeps the output the same from run to run.
+  // A scenario without `start` begins now. Print only relative times then, so that every run gives the same output.
   const showsClock = scenario.startMs !== nowMs;
   const formatPlain = (shown: Simulation) => formatSimulation(shown, { labelSets, showsClock });
   console.out(formatOutput(flags, simulation, flags.isOn('verbose') ? formatVerboseSimulation : formatPlain));

@@ -7,12 +7,12 @@ import { formatLocalDateTime, formatLocalOffset } from '../command-line/local-ti
 import { stripControlCharacters, formatTable } from '../command-line/text-output';
 import { formatEventLine } from './timeline';
 
-/** How many alerts of one name, and how many names, a line lists before it says "and 3 more". */
+/** The most alert names, and the most alerts per name, that an output line lists before it says "and 3 more". */
 const MAX_LISTED = 5;
 
 const NOTIFICATION_TYPES = { call: 'page', quiet: 'update' } as const;
 
-/** What a line calls the firing alerts, by the reason for the notification. The default is `firing`. */
+/** The text printed before a notification's firing alerts, keyed by why it was sent. The default is `firing`. */
 const FIRING_STATES: Readonly<Record<string, string>> = {
   'new alerts added': 'firing, with new alerts',
   'some alerts resolved': 'still firing',
@@ -21,6 +21,7 @@ const FIRING_STATES: Readonly<Record<string, string>> = {
   'not acknowledged': 'not acknowledged',
 };
 
+/** The options for printing a simulation as text. */
 export interface SimulationFormat {
   /** The labels of all alerts of the scenario, including those that no notification contains. */
   readonly labelSets: readonly Labels[];

@@ -5,6 +5,7 @@ import { formatOutput } from '../command-line/text-output';
 
 const FILTERS = ['fingerprint', 'group', 'receiver', 'integration', 'kind', 'from', 'to', 'limit'];
 
+/** Runs `tocsin timeline`, which prints the notifier's event history. */
 export const timeline: RunCommand = async (flags, _args, console) => {
   const query = new URLSearchParams();
   for (const name of FILTERS) if (flags.text(name) !== '') query.set(name, flags.text(name));

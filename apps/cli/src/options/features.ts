@@ -2,7 +2,10 @@ import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { UsageError } from '../command-line/command';
 import { type FlagValues } from '../command-line/parse-flags';
 
-/** Node.js has no counterpart of Go's memory limit, and Tocsin has a timeline instead of the event recorder. */
+/**
+ * The Alertmanager features that Tocsin ignores. Node.js has nothing like Go's memory limit, and Tocsin always keeps
+ * its own event history instead of using Alertmanager's event recorder.
+ */
 const WITHOUT_EFFECT: readonly string[] = ['auto-gomemlimit', 'event-recorder'];
 
 const KNOWN: readonly string[] = [

@@ -21,7 +21,10 @@ export const CONFIG_FLAGS: readonly [Flag, Flag, Flag] = [
 
 const [EXTENSIONS_FILE, ONCALL_FILE, EXPAND_ENV] = CONFIG_FLAGS;
 
-/** `CONFIG_FLAGS` for commands that load a configuration themselves, and so must ignore a server's file variables. */
+/**
+ * `CONFIG_FLAGS` for commands that load a configuration locally. The file flags ignore their environment variables,
+ * such as `TOCSIN_ONCALL_FILE`, because those variables are meant for a server on the same machine.
+ */
 export const LOCAL_CONFIG_FLAGS: readonly Flag[] = [
   { ...EXTENSIONS_FILE, isCommandLineOnly: true },
   { ...ONCALL_FILE, isCommandLineOnly: true },

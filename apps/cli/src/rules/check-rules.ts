@@ -37,7 +37,8 @@ export const checkRules: RunCommand = async (flags, files, console) => {
       ignoresUnknownFields: flags.isOn('ignore-unknown-fields'),
       lints: parseLints(flags, console),
       datasource,
-      // The rules may be for another datasource.
+      // Check against the built-in store's retention only if the user sets it. The rules may be meant for another
+      // datasource, whose retention is unknown.
       retentionMs:
         datasource === null && flags.isSet('metrics.retention') ? flags.durationMs('metrics.retention') : Infinity,
       console,
@@ -49,7 +50,7 @@ export const checkRules: RunCommand = async (flags, files, console) => {
   }
 };
 
-/** Null if none is configured. */
+/** Creates a client for `--datasource.url`. Null if that flag isn't set. */
 async function openDatasource(flags: FlagValues) {
   const options = readDatasourceOptions(flags);
   if (options === null) return null;
@@ -58,6 +59,7 @@ async function openDatasource(flags: FlagValues) {
   return new PrometheusClient(new DatasourceServers(options, HTTP_OPTIONS));
 }
 
+/** The settings with which `checkRuleFiles` validates and lints rule files. */
 export interface RuleChecks {
   readonly nameMode: LabelNameMode;
   readonly language: ExpressionLanguage;

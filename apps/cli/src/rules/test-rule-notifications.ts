@@ -16,7 +16,10 @@ import type { FlagValues } from '../command-line/parse-flags';
 import { BUILD } from '../command-line/version';
 import { loadLocalConfig } from '../options/local-config';
 
-/** Tests who is notified of the alerts that the evaluator has sent. Returns the texts of all failures. */
+/**
+ * A function that checks a rule test's `exp_notifications` by simulating the notifier with the alerts that the rules
+ * sent. It returns one message for each failure.
+ */
 export type NotificationTester = (test: RuleTest, sent: readonly AlertsMessage[]) => Promise<readonly string[]>;
 
 /**

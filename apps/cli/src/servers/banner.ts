@@ -90,8 +90,8 @@ function isDefaultAddress(url: string, port: number): boolean {
 }
 
 /**
- * Returns a hint if Tocsin isn't on the default ports, where CLI commands could otherwise hit a production
- * Alertmanager.
+ * Returns a hint to export the servers' URLs if Tocsin isn't on the default ports. Without these variables, CLI
+ * commands would go to whatever uses the default ports, which may be a production Alertmanager.
  */
 function listAddressHints({ notifierUrl, evaluatorUrl }: BannerFacts): string[][] {
   if (isDefaultAddress(notifierUrl, 9093) && isDefaultAddress(evaluatorUrl, 8880)) return [];

@@ -11,8 +11,8 @@ export interface RunningServer {
 }
 
 /**
- * Starts servers one after the other and calls `onStarted` for each. `stopping` is aborted when they have to stop, so
- * that no slow start delays that.
+ * A function that starts servers one after the other and calls `onStarted` for each. The `stopping` signal is aborted
+ * at shutdown, so that a server that is still starting can give up instead of delaying the shutdown.
  */
 export type StartServers = (onStarted: (server: RunningServer) => void, stopping: AbortSignal) => Promise<void>;
 

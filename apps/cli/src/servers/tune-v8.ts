@@ -8,9 +8,10 @@ export type AllocationPattern = 'bursts' | 'even';
 /** How far the old generation may grow beyond the live data. By default, V8 allows up to 300%. */
 const HEAP_GROWTH_PERCENT = { bursts: 50, even: 25 };
 
-/** See ADR 38. */
+/** The V8 flags that every server runs with. See ADR 38. */
 const FLAGS = [
-  // After a burst of new alerts, V8 would create re-sent ones in the old generation, although they are short-lived.
+  // When many new alerts survive garbage collection, V8 starts to allocate all alert objects in the old generation.
+  // That wastes memory on re-sent alerts, which are discarded right away.
   '--no-allocation-site-pretenuring',
   // V8 would optimize undici's HTTP parser during the first notifications, which costs more than it ever saves.
   '--no-wasm-dynamic-tiering',
@@ -18,13 +19,14 @@ const FLAGS = [
 ];
 
 /**
- * Saves the code cache and sets V8's flags for all threads. Call it once, when the servers have started.
+ * Saves V8's code cache and then sets V8's flags for all threads. Call it once, when the servers have started.
  *
- * V8 rejects code that was cached with other flags, including the code of Node.js's own modules. On the command line,
- * these flags would therefore slow down every start.
+ * The flags are set late rather than on the command line, because V8 discards code that was cached with different
+ * flags. Every start would then have to recompile that code, including Node.js's own modules.
  */
 export function tuneV8(pattern: AllocationPattern): void {
-  // The launcher saves the cache when it gets this event, so the flags must not have changed yet.
+  // Tocsin's launcher script saves V8's code cache on this event. Emit it before the flags change, or the next start
+  // would reject the cache.
   runWithoutHeapFlag(() => (process as EventEmitter).emit('tocsin:started'));
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT[pattern]}`);
   for (const flag of FLAGS) setFlagsFromString(flag);
