@@ -12,7 +12,7 @@ import { stripControlCharacters } from '../command-line/text-output';
 import { toListenAddress } from '../options/addresses';
 import { serve } from './serve';
 
-/** Notifications have a few hundred KiB at most. */
+/** The largest request body to accept. Real notifications are at most a few hundred KiB. */
 const MAX_BODY_BYTES = 16 * 1024 * 1024;
 
 export interface WebhookServer {
@@ -21,6 +21,7 @@ export interface WebhookServer {
   stop(): Promise<void>;
 }
 
+/** Runs `tocsin webhook-printer`, a test receiver that prints the webhooks that it gets. */
 export const webhookPrinter: RunCommand = (flags, _args, console) =>
   serve(async (onStarted) => {
     const server = await startWebhookServer(flags.text('web.listen-address'), console.out);

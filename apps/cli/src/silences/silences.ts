@@ -57,7 +57,10 @@ export const querySilences: RunCommand = async (flags, args, console) => {
   return 0;
 };
 
-/** Applies the filter flags. It checks the state again, because Alertmanager may ignore that part of the query. */
+/**
+ * Returns whether a silence passes the filter flags. Whether it has expired is checked here too, because some
+ * Alertmanager versions ignore the request's state parameters.
+ */
 function isSelected({ id, createdBy, endsAt }: Silence, flags: FlagValues, nowMs: number): boolean {
   const leftMs = Date.parse(endsAt) - nowMs;
   const withinMs = flags.isSet('within') ? flags.durationMs('within') : Infinity;
@@ -81,7 +84,7 @@ export const updateSilences: RunCommand = async (flags, ids, console) => {
   return code;
 };
 
-/** Throws a `UsageError` for invalid flags. */
+/** Returns the silence with the times and comment that the flags set. Throws a `UsageError` for invalid flags. */
 function updatedSilence(silence: Silence, flags: FlagValues): Silence {
   const startMs = timeFlagMs(flags, 'start') ?? Date.parse(silence.startsAt);
   const defaultEndMs = flags.isSet('duration') ? startMs + durationFlagMs(flags) : Date.parse(silence.endsAt);
@@ -164,7 +167,7 @@ async function readSilences(file: string): Promise<readonly Silence[]> {
   throw new UsageError(`${describeInput(file)}: expected the output of 'tocsin silence query --output=json'`);
 }
 
-/** The server checks the other fields. */
+/** Checks only that a value has an `id`, because the server validates a silence's other fields. */
 function hasId(value: unknown): value is Silence {
   return isRecord(value) && typeof value['id'] === 'string';
 }

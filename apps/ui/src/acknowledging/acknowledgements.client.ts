@@ -58,7 +58,7 @@ export async function undoAcknowledgement(
   by: string,
   current: ReadonlyMap<string, Pick<Alert, 'acknowledgements'>>,
 ): Promise<void> {
-  // The live update with the user's own acknowledgement may not have arrived yet, so assume that it is theirs.
+  // An alert may still look unacknowledged because the live update is on its way. Assume that `by` acknowledged it.
   const owners = listAlertsByGroup(target).map(({ id, alerts }) => {
     return { id, people: alerts.map((one) => current.get(one)?.acknowledgements?.[id]?.by ?? by) };
   });

@@ -123,7 +123,7 @@ function showAcknowledged({ groups, alerts, by }: Acknowledged): void {
   const text = `${toPrefix(describeTarget({ groups, alerts }))}${count} ${plural(count, 'alert')} acknowledged as ${by}.`;
   const change = (): void => {
     close();
-    // The live update with the user's own acknowledgement may not have arrived yet.
+    // Pass `by` instead of looking it up, because the live data may not show the new acknowledgement yet.
     dialog.set({ groups, alerts, replaced: by });
   };
   const close = showToast(
@@ -158,7 +158,10 @@ export function AcknowledgeDialogHost() {
   );
 }
 
-/** Button labels and their `until` values. Without `until`, `acknowledge_timeout` or the end of the alerts applies. */
+/**
+ * The label and `until` value of each duration button. Without a duration, an acknowledgement lasts until the alerts
+ * resolve or the escalation policy's `acknowledge_timeout` passes.
+ */
 const durations = [
   ['For 1 h', '1h'],
   ['For 4 h', '4h'],

@@ -137,8 +137,8 @@ function extractMessage(text: string): string {
 type Failure = Pick<QueryState, 'error' | 'errorUpdatedAt'>;
 
 /**
- * Keeps the error of each query until the query next succeeds, and keeps `errorUpdatedAt` at the first failure.
- * By default, TanStack Query clears the error on every refetch, so the UI would alternate between it and "Loading …".
+ * Makes each failed query keep its error until it succeeds, and keeps `errorUpdatedAt` at the first failure. By
+ * default, TanStack Query clears the error on every refetch, so the UI would flip between the error and "Loading …".
  */
 export function keepErrors(cache: QueryCache): void {
   const failures = new WeakMap<Query, Failure>();

@@ -57,7 +57,7 @@ export function PageMenu({ current, onSettings }: { current: string; onSettings:
     ['query', 'metrics as a graph'],
     ['status', 'version, configuration'],
   ] as const;
-  // Explain has no menu entry. Users get there from History, so History stays highlighted.
+  // The Explain screen has no menu entry. Users reach it from the History screen, so highlight History instead.
   const link = (path: string) =>
     ({ href: `#/${path}`, 'aria-current': path === current.replace(/^explain$/, 'history') && 'page' }) as const;
   return (

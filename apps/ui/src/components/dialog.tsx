@@ -30,7 +30,10 @@ export function Dialog({ title, isSending, onClose, children }: DialogProps) {
   );
 }
 
-/** Tracks the request of a dialog or form. `isSending` stays true after a success, because the dialog then closes. */
+/**
+ * Tracks a dialog's or form's request: whether it is in flight, and its error message. `isSending` stays true after a
+ * success, because the dialog is about to close.
+ */
 export function useSending() {
   const [isSending, setSending] = useState(false);
   const [failure, setFailure] = useState('');
@@ -54,6 +57,7 @@ export function useSending() {
   return { isSending, failure, setFailure, send };
 }
 
+/** The error that a dialog shows if the user submits it without a name. */
 export const NAME_MISSING = 'Enter your name so that others know who to ask.';
 
 /** Renders the input for the user's name, focused if it is empty. It stays editable because people share browsers. */

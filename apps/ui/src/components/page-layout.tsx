@@ -38,7 +38,7 @@ export function PageSection({ title, note, children }: { title: ReactNode; note?
   );
 }
 
-/** Renders a name and its value inside a `<dl>`. */
+/** Renders a name and its value as one entry of a `<dl>`. */
 export function Fact({ name, children }: { name: string; children: ReactNode }) {
   return (
     <div>

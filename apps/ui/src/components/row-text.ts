@@ -14,11 +14,16 @@ interface Group<One = Alert> {
   readonly total?: number;
 }
 
-/** The text of a list row. Line 1 reads `KubePodNotReady · web`, and line 2 `web-api-0  Pod is not ready.` */
+/**
+ * The text of a two-line row in an alert list. Line 1 has the name and places: `KubePodNotReady · web`. Line 2 has the
+ * affected objects and the summary: `web-api-0  Pod is not ready.`
+ */
 export interface RowText {
   /** The alert name, or '' for a group whose alerts have different names. */
   readonly name: string;
+  /** Label values that say where the alert is, such as its cluster, namespace, or host. */
   readonly places: readonly string[];
+  /** Label values that name the affected objects, such as a pod or a disk. */
   readonly affected: readonly string[];
   /** The summary annotation or, if the alert has none, its remaining labels. */
   readonly summary: string;
@@ -29,7 +34,7 @@ export interface RowText {
 /** The labels that say where an alert is. A row shows the first one that the alert has. */
 const PLACE_LABELS = ['namespace', 'node', 'host', 'hostname', 'instance'];
 
-/** The labels that name what an alert is about, most specific first. A row shows their values without the name. */
+/** The labels that identify an affected object, most specific first. A row shows only their values, as in `db1`. */
 const OBJECT_LABELS = [
   ...['alertname', 'persistentvolumeclaim', 'pod', 'job_name', 'cronjob', 'deployment', 'statefulset', 'daemonset'],
   ...['horizontalpodautoscaler', 'ingress', 'mountpoint', 'device', ...PLACE_LABELS, 'cluster', 'service', 'job'],
@@ -69,7 +74,7 @@ export class RowTexts {
   describeAlert(alert: Alert, groupLabels: Labels = {}): RowText {
     const labels = omitExporterLabels(alert);
     const name = getLabel(labels, 'alertname');
-    // Ignore a long list of group labels: with `group_by: ['...']`, it holds all labels and so names no place.
+    // Group labels usually say where an alert is. Ignore a long list, because `group_by: ['...']` includes every label.
     const placeNames = this.placeNames(labels, Object.keys(groupLabels).length > 4 ? {} : groupLabels);
     const isLeft = (one: string): boolean =>
       one !== 'alertname' && getLabel(labels, one) !== '' && !placeNames.includes(one) && !this.isShared(one);
@@ -77,7 +82,7 @@ export class RowTexts {
     // Skip durations such as `long="1h"`, which are settings of the rule and don't say what is affected.
     const plain = left.filter((one) => !INFRASTRUCTURE_LABELS.has(one) && !/^\d+[smhd]$/.test(getLabel(labels, one)));
     const distinguishing = this.getDistinguishingLabels(name).filter(isLeft);
-    // The alert is about its job if the rule aggregated the instances away, or if its only place is a namespace.
+    // Show `job` as the affected object if the alert has no `instance`, or if a namespace is its only location.
     const isOfJob =
       !labels['instance'] || (placeNames.at(-1) === 'namespace' && labels['job'] !== 'kube-state-metrics');
     const subject = plain[0] ?? left.find((one) => one === 'job' && isOfJob);
@@ -168,7 +173,10 @@ function labelText(name: string, value: string): string {
   return OBJECT_LABELS.includes(name) && /\D/.test(value) ? value : `${name} ${value}`;
 }
 
-/** Summarizes values as `['web-api (3), web-cache (2) and 4 more']`. Returns an empty list if there are none. */
+/**
+ * Summarizes a label's values as `['web-api (3), web-cache (2) and 4 more']`, preferring the values in `first`.
+ * Returns an empty list if there are no values.
+ */
 function listText(name: string, values: readonly string[], first: ReadonlySet<string>, total: number): string[] {
   const counts = new Map<string, number>();
   for (const value of values.filter(Boolean)) counts.set(value, (counts.get(value) ?? 0) + 1);
@@ -186,7 +194,7 @@ function getSummary({ annotations = {} }: Alert): string {
   return DESCRIPTION_ANNOTATIONS.map((name) => getLabel(annotations, name)).find(Boolean) ?? '';
 }
 
-/** Gives an alert without `alertname` a name, by promoting its first place or affected object. */
+/** If a row has no alert name, uses its first location or affected object (such as a host or pod) as the name. */
 export function withName(text: RowText): RowText {
   const { name, places, affected } = text;
   if (name !== '') return text;

@@ -99,7 +99,7 @@ interface NotLoadedProps {
 export function NotLoaded({ query, title = DEFAULT_TITLE }: NotLoadedProps) {
   const { error, errorUpdatedAt, isFetching, refetch } = query;
   if (error === null) return <Loading />;
-  // An invalid request, such as a misspelled query, never worked, so the time of its first failure is of no interest.
+  // Omit "Failing since" for a 4xx error, such as a misspelled query, because that request never worked.
   const isMistake = error instanceof RequestError && error.status < 500;
   const sinceMs = errorUpdatedAt + live.get().clockOffsetMs;
   return (
@@ -143,7 +143,10 @@ export function StaleDataWarning({ query, everyMs = 10_000 }: StaleDataWarningPr
   return isFetching && error === null ? <IfSlow>{note}</IfSlow> : note;
 }
 
-/** Renders `children` after five seconds. A tab that was hidden has stale data too, but usually refreshes sooner. */
+/**
+ * Renders `children` only after five seconds. This keeps a warning from flashing during a quick refresh, such as when
+ * the user returns to a hidden tab.
+ */
 function IfSlow({ children }: { children: ReactNode }) {
   return useIsAfter(5_000) ? children : null;
 }

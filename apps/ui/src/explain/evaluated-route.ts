@@ -9,7 +9,10 @@ export interface EvaluatedRoute extends Pick<ExplainedRoute, 'id' | 'receiver' |
   readonly routes: readonly EvaluatedRoute[];
 }
 
-/** Merges the results of an explanation into the full routing tree. `evaluated` is null if no alert was given. */
+/**
+ * Annotates the full routing tree with which routes an alert matched. `evaluated` is the result of the explain API, or
+ * null if the user hasn't entered an alert.
+ */
 export function withEvaluation(route: Route, evaluated: ExplainedRoute | null): EvaluatedRoute {
   const children = new Map(evaluated?.routes.map((child) => [child.id, child]));
   return {
@@ -38,6 +41,7 @@ export function splitByPath(routes: readonly EvaluatedRoute[]): EvaluatedRoute[]
   return runs;
 }
 
+/** Returns whether the alert matched this route, so that the route is on the alert's path through the tree. */
 export function isOnPath(route: Pick<EvaluatedRoute, 'outcome'> | undefined): boolean {
   return route?.outcome === 'matched';
 }

@@ -24,7 +24,10 @@ interface ExplanationOptions {
   readonly isExact?: boolean;
 }
 
-/** Polls the explanation for an alert with these labels. The query is disabled if `labels` is empty. */
+/**
+ * Polls the notifier's explanation of why an alert with these labels did or didn't cause notifications. The query is
+ * disabled if `labels` is empty.
+ */
 export function useExplanation(labels: Labels, { atMs = null, isExact = true }: ExplanationOptions = {}) {
   return useQuery({
     enabled: Object.keys(labels).length > 0,
@@ -102,7 +105,7 @@ function Receiver({ explanation, group }: { explanation: Explanation; group: Exp
   );
 }
 
-/** Returns `webhook` for the receiver's own integration, or `alice webhook` for a person that it escalates to. */
+/** Returns `webhook` for an integration of the group's receiver, or `alice webhook` for that of a paged person. */
 function formatIntegrationName(groupReceiver: string, integration: string): string {
   const { receiver, name } = toIntegrationName(integration);
   return receiver === groupReceiver ? name : `${receiver} ${name}`;

@@ -24,13 +24,14 @@ export function useFacets(listed: Listed): readonly Facet[] {
     const abort = new AbortController();
     void countFacets(listed, abort.signal).then((facets) => abort.signal.aborted || setCounted({ listed, facets }));
     return () => abort.abort();
-    // Only a new filter cancels a running count, because in an alert storm the alerts change faster than it finishes.
+    // `alerts` is not a dependency: in an alert storm, each change would restart the count before it could finish.
   }, [listed.terms, isStale, counted]);
   return counted.facets;
 }
 
 /**
- * Counts label values. A label that the filter selects is counted without that filter, so its other values stay listed.
+ * Counts the alerts for each label value in the sidebar. If the filter has `team="a"`, the `team` label is counted
+ * without that matcher, so that the user can still see and select the other teams.
  */
 async function countFacets({ alerts, all, terms, groups, nowMs }: Listed, signal: AbortSignal): Promise<Facet[]> {
   const countInBatches = async (some: readonly Alert[]) => {

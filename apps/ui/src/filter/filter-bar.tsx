@@ -23,7 +23,7 @@ interface Props {
   readonly errors?: readonly string[];
 }
 
-/** Shows each term as a pill, followed by an input with suggestions for the next one. */
+/** Renders the filter input: each condition as a removable pill, then a text field with suggestions. */
 export function FilterBar({
   terms,
   onChange,
@@ -156,7 +156,7 @@ function addToHistory(text: string): void {
 
 const EMPTY: LabelIndex = new Map();
 
-/** Returns the labels to suggest. It recounts only every 30 seconds, because 20,000 alerts take 100 ms. */
+/** Returns the label values to suggest. Recounts only every 30 seconds, because counting 20,000 alerts takes 100 ms. */
 export function useLabelIndex({ alerts, groups }: Pick<LiveState, 'alerts' | 'groups'>, isNeeded = true): LabelIndex {
   const nowMs = useNow(30_000);
   const hasAlerts = alerts.length > 0;

@@ -21,7 +21,7 @@ export function parseFilterParams(params: Params): AddressFilter {
   }
   const receiver = param(params, 'receiver');
   if (receiver !== '') {
-    // Alertmanager's links hold a regex.
+    // In links from Alertmanager, the `receiver` parameter is a regex.
     const created = createMatcher('@receiver', '=~', receiver);
     if (created.ok) terms.push({ kind: 'matcher', matcher: created.matcher });
     else errors.push(`receiver: ${created.error}`);
@@ -34,7 +34,7 @@ export function parseFilterParams(params: Params): AddressFilter {
   return { terms, errors };
 }
 
-/** Replaces the filter and keeps all other parameters. */
+/** Returns the URL parameters with the alert filter replaced by `terms`, keeping all other parameters. */
 export function withTerms(params: Params, terms: readonly FilterTerm[]): Params {
   const others = withParams(params, { filter: '', receiver: '', silenced: '', inhibited: '', active: '' });
   return [...filterValues(terms).map((value) => ['filter', value] as const), ...others];

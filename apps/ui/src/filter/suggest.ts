@@ -2,6 +2,7 @@ import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import type { LabelIndex } from './facets';
 import { alertFields } from './term';
 
+/** An autocomplete entry of the alert filter input. */
 export interface Suggestion {
   /** The text that replaces the user's input. */
   readonly text: string;

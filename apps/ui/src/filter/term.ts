@@ -83,7 +83,10 @@ function withCommas(text: string): string {
   });
 }
 
-/** Also accepts a wrong or missing operator, so that the user gets a syntax error instead of an empty text search. */
+/**
+ * Returns whether the text is meant as a matcher rather than a text search. A matcher with a mistyped operator counts
+ * too, so that the user gets a syntax error instead of a search with no results.
+ */
 function looksLikeMatcher(text: string): boolean {
   return /=|!~|^[@{]|^[\w.]+\s*(?:~|!\s*")/.test(text);
 }
@@ -114,6 +117,7 @@ export function isOnLabel(term: FilterTerm): term is Extract<FilterTerm, { kind:
   return term.kind === 'matcher' && !term.matcher.name.startsWith('@');
 }
 
+/** Returns whether a filter condition is a matcher on the `@receiver` pseudo-label. */
 export function isOnReceiver(term: FilterTerm): term is Extract<FilterTerm, { kind: 'matcher' }> {
   return term.kind === 'matcher' && term.matcher.name === '@receiver';
 }

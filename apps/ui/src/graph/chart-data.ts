@@ -26,7 +26,8 @@ export const DEFAULT_RANGE = '1h';
 const POINTS = 300;
 
 /**
- * Returns a range that ends at `endMs`, aligned to a step of whole seconds so that a refresh doesn't make it flicker.
+ * Returns a graph range of `rangeMs` that ends at about `endMs`. The range is aligned to its step, so that a refresh
+ * samples the same timestamps and the lines don't flicker.
  */
 export function createTimeRange(rangeMs: number, endMs: number): TimeRange {
   const stepMs = Math.max(1, Math.round(rangeMs / POINTS / 1_000)) * 1_000;

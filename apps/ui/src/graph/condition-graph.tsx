@@ -34,7 +34,7 @@ export default function ConditionGraph({ expr, alert, firing }: ConditionGraphPr
   const periodsAt = (ms: number): Period[] => firing.map(({ startMs, endMs }) => ({ startMs, endMs: endMs ?? ms }));
   const periods = periodsAt(nowMs);
   const range = chooseRangeAround(periods, nowMs);
-  // The graph of a resolved alert keeps refreshing until the last tenth of its range lies after the alert's end.
+  // A resolved alert's graph stops moving and refreshing once it includes some time after the alert's end.
   const isFixed = isOver && range.endMs === chooseRangeAround(periods, Infinity).endMs;
   const { data, error } = useQuery({
     // Keep the current time out of the key. A new key cancels the request, so a slow query would never finish.

@@ -66,7 +66,7 @@ async function query<Data>(name: string, params: Record<string, string>, signal:
 const PUSHES_REFRESH_MS = 30_000;
 const NONE: readonly LastPush[] = [];
 
-/** Polls the last push times of all groups in jobs where at least one group's push is overdue. */
+/** Polls when each Pushgateway-style group last pushed its metrics. Lists only jobs with an overdue push. */
 export function useLastPushes(isEnabled = true): readonly LastPush[] {
   const options = { enabled: isEnabled, refetchInterval: PUSHES_REFRESH_MS, staleTime: PUSHES_REFRESH_MS };
   return useApi<readonly LastPush[]>('tocsin/v1/pushes', options).data ?? NONE;

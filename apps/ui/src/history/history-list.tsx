@@ -67,7 +67,7 @@ function Row({ row, text }: { row: HistoryRow; text: RowText }) {
   const duration = endsAtMs === null ? <TimeFromNow ms={startsAtMs} /> : formatShortDuration(endsAtMs - startsAtMs);
   // If people were paged, list only them and the receivers that had a problem, and omit the team's chat channels.
   const named = receivers.filter(({ calls, problem }) => calls > 0 || problem || receivers.every((one) => !one.calls));
-  // List people in the order they were paged. Failures go last, so they don't seem to apply to neighboring names.
+  // List people in the order they were paged. Put "not notified" last, so it doesn't seem to apply to other names.
   named.reverse().sort((a, b) => Number(a.sent === 0) - Number(b.sent === 0));
   const Head = total === 1 ? 'a' : 'button';
   const action = { onClick: () => setOpen(!isOpen), 'aria-expanded': isOpen };

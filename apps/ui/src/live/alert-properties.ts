@@ -42,7 +42,7 @@ export function getInactiveReason(
   groups: ReadonlyMap<string, Group>,
   within?: readonly string[],
 ): Acknowledgement | SuppressedBy | null {
-  // The acknowledgement takes precedence, because the karma dashboard acknowledges alerts by silencing them.
+  // Check the acknowledgement first: the karma dashboard acknowledges an alert by silencing it, so both can apply.
   return getAcknowledgement(alert, groups, within) ?? getSuppression(alert, groups);
 }
 
@@ -135,6 +135,7 @@ export function getSeverity(labels: Labels): Severity {
 /** The category that determines an alert's color and sort order: its severity if it is active, or why it is not. */
 export type AlertClass = Severity | 'acknowledged' | 'suppressed';
 
+/** Returns the category that sets an alert's color and sort order. `inactivity` comes from `getInactiveReason`. */
 export function classifyAlert({ labels }: Alert, inactivity: ReturnType<typeof getInactiveReason>): AlertClass {
   if (inactivity === null) return getSeverity(labels);
   return typeof inactivity === 'string' ? 'suppressed' : 'acknowledged';

@@ -32,6 +32,7 @@ export interface AlertHistory {
   readonly nowMs: number;
 }
 
+/** One row of an alert's timeline chart: bars for states such as firing, or dots for an integration's notifications. */
 export interface ChartRow {
   readonly name: string;
   readonly spans: readonly (Period & { readonly state: SpanState })[];
@@ -174,7 +175,7 @@ function suppressedSpans(history: AlertHistory, kinds: readonly SuppressionKind[
       open.delete(group);
     }
   }
-  // An alert that joins a suppressed group has no event of its own.
+  // If the group was already suppressed when this alert joined it, no event records the start. Use the alert's start.
   if (open.size === 0 && endsAtMs === null && isSuppressedNow(history, kinds)) open.set('', startsAtMs);
   return [...spans, ...[...open.values()].map((startMs) => ({ startMs, endMs: endsAtMs ?? nowMs }))];
 }

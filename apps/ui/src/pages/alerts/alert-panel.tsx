@@ -53,7 +53,7 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
   const title = shown === undefined ? fingerprint : getLabel(shown.labels, 'alertname') || 'Alert';
   usePageTitle(title);
   const { isLoading, isFetched } = useExplanation(shown?.labels ?? {});
-  // Render the lower sections only once the explanation has loaded, or "Who was paged" would push them down.
+  // Delay the lower sections until the explanation has loaded. "Who was paged" appears then, and would shift them.
   const isComplete = isFetched || !isLoading;
   useEffect(() => {
     if (showNotifications) scrollToNotifications('instant');

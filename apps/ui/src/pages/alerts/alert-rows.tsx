@@ -30,7 +30,7 @@ interface Props extends RowActions {
   readonly isOpen: boolean;
 }
 
-/** Renders an alert or group in two lines. It uses plain elements because Mantine's make filtering noticeably slow. */
+/** Renders the two-line row of an alert or group. Avoids Mantine components, which made filtering noticeably slow. */
 export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPress, onSilence }: Props) {
   const { section, alert, isExpanded, isInside } = row;
   const isNarrow = width < WIDE;
