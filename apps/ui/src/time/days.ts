@@ -1,6 +1,9 @@
 import { formatClockTime, parseDateTimeInput, formatDateTimeInput, type Zone } from './format-time';
 
-/** Returns `days + 1` midnights, starting with the day of `ms`. A daylight saving change makes a day 23 or 25 hours. */
+/**
+ * Returns `days + 1` consecutive midnights in epoch ms, starting with the day of `ms`. They are 23 or 25 hours apart
+ * when daylight saving time changes.
+ */
 export function midnights(ms: number, zone: Zone, days: number): number[] {
   const date = new Date(ms);
   return Array.from({ length: days + 1 }, (_, day) =>
@@ -29,7 +32,8 @@ export function formatDay(ms: number, zone: Zone, parts: Intl.DateTimeFormatOpti
 const WHOLE_DAY = { weekday: 'short', day: 'numeric', month: 'short' } as const;
 
 /**
- * Formats a time as `09:00` today, `Mon 09:00` within a week, or `Mon 4 Jan 09:00`. "Tomorrow" is ambiguous at night.
+ * Formats a time as `09:00` if it is today, `Mon 09:00` within a week, and `Mon 4 Jan 09:00` otherwise. It never says
+ * "tomorrow", because that word is ambiguous to someone reading it after midnight.
  */
 export function formatDayAndTime(ms: number, nowMs: number, zone: Zone): string {
   const day = Math.floor(getDayPosition(midnights(nowMs, zone, 7), ms));

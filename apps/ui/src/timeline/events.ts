@@ -5,7 +5,8 @@ const MAX_NEW = 100;
 
 /** Merges newly fetched events into the first page of a timeline. `limit` is the page size. */
 export function mergeNewerEvents(known: TimelinePage, newer: TimelinePage, limit: number): TimelinePage {
-  // If the response is a full page, there may be a gap between it and the known events, so drop those.
+  // If there are more new events than fit in one page, some are missing between this page and the known events. Drop
+  // the known events, so that the list has no hidden gap.
   if (newer.next !== null) return newer;
   // Deduplicate, because a notifier that doesn't recognize the cursor returns all events again.
   const ids = new Set(newer.events.map(({ id }) => id));
@@ -29,7 +30,10 @@ interface FoldedEvent<Event> {
   readonly since: string;
 }
 
-/** How many distinct messages can alternate and still be folded. A failing receiver alternates between two. */
+/**
+ * How many of the preceding distinct messages a repeat can be merged into. It is above 1 because a failing receiver
+ * alternates between two messages.
+ */
 const MAX_ALTERNATING = 3;
 
 /**

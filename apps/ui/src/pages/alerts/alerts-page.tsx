@@ -217,7 +217,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
       {silencing !== null && (
         <SilenceDialog
           request={silencing}
-          // By the time this dialog's request finishes, the user may have opened another one, which must stay open.
+          // Close only this dialog. The user may have opened another silence dialog while this one's request ran.
           onClose={() => setSilencing((current) => (current === silencing ? null : current))}
         />
       )}
@@ -225,7 +225,10 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   );
 }
 
-/** Renders the empty list. It also shows matching past alerts, because users follow links after the alerts resolve. */
+/**
+ * Renders the empty state of the alert list. It also lists past alerts that match the filter, because users often open
+ * a notification's link after its alerts have resolved.
+ */
 function NoAlerts({ terms, onClearFilter }: { terms: readonly FilterTerm[]; onClearFilter: () => void }) {
   const isEvaluated = useLive().evaluator.unavailableSince === undefined;
   if (terms.length === 0) {

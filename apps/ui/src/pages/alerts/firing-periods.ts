@@ -3,10 +3,10 @@ import type { Labels } from '@tocsin/labels/label-set';
 import { matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 
-/** A timeline event with `kind=received`. */
+/** A timeline event with `kind=received`, which records a change such as an alert starting or resolving. */
 export type ReceivedEvent = Pick<TimelineEvent, 'at'> & { readonly detail: ReceivedDetail };
 
-/** A timeline event with `kind=silence`. */
+/** A timeline event with `kind=silence`, which records a change to a silence. */
 export interface SilenceEvent {
   readonly detail: SilenceDetail;
 }
@@ -15,14 +15,14 @@ export interface SilenceEvent {
 export interface FiringPeriod {
   /** Null if the alert started before the oldest event in the timeline. */
   readonly startMs: number | null;
-  /** Null if the alert is still firing, or if it timed out under a version before 0.3.0, which didn't record that. */
+  /** Null if the alert is still firing. Also null if it timed out before Tocsin 0.3.0, which didn't record timeouts. */
   readonly endMs: number | null;
 }
 
 /** Derives the periods when an alert was firing from its events. Both lists are ordered newest first. */
 export function listFiringPeriods(events: readonly ReceivedEvent[]): FiringPeriod[] {
   const periods: FiringPeriod[] = [];
-  // The period whose end was just seen. Its start comes next, because the loop goes back in time.
+  // Events are newest first, so a `resolved` event comes before its `started` event. This holds the period in between.
   let ended: FiringPeriod | null = null;
   for (const event of events) {
     const { change, alerts: [alert] = [] } = event.detail;

@@ -23,11 +23,14 @@ export interface Section {
   readonly groups: readonly string[];
   /** The alerts, unsorted because most sections stay collapsed. Use `sortAlerts` to display them. */
   readonly alerts: readonly Alert[];
-  /** The category of the section's most urgent alert. */
+  /** The category of the section's most urgent alert, such as `critical` or `acknowledged`. It sets the color. */
   readonly class: AlertClass;
   /** The acknowledgement or suppression of each inactive alert, by fingerprint. */
   readonly inactive: ReadonlyMap<string, Acknowledgement | SuppressedBy>;
-  /** The latest acknowledgement, or else how the first alert is suppressed. Null if any alert is active. */
+  /**
+   * Why the whole section needs no attention: its latest acknowledgement, or else how its first alert is suppressed.
+   * Null if any of its alerts is active.
+   */
   readonly inactivity: Acknowledgement | SuppressedBy | null;
   /** The start times of the section's newest and oldest alerts. */
   readonly newestMs: number;
@@ -93,7 +96,7 @@ function groupByNotification(alerts: readonly Alert[], groups: ReadonlyMap<strin
   return mergeSameAlerts([...byLabels.values()]);
 }
 
-/** Merges sections that have the same alerts. All sections list alerts in the same order, so it compares by index. */
+/** Merges sections that have the same alerts. Comparing by index works because all sections use the same order. */
 function mergeSameAlerts(drafts: readonly SectionDraft[]): SectionDraft[] {
   const merged = new Map<string, SectionDraft[]>();
   for (const draft of drafts) {
@@ -221,7 +224,7 @@ export function getAcknowledgeTarget({ section: { groups, alerts }, alert }: Row
   return alert === null ? { groups, alerts } : { groups: groups.length > 0 ? groups : alert.groups, alerts: [alert] };
 }
 
-/** New sections start expanded if there is only one, or if the list has at most this many rows and so fits a phone. */
+/** New sections start expanded if the expanded list has at most this many rows (a phone screen), or one section. */
 const MAX_EXPANDED_ROWS = 10;
 
 /** Which sections are expanded. */
@@ -242,6 +245,7 @@ export function withNewSections(before: Expansion, filter: string, sections: rea
   return { filter, isExpanded: new Map([...known, ...added.map(({ key }) => [key, areExpanded] as const)]) };
 }
 
+/** Returns a copy of the state in which the section with this key is expanded if it was collapsed, and vice versa. */
 export function withToggled({ filter, isExpanded }: Expansion, key: string): Expansion {
   return { filter, isExpanded: new Map([...isExpanded, [key, isExpanded.get(key) !== true]]) };
 }

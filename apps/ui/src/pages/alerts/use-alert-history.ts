@@ -23,7 +23,7 @@ export function useEndedAlert(fingerprint: string, isResolved = true): EndedAler
   };
   const { data } = useNewestEvents([{ kind: 'received', fingerprint }], 20, {
     isEnabled: isResolved,
-    // Keep polling until the end shows up, because a timeout is recorded with a delay and requests can fail.
+    // Poll until the timeline has the alert's end. The notifier records a timed-out alert's end only after a delay.
     intervalMs: (pages) => (pages && endIn(pages) ? null : RETRY_MS),
   });
   return data && endIn(data);
@@ -34,7 +34,8 @@ export function useAlertEnd({ fingerprint, labels }: Alert, isResolved: boolean)
   const known = useExplanation(labels).data?.alert;
   const ended = useEndedAlert(fingerprint, isResolved);
   if (!isResolved) return null;
-  // Use both sources: the notifier drops a resolved alert after a minute, and the timeline records a timeout late.
+  // Prefer the explain API, which knows the end right away. It forgets a resolved alert after a minute, so fall back
+  // to the timeline.
   return known?.status === 'resolved' ? Date.parse(known.endsAt) : (ended?.endsAtMs ?? null);
 }
 
@@ -50,7 +51,7 @@ export function useEndReason(
   const ended = useEndedAlert(alert.fingerprint, isResolved);
   if (!isResolved || known?.because === 'sender') return null;
   if (known !== undefined) return { kind: known.because === 'no-data' ? 'no data' : 'resolved', text: known.text };
-  // An alert that had no data must not look resolved while its end is still loading.
+  // While the timeline is loading, use the last live alert, so that an alert with no data doesn't look resolved.
   const noData = getNoDataReason(ended ?? alert);
   if (noData !== undefined) return { kind: 'no data', text: noData };
   return ended?.reason === undefined ? null : { kind: 'resolved', text: ended.reason };

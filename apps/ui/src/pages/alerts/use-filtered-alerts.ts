@@ -35,6 +35,7 @@ export interface FilteredAlerts {
 
 type Arranged = Pick<FilteredAlerts, 'sections' | 'texts' | 'active' | 'inactive'>;
 
+/** Filters, groups, and sorts the live alerts as the Alerts screen's URL specifies. */
 export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
   // Memoize on the relevant parts of the URL only, or opening an alert would filter and sort everything again.
   const key = JSON.stringify([view.grouping, view.terms.map(formatTerm)]);

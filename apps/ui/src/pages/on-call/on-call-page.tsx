@@ -32,7 +32,7 @@ export default function OnCallPage() {
   const query = useApi<Schedules>(`tocsin/v1/schedules?weeks=${WEEKS}`, { refetchInterval: REFRESH_MS });
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
-  // Wait for the escalations before rendering, or their late arrival would push the gaps down.
+  // Wait for the escalations to load before rendering, or they would shift the sections below them when they appear.
   const isWaiting = useLive().connection.phase === 'loading';
   if (!useEscalations().isFetched || isWaiting || query.data === undefined) return <NotLoaded query={query} />;
   const schedules = query.data.schedules.map((schedule) => listShifts(schedule, nowMs));

@@ -218,7 +218,7 @@ function NoData() {
 
 const MAX_LATE_GROUPS = 3;
 
-/** Warns about overdue pushes, because pushed values look current no matter how old they are. */
+/** Warns if the result has pushed metrics whose next push is overdue. Queries return their old values as current. */
 function LatePushes({ data }: { data: InstantQueryData }) {
   const pushes = useLastPushes();
   const nowMs = useNow(REFRESH_MS);

@@ -36,7 +36,8 @@ async function findSelectorMistake(
   signal: AbortSignal,
 ): Promise<string | null> {
   const { name, matchers } = selector;
-  // The checks below query prefixes of the selector, which are valid only if it starts with a name or `label="value"`.
+  // The checks below add the selector's matchers one at a time. Those partial selectors are valid PromQL only if the
+  // selector starts with a metric name or `label="value"`.
   if (!name && !(matchers[0]?.operator === '=' && matchers[0].value)) return null;
   const first = (count: number): string => printExpression({ ...selector, matchers: matchers.slice(0, count) });
   const fetchLabelValues = async (label: string, match?: string): Promise<string[]> => {

@@ -67,7 +67,7 @@ export function describeFallback({ sent }: NonNullable<IntegrationHistory['fallb
   return `${sent === 1 ? 'One fallback message' : `${sent} fallback messages`}, because a template failed`;
 }
 
-/** Clears `pausedUntil` if it has passed. The API keeps reporting it until the next delivery attempt. */
+/** Clears `pausedUntil`, the end of a rate limit, if it has passed. The API reports it until the next attempt. */
 export function clearExpiredPause(integration: Integration, nowMs: number): Integration {
   return Date.parse(integration.pausedUntil ?? '') > nowMs ? integration : { ...integration, pausedUntil: null };
 }

@@ -197,7 +197,7 @@ function NotificationChart({ receiver, history: { hours } }: NotificationChartPr
   );
 }
 
-/** Shows the template error that caused fallback messages. */
+/** Says that Tocsin sent a built-in fallback message because the user's template failed, and shows the error. */
 function FallbackNote({ fallback }: { fallback: NonNullable<IntegrationHistory['fallback']> }) {
   return (
     <p className={classes.fallback}>

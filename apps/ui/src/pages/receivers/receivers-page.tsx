@@ -115,7 +115,7 @@ function FailedRow({ notification, isOver }: { notification: FailedNotification;
       </div>
       <p className={classes.reason}>
         Failed at <ClockTime ms={Date.parse(givenUpAt)} />
-        {/* An escalation that could page no one is listed too. It isn't an integration, so it has no attempts. */}
+        {/* An escalation that reached no one is also listed. It has no integration, so omit the number of attempts. */}
         {toIntegrationName(integration).receiver === '' ? '' : ` ${how}`}: {error}
       </p>
       {mutation.error && (

@@ -4,7 +4,7 @@ import { request } from '../../api/request.client';
 import { listRuleEntries } from './rules';
 
 const MIN_REFRESH_MS = 10_000;
-/** Slows down polling for large rule sets. Ten thousand rules are several megabytes, and load once a minute. */
+/** Polling slows by this much per rule, so that 10,000 rules (several megabytes) load only once a minute. */
 const REFRESH_MS_PER_RULE = 6;
 
 /** Returns the polling interval for this number of rules. */
@@ -21,6 +21,7 @@ export const rulesQuery = queryOptions({
     return result && listRuleEntries(result.data.groups);
   },
   refetchInterval: ({ state: { data } }) => rulesRefreshMs(data?.length ?? 0),
-  // Entries share their group object. Structural sharing would copy the group, with all its rules, for each entry.
+  // Each rule's entry refers to the same group object. TanStack Query's structural sharing would copy that group, with
+  // all of its rules, once for each entry.
   structuralSharing: false,
 });

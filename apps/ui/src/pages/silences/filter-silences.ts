@@ -3,7 +3,10 @@ import { formatSilenceMatchers } from './silence-draft';
 
 export type SilenceState = 'active' | 'pending' | 'expired';
 
-/** Returns a silence's state. `nowMs` can lag, so `updatedAt` is a lower bound, or a new silence would look pending. */
+/**
+ * Returns a silence's state. `nowMs` can be a few seconds behind, which would make a just-created silence look pending,
+ * so the time used is never earlier than the silence's `updatedAt`.
+ */
 export function getSilenceState({ startsAt, endsAt, updatedAt }: Silence, nowMs: number): SilenceState {
   const atMs = Math.max(nowMs, Date.parse(updatedAt));
   if (Date.parse(endsAt) <= atMs) return 'expired';

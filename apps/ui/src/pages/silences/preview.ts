@@ -17,6 +17,7 @@ export interface Preview {
   readonly affectedReceivers: readonly string[];
 }
 
+/** Returns the firing alerts that a silence with these matchers would silence, and the receivers that this affects. */
 export function previewSilence(
   matchers: readonly Matcher[],
   alerts: readonly Alert[],

@@ -43,6 +43,7 @@ const ops: Readonly<Record<Condition, MatchOp>> = {
   'matches not': '!~',
 };
 
+/** Returns whether the form's operator takes several values, as "is one of" does. */
 export function hasValueList(condition: Condition): boolean {
   return condition === 'one of' || condition === 'none of';
 }
@@ -60,7 +61,7 @@ export function matcherFromRow({ name, condition, values }: MatcherRow): PlainMa
   return { name, op: ops[condition], value };
 }
 
-/** Changes the condition and keeps as much of the values as possible. */
+/** Changes the operator of a matcher in the form, converting its values between a list and a single text if needed. */
 export function withCondition(row: MatcherRow, condition: Condition): MatcherRow {
   if (hasValueList(condition) === hasValueList(row.condition)) return { ...row, condition };
   if (hasValueList(condition)) return { ...row, condition, values: row.values.filter((value) => value !== '') };
@@ -73,6 +74,7 @@ type CheckedRows =
   /** `errors` has one entry per row, which is null if the row is valid. */
   | { ok: false; errors: readonly (string | null)[] };
 
+/** Validates the silence form's matcher rows. Returns the compiled matchers, or an error for each invalid row. */
 export function checkRows(rows: readonly MatcherRow[]): CheckedRows {
   const checked = rows.map((row) => {
     const { name, op, value } = matcherFromRow(row);
@@ -105,7 +107,7 @@ export interface Draft {
 
 const DEFAULT_DURATION = '2h';
 
-/** A draft in the browser's local storage. */
+/** The unsaved content of the silence form, as it is kept in the browser's local storage. */
 export interface StoredDraft {
   readonly draft: Draft;
   /** When the user last edited the draft. */
@@ -114,7 +116,10 @@ export interface StoredDraft {
 
 const DRAFT_LIFETIME_MS = 12 * 3_600_000;
 
-/** Returns the stored draft, or null if it is missing, over 12 hours old, or for another version than `initial`. */
+/**
+ * Returns the unsaved form content from local storage. Null if there is none, if it is over 12 hours old, or if the
+ * silence being edited (`initial`) has been updated since.
+ */
 export function restoreDraft(stored: Partial<StoredDraft> | null, initial: Draft, nowMs: number): Draft | null {
   const { draft, atMs = 0 } = stored ?? {};
   if (draft === undefined || draft.updatedAt !== initial.updatedAt) return null;
@@ -130,7 +135,7 @@ export function findConcurrentChange(
   return current === undefined || current.updatedAt === updatedAt ? null : current;
 }
 
-/** Creates a draft from the URL parameters `filter`, `start`, `duration` or `end`, `until`, `comment`, and `author`. */
+/** Prefills the silence form from the URL's `filter`, `start`, `duration` or `end`, `until`, `comment` and `author`. */
 export function draftFromLink(params: Params, author: string): Draft {
   const filters = params.filter(([name]) => name === 'filter').map(([, value]) => parseMatchers(value, 'fallback'));
   const matchers = filters.flatMap((parsed) => (parsed.ok ? parsed.matchers : []));
@@ -150,8 +155,8 @@ export function draftFromLink(params: Params, author: string): Draft {
 }
 
 /**
- * Creates a draft that edits a silence or, with `isNew`, copies it with the same duration starting now. A copy drops
- * "until resolved", because the original alerts have already resolved.
+ * Prefills the silence form to edit a silence or, with `isNew`, to copy it with the same duration starting now. A copy
+ * doesn't keep the "until resolved" option, because the alerts that the original silenced have already resolved.
  */
 export function draftFromSilence(silence: Silence, isNew: boolean, author: string): Draft {
   const startsAt = Date.parse(silence.startsAt);
@@ -172,6 +177,7 @@ export function draftFromSilence(silence: Silence, isNew: boolean, author: strin
   return { ...shared, id, startsAt, end: { kind: 'at', ms: endsAt }, createdBy, updatedAt };
 }
 
+/** Removes the annotation that makes a silence expire when its alerts resolve. */
 export function withoutUntilResolved(annotations: Labels = {}): Labels {
   return Object.fromEntries(Object.entries(annotations).filter(([name]) => !Object.hasOwn(UNTIL_RESOLVED, name)));
 }
@@ -190,14 +196,14 @@ export function toPostableSilence(draft: Draft, nowMs: number): PostableSilence 
     matchers: rows.map((row) => matcherToApi(matcherFromRow(row))),
     startsAt: new Date(startsAt ?? nowMs).toISOString(),
     endsAt: new Date(getDraftEndMs(draft, nowMs) ?? nowMs).toISOString(),
-    // Tools find their own silences by the exact author, so editing a silence must not trim it.
+    // Keep an existing author unchanged, because tools find the silences they created by the exact author string.
     createdBy: id === null ? createdBy.trim() : createdBy,
     comment: comment.trim(),
     ...(annotations && { annotations }),
   };
 }
 
-/** Returns the URL parameters from which `draftFromLink` recreates this draft. */
+/** Returns the URL parameters for a link that opens the silence form with this content. See `draftFromLink`. */
 export function toLinkParams(draft: Draft): Params {
   const { rows, startsAt, end, comment } = draft;
   return [

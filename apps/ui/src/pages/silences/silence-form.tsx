@@ -31,7 +31,8 @@ import classes from './silence-form.module.css';
 await loadRegexEngine();
 
 /**
- * Creates or edits a silence. `createDraft` supplies the content, unless this browser has an unsaved draft for the URL.
+ * Renders the form that creates or edits a silence. `createDraft` returns the initial field values, which are replaced
+ * by any unsaved input that this browser has stored for the same URL.
  */
 export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
   const [address] = useState(() => location.hash);

@@ -79,7 +79,7 @@ export const SilenceRow = memo(function SilenceRow(props: Props) {
   );
 });
 
-/** Expires a silence after a second click to confirm, because receivers may be notified immediately. */
+/** Renders the Expire button. It needs a second click to confirm, because expiring can notify people right away. */
 function ExpireButton({ silence }: { silence: Silence }) {
   const [step, setStep] = useState<'offered' | 'confirming' | 'sending'>('offered');
   const [error, setError] = useState('');
@@ -120,7 +120,7 @@ function ExpireButton({ silence }: { silence: Silence }) {
       color="red"
       autoFocus
       disabled={step === 'sending'}
-      // Safari takes the focus away from a button that is pressed. The blur would remove the button before the click.
+      // Safari blurs a button when it is pressed. `onBlur` would then remove this button before its click fires.
       onMouseDown={(event) => event.preventDefault()}
       onBlur={() => setStep((current) => (current === 'confirming' ? 'offered' : current))}
       onClick={() => void expire()}

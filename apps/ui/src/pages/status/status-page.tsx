@@ -10,7 +10,7 @@ import { ClockTime, TimeFromNow } from '../../time/times';
 import classes from './status.module.css';
 
 const REFRESH_MS = 5_000;
-/** The age at which the oldest job is shown as a problem. A job normally waits for only milliseconds. */
+/** The alerts queue is shown as stuck if its oldest job is older than this. Jobs normally wait only milliseconds. */
 const STUCK_AFTER_SECONDS = 60;
 
 /** Renders `#/status`: the version, storage, alerts queue, cluster members, and configuration. */

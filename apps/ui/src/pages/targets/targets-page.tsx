@@ -19,7 +19,7 @@ import classes from './targets.module.css';
 const REFRESH_MS = 5_000;
 const ROW_PX = 56;
 
-/** Renders `#/targets`: the scrape targets with their last result, and the pushed groups that are overdue. */
+/** Renders `#/targets`: the scrape targets with their last result, and Pushgateway-style groups with overdue pushes. */
 export default function TargetsPage() {
   const { params } = useAddress();
   const query = useApi<{ data: Targets } | null>('tocsin/v1/metrics/targets?state=active', {
