@@ -6,7 +6,10 @@ import type { YamlLocation } from './yaml-document';
 /** Parts of a document with fewer characters than this are decoded without yielding. */
 const SHORT = 4_000;
 
-/** Decodes a document, yielding after each item of a long list. Lists are decoded in advance, innermost first. */
+/**
+ * Decodes a YAML document without blocking the event loop for long. It first decodes and caches each long list,
+ * yielding after every item, so that the final synchronous decode only has to look those lists up.
+ */
 export function* decodeInSlices<T>(decoder: Decoder<T>, context: DecodeContext): Sliced<T | undefined> {
   yield* decodeLists(decoder, context.document.root, context);
   return decoder.decode(context.document.root, context);
@@ -15,7 +18,7 @@ export function* decodeInSlices<T>(decoder: Decoder<T>, context: DecodeContext):
 function* decodeLists(decoder: Decoder<unknown>, place: YamlLocation, context: DecodeContext): Sliced<void> {
   const { node, offset, path } = place;
   const [start = 0, end = 0] = node?.range ?? [];
-  // An aliased value is decoded in advance only where its anchor is defined.
+  // Skip short values, and aliases (whose offset differs from the node's): their lists are cached at the anchor.
   if (end - start < SHORT || start !== offset) return;
   const shape = decoder.shape?.kind === 'later' ? decoder.shape.of().shape : decoder.shape;
   if (shape?.kind === 'object' && isMap(node)) {

@@ -35,7 +35,7 @@ export type Shape =
   | { readonly kind: 'list' | 'map'; readonly of: Decoder<unknown> }
   | { readonly kind: 'object'; readonly fields: Fields }
   | { readonly kind: 'one of'; readonly of: readonly Decoder<unknown>[] }
-  /** For recursive types. */
+  /** A decoder that is looked up lazily, for recursive types such as routes. */
   | { readonly kind: 'later'; readonly of: () => Decoder<unknown> };
 
 /** Returns a decoder's `shape` property, for spreading into a decoder that wraps it. */
@@ -79,13 +79,13 @@ export class DecodeContext {
   /** Returns the values of a list that was decoded in advance, or undefined if it was not. */
   listAt({ node, path }: YamlLocation, of: Decoder<unknown>): readonly unknown[] | undefined {
     const decoded = node === null ? undefined : this.lists.get(node);
-    // With aliases, a list can be at several paths.
+    // Compare the path too, because YAML aliases can make the same list node appear at several paths.
     if (decoded?.of !== of || JSON.stringify(decoded.path) !== JSON.stringify(path)) return undefined;
     this.unknownValues += decoded.errors;
     return decoded.values;
   }
 
-  /** Number of errors that made a value undefined. */
+  /** The number of invalid values reported so far. Unknown and duplicate keys don't count. */
   get count(): number {
     return this.unknownValues;
   }

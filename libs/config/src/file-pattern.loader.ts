@@ -39,7 +39,7 @@ async function listDirectoriesRecursively(directory: string, seen: Set<string>):
   seen.add(real);
   const found = [directory];
   for (const name of [...names].sort()) {
-    // Kubernetes volumes have symlinks into these directories, so their files would be listed twice.
+    // Skip Kubernetes's `..data` directories. A mounted volume also links to their files, which would appear twice.
     if (!name.startsWith('..')) found.push(...(await listDirectoriesRecursively(join(directory, name), seen)));
   }
   return found;
@@ -68,13 +68,13 @@ interface PatternUse {
   readonly directory: string;
   /** Paths never to suggest: the configuration file itself, and the files that other patterns match. */
   readonly except: ReadonlySet<string>;
-  /** Whether the configuration is meant for another machine, where outside directories may exist. */
+  /** Whether the configuration will run on another machine, where directories that are missing here may exist. */
   readonly isForOtherMachine: boolean;
 }
 
 /**
- * Why a pattern matches no file. An example of `may be intended` is a Helm chart's pattern for optional templates, in a
- * directory that holds other files.
+ * The diagnosis for a file pattern that matches nothing. `may be intended` means that the directory holds only
+ * unrelated files, as when a Helm chart always configures a pattern for optional templates.
  */
 type Unmatched =
   { readonly kind: 'mistake'; readonly message: string } | { readonly kind: 'may be intended' | 'unknown' };
@@ -89,7 +89,7 @@ export async function diagnoseUnmatchedPattern(pattern: string, use: PatternUse)
     if (use.isForOtherMachine && isOutside) return { kind: 'unknown' };
     return { kind: 'mistake', message: `${message}: there is no directory ${quote(directory)}` };
   }
-  // Kubernetes creates hidden links.
+  // Ignore hidden entries, such as the `..data` links that Kubernetes creates in mounted volumes.
   const visible = names.filter((name) => !name.startsWith('.'));
   const meant = visible.find((name) => use.similar.test(name) && !use.except.has(join(directory, name)));
   if (meant !== undefined) return { kind: 'mistake', message: `${message}, but there is ${quote(meant)}` };

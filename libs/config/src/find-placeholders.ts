@@ -6,7 +6,8 @@ import { VARIABLE_NOT_REPLACED } from './variables';
 import { getSourceText, type YamlDocument, type YamlFinding, type YamlNode, type YamlLocation } from './yaml-document';
 
 /**
- * Where a leftover `${NAME}` is reported as a mistake. `$NAME` is never expanded, so it is always reported in secrets.
+ * Whether to report a leftover `${NAME}` in a value as a mistake. A secret that is just `$NAME`, without braces, is
+ * reported either way, because Tocsin never expands that form.
  */
 type Unreplaced = 'everywhere' | 'nowhere';
 
@@ -19,7 +20,7 @@ export function* findPlaceholders(
   document: YamlDocument,
   variables: Unreplaced,
 ): Sliced<YamlFinding[]> {
-  // With aliases, a value can be at several places.
+  // Keyed by YAML node, so that a value that several aliases refer to is reported only once.
   const found = new Map<YamlNode | number, YamlFinding>();
   for (const { place, isText, isSecret } of walkScalars(decoder, document.root, document)) {
     if (!isText) continue;

@@ -2,7 +2,7 @@ import type { Decoder, Shape } from './decode';
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
-/** We read YAML 1.1, which has more booleans than the YAML 1.2 of editors. */
+/** Matches YAML 1.1 booleans such as `yes` and `off`. Tocsin accepts them, but editors (YAML 1.2) see strings. */
 const YES_OR_NO = '^(?:[Yy](?:es)?|YES|[Nn]o?|NO|[Tt]rue|TRUE|[Ff]alse|FALSE|[Oo]n|ON|[Oo]ff|OFF)$';
 const DURATION = '^(?:0|(?=.)(?:\\d+y)?(?:\\d+w)?(?:\\d+d)?(?:\\d+h)?(?:\\d+m)?(?:\\d+s)?(?:\\d+ms)?)$';
 

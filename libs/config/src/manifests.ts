@@ -30,7 +30,7 @@ export interface ReadableText {
   readonly inFile?: (at: Position) => Position;
   /** Notes about what could not be checked, such as values that come from other resources. */
   readonly notes?: readonly YamlFinding[];
-  /** Whether other resources add to the text, such as templates. Defaults to false. */
+  /** Whether the text is an incomplete configuration that other Kubernetes resources add to. Defaults to false. */
   readonly isPart?: boolean;
   /** The texts of all files in the same Secret or ConfigMap, by key. Default: none. */
   readonly siblings?: ReadonlyMap<string, string>;
@@ -112,7 +112,7 @@ export function extractManifestFiles(
       if (key === null || !isScalar(value.node)) return [];
       const written = getSourceText(value.node);
       const text = isEncoded ? decodeBase64Text(written) : written;
-      // Other files, such as certificates, do not have to be text.
+      // Skip unwanted files before reporting errors, because a Secret may also hold binary files such as certificates.
       if (!isWanted(key, text ?? written)) return [];
       const name = `${manifest.kind} ${formatResourceName(manifest)}, ${key}`;
       if (text === null) return { name, ok: false, findings: [document.finding(value.path, notEncoded(key, written))] };

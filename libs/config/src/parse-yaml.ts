@@ -60,7 +60,7 @@ export function* parseYamlDocuments(text: string, options: ParseOptions = {}): S
   const contents = yield* readPlainYaml(text, yaml);
   if (contents !== null) {
     countLines(text, lines);
-    // Plain files have neither aliases nor merge keys, so their structure needs no check.
+    // `readPlainYaml` succeeds only for files without aliases or merge keys, so `StructureCheck` can be skipped.
     return [withoutManifest(new YamlDocument(contents, new Map(), lines, text, options.inFile), options)];
   }
   const [first = null, ...others] = yield* parseDocuments(text, { ...yaml, lineCounter: lines });

@@ -56,13 +56,14 @@ export function withEntries(map: PlacedValue, values: Readonly<Record<string, Pl
   return { offset: map.offset, entries: [...others, ...added] };
 }
 
+/** A YAML value printed as JSON text, with a way to map error positions in that text back to the source file. */
 export interface PrintedValue {
   readonly text: string;
   /** Maps a position in the printed text to the source offset of the key or value there. */
   readonly offsetAt: (at: Position) => number;
 }
 
-/** Prints a value as JSON with one key and value in each line, so that each position belongs to one of them. */
+/** Prints a value as JSON with one entry per line, so that a line number identifies the entry's source offset. */
 export function printPlaced(value: PlacedValue): PrintedValue {
   const lines: { readonly text: string; readonly keyOffset: number; readonly offset: number }[] = [];
   const print = (value: PlacedValue, key = '', keyOffset = value.offset): void => {
@@ -80,6 +81,6 @@ export function printPlaced(value: PlacedValue): PrintedValue {
     const { keyOffset, offset } = lines[line - 1] ?? { keyOffset: value.offset, offset: value.offset };
     return column === 1 ? keyOffset : offset;
   };
-  // The value itself is followed by no comma.
+  // Remove the trailing comma after the outermost value.
   return { text: text.slice(0, -1), offsetAt };
 }

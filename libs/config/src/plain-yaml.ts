@@ -30,7 +30,7 @@ export type YamlOptions = ParseOptions & DocumentOptions & SchemaOptions;
  */
 const UNUSUAL = /[\t\r\u0085\u2028\u2029\ufeff]|^(?:%|---|\.\.\.|[ -]*\?)/m;
 
-/** Number of events between two pauses. */
+/** How many parser events to process before yielding to the event loop. */
 const SLICE_EVENTS = 1_000;
 
 const MAX_DEPTH = 50;
@@ -50,10 +50,10 @@ const SCALAR_TYPES = {
 type Node = Scalar | YAMLMap | YAMLSeq;
 
 /**
- * Reads most configuration and rule files with `js-yaml`, which is several times as fast as `yaml`, and makes the nodes
- * of `yaml` from its events.
+ * Parses a simple YAML file with the `js-yaml` package, which is several times as fast as the `yaml` package. The
+ * result is built from the `yaml` package's node classes, so callers can't tell which parser ran.
  *
- * Returns null if the text has errors, anchors, tags or several documents. Then `yaml` must read it.
+ * Returns null if the text has errors, anchors, tags, or several documents. The caller then uses the `yaml` package.
  */
 export function* readPlainYaml(text: string, options: YamlOptions): Sliced<Node | null> {
   const events = UNUSUAL.test(text.replace(/^---\n/, '')) ? [] : tryParseEvents(text);
@@ -148,7 +148,7 @@ class NodeBuilder {
   private scalar(event: ScalarEvent): Scalar | null {
     const type = SCALAR_TYPES[event.style];
     const isEmpty = event.valueStart === -1;
-    // An empty value has no position. Only `key:` is common.
+    // `js-yaml` gives no position for an empty value. Handle the common `key:` case, and leave others to `yaml`.
     if (isEmpty && (this.key === null || this.open.at(-1)?.flow)) return null;
     const source = getScalarValue(this.text, event);
     const scalar = type === 'PLAIN' ? this.typed(source) : new Scalar(source);

@@ -31,7 +31,7 @@ export class Secret {
 
 /* eslint-enable no-restricted-syntax */
 
-/** No schema describes user-defined parameters and labels, so we can only guess from their names which are secret. */
+/** Matches names of URL parameters and labels that suggest a secret. Users choose these names, so this is a guess. */
 const SECRET_NAME = /(?:password|passphrase|secrets?|token|credentials|key|auth|authorization|cookie|sig|signature)$/i;
 const PASSWORD = /(:\/\/[^\s/@:"']*):[^\s/"']*@/g;
 const PARAMETER = /([?&][\w.-]*)=[^\s&#"',?]+/g;

@@ -15,14 +15,14 @@ export const VARIABLE_NOT_REPLACED = 'variables are not replaced in this file';
 const REFERENCE = /([$%])(\1?)\{([^{}\n]*)\}/g;
 
 /**
- * Private-use characters that stand in for a reference's special characters while the YAML is parsed. That way,
- * `${NAME}` needs no quotes and values can contain anything.
+ * Unicode private-use characters that replace `$`, `%`, `{`, and `}` in variable references while the YAML is parsed.
+ * The parser would otherwise treat the braces of an unquoted `${NAME}` as YAML syntax.
  */
 const MASKS: Readonly<Record<string, string>> = { $: '\ue000', '%': '\ue001', '{': '\ue002', '}': '\ue003' };
 
 const EMPTY_ADVICE = 'give it a value. Docker Compose passes on variables that are not set as empty ones';
 
-/** Prepares a text for `replaceVariables`. All positions stay the same. */
+/** Hides the punctuation of `${NAME}` references from the YAML parser, without changing any text positions. */
 export function maskReferences(text: string): string {
   return text.replace(REFERENCE, (reference) =>
     reference.replace(/[$%{}]/g, (character) => MASKS[character] ?? character),
@@ -39,8 +39,8 @@ export interface VariableFinding extends YamlFinding {
   /** True if the variable is not set, and false if it has a value that is probably a mistake. */
   readonly isMissing: boolean;
   /**
-   * Whether this finding replaces other errors about the same value. False for an empty part of a text, which may be
-   * intended.
+   * Whether to report this finding instead of other errors about the same value, because it probably caused them.
+   * False if an empty variable is only part of a longer text, which may be intended.
    */
   readonly isCause: boolean;
 }
@@ -81,11 +81,11 @@ const WORD = /[^\s,[]+/g;
 const BARE_REFERENCE = /^["']?\$[A-Z][A-Z\d_]+["'\]}]*$/;
 
 /**
- * Appends `VARIABLE_NOT_REPLACED` to each error that points at a word with `${NAME}`, `%{NAME}`, or `$NAME`.
+ * Appends "variables are not replaced in this file" to each error that points at `${NAME}`, `%{NAME}`, or `$NAME`.
  *
- * The file's text decides, because an error may shorten the value or leave it out, as YAML syntax errors do. If
- * variables are replaced, pass the text from `maskReferences`, in which only `$NAME` is left. `inFile` maps a position
- * in the text to the one that errors have.
+ * It looks for the variable in the file's `text`, because error messages may shorten or omit the value. If variable
+ * expansion is on, pass the result of `maskReferences`, so that only the unsupported `$NAME` form gets the hint.
+ * `inFile` maps a position in `text` to the position that errors report.
  */
 export function blameVariables(
   errors: readonly YamlFinding[],

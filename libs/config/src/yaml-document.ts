@@ -21,7 +21,7 @@ export interface Position {
   readonly column: number;
   /** The file that the position is in. Absent if it is the file that was read. */
   readonly file?: string;
-  /** The position within an encoded text that starts here, such as `line 5 of alertmanager.yaml`. */
+  /** For a position at a base64-encoded file, the place in the decoded text, such as `line 5 of alertmanager.yaml`. */
   readonly inText?: string;
 }
 
@@ -50,7 +50,7 @@ export interface YamlEntry {
 /** A parsed document with positions, aliases and merge keys. */
 export class YamlDocument {
   readonly root: YamlLocation;
-  /** The entries of maps in which a path was looked up, by key. */
+  /** Caches each map's values by key, for the maps that `findClosest` has searched. */
   private readonly lookedUp = new Map<YAMLMap, ReadonlyMap<string | null, YamlLocation>>();
 
   constructor(
@@ -69,7 +69,7 @@ export class YamlDocument {
     return this.inFile({ line: Math.max(line, 1), column: Math.max(col, 1) });
   }
 
-  /** Resolves the aliases of another document of the same text, whose nodes are used in this one. */
+  /** Copies the alias targets of another document from the same file, so that its nodes can be merged into this one. */
   adoptAliases({ targets }: YamlDocument): void {
     for (const [alias, target] of targets) this.targets.set(alias, target);
   }
@@ -114,7 +114,8 @@ export class YamlDocument {
   }
 
   /**
-   * Returns the value under these nested keys, or undefined. Unlike `findClosest`, it sees later changes to the maps.
+   * Returns the value under these nested keys, or undefined. Unlike `findClosest`, it uses no cache, so it also finds
+   * entries that were added to the document after parsing.
    */
   at(place: YamlLocation | undefined, ...keys: readonly string[]): YamlLocation | undefined {
     let found = place;

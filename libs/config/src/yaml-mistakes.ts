@@ -8,7 +8,7 @@ export interface YamlSyntaxError {
   readonly message: string;
 }
 
-/** Returns the first syntax error of each line, reworded for users. Further errors on a line usually follow from it. */
+/** Returns each line's first syntax error, reworded for users. Later errors on a line are usually side effects. */
 export function explainSyntaxErrors(
   errors: readonly Pick<YAMLError, 'pos' | 'message'>[],
   text: string,
@@ -129,7 +129,7 @@ function rewordParserError(message: string): string {
   return `invalid YAML: ${message.charAt(0).toLowerCase()}${message.slice(1)}`;
 }
 
-/** Names that only templates of Helm contain. */
+/** Matches names that reveal an unrendered Helm template, such as `.Values` and `toYaml`. */
 const HELM = /\.(?:Values|Release|Chart|Capabilities|Files)\b|\b(?:toYaml|n?indent|include|tpl|required)\b/;
 
 /** Returns the advice for an unquoted `{{ … }}`, which YAML reads as a map. */

@@ -20,7 +20,7 @@ const PRIME_3 = 0x165667b19e3779f9n;
 const PRIME_4 = 0x85ebca77c2b2ae63n;
 const PRIME_5 = 0x27d4eb2f165667c5n;
 
-/** XXH64 with seed 0. Not optimized: only used for imports. Source: xxHash specification. */
+/** Computes XXH64 with seed 0. It is slow, but only importing Alertmanager's state uses it. Source: the xxHash spec. */
 function xxHash64(bytes: Buffer): bigint {
   let at = 0;
   let hash: bigint;

@@ -51,8 +51,9 @@ export function sortedNames(labels: Labels): string[] {
 }
 
 /**
- * Compares the labels of alerts or groups. The set with fewer labels sorts first. Otherwise, at the first difference in
- * name order, the set that lacks the label or has the smaller value does. Source: Prometheus's `model.LabelSet.Before`.
+ * Compares the labels of alerts or groups for sorting. The set with fewer labels comes first. Sets of equal size are
+ * compared label by label in name order, and the set that lacks a label or has the smaller value comes first.
+ * Source: Prometheus's `model.LabelSet.Before`.
  */
 export function compareLabelSets(a: Labels, b: Labels): number {
   const namesA = sortedNames(a);

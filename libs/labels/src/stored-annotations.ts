@@ -8,9 +8,9 @@ const OLD_NO_DATA = 'no_data';
  * Converts an alert to or from its stored form by swapping the annotation names `tocsin_no_data` and `no_data`. Returns
  * the same object if the alert has neither.
  *
- * Stored state and queued messages keep the name that version 0.3 used, so both versions read each other's data
- * correctly during a rolling upgrade. A user's own `no_data` is stored under the name that this leaves free. Swapping
- * twice restores the alert.
+ * Stored state and queued messages keep version 0.3's name, `no_data`, so that old and new versions can read each
+ * other's data during a rolling upgrade. If a user has an annotation called `no_data`, it is stored as
+ * `tocsin_no_data`, so that the two don't collide. Swapping twice restores the alert.
  */
 export function swapNoDataNames<T extends { readonly annotations?: Labels }>(alert: T): T {
   const { annotations = NO_LABELS } = alert;

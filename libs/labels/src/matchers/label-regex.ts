@@ -50,7 +50,7 @@ export function compileLabelRegex(pattern: string, source: PatternSource = 'file
   if (re2?.ok === false) return re2;
   const maxNative = source === 'file' ? MAX_NATIVE : Math.min(MAX_NATIVE, MAX_NATIVE_STEPS / pattern.length);
   const test = (value: string, otherwise = false): boolean => {
-    // Most values end here. V8 compiles a regex only when it first runs, which is much of the cost of a new silence.
+    // Reject most values with cheap string checks. V8 compiles a regex on first use, so this often avoids compiling.
     if (!value.startsWith(prefix) || !value.endsWith(suffix)) return false;
     if (native !== null && value.length <= maxNative) return native.test(value);
     if (texts !== null && (source === 'silence' || !value.includes('\n'))) return hasTexts(value, texts);
@@ -70,7 +70,10 @@ function hasTexts(value: string, [first = '', ...others]: readonly string[]): bo
   return value.startsWith(first) && value.endsWith(last) && others.every(isNext) && end + last.length <= value.length;
 }
 
-/** The step budgets for expensive matches. Queries have their own, so that they can't use up the budget of silences. */
+/**
+ * The limits on the work that slow regex matches may do. Queries and silences have separate budgets, so that expensive
+ * queries can't stop silences from matching.
+ */
 const RESERVES = { silence: new StepBudget(), query: new StepBudget() };
 
 function compileWithRe2(
@@ -86,9 +89,9 @@ function compileWithRe2(
   };
 }
 
-/** Longer patterns and values go to RE2, because the time that JavaScript's engine needs can grow cubically. */
+/** Patterns and values longer than this are matched with RE2, because JavaScript's engine can take cubic time. */
 const MAX_NATIVE = 256;
-/** For silences and queries, RE2 also takes over if the product of both lengths is above this. */
+/** Silences and queries also use RE2 if the pattern's length times the value's length is above this. */
 const MAX_NATIVE_STEPS = 4_096;
 
 const TOO_SLOW =
@@ -97,7 +100,7 @@ const TOO_SLOW =
 /** The result of `checkPattern`. `findsEmpty` is true if the pattern matches the empty string. */
 export type CheckedPattern = { ok: true; findsEmpty: boolean } | CompileError;
 
-/** Compiles a pattern without anchors. `findsEmpty`: whether the empty string contains a match. */
+/** Checks that a silence's regex compiles without anchors, and reports whether it matches the empty string. */
 export function checkPattern(pattern: string): CheckedPattern {
   const { literals, prefix, suffix } = regexShape(pattern);
   if (literals !== null) return { ok: true, findsEmpty: literals.has('') };
@@ -107,7 +110,7 @@ export function checkPattern(pattern: string): CheckedPattern {
   return compiled.ok ? { ok: true, findsEmpty: compiled.regex.test('') === true } : compiled;
 }
 
-/** Patterns of this size take about a tenth of a second to compile. */
+/** The limit on the estimated cost of a silence's or query's matchers. At this cost, compiling takes about 100 ms. */
 const MAX_SIZE = 16 * 1_024;
 const TOO_LARGE =
   'the matchers are too many or their regular expressions too large: use fewer, or lists of plain texts such as a|b\\.c, which may be much longer';
@@ -139,7 +142,8 @@ function estimatePatternCost(pattern: string): number {
 }
 
 /**
- * Returns the `RegexShape` of a valid pattern without compiling it. Cached, because a new silence needs it four times.
+ * Returns the literal alternatives, or else the fixed prefix and suffix, of a valid regex without compiling it. The
+ * result is cached, because creating a silence analyzes each pattern four times.
  */
 export const regexShape = memoize(8, findShape);
 
@@ -173,7 +177,7 @@ const NO_SHAPE: RegexShape = Object.freeze({ literals: null, prefix: '', suffix:
 /** Texts without operators, apart from `|`. Only punctuation can be escaped. */
 const PLAIN_TEXTS = /^(?:[^\\.+*?()[\]{}^$]|\\[!-/:-@[-`{-~ ])*$/;
 
-/** Flags, escapes that stand for other characters, and classes with brackets or escapes. */
+/** Matches syntax that `findShape` doesn't analyze: flags, escapes such as `\n`, and nested or escaped classes. */
 const UNUSUAL = /\(\?(?!:|P?<)|\\[^\WdDsSwW]|\[(?:\^?\]|[^[\]]*[[\\])/;
 
 function unescapeText(literal: string): string {
@@ -209,8 +213,8 @@ export function compileNativePattern(pattern: string, isDotAll = false): RegExp 
 const nativeOfSilence = memoize(8, (pattern: string) => compileNativePattern(pattern, true));
 
 /**
- * A choice of words; or a literal character, `.` or a class, with an optional quantifier that is not followed by
- * another one.
+ * Matches one element of a regex that `compileNativePattern` supports: either word alternatives such as `(db|web)`, or
+ * a literal character, `.`, or character class followed by at most one quantifier.
  */
 const atom =
   /\(([\w-]*\|[\w|-]*)\)|(?:([^\\.+*?()|[\]{}^$]|\\[!-/:-@[-`{-~ ])|(\.)|(\[\^?(?:[A-Za-z0-9]-[A-Za-z0-9]|[A-Za-z0-9_ ,./:@])+\]))([*+?](?![*+?]))?/uy;
@@ -219,7 +223,7 @@ function escaped(char: string): string {
   return /[\\^$.*+?()[\]{}|/]/.test(char) ? `\\${char}` : char;
 }
 
-/** Such as `[z-a]`. RE2 reports the error. */
+/** Returns whether a character class has a reversed range such as `[z-a]`. RE2 then compiles it and reports that. */
 function hasBadRange(members: string): boolean {
   return [...members.matchAll(/([^[\]])-([^[\]])/g)].some(([, from = '', to = '']) => from > to);
 }

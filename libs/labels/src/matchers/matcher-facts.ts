@@ -10,10 +10,10 @@ interface LabelFacts {
 }
 
 /**
- * Logical conclusions about alerts that match all of the given matchers.
+ * Analyzes a list of matchers without any alerts: whether they contradict each other, or imply other matchers.
  *
- * `true` is always correct; `false` may also mean "unknown". Regexes are only compared as text and tested on literal
- * values.
+ * The analysis is conservative: `true` is always correct, but `false` may also mean "can't tell". Regexes are only
+ * compared as text and tested on literal values.
  */
 export class MatcherFacts {
   private readonly labels = new Map<string, LabelFacts>();
@@ -32,7 +32,7 @@ export class MatcherFacts {
     );
   }
 
-  /** Whether each alert that matches also matches `matchers`. */
+  /** Returns whether every alert that matches this object's matchers also matches the given `matchers`. */
   imply(matchers: readonly Matcher[]): boolean {
     return matchers.every((matcher) => {
       const { own, possible } = this.labels.get(matcher.name) ?? NO_FACTS;
@@ -48,8 +48,8 @@ export class MatcherFacts {
 }
 
 /**
- * Returns a function that finds the index of the first matcher list that the given facts imply and that `isWanted`
- * accepts. The facts must not contradict each other.
+ * Returns a function that finds the first of `lists` that matches every alert that `facts` describes, considering only
+ * indexes that `isWanted` accepts. The function returns that list's index. `facts` must not be contradictory.
  */
 export function createImpliedListFinder(lists: readonly (readonly Matcher[])[]) {
   const lookup = new MatcherLookup(lists);

@@ -3,13 +3,13 @@ import { type Labels, labelValue } from '../label-set';
 import type { Matcher } from './matcher';
 
 /**
- * Finds the matcher lists that may match a label set without testing all of them: lists that require certain values of
- * a label are found by the value.
+ * An index over many matcher lists, such as those of routes, that finds the lists that may match a label set without
+ * testing them all. A list with a matcher such as `team="db"` is indexed under that label and value.
  */
 export class MatcherLookup {
-  /** Positions of lists by label name and value, ascending. */
+  /** The indexes of the matcher lists that require a label value, in ascending order, by label name and value. */
   private readonly byLabel = new Map<string, Map<string, number[]>>();
-  /** Lists that may match any label set, ascending. */
+  /** The indexes of the matcher lists that require no specific value, and so are candidates for every label set. */
   private readonly others: number[] = [];
 
   constructor(lists: readonly (readonly Matcher[])[]) {
@@ -21,7 +21,7 @@ export class MatcherLookup {
     }
   }
 
-  /** Positions of the lists that may match, ascending. */
+  /** Returns the indexes of the matcher lists that may match these labels, in ascending order. */
   candidates(labels: Labels): readonly number[] {
     const found = this.others.length === 0 ? [] : [this.others];
     for (const [name, byValue] of this.byLabel) {
@@ -51,7 +51,7 @@ function toCondition({ name, op, value, regex }: Matcher): Condition | null {
   return op === '=~' && regex?.literals ? { name, values: [...regex.literals] } : null;
 }
 
-/** How many lists require a label value: `severity="critical"` is less selective than `alertname="NodeDown"`. */
+/** Counts the matcher lists that require each label value. A rarely required value makes a better index key. */
 function countUses(lists: readonly (readonly Matcher[])[]): ReadonlyMap<string, number> {
   const uses = new Map<string, number>();
   for (const matcher of lists.flat()) {
@@ -70,7 +70,7 @@ function mostSelective(list: readonly Matcher[], uses: ReadonlyMap<string, numbe
   for (const matcher of list) {
     const condition = toCondition(matcher);
     if (condition === null) continue;
-    // The empty value matches all alerts without the label.
+    // Avoid indexing by the empty value, because it matches every alert that lacks the label.
     const cost = condition.values.includes('')
       ? Number.MAX_VALUE
       : condition.values.reduce((sum, value) => sum + uses.get(useKey(condition.name, value))!, 0);

@@ -90,7 +90,7 @@ class Parser {
     const matchers: Matcher[] = [];
     const opened = this.peekWord()?.kind === '{';
     if (opened) this.next++;
-    // The end of input or a brace may follow the brace, every matcher and every comma.
+    // The list may end (with `}` or the end of input) after the opening brace, after a matcher, or after a comma.
     while (this.peekWord() !== null && this.peekWord()?.kind !== '}') {
       matchers.push(this.matcher());
       if (this.peekWord('expected a comma or close brace') === null) break;
@@ -128,7 +128,7 @@ class Parser {
     return last !== undefined && 'end' in last ? last.end : 0;
   }
 
-  /** The next word; null at the end. `wanted`: added to the message of a scan error. */
+  /** Returns the next token without consuming it, or null at the end. `wanted` is appended to a scan error. */
   private peekWord(wanted?: string): Word | null {
     const token = this.tokens[this.next] ?? { kind: 'end' };
     if (token.kind === 'error') throw new MatcherSyntaxError(wanted ? `${token.message}: ${wanted}` : token.message);

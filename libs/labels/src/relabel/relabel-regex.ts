@@ -30,7 +30,8 @@ export function compileRelabelRegex(pattern: string): CompiledRelabelRegex {
     const compiled = compileExact(pattern);
     return compiled.ok ? label : compiled;
   }
-  // Compile lazily: only capture groups and multiline values need this regex, and a long list of names takes seconds.
+  // Compile the RE2 regex lazily, because a long list of alternatives takes seconds to compile. Only capture groups
+  // and multiline values need it.
   let exactRegex: CompiledPattern | null = null;
   const exact = (): CompiledPattern => (exactRegex ??= compileValid(pattern));
   const test = (value: string): boolean => (value.includes('\n') ? exact().testExact(value) : label.regex.test(value));

@@ -117,7 +117,8 @@ const CLASSIC_WITH_GROUPS = /^(?:[a-zA-Z_]|\$(?:\{\w+\}|\w+))(?:\w|\$(?:\{\w+\}|
 
 function toConfig(raw: Fields, nameMode: LabelNameMode): RelabelConfig {
   const { action, source_labels: sourceLabels = [], separator, regex = DEFAULT_REGEX, modulus } = raw;
-  // A template with groups compiles the regex, which takes seconds for the long lists that `keep` and `drop` can have.
+  // Parse `$1` references only for the actions that use them. Parsing compiles the regex, which can take seconds for
+  // the long lists of alternatives in `keep` and `drop` rules.
   const template = (text: string) => (action === 'replace' || action === 'labelmap' ? regex.template(text) : []);
   const target = template(raw.target_label);
   const replacement = template(raw.replacement);

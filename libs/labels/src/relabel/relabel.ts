@@ -3,6 +3,7 @@ import { toLower, toUpper } from '@tocsin/go/text/letter-case';
 import { isValidLabelName, type LabelNameMode, type Labels, createLabels } from '../label-set';
 import type { RelabelRegex, RelabelTemplate } from './relabel-regex';
 
+/** The values of `action` in a Prometheus relabeling rule. */
 export const ACTIONS = [
   ...(['replace', 'keep', 'drop', 'keepequal', 'dropequal', 'hashmod'] as const),
   ...(['labelmap', 'labeldrop', 'labelkeep', 'lowercase', 'uppercase'] as const),
