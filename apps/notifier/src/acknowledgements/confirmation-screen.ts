@@ -16,6 +16,7 @@ export interface ConfirmationScreen {
   readonly html: string;
 }
 
+/** What the screen behind an acknowledge or silence link needs besides the link's state. */
 export interface ConfirmationScreenContext {
   /** The URL of the web UI. */
   readonly externalUrl: string;

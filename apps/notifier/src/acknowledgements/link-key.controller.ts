@@ -7,6 +7,7 @@ import type { Parsed } from '../requests/request.pipe';
 
 const revocation = z.object({ revokedAt: z.string().describe('When the key was replaced, in RFC 3339 format.') });
 
+/** Serves the endpoint that revokes all acknowledge and silence links by replacing their signing key. */
 @Controller('api/tocsin/v1/links')
 export class LinkKeyController {
   constructor(private readonly key: LinkKeyService) {}

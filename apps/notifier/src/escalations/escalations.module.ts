@@ -6,7 +6,7 @@ import { observeOnCall } from '../on-call/on-call.metrics';
 import { ActiveConfig } from '../pipeline/active-config';
 import { OnCallController } from './on-call.controller';
 
-/** Shows who is on call and who has been paged. The flush decides whom to page. */
+/** Serves the API and metrics that show who is on call and who has been paged. Paging itself happens in `pipeline/`. */
 @Module({ controllers: [OnCallController] })
 export class EscalationsModule implements OnModuleInit {
   constructor(

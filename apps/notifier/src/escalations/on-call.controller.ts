@@ -26,6 +26,7 @@ const schedulesQuery = z.object({
 /** The response lists at most this many escalations and only counts the rest. */
 const MAX_ESCALATIONS = 200;
 
+/** Serves the on-call schedules and the active escalations. */
 @Controller('api/tocsin/v1')
 export class OnCallController {
   constructor(
@@ -77,7 +78,10 @@ export class OnCallController {
 
 let localZoneName: string | undefined;
 
-/** Returns the IANA name of this process's time zone. Clients may be in another one. The lookup is lazy because it loads ICU's data. */
+/**
+ * Returns the IANA name of this process's time zone, because `Local` means nothing to a client in another zone. The
+ * lookup is lazy because it loads ICU's data.
+ */
 function getLocalZoneName(): string {
   localZoneName ??= new Intl.DateTimeFormat().resolvedOptions().timeZone;
   return localZoneName;

@@ -23,7 +23,7 @@ type DeliveryState =
   | 'not sent'
   /** The alert is not firing. The sentence says what would happen if it were. */
   | 'not firing'
-  /** The record of this notification was replaced by that of a later one. */
+  /** The notification log keeps only the latest notification, and the one about this alert has been replaced. */
   | 'unknown';
 
 /** Whether an integration was notified of an alert, and why or why not. */
@@ -112,7 +112,8 @@ export function explainFailedDelivery(subject: DeliverySubject): DeliveryExplana
   const how = failed.attempts === 0 ? 'before an attempt could finish' : `after ${countText(failed.attempts)}`;
   const failure = sentence`failed at ${{ atMs: failed.atMs }} ${how}${{ error: failed.error }}`;
   const earlier = earlierText(failed.earlier);
-  // A sequence number is the time of the decision, so this notification was decided while the alert was firing.
+  // A sequence number doubles as the time of the flush, so this tests whether the failed notification was created while
+  // the alert was still firing.
   if (isResolved(alert, nowMs) && failed.sequence < alert.endsAtMs) {
     if (lastNotified !== null && isAlertOpen(lastNotified, alert)) return null;
     const which = failed.reason === 'first notification' ? 'the first notification' : 'its notification';
@@ -133,8 +134,8 @@ function earlierText(earlier: FailedNotification['earlier'] | null): Sentence {
 }
 
 /**
- * Says who was paged and who is next, with a leading space. Only the last person's explanation includes this, because
- * it is the same for the whole group.
+ * Returns a sentence on who was paged and who is next, with a leading space. It is the same for the whole group, so it
+ * is returned only for the last paged integration and is empty for the others.
  */
 export function describePages({ group: { called, calls, integrations }, integration }: DeliverySubject): Sentence {
   const names = new Set(calls.flatMap(({ name, state }) => (state === 'next' ? [] : name)));

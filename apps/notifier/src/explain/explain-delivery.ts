@@ -177,7 +177,8 @@ function describeNextNotification({ group, integration, nowMs }: DeliverySubject
   if (verdict !== 'none' && verdict !== 'repeat interval elapsed') {
     return sentence`Next notification ${nextFlush(group, nowMs)}: ${verdict}.`;
   }
-  // The steps of a policy stop for everyone, but a webhook's repeats go on.
+  // An acknowledgement stops all escalation steps, but the route's own webhook keeps getting repeats if it ignores
+  // acknowledgements.
   const keepsRepeating = integration.isOwn && integration.ignoresAcknowledgements;
   if (group.acknowledgement !== null && !keepsRepeating)
     return sentence`No repeats: ${acknowledgedText(group.acknowledgement)}.`;

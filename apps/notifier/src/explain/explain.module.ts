@@ -32,7 +32,7 @@ import { PreviewClient } from './preview.client';
 import { RenderTemplateController, SimulateController } from './preview.controller';
 import { RenderTemplateService } from './templates/render-template.service';
 
-/** Collects the dependencies of `ExplainService`, which looks at every step on the way of an alert. */
+/** Collects the dependencies of `ExplainService`, which inspects every stage that an alert passes through. */
 @Injectable()
 class InjectedParts implements ExplainParts {
   constructor(

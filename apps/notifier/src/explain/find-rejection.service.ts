@@ -7,26 +7,31 @@ import { ANY_EVENT, type TimelineQueriesService, type TimelineQuery } from '../t
 import type { Explanation } from './explain-alert';
 import { hasLabels } from '../evaluator/rule-lookup';
 
-/** How long a rejection explains why an alert is missing. */
+/** How far back to search for a rejection that explains why an alert is missing. */
 const LOOKBACK_MS = 24 * 3_600_000;
 
-/** The same for a request whose alerts are unknown. A sender that keeps failing causes a new event every hour. */
+/**
+ * How far back to search for a rejected request whose alerts couldn't be read. Two hours are enough, because a sender
+ * that keeps failing causes a new event every hour.
+ */
 const UNREAD_LOOKBACK_MS = 2 * 3_600_000;
 
 const MAX_EVENTS = 1_000;
 
+/** The places where `findRejection` looks for alerts that the API rejected. */
 export interface RejectionSources {
-  /** Has the rejections of all notifiers, but only as many as its limits allow. */
+  /** The timeline, which has the rejections of all notifiers but may have dropped some because of its limits. */
   readonly history: Pick<TimelineQueriesService, 'query'>;
   /** Has the latest rejections of this notifier. */
   readonly rejectedAlerts: Pick<RejectedAlertsService, 'listRecent'>;
 }
 
 /**
- * Finds the latest rejection of an alert. If the alert is unknown, falls back to a recent rejected request whose alerts are unknown too,
- * which has no `labelSets`. Null if there is neither, or if the alert has been accepted since.
+ * Finds the latest time that the API rejected an alert. For an unknown alert, falls back to a recent rejected request
+ * whose alerts couldn't be read; that result has no `labelSets`. Returns null if there is neither, or if the alert has
+ * been accepted since.
  *
- * `typed` are the labels in the question. Unless `isExact` is true, the rejected alert may have more.
+ * `typed` are the labels that the user entered. Unless `isExact` is true, the rejected alert may have more labels.
  */
 export async function findRejection(
   { alert, isFiring, labels, matching, nowMs }: Explanation,

@@ -13,6 +13,7 @@ export interface AlertLookupResult {
   readonly matching: readonly MatchingAlert[];
 }
 
+/** One of several alerts that have the labels that a user entered. */
 export interface MatchingAlert {
   readonly labels: Labels;
   readonly state: 'firing' | 'pending' | 'resolved';
@@ -25,8 +26,8 @@ interface Known {
 }
 
 /**
- * Finds the alert with exactly these labels, or else the only one that has them among others. If there is none, returns
- * the labels of the alert that the rule would create.
+ * Finds the alert with exactly the labels that the user typed, or else the only alert whose labels include them. If
+ * several match, lists them in `matching`. If none does, returns the labels of the alert that the rule would create.
  */
 export function lookUpAlert(typed: Labels, known: Known): AlertLookupResult {
   const pending = pendingAlerts(known.rules);

@@ -11,6 +11,7 @@ import { buildTemplates, type TemplateFile } from '../receivers/templates/open-t
 import type { Rendered, TemplateLibrary } from '../receivers/templates/templates';
 import { toSimulationJson } from './simulation-json';
 
+/** The input for a simulation that runs in the worker thread. */
 export interface SimulationTask {
   /** The request body as JSON text. */
   readonly request: string;
@@ -21,6 +22,7 @@ export interface SimulationTask {
   readonly build: BuildInfo;
 }
 
+/** The input for rendering a template preview in the worker thread. */
 export interface RenderTask {
   /** The template files of the running configuration. */
   readonly templateFiles: readonly TemplateFile[];
@@ -33,7 +35,7 @@ export type SimulationResponse =
 
 const tasks = { simulate, render };
 
-/** What the notifier runs in another thread for clients of its API. */
+/** The functions that the worker thread offers: running a simulation and rendering a template preview. */
 export type PreviewTasks = typeof tasks;
 
 serveTasks(tasks);

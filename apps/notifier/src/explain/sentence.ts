@@ -3,6 +3,7 @@ import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duratio
 /** A sentence in parts, so that each client can show times in its own time zone and link to alerts and silences. */
 export type Sentence = readonly SentencePart[];
 
+/** A piece of an explanation's sentence: plain text, a time, a link, or an error message. */
 export type SentencePart =
   | string
   /** A time, epoch ms. `isZoneNamed` adds "UTC", for sentences that also give a time in another zone. */

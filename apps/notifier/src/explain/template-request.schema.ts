@@ -60,7 +60,9 @@ export const renderRequest = z.strictObject({
     .describe('Why the notification is sent, such as `first notification`. Needs `alerts`.'),
 });
 
-/** Returns null if `groupLabels` or `reason` is given without `alerts`. */
+/**
+ * Converts a request body to a `TemplateRequest`. Returns null if it has `groupLabels` or `reason` without `alerts`.
+ */
 export function toTemplateRequest(body: z.output<typeof renderRequest>): TemplateRequest | null {
   const { alerts, groupLabels, reason, ...request } = body;
   if (alerts !== undefined) return { ...request, group: { alerts: alerts.map(exampleAlert), groupLabels, reason } };

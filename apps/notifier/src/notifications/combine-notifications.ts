@@ -14,10 +14,10 @@ export function isLater(notification: DeliveredNotification, other: DeliveredNot
 /**
  * Merges two notifications for a group that different notifiers delivered independently.
  *
- * If their deliveries overlapped, the order in which the receiver got them is unknown. An alert that fires in only
- * one of them then counts as open but not firing, so that the next notification sends its real state.
+ * If their deliveries overlapped, it is unknown which one the receiver got last. An alert on which they disagree is
+ * then kept in `open` but removed from `firing`, so that the next notification reports it whether it fires or resolves.
  *
- * Returns `later` itself if the earlier one adds nothing.
+ * Returns `later` itself if `earlier` adds nothing.
  */
 export function combineNotifications(
   earlier: DeliveredNotification,
@@ -25,7 +25,7 @@ export function combineNotifications(
 ): DeliveredNotification {
   const mentioned = new Set([...later.firing, ...later.resolved, ...openFingerprints(later)]);
   const isNew = (fingerprint: string): boolean => !mentioned.has(fingerprint);
-  // The sequence number is the time of the decision, so it can be compared with a delivery time.
+  // A sequence number doubles as the time of the notification's flush, so it can be compared with a delivery time.
   const isOrderKnown = later.sequence > earlier.atMs;
   const maybeResolved = new Set(isOrderKnown ? [] : [...notFiring(earlier), ...notFiring(later)]);
   const firing = [...later.firing, ...earlier.firing.filter(isNew)].filter((one) => !maybeResolved.has(one));
@@ -36,7 +36,7 @@ export function combineNotifications(
     firing.length === later.firing.length &&
     resolved.length === later.resolved.length &&
     open.length === openFingerprints(later).length;
-  // If two different notifications have the same time, each replica would keep its own, so the tie must be broken.
+  // If two different notifications have the same time, each notifier would keep its own in memory, so break the tie.
   const isTie = !isLater(later, earlier) && !isDeepStrictEqual(later, earlier);
   if (addsNothing && !isTie) return later;
   const hasOpen = later.open !== undefined || earlier.open !== undefined || open.length > firing.length;

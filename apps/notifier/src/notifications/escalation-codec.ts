@@ -1,9 +1,14 @@
 import { fields, mapOf, nullable, oneOf, optional, type Shape, text, time } from '@tocsin/common/shape';
 import type { Escalation, Page, PageOutcome } from './escalation';
 
-/** An escalation in the form that version 0.3 also reads and writes, so that it continues through a rolling upgrade or a rollback. */
+/**
+ * An escalation in the form that version 0.3 also reads and writes, so that it continues through a rolling upgrade or a
+ * rollback.
+ */
 export interface StoredEscalation {
-  /** Version 0.3 lists the alerts of the group by fingerprint. This version writes one entry that stands for all of them. */
+  /**
+   * Version 0.3 stores each alert of the group here, by fingerprint. This version writes a single placeholder, `all`.
+   */
   readonly alerts: Readonly<Record<string, StoredAlert>>;
   /** Null if version 0.3 found all alerts acknowledged. */
   readonly run: StoredRun | null;
@@ -22,7 +27,10 @@ interface StoredRun extends Pick<Escalation, 'startMs' | 'step' | 'unreachedMs'>
   readonly calls: Escalation['pages'];
 }
 
-/** Converts an escalation to its stored form. A pause is stored as the time at which the placeholder alert was gone. */
+/**
+ * Converts an escalation to its stored form. A pause is stored as the end time (`goneMs`) of a placeholder alert, which
+ * is how version 0.3 represents it.
+ */
 export function toStoredEscalation({ pages, pausedSinceMs, ...run }: Escalation): StoredEscalation {
   const placeholder = { startsAtMs: 0, sinceMs: 0, ...(pausedSinceMs !== undefined && { goneMs: pausedSinceMs }) };
   return { alerts: { all: placeholder }, run: { ...run, calls: pages } };
@@ -38,7 +46,8 @@ export function fromStoredEscalation({ alerts, run }: StoredEscalation): Escalat
     const pausedSinceMs = unacknowledged.reduce((latestMs, { goneMs = 0 }) => Math.max(latestMs, goneMs), 0);
     return { ...progress, pages: calls, pausedSinceMs };
   }
-  // Version 0.3 held pages for new alerts back. Anyone it still had to page counts as not paged yet.
+  // Version 0.3 delayed pages for new alerts. Drop pages that are older than the newest alert, so that those people are
+  // paged again.
   const newestMs = open.reduce((latestMs, { sinceMs }) => Math.max(latestMs, sinceMs), 0);
   const pages = Object.entries(calls).filter(([, { atMs }]) => atMs >= newestMs);
   return { ...progress, pages: Object.fromEntries(pages) };
@@ -49,6 +58,7 @@ const outcome = fields<{ kind: PageOutcome['kind']; error?: string }>({
   error: optional(text),
 }) as Shape<PageOutcome>;
 
+/** The schema that validates an escalation when it is read from storage. */
 export const storedEscalation = fields<StoredEscalation>({
   alerts: mapOf(
     fields<StoredAlert>({

@@ -13,11 +13,16 @@
 export interface Escalation {
   /** When the steps last started from the beginning, epoch ms. A pause moves it, and the time of `step`, forward. */
   readonly startMs: number;
-  /** The last step that has run: its `after` in the policy, and when it ran, epoch ms. Later steps count from then. Null if none has run. */
+  /**
+   * The last step that has run: its `after` delay in the policy, and when it ran, in epoch ms. Later steps are timed
+   * from `atMs`. Null if no step has run.
+   */
   readonly step: { readonly afterMs: number; readonly atMs: number } | null;
   /** The last page of each person and receiver in the steps, by name. */
   readonly pages: Readonly<Record<string, Page>>;
-  /** When the last open alert stopped being open, epoch ms. Absent while the steps run. */
+  /**
+   * Since when no firing alert has been both unacknowledged and unsuppressed, in epoch ms. Absent while the steps run.
+   */
   readonly pausedSinceMs?: number;
   /** When Tocsin found that everyone is unreachable, in epoch ms. Absent while someone is reachable. */
   readonly unreachedMs?: number;
@@ -25,9 +30,11 @@ export interface Escalation {
 
 /** A page to one person or receiver, through all of their contact methods. */
 export interface Page {
-  /** When a flush decided to send it, epoch ms. This also identifies the page in notification records, as `calledAtMs`. */
+  /**
+   * When a flush decided to send it, epoch ms. This also identifies the page in notification records, as `calledAtMs`.
+   */
   readonly atMs: number;
-  /** Null while the page is still *owed*: no contact method has accepted it, and not all of them have failed. */
+  /** Null while the page is undelivered: no contact method has accepted it, and not all of them have failed. */
   readonly outcome: PageOutcome | null;
 }
 

@@ -20,10 +20,16 @@ export interface Integration {
   readonly maxAlerts: number;
   /** True for a webhook that has not asked for acknowledgements. It is notified as if there were none. */
   readonly ignoresAcknowledgements?: boolean;
-  /** Returns a hash of its settings, including secrets but not the contents of files. Absent if it has no settings, as in a simulation. */
+  /**
+   * Returns a hash of its settings, including secrets but not the contents of files. Absent if it has no settings, as
+   * in a simulation.
+   */
   hashSettings?(): string;
-  /** Returns whether `lastNotified` keeps ringing at the receiver until another request stops it. `notify` is then called when the alerts
-   *  resolve, even with `send_resolved: false`. Absent if the receiver never rings like that. */
+  /**
+   * Returns whether the last notification keeps ringing on the recipient's device until another request stops it. If
+   * so, `notify` is called when the alerts resolve, even with `send_resolved: false`. Absent for integrations that
+   * never ring like that.
+   */
   readonly isRinging?: ((lastNotified: DeliveredNotification | null) => boolean) | undefined;
   /**
    * Makes one delivery attempt, which ends when `signal` aborts. Receiver and network errors are returned, not thrown.
@@ -43,6 +49,7 @@ export interface ReceiverResponse {
   readonly redirectedTo?: string | undefined;
 }
 
+/** A callback that gets the receiver's response to each request of a delivery attempt. */
 export type OnResponse = (response: ReceiverResponse) => void;
 
 /** Returns the key `receiver/kind/index`, such as `team/slack/0`, which identifies an integration in stored state. */
@@ -56,8 +63,8 @@ export interface Notification extends Pick<
   'reason' | 'suppression' | 'acknowledgement' | 'loudness' | 'why'
 > {
   /**
-   * Increases with each notification of this group and integration. Retries keep the number, so the idempotency key is
-   * derived from it.
+   * A number that increases with each notification for this group and integration. It stays the same across retries, so
+   * the idempotency key is derived from it.
    */
   readonly sequence: number;
   readonly groupKey: string;
@@ -68,8 +75,8 @@ export interface Notification extends Pick<
   readonly groupLabels: Labels;
   readonly routeLabels: Labels;
   /**
-   * The alerts in flush order, except that a page lists new alerts first. With `send_resolved: false`, resolved alerts
-   * are omitted.
+   * The alerts in Alertmanager's order, except that a page lists new alerts first. With `send_resolved: false`,
+   * resolved alerts are omitted.
    */
   readonly alerts: readonly NotifiedAlert[];
   /** What the integration returned with the previous notification. Empty for a first notification. */
@@ -80,9 +87,14 @@ export interface Notification extends Pick<
    * open the links, or the message has buttons instead.
    */
   readonly links?: ActionUrls;
-  /** Present if the chat reports who presses a button of the message. */
+  /**
+   * The tokens for the acknowledge and silence buttons. Present if the chat is set up to send button presses to Tocsin.
+   */
   readonly buttons?: ActionTokens;
-  /** The actions for the remaining alerts after a partial acknowledgement. An edit of the firing message keeps them. */
+  /**
+   * In an update that acknowledges only some alerts, the links or buttons for the rest. An integration that edits its
+   * original firing message keeps them in that message.
+   */
   readonly alarmActions?: Pick<Notification, 'links' | 'buttons'>;
   /** Send the fallback message, without rendering templates: they may be why earlier attempts never finished. */
   readonly useFallback?: true;

@@ -4,11 +4,16 @@ import type { FailedNotification, NotificationRecord } from './notification-reco
 
 /** Stores the notification records, by group id and integration key. */
 export abstract class NotificationLog {
-  /** Loads the records of these groups, and at the same moment the end of the alert store's change stream. */
+  /**
+   * Loads these groups' records, together with the position of the latest alert change at that moment. The caller uses
+   * the position to check that its in-memory alerts are at least as recent as the records.
+   */
   abstract load(groupIds: readonly string[]): Promise<LoadedRecords>;
 
-  /** Writes records, sets due times of deliveries, and completes claims in one command. All writes of a group
-   *  succeed, or none does. */
+  /**
+   * Writes records, queues their deliveries, and releases the writers' leased queue entries in one command. Each
+   * group's write is atomic.
+   */
   abstract write(writes: readonly RecordWrite[]): Promise<readonly RecordWriteResult[]>;
 
   /**
@@ -29,7 +34,7 @@ export interface LoadedRecords {
 /** An atomic change to the notification records of one group. */
 export interface RecordWrite {
   groupId: string;
-  /** The writer's claim on a queue entry. If another instance has taken the entry over, the write fails as `lost`. */
+  /** The writer's lease on a queue entry. If another notifier has taken the entry over, the write fails as `lost`. */
   fence: Fence | null;
   changes: readonly RecordChange[];
   /** The delivery attempts to schedule together with the write. */
@@ -38,11 +43,11 @@ export interface RecordWrite {
   keepsExpiry?: true;
 }
 
-/** A fencing token: the queue claim that a writer must still hold for its write to succeed. */
+/** A fencing token: the lease on a queue entry (`claim`) that a writer must still hold for its write to succeed. */
 export interface Fence {
   queue: 'groups' | 'deliveries';
   claim: Claim;
-  /** The entry's next due time, if the write also completes the claim. Null if the writer keeps the claim. */
+  /** The queue entry's next due time, if the write also releases the lease. Null if the writer keeps the lease. */
   next: NextDue | null;
 }
 
@@ -54,7 +59,10 @@ export interface RecordChange {
   record: NotificationRecord;
 }
 
-/** The result of a write: `lost` if another instance took over the claim, `conflict` if a record's revision changed. */
+/**
+ * The result of writing notification records: `lost` if another notifier took over the writer's lease, and `conflict`
+ * if a record changed after it was read.
+ */
 export type RecordWriteResult = 'written' | 'lost' | 'conflict';
 
 /** Finds the notification records with a failed notification without loading all records. */

@@ -33,7 +33,10 @@ export type NotifyVerdict = NotifyReason | 'none' | 'muted';
 export interface NotificationRecord {
   /** The version for optimistic locking, which every write increments. It is 0 for a record that isn't stored yet. */
   readonly revision: number;
-  /** The sequence number of the latest decided notification. It only grows, and is at least the decision time in ms. */
+  /**
+   * The sequence number of the latest notification that a flush created. It only grows, and is at least the time of
+   * that flush in epoch ms.
+   */
   readonly sequence: number;
   readonly lastNotified: DeliveredNotification | null;
   readonly pending: PendingNotification | null;
@@ -44,7 +47,7 @@ export interface NotificationRecord {
    */
   readonly isCancelled: boolean;
   readonly lastFailed: FailedNotification | null;
-  /** Only in the record `ESCALATION` of a group with an escalation policy. Absent if there is no escalation. */
+  /** The group's escalation. Only the special record with the integration key `ESCALATION` has one. */
   readonly escalation?: Escalation;
 }
 
@@ -61,8 +64,11 @@ export interface DeliveredNotification {
    * `firing`.
    */
   readonly open?: readonly string[];
-  /** When the receiver was last sent something, if that was not at `atMs`: all alerts had resolved and the integration has
-   *  `send_resolved: false`, or it is unknown whether the first notification arrived. */
+  /**
+   * When the receiver was last actually sent something, if that differs from `atMs`. The two differ if the resolved
+   * notification was skipped because of `send_resolved: false`, or if it is unknown whether the first notification
+   * arrived.
+   */
   readonly sentAtMs?: number;
   /**
    * The acknowledgements that the receiver was notified of: their times by alert fingerprint. For a service with one
@@ -71,10 +77,13 @@ export interface DeliveredNotification {
   readonly acknowledged?: Readonly<Record<string, number>>;
   /**
    * The names, by fingerprint, of the alerts that timed out with no data and haven't fired again. They have left the
-   * group, but because of them its last notification says `no data` instead of resolved. Absent if there are none.
+   * group, but are remembered so that the group's final notification says `no data` instead of resolved. Absent if
+   * there are none.
    */
   readonly withoutData?: Readonly<Record<string, string>>;
-  /** The `calledAtMs` of the last page that the receiver accepted. Absent if there was none. */
+  /**
+   * Identifies the last page that the receiver accepted, by the time at which it was created. Absent if there was none.
+   */
   readonly calledAtMs?: number;
   /** The error that caused a fallback message. Absent if the configured message was sent. */
   readonly degraded?: string;
@@ -94,7 +103,7 @@ export interface DeliveredNotification {
  */
 export type ReceiverData = Readonly<Record<string, string | number>>;
 
-/** A notification that was decided, but not accepted by its receiver yet. */
+/** A notification that a flush has created, but that its receiver hasn't accepted yet. */
 export interface PendingNotification {
   readonly sequence: number;
   readonly reason: NotifyReason;
@@ -107,14 +116,14 @@ export interface PendingNotification {
   readonly waits?: number;
   /** The error of the last failed or rate-limited attempt. Null if there was none. */
   readonly lastError: string | null;
-  /** The alerts in flush order, except that a page lists new alerts first. */
+  /** The alerts in Alertmanager's order, except that a page lists new alerts first. */
   readonly alerts: readonly NotifiedAlert[];
   /** Absent if nothing in the group is suppressed. */
   readonly withheld?: WithheldAlerts;
   readonly onMuted?: OnMuted;
   /** Only if the reason is `muted by …`. */
   readonly suppression?: SuppressionNote;
-  /** Only if the reason is `acknowledged`. Then `alerts` are those that fire. */
+  /** Present only if the reason is `acknowledged`. `alerts` then lists the newly acknowledged alerts. */
   readonly acknowledgement?: NotifiedAcknowledgement;
   /**
    * The acknowledgement times that this notification reports, by fingerprint; see `DeliveredNotification`. Null marks
@@ -182,7 +191,7 @@ export interface WithheldAlerts {
   readonly ended: readonly Pick<NotifiedAlert, 'fingerprint' | 'version' | 'endsAtMs'>[];
 }
 
-/** A snapshot of the alert group from the time when the notification was decided. */
+/** A snapshot of the alert group from the flush that created the notification. */
 export interface NotifiedGroup {
   readonly receiver: string;
   /** Alertmanager's group key. */
@@ -190,12 +199,12 @@ export interface NotifiedGroup {
   readonly groupLabels: Labels;
   readonly routeLabels: Labels;
   readonly repeatIntervalMs: number;
-  /** Partition and revision of the group in the due queue. */
+  /** The partition and revision of the group's entry in the flush queue. */
   readonly partition: string;
   readonly revision: number;
 }
 
-/** A snapshot of an alert from the time when the notification was decided. */
+/** A snapshot of an alert from the flush that created the notification. */
 export interface NotifiedAlert extends NotifiedFields {
   readonly fingerprint: string;
   /** When the alert ended, in epoch ms, or 0 if it is firing. */
@@ -206,7 +215,10 @@ export interface NotifiedAlert extends NotifiedFields {
   readonly acknowledgedBy?: string;
   /** Why the alert resolved. Absent if it is firing, if it timed out with no data, or if no reason is known. */
   readonly resolution?: NotifiedResolution;
-  /** Version in the alert store, so that exactly this state of the alert is settled. */
+  /**
+   * The alert's version in the store. After delivery, a resolved alert leaves its group only if it is still at this
+   * version.
+   */
   readonly version: number;
 }
 
@@ -254,7 +266,7 @@ export const NO_RECORD: NotificationRecord = {
   lastFailed: null,
 };
 
-/** Sequence number of `createUnreadableRecord`. */
+/** The sequence number that marks a record as a placeholder for corrupt data. See `createUnreadableRecord`. */
 const UNREADABLE = -1;
 
 /**
@@ -280,14 +292,16 @@ export function openFingerprints(lastNotified: DeliveredNotification | null): re
 export function isStillDue(record: NotificationRecord, resolved: ReadonlySet<string>): boolean {
   if (record.pending !== null || record.isCancelled) return true;
   const open = openFingerprints(record.lastNotified);
-  // Label hashes cannot be compared with fingerprints here: leave the decision to the next flush.
+  // Records imported from Alertmanager list label hashes, which can't be compared with fingerprints. Assume that a
+  // notification is due, and let the next flush decide.
   if (record.lastNotified?.hashing !== undefined && open.length > 0) return true;
   return open.some((fingerprint) => resolved.has(fingerprint));
 }
 
 /**
- * Returns the sequence number for the next notification. Numbers follow the clock, so they grow even if a record is
- * lost. The last notification can be ahead of the record if a notifier with a fast clock sent it in outage mode.
+ * Returns the sequence number for the next notification. It is at least the current time in ms, so it keeps growing
+ * even if a record is lost. It also exceeds the last delivered number, which a notifier with a fast clock may have set
+ * during a Redis outage.
  */
 export function nextSequence({ sequence, lastNotified }: NotificationRecord, nowMs: number): number {
   return Math.max(sequence + 1, (lastNotified?.sequence ?? 0) + 1, nowMs);
@@ -303,7 +317,7 @@ export function isOverdue(pending: PendingNotification, heldBackUntilMs: number,
 
 /**
  * Returns whether only rate limiting has delayed a notification. That isn't a failure, so the notification is sent even
- * after its deadline. For `heldBackUntilMs`, see `DeliveryGate`.
+ * after its deadline. `heldBackUntilMs` is the time until which a rate limit last blocked the integration.
  */
 export function wasHeldBack({ attempts, decidedAtMs }: PendingNotification, heldBackUntilMs: number): boolean {
   return attempts === 0 && heldBackUntilMs > decidedAtMs;
@@ -314,7 +328,8 @@ export function wasHeldBack({ attempts, decidedAtMs }: PendingNotification, held
  * doesn't count as failed, because an attempt may have succeeded; the next flush decides again.
  */
 export function isInterrupted(pending: PendingNotification, startedAtMs: number, nowMs: number): boolean {
-  // If the clock was set back since the start, all deadlines are before that time.
+  // Compare with `nowMs` too: if the clock was set back after the start, even future deadlines are before
+  // `startedAtMs`.
   return isUntried(pending) && pending.deadlineMs < Math.min(startedAtMs, nowMs);
 }
 
@@ -331,7 +346,8 @@ export function failPending(
 ): NotificationRecord {
   const { sequence, reason, attempts, lastError, group } = pending;
   const { receiver, groupKey, groupLabels } = group;
-  // If no attempt has finished, for example because the receiver asked to wait, the previous error is the best explanation.
+  // If no attempt has finished, for example because the receiver asked to wait, the previous error is the best
+  // explanation.
   const error = lastError ?? record.lastFailed?.error ?? 'no attempt succeeded before the deadline';
   const before = record.lastFailed;
   const earlier = before && {
@@ -351,7 +367,10 @@ export function getRecordExpiryMs(nowMs: number, route: RouteIntervals): number 
   return nowMs + 2 * Math.max(route.repeatIntervalMs, route.groupIntervalMs);
 }
 
-/** How long records remember an acknowledged incident that was left open. */
+/**
+ * How long to keep an empty group's records if its alerts timed out with no data while acknowledged, which leaves the
+ * receiver's incident open.
+ */
 const LEFT_OPEN_MS = 30 * 24 * 3_600_000;
 
 /** How long Prometheus keeps sending an alert after it has resolved. Source: Prometheus's `resolvedRetention`. */
@@ -363,8 +382,8 @@ const RESOLVED_RESEND_MS = 15 * 60_000;
  * After a no-data timeout, an acknowledged incident stays open at the receiver. The record must remember the
  * acknowledgement; otherwise the next alert of the group would join that incident and page no one.
  *
- * If alerts resolved while they were suppressed, the receiver still has them as firing. The record must remember that while Prometheus
- * sends them again; otherwise the resolved notification would be lost.
+ * If alerts resolved while they were suppressed, the receiver still has them as firing. The record must remember that
+ * while Prometheus sends them again; otherwise the resolved notification would be lost.
  */
 export function getEarliestExpiryMs(nowMs: number, records: Iterable<NotificationRecord>): number {
   const notifications = [...records].flatMap(({ lastNotified }) => lastNotified ?? []);

@@ -29,6 +29,7 @@ export interface TimeMute {
 /** Why an alert is suppressed. `kind` is a label value of Alertmanager's metrics. */
 export type SuppressedBy = Inhibitor | TimeMute | { readonly kind: 'silence'; readonly ids: readonly string[] };
 
+/** The settings of a route that determine when time intervals mute it. */
 export type MutedRoute = Pick<Route, 'muteTimeIntervals' | 'activeTimeIntervals'>;
 
 /** A snapshot of inhibitions, time intervals, and silences at one instant. All lookups are in memory. */
@@ -39,8 +40,8 @@ export interface Suppression {
   /** Returns the IDs of the active silences that match the alert. */
   silencedBy(alert: LabelledAlert): readonly string[];
   /**
-   * Returns when this suppression ends, in epoch ms, or Infinity if it lasts until `untilMs`. The time is only an
-   * estimate, because a silence can be extended and an inhibiting alert can keep firing.
+   * Returns when this suppression ends, in epoch ms, or Infinity if it still applies at `untilMs`, the limit of the
+   * search. The time is only an estimate, because a silence can be extended and an inhibiting alert can keep firing.
    */
   endMs(by: SuppressedBy, route: MutedRoute, untilMs: number): number;
   /** Builds the explanation for a notification that sends suppressed alerts as resolved. */

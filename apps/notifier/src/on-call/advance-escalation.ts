@@ -3,35 +3,50 @@ import type { Escalation, Page, PageOutcome } from '../notifications/escalation'
 import type { ResolvedStep } from './escalation-policy';
 
 /**
- * The state of a group at one flush, as far as its escalation depends on it. All times are epoch ms, and a `name` is that of a person or
- * receiver in the steps.
+ * The state of a group at one flush, as far as its escalation depends on it. All times are epoch ms, and a `name` is
+ * that of a person or receiver in the steps.
  *
  * An alert is *open* while it fires and is neither suppressed nor acknowledged.
  */
 export interface EscalationInput {
   readonly nowMs: number;
-  /** `waiting` means that all open alerts are new and wait for `group_interval`. They keep the steps running, but don't start them. */
+  /**
+   * Whether any alert is open. `waiting` means that all open alerts are new and wait for the next `group_interval`
+   * flush; they keep a running escalation going, but don't start one.
+   */
   readonly open: 'none' | 'waiting' | 'some';
   /** When a firing alert was last acknowledged, or -Infinity if none is acknowledged. */
   readonly acknowledgedMs: number;
-  /** When an alert last resolved that had started after the escalation was paused, or -Infinity if none has. */
+  /**
+   * The latest end of an alert that both fired and resolved while the escalation was paused, or -Infinity if there is
+   * none.
+   */
   readonly resolvedMs: number;
   /** The policy's steps in order, with the people who are on call now. Never empty. */
   readonly steps: readonly ResolvedStep[];
   /** The receiver of the group, which is paged if no one else is reachable. Null if it has no integrations. */
   readonly fallback: string | null;
-  /** Returns the outcome of the page that was decided at `pagedMs`, or null if it has neither been accepted nor failed yet. */
+  /**
+   * Returns the outcome of the page that was decided at `pagedMs`, or null if it has neither been accepted nor failed
+   * yet.
+   */
   readonly getOutcome: (name: string, pagedMs: number) => PageOutcome | null;
-  /** Returns since when a page that is still owed could be sent, epoch ms: `pagedMs`, or later if no notifier was running. */
+  /**
+   * Returns the earliest time at which an undelivered page could have been sent: `pagedMs`, or later if no notifier was
+   * running then.
+   */
   readonly getSendableMs: (name: string, pagedMs: number) => number;
-  /** Returns how many of the open alerts a person has been notified of, and how many they haven't. Waiting alerts don't count. */
+  /**
+   * Returns how many open alerts a person has been notified of (`known`), and how many they haven't (`unknown`). New
+   * alerts that are still waiting for `group_interval` aren't counted.
+   */
   readonly countKnown: (name: string) => { readonly known: number; readonly unknown: number };
   readonly repeatIntervalMs: number;
 }
 
 /**
- * Why someone is paged. `nobody reached before` means that a step runs early because the previous one was unreachable,
- * and `nobody reached` is the page to the `fallback` receiver.
+ * Why someone is paged. `nobody reached before` means that a step runs early because no one in the previous step was
+ * reachable. `nobody reached` means that the route's receiver is paged because no one in any step was reachable.
  */
 export type PageReason = 'step' | 'nobody reached before' | 'came on call' | 'new alerts' | 'repeat' | 'nobody reached';
 
@@ -79,7 +94,8 @@ function hasEnded(escalation: Escalation, { nowMs, open, acknowledgedMs, countKn
   if (nowMs - pausedSinceMs >= MAX_PAUSE_MS) return true;
   if (acknowledgedMs < startMs) return false;
   if (open === 'none') return true;
-  // If everything that people were paged for is acknowledged, the remaining alerts get an escalation of their own.
+  // If all alerts that people were paged for are acknowledged, end this escalation. The remaining alerts start a new
+  // one.
   const delivered = Object.keys(pages).filter((name) => isDelivered(pages[name]));
   return delivered.length > 0 && delivered.every((name) => countKnown(name).known === 0);
 }
@@ -94,14 +110,19 @@ function pause({ startMs, step, pages }: Escalation, nowMs: number): Escalation 
   return { startMs, step, pages: Object.fromEntries(delivered), pausedSinceMs: nowMs };
 }
 
-/** Ends a pause, and moves the times of the steps forward by its length. Changes nothing if the escalation isn't paused. */
+/**
+ * Ends a pause, and moves the times of the steps forward by its length. Changes nothing if the escalation isn't paused.
+ */
 function resume({ pausedSinceMs, ...escalation }: Escalation, nowMs: number): Escalation {
   const { startMs, step } = escalation;
   const pausedMs = nowMs - (pausedSinceMs ?? nowMs);
   return { ...escalation, startMs: startMs + pausedMs, step: step && { ...step, atMs: step.atMs + pausedMs } };
 }
 
-/** Restarts the pause if an alert fired and resolved between two flushes, so that the escalation doesn't end while the alert flaps. */
+/**
+ * Restarts the pause if an alert fired and resolved between two flushes, so that the escalation doesn't end while the
+ * alert flaps.
+ */
 function withShortFiring(escalation: Escalation, { resolvedMs }: EscalationInput): Escalation {
   const pausedMs = resolvedMs - (escalation.pausedSinceMs ?? Infinity);
   return pausedMs > 0 && pausedMs < MAX_PAUSE_MS ? pause(resume(escalation, resolvedMs), resolvedMs) : escalation;
@@ -119,7 +140,9 @@ function withOutcomes(escalation: Escalation, { steps, fallback, getOutcome }: E
   return { ...(isAnyoneReachable ? reachable : escalation), pages };
 }
 
-/** One transition of a running escalation. `wait` is the last one of a flush, and `restart` goes back to the first step. */
+/**
+ * The next action in a running escalation: page people, `restart` from the first step, or `wait` until a later flush.
+ */
 type Move =
   | { readonly kind: 'wait'; readonly untilMs: number; readonly isUnreached?: boolean }
   | { readonly kind: 'restart' }
@@ -147,7 +170,7 @@ function makeMoves(start: Escalation, now: EscalationInput): AdvancedEscalation 
         return { escalation: move.isUnreached ? { ...escalation, unreachedMs } : escalation, pages, nextMs };
       }
       case 'restart':
-        // No one has acknowledged anything so far, so the first step doesn't wait again.
+        // Backdate the start, so that the first step runs immediately instead of waiting for its `after` delay again.
         escalation = { ...escalation, startMs: nowMs - (steps[0]?.afterMs ?? 0), step: null };
         break;
       case 'page': {
@@ -178,8 +201,8 @@ function runStep(progress: Progress, { afterMs, names }: ResolvedStep, atMs: num
 }
 
 /**
- * Rule 3: a newly open alert pages the current step again. Anyone who comes on call is paged too. If all steps have
- * already run, they start over instead.
+ * Rule 3: pages the current step again when a new alert opens, and pages anyone who has just come on call. If all steps
+ * have already run, the escalation restarts from the first step instead.
  */
 function pageForNewAlerts(progress: Progress): Move | null {
   const { pastSteps, currentStep, coming, escalation } = progress;
@@ -213,7 +236,10 @@ function skipUnreachable(progress: Progress): Move | null {
   return restartMs > nowMs ? { kind: 'wait', untilMs: restartMs, isUnreached } : { kind: 'restart' };
 }
 
-/** Rule 8: after the last step, each `repeat_interval` pages the first step that was reachable. */
+/**
+ * Waits for the next step. After the last step, pages the first step that has a reachable person again, once per
+ * `repeat_interval` (rule 8).
+ */
 function waitOrRepeat(progress: Progress): Move {
   const { steps, repeatIntervalMs, nowMs } = progress.now;
   if (progress.coming !== null) return { kind: 'wait', untilMs: progress.coming.dueMs };
@@ -273,7 +299,10 @@ class Progress {
     return isDelivered(this.escalation.pages[name]) || this.isInFlight(name);
   }
 
-  /** Returns whether an open alert is new to someone. False until their last page is delivered, because that page will list all alerts. */
+  /**
+   * Returns whether there is an open alert that the person hasn't been notified of. False while their last page is
+   * undelivered, because that page will list all alerts.
+   */
   hasNewAlerts(name: string): boolean {
     return isDelivered(this.escalation.pages[name]) && this.now.countKnown(name).unknown > 0;
   }

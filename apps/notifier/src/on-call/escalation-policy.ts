@@ -60,13 +60,16 @@ export interface ResolvedStep {
   /** The names of the people and receivers to page. */
   readonly names: readonly string[];
   /**
-   * Those of `names` who can respond. Receivers count only in a step without people, because a chat channel may be
-   * unattended at night.
+   * The entries of `names` that are expected to acknowledge. Receivers such as chat channels count only in a step that
+   * lists no people or schedules, because a channel may be unattended at night.
    */
   readonly people: readonly string[];
 }
 
-/** Returns all rounds with their schedules resolved at `nowMs`, leaving out names for which `canBePaged` is false. */
+/**
+ * Returns all of a policy's steps, including repeats, with each schedule replaced by the person on call at `nowMs`.
+ * Names for which `canBePaged` is false are left out.
+ */
 export function resolveSteps(
   { rounds }: Pick<EscalationPolicy, 'rounds'>,
   nowMs: number,

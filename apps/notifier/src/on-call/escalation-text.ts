@@ -8,7 +8,7 @@ import { type PageReason, findNextStep } from './advance-escalation';
 import type { EscalationPolicy, ResolvedStep } from './escalation-policy';
 import { formatLocalTime, findPersonOnCall, type Schedule, findShift } from './schedule';
 
-/** Text in parts. Times and errors are separate parts, so that each client can format them its own way. */
+/** A text made of strings, timestamps, and error messages, which stay separate so that each client can format them. */
 export type TimedText = readonly (string | { readonly atMs: number } | { readonly error: string })[];
 
 /**
@@ -66,7 +66,7 @@ export interface PageContext {
   readonly isAnyAcknowledged: boolean;
   /** What the person is on call for: schedule names, or else the group's receiver. Empty if a receiver is paged. */
   readonly duties: readonly string[];
-  /** Everyone in the steps who can respond. See `StepNow.people`. */
+  /** The names of everyone in the steps who is expected to acknowledge. See `ResolvedStep.people`. */
   readonly people: ReadonlySet<string>;
   /** The time zone in which times are shown. */
   readonly zone: Zone;
@@ -76,7 +76,10 @@ export interface PageContext {
 /** The maximum number of earlier pages that the text mentions. */
 const MAX_SHOWN = 3;
 
-/** Returns why someone is paged, such as `You are on call for db. Alice was paged at 03:02 UTC and has not acknowledged.` */
+/**
+ * Returns why someone is paged, such as `You are on call for db. Alice was paged at 03:02 UTC and has not
+ * acknowledged.`
+ */
 export function describePageReason(name: string, context: PageContext): string {
   const { reason, escalation, isAnyAcknowledged, duties, people, zone, nowMs } = context;
   const time = (atMs: number): string => {
@@ -137,7 +140,8 @@ export function findScheduleGaps(policies: Iterable<EscalationPolicy>, nowMs: nu
   return Array.from(listSchedules(policies)).flatMap((schedule) => {
     const { person, endMs } = findShift(schedule, nowMs);
     if (person !== null) return [];
-    // If no one is on call at `endMs` either, it marks the end of the search and not of the gap.
+    // `findShift` looks only about a week ahead. If no one is on call at `endMs` either, that time is just the limit of
+    // the search, and the gap's end is unknown.
     const isKnown = endMs < nowMs + WEEK_MS && findPersonOnCall(schedule, endMs) !== null;
     return [{ schedule: schedule.name, until: isKnown ? endMs : null }];
   });

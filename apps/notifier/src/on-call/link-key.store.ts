@@ -42,7 +42,8 @@ export class LinkKeyService {
     });
     this.key = key;
     this.log.info('Replaced the signing key; the links in earlier notifications no longer work');
-    // Version 0.3.0 reads only this copy, so without it a rollback would bring the revoked links back.
+    // Also update the key's original storage location. Version 0.3.0 reads only that one, so a rollback would otherwise
+    // make the revoked links valid again.
     await this.store.write(key);
     return nowMs;
   }

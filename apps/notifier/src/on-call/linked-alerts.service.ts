@@ -6,7 +6,7 @@ import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { LINK_LIFETIME_MS } from './action-links';
 import { LinkedAlertsStore, toAlertsId } from './linked-alerts';
 
-/** How often a row that is in use is written again, and how often old rows are deleted. */
+/** How often to renew a stored set of alerts that new links still refer to, and how often to delete expired sets. */
 const REFRESH_MS = 60 * 60_000;
 
 /** Remembers which alerts the links of each notification are for, until those links expire. */
@@ -50,7 +50,10 @@ export class LinkedAlertsService {
     return id;
   }
 
-  /** Returns the fingerprints for an ID. If their row is lost, the result matches no alert. */
+  /**
+   * Returns the fingerprints for an ID. An ID that isn't stored is taken as a single alert's fingerprint, so the ID of
+   * a lost set matches no alert.
+   */
   find(id: string): ReadonlySet<string> {
     return new Set(this.store.get(id)?.fingerprints ?? [id]);
   }

@@ -7,7 +7,7 @@ export interface LinkedAlerts {
   /** See `toAlertsId`. */
   readonly id: string;
   readonly fingerprints: readonly string[];
-  /** When a notification last needed the row, to within an hour, epoch ms. */
+  /** When a notification last referred to this set of alerts, in epoch ms. It is updated at most once an hour. */
   readonly changedAtMs: number;
 }
 
@@ -16,6 +16,7 @@ export abstract class LinkedAlertsStore extends RowStore<LinkedAlerts> {}
 
 const stored = fields<Omit<LinkedAlerts, 'id'>>({ fingerprints: listOf(text), changedAtMs: time });
 
+/** The table name and stored format of the alert sets that acknowledge and silence links refer to. */
 export const LINKED_ALERTS: RowKind<LinkedAlerts> = {
   table: 'linked-alerts',
   idOf: (row) => row.id,
@@ -29,8 +30,8 @@ export const LINKED_ALERTS: RowKind<LinkedAlerts> = {
 };
 
 /**
- * Returns 16 hex digits that identify a set of alerts. For a single alert they are its fingerprint, so that it needs no
- * row.
+ * Returns 16 hex digits that identify a set of alerts. A single alert's ID is its fingerprint, so nothing has to be
+ * stored for it.
  */
 export function toAlertsId(fingerprints: readonly string[]): string {
   const [first] = fingerprints;

@@ -6,6 +6,7 @@ import type { FailedNotificationIndex } from '../notifications/notification-log'
 import { ESCALATION } from '../notifications/notification-record';
 import { type Schedule, findShift } from './schedule';
 
+/** The definitions of the gauges for unreachable people and for gaps in on-call schedules. */
 export const onCallMetrics = {
   unreached: gauge('tocsin_oncall_unreached', 'Whether there is an alert for which no one on call could be paged.'),
   uncovered: gauge('tocsin_oncall_uncovered', 'Whether no one is on call in the schedule.', ['schedule']),
@@ -36,6 +37,7 @@ export function observeOnCall({ registry, active, records, clock }: OnCallState)
   });
 }
 
+/** The definitions of the metrics about acknowledged alerts. */
 export const acknowledgementsMetrics = {
   groups: gauge('tocsin_acknowledgements', 'Groups with acknowledged firing alerts.'),
   changes: counter(

@@ -13,7 +13,10 @@ import { LINKED_ALERTS, LinkedAlertsStore } from './linked-alerts';
 import { LinkedAlertsService } from './linked-alerts.service';
 import { REPLACED_LINK_KEY, ReplacedLinkKeyStore } from './replaced-link-key';
 
-/** Provides the on-call state that flushes and deliveries need: the acknowledgements, and what links need. */
+/**
+ * Provides the on-call state that flushes and deliveries need: the acknowledgements, the key that signs links in
+ * notifications, and the alerts that each link applies to.
+ */
 @Module({
   providers: [
     sharedTable(AcknowledgementStore, ACKNOWLEDGEMENTS),

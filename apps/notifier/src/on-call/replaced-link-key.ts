@@ -2,7 +2,8 @@ import { fields, parseStored, text, time } from '@tocsin/common/shape';
 import { type RowKind, RowStore } from '../shared-rows/row-store';
 
 /**
- * The key that `tocsin links revoke` created last. It is a shared row, so that all notifiers switch to it immediately.
+ * The link signing key that `tocsin links revoke` created last. It is stored in a table that all notifiers watch, so
+ * they switch to the new key immediately.
  */
 export interface ReplacedLinkKey {
   readonly key: string;
@@ -18,6 +19,7 @@ export const CURRENT_KEY_ID = 'current';
 
 const stored = fields<ReplacedLinkKey>({ key: text, changedAtMs: time });
 
+/** The table name and stored format of the link signing key that `tocsin links revoke` creates. */
 export const REPLACED_LINK_KEY: RowKind<ReplacedLinkKey> = {
   table: 'replaced-link-key',
   idOf: () => CURRENT_KEY_ID,

@@ -9,7 +9,10 @@ import { ActiveRouting } from '../silences/silence-warnings';
 import { activateConfig, ActiveConfig } from './active-config';
 import { NotifierMetrics } from './notifier.metrics';
 
-/** Provides the configuration in use. Directories below `pipeline/` can't import `ActiveConfig`, so each declares the part it needs. */
+/**
+ * Provides the running configuration. Lower-level modules aren't allowed to import `ActiveConfig`, so the same object
+ * is also provided under the narrower tokens that they declare (`ActiveGroups`, `ActiveRouting`).
+ */
 @Global()
 @Module({
   imports: [ConfigModule],

@@ -20,6 +20,7 @@ export function countAlerts(alerts: Iterable<StoredAlert>, suppression: Suppress
   return counts;
 }
 
+/** Yields the numbers of active and suppressed firing alerts for each alert group. */
 export function* countAlertsByGroup(
   alerts: Pick<AlertView, 'get'>,
   groups: Pick<GroupIndex, 'groups' | 'members'>,

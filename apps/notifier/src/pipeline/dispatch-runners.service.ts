@@ -30,7 +30,7 @@ const ABORT_DELIVERIES_BEFORE_MS = 5_000;
 
 type QueueName = 'groups' | 'deliveries';
 
-/** Tells both runners when they may claim work, and reports their problems. */
+/** Tells `FlushRunner` and `DeliveryRunner` when they may take work from their queues, and reports their problems. */
 @Injectable()
 export class RunnerSupervisor {
   private readonly isStartDelayOver: (nowMs: number) => boolean;
@@ -146,8 +146,9 @@ export class DeliveryRunner {
 }
 
 /**
- * Returns a function that says whether the start delay is over. The delay begins at its first call, because until then
- * Redis's time is unknown and the local clock may be hours ahead. It restarts if the clock is set back.
+ * Returns a function that says whether the start delay is over. The delay begins when that function is first called.
+ * Before then, the clock isn't synchronized with Redis and may be hours ahead. The delay restarts if the clock is set
+ * back.
  */
 function createStartDelay(delayMs: number): (nowMs: number) => boolean {
   let endMs: number | null = null;

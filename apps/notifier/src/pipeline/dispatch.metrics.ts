@@ -34,7 +34,7 @@ export class AlertGauges {
   }
 }
 
-/** Measures the due queues and the state of deliveries at each scrape. */
+/** Updates the gauges for queue depth, failing integrations, and failed notifications at each scrape. */
 @Injectable()
 export class QueueGauges implements OnModuleInit {
   constructor(
@@ -55,7 +55,7 @@ export class QueueGauges implements OnModuleInit {
   private async measure(): Promise<void> {
     const { metrics, active } = this;
     metrics.setUnavailable(this.deliverer.listUnavailable());
-    // The queues would wait for the state until the scrape times out.
+    // Storage isn't ready during startup, so reading the queue sizes would block until the scrape times out.
     if (this.connection.status()?.phase === 'starting') return;
     metrics.all.queueDepth.set({ queue: 'groups' }, await this.flushQueue.size([active.config.routes.partition]));
     const integrations = active.integrations.all().map(({ key }) => key);

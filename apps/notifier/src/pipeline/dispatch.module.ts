@@ -93,7 +93,7 @@ const exported = [
   }),
 ];
 
-/** Turns stored alerts into notifications: it flushes the groups that are due, and delivers what they decide. */
+/** Turns stored alerts into notifications: flushes the alert groups that are due, and delivers the results. */
 @Module({
   imports: [AlertsModule, OnCallModule, ServerUrlsModule, SilencesModule, TimelineModule, TracingModule],
   providers: [

@@ -47,8 +47,10 @@ export class GroupTimersService {
     return this.arm([...this.active.groups.groups()], (groups, nowMs) => this.missing(groups, nowMs));
   }
 
-  /** Restarts the timers of all groups, as if their alerts had just been received. Groups that are being flushed
-   *  keep theirs. Does not throw. Source: Alertmanager's reload. */
+  /**
+   * Restarts the timers of all groups, as if their alerts had just been received. Groups that are being flushed keep
+   * their timers. Never throws. Source: Alertmanager's reload.
+   */
   restart(): Promise<void> {
     return this.arm([...this.active.groups.groups()], (groups, nowMs) => this.restarted(groups, nowMs, 'set'));
   }

@@ -22,8 +22,13 @@ export class NotificationActionsService {
     private readonly files: ConfigFileOptions,
   ) {}
 
-  /** Returns no links without `--web.external-url`, because phones could not open them. Unless people are on call, Alertmanager's
-   *  receivers get none either, so that their messages stay the same as in Alertmanager. */
+  /**
+   * Returns the acknowledge and silence buttons or links for a notification.
+   *
+   * There are no links without `--web.external-url`, because phones couldn't open them. Integration types that
+   * Alertmanager also has get links only if on-call is configured, so that their messages otherwise match
+   * Alertmanager's.
+   */
   createActions({ integration, groupId, pending }: Delivery): Pick<Notification, 'links' | 'buttons'> {
     const { kind, receiver } = integration;
     const { buttons, escalationPolicies } = this.active.config;
@@ -36,7 +41,8 @@ export class NotificationActionsService {
     const { decidedAtMs } = pending;
     const firing = pending.alerts.filter(isNotifiedAsFiring);
     const id = this.linkedAlerts.remember(firing.map(({ fingerprint }) => fingerprint));
-    // The clock of a sender may be ahead.
+    // An alert's start time can be later than the flush if its sender's clock is ahead, so use the latest of these
+    // times.
     const startedByMs = firing.reduce((latestMs, alert) => Math.max(latestMs, alert.startsAtMs), decidedAtMs);
     const tokens = createActionTokens({ groupId, receiver, decidedAtMs, alerts: { id, startedByMs } }, key);
     return hasButtons ? { buttons: tokens } : { links: toActionUrls(this.urls.external, tokens) };

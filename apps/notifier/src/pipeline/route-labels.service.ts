@@ -21,7 +21,10 @@ export function createRouteLabelRenderer(
   externalUrl: () => string,
   log: Log,
 ): RouteLabelRenderer {
-  /** The logged error of each label, and its group. Weak, so that routes of previous configurations can be collected. */
+  /**
+   * The last logged template error for each route and label, with the group in which it occurred. A WeakMap lets routes
+   * of previous configurations be garbage collected.
+   */
   const failures = new WeakMap<Route, Map<string, { readonly error: string; readonly groupId: string }>>();
   return (group, members, nowMs) => {
     const { id, route } = group;
@@ -37,7 +40,8 @@ export function createRouteLabelRenderer(
     const rendered = renderRouteLabels(route.labels, facts, active.config.templates.go);
     const known = failures.get(route) ?? new Map<string, { error: string; groupId: string }>();
     failures.set(route, known);
-    // Only a success in the group that failed counts: in other groups the label may never have failed.
+    // Forget an error only when the label renders for the group that it failed for. A template can work for other
+    // groups while it keeps failing for that one.
     for (const name of Object.keys(rendered.labels)) if (known.get(name)?.groupId === id) known.delete(name);
     for (const { name, error } of rendered.failed) {
       if (known.get(name)?.error === error) continue;

@@ -91,7 +91,7 @@ export function formatAlertCounts(firing: number, resolved: number, noData = 0):
   return counts.filter((text) => text !== false).join(', ');
 }
 
-/** The API returns these names in `detail`. */
+/** The kinds of change to an alert. The API returns these values in an event's `detail`. */
 type Change = ReceivedDetail['change'];
 
 /** The maximum number of alert names in a message. */
@@ -135,8 +135,8 @@ export function buildReceivedEvents(
 }
 
 /**
- * Returns the timeline events for a group's alerts that resolved by timing out. Every flush produces them again, and
- * the timeline deduplicates them by their `state`.
+ * Returns the timeline events for a group's alerts that resolved by timing out. Every flush produces these events
+ * again, so each has a `state` key by which the timeline drops the repeats.
  */
 export function buildTimedOutEvents(groupId: string, alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
   const byEnd = Map.groupBy(alerts, ({ endsAtMs }) => endsAtMs);
@@ -164,7 +164,7 @@ function classifyChange({ expected, alert }: Extract<AlertWrite, { kind: 'store'
   if (expected === null) return isFiring ? 'started' : 'ended';
   const wasFiring = !isResolved(expected, nowMs);
   if (isFiring) return wasFiring ? changeWhileFiring(expected.annotations ?? {}, alert.annotations) : 'started';
-  // The alert may have timed out a moment ago, before any flush has seen that.
+  // An alert that had already timed out also counts as resolved, because no flush may have recorded that yet.
   return wasFiring || expected.endsAtMs > expected.updatedAtMs ? 'resolved' : 'changed';
 }
 

@@ -12,6 +12,7 @@ import {
   type TimelineStore,
 } from './timeline-store';
 
+/** The dependencies and retention limits of `DiskTimeline`. */
 export interface DiskTimelineOptions {
   store: TableStore;
   clock: Clock;

@@ -9,9 +9,13 @@ import { narrowEventToAlert, readSuppressionText } from './alert-events';
 import type { TimelineEvent } from './timeline-event';
 import type { TimelineFilter } from './timeline-query';
 
+/** The kinds of timeline events from which the History screen is built. */
 export const HISTORY_KINDS = ['received', 'verdict', 'delivered', 'dead-letter', 'acknowledgement'] as const;
 
-/** A filter for the history. `kinds` selects alerts that have such an event, where `received` means that they ended. */
+/**
+ * A filter for the History screen. `kinds` selects alerts that have an event of one of those kinds; `received` counts
+ * only events about an alert's end.
+ */
 export interface HistoryQuery extends Pick<TimelineFilter, 'fingerprint' | 'kinds' | 'fromMs' | 'toMs'> {
   /** Matchers on the alert's labels. The name `@receiver` matches the receivers that were notified. */
   readonly matchers: readonly Matcher[];
@@ -71,7 +75,10 @@ export function* buildHistory(
   return { rows: rows.slice(0, limit), total: rows.length, calls: listPages(collectEvents(wanted, toMs)) };
 }
 
-/** Builds the row for alerts with the same name, severity, and place. Returns null if they fired only after `toMs`. */
+/**
+ * Builds one row for alerts with the same name, severity, and namespace or node. Returns null if they all started after
+ * `toMs`.
+ */
 function buildRow(traces: readonly Trace[], toMs: number | null, nowMs: number): api.HistoryRow | null {
   const all = traces.flatMap(({ alerts }) => alerts).filter(({ startsAtMs }) => startsAtMs <= (toMs ?? Infinity));
   all.sort((a, b) => a.startsAtMs - b.startsAtMs);

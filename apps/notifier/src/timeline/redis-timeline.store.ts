@@ -16,6 +16,7 @@ const appendTimeline = createLuaCommand('appendTimeline-3', appendTimelineLua);
 /** The number of batches that one Redis command reads. */
 const PAGE = 32;
 
+/** The dependencies and retention limits of `RedisTimeline`. */
 export interface RedisTimelineOptions {
   redis: RedisClient;
   keys: RedisKeys;
@@ -51,15 +52,16 @@ export class RedisTimeline implements TimelineStore {
   }
 
   /**
-   * Drops events that would clear a state that isn't set. Every flush creates some, and looking up their keys is much
-   * cheaper than sending them.
+   * Drops events such as "no longer suppressed" (`state.value` is '') if Redis has no earlier value for their key. The
+   * Lua script would skip them too, but every flush creates some, and looking up the keys is much cheaper than sending
+   * the events.
    */
   private async withoutUnknownResets(
     events: readonly TimelineEvent[],
     [current, before]: readonly [string, string],
   ): Promise<readonly TimelineEvent[]> {
     const reset = new Set(events.flatMap(({ state }) => (state?.value === '' ? state.key : [])));
-    // A key may get its state in this batch.
+    // Keep a clearing event if another event in this batch sets a value for the same key.
     for (const { state } of events) if (state !== undefined && state.value !== '') reset.delete(state.key);
     if (reset.size === 0) return events;
     const { redis } = this.options;

@@ -11,12 +11,15 @@ export interface DatedRejection extends Rejection {
   readonly atMs: number;
 }
 
-// Anyone who can reach the API chooses the texts of a rejection, so each one has a limit, in characters.
+// A rejection's texts come from untrusted API requests, so each has a length limit, in characters.
 const MAX_REASON_LENGTH = 300;
 const MAX_LABEL_LENGTH = 200;
 const MAX_LABEL_SET_LENGTH = 1_500;
 
-/** What a label adds to the length of its set besides its name and value, so that many tiny labels count, too. */
+/**
+ * The characters that each label counts as in addition to its name and value, so that a set of many tiny labels also
+ * reaches `MAX_LABEL_SET_LENGTH`.
+ */
 const LABEL_OVERHEAD = 20;
 
 /** The maximum number of alerts that one rejection keeps. */

@@ -57,7 +57,10 @@ export interface TimelineQueryResult {
 
 /** Searches and summarizes the timeline without blocking the event loop. */
 export class TimelineQueriesService {
-  /** A summary has all its events in memory, so only one is made at a time. */
+  /**
+   * Building the history or the notification counts loads all events into memory, so only one such request runs at a
+   * time.
+   */
   private readonly summaries = new ConcurrencyLimit(1);
 
   constructor(
@@ -88,7 +91,7 @@ export class TimelineQueriesService {
 
   history(question: HistoryQuery, nowMs: number): Promise<History> {
     return this.summaries.run(async () => {
-      // Read past the end of the period, because only the event about an alert's end has its labels.
+      // Read past the end of the period, because an alert's labels are stored only in the event about its end.
       const { events } = await this.scan(HISTORY_KINDS, question.fromMs, isForHistory);
       return runInSlices(buildHistory(events, [...this.alerts.values()], question, nowMs));
     });

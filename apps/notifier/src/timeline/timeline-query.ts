@@ -21,13 +21,14 @@ export interface TimelineFilter {
   readonly toMs: number | null;
 }
 
-/** Position of an event. */
+/** The position of an event in the timeline, for pagination. */
 export interface TimelineCursor {
   readonly batch: string;
   /** Index in the batch. */
   readonly line: number;
 }
 
+/** A timeline event that matched a search, with its position. */
 export interface FoundEvent {
   readonly cursor: TimelineCursor;
   readonly event: TimelineEvent;
@@ -49,7 +50,10 @@ export function isBatchId(text: string): boolean {
   return /^\d{1,20}(-\d{1,20})?$/.test(text);
 }
 
-/** Finds events in lines of JSON. To be fast, it only parses lines that contain all texts that a match must have. */
+/**
+ * Searches stored timeline events, which are lines of JSON. For speed, it first checks that a line contains the
+ * filter's values as substrings, and parses only the lines that do.
+ */
 export class TimelineSearch {
   private readonly needles: readonly string[];
   /** A matching line must contain one of these texts. Null if any kind matches. */

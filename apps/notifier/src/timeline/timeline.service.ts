@@ -20,7 +20,10 @@ export abstract class TimelineMetrics {
   abstract timelineDropped(events: number): void;
 }
 
-/** Stores events in batches, in the background. While the store fails, events wait; if too many do, the newest are dropped. */
+/**
+ * Stores events in batches, in the background. While the store fails, events wait; if too many do, the newest are
+ * dropped.
+ */
 @Injectable()
 export class TimelineService implements Timeline {
   private waiting: TimelineEvent[] = [];

@@ -9,7 +9,7 @@ import { SimulatedNotifier } from '../simulation/simulated-notifier.service';
 import { type Scenario, SIMULATED_URL, type SimulatedNotification } from '../simulation/simulation';
 import type { ActualNotification } from './notification-test';
 
-/** The notifications that a notifier would send, with their texts. */
+/** Simulates a scenario, and returns the notifications that a notifier would send, with their message texts. */
 export async function simulateNotifications(
   config: NotifierConfig,
   scenario: Scenario,
@@ -37,8 +37,10 @@ export async function simulateNotifications(
   return [...sent.values()];
 }
 
-/** The texts of a notification's message: the rendered templates of its integration, or their errors. Without
- *  templates, as for most webhooks, they are the labels and annotations of the alerts. */
+/**
+ * Returns the texts of a notification's message: its integration's rendered templates, or their errors. For an
+ * integration without templates, such as most webhooks, returns the alerts' label and annotation values.
+ */
 export function messageTexts(
   config: Pick<NotifierConfig, 'receivers' | 'people' | 'templates'>,
   { integration: key, notification }: Pick<SimulatedNotification, 'integration' | 'notification'>,

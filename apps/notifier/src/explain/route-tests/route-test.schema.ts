@@ -66,6 +66,7 @@ export interface RouteTest {
   };
 }
 
+/** The tests in a file for `tocsin test routes` and the configuration file that it names, or the file's errors. */
 export type ParsedRouteTests =
   { ok: true; config: string | null; tests: readonly RouteTest[] } | { ok: false; errors: readonly InputError[] };
 

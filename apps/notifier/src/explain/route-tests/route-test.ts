@@ -79,8 +79,8 @@ export function matchesAlerts(expected: readonly Labels[] | undefined, actual: r
 }
 
 /**
- * Pairs expected with actual items so that as few as possible are left. An expected item may match several actual ones, so
- * pairs are rearranged when that makes room (augmenting paths in a bipartite graph).
+ * Pairs expected with actual items, and returns those left without a partner. An expected item may match several actual
+ * items, so earlier pairs are rearranged to pair as many as possible (maximum bipartite matching).
  */
 export function findUnpaired<Expected, Actual>(
   expected: readonly Expected[] | undefined,

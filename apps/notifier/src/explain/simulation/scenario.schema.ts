@@ -14,6 +14,7 @@ const MAX_DURATION_MS = 31 * 24 * 3_600_000;
 /** Epoch ms, or ms since the start of the scenario. */
 export type ScenarioTime = { kind: 'absolute'; ms: number } | { kind: 'relative'; ms: number };
 
+/** Parses a time in a scenario: an RFC 3339 timestamp, or a duration since the start such as `5m`. */
 export const scenarioTime = z.string().transform((text, context): ScenarioTime => {
   const duration = parsePrometheusDuration(text);
   if (duration.ok) return { kind: 'relative', ms: duration.ms };
@@ -25,7 +26,7 @@ export const scenarioTime = z.string().transform((text, context): ScenarioTime =
   return z.NEVER;
 });
 
-/** Returns epoch ms. */
+/** Converts a scenario's absolute or relative time to epoch ms. `startMs` is the start of the scenario. */
 export function toEpochMs({ kind, ms }: ScenarioTime, startMs: number): number {
   return kind === 'absolute' ? ms : startMs + ms;
 }
@@ -81,6 +82,7 @@ export const scenarioFields = {
 
 type ScenarioInput = z.output<z.ZodObject<typeof scenarioFields>>;
 
+/** A validated simulation scenario with its defaults filled in, or the validation errors. */
 export type BuiltScenario = { ok: true; scenario: Scenario } | { ok: false; errors: readonly InputError[] };
 
 /** Fills in defaults and validates times and limits. `defaultStartMs` applies if the input has no `start`. */
@@ -138,7 +140,7 @@ export function buildScenario(input: ScenarioInput, defaultStartMs: number): Bui
   return { ok: true, scenario: { startMs, endMs, alerts, silences, acknowledgements } };
 }
 
-/** Added to the end of the scenario for alerts that do not resolve in it. */
+/** An alert without `endsAt` ends this long after the scenario, so that it fires throughout. */
 const BEYOND_END_MS = 365 * 24 * 3_600_000;
 
 function toAlertFields({ labels, annotations }: z.output<typeof alert>, atMs: number) {
@@ -165,6 +167,7 @@ export const scenarioFile = z.strictObject({
   ...scenarioFields,
 });
 
+/** A parsed simulation scenario with its `config` field (null if absent), or the validation errors. */
 export type ParsedScenario =
   { ok: true; config: string | null; scenario: Scenario } | { ok: false; errors: readonly InputError[] };
 

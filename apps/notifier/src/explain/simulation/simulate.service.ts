@@ -16,7 +16,7 @@ export type SimulatedConfig = { ok: true; config: NotifierConfig } | { ok: false
 
 /** Runs simulations on the calling thread. A server must use `PreviewClient` instead, which runs them in a worker. */
 export class SimulateService {
-  /** The services of a simulated notifier need metrics; these are not served. */
+  /** The pipeline's services require a metrics object. This one is never exposed for scraping. */
   private metrics: NotifierMetrics | null = null;
 
   constructor(

@@ -25,8 +25,10 @@ const EXPLANATION = 'This is a test notification. No action is needed.';
 /** How long the alert of a resolved test notification was firing, ms. */
 const FIRING_TIME_MS = 60_000;
 
-/** Builds a test notification. Its group key depends only on receiver and labels, and no real group has it: a later test
- *  with the same labels updates or resolves the incident that this one opens. */
+/**
+ * Builds a test notification. Its group key depends only on the receiver and the labels, so a later test with the same
+ * labels updates or resolves the incident that this test opens. The key never matches a real group's.
+ */
 export function buildTestNotification(request: TestRequest, receiver: string, nowMs: number): Notification {
   const alertname = labelValue(request.labels, 'alertname') ?? 'TocsinTest';
   const labels = createLabels([['alertname', alertname], ...Object.entries(request.labels), [MARK, MARK_VALUE]]);

@@ -30,7 +30,10 @@ export interface IntegrationTestResult {
   /** `receiver/kind/index`. */
   readonly integration: string;
   readonly durationMs: number;
-  /** The response to the test notification, or to the resolved one if that failed, shortened to one line. Absent if there was none. */
+  /**
+   * The response to the test notification, or to the resolved one if that failed, shortened to one line. Absent if
+   * there was none.
+   */
   readonly response?: ReceiverResponse;
   readonly outcome:
     /**
@@ -53,7 +56,10 @@ function toFailure(error: string, response?: ReceiverResponse): TestOutcome {
 /** Each receiver allows a burst of three tests, and then one every 20 s. */
 const RATE = { perSecond: 1 / 20, burst: 3 };
 
-/** The time limit of an attempt without a configured timeout. Two attempts fit into the command line's two-minute timeout. */
+/**
+ * The time limit of an attempt without a configured timeout. Two attempts fit into the command line's two-minute
+ * timeout.
+ */
 const DEFAULT_TIMEOUT_MS = 55_000;
 
 const MAX_RESPONSE_LENGTH = 300;

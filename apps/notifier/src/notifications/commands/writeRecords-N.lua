@@ -50,7 +50,7 @@ local function areExpected(recordsKey, changes)
   return true
 end
 
--- Writes each group before it checks the next one, because two changes of one record may come together.
+-- Write each group before checking the next, because one call may contain two changes to the same record.
 local armArgs, reply, record, isFailed = input.arms, {}, 3, {}
 for index, group in ipairs(input.groups) do
   local recordsKey, claim = KEYS[1 + index], group.claim

@@ -13,7 +13,9 @@ import {
 import type { Integration } from '../../notifications/integration';
 import type { ActiveConfig } from '../active-config';
 
-/** The slot that one delivery occupies in a `DeliveryGate`. */
+/**
+ * One running delivery, which counts against its integration's concurrency limit until it leaves the `DeliveryGate`.
+ */
 export interface GateSlot {
   readonly enteredMs: number;
   /** Whether this delivery counts towards the rate limit. */
@@ -28,33 +30,43 @@ export interface GateState {
   readonly waitUntilMs: number | null;
   /** When the configured rate limit allows the next attempt, epoch ms. Null if it allows one now. */
   readonly rateLimitedUntilMs: number | null;
-  /** When the last wait for a rate limit ends, epoch ms, or -Infinity if there was none. */
+  /** Until when a rate limit most recently blocked the integration, in epoch ms, or -Infinity if it never has. */
   readonly heldBackUntilMs: number;
   /** The last attempt. */
   readonly last: { readonly atMs: number; readonly outcome: DeliveryOutcome } | null;
 }
 
-/** How many deliveries may be claimed now. */
+/** How many more deliveries an integration's limits allow right now. */
 export interface GateCapacity {
   readonly max: number;
-  /** When to ask again if `max` is 0. If null, ask again when `leave` returns true. */
+  /**
+   * If `max` is 0, when to call `DeliveryGate.capacity` again, in epoch ms. If null, call it again as soon as
+   * `DeliveryGate.leave` returns true.
+   */
   readonly retryAtMs: number | null;
   /** Whether the rate limit has just been reached. */
   readonly isRateLimited: boolean;
 }
 
 /**
- * How long to wait for more free slots when only a few are free. Claiming many deliveries costs about as much as one.
+ * When an integration is close to its concurrency limit, how long to wait for more running deliveries to finish before
+ * starting new ones. This batches queue reads: fetching many entries costs about as much as fetching one.
  */
 const GATHER_MS = 5;
-/** The fraction of `maxInFlight` below which free slots count as few. */
+/** An integration is close to its concurrency limit when less than this fraction of `maxInFlight` is free. */
 const FEW = 1 / 4;
 
 /** Without `max_in_flight`, this many attempts run at the same time, not counting slow ones. */
 const DEFAULT_IN_FLIGHT = 128;
-/** An attempt is slow after this time. It then stops counting toward the limit, so that requests that hang don't delay other groups. */
+/**
+ * An attempt is slow after this time. It then stops counting toward the limit, so that requests that hang don't delay
+ * other groups.
+ */
 const SLOW_MS = 1_000;
-/** The limit including slow attempts. It keeps one receiver that hangs from using up the file descriptors of the process. */
+/**
+ * The limit including slow attempts. It keeps one receiver that hangs from using up the file descriptors of the
+ * process.
+ */
 const MAX_IN_FLIGHT_WITH_SLOW = 4_096;
 
 /** An integration counts as unavailable after this many failed attempts in a row. */
@@ -70,9 +82,9 @@ export class DeliveryGate {
   private consecutiveFailures = 0;
   private waitUntilMs = -Infinity;
   private limitedUntilMs = -Infinity;
-  /** `capacity` returned 0, so the next `leave` must return true. */
+  /** True after `capacity` has returned 0. The next `leave` then returns true, to signal that there is room again. */
   private isCallerWaiting = false;
-  /** True if `capacity` returned 0 although a few slots are free. The caller asks again after `GATHER_MS`. */
+  /** True if `capacity` returned 0 despite a few free slots, to wait `GATHER_MS` for a larger batch. */
   private isGathering = false;
   private maxInFlight = 0;
   private enteredMs = -Infinity;
@@ -89,8 +101,10 @@ export class DeliveryGate {
     return this.consecutiveFailures >= UNAVAILABLE_FAILURES;
   }
 
-  /** The end of the last wait for a rate limit, either the configured one or the receiver's (429), in epoch ms. -Infinity if there
-   *  was none. */
+  /**
+   * Until when a rate limit, either the configured one or the receiver's (429), most recently blocked the integration,
+   * in epoch ms. -Infinity if it never has.
+   */
   get heldBackUntilMs(): number {
     return this.limitedUntilMs;
   }
@@ -138,14 +152,18 @@ export class DeliveryGate {
     this.consecutiveFailures = isFailure ? this.consecutiveFailures + 1 : 0;
   }
 
-  /** Frees the slot; repeated calls do nothing. Returns true if the caller of `capacity` must be woken. */
+  /**
+   * Ends a delivery and frees its concurrency slot; repeated calls do nothing. Returns true if the caller is waiting
+   * for room and should call `capacity` again.
+   */
   leave(pass: GateSlot): boolean {
     if (pass.hasLeft) return false;
     pass.hasLeft = true;
     this.inFlight--;
     this.counted.delete(pass);
     if (!pass.isAttempted && this.bucket !== null) this.bucket = { ...this.bucket, tokens: this.bucket.tokens + 1 };
-    // While gathering, the caller asks again anyway, so wake it early only if many slots are free.
+    // A caller that is waiting for a larger batch retries after `GATHER_MS` anyway, so wake it early only if many slots
+    // are free.
     if (!this.isCallerWaiting || (this.isGathering && this.areFew(this.maxInFlight - this.counted.size))) return false;
     this.isCallerWaiting = false;
     return true;
@@ -166,7 +184,10 @@ export class DeliveryGate {
     return places < this.maxInFlight * FEW;
   }
 
-  /** Stops counting slow deliveries. Returns when the next one becomes slow, or null if none is counted. */
+  /**
+   * Stops counting deliveries older than `SLOW_MS` toward the concurrency limit. Returns when the next delivery reaches
+   * that age, or null if no deliveries are counted.
+   */
   private releaseSlow(nowMs: number): number | null {
     for (const pass of this.counted) {
       if (!hasPassed(SLOW_MS, pass.enteredMs, nowMs)) return pass.enteredMs + SLOW_MS;
@@ -201,14 +222,14 @@ export class DeliveryGate {
   }
 }
 
-/** A delivery that has passed the gate of its integration. */
+/** A running delivery that its integration's concurrency and rate limits have allowed to start. */
 export interface AdmittedDelivery {
   attempted(outcome: DeliveryOutcome, nowMs: number): void;
   /** Makes room for the next delivery. May be called several times. */
   leave(): void;
 }
 
-/** The delivery gates of all integrations. */
+/** Enforces the concurrency and rate limits of all integrations, with one `DeliveryGate` for each. */
 export class DeliveryGates {
   private readonly gates = new Map<string, DeliveryGate>();
 
@@ -252,7 +273,9 @@ export class DeliveryGates {
     return this.active.integrations.all().filter(({ key }) => this.gates.get(key)?.isUnavailable);
   }
 
-  /** Returns when the integration's last wait for a rate limit ends, epoch ms, or -Infinity if there was none. */
+  /**
+   * Returns until when a rate limit most recently blocked the integration, in epoch ms, or -Infinity if it never has.
+   */
   heldBackUntilMs(integrationKey: string): number {
     return this.gates.get(integrationKey)?.heldBackUntilMs ?? -Infinity;
   }

@@ -20,7 +20,7 @@ export interface Delivery {
   readonly integration: Pick<Integration, 'key' | 'kind' | 'receiver'>;
   readonly groupId: string;
   readonly pending: PendingNotification;
-  /** The notification that the receiver accepted before. */
+  /** The previous notification that this integration delivered for the group, or null if there is none. */
   readonly previous: DeliveredNotification | null;
 }
 

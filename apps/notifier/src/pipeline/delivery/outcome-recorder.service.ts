@@ -19,8 +19,8 @@ import { MicroBatch } from './micro-batch';
 const MAX_BATCH = 128;
 
 /**
- * How long to retry storing an outcome while the state is unavailable. With default settings, the notifier has entered
- * outage mode by then and writes to memory.
+ * How long to retry storing an attempt's outcome while storage is unavailable. With default settings, a notifier that
+ * has lost Redis has switched to in-memory state (outage mode) by then, so the write succeeds.
  */
 const RETRY_FOR_MS = 60_000;
 const RETRY_INTERVAL_MS = 100;
@@ -28,7 +28,10 @@ const RETRY_INTERVAL_MS = 100;
 /** Changes a notification record after an attempt. */
 type RecordUpdate = (current: NotificationRecord) => NotificationRecord;
 
-/** Stores the outcome of attempts in notification records, and completes the claims of the deliveries. */
+/**
+ * Stores the outcome of each delivery attempt in the notification log, and releases the delivery's leased queue entry
+ * (its `Claim`) in the same write.
+ */
 export class OutcomeRecorder {
   private readonly writes: MicroBatch<RecordWrite, RecordWriteResult>;
   private isStopping = false;
@@ -47,8 +50,9 @@ export class OutcomeRecorder {
   }
 
   /**
-   * Stores `next` and completes the claim. The write is rejected if the record has changed or another notifier holds
-   * the claim. If `due` is null, the claim is neither checked nor completed.
+   * Replaces the record `current` with `next`, and releases the leased queue entry (`claim`). The write is rejected if
+   * the record has changed or another notifier has taken over the lease. If `due` is null, the lease is neither checked
+   * nor released.
    */
   tryWrite(
     claim: Claim,
@@ -67,7 +71,7 @@ export class OutcomeRecorder {
     });
   }
 
-  /** Like `tryWrite`, but retries while the state is unavailable. */
+  /** Like `tryWrite`, but retries while storage is unavailable. */
   writeWithRetries(
     claim: Claim,
     current: NotificationRecord,
@@ -78,8 +82,9 @@ export class OutcomeRecorder {
   }
 
   /**
-   * Records that the receiver has accepted a notification, or may have. On a conflict, `update` is applied again to the
-   * current record. Returns `lost` if another notifier holds the claim and so may have sent a duplicate.
+   * Records that the receiver has accepted a notification, or may have. On a write conflict, `update` is applied again
+   * to the current record. Returns `lost` if another notifier has taken over the lease on the queue entry, and so may
+   * have sent a duplicate.
    */
   recordAccepted(
     claim: Claim,
@@ -118,7 +123,8 @@ export class OutcomeRecorder {
       const result = await this.tryWrite(claim, current, next, isHeld ? due : null);
       if (result === 'written') {
         if (isHeld) return 'held';
-        // Do this again, because the notifier may have entered or left outage mode since the first time.
+        // Put the resolved alerts back into their group once more. The notifier may have switched between Redis and
+        // in-memory state since the call below, in which case that call changed the wrong copy.
         await this.unsettle(claim.id, sent);
         return 'lost';
       }
@@ -135,8 +141,9 @@ export class OutcomeRecorder {
    * Puts alerts that were sent as firing, and have resolved since, back into their group, so that the next flush sends
    * them as resolved.
    *
-   * After this notifier lost the claim, another one may have removed the alerts from the group without knowing that
-   * the receiver was notified. Call this before writing the record, or a crash in between would leave them removed.
+   * After this notifier's lease expired, another notifier may have removed the alerts from the group without knowing
+   * that the receiver was notified. Call this before writing the record, or a crash in between would leave the alerts
+   * removed.
    */
   private async unsettle(groupId: string, { alerts, group }: PendingNotification): Promise<void> {
     const nowMs = this.clock.nowMs();

@@ -57,13 +57,14 @@ export class SettleDeliveredService {
     const { partition, revision } = delivered.group;
     const { active } = this;
     const route = active.groups.group(groupId)?.route;
-    // Redis may execute this late, when the group has new alerts. The records must outlive their next flush.
+    // Keep the records for their usual lifetime instead of deleting them now. Redis may execute this command late, when
+    // the group has new alerts, and the next flush then needs the records.
     const usualMs = route
       ? getRecordExpiryMs(nowMs, route)
       : getLatestRecordExpiryMs(nowMs, active.config.routes.byId.values());
     const expiresAtMs = Math.max(usualMs, getEarliestExpiryMs(nowMs, records.values()));
     await this.expiries.add({ groupId, expiresAtMs });
-    // This comes last. As long as the group has a due time, the next flush repeats all of this after a crash.
+    // Remove the group from the flush queue last. If the notifier crashes earlier, the next flush repeats this cleanup.
     await this.removals.add({ partition, id: groupId, revision });
   }
 
@@ -78,7 +79,8 @@ export class SettleDeliveredService {
     return listGroupIntegrations(this.active, delivered.group.receiver, records, nowMs).some(
       ({ key, sendResolved }) => {
         const record = records.get(key);
-        // While other alerts fire, an integration without `send_resolved` is never told about these, so there is nothing to wait for.
+        // While other alerts fire, an integration without `send_resolved` is never notified of the resolved alerts, so
+        // don't wait for that notification.
         const awaited = hasFiring && !sendResolved ? new Set<string>() : fingerprints;
         return record !== undefined && isStillDue(record, awaited);
       },

@@ -20,7 +20,7 @@ export class CurrentSuppression {
   constructor(
     private readonly active: Pick<ActiveConfig, 'config' | 'inhibition'>,
     private readonly silences: Pick<SilenceLookup, 'isEmpty' | 'silencedBy' | 'get'>,
-    /** For the names of source alerts, and for silences until resolved. */
+    /** Used to name inhibiting alerts, and to tell whether a silence that lasts until its alerts resolve has ended. */
     private readonly alerts: Pick<AlertView, 'get' | 'values'>,
   ) {
     this.untilResolved = new UntilResolvedCheck(alerts);
@@ -49,8 +49,9 @@ export class CurrentSuppression {
   }
 
   /**
-   * Returns a cached test for whether an until-resolved silence has ended. It ends as soon as its alerts resolve, even
-   * before that is stored, so that receivers get the resolved notification. The test scans all alerts.
+   * Returns a function that tests whether a silence that lasts until its alerts resolve has ended. The test looks at
+   * the alerts rather than the silence's stored end time, which lags behind and would suppress the resolved
+   * notification. Results are cached, because the test scans all alerts.
    */
   private endedSilences(nowMs: number): (id: string) => boolean {
     const known = new Map<string, boolean>();

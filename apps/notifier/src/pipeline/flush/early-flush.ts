@@ -11,8 +11,9 @@ import { decideNotification } from '../steps/notify-of-changes';
 const MIN_LEAD_MS = 10_000;
 
 /**
- * How long an early flush waits after the end of a suppression. That is enough for a scrape and an evaluation at Prometheus's default
- * intervals, so an alert whose cause was repaired can resolve first. It also lets a script replace a silence.
+ * How long to wait after a silence, inhibition, or mute ends before notifying of the alerts that it suppressed. This
+ * allows for a scrape and an evaluation at Prometheus's default intervals, so an alert whose cause was fixed can
+ * resolve first. It also gives a script time to replace a silence.
  */
 export const UNSUPPRESSED_WAIT_MS = 2 * 60_000;
 
@@ -36,12 +37,15 @@ export function planEarlyFlushes(
   const isNeeded = (plan: PlannedFlush | null): plan is PlannedFlush =>
     plan !== null && plan.dueMs > context.nowMs && isEarlyFlushUseful(plan.dueMs, regularMs);
   const needed = planned.filter(isNeeded);
-  // An on-call flush is planned however close the regular one is, so that people are paged on time.
+  // A flush for a page or an acknowledgement is scheduled even if the regular flush follows shortly, so that people are
+  // paged on time.
   if (nextOnCallMs >= regularMs) return needed;
   return [...needed, planOnCallFlush(group.id, nextOnCallMs)];
 }
 
-/** Plans a flush for when the first suppressed alert is no longer suppressed. That flush plans the next one. */
+/**
+ * Plans a flush for shortly after the earliest end of any alert's suppression. That flush then plans for the next end.
+ */
 function endOfFirstSuppression(
   { id: groupId, route }: Pick<GroupRef, 'id' | 'route'>,
   { members, suppressed, nowMs }: Pick<FlushContext, 'members' | 'suppressed' | 'nowMs'>,
@@ -69,6 +73,7 @@ function endOfLastAlert(
   return { groupId, reasonAtMs, dueMs: reasonAtMs + resolvedWaitMs };
 }
 
+/** The state of a group at the time when an early flush (one between two `group_interval` ticks) becomes due. */
 export interface DueEarlyFlush extends Pick<
   FlushContext,
   'members' | 'suppressed' | 'integrations' | 'records' | 'nowMs'
@@ -83,11 +88,14 @@ export interface DueEarlyFlush extends Pick<
   readonly isOnCallDue: boolean;
 }
 
+/** What to do when a group's early flush (one between two `group_interval` ticks) becomes due. */
 export type EarlyFlushStep =
   | { readonly kind: 'flush' }
   /** Send only pages and acknowledgement updates. Other changes wait for the regular flush. */
   | { readonly kind: 'flush on call' }
-  /** The regular flush is due now instead: the group will be empty, and only a regular flush removes its timer. */
+  /**
+   * Run the regular flush now instead. All alerts have resolved, and only a regular flush can remove the group's timer.
+   */
   | { readonly kind: 'flush regularly' }
   /** Do nothing now. `nextMs` is when to check again, or null if the early flush is no longer needed. */
   | { readonly kind: 'wait'; readonly nextMs: number | null };
@@ -122,8 +130,8 @@ function isNotificationMissing(due: DueEarlyFlush): boolean {
 }
 
 /**
- * Returns when the integration's latest notification was decided, which its sequence number encodes. The record's own
- * sequence number won't do, because a flush without a notification can also advance it.
+ * Returns the time of the flush that produced the integration's latest notification. A notification's sequence number
+ * doubles as that time. `record.sequence` isn't used, because flushes that send nothing can also advance it.
  */
 function decidedAtMs({ pending, lastNotified, lastFailed }: NotificationRecord): number {
   return Math.max(...[pending, lastNotified, lastFailed].map((notification) => notification?.sequence ?? 0));

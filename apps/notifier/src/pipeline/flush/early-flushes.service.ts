@@ -13,18 +13,19 @@ import { toEarlyFlushEntry, listGroupMembers, type GroupRef, isGroupFiring, plan
 import type { CurrentSuppression } from './current-suppression';
 import { isEarlyFlushUseful, planEarlyFlushes, UNSUPPRESSED_WAIT_MS } from './early-flush';
 
-/** Number of groups in one command. Other work runs between two commands. */
+/** The maximum number of groups in one queue command, so that a large update doesn't block other work. */
 const MAX_BATCH = 1_000;
 
-/** Outdated groups are removed from memory when there are this many, and then each time that their number has doubled. */
+/** `groupsBy` is first pruned when it holds this many group IDs, and after that each time its size has doubled. */
 const PRUNE_FROM = 10_000;
 
-/** A silence or source alert that ends earlier than planned. */
+/** A silence or inhibiting alert that ends earlier than expected, with the groups that it suppresses. */
 interface EarlyEnd {
   readonly groupIds: ReadonlySet<string>;
   readonly endedAtMs: number;
 }
 
+/** The dependencies of `EarlyFlushesService`. */
 export interface EarlyFlushesParts {
   readonly active: Pick<ActiveConfig, 'config' | 'groups'>;
   readonly alertStore: Pick<AlertStore, 'alerts'>;
@@ -37,12 +38,12 @@ export interface EarlyFlushesParts {
 }
 
 /**
- * Schedules early flushes for events that a flush can't foresee: a user expires or replaces a silence, a source alert
- * resolves or loses its data, an inhibited alert gets its data back, or the last alert of a group with `resolved_wait`
- * resolves.
+ * Schedules an extra flush before a group's next `group_interval` tick when something unexpected makes a notification
+ * due. For example, a user expires a silence, an inhibiting alert resolves or loses its data, or the last alert of a
+ * group with `resolved_wait` resolves.
  *
- * For this, it remembers which silences and source alerts suppress the groups that this notifier has flushed. After a
- * restart it looks at all groups once.
+ * To find the affected groups, the service remembers which silences and inhibiting alerts suppressed each group at its
+ * last flush on this notifier. After a restart, it checks all groups once.
  */
 export class EarlyFlushesService {
   /** The suppressed alerts of each group at its last flush, by fingerprint. */
@@ -99,7 +100,8 @@ export class EarlyFlushesService {
     // The reload ended a suppression. Source: after a reload, Alertmanager notifies after `group_wait`.
     if (members.some(isFree)) return [{ partition, id, dueMs: nowMs + route.groupWaitMs, mode: 'earlier' }];
     const planned = planEarlyFlushes(group, { members, suppressed, nowMs }, suppression, nowMs + route.groupIntervalMs);
-    // An immediate flush loads the records, and schedules the next escalation step or acknowledgement timeout.
+    // Groups with an escalation policy or acknowledgements get an immediate flush, which schedules the next escalation
+    // step or acknowledgement timeout.
     const isOnCall = config.escalationPolicies.has(route.receiver) || this.parts.acknowledgements.get(id) !== undefined;
     const onCall = isOnCall ? [planOnCallFlush(id, nowMs)] : [];
     return [...planned, ...onCall].map((early) => toEarlyFlushEntry(partition, early));
@@ -144,7 +146,10 @@ export class EarlyFlushesService {
     });
   }
 
-  /** Returns the new end of a silence or source alert if it suppresses any group and now ends earlier. */
+  /**
+   * Returns the affected groups and the new end time if a silence or inhibiting alert now ends earlier than before.
+   * Returns an empty list otherwise, or if it suppresses no group.
+   */
   private findEarlyEnd(
     suppressor: string,
     before: { readonly endsAtMs: number } | null,
@@ -157,7 +162,10 @@ export class EarlyFlushesService {
     return [{ groupIds, endedAtMs: after.endsAtMs }];
   }
 
-  /** Returns the inhibition that may end with this change, because a source without data inhibits only targets without data. */
+  /**
+   * Returns the groups in which an inhibition may end because this alert entered or left the no-data state. An alert
+   * with no data inhibits only other alerts with no data, so a change on either side can end the inhibition.
+   */
   private findEndByData({ fingerprint, before, after }: AlertChange): EarlyEnd[] {
     if (before === null || after === null || hasNoData(before) === hasNoData(after)) return [];
     const groupIds = hasNoData(after) ? this.groupsBy.get(fingerprint) : this.findGroupsInhibiting(after);
@@ -179,7 +187,7 @@ export class EarlyFlushesService {
         const group = groups.group(groupId);
         if (group === undefined) continue;
         const dueMs = endedAtMs + UNSUPPRESSED_WAIT_MS;
-        // Otherwise the next regular flush comes first, and plans again.
+        // Skip the early flush if the group's regular flush comes first. That flush schedules an early one if needed.
         if (!isEarlyFlushUseful(dueMs, nowMs + group.route.groupIntervalMs)) continue;
         arms.push(toEarlyFlushEntry(config.routes.partition, { groupId, reasonAtMs: endedAtMs, dueMs }));
       }
@@ -206,7 +214,10 @@ export class EarlyFlushesService {
     this.groupCount -= groupIds.size;
   }
 
-  /** Removes silences that have ended, which are kept for days, and groups that no longer exist. */
+  /**
+   * Removes expired silences and deleted groups from `groupsBy`. The store keeps expired silences for days, so waiting
+   * for their deletion would waste memory.
+   */
   private prune(): void {
     const { active, silences, clock } = this.parts;
     const nowMs = clock.nowMs();

@@ -68,7 +68,8 @@ export function findOutdatedAcknowledgements(
   { unacknowledged }: Pick<SortedMembers, 'unacknowledged'>,
 ): readonly StoredAlert[] {
   if (lastNotified?.acknowledged === undefined && pending?.acknowledged === undefined) return [];
-  // The receiver may be getting the pending notification at this moment. The next delivery knows whether it did.
+  // Include the pending notification, because it may be arriving at the receiver right now. The delivery checks again
+  // before it sends anything.
   const known = { ...lastNotified?.acknowledged, ...pending?.acknowledged };
   return filterOpenAlerts(lastNotified, unacknowledged).filter(({ fingerprint }) => known[fingerprint] !== undefined);
 }
@@ -87,7 +88,8 @@ export function listReportedAcknowledgements(
   { acknowledged, unacknowledged }: SortedMembers,
 ): PendingNotification['acknowledged'] {
   if (ignoresAcknowledgements) return undefined;
-  // An incident that covers the whole group is acknowledged only by an explicit update, and stays so until a new alert.
+  // Some receivers have a single incident for the whole group. Only an acknowledgement update acknowledges that
+  // incident, and it then stays acknowledged as long as no unacknowledged alert is firing.
   const staysAcknowledged = unacknowledged.length === 0 && lastNotified?.acknowledged !== undefined;
   const taken = (canAcknowledgeSome(kind) || staysAcknowledged ? firing : []).flatMap((alert) => {
     const atMs = acknowledged.get(alert)?.atMs;
@@ -97,7 +99,10 @@ export function listReportedAcknowledgements(
   return reported.length === 0 ? undefined : Object.fromEntries<number | null>(reported);
 }
 
-/** Turns a draft notification into an acknowledgement update. Resolved alerts are left for the next notification. */
+/**
+ * Turns the notification planned for an integration into an acknowledgement update. Resolved alerts are left for the
+ * next notification.
+ */
 function toAcknowledgementDraft(
   draft: NotificationDraft,
   unreported: readonly StoredAlert[],

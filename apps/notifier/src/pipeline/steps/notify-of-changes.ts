@@ -24,7 +24,7 @@ function withChanges(draft: NotificationDraft, { context: { nowMs, group, descri
   return { ...draft, verdict: `muted by ${formatSuppressor(closedBy)}`, suppression: describe(closedBy) };
 }
 
-/** A group as one integration sees it at a flush. */
+/** The alerts and settings that decide whether a flush notifies one integration. */
 export interface NotifyInput {
   /** The firing alerts that are not suppressed. */
   readonly firing: readonly LabelledAlert[];
@@ -51,6 +51,10 @@ export function decideNotification(
     : verdict;
 }
 
+/**
+ * Returns whether `repeat_interval` has passed since the last notification. Also true if that notification's time is
+ * far in the future, because the clock was set back.
+ */
 export function isRepeatDue(
   lastNotified: DeliveredNotification | null,
   repeatIntervalMs: number,
@@ -61,8 +65,10 @@ export function isRepeatDue(
   return atMs < nowMs - repeatIntervalMs || wasSetAhead(atMs, nowMs, repeatIntervalMs);
 }
 
-/** Returns what has changed since the last notification. As in Alertmanager, that includes an alert that fired and resolved between two
- *  flushes, as long as another alert of its group is firing. */
+/**
+ * Returns what has changed since the last notification. As in Alertmanager, an alert that fired and resolved between
+ * two flushes counts as a change if another alert of its group is firing.
+ */
 function decideChange(
   lastNotified: DeliveredNotification | null,
   { firing, resolved, onMuted, sendResolved }: NotifyInput,
@@ -112,10 +118,11 @@ function isIn(list: readonly string[], lastNotified: DeliveredNotification | nul
 const MAX_LIST_SEARCH = 8;
 
 /**
- * The flush step that notifies the group's receiver again after `repeat_interval`. People are paged by `escalate`.
+ * The flush step that notifies the group's receiver again after `repeat_interval`. Repeated pages to on-call people are
+ * handled by `escalate` instead.
  *
- * There is no repeat for an acknowledged alert, unless the integration ignores acknowledgements, nor for an alert that its sender has
- * stopped sending. So a heartbeat lasts exactly as long as its alert keeps arriving.
+ * Acknowledged alerts cause no repeat, unless the integration ignores acknowledgements. Neither do alerts that their
+ * sender has stopped sending, so that notifications to a dead man's switch stop when its alert stops arriving.
  */
 export const repeatNotification = forEachDraft((draft, flush) => {
   const { record, firing, verdict, integration } = draft;

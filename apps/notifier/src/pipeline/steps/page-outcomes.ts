@@ -19,7 +19,10 @@ interface Contact {
   readonly record: NotificationRecord;
 }
 
-/** Returns the contact methods that can reach a person. A mail server accepts everything, so email counts only if there is no other. */
+/**
+ * Returns the contact methods that determine whether a page to a person was delivered. A mail server accepts every
+ * message, so email counts only if the person has no other contact method.
+ */
 function listContacts({ integrations, records }: Context, name: string): readonly Contact[] {
   const all = integrations.filter(({ receiver }) => receiver === name);
   const withoutEmail = all.filter(({ kind }) => kind !== 'email');
@@ -27,7 +30,10 @@ function listContacts({ integrations, records }: Context, name: string): readonl
   return counted.map(({ key, kind }) => ({ kind, record: records.get(key) ?? NO_RECORD }));
 }
 
-/** Returns the outcome of the page that was decided at `pagedMs` (epoch ms). Null until a contact method accepts it or all have failed. */
+/**
+ * Returns the outcome of the page created at `pagedMs` (epoch ms) for the person `name`. Returns null until one contact
+ * method has delivered the page or all have failed.
+ */
 export function getPageOutcome(context: Context, name: string, pagedMs: number): PageOutcome | null {
   const contacts = listContacts(context, name);
   if (contacts.some(({ record }) => hasAccepted(record, pagedMs, context.nowMs))) return { kind: 'accepted' };
@@ -38,7 +44,10 @@ export function getPageOutcome(context: Context, name: string, pagedMs: number):
   return { kind: 'failed', error: errors.join('; ') };
 }
 
-/** Returns when the page that was decided at `pagedMs` could first be sent. A page that no one has attempted waited for this notifier to start. */
+/**
+ * Returns the earliest time at which the page created at `pagedMs` could have been sent. That is `pagedMs`, or this
+ * notifier's start time if it started later and the page hasn't been attempted yet.
+ */
 export function getSendableMs(context: Context, name: string, pagedMs: number): number {
   const wasAttempted = listContacts(context, name).some(({ record: { pending, lastFailed } }) => {
     return (pending !== null && !isUntried(pending)) || (lastFailed?.sequence ?? 0) >= pagedMs;
@@ -47,7 +56,10 @@ export function getSendableMs(context: Context, name: string, pagedMs: number): 
   return wasAttempted || isStartInFuture ? pagedMs : Math.max(pagedMs, context.startedAtMs);
 }
 
-/** Returns whether a contact method has neither accepted nor failed the page that was decided at `pagedMs`. */
+/**
+ * Returns whether the page created at `pagedMs` still has to be sent to a contact method: it has neither been delivered
+ * nor failed.
+ */
 export function isPageOwed(record: NotificationRecord, pagedMs: number, nowMs: number): boolean {
   return !hasAccepted(record, pagedMs, nowMs) && !hasFailed(record, pagedMs);
 }
@@ -65,8 +77,8 @@ function hasFailed({ pending, lastFailed }: NotificationRecord, pagedMs: number)
 /**
  * Returns the alerts in `open` that a person was last told are firing and unacknowledged.
  *
- * A later notification that failed or is still being sent may have arrived anyway. Whatever it could have changed counts as unknown,
- * because one page too many is better than one too few.
+ * A later notification that failed or is still being sent may have arrived anyway. Alerts whose state it could have
+ * changed are left out, so that the person is paged for them again: an extra page is better than a missed one.
  */
 export function listKnownAlerts(context: Context, name: string, open: readonly StoredAlert[]): readonly StoredAlert[] {
   const records = listContacts(context, name).map(({ record }) => record);
@@ -79,7 +91,8 @@ export function listKnownAlerts(context: Context, name: string, open: readonly S
   const unknown = [
     ...filterAddedAlerts(record.lastNotified, open),
     ...findOutdatedAcknowledgements(record, { unacknowledged: open }),
-    // Not every contact method is notified of acknowledgements.
+    // Leave out alerts whose acknowledgement ended after the last page. The record alone can't tell, because some
+    // contact methods get no acknowledgement updates.
     ...open.filter((alert) => getAcknowledgementEndMs(context, alert) > pagedMs),
     ...(record.pending?.alerts ?? []).filter((alert) => !isNotifiedAsFiring(alert)),
   ];
@@ -87,7 +100,10 @@ export function listKnownAlerts(context: Context, name: string, open: readonly S
   return open.filter(({ fingerprint }) => !fingerprints.has(fingerprint));
 }
 
-/** Returns when the acknowledgement of an open alert ended, epoch ms, or -Infinity if this firing of the alert was never acknowledged. */
+/**
+ * Returns when the acknowledgement of an open alert ended, epoch ms, or -Infinity if this firing of the alert was never
+ * acknowledged.
+ */
 export function getAcknowledgementEndMs(
   { acknowledgements }: Pick<FlushContext, 'acknowledgements'>,
   alert: StoredAlert,
@@ -96,10 +112,11 @@ export function getAcknowledgementEndMs(
 }
 
 /**
- * Returns the record of a contact method without the alerts that have resolved while they were suppressed, or `record` if there are none.
+ * Returns a contact method's record with the alerts that resolved while suppressed removed from its `firing` list.
+ * Returns `record` itself if there are none.
  *
- * No one is notified of such an end, but the next firing of the alert is a new problem, so it must not count as known. The alert stays
- * open for the contact method, which can still get a resolved notification.
+ * No one is notified when a suppressed alert resolves. Removing the alert makes it count as new when it fires again, so
+ * that the person is paged. It stays in `open`, so that a resolved notification can still be sent.
  */
 export function withoutSuppressedEnds(
   record: NotificationRecord,

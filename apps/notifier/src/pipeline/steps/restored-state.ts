@@ -1,5 +1,6 @@
-// An installation may have run on after its backup, so receivers may know more than the restored state says. These
-// rules keep that from losing a page or sending a false "resolved". See ADR 35.
+// Tocsin may have kept running after a backup was taken, so receivers may have gotten notifications that the restored
+// state doesn't know about. The functions here prevent missed pages and false resolved notifications after a restore.
+// See ADR 35.
 import { isResolved } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../../alerts/alert-store';
 import { type NotificationRecord, openFingerprints } from '../../notifications/notification-record';
@@ -13,12 +14,12 @@ type RecordsByIntegration = ReadonlyMap<string, NotificationRecord>;
 const CONFIRMATION_WAIT_MS = 120_000;
 
 /**
- * Returns whether an alert is resolved according to a backup only. It may have fired again since, so its end must not
- * be sent yet.
+ * Returns whether only a restored backup says that an alert is resolved. The alert may have fired again since the
+ * backup, so the resolved notification waits until its sender has had time to report that.
  *
- * A restored evaluator starts `for` over, and sends nothing in the meantime. An alert can only have fired again if its
- * `for` is shorter than the time from its end to the start, so the wait is longer by that time. A sender that repeats
- * the end shows that the alert isn't pending.
+ * A restored evaluator restarts the rule's `for` period and sends nothing during it, so the wait is extended by the
+ * longest `for` with which the alert could have fired again: the time from its end to this notifier's start. The
+ * extension is dropped if the sender reports the alert as resolved again.
  */
 export function isUnconfirmedEnd(alert: StoredAlert, startedAtMs: number, nowMs: number): boolean {
   if (alert.snapshotAtMs === undefined || !isResolved(alert, nowMs)) return false;
@@ -28,9 +29,9 @@ export function isUnconfirmedEnd(alert: StoredAlert, startedAtMs: number, nowMs:
 }
 
 /**
- * Returns the records of a group without the alerts that have fired again since the backup, so that those count as new.
- *
- * The receiver may have been notified in the meantime that they had resolved.
+ * Returns a group's notification log records with the alerts that have fired again since the backup removed from their
+ * `firing` lists, so that those alerts are sent as new. After the backup, the receiver may have been told that they had
+ * resolved.
  */
 export function withoutReturnedAlerts(
   records: RecordsByIntegration,

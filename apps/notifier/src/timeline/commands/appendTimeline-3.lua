@@ -63,7 +63,8 @@ local lastMs = last and tonumber(string.match(last[1], '^%d+')) or 0
 local total = (last and lengthTo(last[1]) or 0) + length
 redis.call('XADD', streamKey, text(math.max(nowMs, lastMs)) .. '-' .. text(total), 'lines', table.concat(lines, '\n'))
 
--- Finds the first entry to keep. Mostly it is one of the first, and reading an entry means copying all its events.
+-- Find the oldest entry to keep. It is usually near the start, and reading an entry copies all its events, so read one
+-- entry first and then larger pages.
 local keepFrom, seen, page = text(nowMs - keepMs) .. '-0', 0, 1
 local from = keepFrom
 while seen < MAX_TRIMMED do
