@@ -1,6 +1,6 @@
 type Column = Float64Array | Uint32Array | Uint8Array;
 
-/** Returns the column if it is long enough, or else a larger copy whose new slots hold `empty`. */
+/** Returns the typed array if it has at least `length` elements, or else a larger copy padded with `empty`. */
 export function ensureLength<T extends Column>(column: T, length: number, empty = 0): T {
   if (length <= column.length) return column;
   const create = column.constructor as new (length: number) => T;

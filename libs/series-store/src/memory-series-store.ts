@@ -20,7 +20,7 @@ const KEPT_MS = 15 * 60_000;
  */
 const ENDED_MS = 60 * 60_000;
 
-/** The share of the series capacity above which ended series are evicted. */
+/** Once the store holds this share of its series capacity, it evicts series that no longer get samples. */
 const NEARLY_FULL = 0.9;
 
 const MINUTE_MS = 60_000;
@@ -28,10 +28,13 @@ const MINUTE_MS = 60_000;
 /** The number of series to check between yields. */
 const SERIES_A_SLICE = 10_000;
 
-/** Share of the memory that heads and index may take when a series is new. The rest is for compressed samples. */
+/**
+ * New series are rejected once the index and the uncompressed samples use this share of the memory limit. The rest is
+ * reserved for compressed samples.
+ */
 const SERIES_SHARE = 0.9;
 
-/** Numbers of series have 32 bits. With 100 new series a second, they last for a year. */
+/** Series IDs have 32 bits and are never reused. At 100 new series per second, they last for over a year. */
 const MAX_SERIES_NUMBER = 2 ** 32 - 2;
 
 export interface StoreOptions {
@@ -61,7 +64,7 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'getOrC
   private readonly maxSeries: number;
   private readonly maxBytes: number;
   private readonly maxTextBytes: number;
-  /** `nextSeries` when old series were last removed. */
+  /** The value of `nextSeries` (the next unused series ID) at the last cleanup of old series. */
   private checkedSeries = 0;
   /**
    * Series with no samples since this time are hidden from new queries. The next `removeBefore` deletes them; until
@@ -85,8 +88,8 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'getOrC
   }
 
   /**
-   * The ID of the next new series. IDs only grow: the series since then are those up to `nextSeries` for which
-   * `has` is true.
+   * The ID that the next new series will get. IDs only grow, so a caller can find newly created series by checking the
+   * IDs between an earlier value and the current value with `has`.
    */
   get nextSeries(): number {
     return this.index.numbers.next;
@@ -95,7 +98,7 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'getOrC
   getOrCreateSeries(labels: Labels, isEssential = false): number | null {
     const row = this.index.find(labels);
     if (row !== NO_ROW) return this.index.seriesIn(row);
-    // Selectors rely on every pair having had a series, so a rejected series must not create any pairs.
+    // Check the limits before creating label pairs, because lookups assume that every pair has a postings list.
     return this.mayAdd(isEssential) ? this.add(this.index.pairsFor(labels)) : null;
   }
 
@@ -129,8 +132,8 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'getOrC
   }
 
   /**
-   * Adds samples at a start. A sample is ignored if its series does not exist, or has one at the same time that it does
-   * not replace.
+   * Restores samples from disk at startup. Ignores a sample if its series doesn't exist, or if the series already has a
+   * sample at that time and the batch isn't marked `replacesNewer`.
    */
   addSamples(batch: SampleBatch): void {
     this.writer.add(batch);
@@ -156,7 +159,7 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'getOrC
     return this.samples.complete();
   }
 
-  /** The same as `addSamples` for a chunk. */
+  /** Restores a compressed chunk of a series' samples from disk at startup. */
   addChunk(series: number, chunk: Chunk): void {
     this.samples.addChunk(this.index.numbers.getRow(series), chunk);
     this.writer.newestMs = Math.max(this.writer.newestMs, chunk.lastMs);
@@ -229,7 +232,7 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'getOrC
     return this.writer.newestMs;
   }
 
-  /** Whether ended series must make room for new ones. */
+  /** Whether the store is so close to its limits that it must evict series that no longer get samples. */
   get isNearlyFull(): boolean {
     return this.excessSeries > 0;
   }
@@ -259,7 +262,7 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'getOrC
   /** Removes the oldest samples if the store takes more memory than it may. */
   shrink(): void {
     const restBytes = this.maxBytes - this.seriesBytes;
-    // With a lower limit than before the start, the known series can need all of it.
+    // Always leave room for samples: if the limit was lowered, the series loaded from disk could otherwise use it all.
     this.samples.shrinkTo(Math.max(restBytes, (1 - SERIES_SHARE) * this.maxBytes));
   }
 
@@ -276,7 +279,10 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'getOrC
     return this.seriesCount - NEARLY_FULL * room;
   }
 
-  /** The time before which this many series had ended, to the minute; at most `latestMs`. */
+  /**
+   * Returns the cutoff time for evicting the `count` series whose last samples are oldest. The time is rounded up to a
+   * minute, and capped at `latestMs`.
+   */
   private *endOfOldest(count: number, latestMs: number): Sliced<number> {
     const endsOfMinute = new Map<number, number>();
     for (let row = 0; row < this.index.rows; row++) {

@@ -15,8 +15,8 @@ export interface SeriesSink {
   has(series: number): boolean;
 
   /**
-   * Stores samples, which survive a process crash once this returns. `own` samples may be kept in memory only if the
-   * disk fails.
+   * Stores samples, which survive a process crash once this returns. The exception is a disk failure: Tocsin's own
+   * samples (`origin` is `own`) are then kept in memory only.
    */
   append(batch: SampleBatch, origin?: SampleOrigin): AppendResult;
 }
@@ -49,8 +49,8 @@ export type SampleOutcome = (typeof OUTCOME)[keyof typeof OUTCOME];
 export const OUTCOME = {
   stored: 0,
   /**
-   * There is nothing to store: the series has this value at this time already, or a late stale marker would end it
-   * although it has newer samples.
+   * There is nothing to store: the series already has this value at this time, or the sample is an out-of-order stale
+   * marker for a series that has newer samples.
    */
   same: 1,
   /** The series has another value at this time. */
@@ -75,8 +75,8 @@ export class SampleBatch {
   series = new Uint32Array(256);
   readonly samples = new SampleColumns();
   /**
-   * Whether samples replace those of their series that have the same time or a later one. The store sets it when the
-   * clock was ahead, and the log keeps it.
+   * Whether each sample replaces any stored samples of its series with the same or a later timestamp. The store sets
+   * this flag after the system clock is set back, and the write-ahead log records it for replay.
    */
   replacesNewer = false;
 

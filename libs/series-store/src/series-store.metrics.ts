@@ -30,7 +30,7 @@ export const seriesStoreMetrics = {
   corruptions: counter('prometheus_tsdb_wal_corruptions_total', 'Corrupt sections of data files found at startup.'),
 } as const;
 
-/** What the gauges show. */
+/** The current size of the series store, as reported by its gauges. */
 export interface StoreSizes {
   readonly seriesCount: number;
   readonly memoryBytes: number;

@@ -78,13 +78,13 @@ export async function openSeriesStore(options: SeriesStoreOptions): Promise<Seri
 /** Interval of removing old samples and compressing full logs, in milliseconds. */
 const MAINTENANCE_MS = 120_000;
 
-/** The time span of one data file on disk (a part), which is capped at `PART_SHARE` of the retention window. */
+/** The time span of one data file on disk. With a short retention, it is capped at `PART_SHARE` of the retention. */
 const PART_MS = 900_000;
 const PART_SHARE = 1 / 4;
 
 /**
- * Longest time without samples that does not count as a gap, in milliseconds. Of chunk files only the last sample is
- * known, so it must be longer than a part.
+ * The longest time without samples that doesn't count as a gap in the data. It must exceed a data file's time span,
+ * because only the time of the newest sample is known for a compacted file.
  */
 const MAX_GAP_MS = PART_MS + 300_000;
 
@@ -110,7 +110,7 @@ export class SeriesStore implements SeriesSink {
   private release: (() => Promise<void>) | null = null;
 
   constructor(
-    /** For queries. */
+    /** The in-memory series, which queries read directly. */
     readonly source: MemorySeriesStore,
     private readonly parts: StoredParts,
     private readonly settings: StoreSettings,
@@ -131,7 +131,7 @@ export class SeriesStore implements SeriesSink {
 
   /** Since when the stored samples have had no gap, in epoch ms. May be up to 15 minutes later than the true time. */
   get completeSinceMs(): number {
-    // Samples can have a future time, because the clock was ahead.
+    // Cap the time at now, because samples stored while the clock was ahead have future timestamps.
     const removedMs = Math.min(this.source.removedMs, this.settings.clock.nowMs());
     return Math.max(this.storedSinceMs, removedMs);
   }
@@ -176,12 +176,12 @@ export class SeriesStore implements SeriesSink {
     return follower;
   }
 
-  /** Reads what is on disk. */
+  /** Loads all data files into memory at startup. */
   async load(): Promise<void> {
     const tables = new KnownTables();
     for (const part of this.parts.all) {
       await this.loadPart(part, tables);
-      // All parts together may have far more samples and series than there is room for.
+      // Enforce the limits after each file, because all files together may hold far more than fits in memory.
       this.source.shrink();
       if (this.source.isNearlyFull) await runInSlices(this.source.removeBefore(0, part.lastMs));
     }
@@ -213,7 +213,7 @@ export class SeriesStore implements SeriesSink {
   private existing(position: LogPosition): LogPosition {
     const { end } = this;
     if (position.part > end.part) return { part: 0, offset: 0 };
-    // The machine can fail before the end of the log is on disk.
+    // A machine crash can lose the unsynced end of the log, so a saved position may lie past the actual end.
     return position.part === end.part && position.offset > end.offset ? end : position;
   }
 
@@ -232,7 +232,7 @@ export class SeriesStore implements SeriesSink {
     const { log, metrics } = this.settings;
     const kind = part.kinds.has('chunks') ? 'chunks' : 'log';
     const file = this.parts.files.getPath(part.number, kind);
-    // Files without readable samples are removed when they are old.
+    // Fall back to the file's modification time, so that a file without readable samples still expires.
     part.lastMs = this.parts.files.changedMs(part.number, kind);
     const content = await this.parts.files.read(part.number, kind).catch((error: unknown) => {
       log.error('A data file cannot be read, its samples are missing', { file, err: error });

@@ -40,7 +40,10 @@ export function decodeChunk({ firstMs, count, bytes }: Chunk, into: SampleColumn
   readChunk(bytes, 0, firstMs, count, into);
 }
 
-/** Writes samples as in `encodeChunk` to `bytes`, which must have room for `maxChunkBytes`. Returns the end. */
+/**
+ * Compresses samples like `encodeChunk`, but into `bytes` at offset `at`, where there must be room for `maxChunkBytes`.
+ * Returns the offset after the last byte written.
+ */
 export function writeChunk(samples: SampleColumns, from: number, to: number, bytes: Uint8Array, at: number): number {
   const { timesMs, values, halves } = samples;
   const decimals = countDecimals(values, from, to);
@@ -141,7 +144,7 @@ function writeDifferences(writer: WholeNumberWriter, numbers: Float64Array, from
   for (let at = from + 1; at < to; at++) writer.write(numbers[at]! - numbers[at - 1]! - median);
 }
 
-/** Reads what `writeDifferences` has written. The first number must be there. */
+/** Decodes what `writeDifferences` wrote. The caller must already have put the first number in `into[from]`. */
 function readDifferences(reader: WholeNumberReader, into: Float64Array, from: number, to: number): void {
   if (to - from < 2) return;
   const median = reader.read();

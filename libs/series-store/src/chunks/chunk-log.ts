@@ -124,7 +124,7 @@ export class ChunkLog {
     const needed = MAX_HEADER_BYTES + chunkBytes;
     let block = this.blocks.at(-1);
     if (block === undefined || this.used + needed > BLOCK_BYTES) {
-      // A chunk that is larger than a block has one of its own.
+      // A chunk that is larger than the usual block size gets an oversized block to itself.
       block = { bytes: new Uint8Array(Math.max(BLOCK_BYTES, needed)), firstMs, lastMs };
       this.blocks.push(block);
       this.totalBytes += block.bytes.length;

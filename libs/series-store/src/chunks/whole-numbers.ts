@@ -1,7 +1,10 @@
-/** Codes below this one stand for a run of zeros. The highest of them is followed by the count of additional zeros. */
+/**
+ * Codes 0 to 15 stand for a run of 1 to 16 zeros, and higher codes for nonzero integers. Code 15 is followed by the
+ * count of additional zeros.
+ */
 const ZERO_CODES = 16;
 
-/** Writes whole numbers between −2^51 and 2^51. Small ones take a byte, and so do up to 15 zeros in a row. */
+/** Encodes integers between −2^51 and 2^51. A small integer takes one byte, and so does a run of up to 15 zeros. */
 export class WholeNumberWriter {
   /** Zeros that are not written yet. */
   private zeros = 0;
@@ -21,7 +24,7 @@ export class WholeNumberWriter {
     this.at = writeVarint(this.bytes, this.at, encodeZigzag(number) - 1 + ZERO_CODES);
   }
 
-  /** Call it after the last number. */
+  /** Writes out the pending run of zeros. Call this after writing the last number. */
   finish(): void {
     const zeros = this.zeros;
     if (zeros === 0) return;

@@ -21,7 +21,7 @@ export class AppendedFile {
     return this.writtenBytes;
   }
 
-  /** Appends all of it or nothing. Throws if the disk is full or fails. */
+  /** Appends either all of the bytes or none of them. Throws if the disk is full or fails. */
   append(bytes: Buffer): void {
     try {
       for (let written = 0; written < bytes.length;) {
@@ -56,7 +56,7 @@ export class AppendedFile {
   /** Resolves when everything that was appended before is on disk, not only in the memory of the operating system. */
   sync(): Promise<void> {
     const next = (): Promise<void> => syncData(this.file);
-    // One after the other, so that none is running when the file is closed.
+    // Syncs run in sequence, so a caller that awaits the last sync can safely close the file.
     return (this.synced = this.synced.then(next, next));
   }
 

@@ -29,7 +29,7 @@ export interface ReadSamples {
 export class LastValues {
   /** The last values, indexed by series ID. */
   private values = new Float64Array(1_024);
-  /** Low and high half of each value: a NaN may lose its bits outside of typed arrays. */
+  /** The same memory as `values`, as two 32-bit words per value. Copying words preserves a stale marker's NaN bits. */
   private halves = new Uint32Array(this.values.buffer);
   /** The decimal places of each series' differences, taken from the last value that was written in full. */
   private decimals = new Uint8Array(1_024).fill(UNKNOWN);
@@ -47,7 +47,7 @@ export class LastValues {
     this.decimals.fill(UNKNOWN);
   }
 
-  /** Writes the values of samples. `halves` has two numbers for each sample; `which` are the samples to write. */
+  /** Encodes the samples at the batch indexes in `which`. `halves` holds each sample's value as two 32-bit words. */
   write(into: ByteWriter, series: Uint32Array, which: Uint32Array, halves: Uint32Array): void {
     const count = which.length;
     into.reserve(9 * count + 1);
@@ -64,8 +64,8 @@ export class LastValues {
   }
 
   /**
-   * Reads the values of samples, whose series and times are in `series` and `timesMs`, and adds them to a batch. Leaves
-   * out samples whose value depends on one that was lost, or whose labels were lost.
+   * Decodes the values for the given series and timestamps, and adds the samples to a batch. Skips a sample if file
+   * corruption destroyed its series' labels, or the earlier value that its delta refers to.
    */
   read(from: ByteReader, { series, timesMs, count }: ReadSamples, table: SeriesTable, into: SampleBatch): void {
     const codes = from.take(Math.ceil(count / 4));

@@ -67,7 +67,8 @@ export function* loadChunks(file: Buffer, store: MemorySeriesStore, tables: Know
 }
 
 /**
- * A cache of the series tables of the previous chunk file's blocks. Most blocks of the next file have the same ones.
+ * A cache of the series tables (the labels of a block's series) in the previously loaded chunk file. Most blocks of the
+ * next file have identical tables, so their series don't have to be looked up in the store again.
  */
 export class KnownTables {
   private before = new Map<number, KnownTable>();
@@ -95,7 +96,7 @@ interface KnownTable {
   readonly found: FoundSeries;
 }
 
-/** The placeholder ID for a series whose labels were lost. No series in the store has it. */
+/** The placeholder ID for a series whose labels were lost to file corruption. No real series has this ID. */
 const NONE = 2 ** 32 - 1;
 
 /** Finds the series of a file in the store, or creates them. */
@@ -122,7 +123,7 @@ class FoundSeries {
     }
   }
 
-  /** Whether the store still has all series of the file. At startup, it may remove some to make room for others. */
+  /** Returns whether the store still has all of the file's series. It may evict some at startup to make room. */
   areIn(store: MemorySeriesStore): boolean {
     return this.numbers.every((series) => store.has(series));
   }

@@ -1,6 +1,6 @@
 import { ensureLength } from '../columns';
 
-/** The base-2 logarithm of the number of IDs per page. */
+/** Store IDs are mapped in fixed-size groups called pages. Each page covers 2^PAGE_BITS consecutive IDs. */
 const PAGE_BITS = 8;
 const PAGE_NUMBERS = 1 << PAGE_BITS;
 

@@ -15,13 +15,14 @@ export interface LogPosition {
 
 /** Samples that were stored together. Valid until the next call of `next`. */
 export interface LogBatch {
-  /** Where to continue after them. */
+  /** The log position right after these samples, where reading continues. */
   readonly end: LogPosition;
   /** The samples. Their series IDs are local to the log file, and differ from those of the store. */
   readonly samples: SampleBatch;
   labels(series: number): Labels;
 }
 
+/** Callbacks through which a `LogFollower`, which tails the write-ahead log, reports to the store. */
 export interface FollowerEvents {
   /** Called with the number of write-ahead log files that were removed before they were read, or cannot be read. */
   missed(parts: number): void;
@@ -36,7 +37,7 @@ const READ_BYTES = 1_024 * 1_024;
  */
 export class LogFollower {
   private log: FollowedLog | null = null;
-  /** The oldest part whose log must be kept for this follower. */
+  /** The sequence number of the oldest log file that must stay on disk for this follower. */
   neededPart: number;
 
   constructor(
@@ -57,7 +58,7 @@ export class LogFollower {
     }
   }
 
-  /** Call it when a restart would continue at this position: logs before it are no longer needed. */
+  /** Allows log files before this position to be deleted. Call it once a restart would resume from the position. */
   release({ part }: LogPosition): void {
     this.neededPart = part;
   }

@@ -7,7 +7,7 @@ import { getRangeStart, getSeriesRange, REPLACES_NEWER } from './log-writer';
 import { ByteReader, type FilePart, readRecord, RECORD_MARKERS } from './records';
 import { SeriesTable } from './series-table';
 
-/** A record whose new series were read, but not its samples yet. */
+/** A partly decoded write-ahead log record: its series definitions have been read, but its samples haven't. */
 export interface LogRecord {
   /** When the record was written, epoch ms. */
   readonly nowMs: number;
@@ -48,7 +48,7 @@ export class LogReader {
     return from.isOverrun ? null : { nowMs, range, lastMs, content, start };
   }
 
-  /** Calls `use` with each run of series (`end` exclusive) that have a sample in a record. */
+  /** Calls `use` with each run of consecutive series IDs (`end` exclusive) that have a sample in the record. */
   seriesIn({ content, start }: LogRecord, use: (first: number, end: number) => void): void {
     readRuns(new ByteReader(content, start), this.table.seriesCount, use);
   }
@@ -123,10 +123,13 @@ function readNewestTime(from: ByteReader, count: number, nowMs: number): number 
   return newestMs;
 }
 
-/** What is in a log. */
+/** The contents of one write-ahead log file, with the samples still encoded. */
 interface LogContent {
   readonly reader: LogReader;
-  /** The records of each range of series, in order. Null for one that cannot be read: its range is not known. */
+  /**
+   * The log's records in order, grouped by range of series IDs. Null stands for a corrupt record, which is listed under
+   * every range because its own range is unknown.
+   */
   readonly ranges: ReadonlyMap<number, readonly (LogRecord | null)[]>;
   readonly corruptParts: readonly FilePart[];
   /** When its first record was written, epoch ms; -Infinity if it has none. */
@@ -185,9 +188,9 @@ export function* readLogSeries({ reader, ranges }: LogContent, use: UseSamples):
   }
 }
 
-/** Regroups the samples of one range by series, because the log stores them in time order. */
+/** Regroups the samples of one range of series IDs by series, because the log stores them in time order. */
 class SeriesOfRange {
-  /** Where the samples of each series start, and the end of what it has so far. */
+  /** For each series, the start and the current end of its samples in `samples`. */
   private readonly starts: Uint32Array;
   private readonly ends: Uint32Array;
 

@@ -12,6 +12,7 @@ export interface LogState {
   readonly pairs: LocalNumbers;
 }
 
+/** Returns the state of a new write-ahead log file, which hasn't defined any series or label pairs yet. */
 export const emptyLog = (): LogState => ({
   series: new LocalNumbers(),
   pairs: new LocalNumbers(),
@@ -31,7 +32,7 @@ export function getSeriesRange(series: number): number {
   return series >>> RANGE_BITS;
 }
 
-/** The first series of a range. */
+/** Returns the first series ID in a range of 2,048 IDs. The inverse of `getSeriesRange`. */
 export function getRangeStart(range: number): number {
   return range << RANGE_BITS;
 }
@@ -39,12 +40,12 @@ export function getRangeStart(range: number): number {
 /** Encodes write-ahead log records. Each one defines any new series, followed by samples from one batch. */
 export class LogWriter {
   private readonly recordWriter = new ByteWriter();
-  /** Empty after a start, so the next value of each series is written with all bits. */
+  /** The last value written for each series. Empty after a restart, so the next values are written in full. */
   private readonly last = new LastValues();
   /** The samples to write, ordered by range: the IDs of their series in the log, and their places in the batch. */
   private series = new Uint32Array(256);
   private which = new Uint32Array(256);
-  /** How many series are in the records so far. */
+  /** How many series the records written so far have defined. */
   private known: number;
 
   constructor(
@@ -85,7 +86,7 @@ export class LogWriter {
     return count;
   }
 
-  /** Orders the samples by range, and within a range as in the batch. */
+  /** Sorts the samples by their range of series IDs, keeping the batch's order within each range. */
   private order({ series }: SampleBatch, count: number): void {
     const numberOf = (at: number): number => this.state.series.toLocal(series[at]!);
     const which = this.which.subarray(0, count);
@@ -100,7 +101,7 @@ export class LogWriter {
     const into = this.recordWriter;
     const numbers = this.series.subarray(start, end);
     const which = this.which.subarray(start, end);
-    // New series of later ranges are in the next records.
+    // Define new series only up to the end of this record's ID range. Later records define the rest.
     const known = Math.max(this.known, Math.min(series.length, getRangeStart(getSeriesRange(numbers[0]!) + 1)));
     writeRecord(into, RECORD_MARKERS.log, () => {
       into.varint(nowMs);

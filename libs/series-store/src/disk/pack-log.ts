@@ -71,7 +71,7 @@ class BlockWriter {
     return this.series.length;
   }
 
-  /** Adds a chunk. Those of a series must follow each other. */
+  /** Adds a chunk to the block. All chunks of a series must be added consecutively. */
   add(series: number, { firstMs, lastMs, count, bytes }: Chunk): void {
     const into = this.chunks;
     const isNew = this.series.toLocal(series) < 0;
@@ -101,11 +101,12 @@ class BlockWriter {
   }
 }
 
-/** The bytes of the table with a block's series. Equal bytes mean equal series. */
+/** Returns the encoded series table (the series' labels) of a chunk file block. Equal bytes mean equal series. */
 export function getTableBytes(content: Buffer): Buffer {
   return content.subarray(4, 4 + content.readUInt32LE(0));
 }
 
+/** Decodes the series table of a chunk file block, as returned by `getTableBytes`. */
 export function readTable(bytes: Buffer): SeriesTable {
   const table = new SeriesTable();
   table.read(new ByteReader(bytes));
@@ -126,7 +127,7 @@ export function readChunks(content: Buffer, use: (series: number, chunk: Chunk) 
     const lastMs = firstMs + from.varint();
     const count = from.varint();
     const length = from.varint();
-    // Creating a part of a `Buffer` takes several times as long.
+    // A plain `Uint8Array` view is several times faster to create than `Buffer.subarray`.
     const bytes = new Uint8Array(content.buffer, content.byteOffset + from.at, length);
     from.at += length;
     use(series, { firstMs, lastMs, count, bytes });

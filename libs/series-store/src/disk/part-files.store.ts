@@ -4,18 +4,19 @@ import { join } from 'node:path';
 import { makeFilesPrivate } from '@tocsin/state/disk/private-files.store';
 import { AppendedFile } from './appended-file.store';
 
-/** The kind of a part's file, which is also its extension. */
+/** A data file's type and extension: a write-ahead log, or the compressed chunks that the log is compacted into. */
 export type PartKind = 'log' | 'chunks';
 
 const FILE = /^(\d{8,})\.(log|chunks)$/;
 
 /**
- * The data files in the directory of a store. Each part has a log, which a chunk file replaces once the part is full.
+ * The files in the store's data directory. Samples are split by time into numbered parts, like Prometheus blocks. Each
+ * part starts as a write-ahead log, and is compacted into a chunk file once it is full.
  */
 export class PartFiles {
   constructor(private readonly directory: string) {}
 
-  /** The files of all parts, in their order. */
+  /** Lists all log and chunk files, sorted by their sequence number. */
   list(): { readonly number: number; readonly kind: PartKind }[] {
     return readdirSync(this.directory)
       .flatMap((name) => {
@@ -51,7 +52,7 @@ export class PartFiles {
     return new AppendedFile(this.getPath(number, 'log'));
   }
 
-  /** Writes a chunk file, which exists only if all of it is on disk. */
+  /** Writes a chunk file atomically: it gets its final name only after all of its data has been synced to disk. */
   async writeChunks(number: number, write: (append: (bytes: Buffer) => void) => Promise<void>): Promise<void> {
     const path = this.getPath(number, 'chunks');
     const unfinished = `${path}.unfinished`;

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { encodeZigzag, decodeZigzag, writeVarint } from '../chunks/whole-numbers';
 
-/** Writes numbers and texts into a buffer that grows and is used again. */
+/** Encodes numbers and strings into a reusable buffer that grows as needed. */
 export class ByteWriter {
   bytes: Buffer;
   length = 0;
@@ -43,7 +43,7 @@ export class ByteWriter {
     this.length = writeVarint(this.bytes, this.length, value);
   }
 
-  /** A whole number. Small ones take one byte, negative or not. */
+  /** Writes a signed integer as a zigzag varint, so that values near zero take one byte. */
   signed(value: number): void {
     this.varint(encodeZigzag(value));
   }
@@ -135,7 +135,7 @@ export const RECORD_MARKERS = {
 /** The size of a record's header: the marker, the content's length, and its CRC32. */
 const HEAD_LENGTH = 12;
 
-/** Adds a record: the content is what `write` adds. */
+/** Appends a framed record: a header with the marker, length, and checksum, followed by whatever `write` appends. */
 export function writeRecord(into: ByteWriter, marker: Buffer, write: () => void): void {
   const start = into.length;
   into.append(marker);
@@ -147,7 +147,7 @@ export function writeRecord(into: ByteWriter, marker: Buffer, write: () => void)
   into.bytes.writeUInt32LE(crc32(content), start + 8);
 }
 
-/** A part of a file: the content of a record, or null for bytes that are no valid record. */
+/** A byte range of a data file: either one valid record with its content, or corrupt bytes (`content` is null). */
 export interface FilePart {
   readonly content: Buffer | null;
   readonly start: number;
@@ -155,8 +155,8 @@ export interface FilePart {
 }
 
 /**
- * Returns the record at `start`, or null at the end of the file. For corrupt data, it returns a part without content
- * that extends to the next valid record.
+ * Returns the record at `start`, or null at the end of the file. If the data there is corrupt, returns the byte range
+ * up to the next valid record, with null as its content.
  */
 export function readRecord(file: Buffer, marker: Buffer, start: number): FilePart | null {
   if (start >= file.length) return null;
@@ -176,7 +176,7 @@ function contentAt(file: Buffer, marker: Buffer, start: number): Buffer | null {
   const contentStart = start + HEAD_LENGTH;
   if (contentStart > file.length || file.compare(marker, 0, 4, start, start + 4) !== 0) return null;
   const end = contentStart + file.readUInt32LE(start + 4);
-  // Where the disk lost data there are often zeros, which is also the checksum of an empty content.
+  // Reject empty records: a disk often leaves zeros where it lost data, and zero is a valid checksum for no content.
   if (end > file.length || end === contentStart) return null;
   const content = file.subarray(contentStart, end);
   return crc32(content) === file.readUInt32LE(start + 8) ? content : null;

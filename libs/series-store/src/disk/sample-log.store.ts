@@ -34,10 +34,10 @@ export interface SampleLogOptions {
   readonly log: Log;
 }
 
-/** Writes samples to the log of the newest part. */
+/** Appends samples to the current write-ahead log file, and starts a new file when that file is full. */
 export class SampleLog {
   private open: OpenLog | null = null;
-  /** Null if everything is on disk: an idle process does not wake up for it. */
+  /** The timer for the next fsync. Null while everything is synced, so that an idle process doesn't wake up. */
   private syncTimer: Timer | null = null;
   private closing = Promise.resolve();
   private readonly failure;
@@ -83,8 +83,8 @@ export class SampleLog {
       if (part.startMs === -Infinity) part.startMs = newestMs;
       part.lastMs = Math.max(part.lastMs, newestMs);
     } catch (error) {
-      // The writer now assumes that the lost record's series are defined, so start a new file, which may also work
-      // better.
+      // The writer assumes that the file now defines the new series in the failed record, but it doesn't. Switch to a
+      // new file, where all series are defined again.
       this.startPart();
       return this.failed(isFullError(error) ? FULL : `writing to --storage.path failed: ${describeError(error)}`);
     }
@@ -98,7 +98,7 @@ export class SampleLog {
     return { part: this.open.part.number, offset: this.open.file.size };
   }
 
-  /** Ends the part. The next samples begin a new one. */
+  /** Closes the current log file. The next append starts a new file. */
   startPart(): void {
     if (this.open === null) return;
     const { part, file } = this.open;
@@ -115,7 +115,10 @@ export class SampleLog {
     await this.closing;
   }
 
-  /** Whether all series in the open log still exist. If not, the IDs of their label pairs may be reused. */
+  /**
+   * Returns whether all series in the open log file still exist. If some were removed, the store may reuse the IDs of
+   * their label pairs, which would make the file's ID mapping wrong.
+   */
   refersTo(has: (series: number) => boolean): boolean {
     const series = this.open?.writer.state.series;
     if (series === undefined) return true;
@@ -139,7 +142,7 @@ export class SampleLog {
 
   private isFull({ part, file }: OpenLog, newestMs: number, nowMs: number): boolean {
     const isPast = Math.max(part.lastMs, newestMs) - part.startMs >= this.options.partMs;
-    // The clock was set back since then.
+    // A file that starts in the future means that the system clock has been set back.
     const wasAhead = part.startMs > nowMs + MAX_AHEAD_MS;
     return isPast || wasAhead || file.size > MAX_LOG_BYTES;
   }

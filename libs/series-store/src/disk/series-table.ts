@@ -4,15 +4,15 @@ import type { ByteReader, ByteWriter } from './records';
 
 /** The labels of series, each a list of pairs of name and value. */
 export interface LabelPairs {
-  /** Ordered by name. */
+  /** Returns the IDs of a series' label pairs, ordered by label name. */
   getPairs(series: number): ArrayLike<number>;
   pairName(pair: number): string;
   pairValue(pair: number): string;
 }
 
 /**
- * Writes the series `first` to `end` (exclusive), which are new in a file, and their new pairs. `pairs` are those that
- * the file has already.
+ * Writes the definitions of the series with file-local IDs `first` to `end` (exclusive), along with any label pairs
+ * that the file doesn't define yet. `pairs` tracks the label pairs that the file defines, and is updated.
  */
 export function writeSeries(
   into: ByteWriter,
@@ -56,8 +56,8 @@ function writePairs(into: ByteWriter, labels: LabelPairs, pairs: LocalNumbers, k
 }
 
 /**
- * Writes only the pairs that differ from the previous series, which shares most labels. `newest` is the last pair
- * written.
+ * Writes only those label pair IDs of a series that differ from the previous series, which shares most labels. Each ID
+ * is delta-encoded against `newest`, the last ID written. Returns the new value of `newest`.
  */
 function writePairNumbers(into: ByteWriter, own: readonly number[], before: readonly number[], newest: number): number {
   into.varint(own.length);

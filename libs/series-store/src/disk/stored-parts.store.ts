@@ -3,7 +3,10 @@ import type { AppendedFile } from './appended-file.store';
 import { packLog } from './pack-log';
 import type { PartFiles, PartKind } from './part-files.store';
 
-/** About 15 minutes of samples on disk: a log, a chunk file, or both while a follower still needs the log. */
+/**
+ * About 15 minutes of samples on disk, like a Prometheus block: a write-ahead log file, a compacted chunk file, or both
+ * while remote write forwarding still needs the log.
+ */
 export interface Part {
   readonly number: number;
   readonly kinds: Set<PartKind>;
@@ -50,8 +53,8 @@ export class StoredParts {
   }
 
   /**
-   * Writes the chunk files of full parts. Logs from `neededPart` on stay for their followers. Rejects if one of them
-   * cannot be read, but writes the others.
+   * Compacts every write-ahead log except the current one into a chunk file. Logs numbered `neededPart` or higher are
+   * kept for remote write forwarding. If a log can't be read, compacts the remaining logs and then rejects.
    */
   async pack(current: Part | null, neededPart: number): Promise<void> {
     let failure: Error | null = null;
@@ -75,7 +78,7 @@ export class StoredParts {
   remove(part: Part): void {
     for (const kind of part.kinds) this.removeFile(part, kind);
     this.parts.splice(this.parts.indexOf(part), 1);
-    // A missing number means that samples are missing.
+    // Reuse the sequence number of an empty last file, because log readers treat a gap in the numbers as lost samples.
     if (part.lastMs === -Infinity && part.number === this.nextNumber - 1) this.nextNumber--;
   }
 

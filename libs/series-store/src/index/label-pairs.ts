@@ -1,4 +1,4 @@
-/** A label name with all its pairs. */
+/** A label name, with all values that it has in the index. */
 export interface LabelName {
   readonly name: string;
   /** The ID of the label pair with each value. */
@@ -7,13 +7,13 @@ export interface LabelName {
 
 /** Interns label pairs (a name with a value), and gives each a numeric ID. */
 export class LabelPairs {
-  /** The memory that the texts take. */
+  /** The estimated memory used by label names and values. */
   bytes = 0;
   private readonly byName = new Map<string, LabelName>();
   private readonly nameByPair: LabelName[] = [];
   private readonly values: string[] = [];
   private readonly removed: number[] = [];
-  /** Numbers that new pairs can have. */
+  /** The IDs of removed label pairs that are available for reuse. */
   private readonly free: number[] = [];
   /** The pair that `findOrAdd` returned last. */
   private last = -1;
@@ -38,7 +38,7 @@ export class LabelPairs {
 
   /** Returns a pair's ID, adding the pair if it is new. Copy substrings of larger strings with `copyText` first. */
   findOrAdd(name: string, value: string): number {
-    // Files mostly have the pairs in the order of their IDs.
+    // Fast path: data files loaded at startup mostly list label pairs in ID order, so try the next ID first.
     const next = this.last + 1;
     if (this.values[next] === value && this.nameByPair[next]!.name === name) return (this.last = next);
     const entry = this.byName.get(name) ?? this.addName(name);
@@ -83,7 +83,7 @@ export class LabelPairs {
   }
 }
 
-/** An estimate, with the entries that find the pair. */
+/** Estimates the memory used by a label pair, including the overhead of its lookup entries. */
 function estimateBytes(name: string, value: string): number {
   return name.length + value.length + 64;
 }

@@ -1,8 +1,8 @@
 import { ensureLength } from '../columns';
 
 /**
- * Many lists of numbers in one array, which takes far less memory than an array for each. Lists have numbers from 0 on.
- * A list has room for a power of two; if it needs more, it is moved, and others use its place.
+ * Many lists of integers packed into one typed array, which takes far less memory than an array per list. Lists are
+ * identified by index. Each list's capacity is a power of two; a list that outgrows it moves, and its space is reused.
  */
 export class NumberLists {
   /** List `n` is `numbers[starts[n]]` to `numbers[starts[n] + lengths[n] - 1]`. */
@@ -12,7 +12,7 @@ export class NumberLists {
   /** The size class of each list: class n has room for 2^(n − 1) numbers, and class 0 for none. */
   private sizes = new Uint8Array(64);
   private end = 0;
-  /** Free places by size. */
+  /** For each size class, the offsets in `numbers` of unused regions. */
   private readonly free: number[][] = Array.from({ length: 33 }, () => []);
 
   get bytes(): number {
@@ -40,7 +40,7 @@ export class NumberLists {
     for (let at = start; at < end; at++) if (isKept(numbers[at]!)) numbers[to++] = numbers[at]!;
     this.lengths[list] = to - start;
     const size = sizeFor(to - start);
-    // A list that is only a little too large may grow again.
+    // Shrink only by two size classes or more, because the list may soon grow again.
     if (size + 1 < this.sizes[list]!) this.resize(list, size);
   }
 
@@ -81,7 +81,7 @@ function getCapacity(size: number): number {
   return size === 0 ? 0 : 1 << (size - 1);
 }
 
-/** The smallest size with room for this many numbers. */
+/** Returns the smallest size class whose capacity is at least `length`. */
 function sizeFor(length: number): number {
   return length === 0 ? 0 : 33 - Math.clz32(length - 1);
 }

@@ -19,7 +19,7 @@ export function selectSeries(index: SeriesIndex, matchers: readonly LabelMatcher
   return start === null ? allSeries(index, passes) : seriesWith(index, start.pairs, passes);
 }
 
-/** A matcher, and the pairs that it accepts. A series that matches has exactly one of them. */
+/** The matcher that a search starts from, and the IDs of the label pairs that it matches. */
 interface Start {
   readonly matcher: LabelMatcher;
   readonly pairs: readonly number[];

@@ -11,15 +11,15 @@ export const NO_PAIR = -1;
 const CLEANED_NUMBERS = 100_000;
 
 /**
- * The inverted index of all series. Each series has an ID, which is never reused, and a data row, which is. Its labels
- * are stored as pair IDs, and each pair has a postings list of its series in ascending order.
+ * The inverted index of all series. Each series has an ID, which is never reused, and a row (its index in the
+ * per-series arrays), which is reused. Each label pair has an ID and a postings list of series IDs in ascending order.
  */
 export class SeriesIndex {
   readonly pairs = new LabelPairs();
   readonly numbers = new SeriesNumbers();
-  /** The pairs of each row, ordered by name. */
+  /** The label pair IDs of each series, indexed by row and ordered by label name. */
   readonly labels = new NumberLists();
-  /** The series with each pair. Removed ones stay until `clean`. */
+  /** The series IDs for each label pair. The IDs of removed series stay here until `clean` runs. */
   readonly postings = new NumberLists();
   /** One match cache per matcher position in a selector. */
   private readonly verdicts: PairMatchCache[] = [];
@@ -29,7 +29,7 @@ export class SeriesIndex {
   /** One more than the highest row in use. */
   rows = 0;
   private readonly freeRows: number[] = [];
-  /** Pairs that removed series had. */
+  /** The label pairs whose postings lists still contain removed series. */
   private readonly uncleaned = new Set<number>();
   private readonly found: number[] = [];
 
@@ -38,7 +38,7 @@ export class SeriesIndex {
     return this.rows - this.freeRows.length;
   }
 
-  /** Whether the next series gets the row of a removed one. */
+  /** Whether a removed series has left a row (an index in the per-series arrays) that a new series can reuse. */
   get hasFreeRow(): boolean {
     return this.freeRows.length > 0;
   }
@@ -47,7 +47,7 @@ export class SeriesIndex {
     return this.pairs.bytes + this.labels.bytes + this.postings.bytes + this.identities.bytes;
   }
 
-  /** The row of the series with these labels. */
+  /** Returns the row (the index in the per-series arrays) of the series with these labels, or `NO_ROW`. */
   find(labels: Labels): number {
     const pairs = this.found;
     pairs.length = 0;
@@ -64,7 +64,7 @@ export class SeriesIndex {
     return this.identities.find(pairs);
   }
 
-  /** The pairs of labels, which are created if necessary. */
+  /** Returns the label pair IDs for a label set, ordered by name. Creates any pairs that don't exist yet. */
   pairsFor(labels: Labels): number[] {
     return sortedNames(labels)
       .filter((name) => labels[name] !== '')
@@ -105,7 +105,7 @@ export class SeriesIndex {
     );
   }
 
-  /** The pair of a series with this name, or `NO_PAIR`. */
+  /** Returns the ID of the series' label pair with this label name, or `NO_PAIR` if it lacks the label. */
   findPair(row: number, name: LabelName): number {
     const { numbers, starts, lengths } = this.labels;
     const start = starts[row]!;
@@ -127,7 +127,7 @@ export class SeriesIndex {
     return (this.verdicts[place] ??= new PairMatchCache());
   }
 
-  /** Removes a series. Its row can be used by the next one. */
+  /** Removes a series, and frees its row in the per-series arrays for a new series. */
   remove(row: number): void {
     for (const pair of this.getPairs(row)) this.uncleaned.add(pair);
     this.identities.remove(row);
@@ -158,16 +158,16 @@ export class SeriesIndex {
 const MAX_ROUND = 2 ** 31 - 1;
 
 /**
- * Remembers for a while which label pairs a matcher accepts. Many series have the same pair, and a `Map` would take
- * longer than most regexes.
+ * Caches which label pairs a matcher accepts during one series lookup, because many series share the same pair. It
+ * uses a typed array, because a `Map` lookup would be slower than most regexes.
  */
 export class PairMatchCache {
-  /** For each pair twice the round of the last test, plus 1 if it was accepted. */
+  /** For each label pair, `2 * round` at the time it was last tested, plus 1 if it matched. */
   private marks = new Uint32Array(0);
   private round = 0;
 
   /**
-   * Returns the test for pairs below `pairCount`, which calls `test` once for each. It is valid until the next call.
+   * Returns a memoized version of `test` for label pair IDs below `pairCount`. It is valid until `remember` runs again.
    */
   remember(pairCount: number, test: (pair: number) => boolean): (pair: number) => boolean {
     const marks = (this.marks = ensureLength(this.marks, pairCount));

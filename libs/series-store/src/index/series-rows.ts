@@ -1,15 +1,15 @@
 import { ensureLength } from '../columns';
 import type { NumberLists } from './number-lists';
 
-/** Finds the row of a series by its label pairs: a hash table with open addressing. */
+/** An open-addressing hash table from a series' label pair IDs to its row (its index in the per-series arrays). */
 export class IdentityTable {
-  /** Rows plus 1, and 0 for free places. At most half of the places are taken. */
+  /** The hash table's buckets. Each holds a series' row index plus 1, or 0 if empty. At most half are in use. */
   private places = new Uint32Array(1024);
   private count = 0;
-  /** By row. */
+  /** The hash of each series' label pairs, indexed by row. */
   private hashes = new Uint32Array(1024);
 
-  /** `labels`: the pairs of each row. */
+  /** `labels` holds the label pair IDs of each series, indexed by row. */
   constructor(private readonly labels: NumberLists) {}
 
   get bytes(): number {
@@ -117,7 +117,7 @@ export class SeriesNumbers {
     const page = this.pages[index]!;
     page.rows[series % PAGE_SERIES] = 0;
     page.count--;
-    // The last page still gets new IDs.
+    // Free an empty page of the ID table, unless future series IDs will still fall into that page.
     if (page.count === 0 && this.next >= (index + 1) * PAGE_SERIES) this.pages[index] = undefined;
   }
 }

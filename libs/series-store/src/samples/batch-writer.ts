@@ -6,8 +6,8 @@ import { MAX_AHEAD_MS, type SampleOrigin, OUTCOME, type SampleOutcome, type Samp
 import type { SeriesSamples } from './series-samples';
 
 /**
- * How much older than the newest sample of all series the next sample of a series may be. Source: Prometheus
- * `tsdb.Head`, half of a block.
+ * A sample is too old if it is more than this far behind the newest sample in the whole store.
+ * Source: Prometheus's `tsdb.Head`, which allows half of a block's duration.
  */
 const MAX_AGE_MS = 3_600_000;
 
@@ -60,7 +60,7 @@ export class BatchWriter {
     this.newestMs = newestMs;
   }
 
-  /** Adds samples that were accepted before the start. */
+  /** Restores samples from disk at startup. They aren't validated, because they were accepted before the restart. */
   add({ series, samples, length, replacesNewer }: SampleBatch): void {
     let newestMs = this.newestMs;
     for (let at = 0; at < length; at++) {
@@ -87,8 +87,8 @@ export class BatchWriter {
     const acceptedMs = isInBatch ? samples.timesMs[accepted]! : -Infinity;
     const storedMs = this.samples.lastMs(row);
     const replaces = this.replacesNewer(timeMs, storedMs);
-    // After a longer jump, the log keeps both versions: if the clock was only briefly behind, a restart restores the
-    // right samples.
+    // Record the replacement in the write-ahead log only if the clock went back by at most `MAX_AHEAD_MS`. A larger
+    // jump may be a temporary clock error, so the log keeps the replaced samples and a restart can restore them.
     if (replaces && storedMs <= this.latestMs) batch.replacesNewer = true;
     const lastMs = Math.max(replaces ? -Infinity : storedMs, acceptedMs);
     if (isRecent && timeMs > lastMs) {
@@ -112,7 +112,7 @@ export class BatchWriter {
   private validateOlder(row: number, samples: SampleColumns, at: number, lastMs: number): SampleOutcome {
     const timeMs = samples.timesMs[at]!;
     const isRecent = timeMs >= this.oldestAccepted(MAX_AGE_MS);
-    // The clock was ahead when the last sample came. `store` removes it.
+    // The series' last sample is in the future because the clock was wrong. Accept this sample; `store` drops that one.
     if (isRecent && lastMs > this.latestMs) return OUTCOME.stored;
     const isLate = this.lateMs > 0 && timeMs >= this.oldestAccepted(this.lateMs);
     // Ignore a late stale marker without an error: the series has newer samples, so it hasn't ended.
@@ -143,7 +143,7 @@ export class BatchWriter {
     return haveSameBits(found, 0, samples, at) ? OUTCOME.same : OUTCOME.duplicate;
   }
 
-  /** The oldest time that is accepted of samples that may be older than the newest one by `ageMs`. */
+  /** Returns the oldest acceptable timestamp, given that samples may be up to `ageMs` behind the newest sample. */
   private oldestAccepted(ageMs: number): number {
     return Math.max(this.startMs, Math.min(this.newestMs, this.latestMs) - ageMs);
   }

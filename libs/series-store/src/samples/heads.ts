@@ -1,10 +1,10 @@
 import type { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { ensureLength } from '../columns';
 
-/** Samples that a head has room for. */
+/** The capacity of a head, which is the buffer for one series' newest, uncompressed samples. */
 export const HEAD_SAMPLES = 80;
 
-/** The base-2 logarithm of the number of heads per page. Pages are never moved. */
+/** Heads (per-series sample buffers) are allocated in pages of 2^PAGE_BITS, so growing never copies samples. */
 const PAGE_BITS = 10;
 const PAGE_HEADS = 1 << PAGE_BITS;
 const MAX_OFFSET_MS = 2 ** 32 - 1;
@@ -27,7 +27,7 @@ export class Heads {
     return this.pages.length * PAGE_HEADS * HEAD_SAMPLES * 12;
   }
 
-  /** Makes room for a head. */
+  /** Allocates the sample buffer for the series at this index, if it doesn't exist yet. */
   reserve(head: number): void {
     this.lengths = ensureLength(this.lengths, head + 1);
     this.startsMs = ensureLength(this.startsMs, head + 1);
@@ -77,7 +77,7 @@ export class Heads {
     halves[2 * place + 1] = samples.halves[2 * at + 1]!;
   }
 
-  /** Appends the samples of a head in a time range, both ends included, to `into`. */
+  /** Appends one series' uncompressed samples in an inclusive time range to `into`. */
   read(head: number, fromMs: number, toMs: number, into: SampleColumns): void {
     const { offsetsMs, halves } = this.pages[head >>> PAGE_BITS]!;
     const startMs = this.startsMs[head]!;

@@ -5,17 +5,17 @@ import { ChunkLog, type ChunkPlace, NO_CHUNK } from '../chunks/chunk-log';
 import { ensureLength } from '../columns';
 import { HEAD_SAMPLES, Heads } from './heads';
 
-/** The newest samples stay in the head, so that most rules need no chunk: 5 minutes of samples every 15 seconds. */
+/** How many of a series' newest samples stay uncompressed (5 minutes at 15s), so that most rules decode no chunks. */
 const RECENT_SAMPLES = 20;
 const CHUNK_SAMPLES = HEAD_SAMPLES - RECENT_SAMPLES;
 
-/** Samples from disk whose loading is deferred until one of their rows is used. */
+/** Samples from disk whose loading is deferred until one of their series, identified by `rows`, is used. */
 interface Waiting {
   readonly rows: readonly number[];
   readonly add: () => void;
 }
 
-/** Late samples of a series that are kept before they are merged into its chunks. */
+/** How many out-of-order samples are buffered per series before they are merged into its chunks. */
 const MAX_LATE = 64;
 
 /**
@@ -60,24 +60,24 @@ export class SeriesSamples {
     this.chunkSizes = ensureLength(this.chunkSizes, row + 1);
     this.waitingOf = ensureLength(this.waitingOf, row + 1);
     this.reset(row);
-    // A target's series get their samples together. Varying the first chunk's size keeps their heads from all filling
-    // up at the same time.
+    // A target's series get their samples together. Varying the first chunk's size keeps them from all being compressed
+    // during the same scrape.
     this.chunkSizes[row] = 1 + (row % CHUNK_SAMPLES);
   }
 
-  /** Calls `add`, which adds samples of these rows, before one of the rows is used. */
+  /** Defers loading samples from disk: `add` runs the first time that any of the series in `rows` is used. */
   addWhenUsed(rows: readonly number[], add: () => void): void {
     for (const row of rows) this.completeRow(row);
     this.waiting.set(++this.lastWaiting, { rows, add });
     for (const row of rows) this.waitingOf[row] = this.lastWaiting;
   }
 
-  /** Whether no samples are waiting for the use of this row; without one, of any row. */
+  /** Returns whether all deferred samples have been loaded for the series in `row`, or for all series by default. */
   isComplete(row?: number): boolean {
     return row === undefined ? this.waiting.size === 0 : this.waitingOf[row] === 0;
   }
 
-  /** Adds all samples that are waiting. */
+  /** Loads all samples whose loading from disk was deferred. */
   *complete(): Sliced<void> {
     for (const { rows } of this.waiting.values()) {
       this.completeRow(rows[0]!);
@@ -100,7 +100,7 @@ export class SeriesSamples {
     this.lastMsOf[row] = timeMs;
   }
 
-  /** Inserts a sample that is older than `lastMs`. There must be none at its time. */
+  /** Inserts an out-of-order sample. The series must not already have a sample with the same timestamp. */
   insert(row: number, samples: SampleColumns, at: number): void {
     let late = this.late.get(row);
     if (late === undefined) this.late.set(row, (late = new SampleColumns(8)));
@@ -120,8 +120,8 @@ export class SeriesSamples {
   }
 
   /**
-   * Adds a sample, unless the series has one at its time. Uses all of the head, because compressing takes longer than
-   * everything else here.
+   * Restores a sample from disk, unless the series already has a sample at that time. Unlike `append`, it fills the
+   * uncompressed buffer completely before compressing, because compression is the slowest step of loading.
    */
   add(row: number, samples: SampleColumns, at: number): void {
     const timeMs = samples.timesMs[at]!;
@@ -143,7 +143,7 @@ export class SeriesSamples {
     this.lastMsOf[row] = chunk.lastMs;
   }
 
-  /** Merges late samples into the others. */
+  /** Merges a series' buffered out-of-order samples into its regular samples. */
   mergeLate(row: number): void {
     if (this.late.has(row)) this.rewrite(row, Infinity);
   }
@@ -180,7 +180,7 @@ export class SeriesSamples {
     this.late.delete(row);
   }
 
-  /** Compresses the oldest samples of the head to a chunk. */
+  /** Moves the oldest `count` uncompressed samples of a series into a new compressed chunk. */
   private compress(row: number, count: number): void {
     const head = this.head;
     head.clear();
@@ -190,7 +190,7 @@ export class SeriesSamples {
     this.chunkSizes[row] = CHUNK_SAMPLES;
   }
 
-  /** Merges late samples into the others, without those after `toMs`. */
+  /** Rewrites a series' recent samples, merging in its out-of-order samples and dropping any after `toMs`. */
   private rewrite(row: number, toMs: number): void {
     const firstLateMs = this.late.get(row)?.timesMs[0] ?? Infinity;
     const { firstMs, previous } = this.unchangedBefore(row, Math.min(firstLateMs, toMs));
@@ -203,8 +203,8 @@ export class SeriesSamples {
   }
 
   /**
-   * Returns the first sample to rewrite if those from `timeMs` on change, and the chunk before it. Replaced chunks are
-   * freed much later, so it is best if only the head changes.
+   * Returns the time to rewrite a series from if its samples change from `timeMs` on, and the last chunk to keep. It
+   * rewrites as little as possible, because the memory of replaced chunks is only freed much later.
    */
   private unchangedBefore(row: number, timeMs: number): { readonly firstMs: number; readonly previous: ChunkPlace } {
     const lastChunk = this.lastChunks[row]!;
@@ -227,7 +227,7 @@ export class SeriesSamples {
   }
 }
 
-/** Inserts a sample of other columns by its time. */
+/** Inserts sample `at` of `from` into `into`, keeping `into` sorted by time. */
 function insertSample(into: SampleColumns, from: SampleColumns, at: number): void {
   const { length } = into;
   const timeMs = from.timesMs[at]!;
