@@ -32,7 +32,10 @@ export interface OwnServer {
 
 /** A handle to the running built-in metrics store. */
 export interface RunningMetrics extends MetricsStore {
-  /** Scrapes these servers as the job `tocsin`, if `scrapesSelf` is set. Until then, results of queries are partial. */
+  /**
+   * Starts scraping these servers as the job `tocsin`, if `scrapesSelf` is set. With that option, rule results are
+   * marked as partial until this is called, because Tocsin's own metrics are still missing.
+   */
   scrapeSelf(servers: readonly OwnServer[]): Promise<void>;
   /** Returns the stored groups of pushed metrics. Throws if the thread is not running. */
   listPushedGroups(): Promise<readonly PushedGroupRow[]>;
@@ -79,7 +82,7 @@ export async function startMetrics(
   const reload = async (text: string): Promise<string | null> => {
     const result = await thread.call('reload', text);
     const error = result.kind === 'done' ? result.value : null;
-    // If the thread has ended, the next one uses it.
+    // Keep the new text even if the thread was down, so that the restarted thread gets the new configuration.
     if (error === null) configText = text;
     return error;
   };

@@ -3,9 +3,9 @@ import type { WireMessage } from '@tocsin/common/protobuf/wire-message';
 import type { Point } from './metric-family';
 
 /**
- * The protobuf field numbers of a native histogram's parts. Each of `zero`, `negative`, and `positive` is the first of
- * three consecutive fields: width, integer count, and float count for the zero bucket; spans, delta counts, and float
- * counts for the two sides.
+ * The protobuf field numbers of a native histogram. `zero` is the first of three consecutive fields: the zero bucket's
+ * width, integer count, and float count. `negative` and `positive` each start a similar run: spans, delta counts, and
+ * float counts.
  */
 export type NativeFields = Readonly<Record<'schema' | 'zero' | 'negative' | 'positive', number>> & {
   readonly customBounds?: number;
@@ -14,15 +14,15 @@ export type NativeFields = Readonly<Record<'schema' | 'zero' | 'negative' | 'pos
 const CUSTOM_SCHEMA = -53;
 
 /**
- * The exponent range of the bounds that every histogram gets, even where it has no observations yet. Without them, `sum
- * by (le)` would miss instances, and `rate` would miss the first observations of each bucket.
+ * The range of exponents for the power-of-2 bucket bounds that every converted histogram gets, even for empty buckets.
+ * Otherwise `sum by (le)` would miss instances, and `rate` would miss the first observations of each bucket.
  */
 const USUAL = { seconds: [-10, 16], others: [-4, 32] } as const;
 
 /** Bounds extend past the usual range to cover all observations, up to this exponent. */
 const MAX_EXPONENT = 64;
 
-/** A histogram of a few bytes becomes dozens of samples, so the size of a body does not limit the work. */
+/** The bucket limit per request. The body size limit isn't enough, because a few bytes expand to dozens of buckets. */
 const MAX_BUCKETS = 1_000_000;
 
 /** Converts the native histograms of one request or scrape to classic histograms. */
@@ -71,7 +71,8 @@ export class ClassicBuckets {
     if (!(zeros >= 0)) throw new WireError('the zero bucket has a negative count');
     const middle: Point[] = zeros > 0 ? [[width >= 2 ** -MAX_EXPONENT ? width : 0, zeros]] : [];
     const buckets = [...below, ...middle, ...above].sort(([a], [b]) => a - b);
-    // Buckets of a negative schema are wider than a power of 2. Nothing is known about bounds within them.
+    // With a negative schema, a native bucket spans several powers of 2. Skip the bounds that fall inside a bucket,
+    // because their counts are unknown.
     const step = 2 ** Math.max(0, -schema);
     let [first, last]: readonly [number, number] = /seconds/.test(name) ? USUAL.seconds : USUAL.others;
     for (const [bound] of buckets.filter(([bound]) => bound !== 0)) {

@@ -35,13 +35,13 @@ export interface ExpectedKeys {
   endOfExpected(start: number): number;
 }
 
-/** How the formats differ. */
+/** The parsing rules in which the Prometheus text format and OpenMetrics differ. */
 export interface FormatRules {
   /** The values that a `TYPE` line may have. */
   readonly types: readonly string[];
   /** Decodes the text of a metadata line, removing the format's escapes. */
   readonly metadataText: (field: keyof MetadataEntry, text: string) => string;
-  /** See `SeriesNameOptions`. */
+  /** Whether to apply OpenMetrics's stricter rules for whitespace and commas. */
   readonly isStrict: boolean;
 }
 
@@ -69,7 +69,7 @@ export abstract class ExpositionParser {
   timeMs = 0;
   /** The offset of the first unread byte. */
   protected at = 0;
-  /** The last `TYPE`. As in Prometheus, it applies to all samples until the next one, also to other metrics. */
+  /** The type from the last `TYPE` line. As in Prometheus, it applies to all later samples, even of other metrics. */
   private type = 'unknown';
   /** The metadata lines since the last sample. */
   private readonly metadataLines: MetadataLine[] = [];

@@ -20,6 +20,7 @@ export interface MetricFamily {
 /** One label set of a metric family, with either a single value or the parts of a histogram or summary. */
 export type Metric = PlainMetric | Distribution;
 
+/** A counter, gauge, or untyped metric: one label set with a single value. */
 export interface PlainMetric {
   readonly labels: Labels;
   readonly value: number;
@@ -44,7 +45,7 @@ export type ParsedFamilies =
   | { readonly ok: true; /** By name. */ readonly families: ReadonlyMap<string, MetricFamily> }
   | { readonly ok: false; readonly error: string };
 
-/** Whether metrics of this type are distributions, which become several series. */
+/** Returns whether this type is a summary or histogram, whose metrics each expand to several series. */
 export function isDistribution(type: MetricType): boolean {
   return type === 'SUMMARY' || isHistogram(type);
 }

@@ -21,8 +21,8 @@ import {
 } from './tokens';
 
 /**
- * Returns a parser for a scrape response. `keys` is an optional speedup: the target's known series, which must be
- * reading from the same bytes.
+ * Returns a parser for a scrape response. `keys` is an optional cache of the target's series, which speeds up parsing
+ * by predicting each line's name and labels. The cache must already point at the same `bytes`.
  */
 export function parseExposition(
   bytes: Uint8Array,
@@ -41,8 +41,8 @@ const TEXT_RULES: FormatRules = {
 };
 
 /**
- * Reads Prometheus's text format 0.0.4 and 1.0.0, as Prometheus reads what it scrapes: more leniently than what is
- * pushed.
+ * A parser for scrape responses in Prometheus's text format 0.0.4 and 1.0.0. Like Prometheus's scrape parser, it is
+ * more lenient than the parser for pushed metrics.
  */
 class TextReader extends ExpositionParser {
   next(): boolean {

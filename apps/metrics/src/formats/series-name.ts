@@ -16,6 +16,7 @@ import {
   unescapeLabel,
 } from './tokens';
 
+/** The labels parsed from a series such as `up{job="x"}`, or the reason why its syntax is invalid. */
 export type SeriesNameRead =
   | { readonly ok: true; /** With `__name__`. */ readonly labels: Labels }
   | { readonly ok: false; readonly reason: string };

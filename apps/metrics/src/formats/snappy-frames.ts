@@ -10,6 +10,7 @@ const IDENTIFIER = 'sNaPpY';
 const CHECKSUM_BYTES = 4;
 const MAX_CHUNK_BYTES = 65_536;
 
+/** The decompressed contents of a framed Snappy stream, or the reason why it was rejected. */
 export type FramesRead =
   { readonly ok: true; readonly bytes: Uint8Array } | { readonly ok: false; readonly reason: 'invalid' | 'too long' };
 

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 
-// The parts of a line of Prometheus's text format and of OpenMetrics, in bytes. Ends are exclusive.
+// Byte-level scanning helpers for Prometheus's text format and OpenMetrics. All end offsets are exclusive.
 
 export const LINE_FEED = 10;
 export const BLANK = 32;
@@ -86,7 +86,7 @@ export function decodeUtf8(bytes: Uint8Array, start: number, end: number): strin
   return Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start).toString();
 }
 
-/** Whether this ASCII text starts here. */
+/** Returns whether the bytes at offset `start` begin with this ASCII string. */
 export function startsWith(bytes: Uint8Array, start: number, text: string): boolean {
   for (let at = 0; at < text.length; at++) if (bytes[start + at] !== text.charCodeAt(at)) return false;
   return true;

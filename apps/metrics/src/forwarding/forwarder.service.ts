@@ -13,6 +13,7 @@ const PAUSE_MS = 1_000;
 /** How long to wait after a failed read. The log is then reread from its start, where the series labels are. */
 const RETRY_MS = 30_000;
 
+/** The dependencies of a `Forwarder`, which sends stored samples to one remote write target. */
 export interface ForwarderParts {
   readonly target: RemoteWriteTarget;
   readonly follower: Pick<LogFollower, 'next' | 'close'>;
@@ -24,20 +25,21 @@ export interface ForwarderParts {
 }
 
 /**
- * Sends all stored samples to a remote write target, in the order of the log.
+ * Tails the write-ahead log, and sends all samples to one remote write target.
  *
- * A round has at most one sample of each series, so that its requests can be sent at the same time.
+ * Samples are sent in batches called rounds. A round has at most one sample per series, so its requests can be sent
+ * concurrently without reordering any series.
  */
 export class Forwarder {
   private readonly stopping = new AbortController();
   private readonly limits: WriteLimits;
   private readonly running: Promise<void>;
-  /** Encoded samples of the round, by series. */
+  /** The encoded samples to send next, keyed by series ID. */
   private readonly round = new Map<number, { readonly bytes: Uint8Array; readonly atMs: number }>();
-  /** The labels of series in the current part of the log, encoded; null if relabeling drops the series. */
+  /** The encoded labels of each series in the current write-ahead log file. Null if relabeling drops the series. */
   private readonly labels = new Map<number, EncodedLabels | null>();
   private part = -1;
-  /** The position after the last batch whose samples have all been sent or added to the round. */
+  /** The log position after the last batch whose samples have all been sent or buffered for sending. */
   private end: LogPosition | null = null;
   private readonly rejections;
   private readonly readFailure;
@@ -97,7 +99,10 @@ export class Forwarder {
     }
   }
 
-  /** Adds a batch to the round, sending the round whenever it fills up. Returns false if the forwarder was stopped. */
+  /**
+   * Buffers a batch's samples for sending. Flushes the buffer whenever it is full or a series repeats. Returns false if
+   * the forwarder was stopped.
+   */
   private async add({ samples: { series, samples }, end, labels }: LogBatch): Promise<boolean> {
     if (end.part !== this.part && !(await this.send())) return false;
     if (end.part !== this.part) this.labels.clear();
@@ -127,7 +132,7 @@ export class Forwarder {
     return getOrAdd(this.labels, series, () => this.parts.target.encodeSeriesLabels(labels(series)));
   }
 
-  /** Sends the round and saves the position. Returns false if the forwarder was stopped first. */
+  /** Sends the buffered samples and saves the log position. Returns false if the forwarder was stopped first. */
   private async send(): Promise<boolean> {
     const { target, metrics, save } = this.parts;
     if (this.round.size > 0) {

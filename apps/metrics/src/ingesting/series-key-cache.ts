@@ -15,8 +15,9 @@ export const DROPPED = -2;
 const UNUSED_MS = 10 * 60_000;
 
 /**
- * A cache from series keys (the raw bytes of name and labels) to series IDs, which avoids creating strings. Senders and
- * targets keep their order, so it first tries the key that came next last time. It may evict any key.
+ * A cache from series keys (the raw bytes of name and labels) to series IDs, which avoids creating strings. Series
+ * usually arrive in the same order each time, so a lookup first tries the key that came next last time. Any key may be
+ * evicted.
  *
  * Use one instance per scrape target, and replace it when the target's labels or relabeling change: the same bytes must
  * always mean the same series.
@@ -30,9 +31,9 @@ export class SeriesKeyCache implements ExpectedKeys {
   // The key that `find` was last asked for.
   private start = 0;
   private end = 0;
-  /** That key's index if it is cached but its series has left the store, and `ROOT` otherwise. */
+  /** The index of the key that `find` just missed, if it is cached but its series was removed. Otherwise `ROOT`. */
   private outdated = ROOT;
-  /** The key that `endOfExpected` found, and where; otherwise `ROOT`. */
+  /** The predicted key that `endOfExpected` matched, and its offset in the buffer. `ROOT` if there was no match. */
   private expected = ROOT;
   private expectedAt = 0;
 
@@ -110,7 +111,7 @@ export class SeriesKeyCache implements ExpectedKeys {
     this.last = key;
   }
 
-  /** Forgets unused keys, and makes a table of twice the size that the others need. */
+  /** Evicts unused keys by copying the recently used keys to a new table with twice the space that they need. */
   private makeRoom(length: number): void {
     const old = this.keys;
     const kept = old.usedWithin(UNUSED_MS, this.nowMs);

@@ -1,6 +1,6 @@
 import { hasPassed } from '@tocsin/common/time/set-back';
 
-/** The index that stands for "no key". Its follower is the first key. */
+/** The index that stands for "no key". It is also the head of the predicted key order: see `followers`. */
 export const ROOT = 0;
 
 /**
@@ -19,7 +19,7 @@ export class SeriesKeyTable {
   readonly followers: Uint32Array;
   readonly usedAtMs: Float64Array;
   private readonly hashes: Int32Array;
-  /** Keys by hash; `ROOT` in free slots. */
+  /** The hash table's buckets. Each holds a key's index, or `ROOT` if it is empty. */
   private readonly slots: Uint32Array;
   private readonly bytes: Uint8Array;
   private bytesUsed = 0;
@@ -31,7 +31,7 @@ export class SeriesKeyTable {
     this.text = new DataView(this.bytes.buffer);
     this.starts = new Uint32Array(keys + 1);
     this.lengths = new Int32Array(keys + 1);
-    // No key has this length, so none is found at `ROOT`.
+    // Give the "no key" entry an impossible length, so that it never matches.
     this.lengths[ROOT] = -1;
     this.series = new Int32Array(keys + 1);
     this.followers = new Uint32Array(keys + 1);
@@ -73,7 +73,7 @@ export class SeriesKeyTable {
     return ROOT;
   }
 
-  /** Adds a key for which there is room, and which is not there yet. */
+  /** Adds a new key and returns its index. The caller must check `hasRoomFor` first. */
   add(bytes: DataView, start: number, end: number, series: number): number {
     const key = this.length++;
     this.bytes.set(new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start), this.bytesUsed);

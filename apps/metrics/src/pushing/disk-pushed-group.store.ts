@@ -16,7 +16,7 @@ export class DiskPushedGroupStore implements PushedGroupStore {
   private lastRevision = 0;
   private unreadable = 0;
 
-  /** `check` throws if a text is not a group. */
+  /** `check` validates each serialized group at startup. If it throws, the group is skipped as unreadable. */
   constructor(
     private readonly store: Pick<TableStore, 'textTable' | 'committed'>,
     check: (text: string) => void = () => {},

@@ -8,8 +8,8 @@ import { groupId, type GroupMetric, type KnownPushedGroup, type PushedGroup } fr
 /** An index of all pushed metrics, used to check a push for conflicts with other groups without scanning them. */
 export class MetricIndex {
   /**
-   * The labels of groups, by name and type. There is more than one type if two instances accepted pushes at the same
-   * time.
+   * The grouping labels of the pushed groups that use each metric name, by name and then by type. A name can have
+   * several types if two Tocsin instances accepted conflicting pushes at the same time.
    */
   private readonly types = new Map<string, Map<MetricType, Set<Labels>>>();
   /** The grouping labels of the group that owns each metric, keyed by the metric's ID. */

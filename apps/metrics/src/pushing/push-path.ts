@@ -5,11 +5,11 @@ import { quote } from '@tocsin/go/text/quote';
 import { isValidLabelName, type Labels, createLabels } from '@tocsin/labels/label-set';
 import { RETENTION_LABEL } from './pushed-group';
 
-/** What a path of the push API stands for. */
+/** A parsed request path of the Pushgateway-compatible API. */
 export type PushPath =
   /** `/metrics/job/JOB{/LABEL/VALUE}` */
   | { readonly kind: 'group'; readonly labels: Labels }
-  /** The path of a group that is not valid. */
+  /** A group path with a malformed job name or grouping label. */
   | { readonly kind: 'invalid'; readonly error: string }
   /** `/metrics/job/` */
   | { readonly kind: 'redirect'; readonly to: string }
@@ -39,7 +39,7 @@ export function readPushPath(path: string): PushPath | null {
   if (Object.hasOwn(FIXED, plain)) return { kind: FIXED[plain as keyof typeof FIXED] };
   if (plain === '/metrics/job/') return { kind: 'redirect', to: path.slice(0, -1) };
   if (!plain.startsWith('/metrics/job')) return null;
-  // `+` stays: only forms use it for blanks.
+  // Escape `+` first, because it is literal in a path but `queryUnescape` would turn it into a space.
   const decoded = queryUnescape(plain.replaceAll('+', '%2B'));
   if (!decoded.ok) return { kind: 'invalid', error: decoded.error };
   const group = GROUP.exec(decoded.text);

@@ -7,7 +7,7 @@ import { DiskPushedGroupStore } from './disk-pushed-group.store';
 import type { PushedGroupRow, PushedGroupStore } from './pushed-group.store';
 import { RedisPushedGroupStore } from './redis-pushed-group.store';
 
-/** Decodes the entry of a group of pushed metrics. Evaluators check its text when they load it. */
+/** The decoder for pushed groups in a state snapshot. A group's JSON is validated later, when it is loaded. */
 export const PUSHED_GROUP_ENTRIES = {
   'pushed-group': ([id = '', text = '']: readonly string[]) => {
     if (text === '') throw new Error('a group of pushed metrics is empty');
@@ -29,10 +29,10 @@ export async function* readPushedGroups(
 }
 
 /**
- * Returns the function that adds pushed groups to a state. A group that exists is kept, because its last push is the
- * newer one.
+ * Returns the writers that restore pushed groups from a snapshot. An existing group is not overwritten, because it is
+ * newer than the snapshot.
  *
- * `directory` is that of the built-in metrics store. Call `close` at the end.
+ * `directory` is the data directory of the built-in metrics store. Call `close` when done.
  */
 export function openPushedGroupWriters(backend: Backend, directory: string) {
   let disk: DiskStore | null = null;

@@ -16,6 +16,7 @@ export interface PushedGroupStore {
   write(id: string, revision: number, text: string | null): Promise<GroupWriteResult>;
 }
 
+/** The result of reading pushed groups from their store. Pass `position` to the next read to get later changes. */
 export interface PushedGroupRows {
   /**
    * `all` if `groups` is the complete list, `changed` if it has only the changes, and `lost` if the store has lost data
@@ -46,8 +47,8 @@ export type GroupWriteResult =
   | { readonly kind: 'outdated'; readonly stored: PushedGroupRow | null };
 
 /**
- * Parses a row of the form `REVISION TEXT`, which both stores use. If the row is corrupt, its leading digits still
- * serve as the revision, as in writePushedGroup-2, so that the next push can replace it.
+ * Parses a stored value of the form `REVISION TEXT`. If the value is corrupt, its leading digits still serve as the
+ * revision, just as in the Lua script `writePushedGroup-2`, so that the next push can overwrite it.
  */
 export function parseGroupRow(id: string, value: string): PushedGroupRow {
   const [digits = ''] = /^\d*/.exec(value) ?? [];

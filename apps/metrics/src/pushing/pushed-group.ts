@@ -50,7 +50,7 @@ export function applyPush(
   return { labels, pushedAtMs: nowMs, refusedAtMs: group?.refusedAtMs ?? 0, families: all };
 }
 
-/** Rules wait while a group is stored, so its size is limited. */
+/** The most series in one pushed group. Storing a group blocks rule evaluation, so its size must be limited. */
 export const MAX_SERIES = 200_000;
 export const TOO_LARGE = `a group can have at most ${MAX_SERIES} series, with ${MAX_BODY_BYTES} bytes of names, labels and help: push to several groups`;
 
@@ -70,7 +70,7 @@ export function* checkGroupSize(group: PushedGroup, valueLimit: number): Sliced<
       length += count * name.length;
       for (const label in labels) length += count * (label.length + labels[label]!.length);
       const tooLong = checkLabelLimits(name, labels, valueLimit);
-      // Two series are about the group itself.
+      // Allow two extra series for `push_time_seconds` and `push_failure_time_seconds`.
       if (tooLong !== null || series > MAX_SERIES + 2 || length > MAX_BODY_BYTES) return tooLong ?? TOO_LARGE;
     }
   }
@@ -133,6 +133,7 @@ export interface GroupMetric {
   readonly metric: Metric;
 }
 
+/** A pushed group as held in memory, with a flat list of its metrics. */
 export interface KnownPushedGroup {
   /** Undefined if the stored group is unreadable. */
   readonly group: PushedGroup | undefined;

@@ -75,7 +75,7 @@ const ACCEPTED: PushOutcome = { kind: 'accepted' };
 const FULL: PushOutcome = { kind: 'series_limit' };
 const REMOVED: Change = { group: undefined, metrics: [], outcome: ACCEPTED };
 
-/** Keeps what was pushed, and writes it to the series store: when it arrives, and then at every interval. */
+/** Holds pushed metrics, and appends their values to the series store on each push and again at every interval. */
 export class PushedGroupsService {
   private readonly known = new Map<string, Known>();
   private readonly index = new MetricIndex();
@@ -154,14 +154,18 @@ export class PushedGroupsService {
     return outcomes.find(({ kind }) => kind !== 'accepted') ?? ACCEPTED;
   }
 
-  /** Changes a group after all earlier changes of it. `decide` is called again if another instance has changed it. */
+  /**
+   * Queues a change to a pushed group. `decide` computes the new state, and runs again if another Tocsin instance
+   * modified the group in the meantime.
+   */
   private change(id: string, decide: (before: Known | undefined) => Change | Promise<Change>): Promise<PushOutcome> {
     return this.enqueue(id, async () => {
       for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
         const known = this.known.get(id);
         const { group, metrics, outcome } = await decide(known);
         const series = await runInSlices(findOrCreateSeries(metrics, this.options.sink));
-        // If new groups were stored without any of their series, nothing would limit their number.
+        // Reject a new group if none of its series fit in the store. Otherwise nothing would limit the number of
+        // groups.
         const isRejected = known === undefined && !series.isComplete && series.values.size === 0;
         if (isRejected) return outcome.kind === 'accepted' ? FULL : outcome;
         const result = await this.write(id, known?.revision ?? 0, group);
@@ -172,7 +176,8 @@ export class PushedGroupsService {
         if (result.kind === 'written') this.replace(id, group && { revision: result.revision, group, metrics, series });
         if (result.kind === 'written') this.inMemoryOnly.delete(id);
         else if (group && group !== known?.group && this.options.store.isShared) {
-          // Rules are evaluated without Redis, too. Without this, they would report a job that still pushes as dead.
+          // Redis is down, but rules are still evaluated. Keep the push in memory, or they would report the job as
+          // dead.
           this.replace(id, { revision: known?.revision ?? 0, group, metrics, series });
           this.inMemoryOnly.add(id);
         }
@@ -278,7 +283,7 @@ export class PushedGroupsService {
     }
   }
 
-  /** Removes groups that are no longer stored. Those after `position` were written meanwhile. */
+  /** Drops in-memory groups that the store no longer has, except those written after the read at `position`. */
   private removeOthers(groups: readonly PushedGroupRow[], position: number): void {
     const stored = new Set(groups.map(({ id }) => id));
     for (const [id, { revision }] of this.known) {

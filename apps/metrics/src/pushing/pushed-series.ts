@@ -28,7 +28,7 @@ export function* findOrCreateSeries(metrics: readonly GroupMetric[], sink: Serie
   return { values, isComplete };
 }
 
-/** Whether the store has all series of a group. It removes those without recent samples. */
+/** Returns whether all of a pushed group's series exist in the store, which evicts series without recent samples. */
 export function hasAll(sink: SeriesSink, { values, isComplete }: PushedSeries): boolean {
   if (!isComplete) return false;
   for (const series of values.keys()) if (!sink.has(series)) return false;

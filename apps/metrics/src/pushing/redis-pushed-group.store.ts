@@ -12,10 +12,10 @@ import {
 
 const writePushedGroup = createLuaCommand('writePushedGroup-2', writePushedGroupText);
 
-/** First item of the reply of writePushedGroup-2. */
+/** The status code with which the Lua script `writePushedGroup-2` reports a successful write. */
 const WRITTEN = 1;
 
-/** Default number of changes that are kept. An instance that missed more reads all groups. */
+/** The default length of the Redis stream of changes. An instance that falls further behind rereads all groups. */
 const KEPT_CHANGES = 10_000;
 
 /** Pushed groups in Redis. */
@@ -31,7 +31,8 @@ export class RedisPushedGroupStore implements PushedGroupStore {
   async read(position: number | null): Promise<PushedGroupRows> {
     const stream = this.keys.pushedGroupChanges();
     const { commands } = this.redis;
-    // ioredis sends both in one batch. Rereading the last known change reveals whether the stream was trimmed past it.
+    // ioredis sends both commands together. The range includes the last change that we already know: if that change is
+    // missing, the stream was trimmed and we must reread all groups.
     const [[last], changes] = await Promise.all([
       commands.xrevrange(stream, '+', '-', 'COUNT', 1),
       position === null ? [] : commands.xrange(stream, `${position}-0`, '+'),

@@ -80,7 +80,7 @@ function* byName(samples: readonly Sample[]): Sliced<readonly Sample[]> {
   return yield* sortInSlices(sorted, (a, b) => compareBytes(a.labels['__name__'] ?? '', b.labels['__name__'] ?? ''));
 }
 
-/** Whether the reader understands names in quotes, as Prometheus does since version 3. */
+/** Returns whether the scraper accepts quoted UTF-8 names, as Prometheus does since version 3. */
 function acceptsUtf8Names(accept = ''): boolean {
   return /;\s*escaping=allow-utf-8\b/i.test(accept);
 }

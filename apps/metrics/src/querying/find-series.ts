@@ -117,8 +117,8 @@ function sampleSearch(source: SeriesSource, fromMs: number, toMs: number, nowMs:
 }
 
 /**
- * A label name of a path, in which `U__` announces escapes: `__` is an underscore, `_2e_` the character U+002E. A name
- * with another escape is returned unchanged. Source: Prometheus `model.UnescapeName`.
+ * Decodes a label name from a URL path. After the prefix `U__`, `__` stands for an underscore and `_2e_` for U+002E. A
+ * name with an invalid escape is returned unchanged. Source: Prometheus's `model.UnescapeName`.
  */
 function unescapeName(name: string): string {
   if (!name.startsWith('U__')) return name;

@@ -24,7 +24,7 @@ import { formatQuery, parseQuery } from './syntax-tree';
 
 type Endpoint = (parameters: RequestParameters, context: QueryContext) => QueryResponse | QueryJob;
 
-/** Below `/api/v1/`. */
+/** The endpoint handlers, keyed by their path under `/api/v1/`. */
 const ENDPOINTS: Readonly<Record<string, Endpoint>> = {
   query: instantQuery,
   query_range: rangeQuery,
@@ -42,7 +42,7 @@ const ENDPOINTS: Readonly<Record<string, Endpoint>> = {
 
 const LABEL_VALUES = /^label\/([^/]+)\/values$/;
 
-/** Smaller responses fit into one or two packets. */
+/** Responses below this size aren't compressed, because they already fit in a few packets. */
 const MIN_GZIP_BYTES = 4_096;
 
 const compress = promisify(gzip);

@@ -20,7 +20,7 @@ export interface QueryFailure {
   readonly error: string;
 }
 
-/** A checked request. A `query` evaluates PromQL; a `search` finds series or their labels. */
+/** A validated API request that is ready to run. A `query` evaluates PromQL; a `search` finds series or labels. */
 export interface QueryJob {
   readonly ok: true;
   readonly kind: 'query' | 'search';
@@ -50,7 +50,7 @@ export function getResponseStatus(response: QueryResponse): number {
   return response.ok ? 200 : PROMETHEUS_STATUSES[response.errorType];
 }
 
-/** Source: Prometheus, `annotations.AsStrings`. */
+/** The most warnings, and the most infos, in one response. Source: Prometheus's `annotations.AsStrings`. */
 const MAX_REMARKS = 10;
 
 /** Serializes a response in Prometheus's JSON envelope. */

@@ -95,7 +95,7 @@ function wellFormed(_: string, value: unknown): unknown {
   return typeof value === 'string' ? value.toWellFormed() : value;
 }
 
-/** Texts are encoded in parts of this length, because V8 limits the length of a text. */
+/** Output is converted to bytes in pieces of about this many characters, because V8 limits the length of a string. */
 const PART_LENGTH = 1 << 20;
 
 /** Collects a long text as bytes. */

@@ -4,12 +4,14 @@ import { parseExpression } from '@tocsin/promql/parse-expression';
 import { type Evaluation, startInstant } from '@tocsin/promql-engine/evaluate-query';
 import type { QueryContext } from './query-context';
 
-/** Enough for the rules of large installations. */
+/** The most parsed expressions to cache, which is enough for all rules of a large installation. */
 const MAX_PARSED = 20_000;
 
 /** Evaluates the expressions of rules, and remembers their syntax trees. */
 export class RuleExpressions {
-  /** Rule files were checked when they were read, with the features that the operator allows. */
+  /**
+   * Parses with all experimental features enabled, because disallowed ones were rejected when the rules were loaded.
+   */
   private readonly parse = memoize(MAX_PARSED, (text: string) => parseExpression(text, ALL_FEATURES));
 
   /** Evaluates an expression at `atMs`. Nothing runs, not even parsing, until the generator is first advanced. */

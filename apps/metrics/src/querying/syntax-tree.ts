@@ -120,7 +120,10 @@ function selectorFields({ name, offset, matchers, at, edges }: VectorSelector): 
   };
 }
 
-/** A range, offset or step in whole ms. If it depends on the query, it is 0, and its expression is in another field. */
+/**
+ * Returns the JSON fields for a range, offset, or step, in whole ms. If it is a duration expression rather than a
+ * constant, the value is 0 and the expression goes in a second field, such as `rangeExpr`.
+ */
 function spanFields(name: string, span: TimeSpan): object {
   return typeof span === 'number'
     ? { [name]: Math.trunc(span), [`${name}Expr`]: null }
@@ -135,7 +138,7 @@ function durationTree(duration: DurationOperand): object {
     }
     case 'durationParentheses': {
       const { inner } = duration;
-      // A number has no field for parentheses.
+      // Prometheus's number nodes have no `wrapped` field, so a parenthesized number becomes a unary plus.
       return { ...(inner.kind === 'number' ? operation('+', null, inner) : durationTree(inner)), wrapped: true };
     }
     case 'durationNegation':

@@ -6,12 +6,12 @@ import type { SampleBatch, SeriesSink } from '@tocsin/series-store/series-sink';
 import { type ClassicBuckets, readCount, type NativeFields } from '../formats/classic-buckets';
 import { getSampleLabels, type MetricSample, expandSamples } from '../formats/metric-family';
 
-/** Source: `Histogram` of remote write, the same in 1.0 and 2.0. */
+/** The protobuf field numbers of remote write's `Histogram` message, which are the same in 1.0 and 2.0. */
 export const WRITTEN_FIELDS: NativeFields = { schema: 4, zero: 5, negative: 8, positive: 11, customBounds: 16 };
 
 /**
- * The samples of the classic form of a native histogram; none if it is a stale marker. Throws a `WireError` if it is
- * not valid.
+ * Converts a native histogram to classic `_bucket`, `_sum`, and `_count` samples. Returns no samples for a stale
+ * marker. Throws a `WireError` if the histogram is invalid.
  */
 export function classicSamples(histogram: WireMessage, labels: Labels, buckets: ClassicBuckets): MetricSample[] {
   const sumBits = Buffer.from(histogram.fixed(3));
@@ -20,15 +20,16 @@ export function classicSamples(histogram: WireMessage, labels: Labels, buckets: 
   const sum = histogram.double(3);
   const points = buckets.convert(histogram, labels['__name__'] ?? '');
   const [, observed] = points.pop()!;
-  // Observations of NaN are in no bucket, and floats do not add up exactly. Source: Prometheus `histogram.Validate`.
+  // Compare the count with the bucket total only where they must match: float counts have rounding errors, and NaN
+  // observations are in no bucket. Source: Prometheus's `histogram.Validate`.
   const isRight = histogram.has(2) ? count >= 0 : Number.isNaN(sum) ? observed <= count : observed === count;
   if (!isRight) throw new WireError(`its count is ${count}, but its buckets have ${observed} observations`);
   return expandSamples({ labels, count, sum, points }, 'HISTOGRAM');
 }
 
 /**
- * Tracks the classic series that each native histogram was converted to, so that Tocsin can mark them stale. The sender
- * doesn't know about them.
+ * Tracks the classic series that each native histogram was converted to. Tocsin has to mark those series stale itself,
+ * because the sender only knows the native histogram.
  */
 export class HistogramSeries {
   /** Series IDs, keyed by the histogram's labels and then by bucket bound or name suffix. */

@@ -82,7 +82,7 @@ function createErrorOutcome(status: Outcome['status'], reason: string): Outcome 
   return { status, reason, written: { samples: 0, histograms: 0, exemplars: 0 } };
 }
 
-/** Senders of 2.0 compare these numbers with what they sent. */
+/** Returns the remote write 2.0 headers with the accepted counts, which senders compare with what they sent. */
 function writtenHeaders(written: WrittenCounts): Record<string, string> {
   const entries = Object.entries(written);
   return Object.fromEntries(entries.map(([kind, count]) => [`x-prometheus-remote-write-${kind}-written`, `${count}`]));

@@ -7,7 +7,7 @@ import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import type { ExpectedKeys } from '../formats/exposition-parser';
 import { decodeUtf8 } from '../formats/tokens';
 
-/** The field with labels in a series. */
+/** The protobuf field number of the labels in a `TimeSeries` message. */
 const LABELS = 1;
 const SAMPLE = bytesTag(2);
 const VALUE = 1 * 8 + 1;
@@ -54,8 +54,8 @@ export abstract class WriteRequest {
   }
 
   /**
-   * Advances to the next series, or returns false at the end. `expected` predicts the key, and must be reading from
-   * `keys`.
+   * Advances to the next series, or returns false at the end. `expected` is a cache that predicts the series' encoded
+   * labels to speed up parsing. It must already point at the `keys` buffer.
    */
   nextSeries(expected: ExpectedKeys): boolean {
     const { cursor } = this;
@@ -143,7 +143,7 @@ export abstract class WriteRequest {
    */
   protected abstract readOther(tag: number, start: number, end: number): void;
 
-  /** Sets the key of the series. Its fields from `start` to `end` are labels and perhaps others. */
+  /** Sets `keyStart` and `keyEnd` to the series' encoded labels, given the byte range that has its label fields. */
   protected abstract readKey(start: number, end: number): void;
 
   protected series(): WireMessage {
@@ -174,14 +174,14 @@ export abstract class WriteRequest {
   }
 }
 
-/** By number in the messages of remote write. */
+/** The metric type names, indexed by their enum value in remote write's protobuf messages. */
 const TYPES = ['unknown', 'counter', 'gauge', 'histogram', 'gaugehistogram', 'summary', 'info', 'stateset'];
 
 export function metricType(number: number): string {
   return TYPES[number] ?? 'unknown';
 }
 
-/** 0 for types that remote write does not know. */
+/** Returns remote write's enum value for a metric type name, or 0 (unknown) if there is none. */
 export function metricTypeNumber(type: string): number {
   return Math.max(0, TYPES.indexOf(type));
 }

@@ -25,8 +25,8 @@ const FOLLOW_MS = 1_000;
 const NO_METADATA: MetadataSink = { isKnown: () => true, add: () => undefined };
 
 /**
- * Stores the series of rules. Each rule group is evaluated by one evaluator, but its series are needed by all: by the
- * rules that they evaluate, and by clients.
+ * Stores the series that rules produce, and shares them with the other rule evaluators. Each rule group runs on only
+ * one evaluator, but rules and client queries on every evaluator may need its results.
  */
 export class RecordingService {
   private readonly writer: SampleWriter;
@@ -41,7 +41,7 @@ export class RecordingService {
     this.reads = new PeriodicTask({ clock: options.clock, delayMs: () => FOLLOW_MS, round: () => this.follow() });
   }
 
-  /** Reads what others have written. If that is impossible now, it is retried. */
+  /** Loads the rule results that other evaluators have shared, and then keeps polling for more, even after errors. */
   async start(): Promise<void> {
     if (this.options.stream === null) return;
     await this.follow();
@@ -98,7 +98,7 @@ export class RecordingService {
 export function storeRuleSamples(samples: readonly RuleSample[], sink: SeriesSink): ReadonlyMap<number, string> {
   const rejected = new Map<number, string>();
   const batch = new SampleBatch();
-  /** The index of each sample in the batch. */
+  /** For each sample in the batch, its index in `samples`. */
   const places: number[] = [];
   for (const [at, { labels, value, atMs }] of samples.entries()) {
     const series = sink.getOrCreateSeries(labels);

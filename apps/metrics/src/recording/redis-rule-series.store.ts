@@ -10,7 +10,7 @@ export interface RuleSeriesStream {
   next(): Promise<readonly Uint8Array[] | null>;
 }
 
-/** Entries are kept for at least this time, in milliseconds. An instance that did not read for longer has a gap. */
+/** How long Redis stream entries are kept. An evaluator that doesn't read for longer misses some rule results. */
 const KEPT_MS = 60_000;
 
 /** The most entries to read in one command. */
@@ -23,7 +23,7 @@ export class RedisRuleSeriesStream implements RuleSeriesStream {
   /** ID of the newest entry of this process. */
   private added: string | null = null;
 
-  /** `writer`: identifies the entries of this process. */
+  /** `writer` is a unique ID for this process, which lets it skip its own entries when it reads the stream. */
   constructor(
     private readonly redis: RedisConnection,
     private readonly keys: RedisKeys,

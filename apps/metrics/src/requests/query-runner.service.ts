@@ -12,6 +12,7 @@ export interface QueryLimits {
   readonly maxConcurrency: number;
 }
 
+/** A result together with how long it took to compute. */
 export interface Timed<Result> {
   readonly result: Result;
   readonly durationMs: number;
@@ -35,7 +36,10 @@ export class QueryRunner {
   constructor(
     private readonly clock: Clock,
     private readonly limits: QueryLimits,
-    /** False while samples are still being loaded: then a query changes the store, and must not be ended halfway. */
+    /**
+     * Returns whether a query may be killed mid-step. False while samples are still being loaded from disk, because a
+     * query can then trigger loading, and killing it would leave the store inconsistent.
+     */
     private readonly mayInterrupt = () => true,
   ) {}
 
@@ -212,8 +216,8 @@ function checkStopped(phase: string, clock: Clock, deadlineMs: number, signal: A
 }
 
 /**
- * Lets long work take turns, so that messages and timers are handled after each slice, and not only after a slice of
- * every query.
+ * A scheduler that runs one time slice of one query per event loop iteration, so that messages and timers are handled
+ * promptly however many queries are running.
  */
 class Turns {
   private readonly rules: (() => void)[] = [];

@@ -14,7 +14,7 @@ export function createTextResponse(status: number, text: string, headers: ApiRes
 
 const FORM = /^application\/x-www-form-urlencoded\s*(?:;|$)/i;
 
-/** The parameters of a request. Those of a form come before those of the URL. Source: Go `Request.FormValue`. */
+/** A request's parameters. Form values in the body take precedence over the URL's. Source: Go's `Request.FormValue`. */
 export class RequestParameters {
   private readonly form: QueryParameters;
   private readonly url: QueryParameters;

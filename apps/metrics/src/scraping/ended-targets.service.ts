@@ -3,8 +3,8 @@ import type { Clock, Timer } from '@tocsin/common/time/clock';
 import type { TargetSeries } from './target-series';
 
 /**
- * Targets that are gone. Their series end a little later, so that they continue without a gap if the targets come back,
- * for example after a reload or with another URL.
+ * The scrape targets that were recently removed. Their stale markers are delayed, so that their series continue without
+ * a gap if a target with the same labels comes back, for example after a reload.
  */
 export class EndedTargets {
   private readonly waiting = new Map<string, { readonly series: TargetSeries; readonly timer: Timer }[]>();

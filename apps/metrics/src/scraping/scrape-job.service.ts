@@ -9,6 +9,7 @@ import { type JobTargets, type ScrapeTarget, buildTargets } from './target-label
 import { type JobScraping, type LoopContext, TargetLoop } from './target-loop.service';
 import { TargetSeries } from './target-series';
 
+/** The dependencies that all scrape jobs share. */
 export interface JobContext extends LoopContext {
   readonly http: HttpClientOptions;
   readonly store: ScrapeStore;
@@ -45,7 +46,7 @@ export class ScrapeJob implements JobScraping {
     return this.fetcher.scrape(target, signal);
   }
 
-  /** Uses a changed entry of the configuration. */
+  /** Applies the job's reloaded scrape config, if it has changed. */
   use(config: ScrapeConfig): void {
     if (config.revision === this.config.revision) return;
     this.config = config;
@@ -122,7 +123,7 @@ export class ScrapeJob implements JobScraping {
   }
 }
 
-/** Discovery returns the same groups as long as nothing changes. */
+/** Compares target groups by identity, because service discovery reuses the same objects until something changes. */
 function isSameList(a: readonly TargetGroup[], b: readonly TargetGroup[]): boolean {
   return a.length === b.length && a.every((group, at) => group === b[at]);
 }

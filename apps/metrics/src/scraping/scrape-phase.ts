@@ -13,7 +13,7 @@ export function getScrapeOffsetMs(id: string, intervalMs: number, seed: string):
   return Number(BigInt(`0x${fnv1a64Hex(seed + id)}`) % BigInt(intervalMs));
 }
 
-/** The first planned time after `nowMs`. */
+/** Returns the first scheduled scrape time after `nowMs`, for a target whose offset in the interval is `phaseMs`. */
 export function firstScrapeMs(phaseMs: number, intervalMs: number, nowMs: number): number {
   return nowMs + intervalMs - ((((nowMs - phaseMs) % intervalMs) + intervalMs) % intervalMs);
 }

@@ -36,7 +36,7 @@ export class ReportSeries {
     return this.series.size === 0;
   }
 
-  /** Adds their samples to the batch. */
+  /** Adds `up` and the `scrape_*` samples for one scrape to the batch. */
   add(report: ScrapeReport, { labels, timeoutMs }: ScrapeTarget, settings: ScrapeConfig, timeMs: number): void {
     const values = {
       up: report.isUp ? 1 : 0,

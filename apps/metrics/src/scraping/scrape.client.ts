@@ -48,7 +48,7 @@ const gunzipAsync = promisify(gunzip);
 
 /** The HTTP client that scrapes the targets of one job. */
 export class ScrapeClient implements ScrapeFetcher {
-  /** Created on the first scrape at which its TLS files are readable. */
+  /** The HTTP client. It is created during a scrape, so that unreadable TLS files fail that scrape and are retried. */
   private client: HttpClient | null = null;
   private readonly headers: Readonly<Record<string, string>>;
 
@@ -138,13 +138,13 @@ const FORMATS: ReadonlyMap<string, ExpositionFormat | 'protobuf'> = new Map([
 function detectFormat(contentType: string): ExpositionFormat | 'protobuf' | undefined {
   const [mediaType = ''] = contentType.split(';');
   const format = FORMATS.get(mediaType.trim().toLowerCase());
-  // Version 2.0 writes a histogram as one sample, which the reader of 1.0 does not know.
+  // Reject OpenMetrics 2.0, which writes a whole histogram on one line that our 1.0 parser can't read.
   return format === 'openmetrics' && /;\s*version="?2\./i.test(contentType) ? undefined : format;
 }
 
 /** The `Accept` header: the formats by preference, then anything. Source: Prometheus `scrape.acceptHeader`. */
 function acceptHeader({ protocols, escaping }: Pick<ScrapeConfig, 'protocols' | 'escaping'>): string {
-  // Prometheus starts there, because it also knows OpenMetrics 2.0.
+  // Start the weights at q=0.7 to match Prometheus, whose list of formats also includes OpenMetrics 2.0.
   const highest = 7;
   const types = protocols.map((protocol, at) => {
     const parameter = protocol.endsWith('1.0.0') ? `;escaping=${escaping}` : '';
@@ -153,7 +153,7 @@ function acceptHeader({ protocols, escaping }: Pick<ScrapeConfig, 'protocols' | 
   return [...types, `*/*;q=0.${highest - protocols.length}`].join(',');
 }
 
-/** Gets the metrics of this process from its main thread. So they need neither a password nor a certificate. */
+/** Creates a fetcher that gets Tocsin's own metrics directly from the main thread, bypassing HTTP auth and TLS. */
 export function createSelfFetcher(callMain: CallMain): ScrapeFetcher {
   return {
     scrape: async ({ url }) => {

@@ -24,6 +24,7 @@ export interface ScrapeTarget {
   readonly timeoutMs: number;
 }
 
+/** A scrape job's discovered targets after relabeling. */
 export interface JobTargets {
   readonly active: readonly ScrapeTarget[];
   /** The labels before relabeling of targets that `relabel_configs` dropped. */

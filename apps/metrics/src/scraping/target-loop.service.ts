@@ -21,13 +21,14 @@ export interface LastScrape {
   readonly error: string | null;
 }
 
-/** What a loop needs from its job. */
+/** The part of a scrape job that each target's scrape loop uses. */
 export interface JobScraping {
   scrape(target: ScrapeTarget, signal: AbortSignal): Promise<ScrapeResponse>;
   /** The error for all of the job's targets while it exceeds `target_limit`. Null otherwise. */
   readonly targetLimitError: string | null;
 }
 
+/** The dependencies that the scrape loops of all targets share. */
 export interface LoopContext {
   readonly clock: Clock;
   readonly log: Log;

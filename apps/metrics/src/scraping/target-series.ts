@@ -40,11 +40,11 @@ interface ParsedScrape {
 
 /** The number of series to create between yields, which takes about 2 ms. */
 const NEW_A_SLICE = 100;
-/** Creating a series whose key has more bytes than this takes a whole slice. */
+/** A series whose name and labels exceed this many bytes is slow to create, so it gets a time slice to itself. */
 const LONG_KEY = 16 * 1024;
-/** How often all unknown keys of a response are looked up while the store is full. */
+/** While the store is full, how often to check whether a response's uncached series exist in the store after all. */
 const LOOK_UP_ALL_MS = 10 * 60_000;
-/** A response is parsed without yielding. The series limit bounds that time, unless the response repeats series. */
+/** The limit on duplicate series in a response. Parsing doesn't yield, and the series limit doesn't cap duplicates. */
 const MAX_REPEATS = 100_000;
 const REPEATS = `the response repeats series more than ${MAX_REPEATS} times: write each of them once`;
 const NO_BYTES = new Uint8Array();
@@ -59,8 +59,8 @@ export class TargetSeries {
   private lastScraped = NO_SERIES;
   private readonly reports: ReportSeries;
   /**
-   * When to next look up all unknown keys, in epoch ms. Until then, if the store is full, every unknown key after the
-   * first new one is assumed to be new, because parsing their labels in every scrape would be slow.
+   * When to next look up every uncached series in the store, in epoch ms. Until then, once the full store has rejected
+   * one series of a scrape, the remaining uncached series are dropped unparsed, because parsing labels is slow.
    */
   private lookUpAllMs = -Infinity;
 
@@ -83,7 +83,7 @@ export class TargetSeries {
     this.target = target;
     if (settings.revision === this.settings.revision) return;
     this.settings = settings;
-    // The same lines may mean other series now.
+    // Clear the cache, because with new relabeling settings the same scraped line may map to a different series.
     this.known = new SeriesKeyCache(this.store.sink);
     this.lookUpAllMs = -Infinity;
   }
@@ -116,7 +116,7 @@ export class TargetSeries {
     const { error, rejectedSeries } = result;
     if (stored.ok)
       return { error, rejectedSeries, storeError: null, rejected: countRejections(stored.outcomes, result.stored) };
-    // The series are as they were.
+    // Nothing was stored, so roll back the tracking of which series need stale markers.
     this.present = before.present;
     this.lastScraped = before.lastScraped;
     return { error, rejectedSeries, storeError: stored.reason, rejected: countRejections([], 0) };
@@ -178,9 +178,10 @@ export class TargetSeries {
         created += reader.keyEnd - reader.keyStart > LONG_KEY ? maxNew + 1 : 1;
         if (created > maxNew) return null;
         const isLookedUp = rejectedSeries === 0 || timeMs >= this.lookUpAllMs;
-        // Labels of series beyond the limit only matter to relabeling, which may drop them.
+        // Past `sample_limit`, parse the labels only if relabeling might drop the sample, so that it wouldn't count.
         if (isLookedUp && (kept < limit || mayDrop)) series = this.findOrCreate(reader, kept < limit);
-        // There is no room for the series. It does not count, because relabeling might have dropped it.
+        // The store has no room for this series. Don't count it toward `sample_limit`: relabeling might have dropped
+        // it.
         if (series === UNKNOWN && (!isLookedUp || kept < limit)) {
           rejectedSeries++;
           continue;

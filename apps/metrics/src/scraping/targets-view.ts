@@ -19,6 +19,7 @@ export interface TargetsQuery {
   readonly hostname: string;
 }
 
+/** The state of one scrape job, as the targets API needs it. */
 export interface JobState {
   readonly config: Pick<ScrapeConfig, 'jobName' | 'keepDroppedTargets'>;
   readonly found: JobTargets;
@@ -76,7 +77,7 @@ export interface TargetMetadataQuery {
   readonly limit?: number | undefined;
 }
 
-/** Series of targets without samples for this long do not count. */
+/** A target's metadata only covers series that had a sample within this time. */
 const RECENT_MS = 5 * 60_000;
 const SUFFIX = /_(?:total|bucket|sum|count|created|info|gsum|gcount)$/;
 

@@ -14,7 +14,9 @@ import type { MetricsOptions } from './metrics-options';
 /** How long to wait at startup for the first clock synchronization with Redis. */
 const REDIS_WAIT_MS = 2_000;
 
-/** What instances share: their time, pushed groups and the series of rules. */
+/**
+ * The state that Tocsin instances share through Redis: the clock, pushed metrics, and the series that rules produce.
+ */
 export interface SharedState {
   /** Rules are evaluated at times of this clock. */
   readonly clock: Clock;

@@ -41,7 +41,7 @@ export interface ThreadData extends MetricsOptions {
   readonly configText: string;
 }
 
-/** What all parts share. */
+/** The dependencies that all components of the metrics thread share. */
 interface Parts {
   readonly options: MetricsOptions;
   /** The configuration in use. */
@@ -101,14 +101,16 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
       { expressions, atMs, isOfClient }: { expressions: readonly string[]; atMs: number; isOfClient?: boolean },
       signal: AbortSignal,
     ): Promise<readonly PackedResult[]> => {
-      // Single queries are not cached: most are about missing data, and their offsets change each time.
+      // Don't cache the parsed form of a lone expression. Most are one-off checks for why an alert's data is missing,
+      // and their text differs each time.
       const current = context();
       const evaluate = (text: string) => rules.evaluate(text, expressions.length > 1, atMs, current);
       const results = isOfClient
         ? [{ result: await runner.run(() => evaluate(expressions[0]!), null, signal), durationMs: 0 }]
         : await runner.runForRules(expressions.map(evaluate), signal);
       const lacksSelf = options.scrapesSelf && selfUrls.length === 0;
-      // Order matters: the first read of `scrapedTwiceMs` fixes the targets to wait for, which must include our own.
+      // Check `lacksSelf` first. The first read of `scrapedTwiceMs` freezes the set of targets to wait for, and that
+      // set must include Tocsin's own servers.
       const isPartial = lacksSelf || atMs < scraping.scrapedTwiceMs;
       return results.map((timed) => packResult({ ...timed, isPartial }));
     },
@@ -268,6 +270,7 @@ async function load(file: string | null, text: string): Promise<LoadedConfig> {
  */
 type PackedResult = RuleResult | null;
 
+/** Replaces a fast, empty rule result with null, to make it cheaper to send to the main thread. */
 export function packResult(whole: RuleResult): PackedResult {
   const { result, durationMs, isPartial } = whole;
   if (durationMs > 0 || isPartial || !result.ok) return whole;
