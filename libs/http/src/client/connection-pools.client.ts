@@ -27,7 +27,7 @@ export class ConnectionPools {
   constructor(
     private readonly proxy: ProxyConfig,
     readonly tls: TlsConnect,
-    /** Not used for proxies from environment variables. */
+    /** The DNS lookup for connections. A proxy set by environment variables uses the default lookup instead. */
     private readonly lookup = lookupName,
     private readonly maxHosts = maxPools,
   ) {}
@@ -36,7 +36,7 @@ export class ConnectionPools {
   route(url: URL, proxy: URL | null, socketPath: string): Dispatcher {
     const key = `${url.origin} ${proxy?.href ?? ''} ${socketPath}`;
     const known = this.pools.get(key);
-    // With a single host, there is no order to keep.
+    // With only one pool, skip updating the least-recently-used order.
     if (known !== undefined && this.pools.size === 1) return known;
     const pool = known ?? this.open(url, proxy, socketPath);
     // Keeps the map in order of last use.

@@ -179,7 +179,7 @@ export function selectProxy(config: ProxyConfig, url: URL, environment: Environm
     if (problem !== null) throw new Error(`${name.toUpperCase()}: ${problem}`);
     return new URL(proxy);
   }
-  // Without `no_proxy`, a configured proxy is also used for this machine.
+  // A proxy from `proxy_url` is used even for localhost, unless `no_proxy` is set.
   if (configured === '' || (config.noProxy !== '' && isDirect(url, config.noProxy))) return null;
   return new URL(configured);
 }
@@ -300,7 +300,7 @@ function openTunnel(socket: Socket, proxy: URL, target: buildConnector.Options, 
       socket.setTimeout(0, endAfterTimeout);
       resolve();
     });
-    // This listener stays, because a later error on the connection would otherwise crash the process.
+    // Never remove this listener: an unhandled error on the connection later would crash the process.
     client.on('error', (error) => fail(error.message));
     client.once('close', () => fail('closed the connection'));
     socket.setTimeout(timeoutMs, endAfterTimeout);

@@ -20,7 +20,7 @@ export interface HttpRequest {
   readonly maxBodyBytes?: number | undefined;
   /** Whether to return the body as bytes. Nothing removes secrets from them. Default false. */
   readonly asBytes?: boolean | undefined;
-  /** Whether the request may be resent if the server closes an idle connection just then. By default, only GET is. */
+  /** Whether to resend the request if a reused keep-alive connection turns out to be closed. Default: only for GET. */
   readonly isRepeatable?: boolean | undefined;
   /**
    * Whether a 301, 302, or 303 is followed with a GET without a body, as in Go. By default, the method and body are
@@ -49,7 +49,7 @@ export interface OutgoingRequest {
   readonly limit: RequestLimit;
 }
 
-/** Sends one request and returns the response. When the limit is reached, the connection is closed. */
+/** Sends one request and returns the response. On a timeout or abort (`call.limit`), it closes the connection. */
 export function exchange(
   dispatcher: Dispatcher,
   sent: Dispatcher.DispatchOptions,
@@ -89,7 +89,7 @@ class Handler implements Dispatcher.DispatchHandler {
   onRequestStart(controller: Dispatcher.DispatchController): void {
     this.controller = controller;
     this.call.limit.sending();
-    // The limit may have been reached while it was waiting for a connection.
+    // The request may have timed out or been aborted while it was waiting for a connection.
     if (this.ended) controller.abort(new Error('cancelled'));
   }
 
@@ -119,8 +119,8 @@ class Handler implements Dispatcher.DispatchHandler {
 
   onResponseError(_: Dispatcher.DispatchController, error: Error): void {
     const { isRepeatable = this.call.method === 'GET' } = this.call.request;
-    // Retry on a stale keep-alive connection, as Go does. Each failure closes one, so a new connection is used
-    // eventually.
+    // Retry on a stale keep-alive connection, as Go does. This can't loop forever, because each failure removes one
+    // stale connection from the pool.
     if (!this.ended && isRepeatable && wasIdle(error)) return queueMicrotask(this.sendAgain);
     this.body?.destroy(error);
     this.end({ ...failure(error), isSent: this.controller !== null, ...(this.status > 0 && { status: this.status }) });
@@ -190,15 +190,15 @@ export function failure(error: unknown): HttpFailure {
 
 const tlsCode = /^(?:ERR_TLS|ERR_SSL|ERR_OSSL|CERT_|UNABLE_TO_|EPROTO$)|SELF_SIGNED|CRL_|CERTIFICATE/;
 
-/** If a host has several addresses, there is an error for each. */
+/** Unwraps an `AggregateError`, which has one error for each address of a host, and returns the first error. */
 function firstCause(error: unknown): Error {
   if (error instanceof AggregateError && error.errors.length > 0) return firstCause(error.errors[0]);
   return error instanceof Error ? error : new Error(String(error));
 }
 
 /**
- * Ends a request after a timeout or when its caller aborts it. Much cheaper than `AbortSignal.any`, and every
- * notification needs one.
+ * The timeout and abort signal of one request, combined. It replaces `AbortSignal.any`, which is too slow to create for
+ * every notification.
  */
 export class RequestLimit {
   private why: HttpFailure | null = null;
@@ -243,7 +243,9 @@ export class RequestLimit {
     this.status = status;
   }
 
-  /** Returns the result of the work, or the failure if the limit is reached first. `work` must not reject. */
+  /**
+   * Returns the result of `work`, or a failure if the request times out or is aborted first. `work` must not reject.
+   */
   race<T>(work: Promise<T>): Promise<T | HttpFailure> {
     if (this.why) return Promise.resolve(this.why);
     return new Promise((resolve) => {

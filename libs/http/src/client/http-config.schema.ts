@@ -120,7 +120,7 @@ export const httpConfig: Decoder<HttpConfig> = custom(fields, (raw, report) => {
   return problems.length > 0 ? undefined : toHttpConfig(raw);
 });
 
-/** An `oauth2` section outside of an `http_config`. */
+/** Decodes a standalone `oauth2` section into an `HttpConfig` that has defaults for everything else. */
 export const onlyOAuth2: Decoder<HttpConfig> = custom(oauth2, (raw, report) => {
   const problems = oauth2Problems(raw);
   for (const problem of problems) report(problem);

@@ -34,8 +34,8 @@ export interface HttpStream extends Pick<HttpResponse, 'status' | 'headers'> {
 export interface HttpFailure {
   readonly kind: 'error';
   /**
-   * `credentials` means that a secret file or an OAuth token was unavailable, and `refused` that `EgressPolicy` blocked
-   * it.
+   * The cause. `credentials` means that a secret file or an OAuth token was unavailable. `refused` means that Tocsin's
+   * own restrictions on outgoing connections (`EgressPolicy`) blocked the request.
    */
   readonly code: 'timeout' | 'aborted' | 'network' | 'tls' | 'credentials' | 'refused';
   /** A readable reason, without the URL. */
@@ -144,10 +144,10 @@ export function displayUrl(url: string): string {
   return `${protocol}//${host}${pathname.replace(/(?<!\/)\/+$/, '')}`;
 }
 
-/** Shortens foreign text, such as an unexpected response, to one line. If it is truncated, it ends with `…`. */
+/** Shortens external text, such as an unexpected response body, to one line. Truncated text ends with `…`. */
 export function excerpt(text: string, maxLength = 120): string {
   const line = text.trim().replace(/\s+/g, ' ');
   if (line.length <= maxLength) return line;
-  // Half of a surrogate pair is no character.
+  // Drop a trailing high surrogate, in case the cut split a character in half.
   return `${line.slice(0, maxLength - 1).replace(/[\ud800-\udbff]$/, '')}…`;
 }

@@ -34,7 +34,7 @@ type AuthMethod = (config: OAuth2, secret: string, nowMs: number) => TokenReques
 export class OAuth2Token {
   private token: Token | null = null;
   private fetching: Promise<Token> | null = null;
-  /** The methods to try in order. After a success, only the one that worked remains. */
+  /** The client authentication methods to try, in order. After a success, only the method that worked is kept. */
   private methods: readonly AuthMethod[];
 
   constructor(

@@ -3,7 +3,7 @@ import { quoteMeta } from '@tocsin/go/text/quote';
 
 const HIDDEN = '<redacted>';
 
-/** Shorter parts of a URL are words, not secrets. */
+/** URL segments shorter than this are assumed to be ordinary words rather than secrets, and aren't redacted. */
 const MIN_URL_PART = 8;
 
 /** Shorter secrets are only replaced if they are whole words. */
@@ -23,8 +23,8 @@ export function redact(text: string, secrets: readonly string[]): string {
 const LONG_WORD = /%[\da-f]{2}|[\w-]{8,}/gi;
 
 /**
- * Redacts the long words of these URL parts from a text, in a single pass. Use it for URLs that a server chose, because
- * crafted ones could make `redact` take seconds.
+ * Redacts from `text` every word of 8 or more characters that occurs in the URL components in `parts`, in a single
+ * pass. Use it for redirect URLs, which a malicious server could craft to make `redact` take seconds.
  */
 export function redactWords(text: string, parts: readonly string[]): string {
   const found = parts.flatMap((part) => part.match(LONG_WORD) ?? []);

@@ -1,8 +1,8 @@
 import errors from 'undici/lib/core/errors.js';
 
 /**
- * If a server sends more headers than allowed, undici creates this error again for each further one that it has already
- * received. Thousands of stack traces would block the process for almost half a second for each such response.
+ * Undici's error for too many response headers, but without a stack trace. Undici creates one such error per excess
+ * header, and capturing thousands of stack traces would block the process for almost half a second.
  */
 class CheapHeadersOverflowError extends errors.HeadersOverflowError {
   constructor() {

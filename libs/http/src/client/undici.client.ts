@@ -10,7 +10,7 @@ import Dispatcher from 'undici/lib/dispatcher/dispatcher.js';
 import Pool from 'undici/lib/dispatcher/pool.js';
 import ProxyAgent from 'undici/lib/dispatcher/proxy-agent.js';
 
-// Undici's index does this, too. ProxyAgent needs it.
+// `ProxyAgent` needs `Dispatcher.connect`, which is normally installed by the undici entry point that we don't import.
 Object.assign(Dispatcher.prototype, { connect });
 
 export { buildConnector, Pool, ProxyAgent, Socks5Client };
@@ -41,7 +41,7 @@ interface Parser {
 subscribe('undici:client:connected', (event) => {
   const { socket } = event as { readonly socket: Readonly<Record<symbol, unknown>> };
   const parser = socket[symbols.kParser] as Parser | undefined;
-  // Node's own copy of undici sends the same events, but has other symbols.
+  // Skip connections of Node's built-in undici, which publishes to the same channel but uses different symbols.
   if (parser !== undefined) behaveAsGoDoes(parser);
 });
 
@@ -75,7 +75,8 @@ function behaveAsGoDoes(parser: Parser): void {
 }
 
 /**
- * Longer heads are left to the parser, which rejects them. Thousands of headers would block the process for too long.
+ * The size limit for a response's status line and headers. Larger ones aren't repaired, and undici rejects them,
+ * because processing thousands of headers would block the process for too long.
  */
 export const MAX_HEAD_BYTES = 128 * 1024;
 
@@ -109,7 +110,7 @@ export class ResponseHead {
   }
 }
 
-/** Matches a head that needs no repair, as nearly all do. Skipping the repair saves 5% of a notification's CPU time. */
+/** Matches a well-formed status line and headers. Skipping their repair saves 5% of a notification's CPU time. */
 const COMMON_HEAD = commonHead();
 
 function commonHead(): RegExp {
@@ -119,8 +120,8 @@ function commonHead(): RegExp {
 }
 
 /**
- * Returns the repaired first head that isn't an interim (1xx) response, or null if it is incomplete. `length` is the
- * offset of its end in `text`.
+ * Skips any interim (1xx) responses, and returns the final response's status line and headers, rewritten as valid
+ * HTTP/1.1. Returns null if they haven't fully arrived. `length` is the offset in `text` where the body starts.
  */
 export function findFinalHead(text: string): { readonly head: string; readonly length: number } | null {
   let start = 0;

@@ -2,12 +2,12 @@ import { FairSet, toClientKey } from './fair-set';
 
 /** The limits on connections of one server that have not authenticated yet. Together they allow about 100 MiB. */
 export const ANONYMOUS_LIMITS = {
-  /** Leaves file descriptors for the stores and receivers even if the process has only 1,024. */
+  /** The most connections under `smallBytes`. It leaves room for other files even with a limit of 1,024 descriptors. */
   smallConnections: 512,
-  /** A connection that has used more than this is a large one. */
+  /** A connection that has used more memory than this counts toward `largeConnections` instead. */
   smallBytes: 64 * 1024,
   largeConnections: 32,
-  /** Enough for the longest headers, or for the body of a Slack button. */
+  /** A connection is closed above this size. It fits the longest headers, or Slack's request for a button click. */
   largeBytes: 2 * 1024 * 1024,
 } as const;
 
@@ -48,7 +48,7 @@ export class AnonymousConnections {
     return (this.bytesByConnection.get(connection) ?? 0) > ANONYMOUS_LIMITS.smallBytes;
   }
 
-  /** Adds to the bytes that a connection has used since it opened. This may close it, or another one. */
+  /** Adds to a connection's memory usage. If that exceeds a limit, closes this connection or an older large one. */
   charge(connection: Connection, bytes: number): void {
     const before = this.bytesByConnection.get(connection);
     if (before === undefined) return;

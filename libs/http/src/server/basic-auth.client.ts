@@ -34,8 +34,9 @@ parentPort.on('message', ({ password, hash }) => {
 /**
  * The result of a password check.
  *
- * `user`: the user name and password are right. `token`: the password is that of some user, and that was enough.
- * `busy`: the password was not compared, because too many others were waiting or the client disconnected.
+ * - `user`: the user name and password are correct.
+ * - `token`: the password belongs to some user, and this path accepts a password without a matching user name.
+ * - `busy`: the password wasn't checked, because the queue was full or the client disconnected.
  */
 export type LoginResult = 'user' | 'token' | 'wrong' | 'busy';
 
@@ -49,7 +50,7 @@ export interface Login {
   readonly acceptsToken: boolean;
 }
 
-/** One way in which a login can succeed. */
+/** A password and a bcrypt hash to compare it with. A login succeeds if one of its candidates matches. */
 interface Candidate {
   /** Identifies the user, hash, and password without revealing the password. */
   readonly key: string;
@@ -77,7 +78,7 @@ export class BasicAuth {
   private readonly salt = randomBytes(32);
   private worker: Worker | null = null;
 
-  /** Returns the result if it needs no comparison, and null otherwise. */
+  /** Returns the login's result if it is known without running bcrypt, and null otherwise. */
   checkCached(login: Login): LoginResult | null {
     const candidates = this.listCandidates(login);
     const right = candidates.find(({ key }) => this.right.has(key));
@@ -172,9 +173,9 @@ export class BasicAuth {
   }
 
   /**
-   * Clients take turns. Behind a proxy they all have one address, so within a turn, the password that was postponed
-   * most often goes first: Prometheus retries with the same password, whereas someone who guesses sends new ones. Among
-   * equals, the newest goes first.
+   * Starts the next bcrypt comparison, going round-robin through the client addresses. Behind a proxy, all clients
+   * share one address, so among an address's passwords, the one dropped from the queue most often goes first. That
+   * favors Prometheus, which retries the same password, over an attacker, who sends new ones. Ties go to the newest.
    */
   private startNext(): void {
     if (this.running !== null) return;

@@ -77,7 +77,7 @@ export class ErrorFilter implements ExceptionFilter {
   private toRejection(error: unknown, request: FastifyRequest): RejectionReason {
     if (error instanceof ProblemError) return error.problem;
     if (error instanceof InvalidQueryError) return { kind: 'bad-request', message: error.message };
-    // The state is temporarily unavailable, which its store has already logged.
+    // The state store (Redis or the disk) is temporarily unavailable. It has already logged the problem.
     const unavailable = describeRedisProblem(error) ?? (tookEffect(error) ? error.message : null);
     if (unavailable !== null) return { kind: 'unavailable', message: unavailable };
     if (isTimeout(error))

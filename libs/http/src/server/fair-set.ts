@@ -32,7 +32,7 @@ export class FairSet<Item> {
     return true;
   }
 
-  /** Returns the items of the client whose turn it is, oldest first, and moves that client to the end of the line. */
+  /** Picks the next client in round-robin order, and returns its items, oldest first, without removing them. */
   takeTurn(): Item[] {
     const [first] = this.itemsByClient;
     if (first === undefined) return [];
@@ -43,7 +43,7 @@ export class FairSet<Item> {
   }
 }
 
-/** Returns the key under which an IP address counts as one client. For IPv6 that is its /64, which one host can use. */
+/** Returns the key that identifies a client by IP address. For IPv6 it is the /64 prefix, as one host can own a /64. */
 export function toClientKey(address: string): string {
   if (!address.includes(':') || address.includes('.')) return address;
   const [head = [], tail = []] = address.split('::').map((part) => (part === '' ? [] : part.split(':')));

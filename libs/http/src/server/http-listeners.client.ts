@@ -45,7 +45,8 @@ const STREAM_WINDOW_BYTES = 64 * 1024;
 
 export interface HttpListenersOptions {
   /**
-   * Handles a request, which for HTTP/2 has Node's compatible objects. `trust` lifts the limits from its connection.
+   * Handles a request; HTTP/2 requests use Node's compatibility API. Call `trust` once the client has authenticated, to
+   * exempt its connection from the limits on anonymous connections.
    */
   readonly handle: (request: IncomingMessage, response: ServerResponse, trust: () => void) => void;
   /** Returns whether a new connection is subject to `AnonymousConnections` until it is trusted. Default: never. */
@@ -93,7 +94,8 @@ export class HttpListeners {
     this.http1.on('connection', (socket: Socket) => {
       this.busy.set(socket, 0);
       socket.once('close', () => this.busy.delete(socket));
-      // Node's parser reads directly from the socket unless a listener is added after its own, as this one is.
+      // Count the bytes that an unauthenticated connection sends. This listener must be added after Node's own, or the
+      // HTTP parser would read directly from the socket and bypass it.
       if (this.anonymous.has(socket)) socket.on('data', (chunk: Buffer) => this.anonymous.charge(socket, chunk.length));
     });
     this.http1.on('request', (request, response) => {
@@ -101,7 +103,8 @@ export class HttpListeners {
       this.anonymous.charge(socket, REQUEST_BYTES + request.rawHeaders.length * HEADER_BYTES);
       // The parser still reports the pipelined requests that it had already read.
       if (socket.destroyed) return;
-      // A client that only sends probes reconnects, instead of losing a request at the limit.
+      // The connection is using up its allowance for unauthenticated traffic, as health checks eventually do. Make the
+      // client reconnect now, so that a later request isn't cut off at the limit.
       if (this.anonymous.isLarge(socket)) response.shouldKeepAlive = false;
       this.requests.add(request);
       this.busy.set(socket, (this.busy.get(socket) ?? 0) + 1);
@@ -111,7 +114,7 @@ export class HttpListeners {
       });
       options.handle(request, response, () => this.anonymous.release(socket));
     });
-    // Starts the time limits of the server, which does not listen itself.
+    // This server never listens itself, but Node only starts enforcing its request timeouts on this event.
     this.http1.emit('listening');
 
     this.http2 = createHttp2Server({
@@ -183,20 +186,21 @@ export class HttpListeners {
   }
 
   /**
-   * Counts what a stream can make the server hold. The bytes on the wire say little, because HTTP/2 compresses headers.
+   * Charges an unauthenticated connection for the memory that an HTTP/2 request can occupy. Counting bytes on the wire
+   * would underestimate that, because HTTP/2 compresses headers.
    */
   private chargeStream(request: Http2ServerRequest, socket: Socket): void {
     const headerBytes = request.rawHeaders.reduce((sum, text) => sum + text.length + HEADER_BYTES, 0);
     const declaredBytes = Number(request.headers['content-length']);
     const unreadBytes = declaredBytes < STREAM_WINDOW_BYTES ? declaredBytes : STREAM_WINDOW_BYTES;
     this.anonymous.charge(socket, REQUEST_BYTES + headerBytes + (request.stream.endAfterHeaders ? 0 : unreadBytes));
-    // A listener for data starts the flow, so it must wait until a route reads the body.
+    // Adding a `data` listener would start consuming the body, so wait until the route handler starts reading it.
     request.once('resume', () => request.on('data', (chunk: Buffer) => this.anonymous.charge(socket, chunk.length)));
   }
 
   private serveHttp2(socket: Socket): void {
     this.http2.once('session', (session) => this.socketBySession.set(session, socket));
-    // Node keeps a half-closed connection open for as long as a response waits for the client's window.
+    // Close the socket when the client half-closes it. Node would keep it open while a response waits on flow control.
     socket.once('end', () => socket.destroy());
     this.http2.emit('connection', socket);
   }

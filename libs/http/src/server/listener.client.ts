@@ -74,7 +74,7 @@ export class Listener {
     return { host: bound.address, port: bound.port };
   }
 
-  /** Hands over waiting and new connections. */
+  /** Passes all queued connections, and every future connection, to `take`. */
   accept(take: (socket: Socket) => void): void {
     this.take = take;
     for (const socket of this.waiting.splice(0)) take(socket);

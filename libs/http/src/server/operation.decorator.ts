@@ -15,7 +15,7 @@ export interface Operation {
   readonly summary: string;
   /** The route is made for the web UI, and may change in any version. */
   readonly isInternal?: true;
-  /** The notifier passes the request on to its evaluator. */
+  /** Whether the notifier proxies this request to the rule evaluator instead of handling it itself. */
   readonly isForwarded?: true;
   /**
    * Descriptions of the query parameters, by name. Begin with "Required." if one is. Default: those in the route's
@@ -24,13 +24,13 @@ export interface Operation {
   readonly query?: Readonly<Record<string, string>>;
   /** Default: the schema of the route's `BodyPipe`. */
   readonly body?: PayloadType;
-  /** The body of a successful response, which an evaluator wraps in Prometheus' envelope. Default: there is no body. */
+  /** The type of a successful response's body, without Prometheus's `{status, data}` envelope. Default: no body. */
   readonly response?: PayloadType;
   /** For a response of server-sent events: their order, and the types of their data. */
   readonly events?: { readonly description: string; readonly types: readonly PayloadType[] };
   /** What each error status means, apart from the usual 400 and 503. */
   readonly errors?: Readonly<Record<number, string>>;
-  /** Errors may be JSON with the field `error`, like those of an evaluator, instead of plain text. */
+  /** Whether errors may be Prometheus-style JSON with an `error` field, instead of plain text. */
   readonly hasJsonErrors?: true;
 }
 

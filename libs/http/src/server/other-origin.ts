@@ -50,9 +50,9 @@ export function isFromOtherOrigin(
   if (!URL.canParse(origin)) return true;
   const { protocol } = new URL(origin);
   if (matchesOrigin(origin, [`${protocol}//${host}`, `${protocol}//${forwardedHost.trim()}`])) return false;
-  // A proxy may have rewritten `Host`. A request that needs a preflight must then be from the proxy's own origin,
-  // because other origins would have failed the preflight. DNS rebinding also passes this test and looks the same as
-  // karma with `proxy: true`, so only the proxy can prevent it.
+  // `Origin` doesn't match `Host`, but a reverse proxy may have rewritten `Host`. Accept the request if it is of a kind
+  // that needs a CORS preflight: another origin would have failed the preflight, so the request must be same-origin.
+  // This can't detect DNS rebinding behind a proxy, which only the proxy can prevent.
   return !(
     PAGE_HEADER in headers ||
     (PROXY_HEADERS.some((name) => name in headers) && needsPreflight(method, headers))
@@ -80,8 +80,8 @@ export function mayBeRebound(
 /**
  * Returns whether a request comes from Tocsin or from Go's HTTP client, which Prometheus, amtool, and Grafana use.
  *
- * Browsers send neither form of `Accept-Encoding`, and scripts cannot change that header. A caching proxy can, but it
- * passes on the `Accept-Language` that browsers add to every request.
+ * Go's client sends exactly `Accept-Encoding: gzip`, and Tocsin omits the header. Browsers do neither, and scripts
+ * can't change that header. A proxy might rewrite it, so requests with a browser's `Accept-Language` never count.
  */
 function isKnownProgram(headers: RequestHeaders): boolean {
   if (headers['accept-language'] !== undefined) return false;
@@ -98,8 +98,8 @@ export function matchesOrigin(origin: string, urls: readonly string[]): boolean 
 }
 
 /**
- * Returns whether a plain HTTP origin may be an attacker's. With HTTPS, this server would need the attacker's
- * certificate.
+ * Returns whether a URL's host is a public DNS name that isn't in `hosts`, so an attacker could have pointed it at this
+ * server. This only matters for plain HTTP, because with HTTPS the certificate wouldn't match the attacker's name.
  */
 function canBeRebound({ hostname }: URL, hosts: readonly string[] | null): boolean {
   if (hosts === null) return false;

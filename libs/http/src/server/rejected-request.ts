@@ -18,8 +18,8 @@ export interface RejectedRequest {
 /** An observer of rejected requests. */
 export interface RejectionWatcher {
   /**
-   * Returns whether to report such requests. The server also reads their body if the path is unknown, after
-   * authentication.
+   * Returns whether rejected requests with this method and path should be reported. If so, the server reads the body of
+   * an authenticated request even when no route matches, so that the report can include it.
    */
   watches(method: string, path: string): boolean;
   report(request: RejectedRequest): void;
@@ -31,8 +31,8 @@ export function getClientAddress({ socket }: { socket: { remoteAddress?: string 
 }
 
 /**
- * Returns the JSON value in a request body, which is a `JsonBody` or bytes. Undefined if there is none, or too many
- * bytes.
+ * Returns the JSON value of a request body, given either as a `JsonBody` or as raw bytes. Returns undefined if the body
+ * is empty, isn't JSON, or is too large to parse quickly.
  */
 export function readJsonValue(body: unknown): unknown {
   if (body instanceof Uint8Array) {

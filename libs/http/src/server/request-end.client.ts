@@ -2,8 +2,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 
 /**
- * The callbacks of each connection's pipelined requests. They share one listener, because Node warns about more than
- * ten.
+ * The end-of-request callbacks for each connection's pipelined requests. They share one `close` listener, because Node
+ * warns if a socket has more than ten listeners.
  */
 const callbacksBySocket = new WeakMap<Socket, Set<() => void>>();
 

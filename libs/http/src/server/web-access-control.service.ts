@@ -8,7 +8,7 @@ import { onRequestEnd } from './request-end.client';
 import type { WebConfig } from './web-config';
 import { type LoadedWebConfig, WebConfigFile } from './web-config.loader';
 
-/** A request that waits to be admitted. */
+/** An incoming request that still has to pass authentication and rate limiting, with callbacks for the result. */
 export interface Admission {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
@@ -24,8 +24,8 @@ export interface Admission {
 const authenticatedRequests = new WeakSet<IncomingMessage>();
 
 /**
- * Returns the user whose password this server has checked for the request. Undefined if the server has no users, or
- * needed none.
+ * Returns the name of the user that a request authenticated as. Returns undefined if no users are configured, or if the
+ * request was admitted without a user name.
  */
 export function getLogin(request: IncomingMessage): string | undefined {
   return authenticatedRequests.has(request) ? parseUserName(request.headers.authorization) : undefined;
@@ -34,7 +34,7 @@ export function getLogin(request: IncomingMessage): string | undefined {
 /** Applies a `--web.config.file` to connections and requests: TLS, passwords, headers, rate limit. */
 export class WebAccessControl {
   private readonly auth = new BasicAuth();
-  /** Rejected requests have their own budget, so that they cannot use up that of the users. */
+  /** Failed logins are rate-limited separately, so that they can't use up the rate limit of authenticated users. */
   private readonly admittedBudget = new RequestBudget();
   private readonly rejectedBudget = new RequestBudget();
   /** Whether connections use TLS. It is fixed at startup, so that editing the file can't turn encryption off. */
@@ -111,7 +111,7 @@ export class WebAccessControl {
   }
 }
 
-/** The requests that `rate_limit` still allows. A change of the limit fills the budget. */
+/** The token bucket that enforces `rate_limit`. It starts full again whenever the configured limit changes. */
 class RequestBudget {
   private limit: RateLimit | null = null;
   private bucket: TokenBucket | null = null;

@@ -25,8 +25,8 @@ export interface ServerTls {
 type Result<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: string };
 
 /**
- * The current content of a `--web.config.file`. Errors in certificates do not affect existing connections, so they are
- * separate.
+ * The current content of a `--web.config.file`. `tls` is a separate result, so that an invalid certificate only blocks
+ * new connections while requests on existing connections still work.
  */
 export interface LoadedWebConfig {
   readonly config: Result<WebConfig>;
@@ -63,7 +63,7 @@ export class WebConfigFile {
   }
 
   private read(): LoadedWebConfig {
-    // Determined before reading, so that a change in between is noticed the next time.
+    // Fingerprint the files before reading them, so that a change made during the read triggers another reload.
     const before = readFilesSignature([this.path, ...this.files]);
     const named = this.files.join();
     const loaded = this.readFiles();
@@ -140,7 +140,7 @@ export class WebConfigFile {
   }
 }
 
-/** Returns a further line for errors about users, and '' for others. The errors themselves are Alertmanager's. */
+/** Returns a hint to append to errors about `basic_auth_users`, or '' for other errors. */
 function suggestFix(error: string, path: string): string {
   if (!/bcrypt|basic_auth_users|:\$2[aby]/.test(error)) return '';
   return `\nto add a user or set a password, run: tocsin set-password ${path} USER`;

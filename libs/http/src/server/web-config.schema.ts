@@ -170,5 +170,5 @@ function pemSource(file: string, inline: string): PemSource | null {
 const NO_HTTP2_CIPHER =
   'http2: TLSConfig.CipherSuites is missing an HTTP/2-required AES_128_GCM_SHA256 cipher (need at least one of TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 or TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256)';
 
-/** Alertmanager starts with this configuration, but all handshakes fail. */
+/** The error for a `min_version` above `max_version`. Alertmanager accepts that, but then fails every handshake. */
 const NO_VERSION = 'tls: no supported versions satisfy MinVersion and MaxVersion';

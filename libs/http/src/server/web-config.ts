@@ -113,7 +113,10 @@ export function findBcryptHashProblem(hash: string): string | null {
   return `crypto/bcrypt: cost ${cost} is outside allowed inclusive range ${MIN_COST}..${MAX_COST}`;
 }
 
-/** Returns a hash that no password matches, with the highest cost among these hashes. */
+/**
+ * Returns a bcrypt hash that no password matches, with the highest cost among `hashes`. Checking unknown users against
+ * it keeps the response time from revealing which users exist.
+ */
 export function createSlowestDecoyHash(hashes: readonly string[]): string {
   const costs = hashes.map((hash) => Number(/^\$2[a-z]?\$(\d\d)\$/.exec(hash)?.[1] ?? 0));
   const cost = Math.max(MIN_COST, ...costs);
