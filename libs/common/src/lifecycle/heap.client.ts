@@ -17,12 +17,15 @@ const MIB = 1_024 * 1_024;
 const SEMI_SPACES = 3;
 const MAX_DEFAULT_SEMI_SPACE_BYTES = 64 * MIB;
 
-/** Without this flag, V8 ends the process at 80% if collections take most of the time, as during a storm of alerts. */
+/** Without this flag, V8 aborts at 80% of the heap limit if garbage collection dominates, as in an alert storm. */
 const KEEP_COLLECTING_FLAG = '--no-detect-ineffective-gcs-near-heap-limit';
 
 let isHeapOpen = false;
 
-/** Runs `work` without the V8 flag that `openHeap` sets. The next start would reject code that was cached with it. */
+/**
+ * Runs `work` with the V8 flag from `openHeap` temporarily reset. Use it to write a compile cache: V8 only accepts
+ * cached code that was created with the same flags, and the next start loads the cache before that flag is set.
+ */
 export function runWithoutHeapFlag(work: () => void): void {
   setFlagsFromString('--detect-ineffective-gcs-near-heap-limit');
   work();

@@ -10,7 +10,7 @@ interface Step {
   readonly run: (untilMs: number) => Promise<unknown>;
 }
 
-/** Stops the parts of an application phase by phase: intake first, stores last. */
+/** Shuts an application down in phases: first the sources of new work, then workers and queues, and the stores last. */
 export class ShutdownService {
   private readonly steps = new Map<ShutdownPhase, Step[]>(SHUTDOWN_PHASES.map((phase) => [phase, []]));
   private ending: Promise<boolean> | null = null;

@@ -10,8 +10,8 @@ interface Lookup {
 }
 
 /**
- * The most concurrent DNS lookups in one thread. The whole process can run 32 (see `UV_THREADPOOL_SIZE` in
- * `bin/tocsin`), so dead scrape targets can't starve the notifier.
+ * The most concurrent DNS lookups per thread. It is well below the process's 32 (`UV_THREADPOOL_SIZE` in `bin/tocsin`),
+ * so that hanging lookups for scrape targets in the metrics thread can't delay the lookups for notifications.
  */
 const MAX_LOOKUPS = 12;
 /** A name whose last lookup timed out is looked up only while fewer than this many lookups are running. */
@@ -60,8 +60,8 @@ export function limitLookups(lookup: LookupFunction): LookupFunction {
 export const lookupName: LookupFunction = limitLookups(dnsLookup);
 
 /**
- * Sets how long Node.js waits for one address of a host before it tries the next. With the default of 250 ms, it
- * abandons the only working address if a packet is lost, the server is far away, or this thread is busy. TCP
- * retransmits after one second, and connecting to Redis may take three seconds for all addresses together.
+ * Sets how long Node.js waits for one address of a host before it tries the next. The default of 250 ms would abandon a
+ * working address after a single lost packet. Two seconds allows for TCP's retransmission after one second, and still
+ * fits within the three-second timeout for connecting to Redis.
  */
 setDefaultAutoSelectFamilyAttemptTimeout(2_000);

@@ -12,7 +12,7 @@ export interface PeriodicTaskOptions {
 
 /** Repeats work in the background until it is stopped, even if a round throws. */
 export class PeriodicTask {
-  /** A long round should check this and end early. */
+  /** Whether `stop` has been called. Long-running work should check this and return early. */
   isStopped = false;
   private timer: Timer | null = null;
   private running: Promise<void> = Promise.resolve();

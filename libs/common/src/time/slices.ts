@@ -12,7 +12,8 @@ export function runToCompletion<T>(work: Sliced<T>): T {
 }
 
 /**
- * How long sliced work runs before it yields. A request needs a few event loop turns, and each may wait for a slice.
+ * How long a long computation runs before it yields to the event loop. It is short because an HTTP request takes
+ * several event loop iterations, and can be delayed by this much in each.
  */
 export const SLICE_MS = 10;
 
@@ -30,7 +31,7 @@ export interface Pacing {
 
 const MACHINE: Pacing = { nowMs: () => performance.now(), pause };
 
-/** Runs the work in slices of about 10 ms. Requests, flushes and heartbeats run in between. */
+/** Runs a long computation, yielding to the event loop about every 10 ms so that requests and timers aren't blocked. */
 export async function runInSlices<T>(work: Sliced<T>, pacing: Partial<Pacing> = {}): Promise<T> {
   const { nowMs, pause: rest } = { ...MACHINE, ...pacing };
   let endMs = nowMs() + SLICE_MS;
@@ -44,8 +45,8 @@ export async function runInSlices<T>(work: Sliced<T>, pacing: Partial<Pacing> = 
 }
 
 /**
- * A budget of steps for work that cannot yield, such as regex matching. It limits the work to about 10% of the time and
- * to 15 ms in one burst, assuming 25 ns per step.
+ * A token bucket of computation steps, for work that can't yield, such as regex matching. At an assumed 25 ns per step,
+ * it limits that work to about 10% of the CPU time and to 15 ms in one burst.
  */
 export class StepBudget {
   steps = 0;

@@ -6,7 +6,7 @@ import { describeError } from '../log/log';
  */
 export type Methods = Readonly<Record<string, (input: never, signal: AbortSignal) => unknown>>;
 
-/** A function with which a worker calls one of the main thread's `Calls` by name. Rejects if that call does. */
+/** A function with which a worker thread calls a main-thread function by name. Rejects if that function throws. */
 export type CallMain = (name: string, ...args: readonly unknown[]) => Promise<unknown>;
 
 /** Functions of a worker. Arguments and results are copied between threads, so they are plain data. */
@@ -28,7 +28,7 @@ type Message = { readonly call: number } & (
   | { readonly kind: 'failed'; readonly reason: string }
 );
 
-/** Shared by all calls that can't be canceled, because creating an `AbortController` costs more than many calls do. */
+/** Shared by all calls that can't be canceled, because creating an `AbortController` costs more than a typical call. */
 const NEVER_CANCELED = new AbortController();
 
 /** One end of the connection between two threads. Each can call the methods of the other, many at the same time. */

@@ -18,7 +18,7 @@ export async function serveMethods<Data>(
       message,
       fields: JSON.parse(JSON.stringify(stringifyErrors(fields))) as LogFields,
     });
-    // The thread may be about to end.
+    // Send the log line immediately, because the thread may be about to exit.
     channel.flush();
   });
   const callMain: CallMain = async (name, ...args) => {

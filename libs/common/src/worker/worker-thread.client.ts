@@ -24,8 +24,8 @@ export interface WorkerLimits {
 /**
  * Runs tasks in another thread, one after another, so that none of them delays the main thread.
  *
- * The thread starts with the first task and then waits for more. A task that exceeds a limit ends with its thread; the
- * next one gets a new thread.
+ * The thread is started for the first task, and reused for later tasks. If a task exceeds the time or memory limit, the
+ * thread is terminated, and the next task gets a new thread.
  */
 export class WorkerThread<Served extends Tasks> {
   private thread: Thread | null = null;
