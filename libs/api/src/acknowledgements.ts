@@ -30,9 +30,9 @@ export interface NewAcknowledgement {
    */
   readonly until?: string;
   /**
-   * The fingerprints of the alerts to acknowledge. Defaults to the firing alerts in the last notifications to `by`, or
-   * in those to anyone if `by` got none. If nothing has been sent about the group's alerts yet, defaults to all that
-   * are firing.
+   * The fingerprints of the alerts to acknowledge. Defaults to the firing alerts that the person `by` was last notified
+   * about. If that person wasn't notified, defaults to the firing alerts in the last notifications to anyone. If
+   * nothing has been sent yet, defaults to all of the group's firing alerts.
    */
   readonly alerts?: readonly string[];
   /** Whether to replace existing acknowledgements of these alerts. Defaults to true. */

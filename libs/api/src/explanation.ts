@@ -1,5 +1,5 @@
-// The API keeps the names of version 0.1.0: `told` is the last notification that was delivered, `deadLetter` the last one
-// that failed, and `not asked` means that a route was not evaluated.
+// The API keeps the names of version 0.1.0: `told` is the last notification that was delivered, `deadLetter` is the
+// last one that failed, and `not asked` means that a route was not evaluated.
 import type { Labels } from './labels';
 import type { ResolvedBecause, TimelineEvent } from './timeline';
 
@@ -9,9 +9,9 @@ export interface Explanation {
   readonly at: string;
   readonly fingerprint: string;
   /**
-   * The labels of the explained alert. Tocsin picks the alert with exactly the requested labels, then the only alert
-   * that includes them, then the alert that its rule would create. If the request sets `exact`, these are always the
-   * requested labels.
+   * The labels of the explained alert. Tocsin looks for an alert with exactly the requested labels, then for a single
+   * alert that includes them, and finally uses the alert that the matching alerting rule would create. If the request
+   * sets `exact`, these are always the requested labels.
    */
   readonly labels: Labels;
   /** Whether the alert is firing, and why or why not. */
@@ -36,7 +36,7 @@ export interface Explanation {
     readonly labels: Labels;
   } | null;
   readonly silencedBy: readonly ExplainedSilence[];
-  /** One for each route that notifies, in the order of the routes. */
+  /** The alert's group at each route whose receiver it is sent to, in the order of the routes. */
   readonly groups: readonly ExplainedGroup[];
 }
 
@@ -54,7 +54,7 @@ export interface IntegrationSummary extends ExplanationSentence {
    * - `failing`: the receiver did not accept it.
    * - `not sent`: a setting prevented it, or the alert resolved too early.
    * - `not firing`: the sentence says what would happen if the alert fired.
-   * - `unknown`: a later notification has replaced the record.
+   * - `unknown`: Tocsin keeps only the last notification, and a later one has replaced the one in question.
    */
   readonly state: 'notified' | 'scheduled' | 'suppressed' | 'failing' | 'not sent' | 'not firing' | 'unknown';
 }
@@ -157,8 +157,8 @@ export interface ExplainedIntegration {
   /** `receiver/kind/index`. */
   readonly integration: string;
   /**
-   * What a flush would decide: the reason for a notification, `none` without changes, or `muted` if all alerts are
-   * suppressed.
+   * What Tocsin would decide for this integration if the group were flushed now: the reason for sending a notification,
+   * `none` if nothing has changed, or `muted` if all alerts are suppressed.
    */
   readonly verdict: string;
   /**

@@ -117,7 +117,7 @@ export interface FailedNotification {
 
 /** The response to `POST /api/tocsin/v1/dead-letters/{id}/replay` and `POST …/dead-letters/replay?receiver=NAME`. */
 export interface RetryResult {
-  /** Number of failed notifications whose groups are flushed now. */
+  /** The number of failed notifications that are being retried, by flushing their alert groups right away. */
   readonly replayed: number;
   /** The number of failed notifications that are not retried, because all alerts in their groups are resolved. */
   readonly ended: number;
@@ -157,11 +157,17 @@ export interface Shift {
 
 /** The response to `GET /api/tocsin/v1/incidents`: the groups whose receiver has an escalation policy. */
 export interface Incidents {
-  /** `group`: its ID. `called`: who was paged and who is next, as a text with times. Empty while no step runs. */
+  /**
+   * One entry per alert group, whose ID is in `group`. `called` is a sentence about who was paged and who is next,
+   * split into text and timestamps. It is empty while no escalation is in progress.
+   */
   readonly incidents: readonly { readonly group: string; readonly called: readonly (string | { time: string })[] }[];
   /** The number of groups that were left out of the list. */
   readonly more: number;
 }
 
-/** The response to `POST /api/tocsin/v1/templates/render`. Status 400 has an error, which begins with its position. */
+/**
+ * The response to `POST /api/tocsin/v1/templates/render`: the rendered text, or with status 400, an error message that
+ * begins with the error's position in the template.
+ */
 export type RenderedTemplate = { readonly text: string } | { readonly error: string };

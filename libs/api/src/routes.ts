@@ -32,10 +32,10 @@ export interface Route {
 /** A named entry of `time_intervals` in the configuration. */
 export interface TimeInterval {
   readonly name: string;
-  /** Whether the current time is in it. */
+  /** Whether the current time falls within this time interval. */
   readonly isActive: boolean;
-  /** Its elements as in the configuration file, with months as numbers. */
+  /** The entries that define the interval, as written in the configuration file, but with months as numbers. */
   readonly elements: readonly Readonly<Record<string, unknown>>[];
-  /** The periods that belong to it, from a day ago to eight days ahead. */
+  /** The periods during which the interval is active, from a day ago to eight days ahead. */
   readonly spans: readonly { readonly from: string; readonly to: string }[];
 }

@@ -54,7 +54,9 @@ interface EvaluatedRule {
 /** An alerting rule with its current state, in the format of Prometheus's `/api/v1/rules`. */
 export interface AlertingRule extends EvaluatedRule {
   readonly type: 'alerting';
-  /** See `RuleAlert`. */
+  /**
+   * The rule's labels after adding external labels and applying `alert_relabel_configs`. See `RuleAlert.sentLabels`.
+   */
   readonly sentLabels?: Labels;
   /** `unknown` if the rule has never been evaluated. */
   readonly state: 'firing' | 'pending' | 'inactive' | 'unknown';
@@ -91,7 +93,7 @@ export interface RuleAlert {
   readonly annotations: Labels;
   readonly state: 'pending' | 'firing';
   readonly activeAt: string;
-  /** Since when it is only firing because of `keep_firing_for`. Absent if the expression still returns it. */
+  /** When `keep_firing_for` began to keep the alert firing. Absent if the rule's expression still returns the alert. */
   readonly keepFiringSince?: string;
   /** The sample value in Prometheus's format, such as `1e+00`. */
   readonly value: string;
@@ -159,8 +161,8 @@ export interface EvaluationStatus {
   /** The jobs that have firing alerts with no data, oldest first. */
   readonly jobsWithoutData: readonly JobWithoutData[];
   /**
-   * When the evaluator entered outage mode and began to evaluate all rules itself, in RFC 3339. Absent while Redis is
-   * usable.
+   * When the evaluator lost Redis and began to evaluate all rules itself instead of sharing them with other evaluators,
+   * in RFC 3339. Absent while Redis is usable.
    */
   readonly aloneSince?: string;
   /** Number of targets whose last scrape failed. Absent if there are none. */

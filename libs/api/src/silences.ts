@@ -4,7 +4,7 @@ import type { Labels } from './labels';
 export interface Silence {
   readonly id: string;
   readonly status: { readonly state: 'active' | 'pending' | 'expired' };
-  /** All of them must match. */
+  /** An alert is silenced only if all of these matchers match it. */
   readonly matchers: readonly SilenceMatcher[];
   readonly startsAt: string;
   readonly endsAt: string;
@@ -42,7 +42,7 @@ export function isUntilResolved({ annotations = {} }: { readonly annotations?: L
   return annotations['tocsin_until'] === 'resolved';
 }
 
-/** `isRegex` and `isEqual` stand for the operator: `=`, `!=`, `=~` or `!~`. */
+/** A label matcher of a silence. `isRegex` and `isEqual` together select the operator: `=`, `!=`, `=~`, or `!~`. */
 export interface SilenceMatcher {
   readonly name: string;
   readonly value: string;
@@ -64,7 +64,7 @@ export interface SavedSilence {
 }
 
 /**
- * The response to `GET /api/tocsin/v1/silence-matches`: when a silence last matched an alert, RFC 3339, by its ID.
- * Silences that never did are left out.
+ * The response to `GET /api/tocsin/v1/silence-matches`: maps each silence ID to the time (RFC 3339) at which the
+ * silence last matched an alert. Silences that have never matched are left out.
  */
 export type SilenceMatches = Readonly<Record<string, string>>;

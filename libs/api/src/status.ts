@@ -41,7 +41,7 @@ export interface ClusterInstance {
   readonly address: string;
   /** Hash of its configuration. */
   readonly config?: string;
-  /** Differs between two instances if their routes would give the same group different IDs. */
+  /** A hash of the routing tree. It differs between two instances if they would give the same group different IDs. */
   readonly routes?: string;
 }
 
@@ -64,7 +64,9 @@ export interface SharedState {
   readonly stateReachedAt: string | null;
   /** An ID that changes when Redis loses its data. Empty until it is known. */
   readonly epoch: string;
-  /** Number of changes in Redis that this instance has not applied yet. */
+  /**
+   * The number of changes in Redis that this instance has not yet applied to its in-memory copy of the shared state.
+   */
   readonly replicaLag: number;
   /** Null while Redis is unavailable. */
   readonly queue: AlertsQueue | null;
@@ -100,7 +102,7 @@ export interface LintFinding {
   readonly file?: string;
   readonly line: number;
   readonly column: number;
-  /** Such as `route.routes[2].receiver`. Unlike the line, it is the same in the running configuration. */
+  /** The setting's path, such as `route.routes[2].receiver`. Unlike `line`, it doesn't depend on the file's layout. */
   readonly path: string;
   readonly message: string;
 }

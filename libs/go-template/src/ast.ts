@@ -9,12 +9,12 @@ export interface Source {
   readonly text: string;
 }
 
-/** One template. */
+/** The syntax tree of one named template. */
 export interface Tree {
   readonly name: string;
   readonly source: Source;
   readonly root: ListNode;
-  /** Nesting depth of its statements, which limits the use of the stack. */
+  /** How deeply `if`, `range`, and `with` are nested in the template. Checked at run time to avoid a stack overflow. */
   readonly height: number;
 }
 
@@ -38,7 +38,7 @@ export interface ActionNode {
   readonly pipe: PipeNode;
 }
 
-/** `{{if}}`, `{{range}}` and `{{with}}`. `{{else if}}` is an `if` in the else list. */
+/** An `{{if}}`, `{{range}}`, or `{{with}}` block. `{{else if}}` is stored as an `if` node inside `elseList`. */
 export interface BranchNode {
   readonly kind: 'if' | 'range' | 'with';
   readonly pos: number;
@@ -77,7 +77,7 @@ export interface PipeNode {
   readonly cmds: readonly CommandNode[];
 }
 
-/** `operand operand …`, at least one. */
+/** One command of a pipeline, such as `printf "%d" .Count`. It has at least one operand. */
 export interface CommandNode {
   readonly kind: 'command';
   readonly pos: number;
@@ -98,7 +98,7 @@ export interface VariableNode {
   readonly ident: readonly [string, ...string[]];
 }
 
-/** `.a.b`. */
+/** A chain of field accesses on dot, such as `.Labels.job`. `ident` holds the names without the dots. */
 export interface FieldNode {
   readonly kind: 'field';
   readonly pos: number;
@@ -129,7 +129,7 @@ export interface BoolNode {
   readonly value: boolean;
 }
 
-/** A number in all types that can represent it. */
+/** A number literal. `int` and `float` hold its value as each Go type, or null if that type can't represent it. */
 export interface NumberNode {
   readonly kind: 'number';
   readonly pos: number;

@@ -29,7 +29,7 @@ export const BOOL = scalarType('bool', 'bool');
 export const STRING = scalarType('string', 'string');
 export const INT = scalarType('int', 'int');
 export const INT64 = scalarType('int64', 'int64');
-/** Also `byte`. */
+/** Go's `uint8`, which is the same type as `byte`. */
 export const UINT8 = scalarType('uint8', 'uint8');
 export const FLOAT64 = scalarType('float64', 'float64');
 
@@ -38,7 +38,7 @@ export const ANY: InterfaceType = { kind: 'interface', name: 'interface {}', isN
 /** A parameter of type `reflect.Value`, as in Go's built-in functions. Accepts any value including nil. */
 export const REFLECT: InterfaceType = { kind: 'interface', name: 'reflect.Value', isNamed: true, methods: new Map() };
 
-/** Types whose values html/template does not escape in the context of their name. */
+/** Types that mark a string as trusted HTML or a trusted URL, which html/template doesn't escape in that context. */
 export const HTML = scalarType('template.HTML', 'string');
 export const URL = scalarType('template.URL', 'string');
 

@@ -1,4 +1,4 @@
-/** Limits of one execution. */
+/** The resource limits for rendering one template. */
 export interface Limits {
   /** Number of processed nodes, iterations and elements. */
   readonly maxSteps: number;
@@ -8,10 +8,15 @@ export interface Limits {
   readonly maxLength: number;
 }
 
-/** Thrown at a limit, and caught where the execution started. */
+/**
+ * Thrown when a template exceeds one of its `Limits`. `TemplateSet.execute` catches it and returns a template error.
+ */
 export class LimitExceeded extends Error {}
 
-/** Counts the work of an execution. Functions must call it before they loop or create long strings. */
+/**
+ * Tracks the work done while rendering a template, and enforces its `Limits`. Template functions must charge the budget
+ * before they run a loop or create a long string.
+ */
 export class Budget {
   readonly limits: Limits;
   private stepsLeft: number;

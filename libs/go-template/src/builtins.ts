@@ -40,7 +40,8 @@ const compared = signature([REFLECT, REFLECT], BOOL);
 const printed = signature([ANY], STRING, { isVariadic: true });
 
 /**
- * By name. `and`, `or`, `call`, `len` and `slice` are implemented in `evaluate-pipeline.ts` and have only types here.
+ * Go's built-in template functions, by name. For `and`, `or`, `call`, `len`, and `slice`, only the signature here is
+ * used, because `evaluate-pipeline.ts` handles their calls specially.
  */
 export const BUILTINS: ReadonlyMap<string, GoFunc> = new Map([
   ['and', goFunc(anyNumber, unreachable)],

@@ -15,7 +15,7 @@ import {
   type Value,
 } from './value';
 
-/** Charges the budget for the work of reading a function's arguments. Call it before the function. */
+/** Charges the execution's step budget for the size of a function's arguments. Call it before running the function. */
 export function spendReading(budget: Budget, values: readonly Slot[]): void {
   let steps = 0;
   for (const value of values) steps += readingSteps(unbox(value));
@@ -108,7 +108,7 @@ function wanted(execution: Execution, what: string, node: BoolNode | NumberNode 
   return execution.fail(`expected ${what}; found ${printNode(node)}`);
 }
 
-/** Wraps a value for a variable or field of this type: values of interface types are boxed. */
+/** Wraps a value in `Boxed` if its declared type is an interface type, so that errors can name that type as Go does. */
 export function toSlot(type: GoType | undefined, value: Value): Slot {
   return type?.kind === 'interface' ? new Boxed(value) : value;
 }

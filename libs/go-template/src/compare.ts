@@ -8,7 +8,7 @@ import { FunctionFailure, GoList, GoMap, GoStruct, Scalar, type Value } from './
 /** A value of a basic type. */
 type Comparable = boolean | bigint | number | string;
 
-/** Whether the first equals any of the others. */
+/** Implements the template function `eq`: returns whether the first argument equals any of the other arguments. */
 export function isEqual([first = null, ...others]: readonly Value[], budget: Budget): boolean | FunctionFailure {
   if (others.length === 0) return new FunctionFailure('missing argument for comparison');
   const left = comparable(first);

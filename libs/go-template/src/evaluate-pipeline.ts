@@ -88,7 +88,7 @@ function callFunction(execution: Execution, dot: Slot, name: string, given: Give
   const builtin = own === undefined ? name : null;
   if (builtin === 'and' || builtin === 'or') return shortCircuit(execution, dot, given, builtin === 'or');
   if (builtin === 'len' || builtin === 'slice') {
-    // These distinguish values of the type `interface {}` from others.
+    // `len` and `slice` get their arguments still boxed, because in Go their errors differ for `interface {}` values.
     const slots = args.map((arg) => (arg.kind === 'nil' ? null : evaluate(execution, dot, arg)));
     if (piped !== undefined) slots.push(piped);
     spendReading(execution.budget, slots);
@@ -102,7 +102,9 @@ function callFunction(execution: Execution, dot: Slot, name: string, given: Give
   return invoke(execution, func, name, node, () => callValue(callee, values));
 }
 
-/** `and` and `or` do not evaluate arguments after the one that decides. */
+/**
+ * Implements `and` and `or`: returns the first argument whose truth value is `stopsAt`, without evaluating the rest.
+ */
 function shortCircuit(execution: Execution, dot: Slot, { args, piped }: Given, stopsAt: boolean): Value {
   let value: Value = null;
   for (const arg of args) {
@@ -112,7 +114,7 @@ function shortCircuit(execution: Execution, dot: Slot, { args, piped }: Given, s
   return piped === undefined ? value : piped;
 }
 
-/** The name of a piped function in errors. Source: Go `reflect.Value.String`. */
+/** Describes a value that was piped into `call`, for the error message. Source: Go's `reflect.Value.String`. */
 function calleeText(value: Value): string {
   const plain = value instanceof Scalar ? value.value : value;
   if (typeof plain === 'string') return plain;
@@ -124,7 +126,7 @@ function checkCount(execution: Execution, of: Signature, name: string, { args, p
   const count = args.length + (piped === undefined ? 0 : 1);
   const wanted = of.params.length;
   if (of.isVariadic ? count >= wanted - 1 : count === wanted) return;
-  // Go does not include the piped value in the first message.
+  // As in Go, the "at least" message for variadic functions doesn't count the piped value.
   const counts = of.isVariadic ? `at least ${wanted - 1} got ${args.length}` : `${wanted} got ${count}`;
   execution.fail(`wrong number of args for ${name}: want ${counts}`);
 }
@@ -147,7 +149,7 @@ function evaluateArg(execution: Execution, dot: Slot, node: Operand, type: GoTyp
   return canBeNil(type) ? validateArg(execution, null, type) : execution.fail(`cannot assign nil to ${type.name}`);
 }
 
-/** Follows `.a.b` from `start`. Only the last name gets the arguments. */
+/** Evaluates a chain such as `.a.b` on `start`. Only the last field or method in the chain receives the arguments. */
 function followFields(
   execution: Execution,
   dot: Slot,
@@ -181,7 +183,7 @@ function evaluateField(
     checkCount(execution, method, name, given);
     const args = evaluateArgs(execution, dot, method, given);
     spendReading(budget, [value]);
-    // Most methods of maps sort their keys.
+    // Most map methods sort the keys, so charge the budget one step per key.
     if (value instanceof GoMap) budget.spend(value.size);
     return invoke(execution, method, name, node, () => method.call(getReceiver(value), args, budget));
   }
@@ -190,7 +192,7 @@ function evaluateField(
     if (hasArgs(given)) execution.fail(`${name} has arguments but cannot be invoked as function`);
     const isFirst = !value.isRead(place);
     const field = value.field(place);
-    // Lists are created when they are first read.
+    // A struct's fields are computed on first access, so that is when a list is charged to the budget.
     if (isFirst && field instanceof GoList) spendReading(budget, [field]);
     return toSlot(value.type.fields[place]?.type, field);
   }

@@ -5,7 +5,7 @@ import { type Budget, LimitExceeded } from './budget';
 import { getPosition, type TemplateError } from './template-error';
 import type { GoFunc, Slot } from './value';
 
-/** Thrown to end an execution with an error, and caught where it started. */
+/** Thrown to abort rendering with a template error. `TemplateSet.execute` catches it and returns the error. */
 export class ExecutionFailure extends Error {
   constructor(readonly error: TemplateError) {
     super(error.message);
@@ -22,9 +22,9 @@ export interface ExecutionOptions {
   readonly lookup: (name: string) => Tree | undefined;
 }
 
-/** The state of an execution. */
+/** The state of one template rendering: the output so far, the variables in scope, and the current node. */
 export class Execution {
-  /** Joined at the end. With `+=`, V8 would keep the output as a tree of its parts, which takes much more memory. */
+  /** The output, joined only at the end. With `+=`, V8 would keep a tree of all the pieces, using much more memory. */
   readonly outputParts: string[] = [];
   private outputLength = 0;
   /** The current node, for errors. */
@@ -33,7 +33,7 @@ export class Execution {
   private readonly names: string[] = [];
   private readonly values: Slot[] = [];
   private top = 0;
-  /** Index of the first variable of the current template, which does not see others. */
+  /** Where the current template's variables start on the stack. Those below belong to its callers, and are hidden. */
   private base = 0;
   private depth = 0;
   private height = 0;
@@ -87,7 +87,7 @@ export class Execution {
     this.values[this.top++] = value;
   }
 
-  /** Sets a variable by its distance from the top. */
+  /** Sets a variable by its position from the top of the variable stack, where 1 is the most recently declared. */
   setTop(place: number, value: Slot): void {
     this.values[this.top - place] = value;
   }

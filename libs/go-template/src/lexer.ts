@@ -104,7 +104,7 @@ class Lexer {
     return true;
   }
 
-  /** Whether the delimiter at `open` removes the spaces before it. */
+  /** Returns whether the `{{` at `open` has a trim marker (`{{- `), which removes the white space before it. */
   private hasMarker(open: number): boolean {
     return this.source.charAt(open + 2) === '-' && isSpace(this.source.charAt(open + 3));
   }
@@ -204,7 +204,7 @@ class Lexer {
 
   private space(): TokenKind {
     this.at += this.match(spaces)?.length ?? 0;
-    // The last space can belong to the delimiter.
+    // In ` -}}`, the last space is part of the trim marker, so leave it for the closing delimiter.
     if (this.source.startsWith('-}}', this.at)) this.at--;
     return 'space';
   }
@@ -279,7 +279,7 @@ class Lexer {
     this.ignore();
   }
 
-  /** Starts the next token here. */
+  /** Moves the start of the next token to the current position, and updates the line number. */
   private ignore(): void {
     for (; this.nextNewline < this.at; this.nextNewline = this.newlineFrom(this.nextNewline + 1)) this.line++;
     this.start = this.at;
@@ -318,7 +318,7 @@ export class TokenStream {
   private position = 0;
   private furthest = 0;
 
-  /** The last token is returned repeatedly. */
+  /** Reading past the end of `tokens` keeps returning the last token. */
   constructor(readonly tokens: readonly Token[]) {}
 
   next(): Token {

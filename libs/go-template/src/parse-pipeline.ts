@@ -23,7 +23,7 @@ const STARTS_OPERAND: ReadonlySet<string> = new Set([
   'leftParen',
 ]);
 
-/** Parses the content of actions. Each tree has its own instance, because it has its own variables. */
+/** Parses the pipelines inside `{{…}}`. Each named template gets its own instance, because it has its own variables. */
 export class PipelineParser {
   /** Variables in scope, innermost last. */
   readonly variables: string[] = ['$'];
@@ -187,7 +187,7 @@ function isConstant(operand: Operand | undefined): boolean {
 
 // Parses numbers in templates. Source: Go `text/template/parse`.
 
-/** A number in all types that can represent it. */
+/** A number literal's value as a Go `int` and as a `float64`. Each is null if that type can't represent the value. */
 interface ParsedNumber {
   readonly int: bigint | null;
   readonly float: number | null;

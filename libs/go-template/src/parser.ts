@@ -6,7 +6,7 @@ import { lex, type Token, type TokenKind, TokenStream } from './lexer';
 import { MAX_NESTING, PipelineParser } from './parse-pipeline';
 import { ParseFailure, type TemplateError } from './template-error';
 
-/** The trees of a text by name, including those of `{{define}}`. */
+/** The syntax trees of all templates in a file by name, including those from `{{define}}`, or the syntax error. */
 export type ParseResult =
   | { readonly ok: true; readonly trees: ReadonlyMap<string, Tree> }
   | { readonly ok: false; readonly error: TemplateError };
@@ -26,7 +26,7 @@ export function parse(name: string, text: string, hasFunction: (name: string) =>
   }
 }
 
-/** Whether a template contains only white space. Such a template does not replace another one. */
+/** Returns whether a template contains only white space. As in Go, it then doesn't override one with the same name. */
 export function isEmptyTree({ root }: Tree): boolean {
   return root.nodes.every((node) => node.kind === 'text' && /^\p{White_Space}*$/u.test(node.text));
 }

@@ -82,7 +82,7 @@ function runBranch(execution: Execution, dot: Slot, node: BranchNode): Signal {
   return signal === 'break' ? 'next' : signal;
 }
 
-/** One iteration. False ends the loop. */
+/** A callback that runs one iteration of a `{{range}}` body. It returns false to end the loop. */
 type Iteration = (index: Slot, item: Slot) => boolean;
 
 function setVariables(execution: Execution, { pipe }: BranchNode, index: Slot, item: Slot): void {
@@ -97,7 +97,7 @@ function setVariables(execution: Execution, { pipe }: BranchNode, index: Slot, i
   if (second !== undefined) execution.set(second.ident[0], item);
 }
 
-/** Returns false if the value is empty. */
+/** Calls `iterate` for each item of a slice, map, or integer range. Returns false if there were no items. */
 function eachItem(execution: Execution, node: BranchNode, value: Value, iterate: Iteration): boolean {
   if (value === null) return false;
   if (value instanceof GoList) {

@@ -19,7 +19,7 @@ export interface TemplateSetOptions {
   /** Go's option `missingkey`. */
   readonly missingKey?: MissingKey;
   readonly limits?: Partial<Limits>;
-  /** For html/template. */
+  /** Pass `htmlEscaper` to get the automatic escaping of Go's html/template. Without it, nothing is escaped. */
   readonly escaper?: Escaper;
 }
 
@@ -37,7 +37,7 @@ export class TemplateSet {
   private readonly missingKey: MissingKey;
   private readonly limits: Limits;
   private readonly escaper: Escaper | null;
-  /** Immutable, because compiled templates refer to it. */
+  /** The templates by name. `add` replaces the map instead of changing it, because compiled templates still use it. */
   private trees: ReadonlyMap<string, Tree> = new Map();
 
   constructor({ functions = {}, missingKey = 'default', limits, escaper }: TemplateSetOptions = {}) {
@@ -48,8 +48,8 @@ export class TemplateSet {
   }
 
   /**
-   * Adds the templates of a file. The file itself is a template with the name `name`. Replaces templates with the same
-   * name. Returns an error if nothing was added.
+   * Adds the templates that a file defines, replacing any with the same names. The file itself becomes a template
+   * called `name`. Returns null on success. On a syntax error, adds nothing and returns the error.
    */
   add(name: string, text: string): TemplateError | null {
     const parsed = this.parse(name, text);
@@ -120,7 +120,9 @@ export class Template {
   }
 }
 
-/** Adds newer trees. Empty ones do not replace others. */
+/**
+ * Merges two sets of templates. A newer template overrides an older one of the same name, unless the newer is empty.
+ */
 function merged(older: ReadonlyMap<string, Tree>, newer: ReadonlyMap<string, Tree>): ReadonlyMap<string, Tree> {
   const trees = new Map(older);
   for (const [name, tree] of newer) if (!trees.has(name) || !isEmptyTree(tree)) trees.set(name, tree);

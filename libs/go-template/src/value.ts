@@ -1,11 +1,13 @@
-// Go values in templates. Strings can contain invalid UTF-8, see `@tocsin/go/text/strings`. A number is a `float64`, a bigint an `int`.
-// Values of other number types, and of named types such as `time.Duration`, are a `Scalar`. Properties of prototypes are never used.
-// There are only the kinds of values that the data and functions of Alertmanager and Prometheus give to templates: no functions, errors
-// or channels, and maps only with strings as keys. Types are compared by identity; `basic-types.ts` contains the built-in ones.
+// How Go values are represented in templates. A JavaScript number is a `float64`, and a bigint is an `int`. Other
+// number types, and named types such as `time.Duration`, are wrapped in a `Scalar`. Strings can contain invalid UTF-8;
+// see `@tocsin/go/text/strings`. Templates can never reach properties of JavaScript prototypes.
+//
+// Only the kinds of values that Alertmanager and Prometheus pass to templates exist: there are no functions, errors, or
+// channels, and map keys are always strings. Types are compared by identity; `basic-types.ts` has the built-in ones.
 import { compareBytes } from '@tocsin/go/text/strings';
 import type { Budget } from './budget';
 
-/** `null` is nil. */
+/** Any Go value that a template can work with. `null` stands for Go's `nil`. */
 export type Value = null | boolean | string | number | bigint | TypedValue;
 
 /** A value with an explicit type. */
@@ -48,7 +50,7 @@ export interface ListType extends Type {
   readonly methods: ReadonlyMap<string, Method<GoList>>;
 }
 
-/** Keys are strings. */
+/** A Go map type. Keys are always strings, and `elem` is the type of the values. */
 export interface MapType extends Type {
   readonly kind: 'map';
   readonly elem: GoType;
@@ -212,14 +214,14 @@ export function getReceiver(value: Value): unknown {
 }
 
 /**
- * A value from a variable or field of type `interface {}`, which Go mentions in errors. The result of a pipeline is
- * never boxed.
+ * A wrapper for a value that came from a variable or field declared as `interface {}`. It exists because Go's error
+ * messages name that declared type instead of the value's own type. The result of a pipeline is never wrapped.
  */
 export class Boxed {
   constructor(readonly value: Value) {}
 }
 
-/** The value of dot, a variable or a field. */
+/** The content of dot, a variable, or a field: a Go value, wrapped in `Boxed` if it was declared as `interface {}`. */
 export type Slot = Value | Boxed;
 
 export function unbox(slot: Slot): Value {

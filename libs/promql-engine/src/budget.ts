@@ -2,16 +2,19 @@ import type { Sliced } from '@tocsin/common/time/slices';
 
 /** The resources that a query may use: memory for samples, and time until it must yield. */
 export interface Budget {
-  /** Counts values that stay in memory until the node is evaluated. Fails if there are too many. */
+  /** Counts this many values toward the query's limit on samples in memory. Throws if the limit is exceeded. */
   hold(values: number): void;
-  /** Records work that took as long as reading this many samples, and returns whether it is time to yield. */
+  /**
+   * Records how much work the query just did, measured in sample reads. Returns true if the query has run long enough
+   * that it should yield, so that other work on the thread can run.
+   */
   needsPause(samples: number): boolean;
 }
 
-/** Work on this many samples takes less than a millisecond. */
+/** How many samples a query processes before it yields to other work. This many take less than a millisecond. */
 export const SAMPLES_BETWEEN_PAUSES = 20_000;
 
-/** Work on the labels of a series takes as long as reading this many samples. */
+/** The estimated cost of processing one series' labels, as the number of samples that could be read in that time. */
 export const LABELS_COST = 40;
 
 const NO_PAUSE: readonly void[] = [];
@@ -29,7 +32,7 @@ export function runInBatches(
 ): Iterable<void> {
   const length = Math.max(1, Math.floor(SAMPLES_BETWEEN_PAUSES / cost));
   if (count > length) return severalParts(budget, count, work, cost, length);
-  // Most rules have few series. Creating a generator would take longer than their work.
+  // Most rules have so few series that creating a generator would take longer than processing them right away.
   if (count > 0) work(0, count);
   return budget.needsPause(count * cost) ? ONE_PAUSE : NO_PAUSE;
 }

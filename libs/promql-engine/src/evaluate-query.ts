@@ -23,13 +23,16 @@ import type { StepVector } from './vectors/step-vector';
 import { type Steps, stepsBetween, getStepTimeMs } from './vectors/steps';
 import { dropMarkedMetadata } from './vectors/vector-builder';
 
-/** An expression that `parseExpression` accepted, and its text, from which positions in annotations are computed. */
+/** A parsed PromQL query with its source text, which is needed to give warnings a line and column. */
 export interface Query {
   readonly text: string;
   readonly expression: Expression;
 }
 
-/** A running query. It yields about once per millisecond, and can be abandoned at any yield. */
+/**
+ * A running query, as a generator that returns the result. It yields about once per millisecond so that other work can
+ * run, and the caller can cancel it by not resuming it.
+ */
 export type Evaluation = Sliced<QueryResult>;
 
 /**
@@ -45,7 +48,7 @@ export function evaluateInstant(
   return runToCompletion(startInstant(query, source, atMs, options));
 }
 
-/** Starts an instant query like `evaluateInstant`, as work that yields regularly. */
+/** Starts an instant query. Unlike `evaluateInstant`, returns a generator that yields regularly to avoid blocking. */
 export function startInstant(
   query: Query,
   source: SeriesSource,
@@ -58,8 +61,8 @@ export function startInstant(
 }
 
 /**
- * Evaluates a query for a scalar or an instant vector at each step of a time range. Its step is at least 1 ms. The
- * result is always a matrix.
+ * Starts a range query, and returns a generator whose result is always a matrix. The expression must be a scalar or an
+ * instant vector, and `range.stepMs` must be at least 1.
  */
 export function startRange(
   query: Query,
@@ -138,7 +141,7 @@ function* rangeValue(evaluator: Evaluator, expression: Expression, range: QueryT
   );
 }
 
-/** The only step of a vector as a result. */
+/** Converts a vector that was evaluated at a single time into the result of an instant query. */
 function* resultOfVector(vector: StepVector, timeMs: number): Sliced<VectorResult> {
   const labels: Labels[] = [];
   const values = new Float64Array(vector.length);
@@ -184,8 +187,8 @@ function listStepTimes(steps: Steps): Float64Array {
 }
 
 /**
- * The samples of a range vector, for a query that consists of a range selector or a subquery. `samples`: a buffer for
- * those of one series.
+ * Builds the result of an instant query whose whole expression is a range selector or a subquery, such as `up[5m]`.
+ * `samples` is a scratch buffer that is reused for each series.
  */
 function* matrixOfRange(range: RangeVector, budget: Budget, samples: SampleColumns): Sliced<MatrixResult> {
   const series: MatrixSeries[] = [];

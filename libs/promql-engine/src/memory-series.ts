@@ -5,12 +5,12 @@ import { SampleColumns } from './sample-columns';
 import { compileSeriesMatcher, type SeriesSource } from './series-source';
 import { METRIC_NAME } from './vectors/series-labels';
 
-/** Series in memory, for tests of rules. Numbers of series start at 0 and never change. */
+/** A simple in-memory series store for rule tests. Series get IDs counting from 0, which never change. */
 export class MemorySeries implements SeriesSource {
   private readonly labelSets: Labels[] = [];
   private readonly samples: SampleColumns[] = [];
   private readonly numbers = new Map<string, number>();
-  /** Numbers of series by metric name. */
+  /** Series IDs by metric name. */
   private readonly byName = new Map<string, number[]>();
 
   /**

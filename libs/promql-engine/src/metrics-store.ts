@@ -16,12 +16,12 @@ export interface MetricsStore {
   readonly lookbackMs: number;
   /** The out-of-order window: how far behind the store's newest sample a sample may be. */
   readonly lateMs: number;
-  /** The text of the configuration file that it uses; '' without a file. */
+  /** The text of the configuration file that the store is running with, or `''` if there is no file. */
   readonly configText: string;
   /**
    * Evaluates instant queries at `atMs`, and returns their results in the same order. Null stands for a complete, empty
-   * result that took less than a millisecond. With `isOfClient`, the single expression runs under the limits for client
-   * queries.
+   * result that took less than a millisecond. Set `isOfClient` for a single query from an API client, as opposed to a
+   * rule, so that the limits for client queries apply.
    */
   queryAll(
     expressions: readonly string[],

@@ -1,10 +1,12 @@
-/** The bits of the stale marker, a special NaN. Source: Prometheus `model/value`. */
+/** The high and low 32 bits of Prometheus's stale marker, which is a special NaN. Source: its `model/value` package. */
 export const STALE_HIGH = 0x7ff00000;
 export const STALE_LOW = 2;
 
 /**
- * Samples in two columns that grow and are used again. JavaScript may change the bits of a NaN that is not in a typed
- * array, so stale markers are written with `appendStale` or copied with `appendFrom`, and recognised with `isStale`.
+ * A growable, reusable buffer of samples, stored as parallel arrays of times and values.
+ *
+ * A stale marker is a NaN with specific bits, which JavaScript may change when the value leaves a typed array. So
+ * always write stale markers with `appendStale`, copy them with `appendFrom`, and test for them with `isStale`.
  */
 export class SampleColumns {
   /** Epoch ms. */
@@ -12,7 +14,7 @@ export class SampleColumns {
   values: Float64Array;
   /** The number of samples. The rest of the columns is unused. */
   length = 0;
-  /** The bits of `values`: two halves for each, little-endian. */
+  /** The memory of `values` viewed as 32-bit integers: two per sample, with the low half first. */
   halves: Uint32Array;
 
   constructor(capacity = 256) {
@@ -40,8 +42,8 @@ export class SampleColumns {
   /** Appends the samples `from` to `to` (exclusive) of other columns. */
   appendFrom(other: SampleColumns, from: number, to: number): void {
     this.reserve(to - from);
-    // For the few samples of a window, loops are faster than `subarray` and `set`. Copying the halves keeps the bits of
-    // a NaN.
+    // For the few samples in a typical range, loops are faster than `subarray` and `set`. Values are copied as 32-bit
+    // integers so that stale markers keep their exact NaN bits.
     for (let at = from, into = this.length; at < to; at++, into++) this.timesMs[into] = other.timesMs[at]!;
     for (let at = 2 * from, into = 2 * this.length; at < 2 * to; at++, into++) this.halves[into] = other.halves[at]!;
     this.length += to - from;

@@ -11,8 +11,8 @@ import type { SampleColumns } from './sample-columns';
  */
 export interface SeriesSource {
   /**
-   * The numbers of the series that match all matchers, each once. Series without samples in the time range (both ends
-   * included) may be left out. Regexes match the whole value, and `.` matches a line break.
+   * Returns the IDs of the series that match all matchers, without duplicates. Series without samples in the time range
+   * (both ends inclusive) may be left out. Regexes match the whole value, and `.` matches a line break.
    */
   select(matchers: readonly LabelMatcher[], fromMs: number, toMs: number): ArrayLike<number>;
 
@@ -49,12 +49,12 @@ interface SeriesPattern {
   readonly literals: ReadonlySet<string> | null;
 }
 
-/** Rules select with the same patterns at each evaluation. */
+/** Compiled patterns are cached, because rules use the same regex matchers at every evaluation. */
 const knownPattern = memoize(1_000, compileDotAll);
 
 /**
- * Compiles a PromQL regex, in which `.` also matches a line break. Such values are rare, so all others take the faster
- * path in `libs/labels`.
+ * Compiles a PromQL regex, in which `.` also matches a line break. Label values rarely contain line breaks, so only
+ * those that do use the full regex engine. All other values use the faster matcher from `libs/labels`.
  */
 function compileDotAll(pattern: string): SeriesPattern {
   const compiled = compileLabelRegex(pattern);

@@ -61,14 +61,16 @@ export interface BinaryOperation extends SourceRange {
   readonly right: Expression;
   /** With `bool`: the result is 0 or 1 instead of a filtered vector. */
   readonly returnsBool: boolean;
-  /** How series of two vectors are matched. Null for one to one (set operators: many to many) by all labels. */
+  /** The `on`, `ignoring`, `group_*`, and `fill` modifiers. Null if there are none, so series match on all labels. */
   readonly matching: VectorMatching | null;
 }
 
 export interface VectorMatching {
   readonly by: 'on' | 'ignoring';
   readonly labels: readonly string[];
-  /** The side that may have several series for one of the other side, and the labels it copies from there. */
+  /**
+   * The `group_left` or `group_right` modifier: which side is the "many" side, and which labels to copy from the other.
+   */
   readonly group: { readonly many: 'left' | 'right'; readonly include: readonly string[] } | null;
   /** The value of series that are missing on the left side. */
   readonly fillLeft: number | null;
@@ -140,9 +142,9 @@ export interface VectorSelector extends SourceRange, TimeModifiers {
   readonly kind: 'vectorSelector';
   /** The metric name before the braces, '' if there is none. */
   readonly name: string;
-  /** In written order. The matcher for `name` is the last. */
+  /** The matchers in written order. If `name` is set, a `__name__` matcher for it is appended at the end. */
   readonly matchers: readonly LabelMatcher[];
-  /** The modifier for the ends of a range. */
+  /** The modifier that controls how values at the boundaries of a range are computed. Null if there is none. */
   readonly edges: null | 'anchored' | 'smoothed';
 }
 
@@ -167,7 +169,7 @@ export interface Subquery extends SourceRange, TimeModifiers {
 export type DurationExpression =
   DurationArithmetic | DurationExtreme | DurationNegation | DurationParentheses | QueryDuration;
 
-/** An operand of such arithmetic. Numbers are seconds. */
+/** An operand in a duration expression such as `5m * 2`. Plain numbers are in seconds. */
 export type DurationOperand = NumberLiteral | DurationExpression;
 
 export interface DurationArithmetic extends SourceRange {
@@ -177,6 +179,7 @@ export interface DurationArithmetic extends SourceRange {
   readonly right: DurationOperand;
 }
 
+/** `max_of(a, b)` or `min_of(a, b)` in a duration expression. */
 export interface DurationExtreme extends SourceRange {
   readonly kind: 'durationExtreme';
   readonly name: 'max_of' | 'min_of';

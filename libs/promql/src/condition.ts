@@ -24,7 +24,8 @@ export function parseCondition(expr: string): Condition {
 }
 
 /**
- * Returns the operand that determines the result's series and values, collecting any threshold. Null if there is none.
+ * Strips one layer from an alerting expression, such as `(a)`, `a and b`, or `a > 5`, and returns `a`. Appends the
+ * constant of a comparison to `thresholds`. Returns null if there is nothing left to strip.
  */
 function unwrapCondition(node: Expression, thresholds: number[]): Expression | null {
   if (node.kind === 'parentheses') return node.inner;
@@ -39,7 +40,7 @@ function unwrapCondition(node: Expression, thresholds: number[]): Expression | n
   return left === null ? node.left : node.right;
 }
 
-/** The value of an expression such as `5 * 1024 ^ 3`; null: it is not constant. */
+/** Evaluates a constant expression such as `5 * 1024 ^ 3`. Returns null if the expression is not constant. */
 function evaluateConstant(node: Expression): number | null {
   if (node.kind === 'number') return node.value;
   if (node.kind === 'parentheses') return evaluateConstant(node.inner);
@@ -76,6 +77,6 @@ export function restrictToSeries(expr: string, labels: Labels): string {
       `label_replace(${vector}, ${JSON.stringify(name)}, ${JSON.stringify(value.replaceAll('$', '$$$$'))}, "", "")`,
     'vector(1)',
   );
-  // The line break ends a comment.
+  // The line break keeps a trailing `#` comment in `expr` from swallowing the rest of the query.
   return `(${expr}\n) and on (${names.join(', ')}) ${series}`;
 }

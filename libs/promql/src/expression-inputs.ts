@@ -1,14 +1,18 @@
 import type { Expression, TimeSpan, VectorMatching, VectorSelector } from './ast';
 import { listOperands, getValueType } from './expressions';
 
-/** A selector that the values of an expression's result come from. */
+/** A selector that an expression reads its data from, and how the selected series relate to the expression's result. */
 export interface ExpressionInput {
   readonly selector: VectorSelector;
   /** How far back the expression reads the series. 0 if it reads only the newest sample. */
   readonly rangeMs: number;
-  /** Whether the selected series have this label of the result, with the same value. */
+  /**
+   * Returns whether a label passes unchanged from the selected series to the result, as `job` does in `sum by (job)`.
+   */
   readonly shares: (label: string) => boolean;
-  /** Whether the expression can have a result without this input, because it is on one side of `or`. */
+  /**
+   * Whether the expression can have a result even if this selector matches nothing, because it is an operand of `or`.
+   */
   readonly isOptional: boolean;
 }
 
@@ -24,7 +28,7 @@ export function listInputs(expression: Expression): readonly ExpressionInput[] {
 
 const OUTERMOST = { shares: () => true, rangeMs: 0, isOptional: false };
 
-/** Whether a selector or subquery is for the time of the query. */
+/** Returns whether a selector or subquery reads at the evaluation time, meaning that it has no `offset` or `@`. */
 export function isAtQueryTime({ offset, at }: Pick<VectorSelector, 'offset' | 'at'>): boolean {
   return offset === 0 && at === null;
 }
@@ -78,7 +82,7 @@ function collectInputs(node: Expression, context: Omit<ExpressionInput, 'selecto
   }
 }
 
-/** The labels that one side of an operation has in common with the result. */
+/** Returns a test for whether a label passes unchanged from one operand of a binary operation to the result. */
 function sharedWith(side: 'left' | 'right', matching: VectorMatching | null): ExpressionInput['shares'] {
   const matched = matchedBy(matching);
   const group = matching?.group ?? null;

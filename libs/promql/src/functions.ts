@@ -55,7 +55,10 @@ export const FUNCTIONS: ReadonlyMap<string, FunctionSignature> = new Map([
 
 type Row = [name: string, signature: FunctionSignature];
 
-/** Functions with the same signature. With `maxArgs`, the last argument is optional and can be repeated. */
+/**
+ * Declares the same signature for each of the space-separated function `names`. With `maxArgs`, the last argument is
+ * optional and can be repeated.
+ */
 function signatures(
   args: readonly ValueType[],
   returns: ValueType,

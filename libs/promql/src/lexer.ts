@@ -7,7 +7,7 @@ const spaces = /[ \t\r\n]*/y;
 const spacesAndComments = /(?:[ \t\r\n]+|#[^\r\n]*)*/y;
 const letters = /[a-zA-Z_]*/y;
 
-/** Which names need no quotes. */
+/** The characters allowed in unquoted metric and label names: at the start, outside braces, and inside braces. */
 export interface UnquotedNames {
   readonly start: RegExp;
   readonly inExpression: RegExp;
@@ -35,7 +35,7 @@ export class Lexer {
   private openParentheses = 0;
   private isInBraces = false;
   private isInBrackets = false;
-  /** Between an opening bracket and the first number. Only durations are allowed there. */
+  /** Whether the lexer is between a `[` and the first number after it, where only a duration expression is allowed. */
   private isBeforeNumber = false;
   private hasColon = false;
   /** Whether the current brackets have a duration. */
@@ -124,7 +124,8 @@ export class Lexer {
   private kindOfWord(written: string): TokenKind {
     const keyword = KEYWORDS.get(written) ?? KEYWORDS.get(written.toLowerCase());
     if (keyword === undefined) return written.includes(':') ? 'metricIdentifier' : 'identifier';
-    // These keywords are new, so metrics may have the same names.
+    // The `fill` keywords are new in PromQL, so existing metrics may use these names. They are keywords only before
+    // `(`.
     const isFill = keyword === 'fill' || keyword === 'fill_left' || keyword === 'fill_right';
     return isFill && !this.isBeforeParenthesis() ? 'identifier' : keyword;
   }
@@ -175,7 +176,7 @@ export class Lexer {
     return keyword;
   }
 
-  /** Reads a colon. Errors about it are reported after it. */
+  /** Reads a subquery's colon. The colon is consumed before it is checked, so errors point to the position after it. */
   private colon(): Token {
     const colon = this.token(':', 1);
     if (!this.hasDuration) this.fail('unexpected colon before duration in duration expression');

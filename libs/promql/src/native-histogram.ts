@@ -47,8 +47,8 @@ function parseBucket(value: unknown, numberIn: (text: unknown) => number | null)
   const [bounds, ...texts] = value as unknown[];
   const [lower = null, upper = null, count = null] = texts.map(numberIn);
   if (lower === null || upper === null || count === null) return null;
-  // Source: Prometheus's HTTP API. 0: excludes the lower bound, 1: excludes the upper one, 2: excludes both, 3: includes
-  // both.
+  // In Prometheus's HTTP API, `bounds` says which bounds the bucket includes: 0 for only the upper one, 1 for only the
+  // lower one, 2 for neither, and 3 for both.
   return { lower, upper, hasLower: bounds === 1 || bounds === 3, hasUpper: bounds === 0 || bounds === 3, count };
 }
 

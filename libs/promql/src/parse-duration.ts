@@ -3,7 +3,7 @@ import { numberLiteral, roundHalfAway } from './literals';
 import type { TokenStream } from './token-stream';
 import type { Token } from './tokens';
 
-/** The maximum of an int64 in ns. */
+/** The longest duration in seconds that fits in Go's `time.Duration`, an int64 of nanoseconds. */
 const MAX_SECONDS = 2 ** 63 / 1e9;
 
 const precedences: ReadonlyMap<string, number> = new Map([
@@ -24,8 +24,8 @@ export function parseRange(tokens: TokenStream): TimeSpan {
 }
 
 /**
- * Parses the duration after `offset`. An operator after it usually belongs to the surrounding expression, so arithmetic
- * must start with a parenthesis or two signs.
+ * Parses the duration after `offset`. In `x offset 5m + 1`, the `+` belongs to the surrounding expression. Operators
+ * are part of the duration only if it starts with a parenthesis, as in `offset (5m + 1)`, or with two signs.
  */
 export function parseOffset(tokens: TokenStream): TimeSpan {
   return timeSpan(new DurationParser(tokens).parseOffset());
@@ -75,8 +75,8 @@ class DurationParser {
   }
 
   /**
-   * Parses a number, a function or parentheses. A number out of range is reported at `sign`, the sign before it, if
-   * there is one.
+   * Parses a number, a function, or parentheses. `sign` is the preceding `+` or `-`, if any; an out-of-range error then
+   * points at the sign instead of the number.
    */
   private operand(sign: Token | null = null): DurationOperand {
     const token = this.tokens.peek();

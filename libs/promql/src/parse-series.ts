@@ -35,12 +35,12 @@ export function parseSeries(text: string, limit = Infinity): ParsedSeries {
   return sequence.ok ? { ok: true, labels: metric.labels, values: sequence.values } : sequence;
 }
 
-/** A name, braces, or both. Quoted texts may contain braces. */
+/** Matches the metric name and labels at the start of a test series. Quoted label values may contain braces. */
 const metricText = /^[^\s{]*(?:\{(?:[^"'`}]|"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`)*\})?/;
 
 /**
- * Parses the labels of one series: `up{job="a"}`. The empty text has none, and labels without value do not count.
- * Source: Prometheus `ParseMetric`.
+ * Parses the labels of one series, such as `up{job="a"}`. An empty string yields no labels, and labels with empty
+ * values are dropped. Source: Prometheus's `ParseMetric`.
  */
 export function parseMetric(text: string): ParsedMetric {
   if (text.trim() === '') return { ok: true, labels: {} };
@@ -55,10 +55,10 @@ export function parseMetric(text: string): ParsedMetric {
 type ParsedValues = { ok: true; values: readonly SeriesValue[] } | { ok: false; error: string };
 
 const HISTOGRAM = String.raw`\{\{.*?\}\}`;
-/** A word ends only before a sign, so `NaNx3` is invalid. */
+/** Matches a number in a test series. `Inf` and `NaN` must not be followed by a letter, so `NaNx3` is invalid. */
 const NUMBER = String.raw`[+-]?(?:[0-9.][0-9._]*(?:e[+-]?[0-9]+)?|(?:inf|nan)(?!\w))`;
 
-/** Native histograms contain blanks. */
+/** Splits a test series' values at white space, except inside native histograms (`{{…}}`), which contain spaces. */
 const items = new RegExp(`${HISTOGRAM}(?:[+-]${HISTOGRAM})?\\S*|\\S+`, 'g');
 const gap = /^_(?:x([0-9]+))?$/;
 const histogram = new RegExp(`^${HISTOGRAM}(?:(?:[+-]${HISTOGRAM})?x([0-9]+))?$`);
@@ -75,7 +75,7 @@ function parseValues(text: string, limit: number): ParsedValues {
     let { value } = parsed;
     for (let at = 0; at < parsed.count && values.length < limit; at++) {
       values.push(value);
-      // Repeated addition, because a product would round differently.
+      // Add the step repeatedly, as Prometheus does. Multiplying it by the index would round differently.
       if (typeof value === 'number') value += parsed.step;
     }
   }
@@ -85,7 +85,7 @@ function parseValues(text: string, limit: number): ParsedValues {
 interface Item {
   readonly value: SeriesValue;
   readonly count: number;
-  /** Added for each further value. */
+  /** The increment between consecutive values, such as the 2 in `1+2x3`. */
   readonly step: number;
 }
 

@@ -38,7 +38,7 @@ class Cursor {
   }
 }
 
-/** Not allowed after an exponent or an underscore. */
+/** The characters that may not directly follow an exponent marker or an underscore in a number. */
 const NO_DIGITS = '._eE';
 
 function isNumber(cursor: Cursor): boolean {
@@ -46,7 +46,7 @@ function isNumber(cursor: Cursor): boolean {
   if (digits === HEXADECIMAL) cursor.accept('_');
   cursor.accept('.');
   cursor.accept(digits);
-  // A point at the start does not count, so `.1.2` is one (invalid) number.
+  // A leading point doesn't set `hasPoint`, so `.1.2` is scanned as one number, which the parser then rejects.
   let hasPoint = false;
   let hasExponent = false;
   for (;;) {
@@ -54,7 +54,8 @@ function isNumber(cursor: Cursor): boolean {
       if (hasPoint || cursor.accept('_.') || digits === HEXADECIMAL) return false;
       hasPoint = true;
     } else if (cursor.accept('eE')) {
-      // Also in hexadecimal numbers: an `e` after the first digit, a point or an underscore is read as an exponent.
+      // As in Prometheus, this also applies to hexadecimal numbers, where an `e` at this position is read as an
+      // exponent.
       if (hasExponent) return false;
       hasExponent = true;
       cursor.accept('+-');
@@ -70,7 +71,7 @@ function isNumber(cursor: Cursor): boolean {
 
 /** Whether the text after the first digits makes it a duration. */
 function endsAsDuration(cursor: Cursor): boolean {
-  // Years are only allowed first. Invalid units such as `hs` are detected when the duration is parsed.
+  // `y` is only allowed as the first unit. Invalid units such as `hs` are detected when the duration is parsed.
   for (let units = 'smhdwy'; ; units = 'smhdw') {
     if (!cursor.accept(units)) return false;
     cursor.accept('s');

@@ -6,10 +6,13 @@ import { describeToken, type Token, type TokenKind } from './tokens';
 
 /** Maximum depth of the syntax tree. Prevents a stack overflow while parsing and later. */
 const MAX_DEPTH = 2_000;
-/** Depth added by brackets, signs and right operands. Parsing them takes more stack than a chain of operators. */
+/**
+ * How much each bracket, sign, or right operand counts toward `MAX_DEPTH`. An operator in a flat chain such as `a+b+c`
+ * counts only 1, because it uses less of the call stack.
+ */
 const NESTING = 5;
 
-/** The end of an error about an unexpected token: the context and the expected tokens. */
+/** The suffix for an "unexpected token" error, such as ` in label matching, expected string`. */
 export type ErrorContext = '' | ` in ${string}`;
 
 /** The tokens of a text. Each is read only when needed. */
@@ -55,7 +58,7 @@ export class TokenStream {
     return this.text.slice(start, end);
   }
 
-  /** Parses a part and uses `context` in its errors about unexpected tokens, unless they have a more specific one. */
+  /** Runs `parse`, appending `context` to its "unexpected token" errors unless they have a more specific context. */
   within<T>(context: ErrorContext, parse: () => T): T {
     const outer = this.context;
     this.context = context;
@@ -64,7 +67,7 @@ export class TokenStream {
     return parsed;
   }
 
-  /** Increases the depth and returns the previous one. */
+  /** Increases the nesting depth, and throws if it exceeds the limit. Returns the previous depth, for `ascendTo`. */
   descend(by = NESTING): number {
     const before = this.depth;
     this.depth += by;

@@ -27,7 +27,7 @@ type Keyword = AggregationOperator | Modifier | (typeof TIME_WORDS)[number] | (t
 type Punctuation = '(' | ')' | '{' | '}' | '[' | ']' | ',' | ':' | '=' | '=~' | '!~' | '@';
 type Literal = 'identifier' | 'metricIdentifier' | 'number' | 'duration' | 'string' | 'eof';
 
-/** Keywords (in lower case), operators and punctuation are their own kind. */
+/** The type of a token. For a keyword, an operator, or punctuation, it is the token's own text in lower case. */
 export type TokenKind = Keyword | BinaryOperator | Punctuation | Literal;
 
 export interface Token extends SourceRange {

@@ -17,7 +17,7 @@ export interface Spec {
   readonly precision: number | null;
 }
 
-/** The spec of a verb without flags, width and precision. */
+/** The format options of a bare verb such as `%v`: no flags, width, or precision. */
 export const PLAIN: Spec = {
   plus: false,
   minus: false,
@@ -122,7 +122,7 @@ export function formatQuotedChar(bits: bigint, spec: Spec): string {
   return pad(spec.plus ? quoteRuneToAscii(code) : quoteRune(code), spec);
 }
 
-/** Formats a float. `precision` is the verb's default; a precision in the spec overrides it. */
+/** Formats a float. `usual` is the verb's default precision, which applies unless `spec` has one. */
 export function formatFloatVerb(value: number, verb: FloatVerb, usual: number, spec: Spec): string {
   const precision = spec.precision ?? usual;
   const text = formatFloat(value, verb, precision);

@@ -32,7 +32,7 @@ import {
   type Spec,
 } from './format-verbs';
 
-/** Printed for every pointer. Go prints memory addresses there, which have no meaning here. */
+/** The fake memory address that is printed for every pointer, where Go would print the real one. */
 const ADDRESS = 0xc000010000n;
 
 /** Maximum nesting depth of printed values. */

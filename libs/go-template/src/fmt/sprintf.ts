@@ -126,7 +126,7 @@ class Formatting {
     return this.at > start ? number : null;
   }
 
-  /** Takes the argument for a `*`. */
+  /** Consumes the next argument as the width or precision for a `*`, as in `%*d`. Null if it isn't a valid integer. */
   private intArg(): number | null {
     const arg = this.args[this.arg];
     if (arg === undefined) return null;
@@ -136,7 +136,9 @@ class Formatting {
     return Number(value);
   }
 
-  /** Reads `[n]`, the number of the next argument. False if there is none or it is invalid. */
+  /**
+   * Reads an explicit argument index, such as the `[2]` in `%[2]d`. Returns false if there is none or it is malformed.
+   */
   private argNumber(): boolean {
     if (this.format[this.at] !== '[') return false;
     this.isReordered = true;

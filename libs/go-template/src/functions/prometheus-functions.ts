@@ -80,7 +80,7 @@ const STATIC_FUNCTIONS: Functions = {
     const result = humanizeTimestamp(seconds);
     return result.ok ? result.text : new FunctionFailure(result.error);
   }),
-  // Go returns pointers here. They print like the values they point to.
+  // Prometheus's `toTime` and `toDuration` return pointers. Plain values are used here, because they print the same.
   toTime: goFunc(signature([ANY], TIME), ([value = null]) => {
     const seconds = convertToFloat(value);
     if (seconds instanceof FunctionFailure) return seconds;

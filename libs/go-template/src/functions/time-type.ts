@@ -103,7 +103,7 @@ function addInZone(name: string, zone: Zone): void {
   add(name, [], TIME, (instant) => timeValue(withZone(instant, zone)));
 }
 
-/** Adds a method that exists but cannot be called from templates. */
+/** Registers a `time.Time` method whose return values Go templates don't support. Calling it fails with `why`. */
 function addUncallable(name: string, why: string): void {
   add(name, [], INT, () => new FunctionFailure(why));
 }

@@ -1,6 +1,6 @@
 /**
- * The kind of an attribute's value. `unsafe` attributes change how browsers read others, so their names must not be
- * computed by the template.
+ * The kind of content in an HTML attribute's value. `unsafe` attributes, such as `type`, change how browsers interpret
+ * other content, so a template action must not be able to output their names.
  */
 export type AttributeType = 'plain' | 'css' | 'html' | 'js' | 'url' | 'srcset' | 'unsafe';
 

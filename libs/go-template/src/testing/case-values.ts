@@ -1,5 +1,5 @@
-// The values and functions for the cases in testdata/. The expected texts were produced by a Go program with types of the
-// same names.
+// The values and functions for the test cases in testdata/. The expected outputs were produced by a Go program with
+// types of the same names.
 import { toBytes } from '@tocsin/go/text/strings';
 import {
   ANY,

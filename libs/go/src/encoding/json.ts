@@ -50,7 +50,7 @@ function escapeChar(char: string): string {
 export function encodeStringMap(map: Readonly<Record<string, string>>): string {
   const keys = Object.keys(map);
   if (isSorted(keys)) return JSON.stringify(map);
-  // An object cannot hold every order: JavaScript puts keys that are numbers first.
+  // Build the JSON by hand. Copying into a sorted object wouldn't work, because JavaScript puts numeric keys first.
   const pairs = keys.sort(compareBytes).map((key) => `${stringJson(key)}:${stringJson(map[key]!)}`);
   return `{${pairs.join(',')}}`;
 }

@@ -45,7 +45,7 @@ export function encodeHeader(value: string): string {
 
 /** Quotes or encodes the display name of an email address. */
 export function encodePhrase(name: string): string {
-  // The configured name is already encoded.
+  // A name that is already an RFC 2047 encoded word (`=?utf-8?q?…?=`) must not be encoded again.
   if (/^=\?[!-~]+\?=$/.test(name)) return name;
   return isPlainHeaderValue(name) ? `"${name.replace(/["\\]/g, '\\$&')}"` : encodedWords(name, /[A-Za-z0-9!*+\-/]/);
 }

@@ -8,7 +8,7 @@ import { fromBytes, toBytes, toWellFormed } from '../text/strings';
 export function joinUrl(base: string, path: string, parameters: Readonly<Record<string, string>> = {}): string {
   if (!URL.canParse(base)) return base;
   const url = new URL(base);
-  // A path has several segments, so its slashes stay.
+  // `pathEscape` is meant for a single segment, so undo its escaping of `/`, `,`, and `;`.
   url.pathname += pathEscape(path).replace(/%(?:2C|2F|3B)/g, decodeURIComponent);
   const entries = Object.entries(parameters);
   if (entries.length === 0) return url.href;

@@ -54,7 +54,7 @@ function generalForm(size: number, letter: 'e' | 'E', precision: number): string
   const decimal = isShortest ? shortest(size) : roundedDigits(size, wanted);
   const count = decimal.digits.length;
   const exponent = count === 0 ? -1 : decimal.point - 1;
-  // The exponent form is used for exponents below -4 or from the precision on, which is 6 for the shortest form.
+  // Like Go's `%g`, use exponent notation if the exponent is below -4 or at least the precision (6 if none is given).
   let limit = isShortest ? 6 : wanted;
   if (!isShortest && limit > count && count >= decimal.point) limit = count;
   if (exponent < -4 || exponent >= limit) return exponentForm(decimal, Math.max(count, 1) - 1, letter);
@@ -86,7 +86,7 @@ function fromExponential(text: string): Decimal {
 
 function roundedDigits(size: number, count: number): Decimal {
   if (size === 0) return zero;
-  // Node rounds ties up, Go rounds them to even.
+  // JavaScript rounds ties up, but Go rounds them to even, so the fast built-in is used only if there can be no tie.
   if (count <= 17) {
     const fast = size.toExponential(count - 1);
     if (!mayBeTie(size, count)) return fromExponential(fast);
@@ -96,8 +96,8 @@ function roundedDigits(size: number, count: number): Decimal {
 }
 
 /**
- * Whether the exact value may end with a 5 after `count` digits. Up to 15 digits, such a value is its own shortest
- * form. Node finds that much faster than more than 17 digits.
+ * Returns whether rounding to `count` significant digits may be a tie, meaning that exactly one more digit, a 5,
+ * follows. Below 15 digits, checking the shortest decimal form is enough, and is much faster than getting more digits.
  */
 function mayBeTie(size: number, count: number): boolean {
   const { digits } = count < 15 ? shortest(size) : fromExponential(size.toExponential(count + 20));

@@ -17,7 +17,7 @@ const htmlEscapes: ReadonlyMap<string, string> = new Map([
   ['>', '&gt;'],
 ]);
 
-/** Beyond ASCII, only unprintable characters. Unpaired surrogates (invalid bytes) are not escaped. */
+/** Matches what `escapeJs` escapes: special ASCII and unprintable non-ASCII characters, but not lone surrogates. */
 const jsSpecial = /[\0-\x1f"'&<=>\\]|[^\p{L}\p{M}\p{N}\p{P}\p{S}\p{Cs}\0-\x7f]/gu;
 
 const jsEscapes: ReadonlyMap<string, string> = new Map([

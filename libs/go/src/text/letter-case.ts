@@ -35,16 +35,19 @@ export function titleWords(text: string, lowerRest: boolean): string {
 }
 
 /**
- * Matches a word from its first cased letter. A single mark such as an apostrophe is part of the word; two in a row end
- * it, and so does a letter of a script without word spacing. The length limit prevents a stack overflow.
+ * Matches a word, starting at its first letter that has case. One punctuation mark between letters, as in `don't`, is
+ * part of the word. Two marks in a row end the word, and so does a character of a script such as Chinese or Thai. The
+ * length limit prevents a stack overflow in the regex engine.
  */
 const word =
   /(\p{Cased})(?:['’‘:.·]?(?![\p{Ideographic}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}])[\p{Alphabetic}\p{Nd}\p{M}\p{Pc}]){0,10000}/gu;
 
-/** Two letters in one character: only the first becomes a capital. */
+/**
+ * The title case of characters that combine two letters, such as `ǆ`, in which only the first letter is capitalized.
+ */
 const digraphs = new Map(['ǅ', 'ǈ', 'ǋ', 'ǲ'].map((title) => [title.toLowerCase(), title]));
 
-/** Georgian has capitals only for texts written entirely in capitals. */
+/** Georgian words are never capitalized, because the script uses its capitals only for all-caps text. */
 const georgian = /\p{sc=Georgian}/u;
 
 const space = /\p{White_Space}/u;

@@ -34,21 +34,24 @@ const MATCHED = createState([], '');
 const FAILED = createState([], '');
 
 /**
- * Cached transitions cost no steps for this many characters. Typical patterns soon have all their transitions cached.
+ * Up to this many characters into a text, following a cached DFA transition doesn't count toward the step limit.
+ * Typical patterns soon have all their transitions cached, so matching them is then free.
  */
 const FREE_LENGTH = 65_536;
 
 class LimitedRegex {
   private readonly program: { readonly inst: readonly Instruction[]; readonly start: number };
-  /** The last round in which each instruction ran. Each character is a round. */
+  /** For each instruction, the last value of `round` at which it ran. Keeps it from running twice for one character. */
   private readonly ranIn: Float64Array;
   private round = 0;
   /**
-   * The steps that each match gets for free: enough for a short text, even with a list of thousands of names. Lowered
-   * once a match has run out of steps.
+   * The steps that each call of `test` may use before drawing on any other allowance. It is enough for a short text,
+   * even if the pattern lists thousands of alternatives. Lowered once a call has run out of steps.
    */
   private freeSteps: number;
-  /** A one-time allowance, so that the regex can build its states even if others have used up the shared budget. */
+  /**
+   * Extra steps for this regex's whole lifetime, so it can build its DFA even if other regexes have used up `reserve`.
+   */
   private credit = 60_000;
   private steps = 0;
   private readonly known = new Map<string, State>();
@@ -65,8 +68,8 @@ class LimitedRegex {
   }
 
   /**
-   * Returns whether the whole text matches, or null if it ran out of steps. Steps beyond the free ones come from
-   * `reserve`.
+   * Returns whether the whole text matches, or null if matching hit the step limit. `reserve` is a budget of extra
+   * steps that several regexes can share; this call deducts whatever it needs beyond the regex's own allowance.
    */
   test(text: string, reserve = { steps: 0 }): boolean | null {
     this.steps = this.freeSteps + this.credit + reserve.steps;

@@ -68,8 +68,8 @@ export function unquoteRune(quoted: string): number | null {
 }
 
 /**
- * Replaces the escapes in the text between two quotes; null if the text is not valid there. Bytes of `\x` and octal
- * escapes stay single, see `joinBytes`.
+ * Decodes the escapes in the body of a string literal that was quoted with `mark`. Returns null if the body is invalid.
+ * Each `\x` or octal escape yields a separate byte; pass the result to `joinBytes` to combine them into characters.
  */
 export function unescape(body: string, mark: string): string | null {
   if (!/["'\\\n]/.test(body)) return body;
@@ -126,7 +126,7 @@ function escapeChar(char: string): string {
   return code < 0x10000 ? `\\u${hex(code, 4)}` : `\\U${hex(code, 8)}`;
 }
 
-/** Returns whether the character is an unpaired surrogate that does not stand for a byte. */
+/** Returns whether a character must become U+FFFD: it is a lone surrogate that doesn't encode an invalid UTF-8 byte. */
 function isReplaced(char: string): boolean {
   return !char.isWellFormed() && getInvalidByte(char) === null;
 }

@@ -22,6 +22,9 @@ export function compileRegex(pattern: string): CompiledRegex {
 const MAX_CACHED = 200;
 const cache = new Map<string, Extract<CompiledRegex, { ok: true }>>();
 
+/**
+ * Compiles a pattern with `compile`, converting RE2JS's exceptions into Go's error text. Allows duplicate group names.
+ */
 export function compileWith<Regex>(pattern: string, compile: (pattern: string) => Regex): CompiledRegex<Regex> {
   try {
     return { ok: true, regex: compile(pattern) };
@@ -34,7 +37,9 @@ export function compileWith<Regex>(pattern: string, compile: (pattern: string) =
 
 const TWIN_GROUPS = 'duplicate capture group name';
 
-/** Go allows several groups with the same name, RE2JS does not: only the first one keeps it. */
+/**
+ * Removes repeated capture group names, which Go allows but RE2JS rejects. Only the first such group keeps its name.
+ */
 function nameGroupsOnce(pattern: string): string {
   const names = new Set<string>();
   return pattern.replace(/\\.|\(\?P?<(\w+)>/gsu, (found, name?: string) => {
@@ -99,7 +104,7 @@ function charLength(text: string, at: number): number {
   return (text.codePointAt(at) ?? 0) > 0xffff ? 2 : 1;
 }
 
-/** A replacement as a list of texts and group numbers. */
+/** A parsed regex replacement such as `a$1`: literal strings, and the numbers of the capture groups to insert. */
 export type Replacement = readonly (string | number)[];
 
 /**
@@ -125,7 +130,7 @@ export function parseReplacement(text: string, regex: RE2JS): Replacement {
   return pieces;
 }
 
-/** Inserts the matches of groups; `group` returns null for one that did not take part in the match. */
+/** Builds the replacement text for one match. `group` returns a capture group's text, or null if it didn't match. */
 export function expandReplacement(replacement: Replacement, group: (number: number) => string | null): string {
   let text = '';
   for (const piece of replacement) text += typeof piece === 'string' ? piece : (group(piece) ?? '');

@@ -53,12 +53,15 @@ export function getInvalidByte(char: string): number | null {
   return code >= 0xdc80 && code <= 0xdcff ? code - 0xdc00 : null;
 }
 
-/** A Go string of one byte. */
+/** Converts one byte to a string. Bytes from 0x80 up aren't valid UTF-8 alone, so they become lone surrogates. */
 export function byteChar(byte: number): string {
   return String.fromCharCode(byte < 0x80 ? byte : 0xdc00 + byte);
 }
 
-/** Decodes single bytes that together form valid UTF-8, as they may after concatenating strings. */
+/**
+ * Combines adjacent raw bytes, which are stored as lone surrogates, into characters wherever they form valid UTF-8.
+ * This is needed after concatenating strings that were split in the middle of a character.
+ */
 export function joinBytes(text: string): string {
   return text.isWellFormed() ? text : fromBytes(toBytes(text));
 }

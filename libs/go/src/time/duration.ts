@@ -65,6 +65,7 @@ export function floatToInt64(value: number): bigint {
   return Math.abs(value) < 2 ** 63 ? BigInt(Math.trunc(value)) : minInt64;
 }
 
+/** The result of parsing a Go duration: its length in nanoseconds, or Go's error text. */
 export type DurationRead = { ok: true; ns: bigint } | { ok: false; error: string };
 
 const unitsNs: ReadonlyMap<string, bigint> = new Map([

@@ -90,7 +90,7 @@ function fractionText(nanosecond: number, form: string): string {
   return short === '' ? '' : separator + short;
 }
 
-/** Text, followed by an element. The last part has no element. */
+/** A piece of a Go time layout: literal text followed by a placeholder (`element`) such as `2006` or `Jan`. */
 interface LayoutPart {
   readonly prefix: string;
   /** Such as `2006` for the year; '' in the last part. */
@@ -101,7 +101,9 @@ interface LayoutPart {
 const elements =
   /January|Jan(?![a-z])|Monday|Mon(?![a-z])|MST|0[1-6]|002|15|1|2006|2|_(?=2006)|_2|__2|3|4|5|PM|pm|[-Z]070000|[-Z]07:00:00|[-Z]0700|[-Z]07:00|[-Z]07|[.,](?:0+|9+)(?![0-9])/g;
 
-/** Splits a layout. Source: Go `time.Time.Format`. */
+/**
+ * Splits a Go time layout such as `2006-01-02` into placeholders and the literal text between them. Results are cached.
+ */
 export function splitLayout(layout: string): readonly LayoutPart[] {
   const known = parsed.get(layout);
   if (known !== undefined) return known;
@@ -127,7 +129,7 @@ function split(layout: string): LayoutPart[] {
   return parts;
 }
 
-/** Whether an element is a fraction of a second: `.000` has this number of digits, `.999` has no trailing zeros. */
+/** Returns whether a layout element stands for fractional seconds, such as `.000` (fixed width) or `.999` (trimmed). */
 export function isFraction(element: string): boolean {
   return element.startsWith('.') || element.startsWith(',');
 }

@@ -72,13 +72,14 @@ export function toWallTime({ epochSec, nanosecond, zone }: Instant): WallTime {
 type WallFields = Omit<WallTime, 'weekday' | 'yearDay'>;
 
 /**
- * The instant of a wall time. Fields can be out of range. Skipped and repeated hours are resolved as in Go. Source: Go
- * `time.Date`.
+ * Converts a local date and time in `zone` to an instant. Fields that are out of range roll over. Times that daylight
+ * saving time skips or repeats are resolved as in Go. Source: Go's `time.Date`.
  */
 export function instantFromWallTime(fields: WallFields, zone: Zone): Instant {
   const { year, month, day, hour, minute, second, nanosecond } = fields;
   const wallSec = daysFromCivil(year, month, day) * daySec + hour * 3600 + minute * 60 + second;
-  // The offset depends on the instant, so the first guess is corrected once.
+  // The UTC offset depends on the instant, which isn't known yet. Estimate the offset by treating the local time as
+  // UTC, and then look it up again at the instant that this estimate gives.
   const guessedSec = zone.at(wallSec).offsetSec;
   const offsetSec = guessedSec === 0 ? 0 : zone.at(wallSec - guessedSec).offsetSec;
   return { epochSec: wallSec - offsetSec, nanosecond, zone };

@@ -36,7 +36,7 @@ function createParseError(text: string, why: string): ParsedTime {
   return { ok: false, error: `parsing time ${quoteTime(text)}: ${why}` };
 }
 
-/** Skips literal text of the layout. Any number of spaces matches any other. */
+/** Skips the layout's literal text `prefix` at the start of `text`. A run of spaces matches a run of any length. */
 function skipText(text: string, prefix: string): { ok: boolean; rest: string } {
   let rest = text;
   for (const [piece] of prefix.matchAll(/ +|[^ ]/gu)) {
@@ -51,13 +51,17 @@ function skipText(text: string, prefix: string): { ok: boolean; rest: string } {
   return { ok: true, rest };
 }
 
-/** The fields of an element, or the name of a field that is out of range; null if the element is missing. */
+/**
+ * The result of parsing one layout element: its time fields, or which field is out of range. Null if it doesn't match.
+ */
 type ElementRead = { fields: TimeFields; rest: string } | { outOfRange: string } | null;
 
-/** A field with the fewest and the most digits, and the lowest and the highest value. */
+/**
+ * How to parse a numeric layout element: the field that it sets, its range of digit counts, and its range of values.
+ */
 type NumberForm = readonly [field: keyof TimeFields, fewest: number, most: number, lowest: number, highest: number];
 
-/** Days are checked later, when the month is known. */
+/** The numeric layout elements. Days accept any value here, and are validated later, once the month is known. */
 const NUMBERS: Readonly<Record<string, NumberForm>> = {
   '1': ['month', 1, 2, 1, 12],
   '01': ['month', 2, 2, 1, 12],
@@ -130,7 +134,7 @@ function yearOfTwoDigits(year: number): number {
   return year + (year >= 69 ? 1900 : 2000);
 }
 
-/** Seconds can have a fraction that is not in the layout. */
+/** Reads the seconds. As in Go, a fraction after them is accepted even if the layout doesn't have one. */
 function readSecond(rest: string, fewest: number, next: string): ElementRead {
   const read = readNumber(rest, ['second', fewest, 2, 0, 59]);
   if (read === null || 'outOfRange' in read) return read;

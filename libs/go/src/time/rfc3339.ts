@@ -12,16 +12,18 @@ export const GO_ZERO_TIME_MS = -62_135_596_800_000;
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 
-// The form that nearly all senders use, with a day that every month has. `Date.parse` reads it three times as fast.
+// Fast path for the UTC format that nearly all clients send, which `Date.parse` reads three times as fast. It covers
+// only days 1 to 28, so the day never has to be checked against the month.
 const commonForm = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,9})?Z$/;
 
-// Date and time, then the zone. The checks below say which of time, seconds, fraction and zone can be missing together.
+// Matches a date with an optional time, seconds, fraction, and zone. `parseRfc3339` checks which combinations are
+// valid.
 const isoTime =
   /^(\d{4})-(\d{2})-(\d{2})(?:([T ])(\d{1,2}):(\d{2})(?::(\d{2})(?:[.,](\d+))?)?(Z|([+-])(\d{2})(:?)(\d{2}))?)?$/;
 
 /**
- * Reads a date-time as the Alertmanager API does: RFC 3339 with any fraction, the ISO forms without zone (UTC), seconds
- * or time; '' is the Unix epoch. Source: go-openapi `strfmt.ParseDateTime`.
+ * Parses a timestamp as Alertmanager's API does. Besides RFC 3339, it accepts ISO 8601 forms that omit the zone
+ * (meaning UTC), the seconds, or the whole time. `''` is the Unix epoch. Source: go-openapi's `strfmt.ParseDateTime`.
  */
 export function parseRfc3339(text: string): ParsedTimestamp {
   if (commonForm.test(text)) return { ok: true, ms: Date.parse(text), offsetMin: 0 };

@@ -112,7 +112,7 @@ class IanaZone implements Zone {
   }
 
   private abbreviationAt(date: Date, offsetSec: number): string {
-    // For Intl, the zone GMT is UTC.
+    // Intl treats the GMT zones as aliases of UTC, so it would give them the abbreviation `UTC`.
     if (offsetSec === 0 && /GMT|Greenwich/.test(this.name)) return 'GMT';
     this.longNames ??= new Intl.DateTimeFormat('en-US', { timeZone: this.name, timeZoneName: 'long' });
     return findAbbreviation(this.longNames.format(date).split(', ')[1] ?? '') ?? numericAbbreviation(offsetSec);
@@ -153,8 +153,9 @@ function getProcessZoneName(): string | undefined {
 }
 
 /**
- * The abbreviations of the IANA database, by the English names of Intl without "Standard" and "Time". Intl itself knows
- * only those of a locale's own region. Other zones have none in the database, either: they are printed as `+03`.
+ * Maps Intl's English zone names, minus the words "Standard" and "Time", to IANA abbreviations. The table is needed
+ * because Intl only knows the abbreviations of a locale's own region. Zones that aren't listed have no abbreviation in
+ * the IANA database either, and are printed as an offset such as `+03`.
  */
 const TABLE = `Alaska AKST, Alaska Daylight AKDT, American Samoa SST, Atlantic AST, Atlantic Daylight ADT,
   Australian Central ACST, Australian Central Daylight ACDT, Australian Eastern AEST, Australian Eastern Daylight AEDT,

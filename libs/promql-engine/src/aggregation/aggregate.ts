@@ -41,10 +41,15 @@ const ACCUMULATORS = new Map<AggregationOperator, new () => Accumulator>([
   ['sum', Sum],
 ]);
 
-/** The number of steps that are computed together, each with its own accumulator. */
+/**
+ * The number of time steps that are aggregated in one pass over a group's series. Each step has its own accumulator.
+ */
 const STEPS = 1_000;
 
-/** Computes one value for each group at each step. `parameter`: the parameter at each step, if there is one. */
+/**
+ * Evaluates an aggregation such as `sum` or `quantile`, which computes one value per group at each time step.
+ * `parameter` holds the phi of `quantile` for each step, and is null for the other aggregations.
+ */
 export function* aggregate(
   vector: StepVector,
   aggregation: Aggregation,
@@ -76,7 +81,10 @@ export function* aggregate(
   return result;
 }
 
-/** Adds the values of a series at the steps `first` to `end` (exclusive), and marks these steps in the result. */
+/**
+ * Feeds one series' values for the time steps `first` to `end` (exclusive) into the accumulators of its group, and
+ * marks the group as having a result at those steps.
+ */
 function addSeries(
   { steps, values, present }: StepVector,
   row: number,
@@ -101,7 +109,7 @@ type Grouping = Pick<Aggregation, 'grouping' | 'labels'>;
 /** The series that an aggregation combines. */
 interface Group {
   labels: SeriesLabels;
-  /** The rows of these series in the vector, in ascending order. */
+  /** The indexes of the group's series in the input vector, in ascending order. */
   readonly rows: number[];
 }
 
@@ -130,15 +138,15 @@ function groupKey(series: SeriesList, row: number, { grouping, labels }: Groupin
   return labels.length === 1 ? series.label(row, labels[0]!) : keyOfValues(series.get(row), labels);
 }
 
-/** `by` keeps the listed labels, `without` all others except the metadata. */
+/** Returns a group's labels: `by` keeps the listed labels, and `without` removes them along with the metric name. */
 function groupLabels(series: SeriesLabels, { grouping, labels }: Grouping): SeriesLabels {
   if (grouping === 'without') return series.without([...METADATA, ...labels]);
   return labels.length === 0 ? NO_SERIES_LABELS : series.only(labels);
 }
 
 /**
- * `count_values("name", …)`: for each group and each value, how many series have it. The value becomes the label
- * `name`.
+ * Implements `count_values("name", …)`: counts how many series in each group have each sample value. The result carries
+ * the sample value in the label `name`.
  */
 export function* countValues(vector: StepVector, { grouping, labels }: Aggregation, name: string): Sliced<StepVector> {
   if (!isValidLabelName(name, 'utf8')) throw new EvaluationError(`invalid label name ${quote(name)}`);
@@ -182,7 +190,10 @@ export function* selectTop(vector: StepVector, aggregation: Aggregation, k: Floa
   return vector;
 }
 
-/** Whether at least one count selects something. Fails if one is not a number or beyond 64 bits. */
+/**
+ * Validates the parameter `k` of `topk` and similar aggregations, which has one value per time step. Returns false if
+ * `k` is always below 1, so that nothing is selected. Throws if a value is NaN or overflows int64.
+ */
 function checkCounts(k: Float64Array): boolean {
   const largest = k.reduce((a, b) => Math.max(a, b));
   const smallest = k.reduce((a, b) => Math.min(a, b));
@@ -197,10 +208,10 @@ function shown(value: number): string {
   return formatFloat(value);
 }
 
-/** The best rows of one group at one step. */
+/** Collects the `count` series that `topk`, `bottomk`, or `limitk` selects from one group at one time step. */
 class Selection {
   private rows: number[] = [];
-  /** The worst of the best `count` rows when they were last sorted. */
+  /** The lowest-ranked series that the last `cut` kept. Candidates that don't rank above it are skipped. */
   private worst: number | null = null;
   private readonly sign: number;
 
@@ -214,8 +225,8 @@ class Selection {
   }
 
   /**
-   * Adds a candidate, and returns whether it is time to call `cut`. Cutting only occasionally is as fast as using a
-   * heap.
+   * Adds a candidate series. Returns true once so many candidates have piled up that the caller should call `cut` to
+   * discard the surplus. Sorting only occasionally like this is as fast as using a heap.
    */
   add(row: number): boolean {
     if (this.worst !== null && this.compare(row, this.worst) >= 0) return false;
@@ -223,7 +234,7 @@ class Selection {
     return this.rows.length >= 2 * this.count + 16;
   }
 
-  /** Keeps the best `count` rows, and returns them, the best one first. */
+  /** Discards all but the `count` highest-ranked series, and returns their indexes, highest rank first. */
   *cut(): Sliced<readonly number[]> {
     if (this.sign !== 0) this.rows = yield* sortInSlices(this.rows, (a, b) => this.compare(a, b));
     this.rows.length = Math.min(this.rows.length, this.count);
@@ -231,7 +242,7 @@ class Selection {
     return this.rows;
   }
 
-  /** Negative if `a` is better. */
+  /** Returns a negative number if series `a` ranks above series `b`, such as by having the larger value in `topk`. */
   private compare(a: number, b: number): number {
     const { vector, step } = this;
     return this.sign === 0 ? a - b : compareNumbers(vector.get(a, step), vector.get(b, step), this.sign);

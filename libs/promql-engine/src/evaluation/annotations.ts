@@ -11,7 +11,7 @@ interface Annotation {
   readonly place: SourceRange;
 }
 
-/** Corrections of histograms that are reported in one annotation. */
+/** A summary of all the times that one metric's histogram buckets had to be made monotonic. It becomes one message. */
 interface Corrections extends Correction {
   readonly place: SourceRange;
   readonly count: number;
@@ -23,7 +23,7 @@ const CORRECTED =
   'input to histogram_quantile needed to be fixed for monotonicity ' +
   '(see https://prometheus.io/docs/prometheus/latest/querying/functions/#histogram_quantile)';
 
-/** More than a range query has steps. Further annotations are left out. */
+/** The limit on warnings and infos per query; later ones are dropped. It exceeds a range query's number of steps. */
 const MAX_ANNOTATIONS = 20_000;
 
 /**
@@ -46,7 +46,7 @@ export class AnnotationList {
     if (this.annotations.size < MAX_ANNOTATIONS) this.annotations.set(message, annotation);
   }
 
-  /** Notes that the buckets of a histogram were corrected. `metric`: see `forMetric`. */
+  /** Records that a histogram's bucket counts had to be made monotonic. `metric` is the text from `forMetric`. */
   addCorrection(correction: Correction, timeMs: number, metric: string, place: SourceRange): void {
     const known = this.corrections.get(metric);
     this.corrections.set(metric, {
@@ -85,7 +85,7 @@ function wholeSecond(ms: number): string {
   return formatRfc3339Nano(Math.trunc(ms / 1000) * 1000);
 }
 
-/** ` for metric name "N"`, or nothing without a name. */
+/** Returns the message suffix ` for metric name "NAME"`, or `''` if the name is empty. */
 export function forMetric(name: string): string {
   return name === '' ? '' : ` for metric name ${quote(name)}`;
 }

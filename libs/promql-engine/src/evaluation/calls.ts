@@ -35,7 +35,8 @@ export function* evaluateCall(context: Context, call: Call, steps: Steps): Slice
     case 'histogram_stddev':
     case 'histogram_stdvar':
     case 'histogram_sum':
-      // These are for native histograms only. Series of numbers have no result.
+      // These functions apply only to native histograms. This engine handles only float samples, so the result is
+      // empty.
       yield* context.vector(arg(0), steps);
       return new StepVector(context, steps.count, 0);
     case 'histogram_fraction':
@@ -68,7 +69,7 @@ function getStringArgs(args: readonly Expression[]): string[] {
   return args.map(withoutParentheses).map((arg) => (arg.kind === 'string' ? arg.value : ''));
 }
 
-/** The values of optional scalar arguments. */
+/** The default value of the optional scalar argument, by function name. */
 const DEFAULT_ARGUMENTS: ReadonlyMap<string, number> = new Map([
   ['integral', 2],
   ['round', 1],
@@ -82,7 +83,7 @@ function* evaluateScalarArgs(context: Context, call: Call, steps: Steps): Sliced
   return scalars;
 }
 
-/** The range functions whose scalar parameter is validated with a warning. */
+/** The range functions that add a warning to the result if their scalar parameter is invalid, with the check to use. */
 const PARAMETERS = new Map([
   ['integral', INTEGRAL_STRATEGY],
   ['quantile_over_time', QUANTILE],
@@ -138,7 +139,9 @@ function noteGauges(context: Context, vector: StepVector, argument: Expression):
   });
 }
 
-/** As in Prometheus, the position of a subquery is that of the whole expression. */
+/**
+ * Returns the position in the query text to report in a note. As in Prometheus, a subquery reports the query's start.
+ */
 function placeOfRange(argument: Expression): SourceRange {
   return argument.kind === 'subquery' ? { start: 0, end: 0 } : argument;
 }

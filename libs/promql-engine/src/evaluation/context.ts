@@ -12,14 +12,16 @@ import type { Steps } from '../vectors/steps';
 import type { NameRemoval } from '../vectors/vector-builder';
 import type { AnnotationList } from './annotations';
 
-/** What the evaluation of a node needs: the source, the query's settings, and the evaluation of other nodes. */
+/** Everything needed to evaluate a PromQL node: the storage, the query's settings, and methods to evaluate operands. */
 export interface Context extends Budget {
   readonly source: SeriesSource;
   readonly options: QueryOptions;
   readonly times: QueryTimes;
   readonly removal: NameRemoval;
   readonly annotations: AnnotationList;
-  /** Buffer for the samples of one series. Its content is only valid until the next pause. */
+  /**
+   * A scratch buffer for one series' samples. All queries share it, so it may be overwritten whenever a query yields.
+   */
   readonly samples: SampleColumns;
 
   vector(expression: Expression, steps: Steps): Sliced<StepVector>;
@@ -27,7 +29,7 @@ export interface Context extends Budget {
   range(expression: Expression, steps: Steps): Sliced<RangeVector>;
 }
 
-/** What a function or an aggregation accepts as its parameter. */
+/** A validity check for the parameter of a function or aggregation, and the warning to show if the check fails. */
 interface ParameterKind {
   readonly isValid: (value: number) => boolean;
   readonly problem: string;
@@ -44,8 +46,8 @@ export const INTEGRAL_STRATEGY: ParameterKind = {
 };
 
 /**
- * Adds a warning at `place` for invalid parameter values. `usedSteps` is 1 for each step to check, or null to check
- * all.
+ * Adds a warning for each invalid value of a parameter, such as a quantile above 1. `values` has one value per time
+ * step, and `place` is the parameter's position in the query. Steps at which `usedSteps` is 0 are not checked.
  */
 export function* warnAboutParameters(
   context: Context,

@@ -21,12 +21,12 @@ import { evaluateBinary, evaluateScalar } from './operations';
 import { selectInstant, selectRange } from './selectors';
 
 /**
- * Shared by all evaluations, because its content is only needed until the next pause. Creating one takes as long as
- * evaluating a small query.
+ * The scratch buffer for samples, which all queries share because allocating one takes as long as a small query.
+ * Sharing is safe because no query relies on the buffer's content after it has yielded.
  */
 let shared = new SampleColumns();
 
-/** The largest shared buffer that is kept for further queries. Only a subquery needs one for more samples. */
+/** If the shared buffer has grown beyond this many samples, which only subqueries cause, the next query replaces it. */
 const MAX_SHARED_SAMPLES = 1_000_000;
 
 /** Evaluates the nodes of one query. */
@@ -34,7 +34,7 @@ export class Evaluator implements Context {
   readonly annotations = new AnnotationList();
   readonly samples: SampleColumns;
   readonly removal: NameRemoval;
-  /** The number of values in vectors that are still needed. */
+  /** The number of sample values that the query currently holds in memory. It is checked against `maxSamples`. */
   private held = 0;
   private sincePause = 0;
 
@@ -51,7 +51,7 @@ export class Evaluator implements Context {
   *vector(expression: Expression, steps: Steps): Sliced<StepVector> {
     const heldBefore = this.held;
     const vector = yield* this.evaluate(expression, steps);
-    // The operands are not needed any more.
+    // The operands' values can be freed now, so only the result counts toward the sample limit.
     this.held = heldBefore;
     this.hold(vector.length * steps.count);
     return vector;
@@ -103,7 +103,7 @@ export class Evaluator implements Context {
   *scalar(expression: Expression, steps: Steps): Sliced<Float64Array> {
     const heldBefore = this.held;
     const values = yield* evaluateScalar(this, expression, steps);
-    // The operands are not needed any more.
+    // The operands' values can be freed now, so only the result counts toward the sample limit.
     this.held = heldBefore;
     this.hold(steps.count);
     return values;
@@ -165,7 +165,8 @@ function isStepInvariant(expression: Expression, times: QueryTimes): boolean {
 
 function isInvariantCall({ name, args }: Call, times: QueryTimes): boolean {
   const [first] = args;
-  // The time of a sample is fixed, that of a computed value is the evaluation time.
+  // For a selector with `@`, `timestamp` returns the sample's time, which is the same at every step. For any other
+  // argument, it returns the evaluation time, which changes.
   if (name === 'timestamp') return first !== undefined && isFixedSelector(withoutParentheses(first));
   // If the selectors have different fixed times, info series are read at the evaluation time.
   if (name === 'info') return isStepInvariant(first!, times) && infoTime(first!, times).fixedMs !== null;

@@ -44,7 +44,7 @@ export function* histogramQuantiles(context: Context, call: Call, steps: Steps):
   return yield* dropMetadata(builder.vector, context.removal);
 }
 
-/** A number with a point or an exponent, as the label `le` has it. Source: Prometheus `FormatOpenMetricsFloat`. */
+/** Formats a number as a label value in the style of `le`, so 1 becomes `1.0`. Source: `FormatOpenMetricsFloat`. */
 function floatLabel(value: number): string {
   const written = formatFloat(value);
   return /^-?[0-9]+$/.test(written) ? `${written}.0` : written;
@@ -73,7 +73,7 @@ function computeQuantiles(
   );
 }
 
-/** `histogram_fraction(lower, upper, buckets)`: the part of the observations between two values. */
+/** Implements `histogram_fraction(lower, upper, buckets)`: the fraction of observations between two values. */
 export function* histogramFraction(
   context: Context,
   lower: Expression,
@@ -91,7 +91,7 @@ export function* histogramFraction(
   return yield* dropMetadata(result, context.removal);
 }
 
-/** As in Prometheus, messages about histograms only name the metric if names are removed at the end. */
+/** Returns the metric name for a histogram warning. As in Prometheus, it is included only with delayed name removal. */
 function describeMetric({ removal }: Context, labels: SeriesLabels): string {
   return removal === 'delayed' ? forMetric(labels.get(METRIC_NAME)) : '';
 }

@@ -35,8 +35,8 @@ export function* evaluateInfo(
 }
 
 /**
- * The matchers of the names of info metrics. Defaults to `target_info`. Matchers that only exclude names select from
- * all `…_info`.
+ * Returns the `__name__` matchers that select the info metrics. Without any matchers, selects `target_info`. If all
+ * matchers are negative, adds one that limits the selection to names ending in `_info`.
  */
 function namesOfInfo(matchers: readonly LabelMatcher[]): readonly LabelMatcher[] {
   if (matchers.length === 0) return [{ name: METRIC_NAME, operator: '=', value: 'target_info' }];
@@ -45,8 +45,8 @@ function namesOfInfo(matchers: readonly LabelMatcher[]): readonly LabelMatcher[]
 }
 
 /**
- * The values of the identifying labels, by the key under which info series belong to the series. Without info series,
- * and without series that have none of these labels.
+ * Collects the distinct pairs of `instance` and `job` values in a vector, keyed by `identifyingKey`. Skips series that
+ * are themselves info series, and series that have neither label.
  */
 function* identifyingLabels(
   { budget, list }: StepVector,
@@ -65,7 +65,10 @@ function* identifyingLabels(
   return found;
 }
 
-/** Returns matchers for all series with these identifying values. They also match other combinations of the values. */
+/**
+ * Returns one regex matcher each for `instance` and `job` that accepts all the given values. The matchers may select
+ * too much, because they also accept the instance of one pair combined with the job of another.
+ */
 function identifyingMatchers(all: Iterable<readonly string[]>): LabelMatcher[] {
   const found = [...all];
   return IDENTIFYING_LABELS.map((name, at) => {
@@ -80,18 +83,19 @@ function infoSelector(matchers: readonly LabelMatcher[], { fixedMs, offsetMs: of
   return { kind: 'vectorSelector', name: '', matchers, at, offset, edges: null, start: 0, end: 0 };
 }
 
-/** At which time series are read: always at the same one, or some time before the evaluation time. */
+/** The time at which a selector reads its series: a fixed time (`@`), or an offset from the evaluation time. */
 interface ReadTime {
   readonly fixedMs: number | null;
-  /** 0 with `fixedMs`. */
+  /** Always 0 if `fixedMs` is set, because the offset is already included there. */
   readonly offsetMs: number;
 }
 
 const EVALUATION_TIME: ReadTime = { fixedMs: null, offsetMs: 0 };
 
 /**
- * When `info` reads the info series: at the time of the selectors in its argument. If these have different times, or a
- * part has none, such as `vector(1)`, at the evaluation time. Source: Prometheus `infoSeriesSelectTimestampAndOffset`.
+ * Returns the time at which `info()` looks up the info series. If all selectors in its first argument have the same `@`
+ * and `offset`, the lookup uses those. If they differ, or if an operand such as `vector(1)` has no selector, it uses
+ * the evaluation time. Source: Prometheus's `infoSeriesSelectTimestampAndOffset`.
  */
 export function infoTime(argument: Expression, times: QueryTimes): ReadTime {
   const all = readTimes(argument, times);
@@ -100,7 +104,9 @@ export function infoTime(argument: Expression, times: QueryTimes): ReadTime {
   return isShared ? first : EVALUATION_TIME;
 }
 
-/** The times of all selectors whose series are part of the result; null for each part without a selector. */
+/**
+ * Lists the read time of each selector that contributes series to the result, and null for each operand without one.
+ */
 function readTimes(expression: Expression, times: QueryTimes): readonly (ReadTime | null)[] {
   const type = getValueType(expression);
   if (type === 'scalar' || type === 'string') return [];

@@ -11,7 +11,7 @@ import { computeScalar, computeStepSeconds, type Steps } from '../vectors/steps'
 import { dropMetadata } from '../vectors/vector-builder';
 import type { Context } from './context';
 
-/** Evaluates an operator with at least one instant vector. */
+/** Evaluates a binary operation in which at least one operand is an instant vector. */
 export function* evaluateBinary(context: Context, operation: BinaryOperation, steps: Steps): Sliced<StepVector> {
   const { left, right, operator, returnsBool } = operation;
   if (getValueType(left) === 'scalar') {
@@ -45,7 +45,7 @@ function losesName({ operator, returnsBool }: BinaryOperation): boolean {
 function getOperatorFunction({ annotations }: Context, operation: BinaryOperation): PairFunction {
   const { operator, returnsBool } = operation;
   if (isArithmetic(operator) || isComparison(operator)) return pairFunction(operator, returnsBool);
-  // `</` and `>/` trim native histograms.
+  // The remaining operators, `</` and `>/`, apply only to native histograms. For floats, drop the sample with a note.
   return () => {
     const types = `"${operator}": float ${operator} float`;
     annotations.info(`incompatible sample types encountered for binary operator ${types}`, operation);
@@ -124,7 +124,7 @@ function* evaluateScalarCall(context: Context, call: Call, steps: Steps): Sliced
   }
 }
 
-/** `scalar`: the value of the only series; NaN if there are none or several. */
+/** Implements `scalar()`: at each step, the value of the vector's only series, or NaN if it has none or several. */
 function* onlyValues(vector: StepVector): Sliced<Float64Array> {
   vector.budget.hold(vector.steps);
   const values = new Float64Array(vector.steps).fill(NaN);

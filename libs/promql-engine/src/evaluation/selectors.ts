@@ -38,7 +38,9 @@ export function* selectInstant(
   return vector;
 }
 
-/** Prepares the samples of a range selector or a subquery. */
+/**
+ * Selects the series of a range selector, or evaluates a subquery. The samples are read later, one series at a time.
+ */
 export function* selectRange(context: Context, expression: Expression, steps: Steps): Sliced<RangeVector> {
   switch (expression.kind) {
     case 'parentheses':
@@ -62,7 +64,10 @@ function selectSamples(context: Context, selector: VectorSelector, rangeMs: numb
   return rangeOfSeries(context, context.source, matchingSeries(context, selector, window, steps), window, steps);
 }
 
-/** Evaluates the inner expression once, at all multiples of the subquery's step that a window contains. */
+/**
+ * Evaluates a subquery. The inner expression is evaluated only once, at every multiple of the subquery's step that any
+ * step of the outer query needs.
+ */
 function* evaluateSubquery(context: Context, subquery: Subquery, steps: Steps): Sliced<RangeVector> {
   const window = createWindow(context, subquery, lengthMs(subquery.range, context.times));
   const stepMs = subquery.step === null ? context.options.subqueryStepMs : lengthMs(subquery.step, context.times);
@@ -91,7 +96,7 @@ function matchingSeries(
   return source.select(matchers, fromMs, toMs);
 }
 
-/** Computes a function over the windows of all series. `first` and `second` are its scalar arguments. */
+/** Applies a range function such as `rate` to every series at every step. `first` and `second` are scalar arguments. */
 export function* evaluateWindows(
   context: Context,
   range: RangeVector,

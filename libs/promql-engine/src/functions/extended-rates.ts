@@ -6,9 +6,9 @@ import { changes, resets } from './rates';
 type Edges = NonNullable<VectorSelector['edges']>;
 
 /**
- * Functions over range selectors with `anchored` or `smoothed`. Their windows also contain the samples around the
- * range, as far as the lookback reaches. Instead of extrapolating, they take the value at each end of the range: with
- * `anchored` from the last sample before it, with `smoothed` from the line between the samples on both sides.
+ * The range functions for selectors with the `anchored` or `smoothed` modifier. Instead of extrapolating, they use
+ * samples just outside the range (within the lookback delta) to find the value at each boundary of the range.
+ * `anchored` takes the last sample before the boundary, and `smoothed` interpolates between the samples on both sides.
  */
 export const EXTENDED_FUNCTIONS: Readonly<Record<Edges, ReadonlyMap<string, RangeFunction>>> = {
   anchored: new Map<string, RangeFunction>([
@@ -36,8 +36,8 @@ function sinceAnchor(window: Window, count: (window: Window) => number): number 
 }
 
 /**
- * The difference between the values at the ends of the range. For counters, values that were lost in resets are added.
- * Source: Prometheus `extendedRate`.
+ * Returns the value at the end of the range minus the value at its start. For a counter, compensates for resets.
+ * Source: Prometheus's `extendedRate`.
  */
 function growthBetweenEnds(window: Window, edges: Edges, isCounter: boolean): number | null {
   const { timesMs, values, from, endMs } = window;
@@ -55,7 +55,7 @@ function growthBetweenEnds(window: Window, edges: Edges, isCounter: boolean): nu
   return end - start + lost;
 }
 
-/** The values at the ends of a range, and the samples between them: `first` up to and including `last`. */
+/** The values at the `start` and `end` of a range, and the indexes of the `first` and `last` samples between them. */
 interface Ends {
   readonly start: number;
   readonly end: number;
@@ -100,8 +100,8 @@ export function appendWithEnds(
 }
 
 /**
- * The value of a selector with `smoothed`: that on the line between the samples before and after the time, or that of
- * the last sample if there is none after it.
+ * Returns the value of an instant selector with `smoothed`, interpolated linearly between the samples before and after
+ * the evaluation time. If there is no later sample, returns the last value. Null if there is no earlier sample.
  */
 export function smoothedValue(window: Window): number | null {
   const { timesMs, values, from, to, endMs } = window;
@@ -111,7 +111,10 @@ export function smoothedValue(window: Window): number | null {
   return next === to ? values[to - 1]! : valueAt(window, next - 1, endMs, false);
 }
 
-/** The value at a time on the line between a sample and the next one. A counter that fell started again from 0. */
+/**
+ * Interpolates linearly between the sample at index `before` and the next sample. If a counter was reset between the
+ * two, the interpolation starts from 0.
+ */
 function valueAt({ timesMs, values }: Window, before: number, timeMs: number, isCounter: boolean): number {
   const next = values[before + 1]!;
   const start = isCounter && next < values[before]! ? 0 : values[before]!;

@@ -8,19 +8,19 @@ import { StepVector } from '../vectors/step-vector';
 
 /** The buckets of a classic histogram at one step. `counts[i]` is the number of observations up to `bounds[i]`. */
 interface Buckets {
-  /** Ascending, each once. */
+  /** The upper bounds (`le`) in ascending order, without duplicates. */
   readonly bounds: readonly number[];
   readonly counts: number[];
 }
 
-/** How the counts of buckets had to be changed, because one was lower than that of the bucket before it. */
+/** Which buckets `makeMonotonic` had to raise because their count was below the previous bucket's, and by how much. */
 export interface Correction {
   readonly lowestBound: number;
   readonly highestBound: number;
   readonly largestDifference: number;
 }
 
-/** Differences below this part of the counts are rounding errors. */
+/** Two bucket counts whose relative difference is below this are treated as equal, to allow for rounding errors. */
 const TOLERANCE = 1e-12;
 
 /**
@@ -103,7 +103,7 @@ const UPPER_BOUND = 'le';
 /** The series of one classic histogram: all labels are equal except `le`. */
 interface Histogram {
   readonly labels: SeriesLabels;
-  /** The rows of the buckets, ordered by bound. */
+  /** Each bucket's series, as its index in the vector, with its upper bound. Sorted by bound. */
   readonly buckets: { readonly row: number; readonly bound: number }[];
 }
 

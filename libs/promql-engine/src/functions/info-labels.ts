@@ -8,7 +8,7 @@ import { keyOfValues, formatSeriesLabels, METADATA, METRIC_NAME, type SeriesLabe
 import type { StepVector } from '../vectors/step-vector';
 import { VectorBuilder } from '../vectors/vector-builder';
 
-/** The labels by which info series belong to other series. Source: Prometheus `promql/info.go`. */
+/** The labels on which `info()` joins a series to info series such as `target_info`. Source: `promql/info.go`. */
 export const IDENTIFYING_LABELS: readonly string[] = ['instance', 'job'];
 
 /** Returns the key on which an info series is joined to the series that it describes. */
@@ -16,16 +16,17 @@ export function identifyingKey(series: SeriesLabels): string {
   return keyOfValues(series, IDENTIFYING_LABELS);
 }
 
-/** The rows of the info series of one step, by metric name and identifying labels. */
+/** The indexes of the info series at one time step, keyed by metric name and then by `identifyingKey`. */
 type InfoRows = ReadonlyMap<string, ReadonlyMap<string, number>>;
 
 /**
- * `info`: adds the labels of info series, such as `target_info`, that have the same `instance` and `job`.
+ * Implements `info()`: adds the labels of info series, such as `target_info`, that have the same `instance` and `job`.
  *
- * `times`: the info series, with the times of their samples as values. `selected`: matchers of labels to copy; all are
- * copied if there are none. Series without info series are removed if a matcher requires a label. `isInfo`: whether a
- * series is itself an info series, which does not change. `identified`: the keys of the series that change. Other info
- * series do not count.
+ * - `times` holds the info series, with each sample's timestamp as its value.
+ * - `selected` names the labels to copy; all are copied if it is empty. If one of these matchers requires a label to be
+ *   present, series without a matching info series are dropped.
+ * - `isInfo` recognizes input series that are themselves info series. They are passed through unchanged.
+ * - `identified` holds the join keys of the input series. Info series with any other key are ignored.
  */
 export function* addInfoLabels(
   vector: StepVector,

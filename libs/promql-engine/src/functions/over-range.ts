@@ -3,7 +3,7 @@ import { type RangeVector, windowEnd } from '../selectors/range-vector';
 import type { StepVector } from '../vectors/step-vector';
 import { type Steps, getStepTimeMs } from '../vectors/steps';
 
-/** The samples of one series that a function over a range vector gets, at one step. */
+/** The input of a range function such as `rate`: the samples of one series within the range, at one evaluation time. */
 export interface Window {
   /**
    * The samples of the series in columns, ordered by time. Those from index `from` up to, but not including, `to`
@@ -23,31 +23,33 @@ export interface Window {
 /** Computes the value of a series at one step; null if it has none. `first` and `second` are the scalar arguments. */
 export type RangeFunction = (window: Window, first: number, second: number) => number | null;
 
-/** A function and its scalar arguments at each step. */
+/** A range function such as `quantile_over_time`, with the values of its scalar arguments at each time step. */
 export interface RangeCall {
   readonly compute: RangeFunction;
   readonly first: Float64Array | undefined;
   readonly second: Float64Array | undefined;
 }
 
-/** Where the work on a series continues after an interruption. */
+/** How far `addOverRange` got with one series, so that it can resume after the query has yielded to other work. */
 export interface Progress {
-  /** The next step. */
+  /** The index of the next time step to evaluate. */
   step: number;
   /** Whether there is a result at an earlier step. */
   isFound: boolean;
 }
 
 /**
- * Work on a series yields after its windows have covered this many samples in total, which takes from 0.2 ms for sums
- * to 20 ms for quantiles. Its samples must be reread afterward.
+ * How many samples the range function may process for one series before the query yields to other work. This many take
+ * from 0.2 ms for sums to 20 ms for quantiles.
  */
 const MAX_SAMPLES = 200_000;
 
 /**
- * Computes a function over the windows of one series from `progress` on. Returns false if it was interrupted. If there
- * is a result, adds the series to `vector` at the end, which must have room for it. The samples are read into
- * `samples`; each window starts where the one before it did, or later.
+ * Applies a range function to one series at each time step, and appends the series to `vector` if it has any result.
+ * `vector` must have room for it, and `samples` is a scratch buffer.
+ *
+ * Returns false if it stopped early to avoid blocking. The caller should then yield, and call it again with the same
+ * `progress`.
  */
 export function addOverRange(
   vector: StepVector,

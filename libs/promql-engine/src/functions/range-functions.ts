@@ -35,10 +35,10 @@ export const RANGE_FUNCTIONS: ReadonlyMap<string, RangeFunction> = new Map<strin
   ['ts_of_min_over_time', timeOfMinimum],
 ]);
 
-/** Functions whose results are values of the same metric, so they keep its name. */
+/** The range functions that keep the metric name, because they return one of the series' samples unchanged. */
 export const KEEPS_NAME: ReadonlySet<string> = new Set(['first_over_time', 'last_over_time']);
 
-// Each function has a loop of its own, which the compiler can optimise for its accumulator.
+// The functions below repeat the same loop on purpose: V8 optimizes a loop best if it sees only one accumulator class.
 
 /** `sum_over_time`: the sum of the values. */
 function sumOverTime({ values, from, to }: Window): number {
@@ -80,7 +80,7 @@ function quantileOverTime({ values, from, to }: Window, phi: number): number {
   return quantile(phi, values.slice(from, to));
 }
 
-/** `mad_over_time`: the median distance from the median. NaN if one of the values is. */
+/** Implements `mad_over_time`: the median absolute deviation. Returns NaN if any value is NaN. */
 function medianDeviationOverTime({ values, from, to }: Window): number {
   const sorted = values.slice(from, to);
   if (sorted.some(Number.isNaN)) return NaN;
@@ -108,7 +108,7 @@ function integral({ timesMs, values, from, to }: Window, strategy: number): numb
   return area.result();
 }
 
-/** Adds halves, because the sum of two large values may be infinite. */
+/** Adds the mean of two values times `seconds` to `area`. Halves each value first, because their sum could overflow. */
 function addMean(area: Sum, first: number, second: number, seconds: number): void {
   const mean = new Sum();
   mean.add(first / 2);
@@ -117,14 +117,14 @@ function addMean(area: Sum, first: number, second: number, seconds: number): voi
   area.add(mean.total * seconds);
 }
 
-/** `ts_of_min_over_time`: the time of the last of the smallest values in seconds. */
+/** Implements `ts_of_min_over_time`: the Unix time of the smallest value, in seconds. In a tie, the latest wins. */
 function timeOfMinimum({ timesMs, values, from, to }: Window): number {
   let best = from;
   for (let at = from; at < to; at++) if (values[at]! <= values[best]! || Number.isNaN(values[best])) best = at;
   return timesMs[best]! / 1000;
 }
 
-/** `ts_of_max_over_time`: the time of the last of the largest values in seconds. */
+/** Implements `ts_of_max_over_time`: the Unix time of the largest value, in seconds. In a tie, the latest wins. */
 function timeOfMaximum({ timesMs, values, from, to }: Window): number {
   let best = from;
   for (let at = from; at < to; at++) if (values[at]! >= values[best]! || Number.isNaN(values[best])) best = at;

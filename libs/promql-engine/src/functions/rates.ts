@@ -25,7 +25,7 @@ export function delta(window: Window): number | null {
   return change * extrapolation(window, change, false);
 }
 
-/** How much a counter grew between its first and its last sample. When its value falls, it started again from 0. */
+/** Returns how much a counter grew from its first to its last sample. A drop in value counts as a reset to 0. */
 function getCounterGrowth({ values, from, to }: Window): number {
   let growth = values[to - 1]! - values[from]!;
   let previous = values[from]!;
@@ -38,13 +38,13 @@ function getCounterGrowth({ values, from, to }: Window): number {
 }
 
 /**
- * The factor that extends a change between the first and the last sample to the whole range.
+ * Returns the factor that extrapolates the change between the first and last samples to the whole range.
  *
- * The part between a sample and the end of the range counts fully if it is shorter than 1.1 times the mean distance of
- * the samples. Otherwise, the series probably starts or ends there, and half the mean distance counts. A counter cannot
- * have been below 0, so the part before its first sample ends where a straight line would reach 0.
+ * The change is extrapolated all the way to a boundary of the range if the gap to that boundary is less than 1.1 times
+ * the average sample interval. Otherwise, the series probably starts or ends inside the range, so it is extrapolated by
+ * only half an interval. A counter is never extrapolated back past the point where it would have been 0.
  *
- * Source: Prometheus `extrapolatedRate`.
+ * Source: Prometheus's `extrapolatedRate`.
  */
 function extrapolation(
   { timesMs, values, from, to, startMs, endMs }: Window,
@@ -87,7 +87,7 @@ export function resets({ values, from, to }: Window): number {
   return count;
 }
 
-/** `changes`: how often the value changed. NaN after NaN is no change. */
+/** Implements `changes`: counts how often the value changed. Two consecutive NaNs don't count as a change. */
 export function changes({ values, from, to }: Window): number {
   let count = 0;
   for (let at = from + 1; at < to; at++) {

@@ -51,8 +51,8 @@ function checkLabelName(name: string, where: string, role: 'source' | 'destinati
 }
 
 /**
- * `absent`, `absent_over_time`: 1 at each step at which no series has a value. `argument` is the expression of the
- * vector.
+ * Implements `absent` and `absent_over_time`: returns 1 at each time step at which `vector` has no values. `argument`
+ * is the expression that produced `vector`; the result takes its labels from that expression's matchers.
  */
 export function* absent(vector: StepVector, argument: Expression): Sliced<StepVector> {
   const { budget, steps } = vector;
@@ -66,18 +66,19 @@ export function* absent(vector: StepVector, argument: Expression): Sliced<StepVe
 }
 
 /**
- * The labels that the selector requires with `=`. A label with several matchers is left out, and so is the metadata.
+ * Returns the labels for the result of `absent`: those that the selector matches with `=`. Leaves out the metric name
+ * and labels that have several matchers.
  */
 function labelsOfAbsent(argument: Expression): SeriesLabels {
   const matchers = getMatchers(argument).filter(({ name }) => !METADATA.includes(name));
-  // Prometheus's store moves matchers that only exclude series to the end.
+  // The result depends on matcher order, so copy Prometheus, whose storage moves purely negative matchers to the end.
   matchers.sort((a, b) => Number(isExclusion(a)) - Number(isExclusion(b)));
   const seen = new Set<string>();
   const labels = new Map<string, string>();
   for (const { name, operator, value } of matchers) {
     if (operator === '=' && !seen.has(name)) labels.set(name, value);
     else labels.delete(name);
-    // As in Prometheus, a label with `=` behind another matcher is kept.
+    // As in Prometheus, only an earlier `=` makes a matcher a duplicate, so `{a=~"x", a="y"}` keeps `a="y"`.
     if (operator === '=') seen.add(name);
   }
   if (labels.size === 0) return NO_SERIES_LABELS;

@@ -4,8 +4,8 @@ import { larger, smaller } from '../numbers/arithmetic';
 import type { StepVector } from '../vectors/step-vector';
 
 /**
- * Computes a value from each value of an instant vector; null removes it. `first` and `second` are the scalar
- * arguments.
+ * A function such as `abs` or `clamp` that maps one sample value to a new one, or to null to drop the sample. `first`
+ * and `second` are the function's scalar arguments.
  */
 export type ValueFunction = (value: number, first: number, second: number) => number | null;
 
@@ -40,9 +40,7 @@ export const MATH_FUNCTIONS: ReadonlyMap<string, ValueFunction> = new Map<string
   ['tanh', Math.tanh],
 ]);
 
-/**
- * `clamp(v, minimum, maximum)`: the value, or the bound that it exceeds. Nothing if the bounds contradict each other.
- */
+/** Implements `clamp`: limits a value to the bounds. Returns null, which drops the sample, if `maximum < minimum`. */
 function clamp(value: number, minimum: number, maximum: number): number | null {
   return maximum < minimum ? null : larger(minimum, smaller(maximum, value));
 }
@@ -56,8 +54,8 @@ function round(value: number, to: number): number {
 const SECONDS_PER_DAY = 86_400;
 
 /**
- * The functions that take a part of a time (seconds since 1970, UTC), by name. Without an argument, the time is that of
- * the evaluation.
+ * The PromQL functions that extract a UTC calendar field from a Unix time in seconds, by name. Without an argument,
+ * they use the evaluation time.
  */
 export const DATE_FUNCTIONS: ReadonlyMap<string, ValueFunction> = new Map<string, ValueFunction>([
   ['day_of_month', ofDay((days) => civilFromDays(days).day)],
@@ -70,12 +68,12 @@ export const DATE_FUNCTIONS: ReadonlyMap<string, ValueFunction> = new Map<string
   ['year', ofDay((days) => civilFromDays(days).year)],
 ]);
 
-/** `compute` gets the number of days since 1970. */
+/** Creates a date function from `compute`, which receives the number of whole days since 1970. */
 function ofDay(compute: (days: number) => number): ValueFunction {
   return (seconds) => whenExact(seconds, (whole) => compute(Math.floor(whole / SECONDS_PER_DAY)));
 }
 
-/** `compute` gets the second of the day. */
+/** Creates a time-of-day function from `compute`, which receives the number of seconds since midnight UTC. */
 function ofSecond(compute: (second: number) => number): ValueFunction {
   return (seconds) =>
     whenExact(seconds, (whole) => compute(whole - Math.floor(whole / SECONDS_PER_DAY) * SECONDS_PER_DAY));

@@ -6,8 +6,8 @@ export interface Accumulator {
 }
 
 /**
- * The sum, with the rounding errors of the additions added at the end. Source: Prometheus `sum`,
- * https://en.wikipedia.org/wiki/Kahan_summation_algorithm (improved version).
+ * A sum that tracks the rounding error of each addition and corrects for it at the end, as Prometheus's `sum` does.
+ * Source: https://en.wikipedia.org/wiki/Kahan_summation_algorithm (Neumaier's improved version).
  */
 export class Sum implements Accumulator {
   total = 0;
@@ -27,13 +27,13 @@ export class Sum implements Accumulator {
 }
 
 /**
- * The mean: the sum divided by the count. Where the sum would be infinite, continues with the mean of what was added
- * before. Source: Prometheus `avg`, `avg_over_time`.
+ * The mean, computed as the sum divided by the count. If the sum overflows to infinity, it switches to updating a
+ * running mean instead. Source: Prometheus's `avg` and `avg_over_time`.
  */
 export class Mean implements Accumulator {
   private count = 0;
   private sum = new Sum();
-  /** Null while the sum is finite. */
+  /** The running mean, which is used only after the sum has overflowed. Null until then. */
   private mean: Sum | null = null;
 
   add(value: number): void {
@@ -156,8 +156,8 @@ export class Quantile implements Accumulator {
 }
 
 /**
- * The value at rank phi·(n − 1), counted from 0, interpolated between its neighbours. NaNs rank lowest. −Inf for phi
- * below 0, +Inf above 1. Sorts the values.
+ * Returns the phi-quantile of the values, interpolating between the two nearest ranks. NaNs rank lowest. Returns -Inf
+ * if phi is below 0, and +Inf if it is above 1. Sorts `values` in place.
  */
 export function quantile(phi: number, values: Float64Array): number {
   if (values.length === 0 || Number.isNaN(phi)) return NaN;
@@ -171,7 +171,7 @@ export function quantile(phi: number, values: Float64Array): number {
   const lower = Math.floor(rank);
   const upper = Math.min(lower + 1, values.length - 1);
   const weight = rank - lower;
-  // The next value may be infinite, which times 0 is NaN.
+  // Skip the interpolation at an exact rank: if the upper value is infinite, multiplying it by 0 would give NaN.
   if (weight === 0) return valueAt(lower);
   return valueAt(lower) * (1 - weight) + valueAt(upper) * weight;
 }

@@ -15,12 +15,12 @@ function power(base: number, exponent: number): number {
   return base === 1 || (base === -1 && Math.abs(exponent) === Infinity) ? 1 : base ** exponent;
 }
 
-/** Unlike `Math.max`, +Inf wins over NaN. Source: Go `math.Max`. */
+/** Returns the larger number, as Go's `math.Max` does. Unlike JavaScript's `Math.max`, +Inf wins over NaN. */
 export function larger(a: number, b: number): number {
   return a === Infinity || b === Infinity ? Infinity : Math.max(a, b);
 }
 
-/** Unlike `Math.min`, −Inf wins over NaN. Source: Go `math.Min`. */
+/** Returns the smaller number, as Go's `math.Min` does. Unlike JavaScript's `Math.min`, -Inf wins over NaN. */
 export function smaller(a: number, b: number): number {
   return a === -Infinity || b === -Infinity ? -Infinity : Math.min(a, b);
 }

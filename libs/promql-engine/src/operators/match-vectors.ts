@@ -24,9 +24,10 @@ export function pairFunction(operator: ArithmeticOperator | ComparisonOperator, 
   return (left, right) => (holds(left, right) ? left : null);
 }
 
-/** One operand of a matching. */
+/** The left or right operand of a binary operation between two vectors. */
 interface Side {
   readonly vector: StepVector;
+  /** The ID of each series' match group. Series match each other if their IDs are equal. */
   readonly signatures: Int32Array;
   /** The fill value for series that are missing on this side, or null if they stay unmatched. */
   readonly fill: number | null;
@@ -68,17 +69,23 @@ function removeName(series: SeriesLabels, operation: BinaryOperation, removal: N
 
 const NONE = -1;
 
-/** Finds pairs of series, of which one side (`one`) may only have one for each signature. */
+/**
+ * Performs many-to-one or one-to-one vector matching. Each series has a signature, which is the ID of its match group.
+ * The `one` side may have only one series per signature, and each series of the `many` side is paired with it.
+ */
 class PairMatcher {
   readonly result: VectorBuilder;
-  /** For each signature, the row on the `one` side that has a value at this step. */
+  /** For each signature, the index of the `one` side's series that has a value at the current time step, or `NONE`. */
   private readonly oneRows: Int32Array;
-  /** For each signature, the step at which it last had a match. */
+  /** For each signature, the last time step at which a pair with that signature was found. */
   private readonly matchedAt: Int32Array;
-  /** For each row of the `many` side, its last row in the result, and the `one` row that its labels came from. */
+  /**
+   * A cache that avoids rebuilding labels at every time step. For each series of the `many` side, `resultRows` holds
+   * the index of its result series, and `resultOnes` the index of the `one` series that it was last paired with.
+   */
   private readonly resultRows: Int32Array;
   private readonly resultOnes: Int32Array;
-  /** For each row of the result, the step and signature of its last match, as one number. */
+  /** For each result series, the time step and signature of its last match as one number. Used to detect duplicates. */
   private readonly lastMatches: number[] = [];
 
   constructor(
@@ -86,10 +93,7 @@ class PairMatcher {
     readonly one: Side,
     signatureCount: number,
     readonly matching: MatchingLabels,
-    /**
-     * The labels that are copied from the `one` side; null if the `many` side may only have one series for each
-     * signature, too.
-     */
+    /** The labels that `group_left` or `group_right` copies from the `one` side. Null for one-to-one matching. */
     readonly include: readonly string[] | null,
     readonly oneName: 'left' | 'right',
     readonly compute: PairFunction,
@@ -158,7 +162,10 @@ class PairMatcher {
     );
   }
 
-  /** Pairs a series of the `one` side with the fill value, unless it has a match. Returns whether it has none. */
+  /**
+   * Pairs an unmatched series of the `one` side with the fill value, which stands in for the missing `many` series.
+   * Returns false and does nothing if the series already has a match at this time step.
+   */
   private fillMany(row: number, step: number, fill: number): boolean {
     const { vector, signatures } = this.one;
     const signature = signatures[row]!;
@@ -169,7 +176,7 @@ class PairMatcher {
     return true;
   }
 
-  /** Whether the result has a row for this pair. */
+  /** Returns whether the result series for this pair is already cached in `resultRows`. */
   private isKnown(manyRow: number, oneRow: number): boolean {
     if (this.resultRows[manyRow] === NONE) return false;
     return this.include === null || this.resultOnes[manyRow] === oneRow;

@@ -6,23 +6,25 @@ import type { SeriesList } from '../vectors/series-list';
 import { StepVector } from '../vectors/step-vector';
 import { mergeDuplicates } from '../vectors/vector-builder';
 
-/** Which labels series of two vectors must have in common. */
+/** The `on (…)` or `ignoring (…)` clause of a binary operation, which decides which series match each other. */
 export interface MatchingLabels {
   readonly by: 'on' | 'ignoring';
   readonly labels: readonly string[];
 }
 
+/** Returns an operation's `on` or `ignoring` clause. Without one, series match on all labels, as with `ignoring ()`. */
 export function matchingLabels({ matching }: BinaryOperation): MatchingLabels {
   return matching ?? { by: 'ignoring', labels: [] };
 }
 
-/** Numbers that are equal for series that match each other, for the series of both vectors. */
+/** The match group ID of each series in both operands. Series match if their IDs are equal; `count` IDs are in use. */
 export interface Signatures {
   readonly left: Int32Array;
   readonly right: Int32Array;
   readonly count: number;
 }
 
+/** Assigns an integer ID to each series of both operands, so that series that match each other get the same ID. */
 export function* computeSignatures(left: SeriesList, right: SeriesList, matching: MatchingLabels): Sliced<Signatures> {
   const numbers = new Map<string, number>();
   const numberAll = function* (list: SeriesList): Sliced<Int32Array> {
@@ -87,7 +89,7 @@ function* removeWhere(
   });
 }
 
-/** The series of both vectors, without those of the second one that have no values. */
+/** Concatenates the series of two vectors, skipping series of `second` that have no value at any time step. */
 function* append(first: StepVector, second: StepVector): Sliced<StepVector> {
   const { budget, steps, list } = first;
   const used = new Uint8Array(second.length);

@@ -9,12 +9,13 @@ import { type Steps, getStepTimeMs } from '../vectors/steps';
 export interface RangeVector {
   readonly series: SeriesList;
   readonly window: WindowTimes;
-  /** Appends the samples of a series that any window can contain, without stale markers. */
+  /** Appends all samples that the query needs from the series at index `row` to `into`, without stale markers. */
   read(row: number, into: SampleColumns): void;
 }
 
 /**
- * Which samples belong to an evaluation at time t: those after `end − rangeMs`, up to `end = (atMs ?? t) − offsetMs`.
+ * The time window that a selector reads at evaluation time t. It ends at `(atMs ?? t) - offsetMs` (inclusive), and
+ * starts `rangeMs` before that (exclusive).
  */
 export interface WindowTimes {
   readonly rangeMs: number;
@@ -28,11 +29,12 @@ export interface WindowTimes {
   readonly afterMs: number;
 }
 
+/** Returns the end of a selector's time window at the evaluation time `timeMs`, after applying `@` and `offset`. */
 export function windowEnd({ offsetMs, atMs }: WindowTimes, timeMs: number): number {
   return (atMs ?? timeMs) - offsetMs;
 }
 
-/** The times of the samples that the windows of all steps contain, both ends included. */
+/** Returns the time range, with both ends inclusive, of all the samples that a selector needs across all time steps. */
 export function getSampleTimeRange(window: WindowTimes, steps: Steps): { fromMs: number; toMs: number } {
   return {
     fromMs: windowEnd(window, steps.startMs) - window.rangeMs - window.beforeMs + 1,
@@ -40,7 +42,7 @@ export function getSampleTimeRange(window: WindowTimes, steps: Steps): { fromMs:
   };
 }
 
-/** The series of a source with the samples that the windows of all steps contain. */
+/** Creates a range vector for the series IDs in `numbers`. Their samples are read from `source` on demand. */
 export function rangeOfSeries(
   budget: Budget,
   source: SeriesSource,
@@ -89,12 +91,13 @@ export function rangeOfSubquery(results: StepVector, innerSteps: Steps, window: 
   };
 }
 
-/** What an instant selector returns of a sample: its value, or its time in seconds (for `timestamp`). */
+/** Which field of a sample an instant selector returns: its value, or for `timestamp()`, its time in seconds. */
 export type SampleField = 'value' | 'time';
 
 /**
- * Adds a series to `vector` with its newest sample at each step, skipping stale markers and samples beyond the lookback
- * delta (`window.rangeMs`). A series without any is left out. `vector` must have room, and `samples` is scratch space.
+ * Evaluates an instant selector for one series: appends the series to `vector` with its newest sample at each time
+ * step. A step gets no value if that sample is a stale marker or older than the lookback delta (`window.rangeMs`). A
+ * series without any values is left out. `vector` must have room, and `samples` is a scratch buffer.
  */
 export function addNewest(
   vector: StepVector,

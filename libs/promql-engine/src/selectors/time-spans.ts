@@ -3,8 +3,8 @@ import { ARITHMETIC, larger, smaller } from '../numbers/arithmetic';
 import { EvaluationError } from '../query-result';
 
 /**
- * The times of a range query, to which modifiers can refer. In instant queries start and end are equal, and the step is
- * 0.
+ * The start, end, and step of a query, which expressions such as `@ start()` and `step()` refer to. In an instant
+ * query, the start equals the end, and the step is 0.
  */
 export interface QueryTimes {
   readonly startMs: number;
@@ -18,7 +18,7 @@ export function fixedTime(at: EvaluationTime, { startMs, endMs }: QueryTimes): n
   return at === 'start' ? startMs : at === 'end' ? endMs : at.timestampMs;
 }
 
-/** An offset in whole ms. */
+/** Evaluates the duration of an `offset` modifier, which may be an expression, to whole ms. */
 export function offsetMs(span: TimeSpan, times: QueryTimes): number {
   return typeof span === 'number' ? Math.trunc(span) : computeSpan(span, times);
 }

@@ -26,7 +26,7 @@ export function minutely(...descriptions: readonly string[]): MemorySeries {
   return series;
 }
 
-/** With all features enabled. */
+/** Parses a query with all experimental PromQL features enabled. Throws if it is invalid. */
 export function parseTestQuery(text: string): Query {
   const parsed = parseExpression(text, ALL_FEATURES);
   if (!parsed.ok) throw new Error(parsed.error);
@@ -76,7 +76,7 @@ function metricText({ [METRIC_NAME]: name = '', ...labels }: Labels): string {
   return name + (Object.keys(labels).length === 0 && name !== '' ? '' : formatSeriesLabels(SeriesLabels.of(labels)));
 }
 
-/** Like `startRange`, without pauses. */
+/** Runs a range query to completion and returns its result, unlike `startRange`, which returns a generator. */
 export function evaluateRange(
   query: Query,
   source: SeriesSource,

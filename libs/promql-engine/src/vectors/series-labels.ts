@@ -13,10 +13,10 @@ import type { SeriesSource } from '../series-source';
 
 export const METRIC_NAME = '__name__';
 
-/** The labels that say what a metric measures. Source: Prometheus `schema.IsMetadataLabel`. */
+/** The metadata labels, which functions such as `rate` drop. Source: Prometheus's `schema.IsMetadataLabel`. */
 export const METADATA: readonly string[] = [METRIC_NAME, '__type__', '__unit__'];
 
-/** Without a limit, a short query could double a value again and again until the memory is full. */
+/** The longest label value that a query may create. Otherwise, nested `label_join` calls could exhaust the memory. */
 const MAX_VALUE_LENGTH = 65_536;
 
 /** Whether a label set's metadata labels are kept, marked for removal at the end of the query, or already removed. */
@@ -65,7 +65,9 @@ export class SeriesLabels {
     return this.knownKey;
   }
 
-  /** Computes the key. For a series that has only lost its metadata, it avoids building the reduced label set. */
+  /**
+   * Computes the key. If the metadata labels were removed, skips them while reading instead of copying the label set.
+   */
   private computeKey(): string {
     if (this.labels !== null || this.metadata !== 'removed') return keyOfAll(this.toLabels(), []);
     return keyOfAll(this.source!.labels(this.series), METADATA);
@@ -81,18 +83,21 @@ export class SeriesLabels {
     return new SeriesLabels(this.source, this.series, null, 'removed');
   }
 
-  /** The same labels, of which none will be removed at the end of the query. */
+  /**
+   * Returns the same labels without the mark that would remove `__name__` and other metadata at the end of the query.
+   */
   keepingMetadata(): SeriesLabels {
     return this.losesMetadata ? new SeriesLabels(this.source, this.series, this.labels, 'kept') : this;
   }
 
+  /** Returns the same labels, marked so that `__name__` and other metadata are removed at the end of the query. */
   losingMetadata(): SeriesLabels {
     return new SeriesLabels(this.source, this.series, this.labels, 'removed at the end');
   }
 
   /**
-   * Returns a copy with one label set, or removed if `value` is empty. A new metric name survives to the end of the
-   * query. Throws if the value is too long.
+   * Returns a copy with one label set, or removed if `value` is empty. Setting `__name__` cancels any delayed removal
+   * of the metric name. Throws if the value is too long.
    */
   with(name: string, value: string): SeriesLabels {
     if (value.length > MAX_VALUE_LENGTH) {
@@ -164,7 +169,7 @@ export function formatSeriesLabels(series: SeriesLabels): string {
 /** The number of series to process between yields. */
 const SERIES = 500;
 
-/** Sorts series in the order of `compareSeriesLabels`, and sorts the names of each label set only once. */
+/** Sorts series by their labels, like `compareSeriesLabels`. For speed, it flattens each label set only once. */
 export function* sortByLabels<T extends { readonly labels: Labels }>(series: readonly T[]): Sliced<T[]> {
   const entries: { readonly entry: T; readonly texts: readonly string[] }[] = [];
   for (const entry of series) if (entries.push({ entry, texts: flattenLabels(entry.labels) }) % SERIES === 0) yield;

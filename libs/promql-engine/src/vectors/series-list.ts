@@ -4,11 +4,11 @@ import type { SeriesSource } from '../series-source';
 import { SeriesLabels } from './series-labels';
 
 /**
- * The labels of the series of a vector. Series of a source are kept as numbers until something needs their labels as
- * objects: an aggregation of 100,000 series only needs a few labels of a few of them.
+ * The label sets of a vector's series, indexed by row. Series that come straight from storage are kept as IDs until
+ * their labels are needed as objects, because aggregating 100,000 series usually needs only a few of their labels.
  */
 export class SeriesList {
-  /** The series by their numbers in the source, while `labels` is null. */
+  /** The storage IDs of the series. Used only while `labels` is null. */
   private readonly numbers: number[] = [];
   private hasMetadata = true;
   private labels: SeriesLabels[] | null;
@@ -29,7 +29,7 @@ export class SeriesList {
     this.labels.push(labels);
   }
 
-  /** Adds a series of the source. */
+  /** Adds a series by its ID in the storage (`source`), without reading its labels. */
   addNumber(series: number): void {
     if (this.labels === null) this.numbers.push(series);
     else this.labels.push(SeriesLabels.ofSeries(this.source!, series));
@@ -62,7 +62,7 @@ export class SeriesList {
     return this.labels !== null && this.labels[row]!.losesMetadata;
   }
 
-  /** Whether the metadata of any series will be removed at the end of the query. */
+  /** Returns whether any series is marked for delayed removal of its metric name and other metadata labels. */
   hasMarked(): boolean {
     return this.labels !== null && this.labels.some((labels) => labels.losesMetadata);
   }

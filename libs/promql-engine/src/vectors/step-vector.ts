@@ -5,8 +5,9 @@ import { NO_SERIES_LABELS, type SeriesLabels } from './series-labels';
 import { SeriesList } from './series-list';
 
 /**
- * An instant vector at each step of an evaluation, in columns: the value of series `row` at `step` is
- * `values[row * steps + step]`, if `present` is 1 there. Each vector has one owner, who may change it.
+ * An instant vector evaluated at every time step of a query, as a table with one row per series. The value of a series
+ * at a step is `values[row * steps + step]`, and exists only if `present` is 1 at the same index. Vectors are never
+ * shared, so a function that receives one may modify it in place.
  */
 export class StepVector {
   readonly list: SeriesList;
@@ -14,8 +15,8 @@ export class StepVector {
   present: Uint8Array;
 
   /**
-   * `capacity`: the number of series to reserve memory for. `source`: where series added by number come from. Fails if
-   * the query would hold too many values.
+   * Reserves memory for `capacity` series, and throws if that exceeds the query's sample limit. `source` is the storage
+   * in which to look up series that are added by ID.
    */
   constructor(
     readonly budget: Budget,
@@ -34,7 +35,7 @@ export class StepVector {
     return this.list.length;
   }
 
-  /** Adds a series and returns its row. Values that were already written there are kept. */
+  /** Adds a series and returns its row index. The row is not cleared, so its values may be written beforehand. */
   add(labels: SeriesLabels): number {
     this.list.add(labels);
     if (this.length * this.steps > this.values.length) this.grow();
@@ -100,7 +101,7 @@ export class StepVector {
   }
 }
 
-/** A vector with one series without labels, which has a value at each step. It takes over the array. */
+/** Converts a scalar's value at each time step into a vector with one unlabeled series. The array is not copied. */
 export function vectorOfScalar(budget: Budget, scalar: Float64Array): StepVector {
   const vector = new StepVector(budget, scalar.length, 0);
   vector.values = scalar;
@@ -109,7 +110,7 @@ export function vectorOfScalar(budget: Budget, scalar: Float64Array): StepVector
   return vector;
 }
 
-/** Copies the only step of a vector to `steps` steps. */
+/** Expands a vector that was evaluated at a single time into one with the same values at each of `steps` time steps. */
 export function* repeatStep(vector: StepVector, steps: number): Sliced<StepVector> {
   const { budget, list } = vector;
   const repeated = new StepVector(budget, steps, vector.length, list.source);
@@ -125,7 +126,9 @@ export function* repeatStep(vector: StepVector, steps: number): Sliced<StepVecto
   return repeated;
 }
 
-/** These series of a vector with one step, in this order. */
+/**
+ * Returns a vector with only the series at the indexes `rows`, in that order. `vector` must have a single time step.
+ */
 export function* pickRows(vector: StepVector, rows: readonly number[]): Sliced<StepVector> {
   const { budget, list } = vector;
   const picked = new StepVector(budget, 1, rows.length, list.source);

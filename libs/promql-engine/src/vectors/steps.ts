@@ -10,7 +10,7 @@ export interface Steps {
   readonly count: number;
 }
 
-/** The steps from `startMs` up to `endMs`, which may itself be one. */
+/** Returns the evaluation times from `startMs` to `endMs` (inclusive), `stepMs` apart. */
 export function stepsBetween(startMs: number, endMs: number, stepMs: number): Steps {
   return { startMs, stepMs, count: Math.max(0, Math.floor((endMs - startMs) / stepMs) + 1) };
 }
@@ -29,7 +29,7 @@ export function splitSteps(steps: Steps): readonly [Steps, Steps] {
   ];
 }
 
-/** A scalar: computes its value at each step. */
+/** Evaluates a PromQL scalar by calling `compute` for each time step. Returns one value per step. */
 export function* computeScalar(
   budget: Budget,
   { count }: Steps,

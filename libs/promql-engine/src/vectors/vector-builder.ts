@@ -30,7 +30,7 @@ export class VectorBuilder {
   }
 }
 
-/** Joins series with equal labels. Fails if two of them have a value at the same step. */
+/** Merges series that have equal labels into one. Throws if two of them have a value at the same time step. */
 export function* mergeDuplicates(vector: StepVector): Sliced<StepVector> {
   if (!(yield* hasDuplicates(vector))) return vector;
   const { budget, list, steps, length } = vector;
@@ -55,7 +55,7 @@ function* hasDuplicates({ list, budget }: StepVector): Sliced<boolean> {
   return keys.size < series.length;
 }
 
-/** Joins a vector with one that has its next steps. */
+/** Concatenates two vectors in time: `second` covers the time steps that follow those of `first`. */
 export function* joinSteps(first: StepVector, second: StepVector): Sliced<StepVector> {
   const builder = new VectorBuilder(first.budget, first.steps + second.steps, first.length);
   for (const { vector, before } of [
@@ -81,7 +81,8 @@ export function* dropMetadata(vector: StepVector, removal: NameRemoval): Sliced<
     yield* list.change((labels) => labels.losingMetadata());
     return vector;
   }
-  // Series that differ, but not in their metadata, still differ without it.
+  // Removing `__name__` and the other metadata labels can only create duplicates if the series differ in those labels.
+  // If they don't, the expensive search for duplicates is skipped.
   let canBecomeEqual = false;
   const comparePart = (from: number, to: number): void => {
     for (const name of METADATA) {
@@ -94,7 +95,7 @@ export function* dropMetadata(vector: StepVector, removal: NameRemoval): Sliced<
   return canBecomeEqual ? yield* mergeDuplicates(vector) : vector;
 }
 
-/** Removes the metadata of the series that were marked, if there are any (`hasMarked`). */
+/** Performs delayed name removal at the end of a query: drops the metadata labels of every series marked for it. */
 export function* dropMarkedMetadata(vector: StepVector): Sliced<StepVector> {
   yield* vector.list.change((labels) => (labels.losesMetadata ? labels.withoutMetadata() : labels));
   return yield* mergeDuplicates(vector);

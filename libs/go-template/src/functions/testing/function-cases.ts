@@ -1,4 +1,5 @@
-// What the cases of the functions are run on; the expected texts were printed by the peers' packages with the same data.
+// The input data for the template function tests. The expected outputs were produced by running Alertmanager's and
+// Prometheus's own Go packages on the same data.
 import { instantFromMs, ZERO_TIME } from '@tocsin/go/time/instant';
 import { ANY_MAP, ANYS, INT64, STRING_MAP, STRINGS } from '../../basic-types';
 import { TemplateSet } from '../../template-set';
@@ -22,7 +23,7 @@ const data: Readonly<Record<string, Value>> = {
   M: new RecordMap(ANY_MAP, { z: 1n, a: new GoList(ANYS, [1n, '<']), n: null }),
 };
 
-/** The text of a template, or `error: ` and what is wrong. */
+/** Renders a template with the test data. Returns its output, or `error: ` followed by the error message. */
 export function render(functions: Functions, text: string, name = ''): string {
   const compiled = new TemplateSet({ functions, missingKey: 'zero' }).compile(text, name);
   if (!compiled.ok) return `error: ${compiled.error.message}`;

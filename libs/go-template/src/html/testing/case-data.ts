@@ -1,5 +1,5 @@
-// The data of the cases in testdata/: JSON, in which {"$type": NAME, "value": …} is a value of a type that JSON has not.
-// The expected texts were made by Go's html/template with types of the same names.
+// Decodes the input of the test cases in testdata/. It is JSON in which {"$type": NAME, "value": …} stands for a Go
+// type that JSON lacks. The expected outputs were produced by Go's html/template with types of the same names.
 import { fromBytes } from '@tocsin/go/text/strings';
 import { formatDuration, convertDuration, parseDuration, SECOND } from '@tocsin/go/time/duration';
 import { formatTime, RFC3339_NANO, formatTimeString } from '@tocsin/go/time/format-time';
