@@ -39,8 +39,8 @@ export function alertingSection(mode: LabelNameMode): Decoder<AlertingConfig> {
 }
 
 /**
- * The default `prometheus.yml` of Prometheus has an entry without targets. Such an entry is ignored: it must not keep
- * alerts from the local notifier.
+ * Returns false for an entry of `alerting.alertmanagers` that can never have targets. Prometheus's default
+ * `prometheus.yml` has such an entry, which must not count as a configured Alertmanager.
  */
 function mayHaveTargets({ discoveries }: AlertmanagerConfig): boolean {
   return discoveries.some((one) => one.kind !== 'static' || one.groups.some(({ targets }) => targets.length > 0));
@@ -71,7 +71,7 @@ function alertmanager(mode: LabelNameMode): Decoder<CheckedAlertmanager> {
     if (raw.scheme !== 'http' && raw.scheme !== 'https') {
       return report(`expected scheme http or https, got ${quote(raw.scheme)}`, ['scheme']);
     }
-    // Relabelling may turn any text into an address.
+    // Check the addresses only if there is no relabeling, which could turn any string into a valid address.
     if (raw.relabel_configs.length === 0) checkTargets(raw.static_configs, isTargetAddress, 'path_prefix', report);
     const config: AlertmanagerConfig = {
       discoveries: listDiscoveries(raw),

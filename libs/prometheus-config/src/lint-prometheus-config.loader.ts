@@ -57,7 +57,7 @@ export async function lintPrometheusConfig(
     const pattern = resolveFile(getScalarText(place), directory);
     const files = await globFilesDeep(pattern);
     for (const found of files) except.add(found);
-    // A missing rule file without wildcard is an error.
+    // Don't warn about a missing rule file whose path has no wildcard, because loading it reports an error anyway.
     const isError = place.path[0] === 'rule_files' && !isPattern(pattern);
     if (files.length === 0 && !isError) unmatched.push({ place, pattern, similar });
   }
@@ -73,7 +73,7 @@ export async function lintPrometheusConfig(
 export async function lintValues(document: YamlDocument, decoder: Decoder<unknown>): Promise<YamlFinding[]> {
   const placeholders = await runInSlices(findPlaceholders(decoder, document, 'everywhere'));
   const jobs = placesAt(document, ['scrape_configs', '*']);
-  // Relabelling may turn any text into an address.
+  // Check addresses only in jobs without relabeling, which could turn any string into a valid address.
   const plain = jobs.filter((job) => placesAt(document, ['relabel_configs', '*'], [job]).length === 0);
   const check = (from: readonly YamlLocation[], path: readonly string[], problemOf: (text: string) => string | null) =>
     placesAt(document, path, from).flatMap((place) => {
@@ -136,7 +136,7 @@ function rareScrapes(document: YamlDocument, lookbackMs: number): YamlFinding[] 
   });
 }
 
-/** Finds a duration in `storage.tsdb` that is longer than that of the flag that replaces it. */
+/** Warns about a `storage.tsdb` duration that Tocsin ignores, if it is longer than the flag that applies instead. */
 function setByFlag(document: YamlDocument, path: readonly string[], flag: string, flagMs: number): YamlFinding[] {
   return placesAt(document, ['storage', 'tsdb', ...path]).flatMap((place) => {
     const wanted = parsePrometheusDuration(getScalarText(place));

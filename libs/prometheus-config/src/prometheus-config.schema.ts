@@ -126,7 +126,7 @@ function configFile(
     rule_files: filePatterns('rule'),
     alerting: alertingSection(mode),
     remote_write: remoteWriteSection(mode),
-    // Without it, rules may see less data than in Prometheus, so it is reported.
+    // Warn instead of ignoring this silently: without remote read, rules may see less data than in Prometheus.
     remote_read: unsupported('remote_read'),
     ...(scraping === 'does not scrape' ? ignoring(scrapeFields) : scrapeFields),
     ...ignoredFields('storage', 'tracing', 'otlp', 'runtime'),

@@ -41,7 +41,7 @@ function publicOffsets(text: string): ReadonlySet<number | undefined> {
     const name = place.path.findLast((step) => typeof step === 'string') ?? '';
     // A header with any name can be a credential.
     const isHeader = place.path.includes('headers') || (place.path.includes('http_headers') && name === 'values');
-    // With aliases, a value can be at several places.
+    // With YAML aliases, one value can appear in several places. Show it only if none of those places is a secret.
     isPublic.set(offset, isPublic.get(offset) !== false && !isSecret && !isHeader && !isSecretName(name));
   }
   return new Set([...isPublic.keys()].filter((offset) => isPublic.get(offset)));

@@ -17,7 +17,7 @@ export interface RemoteWriteConfig {
   /** Relabels a series; null if it is dropped. Source: `write_relabel_configs`. */
   readonly relabel: (labels: Labels) => Labels | null;
   readonly queue: RemoteWriteLimits;
-  /** How metric metadata is sent, or null if it isn't. Rule series have none. Source: `metadata_config`. */
+  /** How metric metadata is sent. Null if it isn't. Series from rules have no metadata. Source: `metadata_config`. */
   readonly metadata: MetadataLimits | null;
   readonly http: HttpConfig;
 }
@@ -28,10 +28,7 @@ export interface RemoteWriteLimits {
   readonly maxShards: number;
   /** Maximum number of samples in a request. Defaults to 2,000. */
   readonly maxSamplesPerSend: number;
-  /**
-   * Delay after the first failure, in milliseconds. It is doubled after each further one, up to the maximum. Defaults
-   * to 30.
-   */
+  /** The delay after the first failure, in ms. It doubles with each failure, up to `maxBackoffMs`. Defaults to 30. */
   readonly minBackoffMs: number;
   /** Defaults to 5,000. */
   readonly maxBackoffMs: number;
@@ -41,7 +38,7 @@ export interface RemoteWriteLimits {
 
 /** How often, and in what batch size, remote write sends metric metadata. Source: Prometheus's `metadata_config`. */
 export interface MetadataLimits {
-  /** All are sent at this interval, in milliseconds. Defaults to 60,000. */
+  /** How often the metadata of all metrics is sent, in milliseconds. Defaults to 60,000. */
   readonly intervalMs: number;
   /** Maximum number of metrics in a request. Defaults to 2,000. */
   readonly maxPerSend: number;

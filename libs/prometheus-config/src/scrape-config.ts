@@ -13,7 +13,7 @@ export interface ScrapingConfig {
 
 /** An entry of `scrape_configs`, with the defaults of `global`. */
 export interface ScrapeConfig extends ScrapeDefaults {
-  /** Changes with any setting of the entry, secrets included. */
+  /** A hash of all the entry's settings, including secrets, which tells a reload whether the entry has changed. */
   readonly revision: string;
   readonly jobName: string;
   readonly protocols: readonly ScrapeProtocol[];
@@ -26,7 +26,7 @@ export interface ScrapeConfig extends ScrapeDefaults {
   readonly honorLabels: boolean;
   /** Whether samples keep the times that the target gives them. Defaults to true. */
   readonly honorTimestamps: boolean;
-  /** Whether series with such times get stale markers. Defaults to false. */
+  /** Whether series whose timestamps come from the target get stale markers. Defaults to false. */
   readonly trackTimestampsStaleness: boolean;
   /** Whether to ask for compressed responses. Defaults to true. */
   readonly enableCompression: boolean;
@@ -36,7 +36,7 @@ export interface ScrapeConfig extends ScrapeDefaults {
   readonly relabelConfigs: readonly RelabelConfig[];
   readonly metricRelabelConfigs: readonly RelabelConfig[];
   readonly http: HttpConfig;
-  /** Whether the targets are servers of this process. Defaults to false; no file can set it. */
+  /** Whether the job scrapes Tocsin's own process. Defaults to false, and can't be set in a configuration file. */
   readonly isSelf?: boolean;
 }
 

@@ -81,7 +81,7 @@ export function defaultProtocols(wantsNativeHistograms: boolean): readonly Scrap
   return ALL_PROTOCOLS.filter((protocol) => wantsNativeHistograms || protocol !== 'PrometheusProto');
 }
 
-/** Tocsin never asks for OpenMetrics 2.0. Every target that has it also writes the other formats. */
+/** The valid protocol names. Tocsin never requests OpenMetrics 2.0, whose targets also serve the other formats. */
 const KNOWN_PROTOCOLS: readonly string[] = [...ALL_PROTOCOLS, 'OpenMetricsText2.0.0'].sort();
 
 export const scrapeProtocol = custom(string, (name, report) => {
@@ -89,6 +89,7 @@ export const scrapeProtocol = custom(string, (name, report) => {
   return known ?? report(`unknown scrape protocol ${name}, supported: [${KNOWN_PROTOCOLS.join(' ')}]`);
 });
 
+/** Returns whether Tocsin can request and parse this exposition format. */
 export function isUsedProtocol(name: string): name is ScrapeProtocol {
   return name in SCRAPE_PROTOCOLS;
 }

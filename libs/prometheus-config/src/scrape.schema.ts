@@ -86,7 +86,7 @@ function scrapeConfig(defaults: ScrapeDefaults): Decoder<CheckedScrapeConfig> {
     ...inherited,
     decode: (place, context) => {
       if (place.node === null) return context.report(place.offset, place.path, 'empty or null scrape config section');
-      // Relabelling depends on it. Errors in it are reported with the other fields.
+      // Read the name validation scheme first, because relabeling rules depend on it. The main pass reports its errors.
       const { metric_name_validation_scheme: own } =
         ownNameMode.decode(place, new DecodeContext(context.document)) ?? {};
       return (own === undefined ? inherited : decoders[own]).decode(place, context);
@@ -135,7 +135,7 @@ function scrapeConfigWith(mode: LabelNameMode, defaults: ScrapeDefaults): Decode
     if (escaping === 'allow-utf-8' && mode === 'classic') {
       return report('utf8 metric names requested but validation scheme is not set to UTF8');
     }
-    // Relabelling may turn any text into an address.
+    // Check the addresses only if there is no relabeling, which could turn any string into a valid address.
     if (raw.relabel_configs.length === 0)
       checkTargets(raw.static_configs, (address) => !address.includes('/'), 'metrics_path', report);
     const wantsNativeHistograms = raw.scrape_native_histograms ?? defaults.wantsNativeHistograms;

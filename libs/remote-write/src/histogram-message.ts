@@ -73,6 +73,7 @@ export interface ExponentialBuckets {
   readonly positive: readonly NumberedCount[];
 }
 
+/** A bucket of an exponential histogram: its index, and its count of observations. */
 export type NumberedCount = readonly [number: number, count: number];
 
 /**
@@ -86,7 +87,7 @@ export function toExponentialBuckets({ buckets }: NativeHistogram): ExponentialB
   const positive = others.filter(({ lower }) => lower >= 0);
   const negative = others.filter(({ upper }) => upper <= 0).map(mirrored);
   if (zeroThreshold === Infinity || positive.length + negative.length < others.length) return null;
-  // Prefers the highest resolution: it loses nothing when histograms are added.
+  // If several schemas fit, prefer the highest resolution, so that summing this histogram with others loses no detail.
   for (let schema = FINEST_SCHEMA; schema >= COARSEST_SCHEMA; schema--) {
     const [above, below] = [positive, negative].map((side) => numbered(side, schema, zeroThreshold));
     if (!above || !below) continue;
@@ -122,7 +123,7 @@ function bound(number: number, schema: number): number {
   return exponent === LAST_EXPONENT ? Number.MAX_VALUE : 2 ** exponent;
 }
 
-/** The tolerance is much smaller than the distance of bounds in the highest resolution. */
+/** Compares two bucket bounds, allowing for rounding. The tolerance is far smaller than the narrowest bucket. */
 function isNearly(a: number, b: number): boolean {
   return a === b || Math.abs(a - b) <= 1e-9 * Math.abs(b);
 }

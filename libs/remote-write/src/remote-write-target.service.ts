@@ -37,8 +37,8 @@ export class RemoteWriteTarget {
   private client: RemoteWriteClient;
   private isClosed = false;
   /**
-   * Encoded labels of series; null if relabeling drops the series. Rules keep the label object as long as the series
-   * exists.
+   * Caches the encoded labels of each series, or null if relabeling drops the series. Keying by object identity works
+   * because rules reuse the same label object for as long as the series exists.
    */
   private cached = new WeakMap<Labels, EncodedLabels | null>();
 
@@ -104,10 +104,10 @@ export class RemoteWriteTarget {
   }
 
   /**
-   * Sends series, each with one sample, and retries until the target has accepted or rejected each of them. Returns
-   * the rejected ones; null if it was stopped before. Samples older than `sample_age_limit` are dropped.
+   * Sends series, each with one sample, and retries until the target has accepted or rejected all of them. Returns the
+   * rejected series, or null if sending was stopped early. Samples older than `sample_age_limit` are dropped.
    *
-   * No series is in two requests. So repeating a request with an unknown result cannot cause samples out of order.
+   * Each series is in only one of the concurrent requests, so retrying a request can't put its samples out of order.
    */
   async write<Series extends EncodedSeries>(
     series: readonly Series[],
@@ -117,7 +117,8 @@ export class RemoteWriteTarget {
     for (let from = 0; from < series.length; from += this.maxSamplesPerSend) {
       const slice = series.slice(from, from + this.maxSamplesPerSend);
       requests.push(writeInParts(slice, (part) => this.writePart(part, limits)));
-      // Compressing a request takes a few ms. If all samples are too old, there is no request, and this is the only pause.
+      // Yield to the event loop, because compressing a request takes a few ms. A batch whose samples are all too old
+      // sends no request, so nothing else would yield.
       await pause();
     }
     const rejected: Rejected<Series>[] = [];
@@ -160,7 +161,7 @@ export class RemoteWriteTarget {
     return null;
   }
 
-  /** Counts the series that were sent, and the others of the part, which were too old. */
+  /** Updates the metrics after a successful write. The series in `part` that weren't `sent` count as too old. */
   private countWritten(part: readonly EncodedSeries[], sent: readonly EncodedSeries[]) {
     const newestMs = sent.reduce((newest, { atMs }) => Math.max(newest, atMs), 0);
     this.metrics.written(this.current, sent.length, newestMs);
@@ -170,8 +171,8 @@ export class RemoteWriteTarget {
 }
 
 /**
- * After this many consecutive rejections, requests are no longer split: many series must be invalid, and finding each
- * would take a request of its own. Isolating a single one among 2,000 takes 11.
+ * After this many consecutive rejections, rejected requests are no longer split in half. Isolating one invalid series
+ * among 2,000 takes only 11 splits, so more rejections mean that many series are invalid and each would cost a request.
  */
 const MAX_REJECTED_IN_ROW = 16;
 
@@ -181,8 +182,8 @@ interface Rejected<Sample> {
 }
 
 /**
- * Writes samples. Receivers accept or reject a whole request, so a rejected one is split in halves until the invalid
- * samples are found. Returns them; null if `write` was stopped.
+ * Writes samples, and returns those that the target rejects. Receivers accept or reject a request as a whole, so a
+ * rejected request is split in half until the invalid samples are isolated. Returns null if `write` was stopped.
  */
 export async function writeInParts<Sample>(
   samples: readonly Sample[],

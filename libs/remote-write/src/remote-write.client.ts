@@ -36,7 +36,7 @@ export class RemoteWriteClient {
     this.clock = options.clock;
   }
 
-  /** Sends a request that consists of these parts: see `encodeWriteRequest`. */
+  /** Concatenates requests from `encodeWriteRequest`, compresses them, and sends them as a single request. */
   async write(parts: readonly Uint8Array[], signal: AbortSignal): Promise<WriteOutcome> {
     const { url, headers, timeoutMs } = this.config;
     const body = compress(Buffer.concat(parts));

@@ -109,7 +109,7 @@ export class RemoteWriteMetrics {
 
   rejected(remote: Remote, samples: number): void {
     this.metrics.failed.inc(toRemoteLabels(remote), samples);
-    // The alert `PrometheusRemoteStorageFailures` divides one by the other.
+    // Count rejected samples in the total too, because the `PrometheusRemoteStorageFailures` alert divides by it.
     this.metrics.samples.inc(toRemoteLabels(remote), samples);
   }
 

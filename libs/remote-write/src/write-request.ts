@@ -20,8 +20,8 @@ const TIMESTAMP = 0x10;
 export type SampleValue = number | NativeHistogram | 'stale';
 
 /**
- * The labels of a series in protobuf, with one character for each byte. There is one of these for each series, and a
- * string takes 200 bytes less than a `Uint8Array`.
+ * A series's labels encoded as protobuf, in a string with one character per byte. The encoded labels of every series
+ * are cached, and a string takes 200 bytes less than a `Uint8Array`.
  */
 export type EncodedLabels = string;
 

@@ -27,10 +27,11 @@ export interface RuleFilter {
   /** The `match[]` selectors. At least one must match the labels in the rule's definition. */
   readonly selectors: readonly (readonly Matcher[])[];
   readonly excludeAlerts: boolean;
-  /** Alerts that are sent with another value for one of these labels are not listed. */
+  /** Hides each alert whose labels, as sent to Alertmanager, have a different value for one of these labels. */
   readonly alertLabels: Labels;
 }
 
+/** Returns whether the group, and at least one of its rules, match the filter of an `/api/v1/rules` request. */
 export function hasSelectedRule(group: RuleGroup, filter: RuleFilter): boolean {
   return groupMatches(group, filter) && group.rules.some((rule) => ruleMatches(rule, filter));
 }

@@ -15,8 +15,8 @@ const text = (description: string) => ({ type: 'string', description });
 const labels = { type: 'object', additionalProperties: { type: 'string' } };
 
 /**
- * The JSON Schema of a rule in a request. The decoder of rule files validates the rule, so that it gives the same
- * errors.
+ * The JSON Schema of a rule in a request. The rule is validated by the rule file parser instead of this schema, so that
+ * the errors are the same as for a rule file.
  */
 const RULE_BODY = {
   type: 'object',

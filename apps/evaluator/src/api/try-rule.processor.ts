@@ -15,6 +15,7 @@ import { NO_SERIES } from '../state/rule-series';
 import { listActiveAlerts } from './rule-view';
 import type * as api from '@tocsin/api/rules';
 
+/** A request to the worker thread for a dry run of one rule. */
 export interface TryRuleTask {
   /** A rule as in a rule file. */
   readonly entry: unknown;
@@ -22,6 +23,7 @@ export interface TryRuleTask {
   readonly external: ExternalSettings;
 }
 
+/** The outcome of a dry run: the rule's validation error, or the result of evaluating the rule. */
 export type TryRuleResult =
   { readonly kind: 'invalid'; readonly error: string } | { readonly kind: 'tried'; readonly rule: api.TriedRule };
 
@@ -45,7 +47,7 @@ async function tryRule({ entry, atMs, external }: TryRuleTask, call: CallMain): 
   const rule = group?.rules[0];
   if (group === undefined || rule === undefined) return { kind: 'invalid', error: 'no rule' };
 
-  // The main thread has the connections and credentials.
+  // Send queries through the main thread, which has the datasource's connections and credentials.
   const query = async (expr: string, queryAtMs: number) => (await call('query', expr, queryAtMs)) as DatasourceResult;
   const startedAtMs = machineClock.nowMs();
   const result = await query(rule.expr, atMs);

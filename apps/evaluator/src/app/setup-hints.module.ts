@@ -11,7 +11,7 @@ import { AlertmanagerAlertSender } from '../sending/alertmanager-alert.sender';
 import { CombinedAlertSender } from '../sending/combined-alert.sender';
 import { SendingModule, SendingOptions } from '../sending/sending.module';
 
-/** Warns if the evaluator starts without errors but can't do its work. */
+/** Logs a warning at startup if the setup is valid but incomplete, such as having no rules or no Alertmanager. */
 @Module({ imports: [ConfigModule, DatasourceModule, SendingModule] })
 export class SetupHintsModule {
   constructor(

@@ -52,8 +52,8 @@ export class ConfigLoader {
   }
 
   /**
-   * Loads everything. Throws an error that lists all problems if a file is invalid and the last valid rules can't
-   * replace it.
+   * Loads the configuration and all rules. Throws an error that lists all problems if a file is invalid, unless it is a
+   * rule file and the evaluator can fall back to the last valid rules.
    */
   async loadAtStart(): Promise<ActiveFiles> {
     const loaded = await this.loadFiles();
@@ -109,8 +109,8 @@ export class ConfigLoader {
   }
 
   /**
-   * Reloads the built-in metrics store if the file has changed since the store read it. Returns the errors of that
-   * reload.
+   * Reloads the built-in metrics store if the configuration file has changed since the store read it. Returns the
+   * errors of that reload.
    */
   private async updateMetricsStore({ config }: EvaluatorFiles): Promise<readonly string[]> {
     const { metricsStore } = this.sources;
@@ -126,7 +126,7 @@ export class ConfigLoader {
   private listRuleTargets(targets: readonly RemoteWriteConfig[]): readonly RemoteWriteConfig[] {
     const { datasource, metricsStore } = this.sources;
     if (!metricsStore) return targets;
-    // Both senders export metrics about their targets, so the names must differ.
+    // The evaluator and the metrics store both export metrics labeled with the target's name, so the names must differ.
     return datasource === null ? [] : targets.map((target) => ({ ...target, name: `${target.name}-rules` }));
   }
 }

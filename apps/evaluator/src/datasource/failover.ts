@@ -23,7 +23,7 @@ export function chooseNextServer(result: HttpResult, apiStatus: 'success' | Prom
   return result.code === 'network' || result.code === 'timeout' || result.code === 'tls' ? 'another' : 'none';
 }
 
-/** How long a replica stays at the end of the order after it has failed. */
+/** How long a datasource server is tried last after it has failed. */
 const DEMOTED_MS = 30_000;
 
 /** The order in which to try replicas: the configured order, with recently failed replicas moved to the end. */

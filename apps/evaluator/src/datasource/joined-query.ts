@@ -32,7 +32,7 @@ export function splitSamples(samples: readonly Sample[], count: number): readonl
   return split;
 }
 
-/** How long a limit on joining an expression stays in effect. */
+/** How long `JoinLimits` remembers that an expression was part of a failed joined query, or must be queried alone. */
 const REMEMBERED_MS = 3_600_000;
 
 /** A joined query that failed. The states of all its expressions point to the same object. */
@@ -51,7 +51,10 @@ type JoinState =
   | { readonly kind: 'suspect' | 'cause' | 'innocent'; readonly failed: FailedQuery; readonly sinceMs: number }
   | { readonly kind: 'alone'; readonly sinceMs: number };
 
-/** Whether a separate query showed that an expression caused a failure. `unknown` if the datasource was unavailable. */
+/**
+ * What querying an expression by itself showed: that it was the `cause` of a joined query's failure, or that it was
+ * `innocent`. The outcome is `unknown` if the datasource was unavailable.
+ */
 export type SeparateQueryOutcome = 'cause' | 'innocent' | 'unknown';
 
 /** Tracks which expressions make joined queries fail, and limits how many others they are joined with. */
@@ -66,7 +69,7 @@ export class JoinLimits {
     if (state === null) return Infinity;
     if (state.kind === 'alone' || state.kind === 'suspect') return 1;
     const { count, causes } = state.failed;
-    // If no expression stands out as the cause, the query was too heavy as a whole, so halve it.
+    // If no expression stands out as the cause, the query was too heavy as a whole, so join half as many expressions.
     if (causes === 0 || causes > count / 2) return Math.ceil(count / 2);
     return state.kind === 'cause' ? 1 : count;
   }

@@ -15,9 +15,10 @@ export interface ScrapePoolsApi {
   listConfiguredPools(signal: AbortSignal): Promise<ConfiguredPools>;
 }
 
+/** The scrape pools (`job_name` values) found in the running configuration of a Prometheus server. */
 export interface ConfiguredPools {
   readonly names: readonly string[];
-  /** False if there may be more pools. Prometheus does not show those of `scrape_config_files`. */
+  /** False if there may be more pools. Prometheus's API doesn't show pools that come from `scrape_config_files`. */
   readonly isComplete: boolean;
 }
 

@@ -50,8 +50,8 @@ export class DataCheckService {
   }
 
   /**
-   * Returns whether any series that the rule reads exists. If the check is slow, returns the result of the previous
-   * one.
+   * Returns whether any series that the rule reads exists. If the query for this is slow, returns the result of the
+   * previous check instead of waiting.
    */
   async hasSeries(evaluation: GroupEvaluation, rule: Rule, result: QueryVector): Promise<boolean> {
     if (result.seriesFetched !== undefined) return result.seriesFetched > 0;

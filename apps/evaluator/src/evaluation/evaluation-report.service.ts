@@ -78,7 +78,7 @@ export class EvaluationReportService {
   }
 }
 
-/** Missing remote write and template failures have their own log messages. */
+/** Returns whether a rule failed, except for template errors and missing remote write, which are logged separately. */
 function isUnreportedFailure(health: RuleHealth | undefined): boolean {
   const isReported = health?.problems?.some((problem) => problem === 'no-remote-write' || problem === 'template');
   return health?.health === 'err' && isReported !== true;

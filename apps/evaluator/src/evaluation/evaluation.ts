@@ -32,7 +32,7 @@ export interface GroupEvaluation {
   readonly restored?: RestoredAlerts;
   /** The results of the batched query. Rules that aren't in this map are queried one by one. */
   readonly results?: ReadonlyMap<Rule, DatasourceResult>;
-  /** Lets the next rules of the group start while the data of `rule` is being checked. */
+  /** Called when a missing-data check starts for `rule`, so that the group's next rules needn't wait for the check. */
   readonly onDataCheck?: (rule: Rule) => void;
 }
 
@@ -49,7 +49,7 @@ export interface EvaluatedRule {
   readonly samplesToWrite: readonly SeriesSample[];
   readonly error: string | null;
   readonly problems: readonly RuleProblem[];
-  /** See `RuleHealth`. */
+  /** The alerts that keep firing because their job sends no data, counted by job. See `RuleHealth`. */
   readonly kept?: RuleHealth['kept'];
   readonly lastResult?: RuleHealth['lastResult'];
   readonly sampleCount: number;
@@ -60,10 +60,14 @@ export interface EvaluatedRule {
 /** The results of a group's rules, in order. Rules that were skipped because nothing changed are left out. */
 export type EvaluatedRules = ReadonlyMap<Rule, EvaluatedRule>;
 
+/** The settings that apply to the evaluation of every rule. */
 export interface RuleSettings {
   /** Minimum time before an unchanged alert is sent again, ms. Default 60 000. */
   readonly resendDelayMs: number;
-  /** Maximum time without evaluations after which pending alerts keep their `for` time, ms. Default 3 600 000. */
+  /**
+   * The longest gap in evaluations after which pending alerts keep their progress toward `for`, in ms. Defaults to one
+   * hour.
+   */
   readonly forOutageToleranceMs: number;
   /** Whether to look for rules that read no existing series. */
   readonly findsMissingSeries: boolean;
@@ -101,6 +105,7 @@ export function getQueryTimeMs({ group, evaluationTimeMs }: GroupEvaluation): nu
   return evaluationTimeMs - group.queryOffsetMs;
 }
 
+/** Collects the times, external labels, and relabeling rules that are needed to send an evaluation's alerts. */
 export function toSendContext(
   { evaluationTimeMs, group: { intervalMs } }: Pick<GroupEvaluation, 'group' | 'evaluationTimeMs'>,
   { settings: { resendDelayMs }, external, relabelConfigs }: RuleEvaluationParts,
@@ -114,13 +119,13 @@ interface InterpretedResult {
   readonly result: QueryVector | null;
   /** Why the rule failed; null if it succeeded. */
   readonly error: string | null;
-  /** Missing data that the rule asks to be alerted about; null if there is none. */
+  /** The failed or partial query to report, if `on_error` or `on_partial` is `alert`. Null otherwise. */
   readonly problem: Extract<RuleProblem, 'query-failed' | 'partial'> | null;
 }
 
 const EMPTY: QueryVector = { kind: 'vector', samples: [], isComplete: true, warnings: [] };
 
-/** Applies `on_error` and `on_partial`. */
+/** Applies a rule's `on_error` and `on_partial` settings to a failed or partial query result. */
 export function interpretResult(
   result: DatasourceResult,
   { onError, onPartial }: MissingDataPolicies,

@@ -30,7 +30,7 @@ export class GroupSeriesWriter {
     private readonly clock: Clock,
   ) {}
 
-  /** Adds to `problems` that samples of the rule were rejected since its last evaluation. */
+  /** Adds an error to `problems` if any of the rule's samples were rejected since its last evaluation. */
   collectRejection(ruleId: string): void {
     const rejection = this.writer.takeRejection?.(this.evaluation.group.id, ruleId);
     if (rejection != null) this.problems.set(ruleId, rejection);
@@ -54,7 +54,8 @@ export class GroupSeriesWriter {
   }
 
   /**
-   * Detects conflicting samples. The store can't, because they look the same as an evaluation repeated after a crash.
+   * Detects two rules that write different values to the same series. The metrics store can't detect this, because such
+   * samples look the same as those of an evaluation that was repeated after a crash.
    */
   private findDuplicates({ ruleId, samples }: RuleSeries): void {
     for (const { labels, value } of samples) {
@@ -83,7 +84,7 @@ export class GroupSeriesWriter {
       if (result.kind === 'accepted') return;
       for (const [ruleId, reason] of result.reasons) this.problems.set(ruleId, reason);
     } catch (error) {
-      // An unexpected error must not prevent alerts. Writing rule by rule finds the rule that causes it.
+      // An unexpected error must not keep alerts from being sent. Retry rule by rule to find which rule causes it.
       const [first, ...others] = rules;
       if (others.length > 0) for (const rule of rules) await this.write([rule], mode);
       else if (first !== undefined) this.problems.set(first.ruleId, `unexpected failure: ${describeError(error)}`);

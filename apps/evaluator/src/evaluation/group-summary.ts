@@ -6,6 +6,7 @@ import { type GroupSummary, type QuietRules, type RuleHealth, wasEvaluated } fro
 import type { EvaluatedRule, EvaluatedRules } from './evaluation';
 import type { RemovedRules } from './removed-rules.service';
 
+/** The facts about a group evaluation that `summarizeEvaluation` needs besides the results of the rules. */
 export interface EvaluationResult {
   /** Epoch ms. */
   readonly startedAtMs: number;
@@ -42,7 +43,7 @@ export function summarizeEvaluation(
 
 /**
  * Returns the rules that weren't in the group at its last evaluation, and whose alerts therefore need restoring.
- * Returns all rules if the state is a copy (`isCopy`), because a copy may lack the latest alerts.
+ * Returns all rules if there is no state, or if the state may lack the latest alerts because it is a copy (`isCopy`).
  */
 export function listNewRules({ rules }: RuleGroup, prev: GroupState | null): readonly Rule[] {
   return prev === null || prev.isCopy ? rules : rules.filter(({ id }) => !wasEvaluated(prev.summary, id));
@@ -120,7 +121,7 @@ export function getCoveredUntilMs(
 ): number {
   const { evaluatedAtMs, durationMs } = summary;
   const nextMs = evaluationTimeMs + Math.max(summary.intervalMs, intervalMs);
-  // An evaluation that was repeated after an outage does not cover the outage.
+  // An evaluation that was retried after an outage started late. Cap its start time, so that the outage doesn't count.
   return Math.max(nextMs, Math.min(evaluatedAtMs, nextMs) + durationMs);
 }
 

@@ -14,11 +14,11 @@ export interface RuleOrder {
 
 /** What the other rules do with the series of a rule. */
 export interface SeriesUse {
-  /** Whether a later rule may read them. */
+  /** Whether a later rule in the group may read this rule's series. */
   readonly isRead: boolean;
   /**
-   * Whether another recording rule may write the same ones, because it has the same name and labels. False for alerts:
-   * they only share `ALERTS_FOR_STATE`, and both are sent.
+   * Whether another recording rule has the same name and labels, and so may write the same series. Always false for
+   * alerting rules, where a duplicate is harmless because the alerts of both rules are still sent.
    */
   readonly isDuplicate: boolean;
 }
@@ -47,7 +47,7 @@ function mayRead({ reads }: Rule, writer: Rule): boolean {
   return reads === null || reads.some((selector) => selectsFrom(selector, writer));
 }
 
-/** Only matchers with `=` exclude a series; regular expressions are not evaluated. */
+/** Returns whether a selector may match the series that `writer` produces. Only `=` matchers can rule that out. */
 function selectsFrom({ matchers }: VectorSelector, writer: Rule): boolean {
   const equal = (name: string): string | undefined => {
     return matchers.find((matcher) => matcher.name === name && matcher.operator === '=')?.value;

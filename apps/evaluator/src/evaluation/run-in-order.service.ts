@@ -17,7 +17,7 @@ export class RuleConcurrencyLimit {
 }
 
 export interface RunOptions {
-  /** The tasks to run, in order. The others count as done. */
+  /** The indexes of the tasks to run, in order. A task that isn't listed counts as already finished. */
   readonly tasks: Iterable<number>;
   /** Maximum number of concurrent tasks. */
   readonly concurrency: number;
@@ -44,7 +44,7 @@ export function runInOrder(
   const failures: unknown[] = [];
   let running = 0;
   let usedSlots = 0;
-  /** Whether the group's one free slot, which doesn't count toward `concurrencyLimit`, is in use. */
+  /** Whether the one task that the group may run without counting toward `concurrencyLimit` is running. */
   let hasUncounted = false;
   const nextReady = (): number | undefined => {
     for (const task of waiting) if (!after[task]?.some((earlier) => unfinished.has(earlier))) return task;

@@ -5,6 +5,7 @@ import type { ValidRulesService } from '../rules/valid-rules.service';
 import type { KubernetesOptions } from './kubernetes-options';
 import { type LoadedResources, RuleResources } from './rule-resources.loader';
 
+/** The options for reading rules from a Kubernetes cluster. */
 export abstract class ClusterOptions {
   /** Where to read `PrometheusRule` resources from. By default, none are read. */
   abstract readonly kubernetes?: KubernetesOptions | null;
@@ -30,8 +31,8 @@ const NO_CLUSTER: ClusterRules = {
 };
 
 /**
- * Waits for the first list of resources. Throws if it does not arrive and no rules were saved, because starting without
- * them would resolve their alerts.
+ * Starts watching `PrometheusRule` resources, and waits for the initial list. Throws if the list doesn't arrive and no
+ * rules were saved earlier, because starting without the rules would resolve their alerts.
  */
 export async function openClusterRules(
   { kubernetes, stopping }: ClusterOptions,

@@ -9,13 +9,14 @@ import type { RuleResource } from './rule-resources.loader';
 /** Changes within this window are debounced into one reload. */
 const COLLECT_MS = 1_000;
 
+/** The dependencies and timing settings of `KubernetesRulesService`. */
 export interface KubernetesParts {
   readonly http: HttpClientOptions;
   readonly clock: Clock;
   readonly log: Log;
-  /** See `WatchOptions`. */
+  /** The initial backoff after a failed request. See `WatchOptions`. */
   readonly pauseMs?: number;
-  /** Default `COLLECT_MS`. */
+  /** The debounce window for changes. Defaults to `COLLECT_MS`. */
   readonly collectMs?: number;
 }
 
@@ -47,7 +48,7 @@ export class KubernetesRulesService {
     this.namespaces = namespaceSelector === '' ? null : this.createWatch('/api/v1/namespaces', namespaceSelector);
   }
 
-  /** Whether the copy is up to date. False while the Kubernetes API is unavailable. */
+  /** Whether the in-memory copy of the resources is up to date. False while the Kubernetes API is unavailable. */
   get isCurrent(): boolean {
     return this.failures.size === 0 && this.isListed;
   }

@@ -10,7 +10,7 @@ export interface Resource {
   readonly spec?: unknown;
 }
 
-/** A line of a watch. `expired`: the server no longer has the changes since the requested version. */
+/** An event from a Kubernetes watch. `expired` means that the server no longer has the requested resource version. */
 export type ResourceEvent =
   | { readonly kind: 'changed' | 'deleted'; readonly resource: Resource; readonly version: string }
   /** Nothing changed until this version. */
@@ -18,7 +18,7 @@ export type ResourceEvent =
   | { readonly kind: 'expired' }
   | { readonly kind: 'error'; readonly reason: string };
 
-/** Source: "Efficient detection of changes" in the concepts of the Kubernetes API. */
+/** Parses one line of a watch response. Source: "Efficient detection of changes" in Kubernetes API Concepts. */
 export function readResourceEvent(line: string): ResourceEvent {
   const event = parseJson(line) as { type?: string; object?: Resource & ApiStatus } | undefined;
   const { type, object } = event ?? {};

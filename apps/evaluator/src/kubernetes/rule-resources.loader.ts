@@ -14,10 +14,11 @@ export interface RuleResource {
 export interface ResourceError {
   /** The error message, starting with the name of the resource. */
   readonly text: string;
-  /** Whether the rules that the resource had before stay in use. Otherwise it has none. */
+  /** Whether the resource's last valid rules stay in use. If false, none of its rules are evaluated. */
   readonly keepsRules: boolean;
 }
 
+/** The rule groups, errors, and warnings from parsing all `PrometheusRule` resources. */
 export interface LoadedResources {
   readonly groups: readonly RuleGroup[];
   /** An error in one resource doesn't affect the others, because they may belong to different teams. */
@@ -26,7 +27,7 @@ export interface LoadedResources {
   readonly newWarnings: readonly string[];
 }
 
-/** Reads the rules of resources. If one is invalid, its last valid rules stay in use. */
+/** Parses the rules in Kubernetes resources. If a resource is invalid, its last valid rules stay in use. */
 export class RuleResources {
   private readonly parsed = new ParsedRuleFiles();
   /** The last valid groups by resource name. Null before the first load, which falls back to the saved rules. */
@@ -45,7 +46,7 @@ export class RuleResources {
     const invalid = new Set<string>();
     const errors: ResourceError[] = [];
     const warnings = new Set<string>();
-    // Read only if it is needed, so that a start does not wait for Redis.
+    // Read the saved rules lazily, so that startup doesn't wait for Redis unless they are needed.
     let saved: Promise<RuleTexts> | undefined;
     const savedTexts = () => (saved ??= this.saved.all());
     const resources = this.current() ?? Array.from(await savedTexts(), ([name, text]) => ({ name, text }));

@@ -3,9 +3,7 @@ import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
 import type { Datasource } from '../datasource/datasource';
 import type { Rule, RuleGroup } from '../rules/rule-group';
 
-/**
- * The longest time that an evaluation waits for a check. It waits a quarter of the group's interval if that is shorter.
- */
+/** The longest time that an evaluation waits for a check, unless a quarter of the group's interval is shorter. */
 const MAX_WAIT_MS = 1_000;
 
 /** The most queries that one `limitCheckQueries` function runs at the same time. */
@@ -17,7 +15,7 @@ export interface CheckedEvaluation {
   readonly evaluationTimeMs: number;
   /** Absent in the first evaluation of the group. */
   readonly previous?: { readonly evaluationTimeMs: number } | undefined;
-  /** Lets the next rules of the group start while the data of `rule` is being checked. */
+  /** Called when a check starts for `rule`, so that the group's next rules needn't wait for the check. */
   readonly onDataCheck?: (rule: Rule) => void;
 }
 
@@ -53,7 +51,7 @@ export class BackgroundChecks<Result extends object | boolean> {
       return null;
     }
     this.lateChecksByRule.delete(rule);
-    // If an evaluation in between did not need the result, it is out of date.
+    // Use the earlier check's result only if the previous evaluation was still waiting for it. Otherwise it is stale.
     if (late && late.askedAtMs === evaluation.previous?.evaluationTimeMs) return late.result;
 
     evaluation.onDataCheck?.(rule);

@@ -32,14 +32,14 @@ export interface MissingAlert {
   readonly labels: Readonly<Record<string, string>>;
   readonly doubt: NoDataState;
   readonly isPending: boolean;
-  /** Whether a pending alert of the rule is sent with the same labels. */
+  /** Whether the rule has a pending alert, such as from another HA replica, with the same labels after relabeling. */
   readonly hasPendingReplica: boolean;
 }
 
-/** What the datasource shows about the inputs of a missing alert. */
+/** What the datasource shows about the series behind an alert that has dropped out of its rule's result. */
 export interface Evidence {
   readonly silent: readonly SilentTarget[];
-  /** Whether the alert would be missing even if the silent targets had kept their last values. */
+  /** Whether the alert would be missing even if the targets that stopped sending data had kept their last values. */
   readonly endsAnyway: boolean;
   /** Whether the datasource has no trace of an input series, which suggests that it lost its data or was replaced. */
   readonly isLost: boolean;
@@ -51,11 +51,12 @@ export interface Evidence {
   readonly value?: number | undefined;
 }
 
+/** The time, settings, and rule details that `decideMissingAlert` needs to decide whether an alert has resolved. */
 export interface EndContext {
   readonly atMs: number;
   /** How long alerts with no data keep firing, ms. */
   readonly graceMs: number;
-  /** How long it takes at most until the rule's ranges are full again, ms. */
+  /** The longest time that the rule's range selectors need to fill with samples again after a gap, in ms. */
   readonly refillMs: number;
   readonly compared: ComparedValue | null;
   /** The rule's annotation templates, which show how to format its value. */
@@ -102,11 +103,11 @@ export function decideMissingAlert(alert: MissingAlert, evidence: Evidence, cont
 }
 
 /**
- * Returns the targets that keep an alert from resolving: those that are unavailable, and those whose series have only
- * just gone.
+ * Returns the targets that keep an alert from resolving: targets that are unavailable, and targets whose series have
+ * only just disappeared.
  *
- * A series must be gone in two evaluations. Remote write can deliver `up` before the other series of the same scrape,
- * and a scrape can finish between two queries.
+ * A series counts as gone only once it is missing in two evaluations, because it may just be late. For example, remote
+ * write can deliver `up` before the other series of the same scrape.
  */
 export function listHoldingTargets(alert: MissingAlert, silent: readonly SilentTarget[], atMs: number): SilentTarget[] {
   const { doubt, isPending } = alert;
@@ -133,18 +134,18 @@ export function hasEnded(target: SilentTarget): boolean {
 type GraceContext = Pick<EndContext, 'atMs' | 'graceMs'>;
 
 /**
- * Returns the verdict for an alert without data, which times out after the grace period. `text` is the reason to show,
- * or null for none.
+ * Decides that an alert with no data stays active, or that it times out if the grace period is over. `text` is the
+ * reason to show to users, or null to show none.
  */
 export function holdWithoutData(text: string | null, doubt: NoDataState, { atMs, graceMs }: GraceContext): Verdict {
-  // One failed scrape is not worth mentioning.
+  // Show no reason in the first evaluation without data, because a single failed scrape isn't worth mentioning.
   if (atMs <= doubt.sinceMs) return { kind: 'doubt', doubt, text: null };
   return atMs - doubt.sinceMs < graceMs ? { kind: 'doubt', doubt, text } : toTimedOutVerdict(graceMs);
 }
 
 /**
- * Returns the verdict for an alert whose check is still running. The alert stays as the `last` check left it, if there
- * was one.
+ * Keeps an alert active while its missing-data check is still running, up to the grace period. If the previous decision
+ * (`last`) gave a reason for the missing data, the alert keeps that reason.
  */
 export function holdUntilChecked(doubt: NoDataState, last: Verdict | undefined, context: GraceContext): Verdict {
   const isOverdue = context.atMs - doubt.sinceMs >= USUAL_DELAY_MS;
@@ -153,7 +154,7 @@ export function holdUntilChecked(doubt: NoDataState, last: Verdict | undefined, 
   return verdict.kind === 'doubt' && hasReason ? { ...last, doubt } : verdict;
 }
 
-/** Returns the verdict for an alert that has timed out with no data. */
+/** Returns the decision that an alert has timed out, because it had no data for the whole grace period. */
 export function toTimedOutVerdict(graceMs: number): Verdict {
   const grace = graceMs === 3_600_000 ? 'one hour' : formatPrometheusDuration(graceMs);
   // This exact text is stored and sent to notifiers. `describeNoDataEnd` matches it, and rewords it for display.

@@ -16,10 +16,10 @@ import { withoutName } from './targets.service';
 
 /** A rule evaluation in which some of the rule's active alerts have dropped out of the query result. */
 export interface MissingAlertsContext {
-  /** The same object for all rules of the evaluation. */
+  /** The group's evaluation. All its rules get the same object, so it serves as the key for caching their queries. */
   readonly evaluation: CheckedEvaluation & { readonly signal: AbortSignal };
   readonly rule: AlertingRule;
-  /** The missing alerts, as they were before. */
+  /** The alerts that dropped out of the result, in the state that they had before this evaluation. */
   readonly missing: RuleAlerts;
   /** The alerts that the rule would have after this evaluation if all missing alerts resolved. */
   readonly next: RuleAlerts;
@@ -45,6 +45,7 @@ export const RESOLVE_MISSING_ALERTS: MissingAlertDecider = {
   decide: async () => new Map(),
 };
 
+/** The global settings for alerts whose data is missing. */
 export interface MissingDataSettings {
   /** The default for `on_no_data`. If null, alerts with no data time out after `noDataGraceMs`. */
   readonly onNoData: MissingDataPolicy | null;
@@ -52,10 +53,11 @@ export interface MissingDataSettings {
   readonly noDataGraceMs: number;
 }
 
+/** The dependencies and settings of `MissingAlertService`. */
 export interface MissingAlertParts {
   readonly datasource: Datasource;
   readonly scrapePools: RemovedJobs;
-  /** `groups`, `external` and `relabelConfigs` are as of the last reload. */
+  /** `groups`, `external`, and `relabelConfigs` return their values as of the last reload. */
   readonly groups: () => readonly RuleGroup[];
   readonly external: () => { readonly labels: Labels };
   readonly relabelConfigs: () => readonly RelabelConfig[];
@@ -67,14 +69,15 @@ export interface MissingAlertParts {
 const TOGETHER_MS = 600_000;
 
 /**
- * The verdict about an alert. It no longer applies once the alert has been back in the result, which changes `seenMs`.
+ * What a missing-data check decided about an alert. The decision is outdated if the alert has since reappeared in the
+ * query result, which changes `seenMs`.
  */
 interface CheckedAlert {
   readonly seenMs: number;
   readonly verdict: Verdict;
 }
 
-/** The keys are those of `RuleAlerts`. */
+/** The checked alerts of one rule, with the same keys as `RuleAlerts`. */
 type CheckedAlerts = ReadonlyMap<string, CheckedAlert>;
 
 /** Checks why an alert dropped out of the result by querying the rule's *inputs*, the series it selects. See ADR 26. */
@@ -97,8 +100,8 @@ export class MissingAlertService implements MissingAlertDecider {
   }
 
   /**
-   * Returns a verdict for each missing alert, or none if they resolve as in Prometheus. An alert stays as it is during
-   * a slow check.
+   * Decides for each missing alert whether it resolves, stays active with no data, or times out. Returns an empty map
+   * if the alerts simply resolve, as in Prometheus. While a slow check is running, its alerts stay unchanged.
    */
   async decide(missingContext: MissingAlertsContext): Promise<Verdicts> {
     const { evaluation, rule, missing } = missingContext;
@@ -140,7 +143,7 @@ export class MissingAlertService implements MissingAlertDecider {
     return checked;
   }
 
-  /** Returns the verdicts in the order of `entries`. */
+  /** Checks a batch of missing alerts with shared queries. Returns a decision for each, in the order of `entries`. */
   private async decideTogether(
     missingContext: MissingAlertsContext,
     inputs: RuleInputs,
@@ -189,7 +192,10 @@ export class MissingAlertService implements MissingAlertDecider {
     return this.getNoDataPolicy(rule) === null ? this.parts.settings.noDataGraceMs : Infinity;
   }
 
-  /** Alerts that are equal after `alert_relabel_configs` are replicas of each other. */
+  /**
+   * Finds out which labels `alert_relabel_configs` drops, and whether an alert has a pending duplicate. Alerts with
+   * equal labels after relabeling count as the same alert, seen by different HA replicas.
+   */
   private replicas(missing: readonly (readonly [string, TrackedAlert])[], next: RuleAlerts) {
     const configs = this.parts.relabelConfigs();
     const external = this.parts.external().labels;
@@ -198,7 +204,7 @@ export class MissingAlertService implements MissingAlertDecider {
     const pending = new Set([...next.values()].filter(({ state }) => state.phase === 'pending').map(keyOf));
     const dropped = missing.flatMap(([, { labels }]) => {
       const sent = sentLabels(labels, external, configs) ?? labels;
-      // Alerts of different targets are not replicas, even if these labels are dropped.
+      // Keep `job` and `instance` even if relabeling drops them, because alerts of different targets aren't duplicates.
       return Object.keys(labels).filter((name) => !Object.hasOwn(sent, name) && name !== 'job' && name !== 'instance');
     });
     return { droppedLabels: [...new Set(dropped)], hasPending: (alert: TrackedAlert) => pending.has(keyOf(alert)) };
@@ -227,8 +233,8 @@ function getNoDataState({ state }: TrackedAlert, { evaluation, previousMs }: Mis
 }
 
 /**
- * The labels that the alert had in the result. After a restart, those that the rule overwrites are unknown and left
- * out.
+ * Returns the labels of the query result sample that produced the alert. After a restart, the original values of labels
+ * that the rule overwrites are unknown, so those labels are left out.
  */
 function labelsOfResult(rule: AlertingRule, { labels, annotationSource }: TrackedAlert): Labels {
   if (annotationSource !== null) return withoutName(annotationSource.labels);

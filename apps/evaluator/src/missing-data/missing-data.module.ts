@@ -10,8 +10,8 @@ import { ScrapePoolsClient } from '../datasource/scrape-pools.client';
 import { NO_REMOVED_JOBS, RemovedJobs, ScrapePoolsService } from './scrape-pools.service';
 
 /**
- * Follows the scrape pools of a remote datasource. Every evaluator does this, because any of them may get any rule
- * group.
+ * Polls the scrape pools of a remote datasource, to find out when a job is removed. Every evaluator polls, because any
+ * evaluator may have to evaluate any rule group.
  */
 @Module({
   imports: [DatasourceModule],

@@ -16,7 +16,7 @@ import {
 
 const READ_INTERVAL_MS = 30_000;
 
-/** How old the list of pools may be when it decides about an alert. */
+/** The maximum age of the cached list of scrape pools when it is used to decide whether an alert has resolved. */
 const MAX_AGE_MS = 5_000;
 
 /** How often to read the targets of a pool again, and to retry a server that lacks the endpoint. */
@@ -27,29 +27,30 @@ const STORE_TIMEOUT_MS = 1_000;
 
 /** Tells which jobs the datasource has stopped scraping. */
 export abstract class RemovedJobs {
-  /** Never rejects. A job is left out if its removal is not known. */
+  /** Returns the jobs that are known to have been removed, each with the time of its removal. Never rejects. */
   abstract listRemovedJobs(): Promise<RemovalTimesByJob>;
 }
 
-/** For the built-in metrics store, which ends the series of removed jobs with stale markers. */
+/** Reports no removed jobs. The built-in metrics store needs no tracking, because it writes stale markers for them. */
 export const NO_REMOVED_JOBS: RemovedJobs = { listRemovedJobs: async () => new Map() };
 
+/** The dependencies of `ScrapePoolsService`. */
 export interface ScrapePoolsParts {
   readonly api: ScrapePoolsApi;
   /** The result of `encodePools` for each datasource. */
   readonly store: StoredMap<string>;
-  /** The key in `store`. The pools of a previous datasource must not count as removed. */
+  /** Identifies the datasource in `store`, so that the pools of a previously used datasource don't count as removed. */
   readonly datasourceKey: string;
   readonly clock: Clock;
   readonly log: Log;
 }
 
 /**
- * Remembers the scrape pools of the datasource, to tell a removed job from a dead sender.
+ * Remembers the scrape pools of the datasource, to tell a removed job from one whose remote write sender has died.
  *
- * Prometheus writes no stale markers for a job that is removed from its configuration, so the samples of both end in
- * the same way. The difference is that Prometheus used to list the pool of the removed job. It never listed the job of
- * a sender.
+ * Prometheus writes no stale markers for a job that is removed from its configuration, so the samples end the same way
+ * in both cases. The difference is that Prometheus used to list a scrape pool for the removed job, but never lists one
+ * for a job that arrives by remote write.
  */
 export class ScrapePoolsService implements RemovedJobs {
   private pools: PoolsByName = new Map();
@@ -70,7 +71,7 @@ export class ScrapePoolsService implements RemovedJobs {
     );
   }
 
-  /** Reads the pools now and at intervals. A pool must be seen before it is removed, even while no alert needs it. */
+  /** Polls the pools even while no alert needs them, because a removal is only noticed if the pool was seen before. */
   start(): void {
     void this.refresh();
     this.polling.start();
@@ -115,7 +116,7 @@ export class ScrapePoolsService implements RemovedJobs {
     await this.readJobs(listed, pools);
     this.pools = pools;
 
-    // Without the stored pools, a save could erase what an earlier process has learned.
+    // If the stored pools couldn't be loaded, don't save: that could erase the pools that an earlier process recorded.
     if (stored === null) return;
     const text = encodePools(pools);
     if (text !== storedText) await this.useStore(() => store.change(new Map([[datasourceKey, text]]), []));
@@ -135,7 +136,7 @@ export class ScrapePoolsService implements RemovedJobs {
     return new Set([...listed, ...configured.names]);
   }
 
-  /** Updates the jobs in `pools` where they are due to be read. */
+  /** Rereads the `job` labels of each pool that wasn't read recently, and updates `pools`. */
   private async readJobs(listed: readonly string[], pools: Map<string, KnownPool>): Promise<void> {
     const { api, clock } = this.parts;
     for (const name of this.jobsReadAtMsByPool.keys()) if (!pools.has(name)) this.jobsReadAtMsByPool.delete(name);

@@ -17,8 +17,8 @@ export type RemovalTimesByJob = ReadonlyMap<string, number>;
 const REMOVED_RETENTION_MS = 7 * 86_400_000;
 
 /**
- * Returns the known pools after the datasource has listed `listed`. The others count as removed, and are forgotten
- * after a week.
+ * Updates the known scrape pools, given the names that the datasource lists now. A known pool that isn't listed is
+ * marked as removed, and is forgotten after a week.
  */
 export function updatePools(known: PoolsByName, listed: ReadonlySet<string>, nowMs: number): Map<string, KnownPool> {
   const pools = new Map<string, KnownPool>();

@@ -4,25 +4,27 @@ import { skipEvaluationGap } from '../state/advance-rule';
 import { NO_ALERTS, type RuleAlerts, type TrackedAlert } from '../state/alert-state';
 import type { GroupState } from '../state/group-states.service';
 
+/** What `mergeStates` needs to know about a Redis outage. */
 export interface MergeContext {
   /** The time of the first evaluation without Redis. */
   readonly outageModeFromMs: number;
-  /** See `RuleSettings`. */
+  /** The longest gap in evaluations after which pending alerts keep their progress toward `for`. */
   readonly forOutageToleranceMs: number;
 }
 
-/** One of two states of a rule group. */
+/** The times of one of the two rule group states being merged: the one in memory, or the one in Redis. */
 interface Side {
   readonly evaluationTimeMs: number;
   /**
-   * If the other state has the same alert starting by this time, it is one continuous alert that was just noticed late.
+   * If the other state has the same alert and it became active by this time, the alert counts as having been active all
+   * along, and the other state just noticed it late.
    */
   readonly knownUntilMs: number;
 }
 
 type SideAlert = Side & { readonly alert: TrackedAlert };
 
-/** Other evaluators may return to Redis up to this long before this one, ms. */
+/** After an outage, other evaluators may start using Redis again up to this long before this evaluator does, in ms. */
 const RETURN_MS = 10_000;
 
 /**
@@ -56,7 +58,7 @@ export function mergeStates(own: GroupState, stored: GroupState | null, context:
     alerts.set(ruleId, merged);
   }
   const latest = isOwnLater ? own : stored;
-  // The alerts of a group that is marked as not restored would be ignored.
+  // If the latest state is marked `isUnrestored`, use the other summary, or else the merged alerts would be ignored.
   return withAlerts(latest.summary.isUnrestored ? { ...latest, summary: earlier.summary } : latest, alerts);
 }
 
@@ -75,8 +77,8 @@ function withAlerts(state: GroupState, alerts: ReadonlyMap<string, RuleAlerts>):
 }
 
 /**
- * Returns whether the later state never saw an alert that it lacks. Had it resolved the alert, it would still retain
- * it.
+ * Given an alert that only the earlier state has, returns whether the later state never saw it. Resolved alerts are
+ * kept for `RESOLVED_RETENTION_MS`, so within that time the later state would still have an alert that it had resolved.
  */
 function wasUnknown({ state }: TrackedAlert, laterByMs: number): boolean {
   return state.phase !== 'pending' && laterByMs < RESOLVED_RETENTION_MS;
@@ -87,7 +89,7 @@ function mergeAlert(earlier: SideAlert, later: SideAlert): TrackedAlert {
   const b = later.alert.state;
   if (b.phase === 'resolved')
     return a.phase !== 'resolved' && a.activeAtMs > b.resolvedAtMs ? earlier.alert : later.alert;
-  // Only a new result makes a resolved alert active again.
+  // The earlier state has resolved the alert. Treat it as active only if the later state has seen it in a query result.
   if (a.phase === 'resolved') {
     const hasResult = b.doubt === undefined && (b.phase === 'pending' || b.keepFiringSinceMs === null);
     return hasResult || b.activeAtMs > a.resolvedAtMs ? later.alert : earlier.alert;

@@ -31,22 +31,22 @@ export interface SwitchedGroupsOptions {
   readonly mode: Pick<OutageModeService, 'isAvailable' | 'isInOutageMode'>;
   /** A configured group by its id, as of the last reload. */
   readonly findGroup: (id: string) => RuleGroup | undefined;
-  /** See `RuleSettings`. */
+  /** The longest gap in evaluations after which pending alerts keep their progress toward `for`. */
   readonly forOutageToleranceMs: number;
   readonly clock: Clock;
   readonly log: Log;
 }
 
 /**
- * The due times and states of rule groups: in Redis, or during an outage in memory (ADR 6).
+ * Stores the due times and states of rule groups in Redis, and switches to memory during a Redis outage (ADR 6).
  *
- * Groups move one by one, when the scheduler arms or claims them. The group is not being evaluated then, so no
- * evaluation begins in one place and ends in the other.
+ * Each group switches separately, when the scheduler sets its due time or locks it for evaluation. The group isn't
+ * being evaluated at that moment, so no evaluation loads from one store and saves to the other.
  */
 export class SwitchedGroups implements GroupStores {
   /** The in-memory stores. Outside of outage mode, they hold a periodic copy of the states in Redis. */
   private readonly local: { readonly evaluations: DueQueue; readonly states: RuleStateStore };
-  /** The groups that are evaluated in memory, each with the time of its first evaluation there, or null before that. */
+  /** The groups that use the in-memory stores, each with the time of its first evaluation there (null until then). */
   private readonly outageModeFromMs = new Map<string, number | null>();
   private copied: readonly string[] = [];
   private readonly copies: PeriodicTask;
@@ -138,7 +138,7 @@ export class SwitchedGroups implements GroupStores {
     return this.outageModeFromMs.has(groupId) ? this.local : this.options.shared;
   }
 
-  /** Throws instead of letting the caller wait for a Redis that hangs. */
+  /** Returns the Redis stores. Throws if Redis is unavailable, so that the caller doesn't hang waiting for it. */
   private available(): GroupStores {
     if (!this.options.mode.isAvailable) throw new Error('Redis is unavailable');
     return this.options.shared;
@@ -180,7 +180,7 @@ export class SwitchedGroups implements GroupStores {
     const loaded = await states.load(groupId, knownTimeMs);
     if (loaded.kind === 'newer')
       return { ...loaded, group: { ...loaded.group, isCopy: !this.outageModeFromMs.get(groupId) } };
-    // The caller has a later state and will save all of it. Remove the copy, so that none of its rules are left over.
+    // The caller has a newer state and will save all of it. Delete the in-memory copy, so that no stale rules remain.
     if (loaded.kind === 'missing' && this.outageModeFromMs.get(groupId) === null) await states.remove(groupId);
     return loaded;
   }
@@ -193,7 +193,7 @@ export class SwitchedGroups implements GroupStores {
     return copy;
   }
 
-  /** Claims a group and merges its state into Redis. Does nothing if another evaluator holds the claim. */
+  /** Locks a group in Redis and merges its in-memory state into it. Does nothing if another evaluator has the lock. */
   private async returnToRedis(id: string): Promise<void> {
     const { shared, forOutageToleranceMs } = this.options;
     const partition = EVALUATION_PARTITION;

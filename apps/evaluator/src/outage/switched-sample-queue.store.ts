@@ -15,8 +15,8 @@ export class SwitchedSampleQueue implements SampleQueue {
     if (!this.mode.isInOutageMode) return this.shared.add(additions);
     for (const { remote, groupId } of additions) {
       if ((await this.local.oldest(remote, groupId, 1)).length > 0) continue;
-      // Resets the position that listeners know. Positions in Redis are higher, so these samples would count as already
-      // sent.
+      // Reset the listeners' "sent up to" sequence number to 0. The numbers from the Redis queue are higher than those
+      // in memory, so the new samples would otherwise count as already sent.
       for (const listener of this.listeners) listener({ remote, groupId, through: 0, rejections: [] });
     }
     return this.local.add(additions);

@@ -72,7 +72,10 @@ export async function forwardToMetrics(
   void reply.status(status).headers(headers).send(bytes);
 }
 
-/** Small buffers share their memory with others. Copying such a buffer to the thread would copy all of that memory. */
+/**
+ * Copies the bytes if they are a view of a larger buffer, such as Node's buffer pool. Passing a view to the worker
+ * thread would copy the whole underlying buffer.
+ */
 function withOwnMemory(bytes: Uint8Array): Uint8Array {
   return bytes.byteLength === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes);
 }

@@ -1,6 +1,7 @@
 import type { OpenDatasource } from '../datasource/open-datasource.client';
 import { PrometheusError } from '../web/envelope.sender';
 
+/** The options for proxying queries to the datasource, and for redirecting the `generatorURL` links of alerts. */
 export abstract class QueryOptions {
   /** Whether the API forwards queries to the datasource. */
   abstract readonly servesQueries: boolean;

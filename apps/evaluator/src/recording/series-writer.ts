@@ -12,7 +12,8 @@ export interface SeriesWriter {
    */
   write(batch: SeriesBatch, mode: 'queued' | 'written', signal: AbortSignal): Promise<WriteResult>;
   /**
-   * Returns, once, why the target rejected a rule's queued samples. Writers that report all errors in `write` omit it.
+   * Returns and clears the reason why a remote write target rejected a rule's queued samples. Null if there is none.
+   * Writers that report all errors from `write` don't implement this method.
    */
   takeRejection?(groupId: string, ruleId: string): string | null;
 }
@@ -23,6 +24,7 @@ export interface SeriesBatch {
   readonly rules: readonly RuleSeries[];
 }
 
+/** The samples that one rule produced in one evaluation. */
 export interface RuleSeries {
   readonly ruleId: string;
   readonly samples: readonly SeriesSample[];

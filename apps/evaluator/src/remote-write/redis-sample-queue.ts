@@ -22,14 +22,17 @@ const addSamples = createLuaCommand('addSamples-N', addSamplesText, { ...dueSnip
 const removeSentSamples = createLuaCommand('removeSentSamples-2', removeSentSamplesText, { sampleCounts });
 const countSamples = createLuaCommand('countSamples-1', countSamplesText, { sampleCounts });
 
-/** Maximum text in one command, UTF-16 units, so that none blocks Redis for long. A single record may be larger. */
+/**
+ * The most encoded sample data in one Redis command, in UTF-16 code units, so that no command blocks Redis for long. A
+ * single batch that is larger gets a command of its own.
+ */
 const MAX_TEXT = 256 * 1024;
 /** The number of records to read with one `LRANGE`. */
 const RECORDS_PER_READ = 32;
 /** How long samples are kept for a target that is not configured any more, ms. */
 const RETENTION_MS = 24 * 3_600_000;
 
-/** The message to other instances about sent records. */
+/** The pub/sub message that tells the other evaluators which queued samples were sent. */
 interface SentMessage extends Omit<SentRecords, 'rejections'> {
   readonly refusals: SentRecords['rejections'];
 }
@@ -48,7 +51,7 @@ export class RedisSampleQueue implements SampleQueue {
 
   constructor(private readonly options: RedisSampleQueueOptions) {}
 
-  /** Subscribes to `SentRecords` of other instances. */
+  /** Subscribes to the messages in which evaluators announce which queued samples they have sent. */
   async start(): Promise<void> {
     await this.options.redis.subscribe(this.options.keys.samplesSettled(), this.onMessage);
   }
@@ -101,7 +104,7 @@ export class RedisSampleQueue implements SampleQueue {
     return Number(await runLua(redis.commands, countSamples, [keys.samplesSize(remote)], []));
   }
 
-  /** Does nothing, because another instance may still use the old configuration. Lists and due times expire. */
+  /** Does nothing, because another evaluator may still use a removed target. Unused queues in Redis expire anyway. */
   async keepOnly(): Promise<void> {}
 
   private async addPart(additions: readonly SampleAddition[]): Promise<AddedRecord[]> {

@@ -11,10 +11,12 @@ import type { SampleAddition, SampleQueue } from './sample-queue';
 import { toSampleAdditions } from './sample-record';
 import { SendProgress } from './send-progress';
 
-/** Maximum time that `write` waits until samples can be queried, ms. Waiting longer would delay the rules that read
- *  them even more. */
+/**
+ * The longest time that `write` waits until samples can be queried, in ms. Waiting longer would further delay the rules
+ * that read these samples.
+ */
 const LONGEST_WAIT_MS = 10_000;
-/** Interval at which a wait checks whether the target fails, ms. */
+/** How often to check whether the target is failing while waiting for samples to be sent, in ms. */
 const CHECK_MS = 100;
 
 /** Writes series to all remote write targets: queues them durably, so that they are sent in order. */
@@ -77,7 +79,7 @@ export class RemoteSeriesWriter implements SeriesWriter {
     return this.progress.takeRejection(groupId, ruleId);
   }
 
-  /** Call it after sending has stopped. */
+  /** Closes the connections to all targets. Call this method only after sending has stopped. */
   async close(): Promise<void> {
     this.isClosed = true;
     await Promise.all(Array.from(this.current.values(), (target) => target.close()));
@@ -93,7 +95,7 @@ export class RemoteSeriesWriter implements SeriesWriter {
     }).flat();
   }
 
-  /** Waits until the target has accepted or rejected a record. Returns null then, or else the reason for giving up. */
+  /** Waits until the target has accepted or rejected a queued batch. Returns null then, or the reason for giving up. */
   private async untilSent({ remote, groupId }: SampleAddition, position: number, signal: AbortSignal) {
     if (this.progress.isSent(remote, groupId, position)) return null;
     const wake = new AbortController();

@@ -14,21 +14,25 @@ export interface SampleRecord {
   readonly atMs: number;
   /** Which rule each series of the request is from. */
   readonly seriesPerRule: readonly SeriesOfRule[];
-  /** See `encodeWriteRequest`. */
+  /** The samples as a remote write request. See `encodeWriteRequest`. */
   readonly request: Uint8Array;
 }
 
-/** A rule and the number of its consecutive series. */
+/** A rule's ID, and how many consecutive series of a remote write request came from that rule. */
 export type SeriesOfRule = readonly [ruleId: string, series: number];
 
 type EncodedSeriesOfRule = EncodedSeries & { readonly ruleId: string };
 
-/** Encodes a record with one character for each byte. Nearly all are ASCII, so UTF-8 takes no more space. */
+/**
+ * Encodes a batch of samples as a string for the queue, with one character per byte of the request. Nearly all bytes
+ * are ASCII, so storing the string as UTF-8 takes hardly any extra space.
+ */
 export function encodeRecord({ atMs, seriesPerRule, request }: SampleRecord): string {
   const rules = seriesPerRule.map(([ruleId, series]) => `${ruleId}:${series}`).join();
   return `${atMs} ${rules} ${Buffer.from(request.buffer, request.byteOffset, request.length).toString('latin1')}`;
 }
 
+/** Parses a queued batch of samples that `encodeRecord` has encoded. */
 export function decodeRecord(text: string): SampleRecord {
   const afterTime = text.indexOf(' ');
   const afterRules = text.indexOf(' ', afterTime + 1);
@@ -37,14 +41,14 @@ export function decodeRecord(text: string): SampleRecord {
     atMs: Number(text.slice(0, afterTime)),
     seriesPerRule: rules.map((rule): SeriesOfRule => {
       const [ruleId = '', series = Infinity] = rule.split(':');
-      // Older versions wrote a record for each rule, without the number.
+      // Older versions queued each rule's samples separately and wrote no count, so all series belong to this rule.
       return [ruleId, Number(series)];
     }),
     request: Buffer.from(text.slice(afterRules + 1), 'latin1'),
   };
 }
 
-/** Splits the request of a record into series. */
+/** Splits a queued remote write request into its encoded series, each with the ID of the rule that produced it. */
 export function splitRecord({ atMs, seriesPerRule, request }: SampleRecord): EncodedSeriesOfRule[] {
   let rule = 0;
   let before = 0;

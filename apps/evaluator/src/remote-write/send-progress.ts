@@ -9,9 +9,9 @@ const MAX_REMEMBERED = 10_000;
 export class SendProgress {
   /** The latest rejection of samples by rule. */
   private readonly rejections = new Map<string, string>();
-  /** The position up to which each list is sent. */
+  /** For each target and rule group, the sequence number up to which its queued samples were sent. */
   private readonly through = new Map<string, number>();
-  /** Emits the position of a list, under its name, whenever records of it were sent. */
+  /** Emits the new sequence number whenever samples were sent. The event name is `<target ID> <group ID>`. */
   private readonly sent = new EventEmitter().setMaxListeners(0);
 
   add({ remote, groupId, through, rejections }: SentRecords): void {
@@ -23,12 +23,12 @@ export class SendProgress {
     this.sent.emit(list, through);
   }
 
-  /** Whether the list is sent up to this position. */
+  /** Returns whether a rule group's samples were sent to the target up to the sequence number `position`. */
   isSent(remote: string, groupId: string, position: number): boolean {
     return (this.through.get(`${remote} ${groupId}`) ?? 0) >= position;
   }
 
-  /** Calls `callback` whenever the list is sent up to this position. Returns a function that cancels the wait. */
+  /** Calls `callback` whenever samples up to `position` or later were sent. Returns a function that unsubscribes. */
   onSent(remote: string, groupId: string, position: number, callback: () => void): () => void {
     const list = `${remote} ${groupId}`;
     const listener = (through: number): void => {
@@ -38,7 +38,7 @@ export class SendProgress {
     return () => void this.sent.off(list, listener);
   }
 
-  /** Returns the rejection once, then null. */
+  /** Returns and clears the reason why a rule's samples were last rejected. Null if there is none. */
   takeRejection(groupId: string, ruleId: string): string | null {
     if (this.rejections.size === 0) return null;
     const rule = `${groupId} ${ruleId}`;

@@ -8,11 +8,13 @@ import { DueRunner, type LeasedClaim } from '@tocsin/state/due-queue/due-runner.
 import type { Rejection, SampleQueue } from './sample-queue';
 import { decodeRecord, splitRecord, type SampleRecord } from './sample-record';
 
-/** How long `stop` waits for running requests, ms. Their samples are still queued. */
+/** How long `stop` waits before it cancels running requests, in ms. The samples of those requests stay queued. */
 const CANCEL_AFTER_MS = 5_000;
 
-/** Sends queued samples. Of each rule group, samples with the same timestamp are sent together, and the next ones after
- *  they were accepted or rejected. */
+/**
+ * Sends queued samples to remote write targets. A rule group's samples with the same timestamp are sent together, and
+ * later samples wait until the target has accepted or rejected the earlier ones.
+ */
 export class SendSamplesService {
   private readonly runner: DueRunner;
   private readonly stopping = new AbortController();
@@ -27,7 +29,7 @@ export class SendSamplesService {
     private readonly clock: Clock,
     log: Log,
   ) {
-    // Every request adds a listener, and there is no limit for rule groups.
+    // Turn off Node's listener limit, because each request adds a listener and any number of groups may be sending.
     setMaxListeners(0, this.stopping.signal, this.cancelling.signal);
     this.runner = new DueRunner({
       queue: due,
@@ -78,7 +80,7 @@ export class SendSamplesService {
     }
   }
 
-  /** Returns false if samples are left. */
+  /** Sends one rule group's queued samples to one target. Returns false if it stops before all are sent. */
   private async sendQueued(claim: LeasedClaim): Promise<boolean> {
     const { partition, id: groupId } = claim;
     while (!this.stopping.signal.aborted && claim.isHeld()) {

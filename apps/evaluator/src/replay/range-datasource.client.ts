@@ -9,12 +9,12 @@ import { toInstantResult } from '../datasource/prometheus.client';
 const ATTEMPTS = 5;
 const RETRY_MS = 1_000;
 
-/** How much longer a range is after a success, and how much shorter after a failure. */
+/** The factor by which the next range query gets longer after a success, or shorter after a failure. */
 const GROWTH = 4;
 
 interface Window {
   readonly startMs: number;
-  /** One for each step. */
+  /** One result for each step, starting at `startMs`. */
   readonly results: readonly DatasourceResult[];
 }
 
@@ -36,7 +36,7 @@ export class RangeDatasource implements Datasource {
     private readonly clock: Clock,
   ) {}
 
-  /** Ranges end at `untilMs`, because later samples may not be written yet. */
+  /** Clears the cache, and makes range queries end at `untilMs`, because later samples may not be written yet. */
   advanceTo(untilMs: number): void {
     this.untilMs = untilMs;
     this.windows.clear();
@@ -72,7 +72,7 @@ export class RangeDatasource implements Datasource {
       }
       this.lengths.set(expr, isGood ? length * GROWTH : 1);
       if (response.kind === 'success' || isRejected(response)) return results;
-      // Other steps would fail in the same way, each after these attempts.
+      // After the last attempt, fail the remaining steps too, instead of going through the same retries for each one.
       if (attempt++ === ATTEMPTS || signal.aborted) return [first, ...Array<DatasourceResult>(left - 1).fill(first)];
       await sleep(this.clock, RETRY_MS, signal);
     }

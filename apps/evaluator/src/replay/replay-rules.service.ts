@@ -34,7 +34,7 @@ export interface ReplayOptions {
   readonly maxPoints: number;
   readonly http: HttpClientOptions;
   readonly signal: AbortSignal;
-  /** Called after evaluations with their number and the total. */
+  /** Reports progress: the number of rule evaluations done so far, and the total. */
   readonly onProgress: (done: number, total: number) => void;
 }
 
@@ -42,7 +42,7 @@ export interface ReplayOptions {
 export interface ReplayReport {
   readonly evaluations: number;
   readonly episodes: readonly FiringPeriod[];
-  /** Written samples or, without targets, those that would have been written. */
+  /** The number of samples written. Without remote write targets, the number that would have been written. */
   readonly samples: number;
   readonly failures: readonly ReplayFailure[];
 }
@@ -63,7 +63,7 @@ const VISIBLE_CHECK_MS = 200;
 /** How long to retry a failed request with samples, ms. */
 const RETRY_LIMIT_MS = 60_000;
 
-/** Evaluates rules for evaluation times in the past, with the code for regular evaluations. */
+/** Evaluates rules for times in the past (`tocsin replay`), using the same code as live evaluations. */
 export class ReplayRulesService {
   private readonly servers: DatasourceServers;
   private readonly instant: PrometheusClient;
@@ -193,7 +193,7 @@ export interface FiringPeriod {
   readonly file: string;
   readonly group: string;
   readonly labels: Labels;
-  /** From the last time the alert was seen. */
+  /** The annotations from the last time that the alert was seen. */
   readonly annotations: Labels;
   readonly activeAtMs: number;
   readonly firedAtMs: number;

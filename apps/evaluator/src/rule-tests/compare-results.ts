@@ -26,10 +26,11 @@ export type RuleTestFailure =
 export interface AlertDifference {
   readonly expected: readonly AlertTexts[];
   readonly actual: readonly AlertTexts[];
-  /** The differences: an expected alert beside the most similar one that fires. */
+  /** The mismatches: each expected alert that isn't firing, paired with the most similar unexpected alert. */
   readonly pairs: readonly AlertPair[];
 }
 
+/** An expected alert and the firing alert that is most like it. One side is null if there is no counterpart. */
 export type AlertPair =
   | { readonly expected: AlertTexts; readonly actual: AlertTexts }
   | { readonly expected: AlertTexts; readonly actual: null }
@@ -93,7 +94,7 @@ function pairUp(missing: readonly AlertTexts[], extra: readonly AlertTexts[]): A
   const left = [...extra];
   const pairs = missing.map((expected): AlertPair => {
     const scores = left.map((actual) => commonTexts(expected.labels, actual.labels));
-    // All have the same `alertname`. Without another label in common, they are different alerts.
+    // All alerts here have the same `alertname`, so require a second common label, unless only one pair is possible.
     const isSingle = missing.length === 1 && left.length === 1;
     const best = Math.max(...scores, isSingle ? 1 : 2);
     const at = scores.indexOf(best);

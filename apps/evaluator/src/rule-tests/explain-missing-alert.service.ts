@@ -10,6 +10,7 @@ import { toLabelsKey, type RuleAlerts } from '../state/alert-state';
 import type { ConditionHistory, MissingAlertReason } from './compare-results';
 import type { AlertTexts } from './rule-test.schema';
 
+/** The times and the datasource of a rule test, which `explainMissingAlert` needs to look up recent values. */
 export interface ExplanationContext {
   readonly startMs: number;
   /** The last evaluation, epoch ms. */
@@ -77,7 +78,7 @@ async function queryHistory(
 interface Condition {
   /** Such as `disk_free < 10`. */
   readonly text: string;
-  /** What is compared: `disk_free`. Without a comparison, the whole part. */
+  /** The operand that is compared, such as `disk_free`. The whole condition if it isn't a comparison. */
   readonly compared: Expression;
 }
 

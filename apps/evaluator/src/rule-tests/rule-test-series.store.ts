@@ -50,7 +50,7 @@ export class RuleTestSeries implements SeriesWriter {
     for (const { ruleId, samples } of rules) {
       for (const { labels, value, atMs } of samples) {
         const reason = append(this.all.getOrCreateSamples(labels), atMs, value as number | 'stale');
-        // Another rule may write the same series, so a stale marker can come too late. Source: Prometheus.
+        // As in Prometheus, a rejected stale marker isn't an error, because another rule may write the same series.
         if (reason !== null && value !== 'stale') this.rejectionsByRule.set(ruleId, reason);
       }
     }

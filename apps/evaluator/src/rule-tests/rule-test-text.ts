@@ -149,7 +149,7 @@ function reasonLines({ alert, pending, timesMs, conditions }: MissingAlertReason
 
 /** Texts up to this length are shown completely. */
 const MAX_LENGTH = 40;
-/** How much is shown around the difference in longer ones. */
+/** How many unchanged characters are shown before and after the difference in longer texts. */
 const AROUND = 12;
 
 /**

@@ -104,6 +104,7 @@ export type RuleTest = ReturnType<typeof toRuleTest>;
 export type AlertTest = RuleTest['alerts'][number];
 export type ExpressionTest = RuleTest['expressions'][number];
 
+/** The labels and annotations of an alert, which a rule test compares. */
 export interface AlertTexts {
   readonly labels: Labels;
   readonly annotations: Labels;
@@ -116,7 +117,7 @@ function toRuleTestFile(written: Decoded<typeof ruleTestFile>) {
     ruleFiles: written.rule_files,
     /** Replaces the interval of every group. */
     intervalMs,
-    /** Names of groups in the order of their evaluation. Others are evaluated with the first one. */
+    /** Group names in the order of evaluation. Groups that aren't listed rank the same as the first listed group. */
     groupOrder: written.group_eval_order,
     /** Whether the last digit of a value may differ. */
     isFuzzy: written.fuzzy_compare,

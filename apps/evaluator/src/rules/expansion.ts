@@ -31,6 +31,7 @@ export function toTemplateQueryFailure(reason: string): FunctionFailure {
 
 export const NO_QUERY_RESULTS: TemplateQueryResults = new Map();
 
+/** What an alerting rule's templates can access during one evaluation, apart from the sample itself. */
 export interface ExpansionContext {
   readonly alert: string;
   readonly rule: TemplatedRule;
@@ -52,18 +53,19 @@ export interface ExpandedTexts {
   readonly isCacheable: boolean;
 }
 
-/** Limits for one template and sample: about 0.1 s at worst. */
+/** The limits for expanding one template for one sample. They keep an expansion under about 0.1 seconds. */
 const TEMPLATE_LIMITS = { maxSteps: 200_000, maxDepth: 200, maxLength: 1_000_000 };
 
-/** Steps for all templates of a rule in one evaluation, far more than legitimate templates need. */
+/** The budget of execution steps for all of a rule's templates in one evaluation. Normal templates need far fewer. */
 const RULE_STEPS = { min: 5_000_000, perSample: 500 };
 
-/** After exceeding a limit for this many samples, a template is not run for others. */
+/** Once a template has exceeded a limit for this many samples, it isn't run for the remaining samples. */
 const MAX_EXCEEDED = 20;
 
 /** Placeholder for a missing query result. The expansion is repeated with the result. */
 const QUERY_PENDING = new FunctionFailure('the query has no result yet');
 
+/** How many templates were expanded, and how many of those failed. */
 export interface ExpansionCount {
   all: number;
   failed: number;
@@ -73,7 +75,7 @@ export interface ExpansionCount {
  * Expands the templates of one rule in one evaluation, and supplies template functions with query results and the time.
  */
 export class Expansion implements PrometheusInputs {
-  /** Queries of templates without result yet. If there are any, the expanded texts are not valid. */
+  /** The queries that templates asked for but that have no result yet. If there are any, expand again with results. */
   readonly pendingQueries = new Set<string>();
   readonly count: ExpansionCount = { all: 0, failed: 0 };
   private readonly maxSteps: number;
@@ -94,8 +96,10 @@ export class Expansion implements PrometheusInputs {
     return this.firstFailure;
   }
 
-  /** Expands templates for a sample whose alert became active at `activeAtMs`. If a template fails, its text is the
-   *  error. */
+  /**
+   * Expands templates for a sample whose alert became active at `activeAtMs`. A template that fails expands to its
+   * error message.
+   */
   expandAll(
     templates: NamedTemplates,
     { labels, value }: Sample,
@@ -167,7 +171,7 @@ export class Expansion implements PrometheusInputs {
   }
 }
 
-/** A class, because V8 creates object literals with getters slowly, and there is one of these for each sample. */
+/** The template data for one sample. This is a class because V8 is slow to create object literals with getters. */
 class SampleData implements TemplateData {
   constructor(
     private readonly expansion: Expansion,

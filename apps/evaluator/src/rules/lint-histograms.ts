@@ -26,7 +26,7 @@ export function findHistogramProblem(node: Expression): string | null {
     if (classic !== null) return `never has a result: ${reason}: use ${classic.replaceAll('NAME', () => name)}`;
   }
   const problems = listOperands(node).map(findHistogramProblem);
-  // Rules for both kinds of histograms join them with `or`.
+  // A rule that supports both native and classic histograms joins the two queries with `or`, so one side is enough.
   if (node.kind === 'binary' && node.operator === 'or' && problems.includes(null)) return null;
   if (node.kind === 'binary' && node.operator === 'unless') problems.pop();
   return problems.find((problem) => problem !== null) ?? null;

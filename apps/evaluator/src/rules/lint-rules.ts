@@ -136,7 +136,7 @@ function isBoolComparison(expression: Expression): boolean {
 export interface LocatedRule {
   readonly kind: 'alerting' | 'recording';
   readonly name: string;
-  /** With labels of the group, as written. */
+  /** The rule's labels merged with those of its group, with templates unexpanded. */
   readonly labels: Labels;
   /** Whether the rule has a `for` field, even if it is `0s`. */
   readonly hasFor: boolean;

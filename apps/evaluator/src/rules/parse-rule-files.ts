@@ -121,7 +121,10 @@ function* parseRules(
   return grouped ?? (yield* parseText(file, text, { ...options, ...(inFile && { inFile }) }, templates));
 }
 
-/** Parses one group at a time to save memory. Returns null on any finding, because line numbers need the whole file. */
+/**
+ * Parses one group at a time to save memory. Returns null on any error or warning, so that the caller parses the whole
+ * file to get correct line numbers.
+ */
 function* parseGroupByGroup(
   file: string,
   text: string,
@@ -193,7 +196,7 @@ export function extractRuleTexts(manifest: Manifest): TextInFile[] {
   return isHolder ? extractManifestFiles(manifest, (_, text) => isRuleFile(text)) : [];
 }
 
-/** Other operators have resources with the same content, such as `VMRule` and `ClusterRules`. */
+/** Detects the rule resources of other Kubernetes operators, such as `VMRule`, by their `spec.groups[].rules`. */
 function hasRules({ document, place }: Manifest): boolean {
   const groups = document.at(place, 'spec', 'groups');
   if (!isSeq(groups?.node)) return false;

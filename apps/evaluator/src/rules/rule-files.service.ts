@@ -17,8 +17,8 @@ export interface RuleLoadOptions extends RuleParseOptions {
 type LoadedRuleFiles = LoadedRules & { readonly errors: readonly string[] };
 
 /**
- * Reads rule files from paths, patterns and URLs; reports the errors of all files. If one is invalid at the start, the
- * last valid rules of all files are used. Later, loading fails, and the caller continues with the rules it has.
+ * Reads rule files from paths, patterns, and URLs, and reports the errors of all files. If a file is invalid at
+ * startup, the last valid version of all files is used. On a reload, the load fails and the caller keeps its rules.
  */
 export class RuleFiles {
   private readonly parsed = new ParsedRuleFiles();

@@ -11,6 +11,7 @@ import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-cli
 import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
 import { NO_SHARED_TEMPLATES, parseSharedTemplates, type SharedTemplates } from './rule-template';
 
+/** The contents of a rule file, or the error from reading it. */
 export type RuleText = { ok: true; text: string } | { ok: false; error: string };
 
 /** Reads all rule files before any is parsed, so that they form a consistent snapshot. Returns them by file name. */
@@ -49,8 +50,8 @@ export async function expandRulePattern(pattern: string): Promise<string[]> {
 }
 
 /**
- * Returns a file's name for the API, metrics, and alerts. Hides secrets in URLs, and numbers URLs that then look the
- * same.
+ * Returns a file's name for the API, metrics, and alerts. Secrets in URLs are hidden, and if two URLs then look the
+ * same, a counter is appended.
  */
 function toDisplayName(file: string, others: ReadonlyMap<string, RuleText>): string {
   if (!isRuleUrl(file)) return file;

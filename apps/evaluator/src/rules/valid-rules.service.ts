@@ -41,7 +41,7 @@ export class ValidRulesService {
     return this.store.all();
   }
 
-  /** Saves valid texts in the background, and removes those that are neither valid nor invalid: they were deleted. */
+  /** Saves the valid texts in the background. Removes the saved texts of files that are in neither argument. */
   save(valid: RuleTexts, invalid: ReadonlySet<string> = new Set()): void {
     if (this.latest === null) this.checks.start();
     this.latest = this.unsaved = { valid, invalid };
@@ -70,8 +70,8 @@ export class ValidRulesService {
   }
 
   /**
-   * Saves the rules again if the store is empty. It never overwrites, because another evaluator may have saved newer
-   * ones.
+   * Saves the rules again if the store is empty. Never overwrites stored rules, because another evaluator may have
+   * saved newer rules.
    */
   private async saveIfLost(): Promise<void> {
     if (this.latest !== null && (await this.store.all()).size === 0) this.save(this.latest.valid, this.latest.invalid);

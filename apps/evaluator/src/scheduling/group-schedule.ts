@@ -44,12 +44,12 @@ export const METRICS_SINCE = 'metricsSinceMs';
 /** More history than this makes no difference when choosing an instance, ms. */
 const LONGEST_RANGE_MS = 24 * 3_600_000;
 
-/** Instances that started at about the same time count as equal. */
+/** Evaluators whose metrics histories differ in length by at most this much are equally good choices for a group. */
 const MAX_DIFFERENCE_MS = 30 * 60_000;
 
 /**
- * Returns the instance that gets the first chance to claim a group, chosen among those with the longest metrics
- * history. It uses rendezvous hashing, so when an instance joins or leaves, only its own share of the groups moves.
+ * Returns the evaluator that gets the first chance to evaluate a group, chosen among those with the longest metrics
+ * history. Uses rendezvous hashing, so when an evaluator joins or leaves, only its own share of the groups moves.
  */
 export function choosePreferredInstance(groupId: string, live: readonly Instance[], nowMs: number): string | null {
   let best: string | null = null;

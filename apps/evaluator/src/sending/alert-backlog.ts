@@ -13,7 +13,7 @@ export interface WaitingAlert {
   readonly sourceLabels: Labels;
   /** When the alert began to wait, epoch ms. */
   readonly addedAtMs: number;
-  /** Whether the alert is also in the queue `alerts`, so that notifiers that read the queue don't need it. */
+  /** Whether the alert was also added to the BullMQ queue. If so, notifiers that read the queue needn't get it here. */
   readonly isQueued: boolean;
 }
 

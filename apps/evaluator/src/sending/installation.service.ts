@@ -3,18 +3,19 @@ import type { GroupStatesService } from '../state/group-states.service';
 import type { WaitingAlert } from './alert-backlog';
 import { findSuperseded } from './superseded-alerts';
 
+/** The dependencies of `InstallationService`. */
 export interface InstallationParts {
   readonly states: Pick<GroupStatesService, 'view'>;
   /** Returns whether the notifier with this instance name has a recent heartbeat in this evaluator's Redis. */
   readonly isNotifierLive: (name: string) => Promise<boolean>;
   readonly hasGroup: (groupId: string) => boolean;
-  /** Returns the `toLabelsKey` with which an alert is sent. */
+  /** Returns the map key for an alert's labels as they are sent, after adding external labels and relabeling. */
   readonly toSentKey: (labels: Labels) => string;
 }
 
 /**
- * Uses the shared state in Redis to tell which alerts in an HTTP backlog still have to be sent, and to which endpoints
- * (ADR 28).
+ * Uses the state in Redis to avoid needless HTTP requests. It tells which unsent alerts are obsolete, and which
+ * endpoints are Tocsin notifiers that already get the alerts through Redis (ADR 28).
  */
 export class InstallationService {
   constructor(private readonly parts: InstallationParts) {}

@@ -43,8 +43,8 @@ export class SendingMetrics implements OnModuleInit {
   }
 
   /**
-   * An evaluator that only sends to other Alertmanagers has no one to read its queue, which must not look like a
-   * problem.
+   * Returns whether a Tocsin notifier is expected to receive this evaluator's alerts. If the evaluator only sends to
+   * other Alertmanagers, nothing reads its BullMQ queue, and the metrics must not report that as a problem.
    */
   private async expectsNotifier(): Promise<boolean> {
     const { backend } = this.platform;
@@ -56,7 +56,8 @@ export class SendingMetrics implements OnModuleInit {
 }
 
 /**
- * Returns whether a notifier has ever used this Redis and prefix: only notifiers write the epoch. False if Redis fails.
+ * Returns whether a notifier has ever used this Redis and key prefix, by looking for the `epoch` key, which only
+ * notifiers write. Returns false if Redis fails.
  */
 async function hasEpoch({ redis, keys, clock }: RedisBackend): Promise<boolean> {
   const reading = redis.commands.exists(keys.epoch()).catch(() => 0);

@@ -20,6 +20,7 @@ import { CombinedAlertSender, type QueueUse } from './combined-alert.sender';
 import { InstallationService } from './installation.service';
 import { SendingMetrics } from './sending.metrics';
 
+/** The options for how alerts get to Tocsin's own notifiers. */
 export abstract class SendingOptions {
   /** The value of `--notifier.queue`. */
   abstract readonly notifierQueue: QueueUse;

@@ -4,14 +4,12 @@ import type { GroupState } from '../state/group-states.service';
 import type { WaitingAlert } from './alert-backlog';
 
 /**
- * Returns the waiting alerts of one rule group that a later evaluation has made obsolete.
+ * Returns the unsent alerts of one rule group that a later evaluation has made obsolete.
  *
- * A backlog can't tell this on its own, because the group may have moved to another evaluator. That evaluator has sent
- * the later state or is about to. A resolved alert that the group has forgotten is still needed, because no evaluator
- * repeats it.
+ * The local backlog can't tell this on its own, because another evaluator may have done the later evaluation and sent
+ * its result. A resolved alert that is no longer in the group's state isn't obsolete, because no evaluator resends it.
  *
- * `state` is the group's shared state, and `toSentKey` returns the `toLabelsKey` with which an alert of that state is
- * sent.
+ * `state` is the group's state in Redis. `toSentKey` returns the map key for an alert's labels after relabeling.
  */
 export function findSuperseded(
   waiting: readonly WaitingAlert[],
@@ -26,8 +24,8 @@ export function findSuperseded(
 }
 
 /**
- * Returns whether an alert has ended or been sent again since. `tracked` is its current state, with several entries if
- * relabeling makes alerts equal.
+ * Returns whether an unsent alert has resolved or been sent again since it entered the backlog. `tracked` is the
+ * alert's current state, with several entries if relabeling gives several alerts the same labels.
  */
 function isSuperseded({ alert, evaluationTimeMs }: WaitingAlert, tracked: readonly TrackedAlert[]): boolean {
   const wasFiring = alert.endsAtMs > evaluationTimeMs;

@@ -14,7 +14,8 @@ import type { ExternalSettings } from '../rules/rule-template';
  *      │                    └─────────────────────────────────────────────────────────────────────────┘   │
  *      └──────────────────────────────────────────────────────────────── kept for 15 minutes ─────────────┘
  *
- * "Not seen" means that the problem is over. If only its data is missing, a pending or firing alert stays so, with a `NoDataState`.
+ * "Not seen" means that the problem is over. If only the data is missing, a pending or firing alert stays in its phase
+ * and gets a `NoDataState`.
  */
 export type AlertState = Inactive | Pending | Firing | Resolved;
 
@@ -35,7 +36,7 @@ export interface Firing {
   readonly activeAtMs: number;
   readonly firedAtMs: number;
   readonly lastSentMs: number | null;
-  /** Since when there is no result, while `keep_firing_for` keeps it firing. */
+  /** When the alert dropped out of the result, if only `keep_firing_for` keeps it firing. Null otherwise. */
   readonly keepFiringSinceMs: number | null;
   /** Why the alert will resolve, while `keep_firing_for` keeps it firing. */
   readonly resolution?: Resolution | undefined;
@@ -54,8 +55,8 @@ export interface NoDataState {
   /** When the data came back, while the expression's ranges are still refilling. Null otherwise. */
   readonly backSinceMs: number | null;
   /**
-   * How many of its targets were `series-gone` at the last evaluation. That must be seen twice before the alert
-   * resolves.
+   * How many of the alert's targets had stopped exposing its series at the last evaluation. The series must be missing
+   * in two evaluations before the alert resolves.
    */
   readonly endingTargets: number;
 }
@@ -64,8 +65,8 @@ export interface NoDataState {
 export type Verdict =
   | { readonly kind: 'over'; readonly resolution: Resolution }
   /**
-   * The alert has no data. `text` is the reason to show, or null if it is too early. `silentJob` is set if the whole
-   * job is silent.
+   * The alert has no data. `text` is the reason to show, or null if the gap is still too short to mention. `silentJob`
+   * is set if the alert's whole job sends no data.
    */
   | {
       readonly kind: 'doubt';
@@ -76,7 +77,10 @@ export type Verdict =
   /** The alert has had no data for the whole grace period. It times out, although the problem may still exist. */
   | { readonly kind: 'expired'; readonly text: string };
 
-/** Verdicts by `toLabelsKey`. A missing alert that has no verdict resolves. */
+/**
+ * For each alert that dropped out of the query result, whether it has resolved, has no data, or has timed out. The keys
+ * come from `toLabelsKey`. A missing alert without an entry resolves.
+ */
 export type Verdicts = ReadonlyMap<string, Verdict>;
 
 /** A job that has sent no data at all since `sinceMs`. */
@@ -97,7 +101,7 @@ export interface Resolved {
 
 export const INACTIVE: Inactive = { phase: 'inactive' };
 
-/** The inputs from which an alert's annotations were expanded. It serves as a cache key, together with the value. */
+/** What an alert's annotations were expanded from. If this and the alert's value are unchanged, they are reused. */
 export interface AnnotationSource {
   readonly templates: NamedTemplates;
   readonly external: ExternalSettings;

@@ -1,4 +1,5 @@
+/** The name of the queue that holds the next evaluation time of each rule group. */
 export const EVALUATIONS_QUEUE = 'evaluations';
 
-/** The partition of the due queue with all rule groups. */
+/** The only partition of the evaluations queue. It holds all rule groups. */
 export const EVALUATION_PARTITION = 'all';

@@ -5,16 +5,17 @@ import type { AlertingRule } from '../rules/rule-group';
 import { type Firing, toLabelsKey, type RuleAlerts, type TrackedAlert } from './alert-state';
 
 /**
- * Candidate alerts recovered from `ALERTS_FOR_STATE`, by rule ID. A candidate is adopted only if it is in the rule's
- * current result, because the others may belong to other groups or servers.
+ * Alerts recovered from `ALERTS_FOR_STATE`, by rule ID. Such an alert is restored only if it is also in the rule's
+ * current query result, because the series may have been written by another rule group or server.
  */
 export type RestoredAlerts = ReadonlyMap<string, RuleAlerts>;
 
+/** When the `ALERTS_FOR_STATE` series were last written, and what else is needed to restore alerts from them. */
 export interface RestoreContext {
   readonly writtenAtMs: number;
-  /** Time without evaluations since then, ms. It does not count towards `for`. */
+  /** The time without evaluations since `writtenAtMs`, in ms. It doesn't count toward `for`. */
   readonly unevaluatedMs: number;
-  /** Labels that series may have in addition to those of alerts. */
+  /** The external labels, which remote write may have added to the series and which must be removed again. */
   readonly externalLabels: Labels;
 }
 
@@ -52,7 +53,7 @@ function ownLabels(labels: Labels, external: Labels): Labels {
   );
 }
 
-/** Labels with templates may have any value. */
+/** Returns whether an alert's name and labels match the rule. A label whose value is a template matches any value. */
 function isOfRule({ name, labels, labelTemplates }: AlertingRule, alert: Labels): boolean {
   if (alert['alertname'] !== name) return false;
   return labelTemplates.every(([label, template]) => {

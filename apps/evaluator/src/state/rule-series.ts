@@ -10,6 +10,7 @@ export type RecordedSeries = ReadonlyMap<string, Labels>;
 
 export const NO_SERIES: RecordedSeries = new Map();
 
+/** The outcome of evaluating a recording rule: its current series, and the samples to write. */
 export interface Recording {
   readonly series: RecordedSeries;
   /** Whether series appeared or ended, which must be saved. */
@@ -20,11 +21,12 @@ export interface Recording {
   readonly error: string | null;
 }
 
+/** The time and conditions under which a recording rule's result is turned into samples. */
 export interface RecordContext {
   readonly atMs: number;
   /** Maximum number of series; 0 is unlimited. */
   readonly limit: number;
-  /** If false, missing series may still exist and do not end. */
+  /** False if the query result is partial. Series that are missing from it then get no stale marker. */
   readonly isComplete: boolean;
 }
 
@@ -77,7 +79,7 @@ function recordedLabels(rule: RecordingRule, given: Labels): Labels {
 interface SeriesLabels {
   pending: Labels | null;
   firing: Labels | null;
-  /** The value is the start of the alert in seconds, so that `for` can be restored from it. */
+  /** The labels of `ALERTS_FOR_STATE`, whose value is when the alert became active, so that `for` can be restored. */
   forState: Labels | null;
 }
 

@@ -11,8 +11,8 @@ import { decodeRule, encodeRuleState } from './rule-state-codec';
 import type { StoredGroup } from './rule-state.store';
 
 /**
- * Decodes the entry of a rule group. `pairs` has the ID and the state of each rule. Evaluators check these texts when
- * they load them.
+ * Decodes a rule group's entry in a backup. `pairs` alternates between a rule's ID and its serialized state. The states
+ * aren't validated here, because evaluators validate them on loading.
  */
 export const RULE_STATE_ENTRIES = {
   'rule-group': ([groupId = '', evaluationTime, summary = '', ...pairs]: readonly string[]) => {
@@ -43,12 +43,13 @@ async function* readGroupsInRedis({ redis, keys, clock }: RedisBackend): AsyncGe
 }
 
 /**
- * Returns the function that writes rule groups into an empty state.
+ * Returns the function that restores rule groups from a backup into an empty store.
  *
- * The groups are not scheduled. If the rule files have another path on the new machine, the old groups would otherwise
- * count as removed, and their alerts would resolve.
+ * The restored groups aren't scheduled for evaluation. If they were, and the rule files had another path on the new
+ * machine, the old groups would count as removed and their alerts would resolve.
  *
- * Firing alerts get `restartAtMs` (epoch ms) as their start, so that they count as new. If it is null, they keep theirs.
+ * Firing alerts get `restartAtMs` (epoch ms) as their start time, so that they count as new. If `restartAtMs` is null,
+ * they keep their original start time.
  */
 export function createRuleStateWriters(
   backend: Backend,
@@ -74,8 +75,8 @@ export function createRuleStateWriters(
 /**
  * Returns a stored rule whose firing alerts start at `firedAtMs`.
  *
- * An alert may have resolved after the snapshot and be firing again, and the evaluator cannot see that. With its old
- * start, the notifier would take it for the occurrence that was already notified and acknowledged, and page no one.
+ * An alert may have resolved after the backup and be firing again, which the evaluator can't know. If the alert kept
+ * its old start time, the notifier would mistake it for the one that was already acknowledged, and page no one.
  */
 function restartFiringAlerts(stored: string, firedAtMs: number): string {
   let alerts: Map<string, TrackedAlert>;
@@ -88,6 +89,6 @@ function restartFiringAlerts(stored: string, firedAtMs: number): string {
   for (const [key, alert] of alerts) {
     if (alert.state.phase === 'firing') alerts.set(key, { ...alert, state: { ...alert.state, firedAtMs } });
   }
-  // Series and the times of sending are stored without alerts, and encoding would drop them.
+  // Leave rows without alerts unchanged. They hold recorded series or last-sent times, which re-encoding would drop.
   return alerts.size === 0 ? stored : encodeRuleState(alerts);
 }

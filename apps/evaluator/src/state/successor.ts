@@ -4,7 +4,7 @@ import type { RuleGroup } from '../rules/rule-group';
 import { isActive, type RuleAlerts } from './alert-state';
 import { type GroupSummary, getRuleHealth } from './rule-state-codec';
 
-/** Alerts whose labels have the same names, apart from those of their rules. */
+/** The alerts whose query results had the same label names, indexed by the values of those labels. */
 interface SameNames {
   readonly names: readonly string[];
   readonly byValues: Map<string, Labels[]>;
@@ -12,7 +12,7 @@ interface SameNames {
 
 /** An index of new alerts, for finding the one that replaces an old alert after its rule's labels were edited. */
 export class Successors {
-  /** By the names of these labels. Thousands of alerts have only a few different sets of names. */
+  /** The alerts, grouped by the label names of their query results. Even thousands of alerts form only a few groups. */
   private readonly byNames = new Map<string, SameNames>();
 
   /** Adds an alert. `seriesLabels` names the labels that come from the query result rather than from the rule. */
@@ -61,7 +61,10 @@ export function wasRelabelled(
   return rules.some(({ id, kind, name }) => kind === 'alerting' && name === alertname && !getRuleHealth(summary, id));
 }
 
-/** Indexes the alerts that became active since a rule went missing, because a relabeled rule starts with new alerts. */
+/**
+ * Indexes the alerts that may replace those of a rule whose labels were edited. The edited rule starts with new alerts,
+ * so only alerts that became active since `missingSinceMs`, when the old rule disappeared, are included.
+ */
 export function indexSuccessors(
   { rules }: Pick<RuleGroup, 'rules'>,
   states: ReadonlyMap<string, RuleAlerts>,

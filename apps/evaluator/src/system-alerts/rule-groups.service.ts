@@ -4,6 +4,7 @@ import { DatasourceService } from '../datasource/datasource.service';
 import type { RuleGroup } from '../rules/rule-group';
 import { type SystemAlertName, createSystemGroup } from './system-rules';
 
+/** The options for the built-in alerts that report problems with rules (`--rules.system-alerts`). */
 export abstract class SystemAlertOptions {
   /** The built-in alerts about rules that are turned on. Defaults to none. */
   abstract readonly systemAlerts?: readonly SystemAlertName[];

@@ -7,7 +7,7 @@ import type { GroupStatesService } from '../state/group-states.service';
 import { SYSTEM_SERIES_NAMES } from './system-rules';
 import { type KnownGroup, computeSystemSeries } from './system-series';
 
-/** The datasource of system alerts: returns built-in series about all other rules. */
+/** The datasource that the built-in alerts query. It computes its series from the health of the configured rules. */
 export class SystemDatasource implements Datasource {
   /** When this instance first loaded each group, by group ID. */
   private since: ReadonlyMap<string, number> = new Map();
@@ -48,7 +48,7 @@ export class SystemDatasource implements Datasource {
     }));
   }
 
-  /** A group that a reload adds is not late before its first evaluation. */
+  /** Records when each group was first loaded, so that a newly added group isn't reported as not being evaluated. */
   private updateSince(groups: readonly RuleGroup[]): void {
     const nowMs = this.clock.nowMs();
     this.since = new Map(groups.map(({ id }) => [id, this.since.get(id) ?? nowMs]));

@@ -44,11 +44,10 @@ export function computeSystemSeries(
   }
 }
 
-/** If more rules than this fail for the same reason, such as an unavailable datasource, there is one alert for all of
- *  them. */
+/** If more rules than this fail for the same reason, such as an unavailable datasource, they share a single alert. */
 const MAX_SEPARATE = 10;
 
-/** Replaces rules that fail for a common reason by one sample. Its value is their number. */
+/** Replaces the samples of rules that fail for a common reason with one sample, whose value is the count of rules. */
 function combineCommonReasons(samples: readonly Sample[]): Sample[] {
   const byReason = Map.groupBy(samples, ({ labels }) => labels['reason'] ?? '');
   const [most] = [...byReason]
@@ -59,7 +58,7 @@ function combineCommonReasons(samples: readonly Sample[]): Sample[] {
   return [...separate, { labels: { reason: most[0] }, value: samples.length - separate.length }];
 }
 
-/** These problems have an alert of their own, or are known from the configuration. */
+/** These problems don't trigger `TocsinRuleFailing`, because they have their own alert or follow from the setup. */
 const NOT_FAILING: readonly RuleProblem[] = ['limit', 'query-failed', 'no-remote-write'];
 
 function has(problem: RuleProblem): (health: RuleHealth) => boolean {
@@ -96,8 +95,10 @@ function samplesOfGroups(groups: readonly KnownGroup[], isAffected: (group: Know
   return groups.filter(isAffected).map(({ group }) => ({ labels: { rule_group: groupKey(group) }, value: 1 }));
 }
 
-/** Labels of the rule, so that the alert is routed like its own alerts. Templates are left out, because there is no
- *  result to expand them with. */
+/**
+ * Returns a rule's labels, so that a built-in alert about the rule is routed like the rule's own alerts. Labels with
+ * templates are left out, because there is no query result to expand them with.
+ */
 function ownLabels(rule: Rule): Labels {
   if (rule.kind === 'recording') return rule.labels;
   return createLabels(rule.labelTemplates.flatMap(([name, text]) => (typeof text === 'string' ? [[name, text]] : [])));

@@ -10,6 +10,7 @@ import { anEvaluator, type EvaluatorParts } from './an-evaluator';
 const MINUTE_MS = 60_000;
 const NEVER = new AbortController().signal;
 
+/** A test scenario for `playSeries`: the input series, and the rule groups to evaluate each minute. */
 export interface Play extends Pick<EvaluatorParts, 'onNoData' | 'relabelConfigs' | 'externalLabels' | 'scrapePools'> {
   /** In the notation of rule tests, with a value for each minute: `mem{instance="a"} 90x5 stale`. */
   readonly series: readonly string[];
@@ -17,7 +18,7 @@ export interface Play extends Pick<EvaluatorParts, 'onNoData' | 'relabelConfigs'
   readonly groupsAt: (minute: number) => readonly RuleGroup[];
   /** The last minute. */
   readonly until: number;
-  /** Lets the datasource misbehave. */
+  /** Wraps the datasource, so that a test can inject failures or delays. */
   readonly through?: (datasource: SeriesDatasource) => Datasource;
 }
 

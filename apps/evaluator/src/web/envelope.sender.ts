@@ -20,7 +20,10 @@ const MIN_GZIP_BYTES = 4_096;
 /** Browsers may read the responses from any origin, as with Prometheus. */
 export const JSON_HEADERS = { 'Content-Type': 'application/json', 'Access-Control-Allow-Origin': '*' };
 
-/** Sets the headers and returns the body. For a string, Fastify would add a charset to the content type. */
+/**
+ * Sets the headers of a Prometheus API response, and returns its body, gzipped if it is large. The body is never a
+ * string, because Fastify would then add a charset to the content type.
+ */
 export function encodeEnvelope(reply: FastifyReply, envelope: PrometheusResponse<unknown>): Buffer | Gzip {
   const body = Buffer.from(JSON.stringify(envelope));
   void reply.headers(JSON_HEADERS);
@@ -38,7 +41,7 @@ export function sendError(reply: FastifyReply, { type, message }: PrometheusErro
 export function closedSignal({ raw }: FastifyReply): AbortSignal {
   const closed = new AbortController();
   raw.once('close', () => {
-    // An abort creates an error, which would add about 5% to the time of every response.
+    // Don't abort after a complete response: aborting creates an error object, which adds about 5% to response times.
     if (!raw.writableFinished) closed.abort();
   });
   return closed.signal;

@@ -13,6 +13,7 @@ export const METRICS_INPUT = [
   'api/v1/push',
 ];
 
+/** Returns whether a request path is one of the endpoints that accept pushed metrics or remote writes. */
 export function isMetricsInput(path: string): boolean {
   return METRICS_INPUT.some((one) =>
     one.endsWith('*') ? path.startsWith(`/${one.slice(0, -1)}`) : path === `/${one}`,

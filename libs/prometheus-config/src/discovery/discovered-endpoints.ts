@@ -18,6 +18,7 @@ export interface DiscoveredEndpoints {
   readonly problems: readonly string[];
 }
 
+/** The settings of an `alerting.alertmanagers` entry that turn a discovered target into a URL. */
 export interface EndpointOptions {
   readonly scheme: string;
   readonly alertsPath: string;
@@ -62,7 +63,7 @@ export function describeInvalidAddress(address: string, pathSetting = 'path_pref
   const invalid = `${quote(hideUrlSecrets(address))} is not a valid hostname: write`;
   if (url === null || url.host === '')
     return describeNumericHost(`http://${address}`) ?? `${invalid} one HOST:PORT for each target`;
-  // A URL leaves out the usual port of its scheme, which need not be the scheme of the job.
+  // `URL` drops a default port such as 80 or 443. Put it back, because the job may use a different scheme.
   const port = url.port === '' ? (/:(?:80|443)(?=[/?#]|$)/.exec(address)?.[0] ?? '') : '';
   const settings = [
     `targets: ['${url.host}${port}']`,

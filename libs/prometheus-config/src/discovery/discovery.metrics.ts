@@ -11,7 +11,7 @@ export const discoveryMetrics = {
   ),
 } as const;
 
-/** Part of a configuration that uses service discovery. */
+/** One use of a service discovery mechanism, such as by a scrape job. Its fields are the failure metric's labels. */
 export interface DiscoveryUse {
   readonly mechanism: Discovery['kind'];
   /** The value of the `config` label, such as a job name. */
@@ -27,7 +27,7 @@ export class DiscoveryMetrics {
     this.metrics = registerMetrics(registry, discoveryMetrics);
   }
 
-  /** Creates the series of these uses, and removes all others. */
+  /** Initializes a failure counter for each mechanism and configuration in `uses`, and removes all other counters. */
   configured(uses: readonly DiscoveryUse[]): void {
     const isSame = (a: DiscoveryUse, b: DiscoveryUse) => a.config === b.config && a.mechanism === b.mechanism;
     const gone = this.uses.filter((before) => !uses.some((use) => isSame(before, use)));

@@ -105,6 +105,7 @@ export const discoveryFields = {
   dns_sd_configs: withDefault(list(dnsDiscovery), []),
 };
 
+/** Returns all sources of targets in a scrape or Alertmanager configuration: static, file, HTTP, and DNS. */
 export function listDiscoveries(raw: {
   [Name in keyof typeof discoveryFields]: Decoded<(typeof discoveryFields)[Name]>;
 }) {
@@ -121,7 +122,8 @@ const UNKNOWN = [
 ].map((name) => `${name}_sd_configs`);
 
 /**
- * Returns the fields for the unsupported mechanisms. They decode to warnings, which `collectDiscoveryWarnings` gathers.
+ * Returns decoders for the `…_sd_configs` fields that Tocsin doesn't support. Each decodes to a warning, which
+ * `collectDiscoveryWarnings` gathers.
  */
 export function unknownDiscoveries(consequence?: string): object {
   return Object.fromEntries(UNKNOWN.map((name) => [name, unsupported(name, consequence)]));

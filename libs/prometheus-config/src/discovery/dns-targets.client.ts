@@ -24,7 +24,7 @@ export class DnsTargets implements TargetSource {
 
   async find(): Promise<readonly TargetGroup[]> {
     const resolver = parseResolverConfig(await readFile('/etc/resolv.conf', 'utf8').catch(() => ''));
-    // A resolver reads the name servers only when it is created.
+    // Create a new resolver each time, because a resolver reads the list of name servers only when it is created.
     const lookup = (this.lookup = this.open());
     const { names } = this.discovery;
     const found = await Promise.all(names.map((name) => this.findOne(name, namesToTry(name, resolver), lookup)));
@@ -113,7 +113,7 @@ export function parseResolverConfig(text: string): ResolverConfig {
   let dots = 1;
   for (const line of text.split('\n')) {
     const [keyword, ...values] = line.trim().split(/\s+/);
-    // The last one applies.
+    // If there are several `search` or `domain` lines, the last line wins.
     if (keyword === 'search' || keyword === 'domain') search = values;
     if (keyword !== 'options') continue;
     const option = values.map((value) => /^ndots:(\d+)$/.exec(value)?.[1]).find((value) => value !== undefined);

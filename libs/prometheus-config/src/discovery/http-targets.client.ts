@@ -12,7 +12,7 @@ const MAX_BODY_BYTES = 64 * 1024 * 1024;
 export class HttpTargets implements TargetSource {
   hasFailed = false;
   private known: readonly TargetGroup[] = [];
-  /** Created on the first request at which its TLS files are readable. */
+  /** Created lazily, so that an unreadable TLS file fails only the current refresh and is retried at the next. */
   private client: HttpClient | null = null;
   private readonly failure: FailureLog;
   private readonly stopping = new AbortController();

@@ -10,7 +10,7 @@ import type { Discovery, TargetGroup, TargetSource } from './target-group';
 /** Changes of files within this time are handled together, in milliseconds. */
 const BATCH_MS = 100;
 
-/** Keeps the targets of discoveries up to date, and reports changes. */
+/** Runs file, HTTP, and DNS service discovery, and calls `onChange` whenever the discovered targets change. */
 export class TargetDiscoveryService {
   private followed: ReadonlyMap<string, FollowedTargets> = new Map();
   /** The configurations that use each discovery, under the same keys as `followed`. */
@@ -24,7 +24,10 @@ export class TargetDiscoveryService {
     private readonly open: typeof openSource = openSource,
   ) {}
 
-  /** Replaces the discoveries, keyed by their `config` label in metrics. Unchanged ones keep their targets. */
+  /**
+   * Replaces the service discovery configurations, which are keyed by their `config` label in metrics. A configuration
+   * that hasn't changed keeps its targets.
+   */
   follow(byConfig: ReadonlyMap<string, readonly Discovery[]>): void {
     const before = this.followed;
     const after = new Map<string, FollowedTargets>();

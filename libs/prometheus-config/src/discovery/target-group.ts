@@ -32,7 +32,7 @@ export interface HttpDiscovery {
   /** Defaults to 1 minute. It is also the request timeout. */
   readonly refreshIntervalMs: number;
   readonly http: HttpConfig;
-  /** Changes with any setting, secrets included. */
+  /** A hash of all the entry's settings, including secrets, which tells a reload whether the entry has changed. */
   readonly revision: string;
 }
 
