@@ -81,14 +81,14 @@ export const NOTIFICATIONS: readonly Situation[] = [
     answer: 'Not notified: silenced until it resolves, 2026-01-12 12:00 at the latest, by jane: "moving eu1".',
   },
   {
-    what: 'Another alert inhibits it',
+    what: 'The alert is inhibited by another alert',
     config: { sections: inhibition },
     steps: [fires({ alertname: 'HostDown', instance: 'db1' }), fires(), passes('1m')],
     state: 'suppressed',
     answer: 'Not notified: inhibited while HostDown fires (rule host-down, same instance="db1").',
   },
   {
-    what: 'An alert of the same name inhibits it',
+    what: 'The alert is inhibited by another alert of the same name',
     config: { sections: inhibition.replace('HostDown', 'DiskFull", severity="critical') },
     steps: [fires({ ...LABELS, severity: 'critical' }), fires(), passes('1m')],
     state: 'suppressed',
@@ -103,7 +103,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     answer: 'Not notified: muted by time interval lunch until 14:00 UTC (15:00 in Europe/Berlin, 1h59m).',
   },
   {
-    what: 'Its route is active only at other times',
+    what: 'The alert fires outside the `active_time_intervals` of its route',
     config: { route: 'routes: [{ receiver: team, active_time_intervals: [office-hours] }]', sections: intervals },
     steps: [fires(), passes('1m')],
     state: 'suppressed',
@@ -126,7 +126,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
       'Notified at 12:00:30, but only with a fallback message. Nothing has changed; next repeat at 16:05:30 (repeat_interval 4h).<br>`template: :1:3: executing "" at <index .Alerts 7>: error calling index: index out of range: 7`',
   },
   {
-    what: 'The alert was silenced until it resolved, before any notification',
+    what: 'The alert got an "Until resolved" silence before any notification, and then resolved',
     steps: [fires(), isSilencedUntilResolved, passes('2m'), resolves, passes('5s')],
     state: 'suppressed',
     answer: 'Not notified: it resolved at 12:02 while it was silenced by jane: moving eu1.',
@@ -138,7 +138,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     answer: 'Not delivered: 2 attempts failed. Next attempt at 12:01:50.<br>`unexpected status code 500`',
   },
   {
-    what: 'Every attempt failed until the deadline',
+    what: 'Every attempt failed until the time for retries ran out',
     config: { webhook: 'delivery: { retry_for: 10s }' },
     steps: [receiverBehaves({ kind: 'status', status: 500, retryAfter: 8 }), fires(), passes('1m')],
     state: 'failing',
@@ -154,7 +154,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
       'Not delivered: failed at 12:03:46 after 2 attempts. 3 earlier notifications failed since 12:00:46. Next notification at 12:04:30 (group_interval 1m).<br>`unexpected status code 500`',
   },
   {
-    what: 'The last attempt before the deadline failed',
+    what: 'The receiver keeps failing, and there is no time for a retry before the next notification',
     config: { route: 'group_interval: 1m' },
     steps: [receiverBehaves({ kind: 'status', status: 500, retryAfter: 40 }), fires(), passes('4m')],
     state: 'failing',
@@ -208,7 +208,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
       'Notified at 12:00:30, but the next notification is not delivered: failed at 12:05:30 after 1 attempt. Next notification at 12:10:30 (group_interval 5m).<br>`unexpected status code 404`',
   },
   {
-    what: 'The receiver set a `Retry-After` that is past the deadline',
+    what: 'The receiver set a `Retry-After` that ends after the time for retries runs out',
     config: { route: 'group_by: [alertname]', webhook: 'delivery: { retry_for: 10s }' },
     steps: [
       receiverBehaves({ kind: 'status', status: 503, retryAfter: 120 }),
@@ -275,7 +275,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     answer: 'Notified, but not that it resolved at 12:01: silenced until 14:01 (1h55m) by jane: "moving eu1".',
   },
   {
-    what: 'The alert was silenced until it resolved',
+    what: 'After its notification, the alert got an "Until resolved" silence, and then resolved',
     config: { route: 'resolved_wait: 0s' },
     steps: [fires(), passes('1m'), isSilencedUntilResolved, passes('1m'), resolves, passes('5s')],
     state: 'notified',
@@ -327,7 +327,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     answer: 'Not sent: the receiver nobody has no integrations.',
   },
   {
-    what: 'Its route is active only at other times, and you ask about such a time (`--at`)',
+    what: 'The route is inactive now, and you ask about a later time (`--at`) at which it is active',
     config: { route: 'routes: [{ receiver: team, active_time_intervals: [office-hours] }]', sections: intervals },
     steps: [fires(), passes('1m')],
     at: '2026-01-06T10:00:00Z',
