@@ -9,14 +9,15 @@ import type { OutgoingContext } from '../receivers/sending/sender';
 import type { NotifierConfig } from './notifier-config';
 import { applyPageLayout } from './page-layout';
 
-/** An integration cannot be built, for example because a certificate file is missing. */
+/** The error code for an integration that can't be built, for example because a certificate file is missing. */
 const RECEIVER_UNUSABLE = 'receivers.unusable';
 
 /**
- * Builds the integrations of all receivers. Throws if one that a route or an escalation policy uses cannot be built; the
- * message lists all of them.
+ * Builds the integrations of all receivers. Throws if an integration that a route, escalation policy, or schedule uses
+ * can't be built; the message lists every such integration.
  *
- * Unused receivers are built, too, so that they can be tested. Alertmanager ignores them, so errors there do not stop the start.
+ * Unused receivers are built, too, so that users can send test notifications to them. Their errors don't prevent
+ * startup, because Alertmanager ignores unused receivers.
  */
 export async function buildIntegrations(
   config: NotifierConfig,

@@ -27,7 +27,7 @@ interface ValidConfig {
   readonly document: YamlDocument;
   /** Warnings about valid settings, such as matchers that the classic syntax reads differently. */
   readonly warnings: readonly YamlFinding[];
-  /** The errors that `ignoresConflicts` let pass. `file` does not contain their settings. */
+  /** The errors that were tolerated because of the `ignoresConflicts` option. `file` omits the affected settings. */
   readonly ignored: readonly LintFinding[];
 }
 
@@ -37,6 +37,7 @@ interface InvalidConfig {
   readonly findings: readonly YamlFinding[];
 }
 
+/** The result of `checkConfig`: the decoded configuration with its lint warnings, or all of its errors. */
 export type CheckedConfig = (ValidConfig & { readonly lint: readonly LintFinding[] }) | InvalidConfig;
 
 /**
@@ -61,14 +62,20 @@ export function* checkConfig(text: string, matcherMode: MatcherMode, form: Confi
 
 /** The options for parsing a configuration text, including which other files `withFiles` appended to it. */
 export interface ConfigForm {
-  /** Names of the other files, as `inFile` returns them. See `addExtensions` and `addOnCall`. Default: none. */
+  /**
+   * The names of the appended extensions file and on-call file, as `inFile` reports them. Default: none. See
+   * `addExtensions` and `addOnCall`.
+   */
   readonly extensionsFile?: string | null;
   readonly onCallFile?: string | null;
   /** The values for references such as `${NAME}`. If null, the references are treated as ordinary text. */
   readonly variables?: Variables | null;
-  /** Whether to leave out the settings that are ignorable (see `ConfigError`) instead of failing. Default false. */
+  /**
+   * Whether to drop settings of the on-call file or extensions that conflict with `alertmanager.yml`, instead of
+   * failing. Defaults to false. See `ConfigError`.
+   */
   readonly ignoresConflicts?: boolean;
-  /** See `ParseOptions`. */
+  /** Maps a position in the combined text back to its original file and line. See `ParseOptions`. */
   readonly inFile?: ParseOptions['inFile'];
 }
 
@@ -97,8 +104,8 @@ export function* decodeConfig(
 }
 
 /**
- * Returns the YAML document of an appended file, ignoring empty ones such as after a trailing `---`. A second document
- * is an error, because it would be ignored and the people in it would never be paged.
+ * Returns the YAML document of an appended file, skipping empty documents such as after a trailing `---`. A second
+ * document in the file is an error, because Tocsin would ignore it and never page the people that it defines.
  */
 function findDocument(
   file: string | null,
@@ -140,7 +147,7 @@ function* readDocuments(
 ): Sliced<ValidConfig | InvalidConfig> {
   const documents = [document, extensions, onCall].filter((one) => one !== null);
   const ofVariables = variables === null ? [] : documents.flatMap((one) => replaceVariables(one, variables));
-  // The extensions can add settings to the receivers of people.
+  // Merge the on-call file first, because the extensions can add settings to the receivers that it creates for people.
   const misplaced = [
     ...(onCall === null ? [] : addOnCall(document, onCall)),
     ...(extensions === null ? [] : addExtensions(document, extensions, matcherMode)),

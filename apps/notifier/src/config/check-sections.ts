@@ -51,7 +51,8 @@ const exclusive = Object.keys(getFieldDecoders(globalConfig)).filter(
 );
 
 /**
- * Returns whether `slack_api_url` only repeats the app's URL, which is allowed. A redacted URL gets the same treatment.
+ * Returns whether `slack_api_url` is the same as `slack_app_url`, in which case it may be set together with an app
+ * token. The placeholder for a redacted URL is accepted, too.
  */
 function isSlackAppUrl(url: string, appUrl: string): boolean {
   return url !== '' && (url === HIDDEN || url === (appUrl || NEWER_DEFAULTS.slack_app_url));
@@ -88,7 +89,7 @@ class SectionChecks {
       if (a && b) this.report(place, `at most one of ${names} must be configured`);
     };
     for (const key of exclusive) {
-      // The extensions can add it to the section of the main file.
+      // Report the error at the `_file` setting, which may come from the extensions file instead of the main file.
       const place = this.document.at(global, `${key}_file`);
       pair(value(key) !== '', value(`${key}_file`) !== '', `${key} & ${key}_file`, place);
     }
@@ -219,8 +220,10 @@ class SectionChecks {
 
 const sections = object({ global: globalConfig, receivers: withDefault(list(receiver), []) });
 
-/** Finds integrations that are incomplete even with the settings they inherit from `global`. Entries with other errors are
- *  skipped, and all entries if `global` has errors. */
+/**
+ * Finds integrations that lack required settings even after inheriting from `global`. Integrations that failed to
+ * decode are skipped. If `global` itself has errors, nothing is checked.
+ */
 function checkReceivers(decoding: DecodeContext, people: readonly string[]): YamlFinding[] {
   const { document } = decoding;
   const context = decoding.again();

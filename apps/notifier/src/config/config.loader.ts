@@ -33,11 +33,15 @@ export interface ConfigOptions extends ConfigForm {
   readonly editConfig?: (text: string) => string;
   /** Whether the file will be deployed on another machine, so that the files it refers to may be missing here. */
   readonly isForOtherMachine?: boolean;
-  /** Whether the text is only part of a configuration, so that it may use templates defined elsewhere. */
+  /**
+   * Whether the text is only a fragment of a configuration, such as an `AlertmanagerConfig` resource. A fragment may
+   * use templates that are defined elsewhere.
+   */
   readonly isPart?: boolean;
   /**
-   * The files that are deployed together with the configuration, by name. They provide its templates, and its on-call
-   * file and extensions unless the options name those. Default: none.
+   * The contents of the files that are deployed next to the configuration, such as other keys of a Kubernetes Secret,
+   * by name. Template files are looked up here, as are the on-call file and the extensions file unless other options
+   * name them. Default: none.
    */
   readonly siblings?: ReadonlyMap<string, string>;
 }
@@ -80,7 +84,7 @@ export async function readConfig(text: string, directory: string, options: Confi
   return readTexts(editConfig(withFiles(text, added)), directory, { ...options, extensionsFile, onCallFile, inFile });
 }
 
-/** A configuration in a file. */
+/** One of the configurations found in a file. A file of Kubernetes manifests can contain several. */
 export interface ConfigInFile {
   /** The name of the Kubernetes resource that contains the configuration. Empty for a plain `alertmanager.yml`. */
   readonly name: string;
@@ -131,7 +135,7 @@ async function readTexts(text: string, directory: string, options: ConfigOptions
   const config = compileConfig(file, effective, checked.lint, opened.templates, opened.files);
   const nowMs = Date.now();
   for (const schedule of config.schedules) {
-    // The first lookup counts through years of shifts, so do it now instead of during a flush.
+    // The first lookup of a shift iterates over years of shifts. Do it now, so that it doesn't delay a notification.
     findShift(schedule, nowMs);
     await pause();
   }
@@ -151,14 +155,14 @@ async function readTexts(text: string, directory: string, options: ConfigOptions
 }
 
 function usesHandlebars({ global, receivers, people }: ConfigFile): boolean {
-  // Email pages use a Handlebars layout; see `applyPageLayout`.
+  // Emails to people from the on-call file use a Handlebars layout; see `applyPageLayout`.
   if (receivers.some(({ name, entries }) => entries.email.length > 0 && people.includes(name))) return true;
   return [global.template_language, ...receivers.map(({ templateLanguage }) => templateLanguage)].includes(
     'handlebars',
   );
 }
 
-/** A file with further settings, beside `alertmanager.yml`. */
+/** The name and text of a file that adds settings to `alertmanager.yml`: the on-call file or the extensions file. */
 export interface AddedFile {
   readonly file: string;
   readonly text: string;

@@ -33,7 +33,10 @@ interface BuiltConfig {
   readonly integrations: IntegrationRegistry;
 }
 
-/** The configuration that was read at the start. A provider that injects it is created only if the configuration is valid. */
+/**
+ * The configuration that was read at the start. A provider that injects it is created only if the configuration is
+ * valid.
+ */
 export class InitialConfig {
   constructor(private built: BuiltConfig | null) {}
 

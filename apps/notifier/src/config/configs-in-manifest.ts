@@ -40,10 +40,13 @@ function isConfig(key: string, text: string): boolean {
   return /^alertmanager.*\.ya?ml(?:\.gz)?$/.test(key) || /^["']?route["']?:/m.test(text);
 }
 
-/** The placeholder for values from Secrets and `global`. It is the only URL that Slack's `update_message` accepts. */
+/**
+ * The placeholder for values that the manifest doesn't contain, such as those in Secrets. It is Slack's
+ * `chat.postMessage` URL, because validation of `update_message` rejects any other value.
+ */
 const UNKNOWN = POST_MESSAGE;
 
-/** Placeholder `global` settings. The real ones are in another resource, so Tocsin assumes that they exist. */
+/** Placeholder `global` settings. The real settings are in another resource, so Tocsin assumes that they exist. */
 const GLOBAL = {
   slack_api_url: UNKNOWN,
   smtp_smarthost: 'mail.example.com:587',
@@ -58,8 +61,9 @@ const GLOBAL = {
 };
 
 /**
- * Turns an `AlertmanagerConfig` of prometheus-operator into an `alertmanager.yml`, as the operator does: routes and inhibition rules
- * apply to the namespace of the resource, and names begin with those of namespace and resource.
+ * Converts a prometheus-operator `AlertmanagerConfig` to an `alertmanager.yml`, as the operator does. Routes and
+ * inhibition rules are limited to the resource's namespace, and the names of receivers and time intervals get the
+ * prefix `<namespace>/<resource name>/`.
  *
  * Source: `pkg/alertmanager/amcfg.go` of prometheus-operator, for v1alpha1 and v1beta1.
  */
@@ -116,7 +120,9 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
 /** Renames that apply only if the section has no field with the original name, as in PagerDuty links and Discord. */
 const NAMES_IN_PLACES: Readonly<Record<string, string>> = { alt: 'text', apiURL: 'webhook_url' };
 
-/** The TLS references that the operator writes to files. The conversion skips them, because it can't check them. */
+/**
+ * The TLS settings that refer to Secrets or ConfigMaps. The conversion skips them, because it can't read their values.
+ */
 const TLS_FILES: ReadonlySet<string> = new Set(['ca', 'cert', 'keySecret']);
 
 /** Matches the paths of receiver and time interval names, which get the resource's prefix. */
@@ -155,7 +161,8 @@ class Conversion {
       const isText = shape?.kind !== 'object' && shape?.kind !== 'map';
       if (isText) return { offset, scalar: this.textOf(place, path) };
       const map = { offset, entries: this.entries(place, shape, path) };
-      // Resources cannot name a time zone.
+      // An `AlertmanagerConfig` can't specify a time zone, so set UTC to avoid the lint warning about a missing
+      // location.
       return path.endsWith('time_intervals.time_intervals')
         ? withEntries(map, { location: toPlacedValue('UTC', offset) })
         : map;

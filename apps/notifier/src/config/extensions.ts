@@ -65,8 +65,9 @@ class Merge {
   }
 
   /**
-   * Applies a map of settings to all integrations of a kind. A list adds new integrations, but only of Tocsin's own
-   * kinds.
+   * Merges a `<kind>_configs` setting from the extensions file into a receiver. A map adds its settings to all of the
+   * receiver's integrations of that kind. A list adds new integrations, which is only allowed for kinds that
+   * Alertmanager doesn't have.
    */
   private addIntegrations(receiver: YamlLocation, setting: Pair, settings: YamlLocation | undefined): void {
     const key = getKeyName(setting);
@@ -137,7 +138,10 @@ class Merge {
     }
   }
 
-  /** Reports a setting that does not fit the main file, and that was therefore not added. */
+  /**
+   * Reports a setting that was skipped because it conflicts with `alertmanager.yml`. A server can run despite this
+   * error.
+   */
   private reportIgnorable(place: YamlLocation, message: string): void {
     this.findings.push({ ...this.main.position(place.offset), path: place.path, message, isIgnorable: true });
   }

@@ -7,8 +7,9 @@ import type { ConfigFile } from './notifier-config.schema';
 /**
  * An error in a configuration.
  *
- * `alertmanager.yml` often has other owners than the on-call file and the extensions: prometheus-operator generates it
- * from the resources of many teams. A team that removes its receiver must not stop the notifications of the others.
+ * Some errors are ignorable, because `alertmanager.yml` often has different owners than the on-call file and the
+ * extensions file. For example, prometheus-operator generates it from many teams' resources. If one team removes a
+ * receiver that the on-call file refers to, the other teams must still get their notifications.
  */
 export interface ConfigError extends YamlFinding {
   /** Whether the setting only conflicts with `alertmanager.yml`, so that a server can run without it. Default false. */
@@ -18,8 +19,9 @@ export interface ConfigError extends YamlFinding {
 /**
  * Removes the references to receivers and time intervals that the configuration does not define.
  *
- * Each removal errs on the side of notifying: a step without recipients gives its time to the next step, a receiver
- * without steps is notified as if it had no policy, and a missing time interval never mutes anything.
+ * Each removal errs on the side of notifying. If an escalation step loses all its recipients, the next step runs in its
+ * place. If a policy loses all its steps, its receiver is notified as if it had no policy. A missing time interval
+ * never mutes anything.
  */
 export function dropMissingReferences(file: ConfigFile): ConfigFile {
   const receivers = new Set(file.receivers.map(({ name }) => name));

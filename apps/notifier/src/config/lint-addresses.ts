@@ -14,8 +14,8 @@ import type { TemplateLanguage, TemplateLibrary } from '../receivers/templates/t
 import type { LintCode, LintFinding, NotifierConfig } from './notifier-config';
 
 /**
- * Finds email addresses and webhook URLs that can't work. It checks a template only if it renders the same for all
- * alerts.
+ * Finds email addresses and webhook URLs that can't work. A templated address is checked only if it renders to the same
+ * text for all alerts.
  */
 export function lintAddresses(
   { receivers, templates, templateFiles }: Pick<NotifierConfig, 'receivers' | 'templates' | 'templateFiles'>,
@@ -29,7 +29,7 @@ export function lintAddresses(
       const entry = ['receivers', at, toSectionKey(integration.kind), integration.index];
       for (const { code, field, message } of findProblems(integration, known)) {
         const path = findPath(document, entry, field, integration.kind === 'email' ? 'smtp' : integration.kind);
-        // Several integrations can inherit the same value.
+        // Deduplicate the findings, because several integrations can inherit the same invalid value from `global`.
         findings.set(JSON.stringify([path, message]), { ...document.finding(path, message), code });
       }
     }
@@ -85,7 +85,9 @@ function wrongService(text: string, key: string, services: WrongServices): Probl
   return advice === undefined ? [] : [{ code: 'address-invalid', field: [key], message: `this URL ${advice}` }];
 }
 
-/** Checks a templated webhook URL; the decoder has checked plain ones. The message omits the URL, which is secret. */
+/**
+ * Checks a templated webhook URL; plain URLs were already checked during decoding. The message omits the secret URL.
+ */
 function findUrlProblems(url: string): Problem[] {
   const begin = isTemplate(url) ? url.slice(0, url.indexOf('{{')) : url;
   const isPossible = isTemplate(url) && (/^https?:\/\//i.test(begin) || 'https://'.startsWith(begin.toLowerCase()));
@@ -119,7 +121,7 @@ function findEmailProblems(config: EmailConfig): Problem[] {
 
 /** Returns what is wrong with an address list. Null if it is valid, or if a template or variable prevents the check. */
 function addressProblem(text: string): string | null {
-  // `findPlaceholders` reports variables.
+  // Skip text with an unexpanded `${NAME}` variable, which `findPlaceholders` reports separately.
   if (isTemplate(text) || text.includes('${')) return null;
   const exact = parseExactly(text);
   if (exact.ok) return null;
@@ -161,7 +163,8 @@ class FixedTexts {
   of(source: string, language: TemplateLanguage, receiver: string): string | null {
     if (!source.includes('{{')) return source;
     const groups = listTypicalGroups(receiver, 'http://notifier.example').map(({ facts }) => facts);
-    // An alert with all labels and annotations that the templates can refer to.
+    // Give a sample alert every label and annotation that the templates could refer to, so that any dependence on
+    // alerts shows up as a different result.
     const labels = Object.fromEntries([...this.ofFiles, ...wordsIn(source)].map((name) => [name, 'any value']));
     const [{ notification }] = groups as [NotificationFacts];
     const alerts = notification.alerts.map((alert) => ({ ...alert, labels, annotations: labels }));

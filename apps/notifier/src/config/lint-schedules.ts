@@ -5,9 +5,9 @@ import { listSchedules } from '../on-call/escalation-text';
 import { formatInZone, findPersonOnCall, type Schedule, listShifts } from '../on-call/schedule';
 import type { LintCode, LintFinding, NotifierConfig } from './notifier-config';
 
-/** Five weeks contain every time interval that repeats weekly or monthly. */
+/** How far ahead to search for gaps. Five weeks cover every time interval that repeats weekly or monthly. */
 const SEARCHED_MS = 5 * 7 * 24 * 3_600_000;
-/** A warning lists this many periods. */
+/** The maximum number of gaps that one warning lists. */
 const MAX_LISTED = 3;
 
 /** Finds unused schedules, and gaps in the next five weeks during which no one is on call. */

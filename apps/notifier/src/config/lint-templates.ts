@@ -9,8 +9,11 @@ import { suggestFunctionFix, redactTemplateError } from '../receivers/templates/
 import type { TemplateForm } from '../receivers/templates/templates';
 import type { LintFinding, NotifierConfig } from './notifier-config';
 
-/** Renders all templates of receivers with typical notifications. An error in a default template has the position of the
- *  integration. `findsUndefined`: whether to report calls of templates that do not exist. */
+/**
+ * Renders every receiver's templates with sample notifications, and reports the templates that fail. An error in a
+ * default template is reported at the position of the integration. If `findsUndefined` is false, calls to undefined
+ * templates aren't reported.
+ */
 export function lintTemplates(config: NotifierConfig, document: YamlDocument, findsUndefined = true): LintFinding[] {
   const findings: LintFinding[] = [];
   const errorOf = errorFinder(config);
@@ -59,7 +62,7 @@ function errorFinder({ templates, templateFiles }: NotifierConfig) {
 
   function findError(template: Template, receiver: Receiver): string | null {
     const { source, form, isSecret } = template;
-    // A file can replace the built-in templates.
+    // Built-in templates don't need a check, unless a template file may have redefined them.
     if (templateFiles.length === 0 && receiver.templateLanguage === 'go' && callsBuiltIn(source)) return null;
     const actions = withoutTexts(template);
     if (actions !== source && errorOf({ ...template, source: actions }, receiver) === null) return null;
@@ -80,7 +83,8 @@ function callsBuiltIn(source: string): boolean {
 }
 
 /**
- * Strips the literal text from a template, keeping its `{{ }}` actions. HTML is kept whole, because its text matters.
+ * Strips the literal text from a template, keeping its `{{ }}` actions. An HTML template is returned unchanged, because
+ * its literal text determines how the actions are escaped.
  */
 function withoutTexts({ source, form }: Template): string {
   return form === 'html' ? source : (source.match(/\{\{.*?(?:\}\}+|$)/gs) ?? [source]).join('\n');

@@ -2,14 +2,15 @@ import type { IntegrationConfig } from '../receivers/integration-kinds';
 import { DEFAULT_EMAIL_HTML, HANDLEBARS_EMAIL_TEXT } from '../receivers/email/email.schema';
 import type { NotifierConfig } from './notifier-config';
 
-/** The Go templates with which users change every email. */
+/** The built-in Go templates that users redefine to customize all of their emails. */
 const EMAIL_TEMPLATES = ['email.default.html', 'email.default.subject', '__subject'];
 
 /**
- * Switches a person's email integration to Tocsin's own layout, which is written in Handlebars, and returns any other integration unchanged.
+ * Switches the email integration of a person from the on-call file to Tocsin's own layout, which is written in
+ * Handlebars. Alertmanager has no on-call pages, so these emails don't need to look like Alertmanager's.
  *
- * Pages don't exist in Alertmanager, so they don't need to look like its emails. An integration also stays unchanged if the user has
- * customized it with Go templates, either in its settings or in template files.
+ * Any other integration is returned unchanged. So is an email integration that the user has customized with Go
+ * templates, either in its settings or in template files.
  */
 export function applyPageLayout(
   integration: IntegrationConfig,

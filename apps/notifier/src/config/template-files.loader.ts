@@ -8,7 +8,9 @@ const SIMILAR = /\.(?:tmpl|tpl|gotmpl|template|hbs|handlebars)$/;
 /** The lint warnings about `templates` patterns that match no file. */
 export interface MissingTemplates {
   readonly findings: readonly LintFinding[];
-  /** Whether missing files could explain why a template is undefined, which then needn't be reported as well. */
+  /**
+   * Whether the missing files could be the reason for "template not defined" errors, which then aren't reported too.
+   */
   readonly explainsUndefined: boolean;
 }
 

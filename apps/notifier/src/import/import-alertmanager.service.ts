@@ -18,7 +18,10 @@ export interface ImportOptions {
   readonly folder: string | null;
   /** The running Alertmanagers to fetch silences from if the directory has no files. */
   readonly peers?: Pick<PeerSilencesClient, 'hasPeers' | 'read'>;
-  /** The stored progress, `begun` or `done`. An interrupted import can safely be repeated. */
+  /**
+   * The stored progress of the import: `begun`, `done`, or null if it never started. An interrupted import can safely
+   * be repeated.
+   */
   readonly progress: StoredText;
   /** Whether the installation has no alerts and silences yet. */
   readonly isUnused: () => boolean;
@@ -46,7 +49,7 @@ interface ImportReport {
 /** Maximum number of silences in one write. */
 const MAX_WRITES = 64;
 
-/** Maximum number of log lines for faults, and for unmapped notifications. */
+/** The maximum number of log lines about unreadable entries, and likewise about entries without a matching group. */
 const MAX_LINES = 10;
 
 /**

@@ -21,14 +21,18 @@ import { knownGroups, StatePorts } from '../state/state-ports';
 
 /** The flag that names the directory from which earlier state is imported. */
 export abstract class StorageOptions extends RetentionOptions {
-  /** The directory that may contain the state of an Alertmanager, or of a notifier without Redis. Null if there is none. Source:
-   *  `--storage.path`. */
+  /**
+   * The directory that may contain the state of an Alertmanager, or of a notifier without Redis. Null if there is none.
+   * Source: `--storage.path`.
+   */
   abstract readonly storagePath: string | null;
 }
 
 type DiskPorts = ReturnType<typeof openDiskPorts>;
 
-/** A directory counts as outdated, and isn't imported, if Redis was still in use this long after its last use. */
+/**
+ * A storage directory is outdated, and isn't imported, if Redis was last used more than this long after the directory.
+ */
 const OUTDATED_AFTER_MS = 86_400_000;
 
 /** Moves the state of a notifier that ran without Redis into Redis. */
@@ -44,7 +48,7 @@ export class ImportNotifierService {
     private readonly clock: Clock,
   ) {}
 
-  /** Never throws, because the notifier also works without the imported state. */
+  /** Imports the state in this directory. Never throws, because the notifier also works without the imported state. */
   async run(folder: string): Promise<void> {
     const { log } = this.platform;
     try {
@@ -80,7 +84,10 @@ export class ImportNotifierService {
     await progress.write('done');
   }
 
-  /** Returns whether Redis was still in use long after the directory. Its old alerts and silences would then come as a surprise. */
+  /**
+   * Returns whether Redis was still in use long after the directory was last used. Importing the directory would then
+   * bring back stale alerts and silences.
+   */
   private async isOutdated(lastUsedMs: number): Promise<boolean> {
     const redisUsedMs = await this.target.liveness.lastBeatMs();
     return redisUsedMs !== null && redisUsedMs - lastUsedMs > OUTDATED_AFTER_MS;
@@ -101,11 +108,14 @@ export class ImportNotifierService {
     );
   }
 
-  /** Merges the state as if it came from a notifier that had been in outage mode. */
+  /**
+   * Merges the state from disk into Redis, with the same code that merges a notifier's local state after a Redis
+   * outage.
+   */
   private async mergeIntoRedis(ports: DiskPorts): Promise<MergedCounts> {
     const { active, clock } = this;
     const { instance, log } = this.platform;
-    // Alerts get back the lifetime that they had left when the notifier stopped.
+    // Extend the alerts' end times by the downtime, so that each has as long left as when the old notifier stopped.
     const guard = new DowntimeRecoveryService(ports.alertStore, ports.liveness, clock, log, instance);
     await guard.start();
     await guard.stop();
@@ -122,7 +132,7 @@ export class ImportNotifierService {
   }
 }
 
-/** Copies the stored configurations, which hold the route IDs that the imported groups are stored under. */
+/** Copies the stored configurations. They hold the route IDs from which the IDs of the imported groups are derived. */
 async function moveUsedConfigs(from: UsedConfigs, to: UsedConfigs): Promise<void> {
   const known = new Set((await to.all()).map(({ hash }) => hash));
   for (const config of await from.all()) if (!known.has(config.hash)) await to.remember(config);

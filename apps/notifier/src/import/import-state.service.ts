@@ -10,7 +10,10 @@ import { ImportAlertmanagerService } from './import-alertmanager.service';
 import { PeerSilencesClient } from './peer-silences.client';
 import { StorageOptions, ImportNotifierService } from './import-notifier.service';
 
-/** Imports what an Alertmanager, or a notifier without Redis, has stored in `--storage.path`. Each is imported only once. */
+/**
+ * Imports what an Alertmanager, or a notifier without Redis, has stored in `--storage.path`. Each is imported only
+ * once.
+ */
 @Injectable()
 export class ImportStateService {
   constructor(
@@ -26,7 +29,8 @@ export class ImportStateService {
   async run(): Promise<void> {
     const { storagePath } = this.options;
     if (storagePath === null) return this.importAlertmanager(null);
-    // The notifier without Redis has already imported the files of the Alertmanager.
+    // If a notifier without Redis has used this directory, import only its state, which already includes any
+    // Alertmanager files that it found there.
     const isFromNotifier = this.platform.backend.kind === 'redis' && hasState(storagePath);
     await (isFromNotifier ? this.importNotifier.run(storagePath) : this.importAlertmanager(storagePath));
   }
@@ -52,7 +56,7 @@ export class ImportStateService {
   }
 }
 
-/** Returns the record of how far the import from Alertmanager has come. */
+/** Opens the stored value that tracks the progress of the import from Alertmanager. */
 function openProgress(backend: Backend): StoredText {
   if (backend.kind === 'embedded') return new DiskText(backend.store, 'moved-in', 'state');
   return createRedisText(backend.redis.commands, backend.keys.importProgress());

@@ -18,7 +18,10 @@ export type PeerSilences =
 const ALERTMANAGER_PORT = 9093;
 const LIMITS = { timeoutMs: 10_000, maxBodyBytes: 128 * 1024 * 1024 };
 
-/** A peer's certificate rarely has the name of its pod. Nothing secret is sent, and plain HTTP is accepted, too. */
+/**
+ * HTTP settings that skip certificate verification, because a peer's certificate rarely contains its pod's name. That
+ * is acceptable, because the request has no secrets and is also tried over plain HTTP.
+ */
 const UNVERIFIED_TLS = { ...DEFAULT_HTTP_CONFIG, tls: { ...NO_TLS_CONFIG, insecureSkipVerify: true } };
 
 /** Reads the silences of the Alertmanagers that this notifier replaces in a rolling update. */
@@ -48,7 +51,10 @@ export class PeerSilencesClient {
     return { ok: true, silences: [...newestById.values()] };
   }
 
-  /** The peers were started with the same flags, so their API has this notifier's port and route prefix. */
+  /**
+   * Lists the HTTP and HTTPS URLs of each peer's silences API. It assumes that the peers were started with the same
+   * flags as this notifier, and so have the same port and route prefix.
+   */
   private listUrls(): string[] {
     const [listen] = this.address.listen;
     const port = listen !== undefined && 'port' in listen ? listen.port : ALERTMANAGER_PORT;

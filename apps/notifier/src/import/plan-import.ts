@@ -12,7 +12,10 @@ export function unexpiredSilences(saved: readonly SavedSilence[], nowMs: number)
   return saved.filter(({ expiresAtMs }) => expiresAtMs > nowMs).map(({ silence }) => silence);
 }
 
-/** Records to write for a group. They expire at `expiresAtMs`, unless the group is notified again. */
+/**
+ * The notification log records to write for one imported group. They expire at `expiresAtMs`, unless the group is
+ * notified again.
+ */
 export interface ImportedGroup {
   readonly groupId: string;
   readonly changes: RecordChange[];
@@ -121,5 +124,5 @@ export function parseLabelSet(text: string): Labels | null {
   return text.endsWith('}') ? createLabels(pairs) : null;
 }
 
-/** A name of any characters and its quoted value, followed by a comma or the end. */
+/** Matches one label at the start of the text: its name, its quoted value, and the following comma or closing brace. */
 const pair = /^(.+?)=("(?:[^"\\]|\\.)*")(?:, |}$)/s;

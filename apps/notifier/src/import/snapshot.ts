@@ -102,7 +102,7 @@ function readMatcher(message: WireMessage): SilenceMatcher {
   return { name, op, value };
 }
 
-/** Before 0.7, field 7 contained a list of comments with their authors. */
+/** Reads a silence's author and comment. Before Alertmanager 0.7, they were in a list of comments in field 7. */
 function readAuthor(message: WireMessage): Pick<Silence, 'createdBy' | 'comment'> {
   const [first] = message.messages(7);
   if (first !== undefined) return { createdBy: first.text(1), comment: first.text(2) };

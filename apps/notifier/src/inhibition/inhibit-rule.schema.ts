@@ -11,8 +11,10 @@ import {
   type WrittenMatchers,
 } from '../routing/matchers.schema';
 
-/** Inhibits alerts that match `target` while an alert that matches `source` fires and has the same values of the labels in
- *  `equal` (an absent label counts as ''). Source: Alertmanager configuration, `inhibit_rule`. */
+/**
+ * Inhibits alerts that match `target` while an alert that matches `source` fires and has the same values of the labels
+ * in `equal` (an absent label counts as ''). Source: Alertmanager configuration, `inhibit_rule`.
+ */
 export interface InhibitRule {
   /** '' if the rule has no name. */
   readonly name: string;

@@ -31,7 +31,7 @@ export class ReceiverHealthService {
 
   private async getStatus({ key, kind, sendResolved }: Integration): Promise<api.Integration> {
     const waiting = await this.deliveryQueue.size([key]);
-    // This is null if this notifier hasn't used the integration since it started.
+    // The integration's delivery state on this notifier. It is null if the integration hasn't been used since startup.
     const gate = this.deliverer.gateState(key);
     const pausedUntilMs = gate?.waitUntilMs ?? null;
     return {

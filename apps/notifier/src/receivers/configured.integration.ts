@@ -13,11 +13,15 @@ import { NotificationFacts } from './templates/notification-facts';
 import { renderMessage } from './templates/rendering';
 import { wantsAcknowledgements } from './webhook/webhook.schema';
 
-/** An error can contain a receiver's whole response, such as a proxy's HTML. Tocsin stores and displays errors. */
+/**
+ * The length at which errors are truncated. Tocsin stores and displays errors, and an error can contain a receiver's
+ * whole response, such as a proxy's HTML.
+ */
 const MAX_ERROR_LENGTH = 1_000;
 
 /**
- * Builds a sendable integration from its settings and its kind's sender. Throws if a file that it needs is unusable.
+ * Builds an integration that can send notifications, from its settings and the sender module for its kind, such as
+ * Slack or email. Throws if a file that the integration needs, such as a TLS certificate, is unusable.
  */
 export function buildIntegration(
   receiver: string,
@@ -25,7 +29,7 @@ export function buildIntegration(
   context: IntegrationContext,
   code: SenderCode<never>,
 ): Integration {
-  // `integration-kinds.ts` checks that code and settings belong together.
+  // The cast is safe, because `integration-kinds.ts` pairs each sender with the settings type that it expects.
   const config = configured.config as never;
   const sender = 'send' in code ? new HttpSender(config, context, code.send) : new code.Sender(config, context);
   const described = describeIntegration(receiver, configured);
@@ -72,7 +76,7 @@ export function buildIntegration(
 
 /** A replacer for `JSON.stringify` that keeps the values that JSON would hide or reject. */
 function revealValue(this: Record<string, unknown>, name: string, value: unknown): unknown {
-  // `value` is the result of `toJSON`, which hides a secret.
+  // `value` has already been through `toJSON`, which redacts secrets, so read the original property instead.
   const original = this[name];
   if (original instanceof Secret) return original.reveal();
   if (original instanceof Map || original instanceof Set) return [...original];
@@ -90,12 +94,14 @@ function withShortErrors(
   }
   const message = excerpt(redact(outcome.message, actionSecrets(notification)), MAX_ERROR_LENGTH);
   if (templateError === null) return { ...outcome, message };
-  // Receivers often reject a fallback message because a value from the template is missing.
+  // Mention the template error, too. A receiver often rejects the fallback message because it lacks a value that the
+  // failed template should have provided.
   return { ...outcome, message: `${message} (fallback message: ${excerpt(templateError, MAX_ERROR_LENGTH)})` };
 }
 
 /**
- * Returns the built-in message for an acknowledgement or a no-data timeout, or null if the configured templates apply.
+ * Returns the built-in message that replaces the user's templates when alerts are acknowledged or time out with no
+ * data. Returns null if the user's templates apply.
  */
 function builtInMessage({ isForPrograms, incidents }: KindTraits, facts: NotificationFacts): FallbackMessage | null {
   if (isForPrograms) return null;
@@ -121,7 +127,7 @@ export class IntegrationRegistry {
 
   constructor(
     private readonly integrations: readonly Integration[],
-    /** Error messages by key, for configured integrations that could not be built. No route uses them. */
+    /** Why each configured integration could not be built, by integration key. No route uses these integrations. */
     private readonly unusable: ReadonlyMap<string, string> = new Map(),
   ) {
     this.integrationsByKey = new Map(integrations.map((integration) => [integration.key, integration]));

@@ -15,7 +15,10 @@ export interface ReceiverFields {
   readonly entries: EntriesByKind;
 }
 
-/** Null for an entry that is null, undefined for one with errors. Neither occurs in a valid file. */
+/**
+ * The items of a receiver's `<kind>_configs` lists, by kind. An item is null if it is null in the YAML, and undefined
+ * if it has errors. Neither occurs in a valid file.
+ */
 export type EntriesByKind = { readonly [K in Kind]: readonly (Written[K] | null | undefined)[] };
 
 /** Decodes the name of a receiver, which is required and must not be empty. */
@@ -40,7 +43,10 @@ const fields = object({
   ),
 });
 
-/** Returns the receiver even if some of its entries have errors. Source: Alertmanager configuration, `receiver`. */
+/**
+ * Decodes one item of `receivers`. It returns the receiver even if some of its integrations have errors. Source:
+ * Alertmanager configuration, `receiver`.
+ */
 export const receiver: Decoder<ReceiverFields> = {
   ...copyShape(fields),
   decode: (place, context) => {
@@ -63,7 +69,7 @@ export function toSectionKey(kind: Kind): `${Kind}_configs` {
   return `${kind}_configs`;
 }
 
-/** Returns the kinds for which a receiver has at least one entry. */
+/** Returns the kinds of integration, such as `slack`, that a receiver configures at least once. */
 export function usedKinds(entries: EntriesByKind): Kind[] {
   return integrationKinds.filter((kind) => entries[kind].length > 0);
 }

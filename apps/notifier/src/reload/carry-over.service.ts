@@ -12,8 +12,8 @@ import { carryOverRecords, findMoves, type Move } from './carry-over';
 const MAX_BATCH = 100;
 
 /**
- * Keeps escalations and acknowledgements when a changed configuration moves alerts to other groups of the same receiver, for example
- * after an edit of a route's matchers or `group_by`. People on call don't notice such an edit.
+ * Keeps escalations and acknowledgements when a changed configuration moves alerts to other groups of the same
+ * receiver, for example after an edit of a route's matchers or `group_by`. People on call don't notice such an edit.
  */
 @Injectable()
 export class CarryOverService {
@@ -24,8 +24,10 @@ export class CarryOverService {
     private readonly log: Log,
   ) {}
 
-  /** Copies the state from the `previous` groups. Call it before the `next` groups are flushed; it is safe to call it again later.
-   *  Never throws: after a failure, people are paged again. */
+  /**
+   * Copies acknowledgements and escalation progress from the `previous` groups to the `next` groups. Call it before the
+   * new groups are flushed; calling it again later is safe. Never throws. If copying fails, people may be paged again.
+   */
   async carryOver(previous: GroupIndex, next: Pick<ActiveConfig, 'config' | 'groups'>): Promise<void> {
     const hasPolicy = ({ route }: GroupRef): boolean => next.config.escalationPolicies.has(route.receiver);
     const isOnCall = (group: GroupRef): boolean =>
@@ -35,7 +37,8 @@ export class CarryOverService {
       for (let start = 0; start < moves.length; start += MAX_BATCH) {
         const batch = moves.slice(start, start + MAX_BATCH);
         await Promise.all(batch.map((move) => this.copyAcknowledgements(move)));
-        // A group that already existed has its own escalation, to which the alerts are new.
+        // Copy escalations only to new groups. An existing group keeps its own escalation, and treats the moved alerts
+        // as new.
         await this.copyRecords(batch.filter(({ target, isNewGroup }) => isNewGroup && hasPolicy(target)));
       }
     } catch (error) {
@@ -59,8 +62,8 @@ export class CarryOverService {
   }
 
   /**
-   * Copies notification records to new groups. A conflict isn't retried: another notifier copied them or flushed the
-   * group.
+   * Copies notification log records to the new groups. A write conflict isn't retried, because it means that another
+   * notifier has already copied the records or flushed the group.
    */
   private async copyRecords(moves: readonly Move[]): Promise<void> {
     if (moves.length === 0) return;

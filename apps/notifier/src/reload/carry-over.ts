@@ -21,7 +21,10 @@ export interface Move {
   readonly alertsBySource: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
-/** Returns one entry for each group of `next` that gets alerts from a group of `previous` for which `isWanted` is true. */
+/**
+ * Finds the alerts that a configuration change moves between groups of the same receiver, and returns one `Move` for
+ * each destination group. Only source groups for which `isWanted` returns true are considered.
+ */
 export function findMoves(
   previous: Pick<GroupIndex, 'groups' | 'group' | 'members'>,
   next: Pick<GroupIndex, 'listGroupsForAlert'>,
@@ -45,7 +48,7 @@ export function findMoves(
   });
 }
 
-/** The notification records of a group, by integration key. */
+/** A group's notification log records, which hold what each integration was last sent, by integration key. */
 export type GroupRecords = ReadonlyMap<string, NotificationRecord>;
 
 /** A group that alerts come from. */
@@ -56,11 +59,12 @@ interface Source {
 }
 
 /**
- * Returns the writes with which a new group continues the escalation of its alerts: how far the steps have run, and what people were
- * notified of. The group's own receiver starts over, as in Alertmanager, because it identifies groups by their key.
+ * Returns the notification log writes that let a new group continue the escalation of the alerts that moved into it.
+ * They copy the escalation's progress and what each person was last notified of. Records of the route's own receiver
+ * aren't copied: as in Alertmanager, that receiver is notified again, because the group key has changed.
  *
- * Returns nothing if the new group has already moved on, so every notifier can apply this, and more than once.
- * `recordsByGroup` has the target and all sources.
+ * Returns no writes if the new group already has more recent activity than its source groups, so it is safe for every
+ * notifier to call this repeatedly. `recordsByGroup` must contain the target group and all source groups.
  */
 export function carryOverRecords(move: Move, recordsByGroup: ReadonlyMap<string, GroupRecords>): RecordChange[] {
   const { id, route } = move.target;
@@ -80,7 +84,7 @@ export function carryOverRecords(move: Move, recordsByGroup: ReadonlyMap<string,
   });
 }
 
-/** Returns the sequence number of the last notification or change of the escalation, or 0 if there is none. */
+/** Returns the highest sequence number among a group's notifications and escalation changes, or 0 if there are none. */
 function getLastSequence(records: GroupRecords): number {
   const sequences = Array.from(records.values(), ({ sequence, lastNotified, pending, escalation }) => {
     return escalation === undefined ? ((pending ?? lastNotified)?.sequence ?? 0) : sequence;
@@ -88,7 +92,10 @@ function getLastSequence(records: GroupRecords): number {
   return Math.max(0, ...sequences);
 }
 
-/** Returns the record of a contact method with what it was notified of in the source groups. Null if that includes none of the alerts. */
+/**
+ * Builds the new group's notification log record for one contact method, by merging what that contact method was last
+ * notified of in the source groups. Returns null if none of the moved alerts is still open for that contact method.
+ */
 function continueContact(
   key: string,
   current: NotificationRecord,
@@ -98,7 +105,8 @@ function continueContact(
     const { lastNotified, pending, lastFailed } = records.get(key) ?? NO_RECORD;
     const part = lastNotified && narrowNotification(lastNotified, alerts);
     if (part === null) return [];
-    // A later notification may have arrived without a response, and said that an alert has resolved.
+    // A later notification that failed or is still pending may have been delivered anyway, and may have reported an
+    // alert as resolved. In that case, don't assume that the person knows which alerts are firing.
     const isUncertain =
       (lastFailed?.sequence ?? 0) > part.sequence || pending?.alerts.some((alert) => !isNotifiedAsFiring(alert));
     return isUncertain ? { ...part, firing: [] } : part;
@@ -117,7 +125,10 @@ function continueContact(
   return { ...current, sequence: Math.max(current.sequence, latest.sequence), lastNotified };
 }
 
-/** Returns what a notification said about these alerts, or null if none of them is open. */
+/**
+ * Returns a copy of a delivered notification that covers only `alerts`. Returns null if none of those alerts is open,
+ * which means notified as firing and not yet as resolved.
+ */
 function narrowNotification(
   notified: DeliveredNotification,
   alerts: ReadonlySet<string>,
@@ -127,7 +138,8 @@ function narrowNotification(
   const open = allOpen.filter((fingerprint) => alerts.has(fingerprint));
   if (open.length === 0) return null;
   const acknowledged = Object.entries(notified.acknowledged ?? {}).filter(([fingerprint]) => alerts.has(fingerprint));
-  // If a group is split, its parts must not edit the same chat message.
+  // Keep the chat message ID only if all open alerts move together. Otherwise, several groups would edit the same
+  // message.
   const keepsMessage = receiverData !== undefined && open.length === allOpen.length;
   return {
     sequence,
@@ -142,9 +154,10 @@ function narrowNotification(
 }
 
 /**
- * Returns the record with the escalation that continues, or null if no source has one.
+ * Returns the new group's escalation record, copied from a source group. Returns null if no source has an escalation.
  *
- * Of several, the running one that started first continues, as if the alerts had always been in one group. So no page is delayed.
+ * If several sources have one, the running escalation that started first continues, as if the alerts had always been in
+ * one group. That way, no page is delayed.
  */
 function continueEscalation(current: NotificationRecord, sources: readonly Source[]): NotificationRecord | null {
   const records = sources.flatMap((source) => source.records.get(ESCALATION) ?? []);

@@ -38,7 +38,7 @@ export interface ConfigReloadParts {
   readonly onReloaded: () => Promise<void>;
 }
 
-/** The maximum number of due times that one command copies. */
+/** The maximum number of group timers that one command copies. */
 const MAX_BATCH = 1_000;
 
 /**
@@ -83,7 +83,8 @@ export class ConfigReloadService {
     const { active, timers, mode, clock, metrics, log, withKeptIds } = this.parts;
     const old = { ...active };
     try {
-      // With the same text, keep routes and groups. Templates and secrets in other files may have changed.
+      // If the configuration text is unchanged, keep the routes and groups. Still replace the rest, because templates
+      // and secrets in other files may have changed.
       if (config.hash === old.config.hash) {
         Object.assign(active, { integrations, config: { ...config, routes: old.config.routes } });
       } else {
@@ -168,7 +169,10 @@ export async function activate(
   }
 }
 
-/** Adds all alerts to indexes that already follow the alert store. */
+/**
+ * Adds all stored alerts to the new configuration's group and inhibition indexes. The indexes already receive live
+ * changes from the alert store while this runs.
+ */
 function* addAlerts(
   alerts: AlertView,
   { groups, inhibition }: Pick<ActiveConfig, 'groups' | 'inhibition'>,
@@ -184,7 +188,9 @@ function* addAlerts(
   }
 }
 
-/** Copies the due times of groups whose route exists in both trees. */
+/**
+ * Copies the next flush time of each group whose route exists in both routing trees to the new tree's queue partition.
+ */
 export async function copyTimers(queue: DueQueue, from: RouteTree, to: RouteTree, groups: GroupIndex): Promise<void> {
   const kept = [...groups.groups()].filter(({ route }) => from.byId.has(route.id)).map(({ id }) => id);
   for (let start = 0; start < kept.length; start += MAX_BATCH) {
@@ -192,7 +198,7 @@ export async function copyTimers(queue: DueQueue, from: RouteTree, to: RouteTree
   }
 }
 
-/** The parts of a previous configuration that the running one may lack. */
+/** A summary of the previous configuration, used to find the groups and integrations that a reload removed. */
 export interface ReplacedConfig {
   /** Null if the configuration is the same and only its route IDs changed. */
   readonly hash: number | null;

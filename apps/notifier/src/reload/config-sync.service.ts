@@ -10,7 +10,10 @@ import { createConfigComparisonTask } from './config-divergence.service';
 import { ConfigReloadService } from './config-reload.service';
 import { UsedConfigsService } from './used-configs.service';
 
-/** Keeps the route IDs of the active configuration in line with those of earlier starts and of the other notifiers. */
+/**
+ * Keeps the route IDs of the running configuration consistent with the IDs used before a restart and by other
+ * notifiers.
+ */
 @Injectable()
 export class ConfigSyncService {
   private readonly comparisons: PeriodicTask;
@@ -35,10 +38,14 @@ export class ConfigSyncService {
     );
   }
 
-  /** Takes over the groups of previous configurations. Call it before groups without a timer get a new one. */
+  /**
+   * Restores the route IDs, group timers, and escalations from the configurations that ran before this start. Call it
+   * before groups without a timer are given a new timer.
+   */
   async restore(): Promise<void> {
     await this.reloader.runExclusively(() => this.usedConfigs.start());
-    // The IDs are stored only at a start or a reload, and Redis may have lost them since.
+    // Sync the route IDs again after each Redis outage. They are only stored at startup and on reload, and Redis may
+    // have lost them since.
     this.connection.onSwitch((isShared) => void (isShared && this.updateIds()));
   }
 

@@ -15,7 +15,7 @@ import { ActiveConfig } from '../pipeline/active-config';
 
 const REFRESH_INTERVAL_MS = 60_000;
 
-/** How long the alert outlives a notifier that has stopped. */
+/** How long the alert keeps firing after its last refresh, for example if the notifier has stopped. */
 const ALERT_LIFETIME_MS = 10 * 60_000;
 
 /** The number of settings that the alert's description lists. */

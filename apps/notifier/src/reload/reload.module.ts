@@ -86,7 +86,7 @@ class InjectedReloadParts implements ConfigReloadParts {
   readonly onRemoved: ConfigReloadParts['onRemoved'] = (removed) => this.usedConfigs.reloaded(removed);
   readonly onReloaded: ConfigReloadParts['onReloaded'] = () => {
     this.deliverer.cancelOutdatedAttempts();
-    // A reload must not wait for a store that is unavailable.
+    // Don't await the update, because a reload must not hang if the alert store is unavailable.
     void this.ignoredSettingsAlert.update();
     return this.earlyFlushes.rememberAll();
   };

@@ -15,11 +15,11 @@ import type { GroupIndex, GroupRef } from '../pipeline/groups';
 import type { GroupRecords } from './carry-over';
 import type { CarryOverService } from './carry-over.service';
 
-/** What the previous configuration had and the running one lacks. */
+/** The groups, integrations, and queue partition that a reload removed, and that still need to be cleaned up. */
 export interface RemovedByReload {
   /** Hash of the previous configuration. Null if only the IDs of its routes were replaced. */
   readonly configHash: number | null;
-  /** The previous configuration's partition of the due queue `groups`. Null if that is still in use. */
+  /** The flush queue partition that held the previous configuration's group timers. Null if it is still in use. */
   readonly partition: string | null;
   /** All groups of the previous configuration. */
   readonly previousGroups: GroupIndex;
@@ -31,7 +31,8 @@ export interface RemovedByReload {
   readonly onDone: () => void;
 }
 
-// The wait between two cleanup rounds is a thirtieth of the time since the last removal, within these limits.
+// The delay between cleanup attempts grows with time: it is 1/30 of the time since the last removal, within these
+// limits.
 const MIN_INTERVAL_MS = 1_000;
 const MAX_INTERVAL_MS = 30_000;
 const WAIT_RATIO = 1 / 30;
@@ -40,13 +41,14 @@ const WAIT_RATIO = 1 / 30;
 const MAX_BATCH = 100;
 const MAX_LOGGED_GROUPS = 3;
 
+/** The dependencies of `RemovedGroupsService`. */
 export interface RemovedGroupsParts {
   readonly active: Pick<ActiveConfig, 'config' | 'groups' | 'integrations'>;
   readonly records: NotificationLog;
   readonly flushQueue: Pick<DueQueue, 'removePartition'>;
   readonly deliveryQueue: Pick<DueQueue, 'removePartition'>;
   readonly carryOver: Pick<CarryOverService, 'carryOver'>;
-  /** Null if the running notifiers are not known yet. */
+  /** Returns the running notifiers of the cluster, or null if they aren't known yet. */
   readonly instances: () => readonly Instance[] | null;
   readonly clock: Clock;
   readonly log: Log;
@@ -54,10 +56,11 @@ export interface RemovedGroupsParts {
 }
 
 /**
- * Cleans up after the groups that a reload removed: cancels their pending notifications, ends their escalations and deletes their due
- * times. As in Alertmanager, their receivers are not notified, because the alerts are still firing.
+ * Cleans up the groups that a reload removed: cancels their pending notifications, ends their escalations, and deletes
+ * their timers. As in Alertmanager, no resolved notification is sent, because the alerts are still firing.
  *
- * It waits until no notifier runs the previous configuration or one with the same routes, because the groups still exist there.
+ * The cleanup waits until no notifier in the cluster runs the previous routes, because such a notifier still uses the
+ * groups.
  */
 export class RemovedGroupsService {
   private waiting: Waiting[] = [];
@@ -127,16 +130,20 @@ export class RemovedGroupsService {
     const instances = this.parts.instances();
     if (instances === null) return true;
     const hash = String(configHash);
-    // If a later reload has restored the routes on this notifier, their partition stays, so other users of it don't matter.
+    // If a later reload restored the routes on this notifier, their queue partition won't be deleted. It then doesn't
+    // matter whether other notifiers use that partition.
     const isRemoved = partition !== this.parts.active.config.routes.partition;
     return instances.some(({ details }) => {
-      // An instance that does not report its configuration may be running this one.
+      // A notifier that doesn't report its configuration hash may still be running the previous configuration.
       const { config = hash, routes } = details ?? {};
       return config === hash || (isRemoved && routes === partition);
     });
   }
 
-  /** Returns the groups whose records changed meanwhile, which need another round. */
+  /**
+   * Drops the pending notifications and escalations of these groups. Returns the groups whose write conflicted with a
+   * concurrent change and must be retried.
+   */
   private async retireAll(groups: readonly GroupRef[]): Promise<readonly GroupRef[]> {
     const { active, clock, records } = this.parts;
     const removed = groups.filter(({ id }) => active.groups.group(id) === undefined);
@@ -199,8 +206,8 @@ interface Waiting extends RemovedByReload {
 /**
  * Returns the writes that drop the pending notifications and the escalation of a removed group.
  *
- * A pending notification could arrive after one from the alerts' new group, and contradict it. If the route came back, a leftover
- * escalation would continue and skip its first steps.
+ * If kept, a pending notification could arrive after a newer notification from the alerts' new group, and contradict
+ * it. And if the route were restored later, the leftover escalation would resume and skip its first steps.
  */
 function retireRecords(records: GroupRecords | undefined, nowMs: number): RecordChange[] {
   return [...(records ?? [])].flatMap(([integration, { escalation, ...record }]) => {

@@ -9,6 +9,7 @@ import { activate, type ConfigReloadParts, copyTimers, findRemovedByReload } fro
 import type { RemovedByReload, RemovedGroupsService } from './removed-groups.service';
 import type { UsedConfig, UsedConfigs } from './used-configs.store';
 
+/** The dependencies of `UsedConfigsService`. */
 export interface UsedConfigsParts extends Pick<
   ConfigReloadParts,
   'active' | 'alertStore' | 'flushQueue' | 'carryOver' | 'log' | 'mode'
@@ -22,14 +23,18 @@ export interface UsedConfigsParts extends Pick<
 const MAX_RETIRED_TREES = 5;
 
 /**
- * Gives a restart with another configuration the effects of a reload: groups keep their timers if their route is the same, and
- * escalations follow their alerts to new groups.
+ * Makes a restart with a changed configuration behave like a reload: groups keep their timers if their route is
+ * unchanged, and escalations follow their alerts to new groups.
  *
- * The stored ids of a configuration apply to all notifiers. `start` and `update` must not run during a reload.
+ * To do so, it stores each configuration's route IDs, which all notifiers of a cluster share. `start` and `update` must
+ * not run during a reload.
  */
 export class UsedConfigsService {
   private hasStarted = false;
-  /** The last routing trees that lost a route in a reload, newest first. If an edit is undone, the route gets its id back from them. */
+  /**
+   * The most recent routing trees from which a reload removed a route, newest first. If the user undoes the edit, the
+   * route gets its old ID back from these trees.
+   */
   private retiredTrees: readonly RouteTree[] = [];
 
   constructor(private readonly parts: UsedConfigsParts) {}
@@ -54,8 +59,8 @@ export class UsedConfigsService {
   }
 
   /**
-   * Reads the stored route IDs again. Call it after switching to the shared state, which may have been unavailable at
-   * startup, or when another notifier uses different IDs.
+   * Reads the stored route IDs again. Call it when Redis becomes available, because it may have been down at startup,
+   * or when another notifier uses different IDs.
    */
   async update(): Promise<void> {
     const { active, timers, earlyFlushes } = this.parts;

@@ -4,17 +4,24 @@ import type { RedisClient } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import type { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 
-/** The stored summary of a configuration, which a restart with a changed one compares against. It has no secrets. */
+/**
+ * The stored summary of a configuration, without secrets. After a restart with a changed configuration, Tocsin compares
+ * the two to keep route IDs and group timers.
+ */
 export interface UsedConfig {
   readonly hash: number;
   /** Routing tree, encoded by `encodeRoutes`. */
   readonly routes: string;
-  /** The entries of `RouteTree.idByHash` whose ID differs from the hash. Absent if there are none. */
+  /**
+   * The IDs that routes kept from earlier configurations, by route hash. All other routes use their hash as their ID.
+   * Absent if no route kept a different ID.
+   */
   readonly keptIds?: Readonly<Record<string, string>>;
   /** The keys of its integrations. */
   readonly integrations: readonly string[];
 }
 
+/** Validates a `UsedConfig` that was read from storage. */
 export const usedConfig = fields<UsedConfig>({
   hash: number,
   routes: text,

@@ -4,11 +4,12 @@ import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
 import { buildRouteTree, hashParts, type Route, type RouteSpec, type RouteTree } from './route';
 
 /**
- * Gives the routes the ids that they had in earlier configurations, so that their groups keep timers, notification records and
- * acknowledgements.
+ * Gives routes the IDs that they had in earlier configurations, so that their groups keep their timers, notification
+ * log records, and acknowledgements.
  *
- * As in Alertmanager, a route is the same if it has the same matchers from the root on, and the same receiver. Of several such
- * routes, the most similar one is taken. The trees in `retired` count only for routes that aren't in any of `earlier`.
+ * As in Alertmanager, a route counts as unchanged if it has the same receiver, and the same matchers along its path
+ * from the root. If several earlier routes qualify, the most similar route wins. The trees in `retired` are searched
+ * only for routes that have no match in `earlier`.
  */
 export function keepRouteIds(
   tree: RouteTree,
@@ -30,7 +31,7 @@ export function keepRouteIds(
   for (const [hash, present] of tree.idByHash) {
     if (ids.has(hash)) continue;
     let id = present;
-    // Another route may have inherited this ID.
+    // Another route may have kept this ID from an earlier configuration, so rehash until the ID is unused.
     while (taken.has(id)) id = hashParts(id);
     ids.set(hash, id);
     taken.add(id);

@@ -23,7 +23,7 @@ import {
 } from './matchers.schema';
 import type { OnMuted } from './route';
 
-/** A route as in the configuration file. Null, or '' for the receiver, means inherited. */
+/** A route as written in the configuration file. A null setting, or an empty receiver, is inherited from the parent. */
 export interface RouteFields extends WrittenMatchers {
   readonly receiver: string;
   readonly groupBy: readonly string[] | 'all' | null;

@@ -7,9 +7,11 @@ import { MatcherLookup } from '@tocsin/labels/matchers/matcher-lookup';
 
 /** One node of the routing tree. Inherited settings are filled in. */
 export interface Route {
-  /** Identifies the route in all configurations that have it: see `keepRouteIds`. */
+  /** The route's ID, which stays the same across configuration changes; see `keepRouteIds`. */
   readonly id: string;
-  /** Alertmanager's route key: `{}/{severity="critical"}`. Not unique. */
+  /**
+   * Alertmanager's route key, such as `{}/{severity="critical"}`. Sibling routes with the same matchers share a key.
+   */
   readonly key: string;
   readonly matchers: readonly Matcher[];
   readonly receiver: string;
@@ -40,12 +42,13 @@ export interface Route {
 /** The routing tree, with indexes of its routes. */
 export interface RouteTree {
   readonly root: Route;
-  /** The partition of the flush queue that this tree's groups use. It is a hash of `idByHash`. */
+  /** The name of the flush queue partition that holds the timers of this tree's groups. It is a hash of `idByHash`. */
   readonly partition: string;
   readonly byId: ReadonlyMap<string, Route>;
   /**
-   * Each route's ID by its hash, which covers the matchers, receiver, and grouping from the root down to the route.
-   * Identical siblings are numbered. A new route's ID is its hash.
+   * Maps each route's hash to its ID. The hash covers the matchers, receiver, and `group_by` of the route and its
+   * ancestors, plus an ordinal that tells identical siblings apart. A new route uses its hash as its ID, but an edited
+   * route can keep an earlier ID.
    */
   readonly idByHash: ReadonlyMap<string, string>;
 }
@@ -92,14 +95,15 @@ export interface RouteSpec extends Omit<Route, 'id' | 'key' | 'children'> {
 }
 
 /**
- * Builds the tree, giving every route its key and ID. `keptIds` has earlier IDs by hash; other routes use their hash.
+ * Builds the routing tree, giving every route its key and ID. `keptIds` maps route hashes to IDs from earlier
+ * configurations; any other route uses its hash as its ID.
  */
 export function buildRouteTree(root: RouteSpec, keptIds: RouteTree['idByHash'] = new Map()): RouteTree {
   const placed: Placed = { keptIds, idByHash: new Map(), byId: new Map() };
   const shape = toShape(root);
   const rootRoute = place(shape, hashParts('root', shape.own), '{}', placed);
   const { idByHash, byId } = placed;
-  // Trees with the same ids may still group alerts differently.
+  // Include the route hashes, not just the IDs. A route keeps its ID when `group_by` changes, but has different groups.
   const partition = hashParts(...Array.from(idByHash, ([hash, id]) => (hash === id ? id : `${hash} ${id}`)).sort());
   return Object.freeze({ root: rootRoute, partition, byId, idByHash });
 }
@@ -128,14 +132,14 @@ function collect(route: Route, labels: Labels, matched: Route[], evaluated: Map<
   if (matched.length === before) matched.push(route);
 }
 
-/** The ids given so far. */
+/** The route IDs assigned so far while a tree is being built. */
 interface Placed {
   readonly keptIds: RouteTree['idByHash'];
   readonly idByHash: Map<string, string>;
   readonly byId: Map<string, Route>;
 }
 
-/** What the hashes of a route and its children are made of. */
+/** A route with the values from which its hash and its children's hashes are computed. */
 interface Shape {
   readonly spec: RouteSpec;
   /** Matchers, receiver and grouping of this route. */
@@ -165,8 +169,11 @@ function place({ spec, children }: Shape, hash: string, key: string, placed: Pla
   return route;
 }
 
-/** Numbers siblings with the same matchers, receiver and grouping. They are sorted by the routes below them first,
- *  so that hashes stay the same if siblings change places. */
+/**
+ * Computes the hash of each child route. Siblings with the same matchers, receiver, and grouping are told apart by an
+ * ordinal. The ordinals follow the hashes of their subtrees instead of the file order, so reordering siblings doesn't
+ * change any hash.
+ */
 function childHashes(children: readonly Shape[], parent: string): Map<Shape, string> {
   const counts = new Map<string, number>();
   const hashes = new Map<Shape, string>();
@@ -190,7 +197,8 @@ const MIN_INDEXED = 16;
 const lookups = new WeakMap<Route, MatcherLookup>();
 
 /**
- * Returns the children that may match, in order. Some configurations have thousands, one for each team or namespace.
+ * Returns the child routes that may match the labels, in order. Long lists use an index, because some configurations
+ * have thousands of children, one for each team or namespace.
  */
 function childrenToTest(route: Route, labels: Labels): readonly Route[] {
   const { children } = route;

@@ -1,7 +1,7 @@
 import type { Route } from '../routing/route';
 import { containsTime, type TimeInterval, type TimeIntervals, findTimeMute } from './time-interval';
 
-/** A continuous period within a named interval, epoch ms; excludes the end. */
+/** A continuous period during which a time interval is active, in epoch ms. It excludes `toMs`. */
 export interface Span {
   readonly fromMs: number;
   readonly toMs: number;

@@ -38,7 +38,7 @@ const timeRange: Decoder<Range> = custom(
   },
 );
 
-/** Index 0 is Sunday, and January. */
+/** Lowercase weekday and month names, starting with Sunday and January. */
 const WEEKDAYS = weekdayNames.map((name) => name.toLowerCase());
 const MONTHS = monthNames.map((name) => name.toLowerCase());
 
@@ -72,7 +72,7 @@ function range(parse: (text: string) => Parsed<number>, problem: (range: Range) 
 /** Accepts any order, because a range such as `friday:monday` wraps around the end of the week. */
 const weekdayRange = range(parseWeekday, () => null);
 
-/** A range that is valid in the shortest month is valid in all. */
+/** The length of the shortest month. A range of days that is valid in that month is valid in every month. */
 const SHORTEST_MONTH = 28;
 
 const dayRange = range(parseInteger, ({ begin, end }) => {

@@ -8,8 +8,10 @@ export interface Range {
   readonly end: number;
 }
 
-/** An element of a named interval. It contains a time if each field that is not null does. Source: Alertmanager
- *  `timeinterval.TimeInterval`. */
+/**
+ * One element of a named time interval. A time is inside it if the time matches every field that isn't null. Source:
+ * Alertmanager, `timeinterval.TimeInterval`.
+ */
 export interface TimeInterval {
   /** Minutes since local midnight; excludes the end, which may be 1440. */
   readonly times: readonly Range[] | null;
@@ -24,7 +26,7 @@ export interface TimeInterval {
   readonly location: string | null;
 }
 
-/** The elements of each named interval. The interval contains a time if one of its elements does. */
+/** The configured time intervals by name. An interval is active whenever at least one of its elements matches. */
 export type TimeIntervals = ReadonlyMap<string, readonly TimeInterval[]>;
 
 /** Returns whether the time matches every field of the interval that is set. */
@@ -50,7 +52,9 @@ function containing(value: number): (range: Range) => boolean {
   return ({ begin, end }) => value >= begin && value <= end;
 }
 
-/** A range that begins after its end goes beyond the end of the week. */
+/**
+ * Returns whether the range contains the weekday. A range such as Friday to Monday wraps around the end of the week.
+ */
 function containsWeekday({ begin, end }: Range, day: number): boolean {
   return begin <= end ? day >= begin && day <= end : day >= begin || day <= end;
 }

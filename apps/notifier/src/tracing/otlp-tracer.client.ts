@@ -28,6 +28,7 @@ import { OtlpGrpcTransport, OtlpHttpTransport, type OtlpTransport } from './otlp
 import type { Span, SpanAttributes, SpanRef, SpanStart } from './tracer';
 import type { OpenTracer } from './tracing.service';
 
+/** The dependencies of the OTLP tracer, and the values that identify this process in its spans. */
 export interface OtlpTracerContext extends Pick<HttpClientOptions, 'userAgent' | 'clock' | 'environment' | 'egress'> {
   readonly version: string;
   /** The name of this process, which is unique in the cluster. */

@@ -3,13 +3,15 @@ import type { SpanRef } from './tracer';
 
 /** The maximum number of groups that `TraceCauses` tracks. The oldest are evicted first. */
 const MAX_GROUPS = 10_000;
-/** Maximum number of requests for one group. */
+/** The maximum number of request spans that are remembered for one group. */
 const MAX_REQUESTS = 8;
 
 /**
- * Remembers which requests led to the next flush of a group, and which flush led to its notifications.
+ * Links traces across the pipeline. For each alert group, it remembers the spans of the API requests that led to the
+ * next flush, and the span of the flush that created the current notifications.
  *
- * This is kept in memory only. If another instance does the next step, that step starts a new trace.
+ * The spans are kept in memory only. If another notifier flushes the group or delivers its notifications, that work
+ * starts a new trace.
  */
 export class TraceCauses {
   private readonly requests = new Map<string, SpanRef[]>();
@@ -24,7 +26,7 @@ export class TraceCauses {
     }
   }
 
-  /** Returns and removes the requests since the last flush of a group. */
+  /** Returns the spans of the requests that changed a group since its last flush, and forgets them. */
   takeRequests(groupId: string): readonly SpanRef[] {
     const requests = this.requests.get(groupId) ?? [];
     this.requests.delete(groupId);

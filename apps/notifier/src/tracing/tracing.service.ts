@@ -4,7 +4,7 @@ import { Secret } from '@tocsin/config/secret';
 import type { TracingConfig } from './tracing.schema';
 import type { Tracer, Tracing } from './tracer';
 
-/** A tracer that sends spans in batches. */
+/** A running tracer that exports spans in batches, and must be stopped to flush the last batch. */
 export interface OpenTracer extends Tracer {
   /** Sends the remaining spans within `limitMs`. Returns false if some were lost. Never rejects. */
   stop(limitMs: number): Promise<boolean>;

@@ -20,7 +20,7 @@ const COLORS = { red: 0x992d22, blue: 0x439fe0, green: 0x2ecc71, grey: 0x808080 
 /** The flag that turns off push and desktop notifications for a message. Source: Discord, message flags. */
 const SUPPRESS_NOTIFICATIONS = 4096;
 
-/** Source: limits of Discord. */
+/** Discord's length limits for message fields, and how to escape plain text in each field. */
 const RULES = {
   content: { max: 2000, escape: markdownText },
   title: { max: 256, escape: markdownText },
@@ -48,7 +48,8 @@ export function buildDiscordMessage(config: DiscordConfig, rendering: Rendering)
 }
 
 /**
- * Returns the sender name, or undefined to use the webhook's default. Discord rejects names that contain its brands.
+ * Returns the sender name, or undefined to use the webhook's default name. Discord rejects names that contain "discord"
+ * or "clyde".
  */
 function getUsername({ username }: DiscordConfig): string | undefined {
   return /discord|clyde/i.test(username) ? undefined : omitEmpty(truncateRunes(username, MAX_USERNAME));

@@ -14,7 +14,7 @@ export const discord = integrationSettings({
     title: text('title', '{{ template "discord.default.title" . }}'),
     message: text('message', '{{ template "discord.default.message" . }}'),
     username: text('username'),
-    /** Not a template. */
+    /** A plain URL. Unlike the title and message, it isn't rendered as a template. */
     avatarUrl: text('avatar_url'),
   },
   checks: (own) => [exactlyOne(own, 'webhookUrl')],

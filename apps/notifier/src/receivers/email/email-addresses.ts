@@ -9,8 +9,10 @@ export interface EmailAddress {
 export type ParsedAddresses =
   { readonly ok: true; readonly addresses: readonly EmailAddress[] } | { readonly ok: false; readonly error: string };
 
-/** Parses a `To` or `From` header, such as `Ops <ops@example.org>, oncall@example.org`, including comments and groups. As in mail
- *  programs, addresses can be separated by `;`, and names can have commas. */
+/**
+ * Parses a `To` or `From` header, such as `Ops <ops@example.org>, oncall@example.org`, including comments and groups.
+ * As in mail programs, addresses can be separated by `;`, and names can have commas.
+ */
 export function parseAddresses(text: string): ParsedAddresses {
   const exact = parseExactly(text);
   if (exact.ok) return exact;
@@ -26,7 +28,10 @@ export function parseExactly(text: string): ParsedAddresses {
   return parseTokens(tokens);
 }
 
-/** Separates addresses by commas only, and quotes names that contain one: `Alarms, Inc <alarms@example.org>`. */
+/**
+ * Rewrites a loosely written address list so that the strict parser accepts it. Semicolons become commas, and display
+ * names that contain a comma, as in `Alarms, Inc <alarms@example.org>`, are quoted.
+ */
 function withQuotedNames(tokens: readonly Token[]): Token[] {
   const comma: Token = { kind: 'special', text: ',' };
   const corrected: Token[] = [];

@@ -29,7 +29,10 @@ export interface EmailOrigin {
 
 const ADDRESS_HEADERS: ReadonlySet<string> = new Set(['From', 'To', 'Cc', 'Reply-To', 'Sender']);
 
-/** Configured headers that are never sent. Every recipient would see the first two (RFC 5322, 3.6.3), and Tocsin writes the others itself. */
+/**
+ * Configured headers that are never sent. `Bcc` and `Resent-Bcc` would reveal the hidden recipients to everyone (RFC
+ * 5322, 3.6.3), and Tocsin writes the two MIME headers itself.
+ */
 const IGNORED_HEADERS: ReadonlySet<string> = new Set(['Bcc', 'Resent-Bcc', 'Content-Type', 'Mime-Version']);
 
 /** Matches headers that mark an email as urgent, such as `X-Priority`. */
@@ -37,7 +40,10 @@ const URGENCY = /(?:Priority|Importance)$/;
 
 const DEFAULT_SUBJECT = '{{ template "email.default.subject" . }}';
 
-/** Prevents out-of-office replies (RFC 3834). Only people get this header, because help desks drop emails that have it. */
+/**
+ * Headers that prevent out-of-office replies (RFC 3834). They are only added to emails for people from the on-call
+ * file, because other addresses may belong to ticket systems, which drop such emails.
+ */
 const HEADERS_FOR_PEOPLE = { 'Auto-Submitted': 'auto-generated' };
 
 /** Renders an email with its envelope. Returns an error if an address is invalid. Source: Alertmanager, `email`. */
@@ -69,7 +75,8 @@ export function buildEmail(
     if (IGNORED_HEADERS.has(name)) return [];
     const value = rendering.text(template, name === 'Subject' ? 'subject' : URGENCY.test(name) ? 'tone' : undefined);
     if (value !== '' || (fallback === null && facts.hasConfiguredTone)) return [headerLine(name, value.trim())];
-    // The value is empty because its template failed or doesn't apply. Only `From` and `To` are still sent.
+    // The value is empty because its template failed or doesn't apply to this notification. Omit the header, except for
+    // `From` and `To`, which fall back to the envelope addresses.
     const address = name === 'From' ? sender : name === 'To' ? recipients : '';
     return address === '' ? [] : [headerLine(name, address.trim())];
   });
@@ -141,8 +148,13 @@ function messageId(config: EmailConfig, facts: NotificationFacts, hostname: stri
   return `<${id.slice(0, 32)}.${sequence}@${hostname}>`;
 }
 
-/** Returns the `Message-Id` that this email replies to, or null. With `threading`, all emails of a group refer to one that doesn't exist.
- *  Without it, only emails to people are threaded, because a help desk would add a reply to the old ticket. */
+/**
+ * Returns the `Message-Id` that this email replies to, or null if the email isn't a reply.
+ *
+ * With `threading` enabled, all emails of a group reply to a made-up ID. Without a `threading` section, only emails to
+ * people from the on-call file are threaded, because a ticket system would add a reply to the old ticket instead of
+ * opening a new ticket.
+ */
 function threadRoot({ threading, headers }: EmailConfig, facts: NotificationFacts, nowMs: number): string | null {
   if (threading === null) {
     if (!facts.notification.isForPerson) return null;

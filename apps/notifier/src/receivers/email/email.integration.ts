@@ -21,7 +21,10 @@ import type { EmailConfig } from './email.schema';
 import { type Credential, listSecrets, type SmtpCredentials, toFailureReason, smtpServer } from './smtp-auth';
 import { type SmtpNetworkOptions, SmtpFailure, SmtpSession } from './smtp-session.client';
 
-/** Sends emails by SMTP. Each email has its own connection, as in Alertmanager, because idle connections count toward a server's limit. */
+/**
+ * Sends emails by SMTP. Each email has its own connection, as in Alertmanager, because idle connections count toward a
+ * server's limit.
+ */
 export class EmailSender implements Sender {
   private readonly recipients = new RejectedRecipients();
   /** The client that fetches OAuth 2 tokens. Null unless `oauth2` is configured. */

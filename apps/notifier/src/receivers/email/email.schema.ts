@@ -19,7 +19,10 @@ import { type ConfigOf, integrationSettings } from '../settings/integration-sett
 /** The default of `html`. */
 export const DEFAULT_EMAIL_HTML = '{{ template "email.default.html" . }}';
 
-/** The default of `text` with Handlebars. With Go templates it is empty, as in Alertmanager. */
+/**
+ * The default of an email's `text` setting for receivers that use Handlebars. With Go templates, the default is empty,
+ * as in Alertmanager.
+ */
 export const HANDLEBARS_EMAIL_TEXT = '{{> email.default.text}}';
 
 /** Source: Alertmanager configuration, `email_config`. */

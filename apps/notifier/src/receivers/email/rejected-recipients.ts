@@ -14,8 +14,10 @@ interface Remembered {
   readonly sinceMs: number;
 }
 
-/** Remembers which recipients a server rejected while it accepted others, so that a retry is not sent to the others again.
- *  Alertmanager sends nothing while one address is rejected. */
+/**
+ * Remembers which recipients a mail server rejected while it accepted the rest, so that a retry goes only to the
+ * rejected recipients. Alertmanager, in contrast, sends the email to no one if any address is rejected.
+ */
 export class RejectedRecipients {
   private readonly remembered = new Map<string, Remembered>();
 
@@ -40,8 +42,8 @@ export class RejectedRecipients {
 }
 
 /**
- * Hashes the group and the state of its alerts. The notification can't be the key, because each flush creates a new
- * one.
+ * Returns a key that identifies an email across retries: a hash of the group and the state of its alerts. The
+ * notification object can't be the key, because each flush of the group creates a new object.
  */
 function hashGroupState({ notification: { groupKey }, alerts }: NotificationFacts): string {
   const reported = alerts.map(({ fingerprint, startsAtMs, endsAtMs }) => [fingerprint, startsAtMs, endsAtMs]);

@@ -94,7 +94,7 @@ export function initialResponse({ identity, username, token }: SmtpCredentials, 
 }
 
 /**
- * Returns whether the host is this machine, the only one that may get a password without TLS. Source: Go
+ * Returns whether the host is this machine. Only then may a password be sent without TLS. Source: Go's
  * `smtp.PlainAuth`.
  */
 export function isLocalhost(host: string): boolean {

@@ -41,7 +41,10 @@ export interface SmtpResult {
 /** How long to wait for the server to close its side of a connection, ms. */
 const CLOSE_TIMEOUT_MS = 1_000;
 
-/** The longest delay that a timer accepts. Nodemailer's own timeouts can't be turned off, but only the attempt's signal should apply. */
+/**
+ * The longest delay that a timer accepts. Nodemailer's own timeouts can't be turned off, so they are set to this value,
+ * and the abort signal of the delivery attempt is the only effective timeout.
+ */
 const NO_TIMEOUT_MS = 2 ** 31 - 1;
 
 /** An open SMTP connection that has finished TLS negotiation and login. */
@@ -141,7 +144,10 @@ export class SmtpSession {
     };
   }
 
-  /** Ends the session and waits up to a second for the server, so that the next email stays within its connection limit. Never rejects. */
+  /**
+   * Sends QUIT and waits up to a second for the server to close the connection, so that the next email doesn't exceed
+   * the server's connection limit. Never rejects.
+   */
   async quit(): Promise<void> {
     const ended = (done: Done<void>): void => {
       this.connection.once('end', () => done());
@@ -223,7 +229,7 @@ const commands: Readonly<Record<string, string>> = {
 };
 
 function toSmtpFailure(what: string, error: unknown): SmtpFailure {
-  // One error for each address of the host.
+  // Node reports one error for each IP address of the host. Use the first error.
   if (error instanceof AggregateError && error.errors.length > 0) return toSmtpFailure(what, error.errors[0]);
   if (!(error instanceof Error)) return new SmtpFailure(`${what}: ${String(error)}`, 0);
   const { response, responseCode, command } = error as Error & SmtpDetails;
@@ -253,8 +259,10 @@ function tlsFor({ host }: SmtpServer, tls: TlsConnect): TlsConnect {
   return isIP(host) === 0 ? { servername: host, ...tls } : tls;
 }
 
-/** Connects to the first address of the host that responds, with implicit TLS if configured. Rejects with `EgressBlockedError`, with
- *  the connection error, or if it is aborted. */
+/**
+ * Connects to the first address of the host that responds, with implicit TLS if configured. Rejects with
+ * `EgressBlockedError`, with the connection error, or if it is aborted.
+ */
 async function smtpSocket(
   server: SmtpServer,
   tls: TlsConnect,

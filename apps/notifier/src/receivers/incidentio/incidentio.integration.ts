@@ -30,7 +30,8 @@ export async function send(config: IncidentioConfig, attempt: HttpAttempt): Prom
 const MAX_BYTES = 512 * 1024;
 
 /**
- * The character budget for one alert's annotations. They can appear twice, at up to six bytes per character in JSON.
+ * The maximum total length of one alert's annotations, in characters. It is far below `MAX_BYTES`, because the
+ * annotations can appear twice in the body, and JSON needs up to six bytes per character.
  */
 const MAX_ANNOTATIONS = 32 * 1024;
 

@@ -8,7 +8,8 @@ export const incidentio = integrationSettings({
   sendResolved: true,
   incidents: 'updated',
   resolvesFiles: false,
-  // An entry's own `http_config` must contain an authorization.
+  // Don't show the inherited `http_config` in the status API. The output would be an invalid configuration, because an
+  // integration's own `http_config` must come with credentials.
   showsGlobalHttp: false,
   fields: {
     httpConfig: httpConfigField,

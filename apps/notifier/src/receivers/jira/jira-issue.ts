@@ -30,11 +30,16 @@ export interface JiraFields {
   readonly fields: ReadonlyMap<string, unknown>;
 }
 
-/** The only fields that Tocsin may leave out. Any other field, such as `security`, can decide who sees the issue. */
+/**
+ * The fields that Tocsin may leave out if Jira rejects them. Leaving out any other field, such as `security`, could
+ * change who can see the issue.
+ */
 const OPTIONAL_FIELDS: ReadonlySet<string> = new Set(['priority', 'labels']);
 
-/** Returns the issue without the fields that Jira rejected, keeping the label that identifies the issue. Null if a rejected field must
- *  not be left out. */
+/**
+ * Returns the issue without the fields that Jira rejected, keeping the label that identifies the issue. Null if a
+ * rejected field must not be left out.
+ */
 export function withoutFields(
   { fields }: JiraFields,
   rejected: readonly string[],
@@ -74,12 +79,12 @@ export function buildJiraIssue(config: JiraConfig, rendering: Rendering): JiraIs
   };
 }
 
-/** Jira rejects labels with spaces. */
+/** Converts text to a valid Jira label. Jira rejects labels that contain spaces. */
 function toJiraLabel(text: string): string {
   return truncateRunes(oneLine(text).replaceAll(' ', '_'), MAX_LENGTH.label);
 }
 
-/** Jira rejects line breaks in summaries, and issues without summary. */
+/** Renders the issue's summary as a single, non-empty line, because Jira rejects anything else. */
 function renderSummary({ summary }: JiraConfig, rendering: Rendering): string {
   const text = rendering.text(summary.template, 'subject');
   if (text.trim() === '') return truncateRunes(oneLine(buildSubject(rendering.facts)), MAX_LENGTH.summary);
@@ -96,7 +101,7 @@ function renderDescription({ description, apiUrl }: JiraConfig, rendering: Rende
   const document = parseJsonObject(text);
   if (document === null) return toDocument(truncated);
   if (truncated === text) return document;
-  // A truncated document is invalid.
+  // Truncating a JSON document would make it invalid, so send the built-in fallback text instead.
   return toDocument(buildFallbackMessage(rendering.facts, 'the description is too long for Jira').body);
 }
 
@@ -123,7 +128,7 @@ export function jiraUrl({ apiUrl }: JiraConfig, path: string): string {
   return joinUrl(withTrailingSlash(apiUrl), path);
 }
 
-/** Jira Cloud and Jira Data Center have different search endpoints. */
+/** Returns the URL of the issue search endpoint, which differs between Jira Cloud and Jira Data Center. */
 export function searchUrl(config: JiraConfig): string {
   const { apiType, apiUrl } = config;
   const isCloud = apiType === 'cloud' || (apiType === 'auto' && isAtlassian(apiUrl));
@@ -134,7 +139,10 @@ function isAtlassian(apiUrl: string): boolean {
   return URL.canParse(apiUrl) && new URL(apiUrl).host.endsWith('atlassian.net');
 }
 
-/** Finds the open issue of a group or, if the group fires, one that can be reopened. Source: Alertmanager, `jira`. */
+/**
+ * Builds the body of a search for the group's open issue or, if the group is firing, for a closed issue that can be
+ * reopened. Source: Alertmanager, `jira`.
+ */
 export function searchRequest(config: JiraConfig, facts: NotificationFacts, project: string): object {
   return { fields: ['status'], jql: buildJql(config, facts, project), maxResults: 2 };
 }

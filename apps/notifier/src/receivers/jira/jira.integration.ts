@@ -27,7 +27,8 @@ export async function send(config: JiraConfig, attempt: HttpAttempt): Promise<De
   // No issue is created for resolved alerts.
   if (issue === null) return status === 'resolved' ? DELIVERED : jira.save('POST', 'issue', created);
   if (state === 'unknown') {
-    // The issue stays open, and keeps the description of the problem.
+    // The alerts timed out with no data, so the problem may persist. Add a comment, but leave the issue open and keep
+    // its description.
     await jira.write('POST', `issue/${issue.key}/comment`, comment);
     return DELIVERED;
   }
@@ -92,7 +93,7 @@ class Jira {
 
   /** Sends a request and returns the response body. `failed` is the prefix of the error message. */
   private async request(method: string, url: string, options: ReceiverRequest, failed: string): Promise<string> {
-    // Transitions are found by name, so the language must not depend on the user.
+    // Tocsin looks up transitions by name, so ask for English names instead of those in the Jira user's language.
     const headers = { ...JSON_HEADERS, 'accept-language': 'en' };
     const result = await this.attempt.request(method, url, { ...options, headers, maxBodyBytes: LONG_RESPONSE_BYTES });
     const outcome = toDeliveryOutcome(result, this.attempt.nowMs(), RETRY_429);

@@ -15,7 +15,10 @@ export async function send(config: MattermostConfig, attempt: HttpAttempt): Prom
   return prefixChannel(message.channel, await sendJson(attempt, url, message));
 }
 
-/** Mattermost's limits for posts, in characters. The parts of an attachment share a larger limit. */
+/**
+ * Length limits in characters. `text` is Mattermost's limit for a post. The other fields of an attachment share one
+ * larger limit, so each is kept short.
+ */
 const RULES = {
   text: { max: 16_383, escape: markdownText },
   other: { max: 4000, escape: markdownText },
@@ -24,8 +27,8 @@ const RULES = {
 const PRIORITIES: ReadonlySet<string> = new Set(['urgent', 'important', 'standard']);
 
 /**
- * Builds the request body. If no `attachments` are configured, the top-level settings form one. Source: Alertmanager,
- * `mattermost`.
+ * Builds the request body. If no `attachments` are configured, a single attachment is built from the top-level
+ * settings. Source: Alertmanager, `mattermost`.
  */
 export function buildMattermostMessage(config: MattermostConfig, rendering: Rendering): ChatMessage {
   const { text, link } = optionalFields(rendering, RULES.other);

@@ -20,10 +20,14 @@ export const msteamsv2 = integrationSettings({
 
 export type Msteamsv2Config = ConfigOf<typeof msteamsv2>;
 
-/** Unlike other kinds, `http_config` inherits the proxy URL of the global one. Source: Alertmanager. */
+/**
+ * Returns the integration's `http_config`. Unlike in other kinds of integration, an `http_config` without a proxy
+ * inherits the proxy URL from `global.http_config`. Source: Alertmanager.
+ */
 function inheritProxy(global: HttpConfig, own: HttpConfig | null): HttpConfig {
   if (own === null) return global;
-  // A proxy URL is not allowed with `proxy_from_environment`: the shown configuration would be invalid.
+  // Don't add a proxy URL to `proxy_from_environment`. The combination isn't allowed, so the status API would show an
+  // invalid configuration.
   if (isSet(own.proxy.url) || own.proxy.fromEnvironment) return own;
   return { ...own, proxy: { ...own.proxy, url: global.proxy.url } };
 }

@@ -22,7 +22,7 @@ export async function send(config: NtfyConfig, attempt: HttpAttempt): Promise<De
   const message = attempt.render((rendering) => buildNtfyMessage(config, rendering));
   const { topic, actions = [] } = message;
   return sendJson(attempt, config.apiUrl, message, {
-    // Older versions of ntfy do not say how long to wait.
+    // Retry every 429 response, because older versions of ntfy don't send a `Retry-After` header.
     retryCodes: RETRY_429,
     secrets: [topic, ...actions.flatMap(({ headers = {} }) => Object.values(headers))],
     describeError: ({ body }) => stringMember(parseJsonObject(body) ?? {}, 'error'),
@@ -107,13 +107,13 @@ export function buildNtfyMessage(config: NtfyConfig, rendering: Rendering): Ntfy
 function renderTone(config: NtfyConfig, rendering: Rendering): Pick<NtfyMessage, 'priority' | 'tags'> {
   const { state, isFullyAcknowledged, isQuiet, hasConfiguredTone } = rendering.facts;
   if (state === 'unknown') return { priority: DEFAULT, tags: ['grey_question'] };
-  // If other alerts still fire, an emoji would look as if all were well.
+  // Show the OK emoji only if all alerts are acknowledged. Otherwise it would suggest that nothing needs attention.
   if (!hasConfiguredTone) return { priority: LOW, tags: isFullyAcknowledged ? ['ok_hand'] : undefined };
   const priority = isQuiet ? LOW : renderPriority(config, rendering);
   return { priority, tags: omitEmpty(parseTags(rendering.text(config.tags))) };
 }
 
-/** Renders the priority. The template can give one for each alert, and the highest wins. */
+/** Renders the ntfy priority. The template can output one priority for each alert, and the highest wins. */
 function renderPriority({ priority }: NtfyConfig, rendering: Rendering): number | undefined {
   const words = rendering.text(priority).toLowerCase().split(/\s+/).filter(Boolean);
   if (words.length === 0 && rendering.fallback === null) return undefined;

@@ -19,7 +19,7 @@ import { ntfyServerOr } from '../settings/url.schema';
 /** Source: ntfy, `topicRegex`. */
 const TOPIC = /^[-\w]{1,64}$/;
 
-/** Source: ntfy, `actionsMax`. */
+/** The maximum number of action buttons on one notification. Source: ntfy, `actionsMax`. */
 export const MAX_ACTIONS = 3;
 
 /** The headers of an HTTP action. They are secret, because they often hold credentials for the action's server. */

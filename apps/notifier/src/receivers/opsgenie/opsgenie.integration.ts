@@ -100,7 +100,7 @@ function renderDetails({ details }: OpsgenieConfig, rendering: Rendering): Reado
   return withinTotal(new Map([...Object.entries(rendering.facts.commonLabels), ...own]));
 }
 
-/** Cuts the longest values until all fit. */
+/** Truncates the longest values of `details` until the total length is within Opsgenie's limit. */
 function withinTotal(details: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const sizeOf = (pairs: ReadonlyMap<string, string>): number => [...pairs].join('').length - pairs.size;
   let cut = details;
@@ -125,8 +125,9 @@ function parseItems(text: string, maxItems: number): string[] {
 }
 
 /**
- * Renders one entry of `responders`. The type `teams` expands to several responders, and an empty entry to none. Unlike
- * Alertmanager, Tocsin doesn't render team names twice, which would run templates contained in labels.
+ * Renders one item of `responders`. An item of type `teams` expands to one responder per team, and an empty item is
+ * dropped. Alertmanager renders team names twice; Tocsin doesn't, because the second pass would execute any template
+ * code in label values.
  */
 function renderResponders(responder: OpsgenieResponder, rendering: Rendering): object[] {
   const [id, name, username, type] = [responder.id, responder.name, responder.username, responder.type].map((source) =>

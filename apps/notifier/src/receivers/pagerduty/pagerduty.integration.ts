@@ -12,7 +12,10 @@ import type { PagerdutyConfig } from './pagerduty.schema';
 /** The URL of the Events API v1, which can't be configured. */
 const V1_URL = 'https://events.pagerduty.com/generic/2010-04-15/create_event.json';
 
-/** The differences between the two Events APIs. They use different status codes for too many requests. Source: Alertmanager. */
+/**
+ * The differences between PagerDuty's two Events APIs. For rate limiting, v1 responds with 403 and v2 with 429. Source:
+ * Alertmanager.
+ */
 const V1 = { what: 'service key', setting: 'serviceKey' as const, makeEvents: eventsV1, retryCodes: new Set([403]) };
 const V2 = { what: 'routing key', setting: 'routingKey' as const, makeEvents: eventsV2, retryCodes: RETRY_429 };
 
@@ -69,8 +72,9 @@ export function eventsV1(config: PagerdutyConfig, serviceKey: string, rendering:
 }
 
 /**
- * Puts the resolve event `end` first if the incident is acknowledged but has unacknowledged alerts. PagerDuty doesn't
- * page for an acknowledged incident, so Tocsin resolves it and lets `event` open a new one.
+ * Returns the events to send: usually just `event`, but preceded by the resolve event `end` if the PagerDuty incident
+ * is acknowledged while some of its alerts are not. PagerDuty doesn't page for an acknowledged incident, so Tocsin
+ * resolves that incident, and `event` opens a new incident.
  */
 function afterEnd(end: object, event: string, { facts }: Rendering): readonly string[] {
   return facts.unacknowledgedNote === '' ? [event] : [encodeJson(end), event];
@@ -106,7 +110,10 @@ export function eventV2(config: PagerdutyConfig, routingKey: string, rendering: 
   }));
 }
 
-/** Encodes one event for the Events API v1. As in Alertmanager, it also has some empty members of v2. */
+/**
+ * Encodes one event for the Events API v1. Like Alertmanager, it includes the v2 fields `event_action` and `payload`
+ * with empty values.
+ */
 export function eventV1(config: PagerdutyConfig, serviceKey: string, rendering: Rendering): string {
   const action = getEventAction(rendering);
   const isTrigger = action === 'trigger';
@@ -126,7 +133,7 @@ export function eventV1(config: PagerdutyConfig, serviceKey: string, rendering: 
   }));
 }
 
-/** PagerDuty rejects events with another severity. */
+/** Renders the severity. Unknown values become `error`, because PagerDuty would reject the event. */
 function renderSeverity({ severity }: PagerdutyConfig, rendering: Rendering): string {
   const text = rendering.text(severity).trim().toLowerCase();
   return SEVERITIES.has(text) ? text : 'error';
@@ -134,7 +141,8 @@ function renderSeverity({ severity }: PagerdutyConfig, rendering: Rendering): st
 
 function getEventAction({ facts }: Rendering): 'trigger' | 'acknowledge' | 'resolve' {
   if (facts.notification.acknowledgement !== undefined) return 'acknowledge';
-  // A no-data timeout is sent as a trigger, which only adds a log entry to the open incident.
+  // Alerts that timed out with no data must not resolve the incident, so they are sent as a trigger. That only adds a
+  // log entry to the open incident.
   return facts.status === 'firing' || facts.state === 'unknown' ? 'trigger' : 'resolve';
 }
 

@@ -3,9 +3,13 @@ import { exactlyOne } from '../settings/checks';
 import { file, flag, goDurationMs, httpConfigField, secretText, text } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
 
+/** The default `priority` template: 2 (emergency) for firing alerts, and 0 (normal) for resolved alerts. */
 export const DEFAULT_PRIORITY = '{{ if eq .Status "firing" }}2{{ else }}0{{ end }}';
 
-/** Returns the API path that stops the ringing emergency. Empty if none is ringing. */
+/**
+ * Returns the Pushover API path that cancels the repeating emergency alarm started by an earlier notification. Returns
+ * '' if no alarm is repeating.
+ */
 export function getStopPath(lastNotified: DeliveredNotification | null | undefined): string {
   return String(lastNotified?.receiverData?.['stopPath'] ?? '');
 }

@@ -26,7 +26,10 @@ export async function send(config: RocketchatConfig, attempt: HttpAttempt): Prom
   return prefixChannel(message.channel, outcome);
 }
 
-/** The title is as long as in Alertmanager. Rocket.Chat limits only the whole request. */
+/**
+ * Length limits of message fields. The title limit is Alertmanager's; Rocket.Chat itself limits only the size of the
+ * whole request.
+ */
 const RULES = {
   title: { max: 1024, escape: markdownText },
   text: { max: 40_000, escape: markdownText },

@@ -33,7 +33,7 @@ export const rocketchat = integrationSettings({
     imageUrl: text('image_url'),
     thumbUrl: text('thumb_url'),
     linkNames: flag('link_names'),
-    // Alertmanager declares no YAML names for these, so they are the lower-case names of its Go fields.
+    // Alertmanager declares no YAML names for an action's settings, so the keys are its Go field names in lowercase.
     actions: subsections('actions', {
       type: text('type'),
       text: text('text'),

@@ -41,8 +41,8 @@ export function toDeliveryOutcome(
 }
 
 /**
- * Classifies a result like `toDeliveryOutcome`, but counts a 2xx status as delivered even if reading the body failed, because
- * a retry would notify twice. Source: Alertmanager, `Retrier.Check`.
+ * Classifies a result like `toDeliveryOutcome`, but counts a 2xx status as delivered even if reading the body failed,
+ * because a retry would notify twice. Source: Alertmanager, `Retrier.Check`.
  */
 export const toOutcomeByStatus: typeof toDeliveryOutcome = (result, ...rest) => {
   if (result.kind === 'error' && result.status !== undefined && isSuccess(result.status)) return DELIVERED;
@@ -63,7 +63,7 @@ export const RETRY_429: ReadonlySet<number> = new Set([429]);
 /** `retryCodes` of receivers for which Alertmanager retries every error. */
 export const RETRY_ALL: ReadonlySet<number> = new Set(Array.from({ length: 400 }, (_, index) => 100 + index));
 
-/** `maxBodyBytes` for responses that repeat the message. */
+/** The higher response size limit (`maxBodyBytes`) for services that echo the whole message in their response. */
 export const LONG_RESPONSE_BYTES = 1024 * 1024;
 
 const errorReasons = {
@@ -90,14 +90,15 @@ export function parseJsonObject(text: string): JsonObject | null {
   return isRecord(value) ? value : null;
 }
 
-/** Returns the named member if it is a string, and '' otherwise. */
+/** Returns the named property of a JSON object if it is a string, and '' otherwise. */
 export function stringMember(object: JsonObject, name: string): string {
   const value = object[name];
   return typeof value === 'string' ? value : '';
 }
 
 /**
- * Joins the named members and the `errors` list of a JSON response into one message. Returns '' if it has none of them.
+ * Builds an error message from a JSON response body, by joining the properties in `names` and the `errors` list.
+ * Returns '' if the body has none of these properties.
  */
 export function errorMembers(body: string, names: readonly string[], listSeparator: string): string {
   const json = parseJsonObject(body) ?? {};
@@ -105,7 +106,7 @@ export function errorMembers(body: string, names: readonly string[], listSeparat
   return parts.filter((part) => part !== '').join(': ');
 }
 
-/** Returns the strings in the named member if it is an array, and an empty array otherwise. */
+/** Returns the strings in the named property of a JSON object, or an empty array if the property isn't an array. */
 export function stringList(object: JsonObject, name: string): string[] {
   const value = object[name];
   return Array.isArray(value) ? value.filter((item) => typeof item === 'string') : [];
@@ -115,14 +116,19 @@ export function stringList(object: JsonObject, name: string): string[] {
 const ERROR_CODE =
   /^(?:(?:no|invalid|missing|too_many)_\w+|\w+_(?:archived|denied|disabled|error|expired|failed|inactive|limited|not_found|prohibited|revoked|too_long))$/i;
 
-/** Returns whether a response is a JSON object in which `member` is true. An object that exceeds the size limit also counts, because
- *  a response is only that long if it echoes an accepted message. */
+/**
+ * Returns whether the response body is a JSON object whose property `member`, such as `ok`, is true. A body that was
+ * truncated at the size limit can't be parsed, but counts as a confirmation, because a response is only that long if it
+ * echoes an accepted message.
+ */
 export function isConfirmedBy(member: string, { body, truncated }: HttpResponse): boolean {
   return truncated ? body.trimStart().startsWith('{') : parseJsonObject(body)?.[member] === true;
 }
 
-/** Returns the error that the body of a 2xx response reports, in the formats of common chats. Null if it reports none, which doesn't
- *  prove that the message was accepted. */
+/**
+ * Returns the error that the body of a 2xx response reports, in the formats of common chats. Null if it reports none,
+ * which doesn't prove that the message was accepted.
+ */
 export function findErrorInBody(body: string): string | null {
   const text = body.trim();
   const json = parseJsonObject(text);
@@ -141,7 +147,10 @@ function isErrorResponse(json: JsonObject): boolean {
   return isSet(json['error']) || isSet(json['errors']);
 }
 
-/** Returns whether an `error` member reports an error. Some services always send it, as null, false, or empty. */
+/**
+ * Returns whether the value of a response's `error` property is a real error. Some services also send the property on
+ * success, as null, false, or an empty value.
+ */
 function isSet(error: unknown): boolean {
   return typeof error === 'object' && error !== null ? Object.keys(error).length > 0 : Boolean(error);
 }

@@ -25,8 +25,10 @@ export async function loadSetting<Name extends string>(
 
 /**
  * Returns `value`, or the content of `file` if that is set. The file is read for each notification, so changes take
- * effect immediately. `field` names the setting in error messages. Like Alertmanager, Tocsin trims most files, but not
- * all. Throws `NotSent`.
+ * effect immediately. Throws `NotSent` if the file is unreadable or empty.
+ *
+ * `field` names the setting in error messages. The content is trimmed unless `whiteSpace` is `keep`, which is for the
+ * few settings that Alertmanager doesn't trim.
  */
 export async function readSetting(
   value: Secret | string,

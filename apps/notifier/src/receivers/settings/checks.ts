@@ -1,7 +1,7 @@
 import { Secret } from '@tocsin/config/secret';
 import type { ValidationRules } from '@tocsin/http/client/tls-config.schema';
 
-/** Checks of a section, in the order in which their messages are reported. */
+/** The validation rules of a configuration section, as `[isViolated, message]` pairs in reporting order. */
 export type Checks = ValidationRules;
 
 /** A string, secret, or file name. An empty value means that the setting isn't set. */
@@ -47,8 +47,9 @@ export function exactlyOne<Name extends string>(own: ValueAndFile<NoInfer<Name>>
 }
 
 /**
- * Returns an entry's own secret and `_file` variant or, if it has neither, the pair `key` and `key_file` from `global`.
- * They are inherited together, so that a global file can't override the entry's own value.
+ * Returns a secret setting and its `_file` variant from the integration's own settings or, if neither is set there,
+ * `key` and `key_file` from `global`. The two are inherited as a pair, so that a global file can't override the
+ * integration's own value.
  */
 export function ownOrGlobal<Name extends string, Key extends string>(
   own: ValueAndFile<NoInfer<Name>>,

@@ -34,9 +34,10 @@ export interface Field<T> {
   show(value: T): unknown;
 }
 
-/** Fields by their names in the code, in the order in which they are shown. */
+/** The settings of a configuration section, by property name, in the order in which the status API shows them. */
 export type FieldTable = Readonly<Record<string, Field<unknown>>>;
 
+/** The decoded values of a `FieldTable`, by property name. */
 export type ValuesOf<F> = { readonly [K in keyof F]: F[K] extends Field<infer T> ? T : never };
 
 /** Defines a field from its YAML key, its decoder, and the function that formats it for the status API. */
@@ -188,7 +189,7 @@ export function subsections<F extends FieldTable>(
   );
 }
 
-/** The `http_config` of an integration. Null if the integration inherits the one in `global`. */
+/** The `http_config` setting of an integration. Its value is null if the integration inherits `global.http_config`. */
 export const httpConfigField: Field<HttpConfig | null> = field('http_config', orNull(httpConfig), (value) =>
   value === null ? undefined : httpConfigView(value),
 );

@@ -25,7 +25,7 @@ import {
 } from './field.schema';
 import type { GlobalConfig } from './global.schema';
 
-/** The secrets that sign outgoing requests. With two of them, a secret can be rotated without rejected requests. */
+/** The secrets that sign outgoing requests. Configuring two lets users rotate a secret without rejected requests. */
 export interface Signing {
   readonly secrets: readonly Secret[];
   /** File names; the files are read for each request. */
@@ -52,11 +52,15 @@ const signingField: Field<Signing | null> = subsection(
   },
 );
 
-/** Reads, completes and shows the entries of `NAME_configs` in a receiver. `Written` is an entry as written in the file,
- *  `Config` an entry with the values that it inherits from `global`. */
+/**
+ * The schema of one kind of integration. It decodes the entries of a receiver's `<kind>_configs` list, fills in the
+ * defaults from `global`, and formats the entries for the status API.
+ *
+ * `Written` is the type of an entry as written in the file, and `Config` is its type with the defaults filled in.
+ */
 export interface IntegrationSettings<Written, Config> {
   readonly traits: KindTraits;
-  /** Null for an entry that is null, undefined for one with errors. */
+  /** Decodes the `<kind>_configs` list. An entry is null if it is null in the YAML, and undefined if it has errors. */
   readonly entries: Decoder<readonly (Written | null | undefined)[]>;
   inherit(written: Written, global: GlobalConfig): Inherited<Config>;
   listNullEntryErrors(global: GlobalConfig): readonly string[];
@@ -66,25 +70,30 @@ export interface IntegrationSettings<Written, Config> {
   view(written: Written, global: GlobalConfig): ConfigView;
 }
 
+/** An integration's settings with the defaults from `global` filled in, or the errors if they are still invalid. */
 export type Inherited<Config> = { ok: true; config: Config } | { ok: false; errors: readonly string[] };
 
-/** An entry with the values that it inherits. */
+/** The type of an integration's settings with the defaults from `global` filled in, derived from its schema `S`. */
 export type ConfigOf<S> = S extends IntegrationSettings<infer _Written, infer Config> ? Config : never;
 
-/** An entry as written in the file. */
+/** The type of an integration's settings as written in the file, derived from its schema `S`. */
 export type WrittenOf<S> = S extends IntegrationSettings<infer Written, infer _Config> ? Written : never;
 
 /**
- * The ways in which a kind of integration differs from a chat, which is the default. A chat gets a short built-in
- * message for an acknowledgement or a no-data timeout.
+ * Flags that describe how a kind of integration behaves. A kind without flags is treated like a chat service: when
+ * alerts are acknowledged or time out with no data, it gets a short built-in message instead of the user's templates.
  */
 export interface KindTraits extends Pick<Integration, 'isRinging'> {
   /**
-   * Set if the service opens one incident or ticket for each group. With `acknowledged`, Tocsin acknowledges that
-   * incident, too. With `updated`, the service has no such state, so an acknowledgement is sent as the usual message.
+   * Set if the service opens one incident or ticket for each alert group. With `acknowledged`, Tocsin forwards an
+   * acknowledgement to that incident. With `updated`, the service has no acknowledged state, so Tocsin sends the usual
+   * templated message instead.
    */
   readonly incidents?: 'acknowledged' | 'updated';
-  /** Set if programs read the messages. They always get the usual data, with only the statuses firing and resolved. */
+  /**
+   * Set if programs read the messages, as with webhooks. Such integrations never get built-in text for acknowledgements
+   * or no-data timeouts, and the status of an alert is only ever firing or resolved.
+   */
   readonly isForPrograms?: true;
   /** Set if Alertmanager doesn't have this kind of integration. */
   readonly isTocsinOnly?: true;
@@ -96,11 +105,11 @@ interface SettingsSpec<F extends FieldTable, P extends object> extends KindTrait
   /** Default of `send_resolved`. */
   readonly sendResolved: boolean;
   readonly fields: F;
-  /** Checks of an entry as written. */
+  /** Validates one `<kind>_configs` entry as written in the file, before it inherits from `global`. */
   checks?(written: Written<F>): Checks;
   /** Returns the fields that differ from the written ones, for example because they are inherited from `global`. */
   inherit?(written: Written<F>, global: GlobalConfig): P;
-  /** Checks of an entry with the inherited values. */
+  /** Validates one `<kind>_configs` entry after the defaults from `global` are filled in. */
   checksWithGlobal?(config: Complete<F, P>): Checks;
   /** Applies final changes to the configuration that the sender gets. The status API doesn't show them. */
   finish?(config: Complete<F, P>): Complete<F, P>;
@@ -127,7 +136,10 @@ const onMutedField: Field<OnMuted | null> = tocsinField(
 
 const sendResolvedField: Field<boolean> = { key: 'send_resolved', decoder: bool, show: (value) => value };
 
-/** Fields of all integrations. `send_resolved` is shown first, the others, which only Tocsin has, last. */
+/**
+ * The settings that all integrations share. The status API shows `send_resolved` first, and the two Tocsin-only
+ * settings last.
+ */
 const commonFields = { sendResolved: sendResolvedField, onMuted: onMutedField, delivery: deliveryField };
 
 /** Builds the schema of one kind of integration, adding the fields that all kinds share, such as `send_resolved`. */
@@ -192,7 +204,10 @@ function getHttpConfig(written: object, key = 'httpConfig'): HttpConfig | null {
   return (written as Record<string, HttpConfig | null>)[key] ?? null;
 }
 
-/** Returns the entry's own `timeout`, which some kinds have in Alertmanager. It overrides `delivery.timeout`. */
+/**
+ * Converts the integration's own `timeout` setting, which only some kinds have, to a delivery setting that overrides
+ * `delivery.timeout`.
+ */
 function getOwnTimeout(written: object): DeliverySettings {
   const { timeoutMs = 0 } = written as { timeoutMs?: number };
   return timeoutMs > 0 ? { attemptTimeoutMs: timeoutMs } : {};

@@ -16,7 +16,10 @@ export function ntfyServerOr(fallback: string): Decoder<string> {
   return withDefault(nullAs('', server), fallback);
 }
 
-/** A secret HTTP URL; empty if absent or null. It may be `<secret>`, so that the shown configuration is valid. */
+/**
+ * Decodes a secret HTTP URL, which is empty if absent or null. It also accepts the placeholder `<secret>`, so that the
+ * redacted configuration from the status API is valid input.
+ */
 export const secretUrl: Decoder<Secret> = {
   ...withDefault(
     nullAs(
@@ -32,7 +35,7 @@ export const secretUrl: Decoder<Secret> = {
   hides: true,
 };
 
-/** `host:port`; '' if absent. */
+/** Decodes a `host:port` address, which is '' if the setting is absent. */
 export const hostPort: Decoder<string> = withDefault(
   custom(string, (value, report) => {
     const error = hostPortError(value);

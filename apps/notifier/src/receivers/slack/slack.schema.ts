@@ -67,7 +67,8 @@ export const slack = integrationSettings({
   mayBeNull: true,
   fields: {
     httpConfig: httpConfigField,
-    // This URL isn't a secret. It is shown because Alertmanager rejects `update_message` with a hidden URL.
+    // The status API hides `api_url` unless it is the public `chat.postMessage` URL. That URL must stay visible,
+    // because Alertmanager's parser rejects `update_message` with any other value.
     apiUrl: {
       ...secretUrl('api_url'),
       show: (url: Secret) => (url.reveal() === POST_MESSAGE ? POST_MESSAGE : url.toString() || undefined),
@@ -96,9 +97,9 @@ export const slack = integrationSettings({
     linkNames: shownFlag('link_names'),
     mrkdwnIn: texts('mrkdwn_in'),
     actions,
-    /** Later notifications of a group change the message of the first one. */
+    /** Whether later notifications of a group edit the group's first Slack message instead of posting a new message. */
     updateMessage: flag('update_message'),
-    /** Later notifications of a group are replies to the message of the first one. */
+    /** Whether later notifications of a group are posted as replies in the thread of the group's first message. */
     postUpdatesToThread: flag('post_updates_to_thread'),
     /** The timeout of one delivery attempt. If it is 0, `delivery.timeout` applies. */
     timeoutMs: timeoutMs('timeout'),

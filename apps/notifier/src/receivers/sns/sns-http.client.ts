@@ -1,7 +1,7 @@
 import type { HttpClient } from '@tocsin/http/client/http-client.client';
 import { type HttpFailure, isSuccess } from '@tocsin/http/client/http-result';
 
-/** For requests without a signal, such as those for credentials. */
+/** The timeout of SDK requests that have no abort signal, such as requests for credentials. */
 const TIMEOUT_MS = 30_000;
 
 /** The error for a request to AWS that got no response. */
@@ -22,7 +22,7 @@ interface SdkRequest {
   readonly body?: unknown;
 }
 
-/** The request handler of the SDK. Requests are sent as configured by `http_config`. */
+/** A request handler for the AWS SDK that uses Tocsin's HTTP client, so that `http_config` applies. */
 export class SnsHttp {
   readonly metadata = { handlerProtocol: 'http/1.1' };
 
@@ -50,7 +50,7 @@ export class SnsHttp {
     };
   }
 
-  /** Required by the SDK. `http_config` has all settings. */
+  /** The SDK requires this method. It does nothing, because all HTTP settings come from `http_config`. */
   updateHttpClientConfig(): void {}
 
   httpHandlerConfigs(): object {

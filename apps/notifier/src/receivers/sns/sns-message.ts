@@ -49,14 +49,15 @@ export function buildSnsMessage(config: SnsConfig, rendering: Rendering, dedupli
   return { apiUrl, input };
 }
 
-/** SNS rejects messages with a subject that is too long or has several lines. */
+/** Converts text to a valid SNS subject. SNS rejects subjects that are too long or have several lines. */
 function toSubject(text: string): string {
   return truncateRunes(oneLine(text), MAX_SUBJECT_LENGTH);
 }
 
 function renderAttributes({ attributes }: SnsConfig, rendering: Rendering): Map<string, string> {
   const made = Object.entries(attributes).map(([name, value]) => {
-    // Subscriptions filter by attributes, so a message that lacks one may reach the wrong subscribers.
+    // A template error in an attribute is fatal, because subscriptions filter by attributes. With an attribute missing,
+    // the message could reach the wrong subscribers.
     const render = (source: string): string => rendering.required(source, 'attributes');
     const text = /^AWS\..*PRIORITY$/.test(name) ? rendering.text(value, 'tone') : render(value);
     return [attributeName(render(name)), text.toWellFormed()] as const;
@@ -65,7 +66,10 @@ function renderAttributes({ attributes }: SnsConfig, rendering: Rendering): Map<
   return new Map(made.filter(([name, value]) => name !== '' && value !== ''));
 }
 
-/** Letters, digits, `_`, `-` and single dots within the name. Source: SNS, message attributes. */
+/**
+ * Converts text to a valid attribute name, which has only letters, digits, `_`, `-`, and single inner dots. Source:
+ * SNS, message attributes.
+ */
 function attributeName(text: string): string {
   return text
     .replace(/[^\w.-]/g, '_')

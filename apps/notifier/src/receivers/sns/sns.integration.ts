@@ -23,7 +23,7 @@ import type { SnsConfig } from './sns.schema';
 /** Matches the AWS error names for throttling. They come with status 400 instead of 429. */
 const THROTTLED = /throttl|toomanyrequests|requestlimitexceeded|slowdown/i;
 
-/** Publishes messages with AWS SNS. Its SDK is loaded for the first one. */
+/** Publishes notifications to AWS SNS. The AWS SDK is loaded lazily, when the first message is sent. */
 export class SnsSender implements Sender {
   private readonly http: HttpClient;
   private client: { readonly apiUrl: string; readonly sns: SNSClient } | null = null;
@@ -73,7 +73,7 @@ export class SnsSender implements Sender {
     const { sigv4 } = this.config;
     const common = {
       requestHandler: new SnsHttp(this.http),
-      // The notifier retries and counts retries.
+      // Turn off the SDK's retries, because the notifier does its own and counts them in its metrics.
       maxAttempts: 1,
       ...(sigv4 && sigv4.region !== '' && { region: sigv4.region }),
       ...(sigv4 && sigv4.profile !== '' && { profile: sigv4.profile }),
@@ -101,7 +101,8 @@ export class SnsSender implements Sender {
     if (error instanceof SnsTransportError) return toDeliveryOutcome(error.failure, nowMs);
     const { name = '', $metadata, $response } = (error instanceof Error ? error : {}) as SdkError;
     const status = $metadata?.httpStatusCode ?? $response?.statusCode;
-    // The SDK's error can quote the body, from which the HTTP client removes secrets only after an error status.
+    // Don't include the SDK's error text. It can quote the response body, and the HTTP client doesn't redact secrets in
+    // 2xx responses.
     if (status !== undefined && isSuccess(status))
       return retryable(`the response with status ${status} is not from SNS`);
     if (status !== undefined) {
@@ -119,7 +120,10 @@ export class SnsSender implements Sender {
   }
 }
 
-/** With `use_aws_http_client` only TLS and proxy are used. Source: Alertmanager, `sns`. */
+/**
+ * Returns the HTTP settings for requests to AWS. With `use_aws_http_client` or a CA bundle from `AWS_CA_BUNDLE`, only
+ * the TLS and proxy settings of `http_config` apply. Source: Alertmanager, `sns`.
+ */
 function getHttpConfig({ httpConfig, useAwsHttpClient }: SnsConfig, caBundle: string): HttpConfig {
   if (!useAwsHttpClient && caBundle === '') return httpConfig;
   const { tls, proxy } = httpConfig;

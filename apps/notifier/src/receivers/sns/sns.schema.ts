@@ -46,7 +46,7 @@ export const sns = integrationSettings({
   },
   checks: (own) => [
     [
-      // Alertmanager allows one of them, or all three.
+      // Alertmanager accepts exactly one of these three settings, or all three, so an even count is an error.
       [own.targetArn, own.topicArn, own.phoneNumber].filter(isSet).length % 2 === 0,
       'must provide either a Target ARN, Topic ARN, or Phone Number for SNS config',
     ],

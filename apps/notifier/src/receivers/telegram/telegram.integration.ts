@@ -90,7 +90,11 @@ function keyboard({ buttons }: Notification): string {
   return JSON.stringify({ inline_keyboard: [row] });
 }
 
-/** Telegram rejects truncated markup, and could reject a fallback message if it were parsed as markup. */
+/**
+ * Renders the message text and chooses its parse mode. Markup that is too long is replaced by the fallback message,
+ * because Telegram rejects truncated markup. A fallback message is always sent as plain text, because it could be
+ * invalid as markup.
+ */
 function renderText(
   { message, parseMode }: TelegramConfig,
   rendering: Rendering,
@@ -110,7 +114,10 @@ function renderText(
   return withoutMarkup(buildFallbackMessage(facts, 'the message is too long for Telegram'));
 }
 
-/** HTML without tags, so that the addresses of links do not count. Each character reference that Telegram knows is one character. */
+/**
+ * Reduces HTML to the characters that count toward Telegram's length limit. Tags, including link URLs, are removed, and
+ * each character reference such as `&amp;` becomes one character.
+ */
 function visibleText(html: string): string {
   return html.replace(/<[^<>]*>/g, '').replace(/&(?:lt|gt|amp|quot|#\d+|#x[\da-fA-F]+);?/g, '-');
 }

@@ -1,6 +1,9 @@
 import { NO_DATA } from '@tocsin/labels/alert';
 
-/** Removes the annotation `tocsin_no_data` from a list, because `.Note` already shows it. */
+/**
+ * A Go template method call that removes `tocsin_no_data` from the annotations, because the alert's `.Note` already
+ * shows that text.
+ */
 export const WITHOUT_NO_DATA = `Remove (stringSlice "${NO_DATA}")`;
 
 export const FONT = "font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif";

@@ -25,7 +25,7 @@ export interface ExampleAlert {
   readonly generatorURL: string;
 }
 
-/** Alerts to try templates with. */
+/** A user-supplied alert group for previewing a template or sending a test notification. */
 export interface ExampleGroup {
   readonly alerts: readonly ExampleAlert[];
   /** Null to group by the labels that all alerts share. */
@@ -64,7 +64,10 @@ export function toExampleNotification(group: ExampleGroup, nowMs: number): Notif
   return createSampleNotification({ alerts, groupLabels, sequence: nowMs, ...(reason !== null && { reason }) });
 }
 
-/** Converts Go template data from a file into a notification, because Handlebars templates need the derived fields. */
+/**
+ * Converts Go template data that was read from a file into `NotificationFacts`, from which Handlebars templates get
+ * their data.
+ */
 export function toNotificationFacts(data: TemplateData): NotificationFacts {
   const msOf = (instant: Instant): number => Number(toEpochNs(instant) / 1_000_000n);
   const alerts = data.alerts.map(({ status, startsAt, endsAt, ...fields }) => {

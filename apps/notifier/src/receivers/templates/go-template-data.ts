@@ -11,8 +11,10 @@ import { getAlertNote, formatNoteParagraphs } from './alert-texts';
 import { KV, kvValue } from './kv-value';
 import type { NotificationFacts } from './notification-facts';
 
-/** The data of templates. They can come from a notification or from a file, where the fields may contradict each other.
- *  Source: Alertmanager, `template.Data`. */
+/**
+ * The data that a Go template is executed with. It comes from a notification, or from a user's file, in which case the
+ * fields may contradict each other. Source: Alertmanager, `template.Data`.
+ */
 export interface TemplateData {
   readonly receiver: string;
   readonly status: string;
@@ -23,7 +25,7 @@ export interface TemplateData {
   readonly commonAnnotations: Labels;
   readonly routeLabels: Labels;
   readonly externalUrl: string;
-  /** Absent in data from a file. */
+  /** The notification that this data was derived from. Absent if the data was read from a file. */
   readonly facts?: NotificationFacts;
 }
 
@@ -33,11 +35,11 @@ export interface TemplateAlert {
   readonly labels: Labels;
   readonly annotations: Labels;
   readonly startsAt: Instant;
-  /** Go's zero time if it has none. */
+  /** Go's zero time if the alert has no end time. */
   readonly endsAt: Instant;
   readonly generatorURL: string;
   readonly fingerprint: string;
-  /** Absent in data from a file. */
+  /** The alert that this data was derived from. Absent if the data was read from a file. */
   readonly notified?: NotifiedAlert;
 }
 
@@ -100,7 +102,10 @@ const METHODS: Parameters<typeof structType<TemplateData>>[2] = {
   SilenceURL: textMethod(({ facts }) => facts?.notification.links?.silence),
 };
 
-/** Source: Alertmanager, `template.Data`. Notifications use a pointer, `amtool` uses the struct. */
+/**
+ * The Go types of the template data. As in Alertmanager, notifications pass a pointer to `template.Data`, while
+ * `amtool` passes the struct itself.
+ */
 const DATA_POINTER = structType<TemplateData>('*template.Data', FIELDS, METHODS);
 const DATA = structType<TemplateData>('template.Data', FIELDS, METHODS);
 

@@ -44,7 +44,10 @@ export class GoTemplates implements Templates {
     this.html = new CompiledTemplates({ functions, missingKey: 'zero', escaper: htmlEscaper });
   }
 
-  /** Adds the templates of a file, which replace existing ones with the same name. Returns the error if the file is invalid. */
+  /**
+   * Adds the templates of a file, which replace existing ones with the same name. Returns the error if the file is
+   * invalid.
+   */
   add(name: string, text: string): string | null {
     return this.text.set.add(name, text)?.message ?? this.html.set.add(name, text)?.message ?? null;
   }

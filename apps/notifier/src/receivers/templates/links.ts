@@ -43,7 +43,7 @@ export function urlPart(text: string): string {
   return encodeURIComponent(text).replace(/[()]/g, percentEncode);
 }
 
-/** Percent-encodes the Markdown characters in a URL. Escaping them with a backslash would break the link. */
+/** Percent-encodes the Markdown characters in a URL, because escaping them with a backslash would break the link. */
 export function withoutMarkup(url: string): string {
   return url.replace(/[_*~]/g, percentEncode);
 }

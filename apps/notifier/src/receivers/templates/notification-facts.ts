@@ -18,7 +18,10 @@ export type AlertStatus = 'firing' | 'resolved' | 'unknown';
  */
 export type NotificationType = 'call' | 'update' | 'acknowledged' | 'unacknowledged' | 'resolved' | 'unknown';
 
-/** A notification with the values that messages and templates derive from it. Each is computed at its first use. */
+/**
+ * A notification together with the values that messages and templates derive from it, such as its status, color, and
+ * common labels. Expensive values are computed on first use.
+ */
 export class NotificationFacts {
   readonly status: 'firing' | 'resolved';
   readonly firing: readonly NotifiedAlert[];
@@ -31,9 +34,9 @@ export class NotificationFacts {
     readonly receiver: string,
     /** Without a trailing slash. */
     readonly externalUrl: string,
-    /** The status to report for alerts that timed out with no data. Webhook consumers expect firing or resolved. */
+    /** The status to report for alerts that timed out with no data. Webhook receivers expect firing or resolved. */
     private readonly unknownAs: AlertStatus = 'unknown',
-    /** The facts of the whole notification, if these have only some of its alerts. */
+    /** Set if this object covers only some of a notification's alerts. It is the object that covers all of them. */
     private readonly whole?: NotificationFacts,
   ) {
     this.firing = notification.alerts.filter(isNotifiedAsFiring);
@@ -54,6 +57,7 @@ export class NotificationFacts {
     return suppression?.kind ?? (this.status === 'resolved' && reason === 'no data' ? 'unknown' : this.status);
   }
 
+  /** The type of the notification, such as a page, an update, or an acknowledgement. See `NotificationType`. */
   get news(): NotificationType {
     if (this.whole !== undefined) return this.whole.news;
     const { reason, loudness, previous } = this.notification;
@@ -136,8 +140,11 @@ export class NotificationFacts {
   }
 
   /**
-   * A line such as `Not acknowledged: DiskFull db2` if the group's incident in a service such as PagerDuty is
-   * acknowledged although these alerts are not. That service would page no one for them. Otherwise ''.
+   * A line such as `Not acknowledged: DiskFull db2` that names the unacknowledged firing alerts if an earlier
+   * notification reported an acknowledgement, and '' otherwise.
+   *
+   * Services such as PagerDuty don't page for an acknowledged incident, so their integrations reopen the incident when
+   * this line isn't empty.
    */
   get unacknowledgedNote(): string {
     if (this.notification.previous?.acknowledged === undefined) return '';
@@ -162,12 +169,12 @@ export class NotificationFacts {
     return (this.cachedAnnotations ??= commonPairs(this.alerts.map(({ annotations }) => annotations)));
   }
 
-  /** See `hashGroupKey`. */
+  /** The SHA-256 of the group key, which receivers use for deduplication. See `hashGroupKey`. */
   get keyHash(): string {
     return (this.cachedKeyHash ??= hashGroupKey(this.notification.groupKey));
   }
 
-  /** Returns these facts with only the first `maxAlerts` alerts. A limit of 0 keeps all of them. */
+  /** Returns a copy of this notification with only the first `maxAlerts` alerts. A limit of 0 keeps all alerts. */
   limitedTo(maxAlerts: number): NotificationFacts {
     if (maxAlerts === 0 || this.alerts.length <= maxAlerts) return this;
     return this.withAlerts(this.alerts.slice(0, maxAlerts));
@@ -179,8 +186,8 @@ export class NotificationFacts {
   }
 
   /**
-   * Returns the facts for editing the original firing message after an acknowledgement. They have all alerts that the
-   * integration was notified of, and the links for those alerts.
+   * Returns the data for re-rendering the original firing message after an acknowledgement. It has all alerts that the
+   * integration was notified of, not just the acknowledged alerts, and the matching links and buttons.
    */
   toFiringFacts(): NotificationFacts {
     const { acknowledgement, alarmActions, ...rest } = this.notification;

@@ -14,7 +14,7 @@ export interface TemplateFile {
   /** The base name. Templates can be called by it. */
   readonly name: string;
   readonly text: string;
-  /** Position of its pattern in `templates`. */
+  /** The index of the pattern in the `templates` list that matched this file. */
   readonly at: number;
 }
 
@@ -27,13 +27,19 @@ export interface TemplateFileError {
 
 const HANDLEBARS = /\.hbs$/;
 
+/** The compiled templates and the files that they came from, or the errors in those files. */
 export type OpenedTemplates =
   | { readonly ok: true; readonly templates: TemplateLibrary; readonly files: readonly TemplateFile[] }
   | { readonly ok: false; readonly errors: readonly TemplateFileError[] };
 
-/** Loads the built-in templates and those in files. A pattern may match no file. `usesHandlebars`: see `buildTemplates`.
- *  `siblings` holds the texts of files that are not on this machine, by name; a pattern that matches one of them skips the disk.
- *  Source: Alertmanager, `template.FromGlobs`. */
+/**
+ * Reads the template files that match the glob patterns, and compiles them together with the built-in templates. A
+ * pattern may match no file. Source: Alertmanager, `template.FromGlobs`.
+ *
+ * `usesHandlebars` loads Handlebars even if there are no `.hbs` files. `siblings` holds the contents of files that
+ * aren't on disk, such as other keys of a Kubernetes Secret, by name. A pattern that matches a sibling isn't looked up
+ * on disk.
+ */
 export async function openTemplates(
   patterns: readonly string[],
   usesHandlebars: boolean,
@@ -91,7 +97,10 @@ export async function withHandlebars(library: TemplateLibrary): Promise<Template
   return getOrAdd(librariesWithHandlebars, library, () => ({ ...library, handlebars: new HbsTemplates([], nowMs) }));
 }
 
-/** Creating a Handlebars engine is expensive, and the web UI's template editor needs one after every keystroke. */
+/**
+ * Caches the results of `withHandlebars`. Creating a Handlebars engine is expensive, and the web UI's template editor
+ * renders after every keystroke.
+ */
 const librariesWithHandlebars = new WeakMap<TemplateLibrary, TemplateLibrary>();
 
 function nowMs(): number {

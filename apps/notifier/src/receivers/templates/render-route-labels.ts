@@ -9,8 +9,10 @@ export interface RenderedLabels {
   readonly failed: readonly { readonly name: string; readonly error: string }[];
 }
 
-/** Renders the labels of a route once each. They can use each other with `routeLabels`. Source: Alertmanager,
- *  `template.RouteLabelRenderer`. */
+/**
+ * Renders the templates in a route's labels, each only once. A label's template can refer to other labels with the
+ * `routeLabels` function. Source: Alertmanager, `template.RouteLabelRenderer`.
+ */
 export function renderRouteLabels(labels: Labels, facts: NotificationFacts, templates: Templates): RenderedLabels {
   const finished = new Map<string, Rendered>();
   const inProgress: string[] = [];

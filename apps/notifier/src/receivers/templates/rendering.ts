@@ -7,15 +7,16 @@ import { redactTemplateError } from './template-errors';
 import type { Rendered, TemplateForm, TemplateRun, Templates } from './templates';
 
 /**
- * The role of a setting, which decides what built-in value can replace it: a part of the fallback message, the `color`
- * of a chat message, or its `tone` (mentions, emojis, sounds, and priorities). Addresses, names, and links are never
- * replaced.
+ * The role that a setting plays in a message. The role decides which built-in value can replace the setting's template:
+ * the subject, body, or details of the fallback message, the `color` of a chat message, or its `tone` (mentions,
+ * emojis, sounds, and priorities). Addresses, names, and links have no role and are never replaced.
  */
 export type FallbackPart = keyof FallbackMessage | 'color' | 'tone';
 
 const BLUE = '#439fe0';
 const GREY = '#808080';
 
+/** A rendered message, or the error if not even the fallback message could be built. */
 export type RenderResult<T> =
   /** `degraded` is the error that caused a fallback message, or null if the configured templates worked. */
   | { readonly ok: true; readonly message: T; readonly degraded: string | null }
@@ -32,7 +33,7 @@ export function renderMessage<T>(
   make: (rendering: Rendering) => T,
   builtIn: FallbackMessage | null = null,
 ): RenderResult<T> {
-  // The data of templates are expensive for many alerts, so they are created at their first use.
+  // Preparing the template data is expensive for large groups, so it only happens when the first template needs it.
   let created: TemplateRun | undefined;
   const run = (): TemplateRun => (created ??= runOrFailing(templates, facts));
   const makeWith = (fallback: FallbackMessage | null, degraded: string | null): RenderResult<T> => {
@@ -49,7 +50,7 @@ export function renderMessage<T>(
   return configured.ok ? configured : fallBack(configured.error);
 }
 
-/** Prepares the template data. If that throws, every template of the returned run fails with that error. */
+/** Prepares the template data. If that throws, the returned renderer fails every template with that error. */
 function runOrFailing(templates: Templates, facts: NotificationFacts): TemplateRun {
   try {
     return templates.of(facts);
@@ -59,7 +60,10 @@ function runOrFailing(templates: Templates, facts: NotificationFacts): TemplateR
   }
 }
 
-/** Renders the templates of a message. A template error throws, and so ends the creation of the message: see `renderMessage`. */
+/**
+ * Renders the templates of one message. A template error throws, which makes `renderMessage` start over and build a
+ * fallback message.
+ */
 export class Rendering {
   constructor(
     readonly facts: NotificationFacts,
@@ -69,7 +73,8 @@ export class Rendering {
   ) {}
 
   /**
-   * Renders a text template. In a fallback message, `part` replaces it; without `part`, a failing template gives ''.
+   * Renders a text template. `part` is the setting's role, such as `subject`; if there is built-in text for that role,
+   * it is returned instead. While a fallback message is being built, a failing template gives '' instead of throwing.
    */
   text(source: string, part?: FallbackPart): string {
     return this.builtIn(part) ?? this.optional(source, 'text');
@@ -99,7 +104,9 @@ export class Rendering {
     return this.render(source, 'text', (error) => `failed to template ${what}: ${redactTemplateError(error)}`);
   }
 
-  /** Renders the templates within a configured value, see `renderValue`. Undefined if one fails in a fallback message. */
+  /**
+   * Renders the templates within a configured value, see `renderValue`. Undefined if one fails in a fallback message.
+   */
   value(configured: unknown): unknown {
     return this.orOmitted(() => this.renderConfigured(configured));
   }
@@ -116,7 +123,8 @@ export class Rendering {
   private renderConfigured(configured: unknown): unknown {
     const text = (source: string): string => this.render(source, 'text');
     const note = this.facts.acknowledgement;
-    // YAML would read `Acknowledged by bob: looking` as a map.
+    // The output is parsed as YAML, which would read `Acknowledged by bob: looking` as a map. Rewrite that note as
+    // `Acknowledged by bob (looking)`.
     const inBrackets = (): string => note.replace(/: ([^;]*)/g, ' ($1)').replace(/:\s/g, ', ');
     const yaml = (source: string): string => (note === '' ? text(source) : text(source).replaceAll(note, inBrackets));
     const valueOf = (source: string): unknown => {
@@ -134,7 +142,7 @@ export class Rendering {
   /** Runs `render`. In a fallback message, it returns undefined instead of throwing. */
   private orOmitted<T>(render: () => T): T | undefined {
     if (this.fallback === null) return render();
-    // These templates may be why earlier attempts did not finish.
+    // Earlier delivery attempts never finished, possibly because of these templates, so don't run them again.
     if (this.facts.notification.useFallback) return undefined;
     try {
       return render();

@@ -24,7 +24,7 @@ export function templateSyntaxError(text: string): string | null {
 export function suggestFunctionFix(error: string): string {
   const [found, name] = /function (?:"(\w+)"|<secret>) not defined/.exec(error) ?? [];
   if (found === undefined) return '';
-  // Source: Alertmanager checks URLs of webhooks without its functions.
+  // The function exists, but like Alertmanager, Tocsin validates webhook URLs with only Go's built-in functions.
   if (name !== undefined && FUNCTIONS.has(name)) {
     return ': URLs of webhooks can only use it in a template of a file, called by {{ template "NAME" . }}';
   }
@@ -44,7 +44,10 @@ const HIDDEN = '<secret>';
 /** Longer errors are hidden entirely, because matching `QUOTED` takes quadratic time. */
 const MAX_LENGTH = 2_000;
 
-/** Errors of Handlebars that quote all parts of the template, except for the line with the error at the end. */
+/**
+ * Matches the Handlebars errors that are safe to redact: they put every piece of the template in quotes, except for a
+ * trailing `, near …` excerpt.
+ */
 const HANDLEBARS = /^handlebars(?::\d+)*: (?:there is no|this is a Go template)\b/;
 
 /** Removes all parts of a secret template from an error message, except for names of functions. */

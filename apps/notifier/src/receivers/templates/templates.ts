@@ -25,7 +25,7 @@ export interface Templates {
   ownText?(name: string): string | undefined;
 }
 
-/** Returns a label of the route; '' if the route does not have it. */
+/** A function that returns the rendered value of a route label, or '' if the route doesn't have that label. */
 export type RouteLabelLookup = (name: string) => Rendered;
 
 /** The output format of a template. With `html`, inserted values are escaped. */
@@ -37,10 +37,14 @@ export interface TemplateRun {
   text(source: string): Rendered;
   /** Like Go's `html/template`. */
   html(source: string): Rendered;
-  /** The value of a template in `payload`, `details` or `fields`. Default: the text, read as YAML. */
+  /**
+   * Renders a template in `payload`, `details`, or `fields` to a typed value. If an engine lacks this method, the
+   * rendered text is parsed as YAML.
+   */
   value?(source: string): RenderedValue;
 }
 
+/** The typed result of a template, such as a number or a map, or the template's error. */
 export type RenderedValue =
   { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly error: string };
 

@@ -7,7 +7,7 @@ import { type FieldRules, renderField } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
 import type { VictoropsConfig } from './victorops.schema';
 
-/** Posts messages to VictorOps. Keys are in the URL. */
+/** Posts messages to VictorOps. The API key and the routing key are part of the URL. */
 export async function send(config: VictoropsConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
   const key = await loadSetting(config, 'apiKey');
   const { url, messages } = attempt.render((rendering) => ({
@@ -17,7 +17,7 @@ export async function send(config: VictoropsConfig, attempt: HttpAttempt): Promi
   return sendInOrder(messages, (message) => sendJson(attempt, url, message, { secrets: [key] }));
 }
 
-/** Source: limits of VictorOps, the first one as in Alertmanager. */
+/** VictorOps's length limits for message fields. The limit for `message` is the same as in Alertmanager. */
 const RULES = { message: { max: 20_480 }, other: { max: 1024 } } satisfies Record<string, FieldRules>;
 
 /** Message types of firing alerts. */
@@ -31,7 +31,8 @@ export function buildVictoropsMessages(
   const message = buildVictoropsMessage(config, rendering);
   const { unacknowledgedNote, keyHash } = rendering.facts;
   if (unacknowledgedNote === '') return [message];
-  // VictorOps doesn't page for an acknowledged incident, so Tocsin resolves it and lets the message open a new one.
+  // The incident is acknowledged, but some of its alerts are not. VictorOps doesn't page for an acknowledged incident,
+  // so Tocsin resolves that incident, and the message then opens a new incident.
   const end = { message_type: 'RECOVERY', entity_id: keyHash, state_message: unacknowledgedNote };
   return [new Map(Object.entries(end)), message];
 }

@@ -16,7 +16,10 @@ import { type ConfigOf, integrationSettings } from '../settings/integration-sett
 import { suggestFunctionFix, redactTemplateError, templateSyntaxError } from '../templates/template-errors';
 import type { Templates } from '../templates/templates';
 
-/** Shown by the API instead of the URL, because older versions of `amtool` require a URL. A shown configuration is valid. */
+/**
+ * The placeholder that the status API shows instead of the secret URL. It looks like a URL, because older versions of
+ * `amtool` require one. The decoder accepts it, so that the API's output is a valid configuration.
+ */
 const HIDDEN_URL = `http://${HIDDEN}`;
 const hiddenUrls: readonly string[] = [HIDDEN, HIDDEN_URL];
 
@@ -50,7 +53,10 @@ export const webhook = integrationSettings({
     timeoutMs: timeoutMs('timeout'),
     /** A custom request body that replaces the default one. Null if unset. */
     payload: anything('payload'),
-    /** Null if it isn't set, in which case `payload` decides: see `wantsAcknowledgements`. */
+    /**
+     * Whether to notify this webhook of acknowledgements. If null, that depends on whether `payload` refers to them;
+     * see `wantsAcknowledgements`.
+     */
     sendAcknowledgements: tocsinField(flagOrUnset('send_acknowledgements')),
   },
   checks: (own) => [exactlyOne(own, 'url')],
@@ -63,7 +69,10 @@ export const webhook = integrationSettings({
 
 export type WebhookConfig = ConfigOf<typeof webhook>;
 
-/** Patterns for each template language. `news` finds Tocsin's own fields about acknowledgements, and `call` captures a called template. */
+/**
+ * Patterns for each template language. `news` matches a use of the template fields that report acknowledgements, and
+ * `call` captures the name of a called template.
+ */
 const SYNTAX = {
   go: { news: /\.(?:Acknowledgement|News)\b/, call: /\btemplate\s+["`]([^"`]+)/g },
   handlebars: {
@@ -73,8 +82,12 @@ const SYNTAX = {
 };
 
 /**
- * Returns whether a webhook asks for acknowledgements: with `send_acknowledgements`, or else with a `payload` that reads them, directly
- * or in one of the user's templates. A program written for Alertmanager would take an acknowledgement for another alarm.
+ * Returns whether a webhook should be notified of acknowledgements. `send_acknowledgements` decides if it is set.
+ * Otherwise, the webhook is notified only if its `payload`, or a user template that the payload calls, uses the
+ * acknowledgement fields.
+ *
+ * This is opt-in because a program written for Alertmanager would mistake an acknowledgement for another firing
+ * notification.
  */
 export function wantsAcknowledgements(config: WebhookConfig, templates: Templates): boolean {
   const { sendAcknowledgements, payload, templateLanguage } = config;

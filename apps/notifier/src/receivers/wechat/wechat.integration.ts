@@ -36,7 +36,10 @@ export async function send(config: WechatConfig, attempt: HttpAttempt): Promise<
   });
 }
 
-/** The credentials for a token. An integration can have several, because they can be templates. */
+/**
+ * The credentials with which an access token is fetched. The settings can be templates, so one integration can have
+ * several sets of credentials.
+ */
 interface WechatClient {
   readonly secret: string;
   readonly corpId: string;

@@ -1,6 +1,8 @@
 import { type Range, type TimeInterval } from '../time-interval';
 
-/** An independent, slow implementation of `containsTime` for tests. It knows the rules of five time zones since 2008. */
+/**
+ * An independent, slow implementation of `containsTime` for tests. It knows the rules of five time zones since 2008.
+ */
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;

@@ -92,8 +92,10 @@ const MAX_BYTES = { message: 4096, title: 1024, tags: 512 };
 /** Source: ntfy, `DefaultDisallowedTopics`. */
 const RESERVED = ['docs', 'static', 'file', 'app', 'metrics', 'account', 'settings', 'signup', 'login', 'v1'];
 
-/** Reads a message published as JSON, with the checks, limits and order of ntfy's server without attachments. `refusalFor` says
- *  why this client may not write to a topic now. */
+/**
+ * Reads a message published as JSON, with the checks, limits and order of ntfy's server without attachments.
+ * `refusalFor` says why this client may not write to a topic now.
+ */
 export function publish(body: string, refusalFor: (topic: string) => NtfyError | null = () => null): Published {
   const failed = (error: NtfyError): Published => ({ ok: false, error });
   // ntfy stops reading at the limit, so a request of exactly this size is too large.

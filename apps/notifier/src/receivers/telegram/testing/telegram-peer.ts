@@ -30,7 +30,10 @@ const keyboard = z.object({ inline_keyboard: z.array(z.array(button)) });
 const MAX_DATA_BYTES = 64;
 const MAX_ANSWER_LENGTH = 200;
 
-/** The Bot API of Telegram on 127.0.0.1 with one bot, and people who press buttons. Unlike there, a webhook may use HTTP. */
+/**
+ * The Bot API of Telegram on 127.0.0.1 with one bot, and people who press buttons. Unlike there, a webhook may use
+ * HTTP.
+ */
 export class TelegramPeer {
   readonly messages: TelegramMessage[] = [];
   private webhook: { readonly url: string; readonly secretToken: string } | null = null;
@@ -52,7 +55,10 @@ export class TelegramPeer {
     return this.messages.filter((message) => message.chatId === String(chatId));
   }
 
-  /** Presses a button, and posts the update to the webhook `deliveries` times: Telegram repeats it if it gets no response. */
+  /**
+   * Presses a button, and posts the update to the webhook `deliveries` times: Telegram repeats it if it gets no
+   * response.
+   */
   async press(message: TelegramMessage, label: string, from: TelegramUser, deliveries = 1): Promise<TelegramPress> {
     const pressed = message.buttons.find(({ text }) => text === label);
     if (pressed === undefined || this.webhook === null) throw new Error(`no webhook, or no button ${label}`);

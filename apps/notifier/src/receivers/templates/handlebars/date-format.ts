@@ -3,7 +3,10 @@ import { formatTime } from '@tocsin/go/time/format-time';
 import { type Instant, instantFromMs } from '@tocsin/go/time/instant';
 import { fixedZone, loadZone, type Zone } from '@tocsin/go/time/zone';
 
-/** Formats a time in a zone: an IANA name, or an offset such as `+02:00`. For formats see `formatDate`. Throws for an unknown zone. */
+/**
+ * Formats a time in a zone: an IANA name, or an offset such as `+02:00`. For formats see `formatDate`. Throws for an
+ * unknown zone.
+ */
 export function formatInZone(ms: number, format: string, zone: string): string {
   return formatDate(instantFromMs(ms, toZone(zone)), format);
 }
@@ -161,7 +164,7 @@ function strftimeText(instant: Instant, letter: string): string | undefined {
   return layout === undefined ? undefined : formatTime(instant, layout);
 }
 
-/** Replaces the tokens of a word such as `YYYYMMDD`. A word with other letters, such as `um`, remains. */
+/** Replaces the date tokens in a word such as `YYYYMMDD`. An ordinary word, such as `at`, is left unchanged. */
 function wordText(instant: Instant, word: string): string {
   if (word.length === 1) return tokenText(instant, word);
   const rest = word.replace(LONG_TOKEN, '');

@@ -14,7 +14,7 @@ export class HbsTemplateError extends Error {
 /** The state of the current rendering, which compiled templates and helpers share. */
 export class HbsExecution {
   budget = new HbsBudget();
-  /** The last value that was written, which is not always a text. */
+  /** The last value that the template wrote to its output, before conversion to a string. */
   written: unknown;
   /** The last result of the `json` helper. Other strings can come from alerts, so they must not be parsed as JSON. */
   json: unknown;
@@ -53,7 +53,7 @@ const MAX_ITERATIONS = 100_000;
 export const MAX_LENGTH = 4_000_000;
 /** The maximum number of helper calls in one rendering. */
 const MAX_CALLS = 1_000_000;
-/** Characters processed by helpers, loops and partials. */
+/** The maximum total number of characters that helpers, loops, and partials may process in one rendering. */
 const MAX_PROCESSED = 8 * MAX_LENGTH;
 
 /** Limits the run time of a template. Methods throw when a limit is exceeded. */
@@ -118,9 +118,10 @@ export function wrapHelper(name: string, helper: Helper, execution: HbsExecution
   return function (this: object, ...args: unknown[]) {
     const { hash, loc, fn, inverse } = args.pop() as CallOptions;
     const hasContentOnly = args.length === 0 && fn !== undefined;
-    // `{{duration}}` is the duration of the alert, not a call without values.
+    // Without arguments, the name refers to a data field instead of the helper. For example, `{{duration}}` is the
+    // alert's duration.
     if (args.length === 0 && !hasContentOnly) return execution.find(this, name, formatPosition(loc));
-    // `{{#trim}}…{{/trim}}` changes its content.
+    // Used as a block without arguments, as in `{{#trim}}…{{/trim}}`, the helper gets the block's content.
     const values = hasContentOnly ? [fn(this)] : args;
     const { budget } = execution;
     budget.countCall();
@@ -151,7 +152,7 @@ function applyHelper(
   }
 }
 
-/** Limits loops, and makes `{{#name}}…{{/name}}` skip an empty text. */
+/** Makes `each` iterations count toward the execution budget, and makes `{{#name}}…{{/name}}` treat '' as false. */
 export function limitBlocks(engine: typeof Handlebars, execution: HbsExecution): void {
   const { each, blockHelperMissing } = engine.helpers;
   engine.registerHelper('each', function (this: unknown, list: unknown, options: CallOptions) {
@@ -195,7 +196,10 @@ const { JavaScriptCompiler } = Handlebars as unknown as { JavaScriptCompiler: ne
 /** Name under which templates find the current `HbsExecution`. It cannot be written in a template. */
 const EXECUTION = 'helpers[" execution"]';
 
-/** Handlebars' `strict` ignores unknown names in `{{#if nme}}` and `{{upper nme}}`, so names are looked up by `HbsExecution`. */
+/**
+ * A Handlebars compiler that sends every name lookup through `HbsExecution`, which rejects unknown names. Handlebars'
+ * own `strict` mode isn't enough, because it misses typos in arguments, as in `{{#if nme}}` and `{{upper nme}}`.
+ */
 class HbsCompiler extends JavaScriptCompiler {
   override nameLookup(parent: Code, name: string, type: string): Code {
     if (type !== 'context' && type !== 'data') return super.nameLookup(parent, name, type);

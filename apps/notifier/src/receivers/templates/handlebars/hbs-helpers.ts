@@ -12,7 +12,7 @@ type Options = Readonly<Record<string, unknown>>;
 /** The named arguments that helpers accept. Only `date` uses them. */
 export const OPTIONS: readonly string[] = ['format', 'zone'];
 
-/** All helpers except those of Handlebars itself. A parameter without a default must be given. */
+/** The helpers that Tocsin adds to Handlebars, by name. Templates must pass every parameter that has no default. */
 export const HELPERS: Readonly<Record<string, Helper>> = {
   upper: (text) => toText(text).toUpperCase(),
   lower: (text) => toText(text).toLowerCase(),
@@ -43,7 +43,7 @@ export const HELPERS: Readonly<Record<string, Helper>> = {
 
   /** An HTTP URL, escaped for links; '' for other texts. */
   httpUrl: (text) => httpUrl(toText(text)),
-  /** Write plain text in the markup of a chat. */
+  /** These three helpers escape plain text for a chat service's markup. */
   markdownText: (text) => markdownText(toText(text)),
   slackText: (text) => slackText(toText(text)),
   teamsText: (text) => teamsText(toText(text)),
@@ -65,7 +65,9 @@ function isEqual(a: unknown, b: unknown): boolean {
   return a === b || (number !== null && number === toNumber(b));
 }
 
-/** Smaller numbers are seconds, as in annotations with the value of `timestamp()`. */
+/**
+ * Timestamps below this value are read as seconds instead of milliseconds, such as results of PromQL's `timestamp()`.
+ */
 const FIRST_MS = 1e11;
 
 /** Converts a time, a number, or a date string to epoch milliseconds. Throws if the value isn't a valid time. */

@@ -22,18 +22,22 @@ const SLACK: Markup = {
   newLine: '\n',
 };
 
-/** More alerts than this get one line each. */
+/** If a notification has more alerts than this, each alert gets a single line instead of its full details. */
 const MAX_DETAILED = 3;
 const MAX_LISTED = 20;
-/** Characters of a title and of a description. Chats cut or reject longer messages. */
+/** The maximum lengths of an alert's title and description. Chat services truncate or reject long messages. */
 const MAX_TITLE = 100;
 const MAX_DESCRIPTION = { single: 1500, several: 300 };
 
 /** The words before the duration of an alert that is no longer firing. */
 export const ENDED_AFTER = '{{#if (eq status "unknown")}}ended{{else}}resolved{{/if}} after';
+/** A template fragment that shows how long an alert has fired, such as `(for 5m)` or `(resolved after 5m)`. */
 export const TIME = `({{#if (or (eq status "firing") @root.suppression)}}for{{else}}${ENDED_AFTER}{{/if}} {{duration}})`;
 
-/** Goes before an alert's title and description. Annotations keep their last firing value, which must not read as current after a recovery. */
+/**
+ * A template fragment that puts `Was: ` before the title and description of a resolved alert. Annotations keep the text
+ * from when the alert last fired, which readers must not mistake for the current state.
+ */
 export const WAS = '{{#if (eq status "resolved")}}{{#unless @root.suppression}}Was: {{/unless}}{{/if}}';
 
 function value({ escape }: Markup, text: string): string {
@@ -49,7 +53,8 @@ function detailedAlert(markup: Markup): string {
   const links = [
     link('Details', '{{links.alert}}'),
     `{{#if (eq status "firing")}} ${link('Silence', '{{links.silence}}')}{{/if}}`,
-    // Queries are long, and a message with several could exceed the limit of a chat.
+    // Link to the source only if there is one alert. Query URLs are long, so several could exceed the chat's size
+    // limit.
     `{{#if (and links.source (eq (count @root.alerts) 1))}} ${link('Source', source)}{{/if}}`,
     `{{#if (httpUrl annotations.runbook_url)}} ${link('Runbook', runbook)}{{/if}}`,
   ].join('');
@@ -97,9 +102,9 @@ function message(markup: Markup, end = ''): string {
 
 const ALL_ALERTS = '{{links.alerts}}';
 
-/** For receivers without a link of their own. */
+/** The plain-text alert list followed by a link to all alerts, for services that have no separate link field. */
 export const PLAIN_MESSAGE = message(PLAIN, ALL_ALERTS);
-/** For receivers that show a link to all alerts. */
+/** The plain-text alert list without a link, for services that show the link in a separate field. */
 export const PLAIN_ALERTS = message(PLAIN);
 export const SLACK_MESSAGE = message(SLACK);
 export const MARKDOWN_ALERTS = message(MARKDOWN);

@@ -38,7 +38,8 @@ export class HbsTemplates implements Templates {
     private readonly nowMs: () => number,
   ) {
     const own = files.map(({ name, text }) => ({ name, text: withoutLastLineBreak(text), srcName: `${name}.hbs` }));
-    // The line breaks of built-in templates are exact; in files, lines that only contain a block are left out.
+    // Handlebars normally drops lines that contain only a block tag. Keep that for the user's files, but turn it off
+    // for built-in templates, in which every line break is intentional.
     const partials = [...HBS_DEFAULTS.map((one) => ({ ...one, ignoreStandalone: true })), ...own];
     this.engines = { text: this.engineWith(partials, 'text'), html: this.engineWith(partials, 'html') };
   }
@@ -113,7 +114,9 @@ export class HbsTemplates implements Templates {
     }
   }
 
-  /** Handlebars compiles at the first run, which throws syntax errors. */
+  /**
+   * Compiles a template lazily. Handlebars parses it on the first run, so the returned function throws syntax errors.
+   */
   private compile(source: string, form: TemplateForm): Run {
     const template = this.engines[form].compile<HbsData>(toHandlebars(source), this.options(form));
     return (data) => template(data, NO_PROTOTYPES);
@@ -150,7 +153,7 @@ function valueOf(text: string, { written, json }: HbsExecution): unknown {
 
 type Engine = ReturnType<typeof Handlebars.create>;
 
-/** Editors end each file with a line break, which is invalid in the name of a channel, for example. */
+/** Removes the line break that editors add at the end of a file. It would be invalid in a channel name, for example. */
 function withoutLastLineBreak(text: string): string {
   return text.replace(/\r?\n$/, '');
 }
@@ -160,7 +163,9 @@ interface Runtime {
   readonly invokePartial: (this: unknown, ...args: unknown[]) => unknown;
 }
 
-/** Partials that call each other could run forever. */
+/**
+ * Makes calls of partials count toward the execution budget, because partials that call each other could run forever.
+ */
 function limitPartials(engine: Engine, execution: HbsExecution): void {
   const runtime = engine.VM as unknown as Runtime;
   const invokePartial: Runtime['invokePartial'] = function (...args) {
@@ -178,7 +183,10 @@ const NO_PROTOTYPES = {
   allowCallsToHelperMissing: false,
 };
 
-/** The defaults of settings are Go templates. Replaces them with their Handlebars equivalent. */
+/**
+ * Translates a setting's default value, which is always written as a Go template, to Handlebars. Any other source is
+ * returned unchanged.
+ */
 function toHandlebars(source: string): string {
   const replacement = HBS_FOR_GO.get(source);
   if (replacement !== undefined) return replacement;

@@ -34,7 +34,7 @@ export class HbsDuration {
   }
 }
 
-/** Marks objects in which every name exists: a missing label is empty, not a mistake. */
+/** A key that only label sets wrapped by `emptyIfMissing` appear to have. Templates may look up any name in them. */
 const HAS_ALL_NAMES = Symbol('has all names');
 
 /** Wraps labels so that a template renders a missing one as empty instead of failing. */

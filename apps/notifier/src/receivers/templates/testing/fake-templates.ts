@@ -1,7 +1,9 @@
 import { type Rendered, type Templates } from '../templates';
 
-/** A small substitute for template engines: `{{ template "x.default.title" . }}` gives `x.default.title`, `{{ NAME }}` and
- *  `{{ .NAME }}` give a value from `values`, and texts with `{{ broken }}` fail. */
+/**
+ * A small substitute for template engines: `{{ template "x.default.title" . }}` gives `x.default.title`, `{{ NAME }}`
+ * and `{{ .NAME }}` give a value from `values`, and texts with `{{ broken }}` fail.
+ */
 export function fakeTemplates(values: Readonly<Record<string, string>> = {}): Templates {
   const render = (source: string): Rendered => {
     if (/\{\{ \.?broken \}\}/.test(source)) return { ok: false, error: BROKEN };
