@@ -68,7 +68,7 @@ function swapFiles(staged: string, path: string): string | null {
 /** The paths below a storage directory that a restore can create. */
 const CREATED_PATHS = /^(?:state\.sqlite$|lock(?:\/|$)|metrics$|metrics\/state(?:\/|$))/;
 
-/** Transfers new files to the directory's owner. After a restore by root, the service couldn't read them otherwise. */
+/** Gives the restored files to the directory's owner. Otherwise, Tocsin couldn't read files that root has restored. */
 function giveFilesToOwner(path: string): void {
   const { uid, gid } = statSync(path);
   if (process.getuid?.() !== 0 || uid === 0) return;

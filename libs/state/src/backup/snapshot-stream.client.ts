@@ -19,10 +19,10 @@ import {
   type SnapshotHeader,
 } from './snapshot';
 
-/** How much is encoded, read, or stored in one step, characters or bytes. */
+/** The amount of data to encode, read, or store in one step, in characters or bytes. */
 const CHUNK_LENGTH = 128 * 1_024;
 
-/** The most entries that a writer gets at a time. Redis must be able to store them with one command. */
+/** The maximum number of snapshot entries in one batch. Redis must be able to store a batch with one command. */
 const MAX_BATCH_ENTRIES = 128;
 
 const GZIP_MAGIC = Buffer.from([0x1f, 0x8b]);
@@ -78,7 +78,8 @@ export async function checkSnapshot(file: FileHandle, checks: EntryChecks | null
       countsByKind.set(kind, (countsByKind.get(kind) ?? 0) + 1);
       if (checks !== null && Object.hasOwn(checks, kind)) checks[kind]?.(texts);
     });
-    // Report an unknown kind only now: until the gzip checksum has been verified, it could be corruption.
+    // Report an unknown kind of entry only after the gzip checksum has been verified. Before that, the unknown kind
+    // could be the result of corruption.
     const hasUnknownKind = checks !== null && [...countsByKind.keys()].some((kind) => !Object.hasOwn(checks, kind));
     if (hasUnknownKind) throw createNewerSnapshotError(header.createdBy);
     return { ...header, countsByKind };
@@ -135,7 +136,7 @@ async function readSnapshot(
 
 /** Throws at the end if the checksum of gzip doesn't match. */
 async function* readLines(file: FileHandle): AsyncGenerator<string> {
-  // An error also reaches the loop below, because it destroys the last stream.
+  // The callback can ignore errors: `pipeline` destroys the gunzip stream, which makes the loop below throw.
   const text = pipeline(readChunks(file), createGunzip({ chunkSize: CHUNK_LENGTH }), () => {}).setEncoding('utf8');
   let rest = '';
   for await (const chunk of text as AsyncIterable<string>) {

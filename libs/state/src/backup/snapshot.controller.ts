@@ -59,8 +59,8 @@ export class SnapshotController {
   }
 
   /**
-   * Reads rule states last. After a restore, an evaluator whose state is newer than the notifier's resends the missing
-   * alerts, whereas an older state couldn't make up for the difference.
+   * Reads the notifier's state first and the evaluator's rule states last, so that the rule states are the newer part
+   * of the snapshot. After a restore, the evaluator then resends any alerts that the notifier's part lacks.
    */
   private async *readEntries(adminApi: AdminApi): AsyncGenerator<SnapshotEntry> {
     yield* this.source.readEntries();

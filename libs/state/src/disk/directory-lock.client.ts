@@ -21,22 +21,24 @@ interface Holder {
   pid: number;
 }
 
-/** Sockets of this process. */
+/** The paths of the sockets with which this process holds directory locks. */
 const ownSockets = new Set<string>();
 
 /**
- * The listen backlog. When a suspended process has filled it, connecting fails with a different error than for a dead
- * one.
+ * The listen backlog of the lock's socket. If the lock's holder is suspended and its backlog fills up, connecting fails
+ * with an error other than `ECONNREFUSED`, so the holder isn't mistaken for a dead process.
  */
 const BACKLOG = 8;
 
 /**
  * Locks a directory for this process. Throws `STORAGE_IN_USE`, with the holder's PID, if it is already locked.
  *
- * The holder listens on a socket, which the kernel closes when the process ends. This needs neither timeouts nor a
- * comparison of pids, which containers reuse. The symbolic link with the highest number names the socket. Each number
- * can be created only once, so that exactly one of several processes takes over from a dead holder. Dangling links are
- * used because they can be created on a full disk.
+ * The holder of the lock listens on a Unix socket, which the kernel closes when the process ends. A dead holder is
+ * therefore detected without timeouts and without comparing PIDs, which containers reuse.
+ *
+ * Each holder creates a symbolic link `holder-N` that names its socket, and the link with the highest N is the current
+ * one. Creating a link fails if it exists, so only one of several processes can take over from a dead holder. Unlike a
+ * regular file, a link can be written on a full disk.
  */
 export async function lockDirectory(path: string): Promise<DirectoryLock> {
   const directory = join(path, 'lock');
@@ -145,7 +147,7 @@ function readLinkTarget(link: string): string {
   }
 }
 
-/** Creates the link with this number. Returns false if another process has created it first. */
+/** Creates the symbolic link `holder-NUMBER`. Returns false if another process has created that link first. */
 function takeNumber(directory: string, number: number, socket: string): boolean {
   try {
     symlinkSync(`${process.pid}:${socket}`, getLinkPath(directory, number));

@@ -163,8 +163,10 @@ export class DiskStore extends MemoryStore {
     await (this.next?.promise ?? this.last);
   }
 
-  /** Commits all writes, then releases the path. Later writes fail: deliveries may still be running when the process
-   *  ends. */
+  /**
+   * Commits all writes, and then releases the lock on the storage directory. Later writes aren't persisted; they can
+   * come from deliveries that are still running at shutdown.
+   */
   async close(): Promise<void> {
     do {
       this.deferred.run();

@@ -21,7 +21,8 @@ export function readIdentities(file: string): FileIdentities {
 }
 
 /**
- * Returns a text that changes if the directory of `file` is swapped for another one, which this process has not locked.
+ * Returns the device and inode of the `lock` directory next to `file`, or '' if it is missing. A change means that the
+ * storage directory was replaced with one that this process hasn't locked.
  */
 export function readLockIdentity(file: string): string {
   const lock = readIdentity(join(dirname(file), 'lock'));
@@ -32,8 +33,8 @@ export function readLockIdentity(file: string): string {
 export function findChange(left: FileIdentities, now: FileIdentities): FileChange {
   const isSameFile = isSameInode(left.file, now.file);
   const isSameLog = isSameInode(left.log, now.log);
-  // SQLite flushes the file after each change, so its modification time is final. Network file systems can still change
-  // that of the write-ahead log.
+  // Compare the modification time only for the main file, which SQLite flushes after each change. For the write-ahead
+  // log, a network file system can update the time later, so only the size is compared.
   const hasFileChanged = left.file?.size !== now.file?.size || left.file?.mtimeNs !== now.file?.mtimeNs;
   if (isSameFile && hasFileChanged) return 'overwritten';
   if (isSameLog && left.log?.size !== now.log?.size) return 'overwritten';

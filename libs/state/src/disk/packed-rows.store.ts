@@ -21,7 +21,10 @@ export class PackedRows {
   /** `plainLength` is the number of characters that long values may have in total before they are compressed. */
   constructor(private plainLength = getHeapStatistics().heap_size_limit * PLAIN_HEAP_SHARE) {}
 
-  /** Takes a row and returns true, or returns false if the caller should keep it as text. */
+  /**
+   * Compresses and stores a row if it is long and the heap budget is used up. Returns false if the caller must keep the
+   * row.
+   */
   offer(table: string, key: string, value: string): boolean {
     if (value.length < MIN_PACKED_LENGTH) return false;
     this.plainLength -= value.length;

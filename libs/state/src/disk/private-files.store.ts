@@ -1,7 +1,10 @@
 import { chmodSync, lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The mode of every file with state. It contains the key that signs links, and labels can be confidential. */
+/**
+ * The permissions of all state files: owner only. The state includes the key that signs links, and labels can be
+ * confidential.
+ */
 export const PRIVATE_FILE_MODE = 0o600;
 
 /**
@@ -17,7 +20,7 @@ export function makeFilesPrivate(directory: string, names: RegExp): void {
       const stats = lstatSync(path);
       if (stats.isFile() && (stats.mode & 0o077) !== 0) chmodSync(path, stats.mode & 0o700);
     } catch {
-      // Notifications matter more than the mode of a file.
+      // Ignore the failure: it is better to start and send notifications than to fail over file permissions.
     }
   }
 }

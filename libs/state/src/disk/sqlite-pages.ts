@@ -59,8 +59,9 @@ export function readPages(read: ReadPage, count: number): { tables: Tables; lost
 }
 
 /**
- * Returns the committed pages of a write-ahead log by number, up to the first bad checksum. They override the pages of
- * the main file. `isCorrupt` is true if a crash can't explain that checksum.
+ * Returns the committed pages of a write-ahead log by page number, up to the first bad checksum. These pages override
+ * those of the main file. `isCorrupt` is true if the header is invalid or a commit follows the bad checksum, because a
+ * crash can only leave the end of the log incomplete.
  */
 export function readLog(log: Buffer): { pages: Map<number, Buffer>; isCorrupt: boolean } {
   const pages = new Map<number, Buffer>();

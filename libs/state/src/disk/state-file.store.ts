@@ -119,8 +119,8 @@ export class StateFile {
   }
 
   /**
-   * Enables the write-ahead log, which is persistent. Doing so while fsync is off saves the next connection three of
-   * them.
+   * Switches the file to write-ahead logging, a setting that SQLite stores in the file. Switching now, while fsync is
+   * off, saves the next connection three fsync calls.
    */
   useLog(): void {
     this.database.exec('PRAGMA journal_mode = WAL');
@@ -132,8 +132,8 @@ export class StateFile {
 }
 
 /**
- * Writes a new file, which the next `open` moves to `file`. If the process crashes before it is complete, the old one
- * stays.
+ * Writes the rows to `FILE.new`, which the next `StateFile.open` moves to `file`. If the process crashes before the new
+ * file is complete, the old file remains in use.
  */
 export function createStateFile(file: string, rows: Iterable<Write>): void {
   const unfinished = `${file}.unfinished`;
@@ -167,8 +167,8 @@ export function finishReplacing(file: string): void {
 }
 
 /**
- * Calls `close` while the file is under another name. SQLite then doesn't move its outdated write-ahead log into the
- * file.
+ * Temporarily renames the database file while `close` runs. This keeps SQLite from copying its outdated write-ahead log
+ * into the file on close.
  */
 export function closeWithoutWriting(file: string, close: () => void): void {
   const hidden = `${file}.closing`;

@@ -4,8 +4,8 @@ import { startWorker } from '@tocsin/common/worker/worker-thread.client';
 import type { Write } from './disk-table';
 
 /**
- * The message that makes the writer thread serve a file on a port. With `isNew`, the first transaction creates or
- * replaces the file.
+ * The message that tells the writer thread to handle requests for an SQLite file, which arrive on `port`. With `isNew`,
+ * the first transaction creates or replaces the file.
  */
 export interface WriterOpenMessage {
   readonly file: string;
@@ -55,7 +55,9 @@ export class DiskWriter {
     private readonly isNew: boolean,
   ) {}
 
-  /** Commits the writes in one transaction. If it fails, they are retried with the next one. */
+  /**
+   * Commits the writes in one transaction. If the transaction fails, the writes are retried with the next transaction.
+   */
   async write(writes: readonly Write[]): Promise<void> {
     await this.send({ kind: 'write', writes });
   }

@@ -15,20 +15,24 @@ export interface DueRunnerOptions {
   readonly clock: Clock;
   readonly leaseMs: number;
   /**
-   * Returns how many queue members (pieces of work) may be claimed from each partition, given the number of claims in
-   * progress.
+   * Returns how many queue entries the runner may take from each partition, given the number of entries in progress.
    */
   readonly partitions: (running: number) => readonly PartitionCapacity[];
   /**
-   * Registers a listener for the time, epoch ms, at which capacity frees up. By default, only completed claims free
-   * capacity.
+   * Registers a listener that is told when more work can be taken, epoch ms. By default, capacity frees up only when
+   * work in progress finishes.
    */
   readonly onCapacity?: (listener: (atMs: number) => void) => void;
-  /** Works on claims and completes them. If it throws, they are due again when their leases end. */
+  /**
+   * Processes leased queue entries and marks them as finished. If it throws, the entries are retried when their leases
+   * end.
+   */
   readonly handle: (claims: readonly LeasedClaim[]) => Promise<void>;
-  /** Whether anything can be claimed now. */
+  /** Returns whether the runner may take work from the queue right now. */
   readonly mayClaim: () => boolean;
-  /** Called for a queue member that did not complete in `POISON_CLAIMS` claims and is now tried once a minute. */
+  /**
+   * Called for a queue entry that has failed to finish `POISON_CLAIMS` times in a row and is now tried once a minute.
+   */
   readonly onPoison: (claim: Claim) => void;
   /**
    * Returns the longest legitimate wait or lease, ms. A later due time means that the clock was set back, and is
@@ -40,38 +44,39 @@ export interface DueRunnerOptions {
   readonly log: Log;
 }
 
-/** Delay after a failed claim, ms. Doubles up to the maximum. */
+/** The delay after a failed attempt to fetch work from the queue, ms. It doubles up to `MAX_RETRY_MS`. */
 const FIRST_RETRY_MS = 100;
 const MAX_RETRY_MS = 2_000;
 /**
  * The interval between checks for due times that are too far in the future. Setting the clock back also triggers one.
  */
 const CHECK_MS = 10_000;
-/** Limit for one partition in one claim, so that no command blocks the queue for long. */
+/** The maximum number of entries to take from one partition at a time, so that no command blocks the queue for long. */
 const MAX_CLAIMS = 256;
 
 /**
- * Claims due members and passes them to a handler, whose leases it renews. Sleeps until the next member is due.
+ * A worker loop that leases due entries from a `DueQueue`, passes them to a handler, and renews their leases while the
+ * handler runs. It sleeps until the next entry is due.
  *
- * Does not wait for a handler before it claims more. `partitions` limits how much runs concurrently.
+ * The loop doesn't wait for a handler before taking more entries. The `partitions` option limits the concurrency.
  */
 export class DueRunner {
   private readonly active: ActiveLeases;
   private readonly handlers = new Set<Promise<void>>();
   private readonly claimFailure;
   private readonly attempt;
-  /** Number of failed claims in a row. */
+  /** The number of consecutive failures to fetch work from the queue. */
   private failures = 0;
-  /** Whether the last claim was limited by `partitions`. */
+  /** Whether the last poll of the queue stopped because there was no capacity for more work. */
   private isFull = false;
   private isStopped = false;
   /** When due times were last checked. */
   private checkedAtMs = Infinity;
 
-  /** When to claim next, epoch ms. During a claim, it collects wake-up requests that arrive in the meantime. */
+  /** When to poll the queue next, epoch ms. During a poll, this holds the earliest wake-up time requested meanwhile. */
   private nextMs = Infinity;
   private timer: Timer | null = null;
-  /** The claim that is running. */
+  /** The poll of the queue that is in progress, or null if there is none. */
   private claiming: Promise<void> | null = null;
 
   constructor(private readonly options: DueRunnerOptions) {
@@ -87,19 +92,19 @@ export class DueRunner {
     this.wake();
   }
 
-  /** Claims the queue members that are due now. */
+  /** Polls the queue for due entries right away. */
   wake(): void {
     this.wakeAt(-Infinity);
   }
 
-  /** Schedules a claim for this time at the latest, epoch ms. Use it when capacity will free up. */
+  /** Makes the runner poll the queue no later than `atMs`, epoch ms. Use it when capacity will free up at that time. */
   wakeAt(atMs: number): void {
     if (this.isStopped || atMs >= this.nextMs) return;
     this.nextMs = atMs;
     if (this.claiming === null) this.sleep();
   }
 
-  /** Number of claims that are being worked on. */
+  /** The number of queue entries that are being processed. */
   get load(): number {
     return this.active.size;
   }
@@ -126,7 +131,7 @@ export class DueRunner {
     });
   }
 
-  /** Returns when to claim again. */
+  /** Takes and starts all due work. Returns when to poll the queue again, epoch ms. */
   private async claimDue(): Promise<number> {
     const { clock, mayClaim } = this.options;
     try {
@@ -143,13 +148,15 @@ export class DueRunner {
     }
   }
 
-  /** Claims until nothing more is due or `partitions` is exhausted. Returns when the next member is due. */
+  /**
+   * Takes queue entries until none is due or there is no capacity left. Returns when the next entry is due, epoch ms.
+   */
   private async claimAll(): Promise<number> {
     const { queue, clock, leaseMs } = this.options;
     await this.bringForward();
     while (!this.isStopped) {
-      // After the process was suspended, its leases may have expired. Renew them, or it would claim its own members
-      // again.
+      // If the process was suspended, its leases may have expired. Renew them first, or this runner would take entries
+      // that it is still working on a second time.
       await this.active.renewIfOverdue();
       const partitions = this.options
         .partitions(this.load)
@@ -173,8 +180,8 @@ export class DueRunner {
     const { queue, clock, log, maxDelayMs, onBroughtForward } = this.options;
     const nowMs = clock.nowMs();
     if (maxDelayMs === undefined || (nowMs >= this.checkedAtMs && nowMs < this.checkedAtMs + CHECK_MS)) return;
-    // Check leases strictly only at startup or after the clock went back, because that reads many correctly scheduled
-    // members.
+    // Apply the tighter limit for leases only at startup or after the clock went back. That check is expensive, because
+    // it also reads many entries that are scheduled correctly.
     const checksLeases = nowMs < this.checkedAtMs;
     this.checkedAtMs = nowMs;
     const dueMs = nowMs + maxDelayMs() + MAX_AHEAD_MS;
@@ -186,7 +193,10 @@ export class DueRunner {
     onBroughtForward?.(count);
   }
 
-  /** Creates the leases. Poison members get a longer one, which delays the retry if they crash the process again. */
+  /**
+   * Wraps claims in leases. An entry that has repeatedly failed to finish gets a longer lease, which delays the retry
+   * if the entry crashes the process again.
+   */
   private async lease(claims: readonly Claim[], requestedAtMs: number): Promise<Lease[]> {
     const { queue, clock, leaseMs } = this.options;
     const poison = claims.filter(isPoison);
@@ -196,12 +206,15 @@ export class DueRunner {
       .map((claim) => new Lease(claim, clock, requestedAtMs, isPoison(claim) ? POISON_INTERVAL_MS : leaseMs));
   }
 
-  /** Makes claims that arrived after `stop` available to others. */
+  /** Hands back queue entries that were leased after `stop` was called, so that other instances can take them. */
   private async release(claims: readonly Claim[]): Promise<void> {
     await this.options.queue.complete(claims.map((claim) => ({ claim, unchanged: claim.dueMs, changed: claim.dueMs })));
   }
 
-  /** Starts one handler for the regular claims, and a separate one for each member that may be crashing processes. */
+  /**
+   * Starts one handler for all regular queue entries, and a separate handler for each entry that may be causing
+   * crashes.
+   */
   private handOut(leases: readonly Lease[]): void {
     const suspects = leases.filter(({ unfinished }) => unfinished >= SUSPECT_CLAIMS);
     const others = leases.filter(({ unfinished }) => unfinished < SUSPECT_CLAIMS);
@@ -235,7 +248,7 @@ function isPoison({ unfinished }: Claim): boolean {
   return unfinished >= POISON_CLAIMS;
 }
 
-/** A claim whose holder can check that its lease is still valid. */
+/** A queue entry that this instance is working on, with a way to check that its lease is still valid. */
 export interface LeasedClaim extends Claim {
   /**
    * Returns false if another instance may be doing this work, because it took over or the lease wasn't renewed in time.
@@ -251,7 +264,7 @@ export interface LeasedClaim extends Claim {
 /** The fraction at the end of a lease that is treated as expired, because clocks and timers differ slightly. */
 const SAFETY_MARGIN = 0.1;
 
-/** A claim with its lease. */
+/** This instance's lease on a queue entry, which tracks how long the instance can safely keep working on the entry. */
 export class Lease implements LeasedClaim {
   readonly partition: string;
   readonly id: string;
@@ -309,7 +322,7 @@ export async function renewLeases(
   }
 }
 
-/** The leases of claims that are being worked on, renewed after each third of `leaseMs` until they are removed. */
+/** The leases of the queue entries in progress. They are renewed every `leaseMs / 3` until they are removed. */
 class ActiveLeases {
   private readonly leases = new Set<Lease>();
   private renewal: { readonly timer: Timer; readonly dueMs: number } | null = null;

@@ -31,8 +31,8 @@ import {
 } from './due-queue';
 
 /**
- * Snippets for commands that add work or complete a claim in the same step in which they store data: `--@include
- * numbers`, `--@include members`, then `--@include arm` or `--@include complete`.
+ * Lua snippets for commands that store data and, in the same atomic step, schedule or finish a queue entry. Include
+ * `numbers` and `members` first, and then `arm` (to schedule) or `complete` (to finish).
  */
 export const dueSnippets = { numbers, members, arm, complete };
 
@@ -47,7 +47,10 @@ const removeUnchanged = createLuaCommand('removeUnchanged-N', removeUnchangedTex
 
 const ARM_MODES: Readonly<Record<Arm['mode'], string>> = { keep: '0', earlier: '1', set: '2', later: '3' };
 
-/** Returns the keys and arguments for the Lua snippet `arm`. They must come last in a command. */
+/**
+ * Returns the keys and arguments for the Lua snippet `arm`, which schedules queue entries. They must come last in a
+ * command.
+ */
 export function toArmArgs(keys: RedisKeys, queue: string, arms: readonly Arm[]): { keys: string[]; args: string[] } {
   const partitions = new PartitionNumbers();
   const members = arms.flatMap(({ partition, id, dueMs, mode }) => [
@@ -62,7 +65,10 @@ export function toArmArgs(keys: RedisKeys, queue: string, arms: readonly Arm[]):
   };
 }
 
-/** Returns the last three arguments for the Lua snippet `complete`. */
+/**
+ * Returns the last three arguments for the Lua snippet `complete`: the queue entry's revision and its two possible due
+ * times.
+ */
 export function toNextDueArgs({ revision }: Claim, { unchanged, changed }: NextDue): (string | number)[] {
   return [revision, unchanged ?? '', changed];
 }
@@ -165,8 +171,8 @@ export class RedisDueQueue implements DueQueue {
   }
 
   /**
-   * Wakes the listeners after a command has completed a claim. `due` is the second result of the Lua snippet
-   * `complete`.
+   * Tells the listeners when a queue entry is due again, after a Lua command has finished the entry. `due` is the new
+   * due time that the snippet `complete` returned, or '' if the entry was removed or lost.
    */
   completed(claim: Claim, due: unknown): void {
     if (due !== '') this.notify(claim.partition, Number(due));
@@ -275,7 +281,7 @@ function readClaims(partition: string, flat: readonly string[]): Claim[] {
   const claims: Claim[] = [];
   for (let at = 0; at + 1 < flat.length; at += 2) {
     const [token = 0, revision = 0, unfinished = 0, dueMs = 0] = flat[at + 1]!.split(' ').map(Number);
-    // The metadata counts this claim, too.
+    // Redis counts the current attempt as unfinished too, whereas `Claim.unfinished` counts only earlier attempts.
     claims.push({ partition, id: flat[at]!, token, revision, unfinished: unfinished - 1, dueMs });
   }
   return claims;
@@ -287,7 +293,9 @@ function completionResult(code: number): CompletionResult {
   return code === 0 ? 'done' : 'changed';
 }
 
-/** The number of partitions that each claim polls round-robin, even if nothing is known to be due in them. */
+/**
+ * The number of partitions that each poll of the queue checks round-robin, even if nothing is known to be due in them.
+ */
 export const MAX_POLLED_PARTITIONS = 256;
 
 /**
@@ -298,7 +306,7 @@ export const MAX_POLLED_PARTITIONS = 256;
  * claim may run at a time.
  */
 export class FirstDueTimes {
-  /** The earliest due time of each partition in the last claim. It is a lower bound unless a message was lost. */
+  /** The earliest known due time of each partition. Nothing is due earlier, unless a pub/sub message was lost. */
   private dueMs = new Map<string, number>();
   private turn = 0;
 
@@ -323,7 +331,7 @@ export class FirstDueTimes {
     return { asked, othersDueMs };
   }
 
-  /** Records that a member of the partition can be claimed at `dueMs`. */
+  /** Records that an entry of the partition becomes available at `dueMs`. */
   add(partition: string, dueMs: number): void {
     const knownMs = this.dueMs.get(partition);
     if (knownMs !== undefined && dueMs < knownMs) this.dueMs.set(partition, dueMs);

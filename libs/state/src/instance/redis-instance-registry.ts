@@ -48,14 +48,15 @@ export class RedisInstanceRegistry implements InstanceRegistry {
 
   /** Resolves after the first heartbeat. */
   async start(): Promise<void> {
-    // A failure is logged if the next one fails, too.
+    // Ignore a failure of the first heartbeat. The periodic task logs an error if the next heartbeat also fails.
     await this.sendHeartbeat().catch(() => undefined);
     this.heartbeats.start();
   }
 
   /** Removes this instance. The others see it at their next heartbeat. */
   async stop(): Promise<void> {
-    // Not awaited, because Redis may hang. It executes a running heartbeat before these commands.
+    // Don't wait for a heartbeat in progress, because Redis may hang. Redis runs commands in order, so that heartbeat
+    // can't undo the removal below.
     void this.heartbeats.stop();
     // If Redis is unavailable, the entry expires.
     await this.options.redis.commands

@@ -33,8 +33,8 @@ const alertMessage = z.object({
    */
   evaluatedAtMs: z.int().optional(),
   /**
-   * True if the alert began to fire while its group's message was waiting, so no notifier has read about it in the
-   * queue.
+   * True if the alert began to fire while an earlier message of its rule group was still in the queue. No notifier has
+   * then received the alert through the queue yet.
    */
   firedWhileQueued: z.boolean().optional(),
 });
@@ -50,7 +50,9 @@ export const alertsMessage = z.looseObject({
 });
 export type AlertsMessage = z.infer<typeof alertsMessage>;
 
-/** Converts the annotations of a message to or from the form that they have in Redis. */
+/**
+ * Converts the names of the "no data" annotations in a message between their form in memory and their form in Redis.
+ */
 function swapAnnotationNames(message: AlertsMessage): AlertsMessage {
   return { ...message, alerts: message.alerts.map(swapNoDataNames) };
 }
@@ -87,9 +89,11 @@ const RESOLVED_REPEAT_MS = 15 * 60_000;
 /**
  * Returns one message with the latest state of every alert in two messages of a rule group.
  *
- * An evaluation only sends the alerts that are due, so the other alerts of `waiting` are carried over with their own
- * evaluation times. Only an alert that both fired and ended while the message was waiting is dropped, after 15 minutes:
- * no notifier knows it, and short-lived label values would otherwise make the message grow without limit.
+ * An evaluation sends only the alerts that are due to be sent, so the other alerts in `waiting` are carried over with
+ * their own evaluation times.
+ *
+ * An alert that both fired and resolved while the message was in the queue is dropped after 15 minutes. No notifier
+ * knows such an alert, and keeping them all would let the message grow without limit.
  */
 export function mergeAlertsMessages(waiting: AlertsMessage, added: AlertsMessage, nowMs: number): AlertsMessage {
   const carriedByFingerprint = new Map(
@@ -112,8 +116,8 @@ export function mergeAlertsMessages(waiting: AlertsMessage, added: AlertsMessage
 }
 
 /**
- * Returns whether one evaluation came after another. A time in the future is from before the clock was set back, so it
- * didn't.
+ * Returns whether the evaluation at `evaluatedAtMs` came after the one at `otherMs`. Returns false if `evaluatedAtMs`
+ * is in the future, because it was then recorded before the clock was set back.
  */
 export function isLaterEvaluation(evaluatedAtMs: number, otherMs: number, nowMs: number): boolean {
   return evaluatedAtMs > otherMs && !wasSetAhead(evaluatedAtMs, Math.max(nowMs, otherMs));

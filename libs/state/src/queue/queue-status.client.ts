@@ -8,8 +8,8 @@ export interface QueueStatus {
   /** Number of jobs that are waiting, being processed, or due for a retry. */
   readonly depth: number;
   /**
-   * Time since the oldest of them was added, ms. A job inherits the age of the job that it replaces. 0 if there are
-   * none.
+   * The age of the oldest unfinished job, ms, or 0 if there are no jobs. A job inherits the age of the job that it
+   * replaces.
    */
   readonly oldestAgeMs: number;
   /** Number of jobs that failed their last attempt within the past hour, at most 100. */

@@ -44,9 +44,9 @@ export function createLuaCommand(
 export interface LuaPrecondition {
   readonly epochKey: string;
   readonly positionKey: string;
-  /** Required epoch. */
+  /** The ID of the data set ("epoch") that Redis must have. The ID changes when Redis loses its data. */
   readonly epoch: string;
-  /** Minimum position. */
+  /** The position that the alert change stream must have reached. A lower position means that Redis lost writes. */
   readonly position: number;
   /** Called for each rejected command. */
   readonly onRejected: () => void;

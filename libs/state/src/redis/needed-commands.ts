@@ -78,10 +78,13 @@ const NEEDED_COMMANDS = [
 /** Needed, but not part of the check: a connection that subscribes may not be able to run other commands. */
 const SUBSCRIPTIONS = ['subscribe', 'unsubscribe'];
 
-/** Only `tocsin restore` needs these. A server's user doesn't get them, because they list the keys of other users. */
+/**
+ * The ACL rules that only `tocsin restore` needs. A running server shouldn't get them, because `SCAN` also lists other
+ * users' keys.
+ */
 export const RESTORE_RULES = ['+scan'];
 
-/** The client needs these, too, for a Redis Cluster. */
+/** The additional ACL rules that ioredis needs for a Redis Cluster. */
 export const CLUSTER_RULES = ['+cluster|slots', '+info'];
 
 /** Returns a probe for each needed command. `key` must be otherwise unused, and the last probes delete it. */

@@ -1,6 +1,6 @@
 /**
- * Entries that are kept while the clock of Redis is behind the newest one. About as many as an installation writes in a
- * minute.
+ * The number of stream entries to keep when their age is unknown because the clock of Redis was set back. It is roughly
+ * what an installation writes in a minute.
  */
 const KEPT_ENTRIES = 1_000;
 

@@ -35,9 +35,9 @@ interface RoundTrip {
 }
 
 /**
- * A clock shared by all instances: the time of Redis, measured regularly and continued with monotonic time. If it is
- * slightly ahead of Redis, it runs at half speed until Redis has caught up. Until the first response of Redis it shows
- * the time of this machine.
+ * A clock that all instances share. It reads the time from Redis regularly, and uses monotonic time in between. If this
+ * clock is slightly ahead of Redis, it runs at half speed until Redis has caught up. Until Redis first responds, it
+ * shows this machine's time.
  */
 export class RedisClock implements Clock {
   private readonly monotonicMs: () => number;
@@ -113,7 +113,8 @@ export class RedisClock implements Clock {
         trips.push(trip);
       }
       const best = trips.reduce((least, trip) => (trip.tookMs < least.tookMs ? trip : least));
-      // Redis read its clock at some time during the round trip. An offset within these limits does not change.
+      // Redis read its clock at some point during the round trip, so the true offset lies in a range. Keep the current
+      // offset if it is within that range.
       const fits = this.offsetMs >= best.minOffsetMs && this.offsetMs <= best.minOffsetMs + best.tookMs;
       if (!fits) this.offsetMs = best.minOffsetMs + best.tookMs / 2;
       this.failure.recovered('Time of Redis available again');

@@ -107,7 +107,7 @@ function parseParameters(query: string): Omit<RedisLogin, 'db'> & { db?: string 
     if (name === 'db' || name === 'username' || name === 'password') parsed[name] = value;
     else if ((name === 'ssl' || name === 'tls') && /^(?:true|false)$/i.test(value)) parsed.tls = /true/i.test(value);
     else if (!HARMLESS_PARAMETERS.get(name)?.includes(value.toLowerCase())) {
-      // After a password, the name could be the rest of that password.
+      // Don't quote a name that follows the password, because it could be part of a password that contains `&`.
       const subject = parsed.password === undefined ? `the parameter "${givenName}"` : 'a parameter after the password';
       throw invalid(`${subject} or its value is not supported; remove it`);
     }
