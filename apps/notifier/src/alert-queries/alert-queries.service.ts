@@ -14,7 +14,10 @@ import {
 } from './alert-queries';
 import { parseAlertFilter } from './alert-query.schema';
 
-/** Searches the current alerts with the query parameters of Alertmanager's API. Throws a `ProblemError` for an invalid parameter. */
+/**
+ * Searches the current alerts with the query parameters of Alertmanager's API. Throws a `ProblemError` for an invalid
+ * parameter.
+ */
 @Injectable()
 export class AlertQueriesService {
   constructor(

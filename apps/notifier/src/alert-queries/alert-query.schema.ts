@@ -8,7 +8,10 @@ import {
 } from '../requests/query.schema';
 import type { AlertFilter } from './alert-queries';
 
-/** Parses the parameters of `GET /alerts` and `GET /alerts/groups`. Only the latter uses `muted`. Throws a `ProblemError`. */
+/**
+ * Parses the parameters of `GET /alerts` and `GET /alerts/groups`. Only the latter uses `muted`. Throws a
+ * `ProblemError`.
+ */
 export function parseAlertFilter(query: Query, parsing: MatcherParsing): AlertFilter {
   return {
     active: parseBoolean(query['active']),

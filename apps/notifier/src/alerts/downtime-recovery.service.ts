@@ -63,8 +63,8 @@ export class DowntimeRecoveryService {
   }
 
   /**
-   * Returns whether groups may be flushed. It is false during a recovery, and if the last heartbeat is too old, which
-   * means that this process was suspended or couldn't reach the state, so there may have been downtime.
+   * Returns whether groups may be flushed. False while alerts are being extended after downtime. Also false if this
+   * notifier's last heartbeat is too old: there may then have been downtime that it hasn't detected yet.
    */
   isClear(nowMs: number): boolean {
     return this.clearAtMs !== null && nowMs - this.clearAtMs <= DOWNTIME_AFTER_MS;
@@ -153,7 +153,8 @@ export class DowntimeRecoveryService {
   private async correctTimes(nowMs: number, jumpMs: number): Promise<void> {
     await this.correctLifetimes(nowMs);
     const { ahead } = this;
-    // Rows are corrected only if this jump undoes an earlier forward jump. Otherwise, their times may be right.
+    // Correct the timestamps of silences and other shared rows only if this backward jump undoes an earlier forward
+    // jump. Otherwise, those timestamps may have been right all along.
     if (ahead !== null && Math.abs(jumpMs + ahead.byMs) <= MAX_AHEAD_MS) await this.onSetBack(ahead);
     this.ahead = null;
   }

@@ -10,8 +10,8 @@ import { MAX_BATCH_WRITES } from './plan-writes';
 const SLICE = 2_000;
 
 /**
- * How long a resolved alert is kept by default, ms. Prometheus resends a resolved alert for 15 minutes, and each resend
- * of a deleted alert would be reported as having ended before it arrived.
+ * How long a resolved alert is kept by default, ms. It exceeds the 15 minutes for which Prometheus resends a resolved
+ * alert. If the alert were deleted earlier, a resend would look like a new alert that had already ended on arrival.
  */
 export const RESOLVED_KEPT_MS = 20 * 60_000;
 

@@ -2,12 +2,15 @@ import { type Alert, isResolved } from '@tocsin/labels/alert';
 
 const WINDOW_MS = 60 * 60_000;
 
-/** Limits the size of an alert that flaps every few seconds. */
+/**
+ * The maximum number of firing times that an alert records. It limits the size of an alert that flaps every few
+ * seconds.
+ */
 const MAX_RETURNS = 99;
 
 /**
- * Returns the `returnsAtMs` of an alert after `merged` has replaced `stored`, with `nowMs` appended if the alert is
- * firing again.
+ * Returns the times at which an alert has fired again after resolving (`returnsAtMs`), once `merged` replaces `stored`.
+ * Appends `nowMs` if the alert has just fired again.
  */
 export function trackReturns(stored: Alert, merged: Alert, nowMs: number): Alert['returnsAtMs'] {
   // Only the merge after a Redis outage brings alerts that already have this field.

@@ -19,7 +19,7 @@ const scanAlerts = createLuaCommand('scanAlerts-4', scanAlertsLua);
 /** Due queue of group flushes. */
 const GROUPS_QUEUE = 'groups';
 
-/** Approximate number of alerts in one part of a snapshot. */
+/** The approximate number of alerts to fetch per `HSCAN` when all alerts are loaded. */
 const SCAN_COUNT = 1_000;
 
 /** Maximum number of fingerprints in one read. */
@@ -33,6 +33,7 @@ export interface CommitResult {
   refused: readonly RawAlert[];
 }
 
+/** An alert as Redis returns it, before decoding. */
 export interface RawAlert {
   fingerprint: string;
   texts: StoredTexts;
@@ -119,12 +120,15 @@ export async function readStates(
   return parts;
 }
 
-/** Returns the last position of the change stream. It uses Lua, because only Lua commands check for lost data. */
+/**
+ * Returns the last position of the change stream. It uses Lua instead of `GET`, because only Lua commands are rejected
+ * if Redis has lost data.
+ */
 export async function readHead({ redis, keys }: RedisSource): Promise<number> {
   return (await runLua(redis, readPosition, [keys.alertPosition()], [])) as number;
 }
 
-/** Passes all alerts to `take`, in parts. The next part is requested before `take` is called. */
+/** Reads all alerts from Redis, and passes them to `take` in batches. The next batch is fetched while `take` runs. */
 export async function scanStates(
   source: RedisSource,
   take: (position: number, states: AlertState[]) => void,
@@ -147,8 +151,8 @@ export async function scanStates(
 type ScanReply = [next: string, position: number, ...texts: (string | null)[]];
 
 /**
- * Returns the stored state of an alert whose write was rejected. Returns null if Redis omitted the body and the replica
- * no longer has the matching version.
+ * Returns the current state of an alert whose write Redis has rejected. Redis omits the alert's body if the version is
+ * unchanged, and the body then comes from `known`, the copy in memory. Returns null if `known` has another version.
  */
 export function toRejectedState(source: RedisSource, refused: RawAlert, known?: StoredAlert): AlertState | null {
   const { fingerprint, texts } = refused;

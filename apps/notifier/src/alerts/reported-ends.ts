@@ -4,8 +4,8 @@ import type { AlertChange, StoredAlert } from './alert-store';
  * The original end times of alerts that Tocsin has extended, after downtime or during a Redis outage.
  *
  * An extension keeps an alert from resolving, but doesn't prove that its sender is alive. Tocsin therefore sends no
- * repeat notifications after the original end time, so that a Watchdog alert stops when it would have with
- * Alertmanager.
+ * repeat notifications after the original end time. That way, a dead man's switch (Watchdog) still notices that
+ * Prometheus has stopped.
  *
  * Every notifier derives this from the changes of the alert store, and keeps it in memory only.
  */

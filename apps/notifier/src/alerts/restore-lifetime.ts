@@ -34,7 +34,7 @@ export function getRemainingLifetimeMs(alert: StoredAlert, { sinceMs, noticedMs 
   return leftMs <= 0 ? null : leftMs;
 }
 
-/** The end of an alert before and after `restoreLifetime`. */
+/** An alert's end time before (`beforeMs`) and after (`endsAtMs`) it was extended to make up for downtime, epoch ms. */
 export interface LifetimeExtension {
   readonly beforeMs: number;
   readonly endsAtMs: number;

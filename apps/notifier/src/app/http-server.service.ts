@@ -18,7 +18,10 @@ import { OpenPorts } from '../web/web.module';
 
 /** The flags that limit the HTTP server's requests and control cross-origin access. */
 export abstract class WebOptions {
-  /** The maximum number of concurrent GET requests. Default: the number of CPUs, at least 8. Source: `--web.get-concurrency`. */
+  /**
+   * The maximum number of concurrent GET requests. Default: the number of CPUs, at least 8. Source:
+   * `--web.get-concurrency`.
+   */
   abstract readonly getConcurrency: number;
   /** The time limit of a request, ms. Null if there is none. Source: `--web.timeout`. */
   abstract readonly webTimeoutMs: number | null;
@@ -49,7 +52,9 @@ export class HttpServerService {
     private readonly metrics: HttpMetrics,
   ) {}
 
-  /** Initializes the application and serves it. Returns its URL for clients on this machine, without a trailing slash. */
+  /**
+   * Initializes the application and serves it. Returns its URL for clients on this machine, without a trailing slash.
+   */
   async serve(app: INestApplication): Promise<string> {
     const server = await HttpServer.attach(app, this.createServerOptions());
     this.server = server;

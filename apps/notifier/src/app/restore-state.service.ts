@@ -13,7 +13,8 @@ import { StartAnnouncementService } from './start-announcement.service';
 /**
  * Does everything that must happen before the notifier serves `/api/v2` and flushes groups.
  *
- * These steps belong to several modules, but each needs the result of the one before, and the hooks of one phase run concurrently.
+ * The steps belong to several modules, but are called from here because each step needs the result of the previous one.
+ * Separate `@OnStart` hooks of the same phase would run concurrently.
  */
 @Injectable()
 export class RestoreStateService {
@@ -33,7 +34,7 @@ export class RestoreStateService {
   async restore(): Promise<void> {
     await this.importState.run();
     await this.linkKey.read();
-    // The key is stored only when it is read, and Redis may have lost it since.
+    // Redis may have lost the key that signs links during an outage. Reading the key stores it again if it is missing.
     this.connection.onSwitch(() => void this.linkKey.read());
     await this.configSync.restore();
     await this.timers.start();

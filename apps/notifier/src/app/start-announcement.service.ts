@@ -10,7 +10,10 @@ import { StatePorts } from '../state/state-ports';
 import { Timeline } from '../timeline/timeline-event';
 import { OpenPorts } from '../web/web.module';
 
-/** Tells the timeline, the log, and the other notifiers that this notifier has started. Tells the timeline when it stops. */
+/**
+ * Tells the timeline, the log, and the other notifiers that this notifier has started. Tells the timeline when it
+ * stops.
+ */
 @Injectable()
 export class StartAnnouncementService {
   private hasStarted = false;
@@ -27,8 +30,8 @@ export class StartAnnouncementService {
   ) {}
 
   /**
-   * Records the start, and joins the cluster. A crash leaves no stop event, so the start event names the beginning of
-   * the downtime, `downSinceMs`, which is null if there was none.
+   * Records the start in the timeline and the log, and joins the cluster. `downSinceMs` is when the preceding downtime
+   * began, or null if there was none. The start event includes that time because a crash leaves no stop event.
    */
   async announce(downSinceMs: number | null): Promise<void> {
     this.hasStarted = true;

@@ -11,7 +11,10 @@ import { SILENCES } from '../silences/silence-store';
 
 type Texts = readonly string[];
 
-/** The tables whose stored names don't follow from their name. A restore needs no declaration of any other table. */
+/**
+ * The tables that are stored under legacy names. A restore can derive the storage names of all other tables, so it
+ * doesn't need their declarations.
+ */
 export const LEGACY_TABLES: readonly Pick<RowKind<unknown>, 'table' | 'legacyNames' | 'decode'>[] = [
   SILENCES,
   ACKNOWLEDGEMENTS,

@@ -20,7 +20,10 @@ const READ_COUNT = 128;
 /** How long to wait for the changes that other notifiers have made, ms. */
 const CATCH_UP_LIMIT_MS = 10_000;
 
-/** Reads the state of a running notifier through its ports, so it works the same with SQLite and Redis. */
+/**
+ * Reads the state of a running notifier for a backup. It uses the store interfaces, so it works with both SQLite and
+ * Redis.
+ */
 @Injectable()
 export class NotifierSnapshotService implements SnapshotSource {
   constructor(
@@ -43,8 +46,8 @@ export class NotifierSnapshotService implements SnapshotSource {
   }
 
   /**
-   * Notification records are read before alerts. They can then only be older than the alerts, which at worst repeats a
-   * notification.
+   * Yields the entries of the backup. The notification log is read before the alerts, so it can be slightly older than
+   * the alerts but never newer. At worst, a restore then repeats a notification.
    *
    * Throws if Redis fails in the meantime.
    */
@@ -71,7 +74,10 @@ export class NotifierSnapshotService implements SnapshotSource {
     for (const alert of alerts) yield toAlertEntry(alert);
   }
 
-  /** Leaves out pending notifications. They would be outdated after a restore, and the first flush decides again. */
+  /**
+   * Yields the notification log without undelivered notifications. They would be outdated after a restore, and the
+   * first flush creates them again if needed.
+   */
   private async *readRecords(): AsyncGenerator<SnapshotEntry> {
     const groupIds = await this.listGroupIds();
     const groups = knownGroups(this.active, this.options.dataRetentionMs);

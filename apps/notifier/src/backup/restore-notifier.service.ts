@@ -24,7 +24,7 @@ interface EncodedRow {
 export function createNotifierWriters(ports: RestorePorts, snapshotAtMs: number): EntryWriters<typeof DECODE> {
   const tablesByName = new Map<string, RowStore<EncodedRow>>();
   return {
-    // With this heartbeat, the time since the snapshot counts as downtime, in which no alert times out.
+    // Restoring the old heartbeat makes the time since the backup count as downtime, so alerts don't time out for it.
     heartbeat: async (batch) => {
       for (const texts of batch) await ports.liveness.beat(DECODE.heartbeat(texts));
     },
@@ -81,7 +81,8 @@ async function writeRecords(
 }
 
 /**
- * Marks the last notification as restored. A mark from an earlier restore stays, because nothing has been sent since.
+ * Marks a log entry's last notification with the time of the backup. An existing mark from an earlier restore is kept,
+ * because it shows that nothing has been sent since that restore.
  */
 function markRecord(record: NotificationRecord, snapshotAtMs: number): NotificationRecord {
   const { lastNotified } = record;

@@ -16,7 +16,7 @@ import type { LastMatches } from '../silences/last-matches.service';
 import { DiskLastMatches, RedisLastMatches } from '../silences/last-matches.store';
 import { openDiskPorts } from '../state/disk-ports';
 
-/** The parts of an empty state that a restore writes to. Nothing reads or follows them. */
+/** The empty stores into which `tocsin restore` writes a backup. No notifier is using them at that time. */
 export interface RestorePorts {
   readonly liveness: Liveness;
   readonly linkKey: StoredText;

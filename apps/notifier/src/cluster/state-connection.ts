@@ -6,17 +6,23 @@ import type { StateStatus } from './state-status';
 export abstract class StateConnection {
   /** Returns null if the state is on disk. */
   abstract status(): StateStatus | null;
-  /** Calls the listener whenever the notifier switches between the shared state and a local one. The due queues may then lack entries. */
+  /**
+   * Calls the listener whenever the notifier switches between Redis and its local state for outage mode. After a
+   * switch, the flush and delivery queues may be missing entries.
+   */
   abstract onSwitch(listener: (isShared: boolean) => void): void;
   /** Returns why new state is kept only in memory, or null if it is stored. */
   abstract writeProblem(): string | null;
-  /** Returns the position in the change stream up to which this notifier has applied all changes. */
+  /** Returns the position in the stream of alert and silence changes up to which this notifier is up to date. */
   abstract replicaPosition(): number;
   /** Returns the groups whose notification records this notifier has in memory. With Redis, that is not all of them. */
   abstract notifiedGroupIds(): Iterable<string>;
   /** Returns null until `join` has finished. */
   abstract instances(): InstanceRegistry | null;
-  /** Returns the last heartbeat of any evaluator in Redis, epoch ms. Null if there is none, or if Redis is not used or unavailable. */
+  /**
+   * Returns the last heartbeat of any evaluator in Redis, epoch ms. Null if there is none, or if Redis is not used or
+   * unavailable.
+   */
   abstract evaluatorHeartbeatMs(): Promise<number | null>;
   /** Returns the status of the queue `alerts`. Null if Redis is not used or unavailable. */
   abstract readQueueStatus(): Promise<QueueStatus | null>;

@@ -10,7 +10,10 @@ export interface StateStatus {
   readonly reachedAtMs: number | null;
   /** The ID of the Redis data set in use, which changes if Redis loses its data. Empty until the first connection. */
   readonly epoch: string;
-  /** Entries of the change stream that the replica had not applied yet at the last check. */
+  /**
+   * The number of changes in Redis that this notifier hadn't yet applied to its in-memory copy at the last health
+   * check.
+   */
   readonly replicaLag: number;
 }
 

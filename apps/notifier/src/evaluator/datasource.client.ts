@@ -43,7 +43,10 @@ export interface AlertGraph {
 
 const HOUR_MS = 3_600_000;
 
-/** The timeout of each of a graph's three requests. It is short because the screen is useful without the graph. */
+/**
+ * The timeout of each of the three requests for an alert's graph. It is short because the graph is optional, and
+ * shouldn't delay the screen that shows it.
+ */
 const GRAPH_TIMEOUT_MS = 1_000;
 
 /** Queries the evaluator's datasource, through the evaluator. */
@@ -55,7 +58,10 @@ export class DatasourceClient {
     private readonly clock: Clock,
   ) {}
 
-  /** Returns what the rule finds for an alert with these labels, or null if the rule has no selectors to query. */
+  /**
+   * Queries the current data behind a rule for an alert with these labels: missing series, down targets, and values.
+   * Returns null if the rule has no selectors to query.
+   */
   async ruleData(rule: EvaluatedRule, labels: Labels): Promise<RuleData | null> {
     const queries = buildDataQueries(rule, labels);
     if (queries === null) return null;

@@ -1,4 +1,5 @@
-// Checks whether a rule has data. An empty result looks the same whether a disk has space or its exporter is down.
+// Checks whether a rule has data to evaluate. A rule such as "disk is full" returns nothing both when the disk has
+// space and when its exporter is down, so the rule's own result can't tell these cases apart.
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { LabelMatcher, VectorSelector } from '@tocsin/promql/ast';
 import { findComparedValue } from '@tocsin/promql/compared-value';

@@ -15,7 +15,10 @@ export interface Evaluator {
   get(path: string, timeoutMs: number): Promise<EvaluatorResponse>;
 }
 
-/** This is short, because an explanation without the evaluator's part is better than a late one. */
+/**
+ * The timeout of requests to an evaluator. It is short because `tocsin explain` and the web UI should respond without
+ * rule details rather than wait.
+ */
 export const EVALUATOR_TIMEOUT_MS = 3_000;
 
 /** The result of asking the evaluator for the alerting rules with an alert's name. */
@@ -26,7 +29,10 @@ export type RuleLookup =
       readonly rules: readonly EvaluatedRule[];
       readonly others: readonly EvaluatedRule[];
     }
-  /** The question is not about now, or the labels have no `alertname`. */
+  /**
+   * The evaluator wasn't queried, because the request is about a time other than now, or the labels have no
+   * `alertname`.
+   */
   | { readonly kind: 'not asked' }
   | { readonly kind: 'no evaluator' }
   | { readonly kind: 'failed'; readonly reason: string };
@@ -99,8 +105,8 @@ function isPossible(rule: AlertingRule, wanted: Labels): boolean {
 }
 
 /**
- * Finds the alert with these labels and its rule, or returns null. The labels may include external ones that older
- * evaluators don't report.
+ * Finds the evaluator's alert that corresponds to these labels, and its rule. Null if there is none. `labels` may have
+ * extra labels, because older evaluators don't report external labels.
  */
 export function findRuleAlert(lookup: RuleLookup, labels: Labels): { rule: EvaluatedRule; alert: RuleAlert } | null {
   if (lookup.kind !== 'rules') return null;

@@ -54,7 +54,8 @@ export class AlertsController {
     const sender = getClientAddress(request.raw);
     const rejected = await intake.ingest(alerts, nowMs, sender);
     const errors = this.reportInvalid(invalid.slice(0, MAX_ERRORS), sender);
-    // These responses don't throw, because an error would be reported as a rejection of all alerts in the request.
+    // Send these errors directly instead of throwing. A thrown error would be logged as a rejection of every alert in
+    // the request, although some alerts were stored.
     if (rejected > 0) {
       void reply.header(REJECTED_HEADER, rejected);
       return sendJson(reply, `rejected ${rejected} of ${alerts.length} alerts: ${HEAP_FULL_REASON}`, 503);

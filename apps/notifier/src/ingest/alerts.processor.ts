@@ -34,12 +34,12 @@ export class AlertsProcessor {
   }
 
   /**
-   * Returns whether a firing alert has waited in Redis past its end and must be ignored. If it still fires, its
-   * evaluator sends it again.
+   * Returns whether to ignore a firing alert whose end time passed while it waited in the queue. If the alert is still
+   * firing, its evaluator will send it again.
    *
-   * A delayed alert normally gets a new lifetime. That is wrong for an alert that is already firing here, because it
-   * would keep a Watchdog alive for a dead evaluator, and for a very old alert, which may have resolved and been
-   * deleted since.
+   * Such a delayed alert is normally accepted with a new end time, with two exceptions. If the alert is already firing
+   * here, extending it could keep a Watchdog alert alive after its evaluator has died. If the alert is very old, it may
+   * have resolved and been deleted since.
    */
   private isOutdated(alert: AlertMessage, slotMs: number, nowMs: number): boolean {
     const { labels, startsAtMs, endsAtMs, evaluatedAtMs = slotMs } = alert;

@@ -49,7 +49,10 @@ export class EndedOnArrivalService {
     if (count > 0) this.metrics.alertsEnded(count);
   }
 
-  /** Returns the finding for an alert. Undefined if the alert is unknown, was firing on arrival, or has fired since. */
+  /**
+   * Returns when and why an alert arrived with an end time in the past. Undefined if the alert is unknown, was firing
+   * on arrival, or has fired since.
+   */
   get(fingerprint: string): EndedOnArrival | undefined {
     return this.ended.get(fingerprint);
   }
@@ -86,8 +89,9 @@ export interface EndedOnArrival {
 }
 
 /**
- * An alert that arrives this many times with an ever later end must still be firing at its sender. The end of a
- * resolved alert doesn't change, although two senders can report different ones.
+ * If an alert that looks resolved arrives this many times, each time with a later end, it must still be firing at a
+ * sender whose clock is slow. Two messages aren't enough, because two senders can report different end times for an
+ * alert that has really resolved.
  */
 const MIN_MESSAGES = 3;
 

@@ -14,7 +14,9 @@ import type { RejectedAlertsService } from './rejected-alerts.service';
 /** The heap counts as full if more than this fraction of it is in use after a full garbage collection. */
 const FULL_SHARE = 0.9;
 
-/** The share by which the heap must grow between two forced collections while it isn't full. */
+/**
+ * While the heap isn't full, it must grow by this fraction of its limit before another garbage collection is forced.
+ */
 const MIN_GROWTH_SHARE = 0.02;
 
 /**
@@ -22,18 +24,18 @@ const MIN_GROWTH_SHARE = 0.02;
  */
 const CHECK_INTERVAL_MS = 30_000;
 
-/** How long the heap must have had room before the alert resolves, so that it doesn't flap. */
+/** How long the heap must stay below the limit before `TocsinMemoryFull` resolves, so that the alert doesn't flap. */
 const KEEP_FIRING_MS = 5 * 60_000;
 
-/** How long the alert outlives a notifier that has stopped. */
+/** How long `TocsinMemoryFull` keeps firing without a refresh, for example after the notifier has stopped. */
 const ALERT_LIFETIME_MS = 10 * 60_000;
 
 /** The number of alerts that are stored between two checks of the heap. */
 const SLICE_SIZE = 1_024;
 
 /**
- * How many new built-in alerts are still accepted while the heap is full. They need a limit because they are recognized
- * by the name prefix `Tocsin`, which any sender can use.
+ * How many new alerts about Tocsin itself are still accepted while the heap is full. The limit is needed because these
+ * alerts are recognized only by the name prefix `Tocsin`, which any sender can use.
  */
 const MAX_BUILT_IN_ALERTS = 500;
 

@@ -40,7 +40,7 @@ const MAX_ALERTS_PER_EVENT = 64;
 const MAX_REMEMBERED_SOURCES = 1_000;
 const MAX_REMEMBERED_ALERTS = 2_000;
 
-/** The state of one sender and reason. */
+/** The rate-limiting state for the rejections that have the same sender and reason. */
 interface Source {
   loggedAtMs: number | null;
   /** The number of rejections since the last log line. */
@@ -52,7 +52,9 @@ interface RejectedAlert {
   /** The latest rejection, with the labels of this alert only. */
   readonly rejection: DatedRejection;
   readonly reasonKey: string;
-  /** When the timeline last got an event about it. Null if a limit has prevented that so far. */
+  /**
+   * When this rejection was last recorded in the timeline, epoch ms. Null if rate limits have prevented that so far.
+   */
   recordedAtMs: number | null;
 }
 
@@ -71,7 +73,10 @@ export interface RejectedAlertsParts {
  */
 export class RejectedAlertsService {
   private readonly sourcesByKey = new Map<string, Source>();
-  /** A request whose alerts are unknown is stored under the key of its source. */
+  /**
+   * The latest rejection of each alert. If a request's alerts couldn't be read, the key is its sender and reason
+   * instead.
+   */
   private readonly rejectedByFingerprint = new Map<string, RejectedAlert>();
   private readonly logBudget = new Budget(LOG_LIMIT);
   private readonly timelineBudget: Budget;
@@ -95,8 +100,8 @@ export class RejectedAlertsService {
     const source = this.sourcesByKey.get(sourceKey) ?? { loggedAtMs: null, repeats: 0, events: null };
     setNewest(this.sourcesByKey, MAX_REMEMBERED_SOURCES, sourceKey, source);
     const isLogDue = source.loggedAtMs === null || hasPassed(LOG_INTERVAL_MS, source.loggedAtMs, nowMs);
-    // Neither unauthenticated clients nor one noisy sender may use up the budgets and hide the mistake of another
-    // sender.
+    // Half of each rate limit is reserved for senders that haven't been logged recently. That way, neither
+    // unauthenticated clients nor one noisy sender can crowd out the first report about another sender.
     const mayUseReserve = isLogDue && rejection.status !== 401 && rejection.status !== 429;
 
     if (isLogDue && this.logBudget.spend(1, mayUseReserve, nowMs)) this.writeLog(rejection, source, nowMs);
@@ -130,8 +135,8 @@ export class RejectedAlertsService {
   }
 
   /**
-   * Stores the rejection for each of its alerts, and returns these entries. A request whose alerts are unknown has one
-   * entry.
+   * Remembers the rejection for each of its alerts, and returns the remembered entries. If the request's alerts
+   * couldn't be read, there is one entry for the whole request.
    */
   private remember(rejection: Rejection, sourceKey: string, nowMs: number): RejectedAlert[] {
     const reasonKey = toReasonKey(rejection.reason);

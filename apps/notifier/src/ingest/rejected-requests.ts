@@ -9,8 +9,8 @@ const MAX_LABELS = 100;
 /** Reports each rejected request that was meant to deliver alerts, whatever its path prefix or API version. */
 export function watchAlertRequests(rejectedAlerts: { report(rejection: Rejection): void }): RejectionWatcher {
   return {
-    // `/a/alerts` looks like a signed link and needs no password, so anyone could write to the log and the timeline
-    // through it.
+    // Ignore `/a/alerts`. Paths below `/a/` are for the signed links in notifications and need no password, so anyone
+    // could use that path to write to the log and the timeline.
     watches: (method, path) => (method === 'POST' || method === 'PUT') && /(?<!\/a)\/alerts\/?$/.test(path),
     report: ({ address, status, reason, body }) =>
       rejectedAlerts.report({ sender: address, status, reason, labelSets: findLabelSets(body) }),

@@ -26,8 +26,9 @@ const REFRESH_MS = 4_000;
 const GRACE_MS = 15_000;
 
 /**
- * Checks whether rules are being evaluated, for the web UI's banners. An evaluator is running if `--evaluator.url`
- * responds or if Redis has a recent heartbeat. A notifier with neither, such as one behind Prometheus, expects none.
+ * Checks whether rules are being evaluated, for the web UI's banners. An evaluator counts as running if
+ * `--evaluator.url` responds or if Redis has a recent evaluator heartbeat. Without that flag or any heartbeat, as when
+ * Prometheus evaluates the rules, no evaluator is expected.
  */
 export class EvaluatorStatusService {
   private status = ALL_EVALUATED;
@@ -79,8 +80,8 @@ export class EvaluatorStatusService {
   }
 
   /**
-   * Returns since when no evaluator has been running, epoch ms. Null if one is, none is expected, or it is too early to
-   * say.
+   * Returns since when no evaluator has been running, epoch ms. Null if an evaluator is running, none is expected, or
+   * it has been missing for less than `GRACE_MS`.
    */
   private async check(): Promise<number | null> {
     const { evaluator, lastHeartbeatMs, clock } = this.parts;

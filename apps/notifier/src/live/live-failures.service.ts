@@ -32,11 +32,13 @@ export interface GroupFailures {
 
 export const NO_FAILURES: LiveFailures = { count: 0, groupIds: [], groups: new Map() };
 
-/** Only this many failed notifications, and groups with pending ones, are loaded, so that a receiver that fails for every group
- *  costs little. */
+/**
+ * The maximum number of failed notifications, and of groups with undelivered notifications, to load for the web UI. It
+ * limits the cost when a receiver fails for every group.
+ */
 const MAX_MARKED = 1_000;
 
-/** A notification that is retried for less than this may still arrive in time. */
+/** How long a notification must have been retried before the web UI treats its alerts as undelivered. */
 const LASTING_MS = 10_000;
 
 /** Minimum time between two loads. It is longer if loading takes more than a tenth of the time. */
@@ -75,7 +77,8 @@ export class LiveFailuresService {
   }
 
   /**
-   * Resolves when `current` is up to date, or after `MAX_WAIT_MS`. A banner that arrived later would shift the layout.
+   * Reloads the failed notifications if they are stale, and waits up to `MAX_WAIT_MS` for the result. A new client then
+   * gets the failure banner with its first data, instead of later, when the banner would shift the layout.
    */
   async refresh(): Promise<void> {
     this.current();
@@ -149,7 +152,8 @@ function createNotifiedTest(records: ReadonlyMap<string, NotificationRecord>): G
     for (const fingerprint of openFingerprints(lastNotified)) notified.add(fingerprint);
     hasImported ||= lastNotified?.hashing !== undefined;
   }
-  // An imported record may identify alerts by other hashes. It belongs to a group that was notified.
+  // Notification log entries imported from Alertmanager may identify alerts by a different hash, so they can't be
+  // compared by fingerprint. Assume that all alerts of such a group were notified.
   return (fingerprint) => hasImported || notified.has(fingerprint);
 }
 

@@ -34,8 +34,9 @@ interface LatestChanges {
  * Streams alerts, groups, and silences to the web UI, followed by their changes. One update serves all clients, and
  * no updates run without clients.
  *
- * Event IDs are `<name of this feed>-<version of the snapshot>`. A client that reconnects with the last ID gets the changes since
- * then. It gets everything if those are no longer known, or come from another instance.
+ * Event IDs are `<name of this feed>-<version of the snapshot>`. A client that reconnects with its last event ID gets
+ * only the changes since then. It gets the full state if those changes are no longer known, or if the ID came from
+ * another notifier.
  */
 export class LiveFeedService {
   private snapshot = new LiveSnapshot(0);
@@ -50,7 +51,7 @@ export class LiveFeedService {
   private intervalMs = MIN_UPDATE_INTERVAL_MS;
   /** When the last client left, epoch ms. */
   private emptySinceMs = 0;
-  /** Resolves when the next part of a snapshot may be sent. */
+  /** Resolves when the next chunk of data may be sent to any client. See `waitForPart`. */
   private nextPart: Promise<void> = Promise.resolve();
   private isStopped = false;
 
@@ -109,7 +110,8 @@ export class LiveFeedService {
           await client.waitForChanges(HEARTBEAT_MS);
           if (version === this.snapshot.version) yield ': heartbeat\n\n';
         }
-        // If a client is so slow that its changes are no longer known, its stream ends. It gets everything when it reconnects.
+        // End the stream if the client is so far behind that the changes it needs are no longer known. It gets the full
+        // state when it reconnects.
       } while (!client.hasEnded && this.snapshot.knows(client.version));
     } finally {
       this.remove(client);
@@ -129,8 +131,8 @@ export class LiveFeedService {
   }
 
   /**
-   * Allows one part per turn of the event loop across all clients. When a notifier stops, all its clients connect to
-   * another one at the same time, and that must not delay its notifications.
+   * Waits so that only one chunk of data is formatted per event-loop turn, across all clients. When a notifier stops,
+   * all its clients reconnect to another notifier at the same time, and serving them must not delay notifications.
    */
   private waitForPart(): Promise<void> {
     this.nextPart = this.nextPart.then(pause);

@@ -3,7 +3,10 @@ import { type Sliced } from '@tocsin/common/time/slices';
 /** How many items are compared before other work may run. */
 const ITEMS_PER_STEP = 100;
 
-/** Maximum number of remembered IDs of removed items: a few MB. Those of the latest version are never forgotten. */
+/**
+ * The maximum number of removed items whose IDs are remembered, which takes a few MB. Removals in the latest version
+ * are always remembered, even above this limit.
+ */
 const MAX_REMOVED = 50_000;
 
 interface Entry<Item> {
@@ -12,7 +15,10 @@ interface Entry<Item> {
   version: number;
 }
 
-/** The items of one kind in a snapshot, by ID, with what has changed since each earlier version. */
+/**
+ * The alerts, groups, or silences that the web UI shows, by ID. Tracks which items changed or were removed in each
+ * version.
+ */
 export class LiveItems<Item> {
   private readonly entries = new Map<string, Entry<Item>>();
   /** The first version without each removed item, by ID, oldest first. */

@@ -43,7 +43,10 @@ export interface LiveAlert {
   readonly silencedBy: readonly string[];
   /** The fingerprint of the inhibiting alert, or null if it is not inhibited. */
   readonly inhibitedBy: string | null;
-  /** No integration was notified of it, and in each of its groups a notification failed, or has been retried for a while. */
+  /**
+   * True if no integration was notified of the alert, and each of its groups has a notification that failed or has been
+   * retried for a while.
+   */
   readonly isUndelivered: boolean;
   /** The alert's acknowledgements, by group ID. */
   readonly acknowledgements: ReadonlyMap<string, AcknowledgementSummary>;
@@ -56,10 +59,10 @@ const KEEP_EXPIRED_SILENCES_MS = 3_600_000;
 
 /**
  * The alerts, groups, and silences that the web UI shows, with what has changed since each earlier version. Nothing has
- * to be queued for slow clients, and each gets only the latest state of an item.
+ * to be queued for a slow client, which gets only the latest state of each item.
  *
- * Whether an alert is suppressed depends on silences, other alerts, the configuration and the time. So an update compares
- * everything, instead of working out which alerts an event affects.
+ * Whether an alert is suppressed depends on silences, other alerts, the configuration, and the time. Each update
+ * therefore compares all items, instead of working out which alerts an event affects.
  */
 export class LiveSnapshot {
   readonly alerts: LiveItems<LiveAlert>;

@@ -26,7 +26,10 @@ import { LiveFailuresService } from './live-failures.service';
 import { LiveFeedService } from './live-feed.service';
 import type { LiveSource } from './live-snapshot';
 
-/** Connects the live feed to everything that the web UI shows. The feed reads the state only while a browser is connected. */
+/**
+ * Connects the live feed to everything that the web UI shows. The feed reads the state only while a browser is
+ * connected.
+ */
 @Injectable()
 class LiveSourcesService {
   readonly feed: LiveFeedService;

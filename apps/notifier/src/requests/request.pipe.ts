@@ -4,10 +4,15 @@ import { badRequest } from '@tocsin/http/server/http.errors';
 import type { JsonBody } from '@tocsin/http/server/json-body';
 import type * as z from 'zod';
 
-/** What a schema parses to. Use it in a handler's signature: with `z.output` there, decorator metadata pulls all of zod into the bundle. */
+/**
+ * The type that a schema parses to. Use it instead of `z.output` in a handler's signature, where decorator metadata
+ * would pull all of zod into the bundle.
+ */
 export type Parsed<Schema extends z.ZodType> = z.output<Schema>;
 
-/** Validates a JSON body: `@Body(new BodyPipe(schema))`. An invalid body gets status 400, with one line for each error. */
+/**
+ * Validates a JSON body: `@Body(new BodyPipe(schema))`. An invalid body gets status 400, with one line for each error.
+ */
 export class BodyPipe<Schema extends z.ZodType> implements PipeTransform {
   /** With `isOptional`, a request without a body is treated like `{}`. */
   constructor(
@@ -31,7 +36,10 @@ export class BodyPipe<Schema extends z.ZodType> implements PipeTransform {
   }
 }
 
-/** Validates the query parameters: `@Query(new QueryPipe(schema))`. An invalid query gets status 400, with its first error. */
+/**
+ * Validates the query parameters: `@Query(new QueryPipe(schema))`. An invalid query gets status 400, with its first
+ * error.
+ */
 export class QueryPipe<Schema extends z.ZodObject> implements PipeTransform {
   constructor(readonly schema: Schema) {}
 

@@ -13,7 +13,10 @@ import { AddressOptions, ServerUrls } from './server-urls';
 export abstract class AccessOptions {
   /** The file with the server's TLS settings, users, and headers. Source: `--web.config.file`. */
   abstract readonly webConfigFile: string | null;
-  /** Where receivers and tracing may send requests. Source: `--receiver.allowed-hosts`, `--receiver.refuse-private-addresses`. */
+  /**
+   * Where receivers and tracing may send requests. Source: `--receiver.allowed-hosts`,
+   * `--receiver.refuse-private-addresses`.
+   */
   abstract readonly egress: EgressPolicy;
 }
 

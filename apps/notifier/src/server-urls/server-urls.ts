@@ -28,8 +28,10 @@ export class ServerUrls {
     this.setPort(first !== undefined && 'port' in first ? first.port : 0);
   }
 
-  /** Sets the actual port as soon as the listeners are open. The operating system chooses it for `--web.listen-address=:0`, and
-   *  systemd for its sockets. */
+  /**
+   * Updates the URLs with the actual port once the listeners are open. The port isn't known earlier with
+   * `--web.listen-address=:0` or systemd socket activation.
+   */
   setPort(port: number): void {
     const { externalUrl, routePrefix, hostname } = this.options;
     const urls = parseExternalUrl({ externalUrl, routePrefix, hostname, port, isSecure: this.isSecure });

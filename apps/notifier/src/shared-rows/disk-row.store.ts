@@ -26,7 +26,7 @@ export class DiskRowStore<Row> extends RowReplica<Row> implements RowStore<Row> 
     private readonly store: Pick<TableStore, 'textTable' | 'committed'>,
     known: Iterable<Versioned<Row>> = [],
   ) {
-    // There is no stream: each write is the newest one.
+    // A single process has no change stream, so the latest version serves as the position that has been applied.
     super(() => this.lastVersion);
     this.table = store.textTable(getStoredNames(kind).table);
     const stored = [...this.table.entries()].flatMap(

@@ -78,8 +78,9 @@ export class MergeRowsService {
     for (const row of rows) {
       if (!this.isDeleted(kind, row) && (await this.storeIfNewer(kind, row))) written.push(row);
     }
-    // Another notifier may be merging a deletion right now. It writes the tombstone and then reads the row, and this
-    // notifier writes the row and then reads the tombstone, so at least one of them sees both.
+    // Another notifier may be merging the deletion of one of these rows right now. That notifier writes the tombstone
+    // and then reads the row, whereas this notifier writes the row and then reads the tombstone. At least one of the
+    // two therefore sees both, and deletes the row.
     await this.readTombstones(written.map((row) => toDeletedRowId(kind.table, kind.idOf(row))));
     for (const row of written) {
       if (this.isDeleted(kind, row)) await this.applyTombstone(kind, kind.idOf(row));
@@ -105,7 +106,7 @@ export class MergeRowsService {
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       const known = store.get(id);
       if (known !== undefined && !this.isDeleted(kind, known)) return false;
-      // If the replica lacks a row that exists, the conflict loads it.
+      // If the row exists in Redis but not in memory, this write conflicts and loads the row for the next attempt.
       const result = await store.write([{ kind: 'delete', id, expectedVersion: known?.version ?? 0 }]);
       if (result === 'written') return known !== undefined;
     }
@@ -113,8 +114,8 @@ export class MergeRowsService {
   }
 
   /**
-   * Brings these tombstones into the replica. A deletion that expects no row changes nothing, and its conflict loads
-   * the row.
+   * Loads these tombstones from Redis into memory. The store has no read method, so this uses a delete that expects the
+   * row not to exist: it changes nothing, but if the row does exist, the conflict loads it.
    */
   private async readTombstones(ids: readonly string[]): Promise<void> {
     if (ids.length === 0) return;
@@ -135,8 +136,8 @@ export class MergeRowsService {
   }
 
   /**
-   * Returns whether the shared version wins. A timestamp from a clock that was ahead doesn't, or it would mask later
-   * changes.
+   * Returns whether the version in Redis is at least as new as the local version. A timestamp in the future doesn't
+   * count as newer, because it came from a clock that was ahead and would override all later changes.
    */
   private isCurrent(sharedMs: number, localMs: number): boolean {
     return sharedMs === localMs || (sharedMs > localMs && !wasSetAhead(sharedMs, this.clock.nowMs()));

@@ -23,7 +23,10 @@ export interface RedisStreamOptions {
   readonly retryMs: number;
   readonly clock: Clock;
   readonly log: Log;
-  /** Reads the current state, calls `caughtUp` and applies new entries. It is called again when it returns or fails. */
+  /**
+   * Loads the current state, calls `caughtUp`, and then applies new stream entries. `RedisStream` calls it again
+   * whenever it returns or fails.
+   */
   readonly follow: (caughtUp: () => void) => Promise<void>;
 }
 

@@ -7,7 +7,10 @@ export type AnyRowKind = Pick<RowKind<never>, 'table' | 'idOf' | 'changedAtMs' |
 /** Opens one table in SQLite, in Redis, or in memory. */
 export type OpenTable = <Row>(kind: RowKind<Row>) => RowStore<Row>;
 
-/** All shared tables of one state. Outage mode, imports, and clock correction iterate over them without naming any. */
+/**
+ * The set of all shared tables, such as silences and acknowledgements. It lets outage mode, imports, and clock
+ * correction process every table without knowing the individual tables.
+ */
 export class RowTables {
   private readonly storesByKind = new Map<RowKind<unknown>, RowStore<unknown>>();
 

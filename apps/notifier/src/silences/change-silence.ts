@@ -8,13 +8,13 @@ import { hasSameMatchers, type Silence, getSilenceState, type StoredSilence } fr
 /** A silence as sent by a client. The id is empty for a new one. */
 export type SilenceDraft = Omit<Silence, 'updatedAtMs' | 'changedBy'>;
 
-/** What storing a silence from a client does. */
+/** The effect of a request to save a silence: it creates a silence, updates one in place, or replaces one. */
 export type SilencePlan =
   | { readonly kind: 'created'; readonly silence: Silence }
   | { readonly kind: 'updated'; readonly silence: Silence }
   /**
-   * The request changes the matchers or the past, so it gets a new ID. `expired` is the old silence after expiring it,
-   * or null if it had already expired.
+   * The request changes the matchers or a time that has already passed, so the silence gets a new ID. `expired` is the
+   * old silence after expiring it, or null if it had already expired.
    */
   | {
       readonly kind: 'replaced';
@@ -27,9 +27,11 @@ export type SilencePlan =
 const MAX_CLOCK_DIFFERENCE_MS = 10_000;
 
 /**
- * Decides whether a draft creates, updates or replaces a silence. Source: Alertmanager `Silences.Set`.
+ * Decides whether a silence that a client sent (`draft`) creates, updates, or replaces a silence. Source:
+ * Alertmanager's `Silences.Set`.
  *
- * `known` is the silence with the id of the draft; `newId` is the id for a new silence. `by`: who sent the draft, if known.
+ * `known` is the stored silence with the same ID, `newId` is the ID to use for a new silence, and `by` is the user who
+ * sent the request, if known.
  */
 export function planSilence(
   draft: SilenceDraft,
@@ -62,8 +64,9 @@ export function planSilence(
 }
 
 /**
- * Returns the draft as an update of `created` if the client is retrying the request that created it, or else null. The
- * start times may differ, because commands such as `amtool silence add` use the current time.
+ * Detects whether a request (`draft`) is a retry of the request that created the silence `created`. If so, returns the
+ * request as an update of that silence, and otherwise null. The start times may differ, because commands such as
+ * `amtool silence add` use the current time.
  */
 export function toRetryUpdate(draft: SilenceDraft, created: Silence, nowMs: number): SilenceDraft | null {
   const { id, matcherSets, startsAtMs, createdBy, comment } = created;
@@ -86,8 +89,8 @@ export function expireSilence(silence: StoredSilence, nowMs: number, changedBy?:
 }
 
 /**
- * Corrects the times of a silence that was changed while the clock was ahead. A silence that began then keeps its
- * length. Other times that a user chose are left unchanged.
+ * Corrects the times of a silence that was changed while the clock was ahead. A silence that started during that period
+ * is moved back and keeps its duration. Start and end times that a user chose explicitly are left unchanged.
  */
 export function correctSilence(silence: Silence, { fromMs, byMs }: TimeAhead): Silence {
   const { startsAtMs, endsAtMs, updatedAtMs } = silence;
@@ -102,8 +105,11 @@ export function correctSilence(silence: Silence, { fromMs, byMs }: TimeAhead): S
 }
 
 /**
- * Returns the annotations after an update. Older clients, such as amtool 0.25, omit annotations. An until-resolved
- * silence then keeps its own unless its end changes, or editing the comment would turn it into an ordinary silence.
+ * Returns a silence's annotations after an update.
+ *
+ * An annotation marks a silence as lasting until its alerts resolve, but older clients such as amtool 0.25 omit
+ * annotations. Such a silence keeps its annotations unless the update changes its end time. Otherwise, editing the
+ * comment would turn it into an ordinary silence.
  */
 function annotationsAfter(known: Silence, { annotations, endsAtMs }: SilenceDraft): Silence['annotations'] {
   const isEndUnchanged = toSeconds(endsAtMs) === toSeconds(known.endsAtMs);
@@ -111,7 +117,9 @@ function annotationsAfter(known: Silence, { annotations, endsAtMs }: SilenceDraf
   return isLeftOut && isEndUnchanged && isUntilResolved(known) ? known.annotations : annotations;
 }
 
-/** Returns whether the draft changes only the future of the silence, so that it can keep its ID. */
+/**
+ * Returns whether an update (`draft`) leaves the matchers and the past unchanged, so that the silence can keep its ID.
+ */
 export function isInPlaceUpdate(known: Silence, draft: SilenceDraft, nowMs: number): boolean {
   if (getSilenceState(known, nowMs) === 'expired' || !hasSameMatchers(known.matcherSets, draft.matcherSets))
     return false;

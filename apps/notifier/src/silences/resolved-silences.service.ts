@@ -15,8 +15,8 @@ const INTERVAL_MS = 1_000;
 /**
  * Expires a silence that lasts "until resolved" as soon as no firing alert matches it.
  *
- * It polls instead of reacting to resolved alerts. That also covers alerts that timed out, and those that ended while this notifier
- * was not running. Every notifier of a cluster polls, and the first one to notice expires the silence.
+ * It polls instead of reacting to resolved alerts. That also covers alerts that timed out, and those that ended while
+ * this notifier was not running. Every notifier of a cluster polls, and the first one to notice expires the silence.
  */
 @Injectable()
 export class ResolvedSilencesService {

@@ -13,26 +13,34 @@ export interface IndexedSet<Owner> {
   readonly key: IndexKey | null;
 }
 
-/** The part of one matcher under which a set is stored. */
+/**
+ * The key under which a matcher set is indexed: exact values, a prefix, a suffix, or a regex from one of its matchers.
+ */
 type IndexKey =
   | { readonly kind: 'values' | 'prefixes' | 'suffixes'; readonly name: string; readonly texts: Iterable<string> }
   | { readonly kind: 'tested'; readonly name: string; readonly matcher: LazyMatcher };
 
-/** Makes a regex the index key only if every other possible key would return at least this many sets. */
+/**
+ * The extra cost of indexing a matcher set by a regex. A regex is chosen only if every other key is already shared by
+ * at least this many sets.
+ */
 const TEST_PENALTY = 16;
 
-/** The cost of testing a regex, relative to one set that a lookup returns. It is low because results are cached. */
+/**
+ * The cost of testing one regex during a lookup, relative to checking one candidate matcher set. It is low because
+ * regex results are cached.
+ */
 const TEST_COST = 1 / 16;
 
-/** A matcher with more alternatives is not used as a key. */
+/** A regex with more literal alternatives (`a|b|c`) than this isn't indexed by its individual values. */
 const MAX_KEYS = 64;
 
 /**
  * Finds the matcher sets that match an alert without testing all of them.
  *
- * Each set is stored under its most selective matcher: a value (`=`, or a regex of literal alternatives), a prefix or suffix, or a
- * regex that is tested once for each value of the label. Sets that an alert without any of their labels may match, such as sets
- * of negative matchers, are tested for every alert.
+ * Each set is stored under its most selective matcher: a value (`=`, or a regex of literal alternatives), a prefix or
+ * suffix, or a regex that is tested once for each value of the label. A set whose matchers can all match a missing
+ * label, such as a set of negative matchers, can't be indexed and is tested for every alert.
  */
 export class SilenceIndex<Owner> {
   private readonly labels = new Map<string, LabelIndex<IndexedSet<Owner>>>();
@@ -108,8 +116,8 @@ const MAX_CACHED_VALUES = 50_000;
 /**
  * Finds entries by the value of one label.
  *
- * Entries are stored under a value, a prefix or a suffix. Those that have none of these are found by testing their matcher, once
- * for each distinct value.
+ * Entries are stored under a value, a prefix or a suffix. Those that have none of these are found by testing their
+ * matcher, once for each distinct value.
  */
 class LabelIndex<Entry> {
   private readonly values = new TextIndex<Entry>();

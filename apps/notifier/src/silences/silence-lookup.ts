@@ -4,10 +4,16 @@ import { hasSameMatchers, getSilenceState, type StoredSilence } from './silence'
 import { type IndexedSet, matchesSet, SilenceIndex } from './silence-index';
 import type { SilenceChange } from './silence-store';
 
-/** If at most this many silences were added since an alert's last look-up, only those are tested. */
+/**
+ * If at most this many silences were added since an alert's matches were cached, only the new silences are tested.
+ * Otherwise, the alert is looked up in the index again.
+ */
 const MAX_BEHIND = 64;
 
-/** How long a silence stays in `current` after it expires, because early flushes ask what it suppressed just before. */
+/**
+ * How long an expired silence stays in the index of current silences. When a silence expires, Tocsin looks up which
+ * alerts it had been suppressing, in order to flush their groups early.
+ */
 const RECENT_MS = 600_000;
 
 const NONE: readonly string[] = Object.freeze([]);
@@ -23,18 +29,18 @@ interface IndexedSilence {
 /** Silences of `current` that match an alert, active or not. */
 interface CachedMatches {
   readonly matches: readonly IndexedSilence[];
-  /** Value of `added` at the time of the look-up. */
+  /** How many silences had been added to the index when these matches were cached. */
   readonly upTo: number;
 }
 
 /**
  * Finds the silences that match an alert.
  *
- * Matches depend on the labels only, so they are cached with the label set: an alert is looked up in the index once, later it is
- * tested only against new silences. Whether a silence is active is checked each time.
+ * Matches depend only on the labels, so they are cached per label set. An alert is looked up in the index once, and
+ * afterward is tested only against new silences. Whether a silence is active is checked on every call.
  *
- * Silences are kept for days after their end, and scripts may create thousands for the same alerts. So those that have ended are set
- * aside, and only searched for questions about the past.
+ * Expired silences are kept for days, and scripts may create thousands for the same alerts. They are therefore moved to
+ * a separate index, which is searched only for queries about the past.
  */
 export class SilenceLookup {
   isEmpty = true;
@@ -47,7 +53,7 @@ export class SilenceLookup {
   private readonly cache = new WeakMap<Labels, CachedMatches>();
   /** Number of silences added to `current` so far. */
   private added = 0;
-  /** Value of `added` when silences were last set aside. */
+  /** The value of `added` when expired silences were last moved to the `ended` index. */
   private addedBefore = 0;
   /** The last `MAX_BEHIND` silences added to `current`. */
   private readonly newest: IndexedSilence[] = [];
@@ -111,7 +117,10 @@ export class SilenceLookup {
     return [...cached.filter(({ isRemoved }) => !isRemoved), ...matching];
   }
 
-  /** Moves expired silences to `ended`. If the clock was ahead the last time, it also moves some back. */
+  /**
+   * Moves expired silences to the `ended` index. Also moves back any silence that only looked expired because the clock
+   * was ahead.
+   */
   private setEndedAside(nowMs: number): void {
     this.endedBeforeMs = nowMs - RECENT_MS;
     for (const indexed of [...this.byId.values()]) {

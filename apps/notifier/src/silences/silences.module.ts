@@ -58,7 +58,10 @@ export class SilencesModule implements OnModuleInit {
   }
 }
 
-/** A provider that injects the lookup subscribes to the store after the lookup does, and therefore always sees it up to date. */
+/**
+ * Creates the index of silences and keeps it in sync with the store. The index subscribes to the store before any
+ * provider that injects it can, so those providers' listeners always see an up-to-date index.
+ */
 function createLookup(store: SilenceStore, clock: Clock): SilenceLookup {
   const lookup = new SilenceLookup(store.values(), clock.nowMs());
   store.onChange((changes) => lookup.apply(changes, clock.nowMs()));

@@ -6,7 +6,7 @@ import { FailedNotificationIndex, NotificationLog } from '../notifications/notif
 import { RowTables } from '../shared-rows/row-tables';
 import { StatePorts } from './state-ports';
 
-/** One provider for each port of the state in use, so that a service can inject just the ports it needs. */
+/** One provider for each store in `StatePorts`, so that a service can inject only the stores that it needs. */
 export const portProviders = [
   factory({ provide: AlertStore, inject: [StatePorts], useFactory: ({ alertStore }) => alertStore }),
   factory({ provide: RowTables, inject: [StatePorts], useFactory: ({ rows }) => rows }),

@@ -11,7 +11,10 @@ const publishEpoch = createLuaCommand('publishEpoch-1', publishEpochLua);
 /** The restore lock expires after this time unless it is renewed. */
 const RESTORE_TTL_MS = 10_000;
 
-/** The TTL of a notifier's check counter, seconds. After a longer outage, the counter can't reveal lost data. */
+/**
+ * The TTL, in seconds, of the counter that each health check increments to detect lost writes. After a longer outage,
+ * the counter has expired.
+ */
 const CHECKS_KEPT_S = 7 * 86_400;
 
 /**
@@ -32,8 +35,9 @@ export class RedisEpoch {
   readonly restoring: string;
 
   /**
-   * Checks the health of Redis. Throws if it doesn't respond, rejects writes or commands, or hasn't reported its time
-   * yet. Without that time, a notifier whose clock is fast would claim work that isn't due.
+   * Checks the health of Redis. Throws if Redis doesn't respond, rejects writes or commands, or hasn't reported its
+   * time yet. Without the time of Redis, a notifier whose own clock is fast would start flushes and deliveries too
+   * early.
    */
   async check(): Promise<RedisCheck> {
     const problem = this.unusableBecause();

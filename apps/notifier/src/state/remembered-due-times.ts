@@ -1,4 +1,7 @@
-/** The minimum time for which a flush time is remembered. Those of existing groups are refreshed more often. */
+/**
+ * The minimum time for which a group's flush time stays in the cache. Entries of existing groups are refreshed before
+ * then.
+ */
 const KEPT_MS = 90_000;
 
 /**

@@ -11,6 +11,7 @@ import type {
 import { isUnreadable, NO_RECORD, type NotificationRecord } from '../notifications/notification-record';
 import { withoutPending } from './merge-records';
 
+/** The notification log entry for one alert group and one integration. */
 export interface ReplicatedRecord {
   readonly groupId: string;
   readonly integration: string;
@@ -20,8 +21,8 @@ export interface ReplicatedRecord {
 /**
  * An in-memory copy of the last notification of each group and integration, from any notifier, and of each escalation.
  *
- * It is used while the shared notification log is unavailable, and to restore a log that was lost. It also knows which
- * groups have pending notifications, but not these notifications themselves.
+ * The copy is used while Redis is unavailable, and to restore the notification log if Redis loses it. For undelivered
+ * notifications, it records only which groups have them, not their content.
  */
 export class NotificationReplica {
   private readonly byGroup = new Map<string, Map<string, NotificationRecord>>();
@@ -36,7 +37,7 @@ export class NotificationReplica {
     getOrAdd(this.byGroup, groupId, () => new Map()).set(integration, withoutPending(record));
   }
 
-  /** Whether the last notification of a record, or its escalation, is later than the known one. */
+  /** Returns whether a log entry has a newer notification, or a newer escalation, than this in-memory copy. */
   isNew({ groupId, integration, record }: ReplicatedRecord): boolean {
     const { lastNotified, escalation, sequence } = this.byGroup.get(groupId)?.get(integration) ?? NO_RECORD;
     if (record.lastNotified !== null) return isLater(record.lastNotified, lastNotified);
@@ -70,7 +71,7 @@ export class NotificationReplica {
   }
 }
 
-/** A notification log that copies all records it reads and writes into a replica. */
+/** A wrapper around the notification log that also saves every entry it reads or writes in an in-memory copy. */
 export class ReplicatedNotificationLog implements NotificationLog, FailedNotificationIndex {
   /** The keys of records whose write hasn't been confirmed. Redis may have executed it and lost the response, so the
    *  notification can be in the log without having been published to the other notifiers. */
@@ -95,9 +96,9 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
   }
 
   /**
-   * Replaces corrupt records with the replica's copies. Otherwise, the receiver would get a duplicate or miss a
-   * resolved notification. A pending notification is lost, and is marked as canceled because its delivery may be in
-   * progress.
+   * Replaces corrupt notification log entries with their in-memory copies. Otherwise, the receiver would get a
+   * duplicate or miss a resolved notification. The copies don't include undelivered notifications, so each replaced
+   * entry is marked as canceled in case a delivery is still in progress.
    */
   private repaired(groupId: string, records: ReadonlyMap<string, NotificationRecord>) {
     const unreadable = [...records].filter(([, record]) => isUnreadable(record));
@@ -119,7 +120,8 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
       changed.flat().filter((record) => this.replica.isNew(record) || this.unconfirmed.has(toRecordKey(record))),
     );
     for (const record of unknown) this.unconfirmed.add(toRecordKey(record));
-    // Receivers have already accepted these notifications, so the replica gets them even if the write fails or is slow.
+    // Writes that don't come from a group flush record notifications that were already sent. Save those in memory
+    // first, in case the write to Redis fails or is slow.
     writes.forEach(({ fence }, index) => {
       if (fence?.queue !== 'groups') for (const sent of changed[index] ?? []) this.replica.put(sent);
     });
@@ -132,7 +134,8 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
         this.replica.put(written);
         this.unconfirmed.delete(toRecordKey(written));
         const isNew = unknown.has(written);
-        // A write without a claim comes from a merge, and can contain notifications that were sent in outage mode.
+        // A write that belongs to no flush or delivery (`fence` is null) comes from the merge after a Redis outage, and
+        // can contain notifications that were sent in outage mode.
         const isMerged = fence === null && written.record.lastNotified !== null;
         if (isNew || isMerged) notified.push(written);
         if (isNew && fence?.queue !== 'groups') sent++;

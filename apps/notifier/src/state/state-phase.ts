@@ -75,7 +75,7 @@ export function toRestoringEpoch(instance: string): string {
 export interface CheckResult {
   /** Null if Redis is unavailable. */
   readonly found: RedisCheck | null;
-  /** The change stream position of this notifier's in-memory replica before the check. */
+  /** The position in the change stream up to which this notifier had applied changes before the health check. */
   readonly position: number;
   /** Epoch ms. */
   readonly startedAtMs: number;
@@ -103,7 +103,10 @@ export function applyCheck(state: StatePhase, check: CheckResult): StatePhase {
   }
 }
 
-/** Returns whether Redis has lost data. `position` is that of this notifier's replica before the check. */
+/**
+ * Returns whether Redis has lost data: its data set ID has changed, its change stream is behind `position` (which this
+ * notifier has already seen), or the health check counter didn't advance.
+ */
 function hasLost(known: KnownRedis, found: RedisCheck, position: number): boolean {
   return found.epoch !== known.epoch || found.position < position || found.checks <= known.checks;
 }
@@ -115,7 +118,7 @@ export type OutageStep =
   /** Check again soon: Redis is unavailable, or another notifier is restoring it. */
   | { readonly kind: 'wait' }
   | { readonly kind: 'enter outage mode' }
-  /** Redis has lost data. Preserve this notifier's in-memory replicas, and then decide again. */
+  /** Redis has lost data. Save this notifier's in-memory copy of the state for the restore, and then decide again. */
   | { readonly kind: 'start restoring'; readonly known: KnownRedis }
   /** Merge the local state into this Redis, and use it. */
   | { readonly kind: 'merge'; readonly into: RedisCheck }
@@ -123,8 +126,8 @@ export type OutageStep =
   | { readonly kind: 'restore'; readonly into: RedisCheck };
 
 /**
- * Decides what to do after a check. `found` is null if it failed, and `restoring` is this notifier's
- * `toRestoringEpoch`.
+ * Decides what to do after a health check of Redis. `found` is null if the check failed. `restoring` is the value that
+ * the epoch key has while this notifier holds the restore lock.
  */
 export function planNextStep(
   state: StatePhase,

@@ -38,7 +38,7 @@ export class StateReadiness implements Readiness {
   note(): string | null {
     const state = this.connection.status();
     if (state !== null) return readyNote(state);
-    // The error behind the colon can name files. The log has it.
+    // Leave out the details after the colon, because they can reveal file paths. The full error is in the log.
     const problem = this.connection.writeProblem()?.split(':')[0] ?? null;
     return problem && `${problem}; the notifier works, but keeps new state in memory only`;
   }

@@ -5,20 +5,21 @@ import { ProblemError } from '@tocsin/http/server/http.errors';
 import { isPreconditionError } from '@tocsin/state/redis/lua-command.loader';
 import type { StatePorts } from './state-ports';
 
-/** How long an operation waits for a paused switch before it fails. */
+/** How long a read or write waits while access to the state is paused (for a merge) before it fails. */
 const WAIT_LIMIT_MS = 10_000;
 
 /**
- * How often, and at what interval, to retry a command that Redis rejected after losing data. A retry may use the local
- * state.
+ * The number of attempts, and the delay between them, for a command that Redis rejects because it has lost data. The
+ * notifier may switch to its local state between attempts.
  */
 const MAX_ATTEMPTS = 20;
 const RETRY_MS = 100;
 
 /**
- * Selects the state in use: the shared or the local one.
+ * Routes state operations either to the shared state in Redis or to the local state of outage mode.
  *
- * The switch is paused during a merge, so that the data can't change: operations wait, and no work can be claimed.
+ * The switch is paused while the local state is merged into Redis, so that the data can't change: operations wait, and
+ * no flush or delivery starts.
  */
 export class StateSwitch {
   private isPaused = true;
@@ -33,7 +34,10 @@ export class StateSwitch {
     private readonly clock: Clock,
   ) {}
 
-  /** The state in use, for reads from memory. They never wait. */
+  /**
+   * The state in use, shared or local. Use it for reads from memory, which don't have to wait while the switch is
+   * paused.
+   */
   get current(): StatePorts {
     return this.ports;
   }
@@ -43,12 +47,14 @@ export class StateSwitch {
     return !this.isPaused && (nowMs >= this.claimsFromMs || wasSetAhead(this.claimsFromMs, nowMs));
   }
 
-  /** Returns when the pause of `pauseClaims` ends, epoch ms. Null if it is over. */
+  /**
+   * Returns when flushes and deliveries may start again after `pauseClaims`, epoch ms. Null if that time has passed.
+   */
   getClaimPauseEndMs(): number | null {
     return this.claimsFromMs > this.clock.nowMs() ? this.claimsFromMs : null;
   }
 
-  /** Prevents claims until this time, epoch ms, which must be only a few seconds away. */
+  /** Keeps flushes and deliveries from starting until `untilMs` (epoch ms), which must be only a few seconds away. */
   pauseClaims(untilMs: number): void {
     this.claimsFromMs = untilMs;
   }
