@@ -106,8 +106,8 @@ export async function startMetrics(
     retentionMs: options.retentionMs,
     lookbackMs: options.queries.lookbackMs,
     lateMs: options.lateMs,
-    queryAll: (expressions, atMs, signal, isOfClient = false) =>
-      thread.call('queryAll', { expressions, atMs, isOfClient }, signal),
+    queryAll: (expressions, atMs, signal, isClientQuery = false) =>
+      thread.call('queryAll', { expressions, atMs, isClientQuery }, signal),
     scrapeFailures: async () => {
       const failures = await thread.call('scrapeFailures', undefined);
       return failures.kind === 'done' ? failures.value : [];

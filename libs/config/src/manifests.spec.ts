@@ -1,11 +1,17 @@
 import { gzipSync } from 'node:zlib';
 import { runToCompletion } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
-import { extractManifestFiles, type Manifest, extractManifestSpec, type TextInFile, extractTexts } from './manifests';
+import {
+  extractManifestFiles,
+  type Manifest,
+  extractManifestSpec,
+  type ExtractedConfigText,
+  extractTexts,
+} from './manifests';
 import { parseYaml } from './parse-yaml';
 import { formatFinding } from './yaml-document';
 
-const take = (manifest: Manifest): TextInFile[] =>
+const take = (manifest: Manifest): ExtractedConfigText[] =>
   manifest.kind === 'PrometheusRule' ? [extractManifestSpec(manifest)] : extractManifestFiles(manifest, () => true);
 
 function textsOf(file: string): string[] {

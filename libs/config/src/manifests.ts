@@ -3,7 +3,7 @@ import type { Sliced } from '@tocsin/common/time/slices';
 import { isMap, isScalar, isSeq } from 'yaml';
 import { decodeFileText } from './file-text';
 import { parseYamlDocuments } from './parse-yaml';
-import { readPlacedValue, printPlaced } from './placed-value';
+import { readPlacedValue, printJsonWithOffsets } from './placed-value';
 import { type Position, getSourceText, type YamlDocument, type YamlFinding, type YamlLocation } from './yaml-document';
 
 /** A Kubernetes resource in a YAML file. */
@@ -17,7 +17,7 @@ export interface Manifest {
 }
 
 /** A configuration or rule text found in a file, or the errors that made it unreadable. */
-export type TextInFile = {
+export type ExtractedConfigText = {
   /** Resource and key, such as `Secret monitoring/main, alertmanager.yaml`. Empty for the whole file. */
   readonly name: string;
 } & (ReadableText | { readonly ok: false; readonly findings: readonly YamlFinding[] });
@@ -40,10 +40,13 @@ export interface ReadableText {
  * Extracts the configuration or rule texts from a file. If the file consists of Kubernetes manifests, these are the
  * texts that `take` finds in them; otherwise, the result is the whole file.
  */
-export function* extractTexts(text: string, take: (manifest: Manifest) => TextInFile[]): Sliced<readonly TextInFile[]> {
+export function* extractTexts(
+  text: string,
+  take: (manifest: Manifest) => ExtractedConfigText[],
+): Sliced<readonly ExtractedConfigText[]> {
   const manifests = yield* parseManifests(text);
   if (manifests === null) return [{ name: '', ok: true, text }];
-  const texts: TextInFile[] = [];
+  const texts: ExtractedConfigText[] = [];
   for (const manifest of manifests) {
     yield;
     texts.push(...take(manifest));
@@ -102,7 +105,7 @@ export function readFilesInManifest(manifest: Manifest): Map<string, string> {
 export function extractManifestFiles(
   manifest: Manifest,
   isWanted: (key: string, text: string) => boolean,
-): TextInFile[] {
+): ExtractedConfigText[] {
   const { document, place } = manifest;
   return ['data', 'stringData', 'binaryData'].flatMap((section) => {
     const files = document.at(place, section);
@@ -148,13 +151,13 @@ function notEncoded(key: string, written: string): string {
 }
 
 /** Returns a manifest's `spec` as a YAML text of its own, with positions that map back to the file. */
-export function extractManifestSpec(manifest: Manifest): TextInFile {
+export function extractManifestSpec(manifest: Manifest): ExtractedConfigText {
   const { document, place } = manifest;
   const name = `${manifest.kind} ${formatResourceName(manifest)}`;
   const part = document.at(place, 'spec');
   if (part === undefined) return { name, ok: false, findings: [document.finding(place.path, 'missing field "spec"')] };
   if (document.hasOuterAlias(part)) {
-    const { text, offsetAt } = printPlaced(readPlacedValue(document, part));
+    const { text, offsetAt } = printJsonWithOffsets(readPlacedValue(document, part));
     return { name, ok: true, text, inFile: (at) => document.position(offsetAt(at)) };
   }
   const start = document.position(part.offset);

@@ -2,20 +2,20 @@ import { isMap, isScalar, isSeq } from 'yaml';
 import { type Position, getSourceText, type YamlDocument, type YamlLocation } from './yaml-document';
 
 /** A YAML value in which every part remembers its offset in the source file. */
-export type PlacedValue =
+export type YamlValueWithOffsets =
   | { readonly offset: number; readonly scalar: string | number | boolean | null }
-  | { readonly offset: number; readonly items: readonly PlacedValue[] }
+  | { readonly offset: number; readonly items: readonly YamlValueWithOffsets[] }
   | { readonly offset: number; readonly entries: readonly PlacedEntry[] };
 
 /** An entry of a map, with the offset of its key in the source text for error messages. */
 export interface PlacedEntry {
   readonly key: string;
   readonly keyOffset: number;
-  readonly value: PlacedValue;
+  readonly value: YamlValueWithOffsets;
 }
 
-/** Converts a plain value into a `PlacedValue` whose parts all have the same offset. */
-export function toPlacedValue(value: unknown, offset: number): PlacedValue {
+/** Converts a plain value into a `YamlValueWithOffsets` whose parts all have the same offset. */
+export function toPlacedValue(value: unknown, offset: number): YamlValueWithOffsets {
   if (Array.isArray(value)) return { offset, items: value.map((item) => toPlacedValue(item, offset)) };
   if (typeof value !== 'object' || value === null) return { offset, scalar: value as string | number | boolean | null };
   const entries = Object.entries(value).map(([key, of]) => ({
@@ -26,8 +26,8 @@ export function toPlacedValue(value: unknown, offset: number): PlacedValue {
   return { offset, entries };
 }
 
-/** Converts a value of a document into a `PlacedValue`, resolving aliases and merge keys. */
-export function readPlacedValue(document: YamlDocument, { node, offset, path }: YamlLocation): PlacedValue {
+/** Converts a value of a document into a `YamlValueWithOffsets`, resolving aliases and merge keys. */
+export function readPlacedValue(document: YamlDocument, { node, offset, path }: YamlLocation): YamlValueWithOffsets {
   if (isSeq(node)) return { offset, items: document.items(node, path).map((item) => readPlacedValue(document, item)) };
   if (isMap(node)) {
     const entries = document.entries(node, path).map(({ key, keyOffset, value }) => {
@@ -40,17 +40,20 @@ export function readPlacedValue(document: YamlDocument, { node, offset, path }: 
 }
 
 /** Returns the entries of a map. Empty if the value is not a map. */
-export function getPlacedEntries(value: PlacedValue): readonly PlacedEntry[] {
+export function getPlacedEntries(value: YamlValueWithOffsets): readonly PlacedEntry[] {
   return 'entries' in value ? value.entries : [];
 }
 
 /** Returns the items of a list. Empty if the value is not a list. */
-export function getPlacedItems(value: PlacedValue | undefined): readonly PlacedValue[] {
+export function getPlacedItems(value: YamlValueWithOffsets | undefined): readonly YamlValueWithOffsets[] {
   return value !== undefined && 'items' in value ? value.items : [];
 }
 
 /** Returns a copy of a map with these entries added, replacing any that have the same key. */
-export function withEntries(map: PlacedValue, values: Readonly<Record<string, PlacedValue>>): PlacedValue {
+export function withEntries(
+  map: YamlValueWithOffsets,
+  values: Readonly<Record<string, YamlValueWithOffsets>>,
+): YamlValueWithOffsets {
   const others = getPlacedEntries(map).filter(({ key }) => !Object.hasOwn(values, key));
   const added = Object.entries(values).map(([key, value]) => ({ key, keyOffset: value.offset, value }));
   return { offset: map.offset, entries: [...others, ...added] };
@@ -64,9 +67,9 @@ export interface PrintedValue {
 }
 
 /** Prints a value as JSON with one entry per line, so that a line number identifies the entry's source offset. */
-export function printPlaced(value: PlacedValue): PrintedValue {
+export function printJsonWithOffsets(value: YamlValueWithOffsets): PrintedValue {
   const lines: { readonly text: string; readonly keyOffset: number; readonly offset: number }[] = [];
-  const print = (value: PlacedValue, key = '', keyOffset = value.offset): void => {
+  const print = (value: YamlValueWithOffsets, key = '', keyOffset = value.offset): void => {
     const add = (text: string): void => void lines.push({ text, keyOffset, offset: value.offset });
     const start = key === '' ? '' : `${JSON.stringify(key)}: `;
     if ('scalar' in value) return add(`${start}${JSON.stringify(value.scalar)},`);

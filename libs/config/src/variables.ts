@@ -87,7 +87,7 @@ const BARE_REFERENCE = /^["']?\$[A-Z][A-Z\d_]+["'\]}]*$/;
  * expansion is on, pass the result of `maskReferences`, so that only the unsupported `$NAME` form gets the hint.
  * `inFile` maps a position in `text` to the position that errors report.
  */
-export function blameVariables(
+export function addUnexpandedVariableHints(
   errors: readonly YamlFinding[],
   text: string,
   inFile: (at: Position) => Position = (at) => at,

@@ -16,7 +16,7 @@ import {
 } from './value';
 
 /** Charges the execution's step budget for the size of a function's arguments. Call it before running the function. */
-export function spendReading(budget: Budget, values: readonly Slot[]): void {
+export function chargeForArguments(budget: Budget, values: readonly Slot[]): void {
   let steps = 0;
   for (const value of values) steps += readingSteps(unbox(value));
   budget.spend(steps);

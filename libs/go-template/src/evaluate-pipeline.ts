@@ -3,7 +3,7 @@ import { quote } from '@tocsin/go/text/quote';
 import { type AnyNode, printNode, type Operand, type PipeNode } from './ast';
 import { ANY, REFLECT, getGoType, getZeroValue } from './basic-types';
 import { BUILTINS, callValue, builtinLen, sliceValue } from './builtins';
-import { canBeNil, invoke, literal, literalArg, toSlot, spendReading, validateArg } from './call';
+import { canBeNil, invoke, literal, literalArg, toSlot, chargeForArguments, validateArg } from './call';
 import type { Execution } from './execution';
 import {
   Boxed,
@@ -91,7 +91,7 @@ function callFunction(execution: Execution, dot: Slot, name: string, given: Give
     // `len` and `slice` get their arguments still boxed, because in Go their errors differ for `interface {}` values.
     const slots = args.map((arg) => (arg.kind === 'nil' ? null : evaluate(execution, dot, arg)));
     if (piped !== undefined) slots.push(piped);
-    spendReading(execution.budget, slots);
+    chargeForArguments(execution.budget, slots);
     return invoke(execution, func, name, node, () =>
       builtin === 'len' ? builtinLen(slots[0] ?? null) : sliceValue(slots),
     );
@@ -136,7 +136,7 @@ function evaluateArgs(execution: Execution, dot: Slot, { params }: Signature, { 
   const typeAt = (place: number): GoType => params[Math.min(place, params.length - 1)] ?? ANY;
   const values = args.map((arg, place) => evaluateArg(execution, dot, arg, typeAt(place)));
   if (piped !== undefined) values.push(validateArg(execution, piped, typeAt(values.length)));
-  spendReading(execution.budget, values);
+  chargeForArguments(execution.budget, values);
   return values;
 }
 
@@ -182,7 +182,7 @@ function evaluateField(
   if (method !== undefined) {
     checkCount(execution, method, name, given);
     const args = evaluateArgs(execution, dot, method, given);
-    spendReading(budget, [value]);
+    chargeForArguments(budget, [value]);
     // Most map methods sort the keys, so charge the budget one step per key.
     if (value instanceof GoMap) budget.spend(value.size);
     return invoke(execution, method, name, node, () => method.call(getReceiver(value), args, budget));
@@ -193,7 +193,7 @@ function evaluateField(
     const isFirst = !value.isRead(place);
     const field = value.field(place);
     // A struct's fields are computed on first access, so that is when a list is charged to the budget.
-    if (isFirst && field instanceof GoList) spendReading(budget, [field]);
+    if (isFirst && field instanceof GoList) chargeForArguments(budget, [field]);
     return toSlot(value.type.fields[place]?.type, field);
   }
   if (value instanceof GoMap) {

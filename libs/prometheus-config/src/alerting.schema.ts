@@ -10,7 +10,7 @@ import {
   listDiscoveries,
   discoveryFields,
   collectDiscoveryWarnings,
-  unknownDiscoveries,
+  createUnsupportedDiscoveryFields,
 } from './discovery/discovery.schema';
 import type { AlertmanagerConfig } from './prometheus-config';
 
@@ -55,7 +55,7 @@ interface CheckedAlertmanager {
 function alertmanager(mode: LabelNameMode): Decoder<CheckedAlertmanager> {
   const fields = object({
     ...discoveryFields,
-    ...unknownDiscoveries(),
+    ...createUnsupportedDiscoveryFields(),
     scheme: withDefault(string, 'http'),
     path_prefix: withDefault(string, '/'),
     timeout: withDefault(duration, 10_000),

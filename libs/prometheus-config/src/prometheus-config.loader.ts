@@ -4,7 +4,7 @@ import { decodeDocument, type Decoder } from '@tocsin/config/decode';
 import { globFiles } from '@tocsin/config/file-pattern.loader';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFile } from '@tocsin/config/text-file.loader';
-import { blameVariables } from '@tocsin/config/variables';
+import { addUnexpandedVariableHints } from '@tocsin/config/variables';
 import { comparePositions, formatFinding, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { type HttpConfig, resolveFile, resolveHttpFiles } from '@tocsin/http/client/http-config';
@@ -81,7 +81,7 @@ function decodeFile<T>(
   const parsed = parseYaml(text);
   const decoded = parsed.ok ? decodeDocument(parsed.document, decoder) : parsed;
   if (parsed.ok && decoded.ok) return { ...decoded, document: parsed.document };
-  const findings = decoded.ok ? [] : blameVariables(decoded.findings, text);
+  const findings = decoded.ok ? [] : addUnexpandedVariableHints(decoded.findings, text);
   return { ok: false, errors: findings.map((finding) => formatFinding(file, withVariableAdvice(finding))) };
 }
 

@@ -21,7 +21,7 @@ import {
   listDiscoveries,
   discoveryFields,
   collectDiscoveryWarnings,
-  unknownDiscoveries,
+  createUnsupportedDiscoveryFields,
 } from './discovery/discovery.schema';
 import type { ScrapeConfig, ScrapeDefaults } from './scrape-config';
 import {
@@ -119,7 +119,7 @@ function scrapeConfigWith(mode: LabelNameMode, defaults: ScrapeDefaults): Decode
     native_histogram_bucket_limit: unsupported('native_histogram_bucket_limit', POWERS_OF_2, limitFields.sample_limit),
     native_histogram_min_bucket_factor: unsupported('native_histogram_min_bucket_factor', POWERS_OF_2),
     ...discoveryFields,
-    ...unknownDiscoveries(NO_TARGETS),
+    ...createUnsupportedDiscoveryFields(NO_TARGETS),
     relabel_configs: relabelConfigs(mode),
     metric_relabel_configs: relabelConfigs(mode),
   });

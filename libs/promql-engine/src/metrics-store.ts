@@ -20,14 +20,14 @@ export interface MetricsStore {
   readonly configText: string;
   /**
    * Evaluates instant queries at `atMs`, and returns their results in the same order. Null stands for a complete, empty
-   * result that took less than a millisecond. Set `isOfClient` for a single query from an API client, as opposed to a
+   * result that took less than a millisecond. Set `isClientQuery` for a single query from an API client, as opposed to a
    * rule, so that the limits for client queries apply.
    */
   queryAll(
     expressions: readonly string[],
     atMs: number,
     signal: AbortSignal,
-    isOfClient?: boolean,
+    isClientQuery?: boolean,
   ): Promise<CallResult<readonly (RuleResult | null)[]>>;
   /** Returns the targets that are down. Empty while the thread is restarting. */
   scrapeFailures(): Promise<readonly ScrapeFailure[]>;

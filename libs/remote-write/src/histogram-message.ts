@@ -29,7 +29,7 @@ export function encodeHistogram(histogram: NativeHistogram, atMs: number): Uint8
   ]);
 }
 
-function side(tags: typeof NEGATIVE, counts: readonly NumberedCount[]): Uint8Array[] {
+function side(tags: typeof NEGATIVE, counts: readonly IndexedBucketCount[]): Uint8Array[] {
   if (counts.length === 0) return [];
   const spans: { offset: number; length: number }[] = [];
   let next = 0;
@@ -69,12 +69,12 @@ export interface ExponentialBuckets {
   readonly zeroThreshold: number;
   readonly zeroCount: number;
   /** The buckets in ascending order of index, and so of absolute value. */
-  readonly negative: readonly NumberedCount[];
-  readonly positive: readonly NumberedCount[];
+  readonly negative: readonly IndexedBucketCount[];
+  readonly positive: readonly IndexedBucketCount[];
 }
 
 /** A bucket of an exponential histogram: its index, and its count of observations. */
-export type NumberedCount = readonly [number: number, count: number];
+export type IndexedBucketCount = readonly [number: number, count: number];
 
 /**
  * Infers a histogram's schema and bucket indexes from its bounds, which are all that the query API returns. Null if no
@@ -100,8 +100,12 @@ function mirrored({ lower, upper, ...rest }: HistogramBucket): HistogramBucket {
   return { ...rest, lower: -upper, upper: -lower };
 }
 
-function numbered(buckets: readonly HistogramBucket[], schema: number, zeroThreshold: number): NumberedCount[] | null {
-  const counts: NumberedCount[] = [];
+function numbered(
+  buckets: readonly HistogramBucket[],
+  schema: number,
+  zeroThreshold: number,
+): IndexedBucketCount[] | null {
+  const counts: IndexedBucketCount[] = [];
   for (const { lower, upper, count } of buckets) {
     const number = getBucketIndex(upper, schema);
     // The zero bucket may overlap the first bucket.

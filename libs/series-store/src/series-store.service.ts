@@ -5,7 +5,7 @@ import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { runInSlices } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
 import { isReadOnlyError, lockDirectory, makeDirectory } from '@tocsin/state/disk/directory-lock.client';
-import { KnownTables, loadChunks, loadLog } from './disk/load-part';
+import { SeriesTableCache, loadChunks, loadLog } from './disk/load-part';
 import { LogFollower, type LogPosition } from './disk/log-follower.client';
 import { SampleLog } from './disk/sample-log.store';
 import { getFreeBytes, PartFiles } from './disk/part-files.store';
@@ -178,7 +178,7 @@ export class SeriesStore implements SeriesSink {
 
   /** Loads all data files into memory at startup. */
   async load(): Promise<void> {
-    const tables = new KnownTables();
+    const tables = new SeriesTableCache();
     for (const part of this.parts.all) {
       await this.loadPart(part, tables);
       // Enforce the limits after each file, because all files together may hold far more than fits in memory.
@@ -228,7 +228,7 @@ export class SeriesStore implements SeriesSink {
     return last?.lastMs ?? nowMs;
   }
 
-  private async loadPart(part: Part, tables: KnownTables): Promise<void> {
+  private async loadPart(part: Part, tables: SeriesTableCache): Promise<void> {
     const { log, metrics } = this.settings;
     const kind = part.kinds.has('chunks') ? 'chunks' : 'log';
     const file = this.parts.files.getPath(part.number, kind);

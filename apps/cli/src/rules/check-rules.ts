@@ -1,6 +1,6 @@
 import { describeError } from '@tocsin/common/log/log';
 import { runToCompletion } from '@tocsin/common/time/slices';
-import { type TextInFile, extractTexts } from '@tocsin/config/manifests';
+import { type ExtractedConfigText, extractTexts } from '@tocsin/config/manifests';
 import type { Datasource } from '@tocsin/evaluator/datasource/datasource';
 import type { ExpressionLanguage } from '@tocsin/evaluator/rules/check-rule-file';
 import {
@@ -127,7 +127,7 @@ async function checkOne(file: string, checks: RuleChecks): Promise<CheckedFile> 
   };
 }
 
-function checkText(name: string, text: TextInFile, checks: RuleChecks): CheckedFile {
+function checkText(name: string, text: ExtractedConfigText, checks: RuleChecks): CheckedFile {
   const { lints, retentionMs, console, ...options } = checks;
   const read = text.ok ? readRuleFile(text.text, { ...options, ...(text.inFile && { inFile: text.inFile }) }) : text;
   if (!read.ok) {

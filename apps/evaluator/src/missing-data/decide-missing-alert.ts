@@ -52,7 +52,7 @@ export interface Evidence {
 }
 
 /** The time, settings, and rule details that `decideMissingAlert` needs to decide whether an alert has resolved. */
-export interface EndContext {
+export interface MissingAlertDecisionContext {
   readonly atMs: number;
   /** How long alerts with no data keep firing, ms. */
   readonly graceMs: number;
@@ -78,7 +78,11 @@ const OUTAGE_MS = 180_000;
  * Decides whether an alert that is missing in its rule's result has ended. It has, unless a source of its series is
  * unavailable.
  */
-export function decideMissingAlert(alert: MissingAlert, evidence: Evidence, context: EndContext): Verdict {
+export function decideMissingAlert(
+  alert: MissingAlert,
+  evidence: Evidence,
+  context: MissingAlertDecisionContext,
+): Verdict {
   const { atMs, refillMs } = context;
   const { silent, value } = evidence;
   const endingTargets = silent.filter(isSeriesGone).length;
@@ -131,7 +135,7 @@ export function hasEnded(target: SilentTarget): boolean {
   return isSeriesGone(target) || target.why === 'target-removed';
 }
 
-type GraceContext = Pick<EndContext, 'atMs' | 'graceMs'>;
+type GraceContext = Pick<MissingAlertDecisionContext, 'atMs' | 'graceMs'>;
 
 /**
  * Decides that an alert with no data stays active, or that it times out if the grace period is over. `text` is the
@@ -161,7 +165,11 @@ export function toTimedOutVerdict(graceMs: number): Verdict {
   return { kind: 'expired', text: `no data for ${grace}: nobody knows whether this goes on` };
 }
 
-function withoutSamples(targets: readonly SilentTarget[], doubt: NoDataState, context: EndContext): Verdict {
+function withoutSamples(
+  targets: readonly SilentTarget[],
+  doubt: NoDataState,
+  context: MissingAlertDecisionContext,
+): Verdict {
   const isEarly = context.atMs - doubt.sinceMs < Math.min(USUAL_DELAY_MS, context.graceMs);
   const mentioned = targets.filter(({ why }) => why !== 'late' || !isEarly);
   const [first] = mentioned.sort((a, b) => (a.job + a.instance < b.job + b.instance ? -1 : 1));
@@ -190,7 +198,7 @@ function reasonText(
 function toResolution(
   silent: readonly SilentTarget[],
   value: number | undefined,
-  { compared, annotations }: EndContext,
+  { compared, annotations }: MissingAlertDecisionContext,
 ): Resolution {
   if (value === undefined) {
     const ended = silent.find(hasEnded);

@@ -1,4 +1,4 @@
-import type { OpenDatasource } from '../datasource/open-datasource.client';
+import type { DatasourceConnection } from '../datasource/open-datasource.client';
 import { PrometheusError } from '../web/envelope.sender';
 
 /** The options for proxying queries to the datasource, and for redirecting the `generatorURL` links of alerts. */
@@ -14,7 +14,10 @@ export abstract class QueryOptions {
 }
 
 /** Returns the datasource if API clients may query it, and throws a `PrometheusError` otherwise. */
-export function requireQueries(datasource: OpenDatasource | null, { servesQueries }: QueryOptions): OpenDatasource {
+export function requireQueries(
+  datasource: DatasourceConnection | null,
+  { servesQueries }: QueryOptions,
+): DatasourceConnection {
   if (datasource === null) throw new PrometheusError('unavailable', 'no datasource configured: set --datasource.url');
   if (!servesQueries) throw new PrometheusError('not_found', 'queries are disabled by --datasource.serve-queries');
   return datasource;

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { decodeRecord, splitRecord, encodeRecord, type SeriesOfRule } from './sample-record';
+import { decodeRecord, splitRecord, encodeRecord, type RuleSeriesCount } from './sample-record';
 import { encodeLabels, encodeWriteRequest } from '@tocsin/remote-write/write-request';
 
 describe('sample records', () => {
   it('encodes and decodes every byte', () => {
     const request = Uint8Array.from({ length: 256 }, (_, byte) => byte);
-    const seriesPerRule: SeriesOfRule[] = [
+    const seriesPerRule: RuleSeriesCount[] = [
       ['r-2', 5],
       ['s', 1],
     ];

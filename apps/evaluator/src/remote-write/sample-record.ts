@@ -13,13 +13,13 @@ import type { SampleAddition } from './sample-queue';
 export interface SampleRecord {
   readonly atMs: number;
   /** Which rule each series of the request is from. */
-  readonly seriesPerRule: readonly SeriesOfRule[];
+  readonly seriesPerRule: readonly RuleSeriesCount[];
   /** The samples as a remote write request. See `encodeWriteRequest`. */
   readonly request: Uint8Array;
 }
 
 /** A rule's ID, and how many consecutive series of a remote write request came from that rule. */
-export type SeriesOfRule = readonly [ruleId: string, series: number];
+export type RuleSeriesCount = readonly [ruleId: string, series: number];
 
 type EncodedSeriesOfRule = EncodedSeries & { readonly ruleId: string };
 
@@ -39,7 +39,7 @@ export function decodeRecord(text: string): SampleRecord {
   const rules = text.slice(afterTime + 1, afterRules).split(',');
   return {
     atMs: Number(text.slice(0, afterTime)),
-    seriesPerRule: rules.map((rule): SeriesOfRule => {
+    seriesPerRule: rules.map((rule): RuleSeriesCount => {
       const [ruleId = '', series = Infinity] = rule.split(':');
       // Older versions queued each rule's samples separately and wrote no count, so all series belong to this rule.
       return [ruleId, Number(series)];
@@ -102,7 +102,7 @@ export function toSampleAdditions(
   return { additions, dropped };
 }
 
-function countSeriesPerRule(samples: readonly SampleOfRule[]): SeriesOfRule[] {
+function countSeriesPerRule(samples: readonly SampleOfRule[]): RuleSeriesCount[] {
   const seriesPerRule: [string, number][] = [];
   for (const { ruleId } of samples) {
     const last = seriesPerRule.at(-1);

@@ -5,7 +5,7 @@ import {
   type Manifest,
   type ReadableText,
   extractManifestSpec,
-  type TextInFile,
+  type ExtractedConfigText,
   extractTexts,
 } from '@tocsin/config/manifests';
 import { formatFindingMessage, type YamlFinding } from '@tocsin/config/yaml-document';
@@ -189,7 +189,7 @@ export function splitGroups(text: string): readonly string[] | null {
 }
 
 /** Extracts the rule files from a Kubernetes manifest: a `PrometheusRule` or similar, a `ConfigMap`, or a `Secret`. */
-export function extractRuleTexts(manifest: Manifest): TextInFile[] {
+export function extractRuleTexts(manifest: Manifest): ExtractedConfigText[] {
   const { kind } = manifest;
   if (kind === 'PrometheusRule' || hasRules(manifest)) return [extractManifestSpec(manifest)];
   const isHolder = kind === 'Secret' || kind === 'ConfigMap';

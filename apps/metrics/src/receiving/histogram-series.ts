@@ -7,7 +7,13 @@ import { type ClassicBuckets, readCount, type NativeFields } from '../formats/cl
 import { getSampleLabels, type MetricSample, expandSamples } from '../formats/metric-family';
 
 /** The protobuf field numbers of remote write's `Histogram` message, which are the same in 1.0 and 2.0. */
-export const WRITTEN_FIELDS: NativeFields = { schema: 4, zero: 5, negative: 8, positive: 11, customBounds: 16 };
+export const REMOTE_WRITE_HISTOGRAM_FIELDS: NativeFields = {
+  schema: 4,
+  zero: 5,
+  negative: 8,
+  positive: 11,
+  customBounds: 16,
+};
 
 /**
  * Converts a native histogram to classic `_bucket`, `_sum`, and `_count` samples. Returns no samples for a stale

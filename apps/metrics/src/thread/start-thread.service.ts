@@ -98,14 +98,14 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
 
   return {
     queryAll: async (
-      { expressions, atMs, isOfClient }: { expressions: readonly string[]; atMs: number; isOfClient?: boolean },
+      { expressions, atMs, isClientQuery }: { expressions: readonly string[]; atMs: number; isClientQuery?: boolean },
       signal: AbortSignal,
     ): Promise<readonly PackedResult[]> => {
       // Don't cache the parsed form of a lone expression. Most are one-off checks for why an alert's data is missing,
       // and their text differs each time.
       const current = context();
       const evaluate = (text: string) => rules.evaluate(text, expressions.length > 1, atMs, current);
-      const results = isOfClient
+      const results = isClientQuery
         ? [{ result: await runner.run(() => evaluate(expressions[0]!), null, signal), durationMs: 0 }]
         : await runner.runForRules(expressions.map(evaluate), signal);
       const lacksSelf = options.scrapesSelf && selfUrls.length === 0;

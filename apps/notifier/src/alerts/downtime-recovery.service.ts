@@ -2,7 +2,7 @@ import { type Log, createLoggedAttempt } from '@tocsin/common/log/log';
 import { type Clock, getMsUntilNextSecond } from '@tocsin/common/time/clock';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
-import { MAX_AHEAD_MS, type TimeAhead, wasSetAhead } from '@tocsin/common/time/set-back';
+import { MAX_AHEAD_MS, type TimeAhead, isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import type { AlertStore, AlertWrite, StoredAlert } from './alert-store';
 import { type Liveness, DOWNTIME_AFTER_MS } from './liveness.store';
 import { MAX_BATCH_WRITES } from './plan-writes';
@@ -95,7 +95,7 @@ export class DowntimeRecoveryService {
     const nowMs = this.clock.nowMs();
     const monotonicMs = this.monotonicMs();
     const jumpMs = nowMs - this.latestMs - (monotonicMs - this.latestMonotonicMs);
-    if (wasSetAhead(this.latestMs, nowMs)) await this.correctTimes(nowMs, jumpMs);
+    if (isImplausiblyInFuture(this.latestMs, nowMs)) await this.correctTimes(nowMs, jumpMs);
     if (jumpMs > MAX_AHEAD_MS) this.ahead = { fromMs: nowMs - MAX_AHEAD_MS, byMs: jumpMs };
     this.latestMs = nowMs;
     this.latestMonotonicMs = monotonicMs;

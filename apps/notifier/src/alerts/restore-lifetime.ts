@@ -1,4 +1,4 @@
-import { wasSetAhead } from '@tocsin/common/time/set-back';
+import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import { isResolved } from '@tocsin/labels/alert';
 import type { AlertWrite, StoredAlert } from './alert-store';
 
@@ -56,7 +56,7 @@ export function correctLifetime(
 ): AlertWrite | null {
   const { fingerprint, endsAtMs, updatedAtMs } = alert;
   const touch = { kind: 'touch', fingerprint, expected: alert } as const;
-  const isTimeoutAhead = alert.timeout && wasSetAhead(updatedAtMs, nowMs);
+  const isTimeoutAhead = alert.timeout && isImplausiblyInFuture(updatedAtMs, nowMs);
   const times = isTimeoutAhead ? { endsAtMs: nowMs + endsAtMs - updatedAtMs, updatedAtMs: nowMs } : {};
   if (alert.settledIn.length > 0) {
     const corrected = { ...alert, ...times };

@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { HttpBaseModule } from '@tocsin/http/server/http-base.module';
-import { unhealthyBecause } from '@tocsin/state/instance/backend.client';
+import { findFatalStorageProblem } from '@tocsin/state/instance/backend.client';
 import { Platform } from '@tocsin/state/instance/platform';
 import { AlertsModule } from '../alerts/alerts.module';
 import { ImportModule } from '../import/import.module';
@@ -40,7 +40,7 @@ import { StartAnnouncementService } from './start-announcement.service';
       inject: [Platform, StateReadiness, ConfigReloadService, MetricsRegistry],
       useFactory: ({ backend }, readiness, reloader, registry) => ({
         home: null,
-        unhealthyBecause: () => unhealthyBecause(backend),
+        findFatalStorageProblem: () => findFatalStorageProblem(backend),
         readiness,
         reloader,
         registry,

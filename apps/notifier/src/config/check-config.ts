@@ -4,7 +4,7 @@ import { decodeInSlices } from '@tocsin/config/decode-in-slices';
 import { findPlaceholders } from '@tocsin/config/find-placeholders';
 import { type ParsedYaml, type ParseOptions, parseYamlDocuments } from '@tocsin/config/parse-yaml';
 import {
-  blameVariables,
+  addUnexpandedVariableHints,
   maskReferences,
   replaceVariables,
   unmaskReferences,
@@ -13,7 +13,7 @@ import {
 } from '@tocsin/config/variables';
 import { comparePositions, type YamlDocument, type YamlFinding, type YamlPath } from '@tocsin/config/yaml-document';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
-import { addOnCall, explainContact, listPeopleNames, withResolvedForSteps } from './add-on-call';
+import { addOnCall, explainContact, listPeopleNames, enableSendResolvedForEscalations } from './add-on-call';
 import { checkSections } from './check-sections';
 import { addExtensions } from './extensions';
 import { type ConfigError, dropMissingReferences } from './ignored-settings';
@@ -43,7 +43,11 @@ export type CheckedConfig = (ValidConfig & { readonly lint: readonly LintFinding
 /**
  * Parses, validates, and lints the text of an `alertmanager.yml`. It reads no files, and returns errors as findings.
  */
-export function* checkConfig(text: string, matcherMode: MatcherMode, form: ConfigForm = {}): Sliced<CheckedConfig> {
+export function* checkConfig(
+  text: string,
+  matcherMode: MatcherMode,
+  form: ConfigParseOptions = {},
+): Sliced<CheckedConfig> {
   const read = yield* decodeConfig(text, matcherMode, form);
   if (!read.ok) return read;
   const { file, document } = read;
@@ -61,7 +65,7 @@ export function* checkConfig(text: string, matcherMode: MatcherMode, form: Confi
 }
 
 /** The options for parsing a configuration text, including which other files `withFiles` appended to it. */
-export interface ConfigForm {
+export interface ConfigParseOptions {
   /**
    * The names of the appended extensions file and on-call file, as `inFile` reports them. Default: none. See
    * `addExtensions` and `addOnCall`.
@@ -83,7 +87,13 @@ export interface ConfigForm {
 export function* decodeConfig(
   text: string,
   matcherMode: MatcherMode,
-  { extensionsFile = null, onCallFile = null, variables = null, ignoresConflicts = false, inFile }: ConfigForm = {},
+  {
+    extensionsFile = null,
+    onCallFile = null,
+    variables = null,
+    ignoresConflicts = false,
+    inFile,
+  }: ConfigParseOptions = {},
 ): Sliced<ValidConfig | InvalidConfig> {
   const masked = variables === null ? text : maskReferences(text);
   const [main, ...others] = yield* parseYamlDocuments(masked, { ...(inFile && { inFile }) });
@@ -99,7 +109,7 @@ export function* decodeConfig(
           ignoresConflicts,
         });
   if (read.ok) return read;
-  const errors = blameVariables(read.findings, masked, inFile);
+  const errors = addUnexpandedVariableHints(read.findings, masked, inFile);
   return { ok: false, findings: errors.map((error) => explained(error, variables !== null)) };
 }
 
@@ -135,7 +145,7 @@ function explained(finding: YamlFinding, isReplacing: boolean): YamlFinding {
   return { ...finding, message: `${message}${reason} without --config.expand-env` };
 }
 
-interface ReadOptions extends Required<Pick<ConfigForm, 'variables' | 'ignoresConflicts'>> {
+interface ReadOptions extends Required<Pick<ConfigParseOptions, 'variables' | 'ignoresConflicts'>> {
   readonly matcherMode: MatcherMode;
 }
 
@@ -172,7 +182,7 @@ function* readDocuments(
   const ignored = errors.filter(isIgnored).map(toIgnoredSetting);
   const written = { ...file, people: people ?? [] };
   const usable = ignored.length === 0 ? written : dropMissingReferences(written);
-  return { ok: true, file: withResolvedForSteps(usable, document), document, warnings, ignored };
+  return { ok: true, file: enableSendResolvedForEscalations(usable, document), document, warnings, ignored };
 }
 
 function toIgnoredSetting({ isIgnorable: _, ...error }: ConfigError): LintFinding {

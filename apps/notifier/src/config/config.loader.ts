@@ -9,7 +9,7 @@ import { comparePositions, type Position, type YamlFinding } from '@tocsin/confi
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { findShift } from '../on-call/schedule';
 import { openTemplates } from '../receivers/templates/open-templates.loader';
-import { checkConfig, type ConfigForm } from './check-config';
+import { checkConfig, type ConfigParseOptions } from './check-config';
 import { compileConfig, resolvePaths } from './compile-config';
 import { extractManifestConfigs } from './configs-in-manifest';
 import { lintAddresses } from './lint-addresses';
@@ -27,7 +27,7 @@ export type LoadedConfig =
   | { ok: false; findings: readonly YamlFinding[] };
 
 /** How an `alertmanager.yml` is read. */
-export interface ConfigOptions extends ConfigForm {
+export interface ConfigOptions extends ConfigParseOptions {
   readonly matcherMode: MatcherMode;
   /** Transforms the text of the files before it is parsed. By default, the text is unchanged. */
   readonly editConfig?: (text: string) => string;

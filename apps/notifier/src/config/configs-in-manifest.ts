@@ -4,15 +4,15 @@ import {
   type Manifest,
   readFilesInManifest,
   formatResourceName,
-  type TextInFile,
+  type ExtractedConfigText,
 } from '@tocsin/config/manifests';
 import {
   getPlacedEntries,
   getPlacedItems,
   toPlacedValue,
   type PlacedEntry,
-  type PlacedValue,
-  printPlaced,
+  type YamlValueWithOffsets,
+  printJsonWithOffsets,
   withEntries,
 } from '@tocsin/config/placed-value';
 import {
@@ -29,7 +29,7 @@ import { POST_MESSAGE } from '../receivers/slack/slack.schema';
 import { configDecoder } from './notifier-config.schema';
 
 /** Extracts the Alertmanager configurations from a Kubernetes Secret, ConfigMap, or `AlertmanagerConfig`. */
-export function extractManifestConfigs(manifest: Manifest): TextInFile[] {
+export function extractManifestConfigs(manifest: Manifest): ExtractedConfigText[] {
   if (manifest.kind === 'AlertmanagerConfig') return [convertResource(manifest)];
   const isHolder = manifest.kind === 'Secret' || manifest.kind === 'ConfigMap';
   const configs = isHolder ? extractManifestFiles(manifest, isConfig) : [];
@@ -67,17 +67,17 @@ const GLOBAL = {
  *
  * Source: `pkg/alertmanager/amcfg.go` of prometheus-operator, for v1alpha1 and v1beta1.
  */
-function convertResource(manifest: Manifest): TextInFile {
+function convertResource(manifest: Manifest): ExtractedConfigText {
   const { document, place, name } = manifest;
   const namespace = manifest.namespace || 'default';
   const spec = document.at(place, 'spec') ?? place;
   const { offset } = spec;
   const conversion = new Conversion(document, `${namespace}/${name}/`);
   const converted = conversion.convert(spec, configDecoder({ matcherMode: 'fallback', onWarning: () => undefined }));
-  const section = (key: string): PlacedValue | undefined =>
+  const section = (key: string): YamlValueWithOffsets | undefined =>
     getPlacedEntries(converted).find((one) => one.key === key)?.value;
-  const constant = (value: unknown): PlacedValue => toPlacedValue(value, offset);
-  const matchNamespace = (value: PlacedValue, key: string): PlacedValue => {
+  const constant = (value: unknown): YamlValueWithOffsets => toPlacedValue(value, offset);
+  const matchNamespace = (value: YamlValueWithOffsets, key: string): YamlValueWithOffsets => {
     const matchers = getPlacedItems(getPlacedEntries(value).find((entry) => entry.key === key)?.value);
     return withEntries(value, { [key]: { offset, items: [...matchers, constant(`namespace=${quote(namespace)}`)] } });
   };
@@ -102,7 +102,7 @@ function convertResource(manifest: Manifest): TextInFile {
     findings.push({ ...document.position(route.offset), path: [], message: 'the first route must have a receiver' });
   }
   if (findings.length > 0) return { name: resource, ok: false, findings };
-  const { text, offsetAt } = printPlaced(config);
+  const { text, offsetAt } = printJsonWithOffsets(config);
   const inFile = (at: Position): Position => document.position(offsetAt(at));
   return { name: resource, ok: true, text, inFile, notes: conversion.notes(), isPart: true };
 }
@@ -148,7 +148,7 @@ class Conversion {
   }
 
   /** Converts one value of the resource. `path` is its dotted key path from the root, without list indexes. */
-  convert(place: YamlLocation, decoder: Decoder<unknown> | undefined, path = ''): PlacedValue {
+  convert(place: YamlLocation, decoder: Decoder<unknown> | undefined, path = ''): YamlValueWithOffsets {
     const { node, offset } = place;
     const shape = shapeOf(decoder);
     if (isSeq(node)) {

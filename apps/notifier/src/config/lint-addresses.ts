@@ -2,7 +2,7 @@ import { HIDDEN } from '@tocsin/config/secret';
 import type { YamlDocument, YamlPath } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { checkHttpUrl } from '@tocsin/http/client/url.schema';
-import { parseAddresses, parseExactly } from '../receivers/email/email-addresses';
+import { parseAddresses, parseStrictAddressList } from '../receivers/email/email-addresses';
 import type { EmailConfig } from '../receivers/email/email.schema';
 import type { IntegrationConfig } from '../receivers/integration-kinds';
 import { toSectionKey } from '../receivers/receiver.schema';
@@ -123,7 +123,7 @@ function findEmailProblems(config: EmailConfig): Problem[] {
 function addressProblem(text: string): string | null {
   // Skip text with an unexpanded `${NAME}` variable, which `findPlaceholders` reports separately.
   if (isTemplate(text) || text.includes('${')) return null;
-  const exact = parseExactly(text);
+  const exact = parseStrictAddressList(text);
   if (exact.ok) return null;
   const example = 'such as "Ops, Berlin" <ops@example.org>, oncall@example.org';
   if (parseAddresses(text).ok) {

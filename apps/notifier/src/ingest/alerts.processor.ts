@@ -1,4 +1,4 @@
-import { tookEffect } from '@tocsin/common/errors/disk.errors';
+import { isPersistenceOnlyError } from '@tocsin/common/errors/disk.errors';
 import type { Clock } from '@tocsin/common/time/clock';
 import { type Alert, getEndOnArrivalMs, isResolved } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
@@ -29,7 +29,7 @@ export class AlertsProcessor {
     // Alerts that the heap limit rejects don't fail the message, because the evaluator sends them again while they
     // fire.
     await this.ingestAlerts.ingest(alerts, nowMs).catch((error: unknown) => {
-      if (!tookEffect(error)) throw error;
+      if (!isPersistenceOnlyError(error)) throw error;
     });
   }
 

@@ -1,4 +1,4 @@
-import { ALL_EVALUATED, type EvaluatorStatus } from '@tocsin/api/live-events';
+import { HEALTHY_EVALUATOR_STATUS, type EvaluatorStatus } from '@tocsin/api/live-events';
 import type { EvaluationStatus } from '@tocsin/api/rules';
 import type { Clock } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
@@ -31,7 +31,7 @@ const GRACE_MS = 15_000;
  * Prometheus evaluates the rules, no evaluator is expected.
  */
 export class EvaluatorStatusService {
-  private status = ALL_EVALUATED;
+  private status = HEALTHY_EVALUATOR_STATUS;
   private seenAtMs: number | null = null;
   /** When the evaluator was first found missing. Null if the last check found one. */
   private missingSinceMs: number | null = null;
@@ -70,10 +70,10 @@ export class EvaluatorStatusService {
     const unavailableSinceMs = await this.check();
     const status =
       unavailableSinceMs !== null
-        ? { ...ALL_EVALUATED, unavailableSince: formatRfc3339Millis(unavailableSinceMs) }
+        ? { ...HEALTHY_EVALUATOR_STATUS, unavailableSince: formatRfc3339Millis(unavailableSinceMs) }
         : isShown
           ? await this.askStatus()
-          : ALL_EVALUATED;
+          : HEALTHY_EVALUATOR_STATUS;
     if (JSON.stringify(status) === JSON.stringify(this.status)) return;
     this.status = status;
     this.parts.onChange();
@@ -103,6 +103,6 @@ export class EvaluatorStatusService {
   private async askStatus(): Promise<EvaluationStatus> {
     const response = await this.parts.evaluator.get('api/tocsin/v1/rules/status', EVALUATOR_TIMEOUT_MS);
     const parsed = readResponseData<EvaluationStatus>(response);
-    return parsed.kind === 'data' ? parsed.data : ALL_EVALUATED;
+    return parsed.kind === 'data' ? parsed.data : HEALTHY_EVALUATOR_STATUS;
   }
 }

@@ -1,4 +1,4 @@
-import { ALL_EVALUATED, type ScheduleGap } from '@tocsin/api/live-events';
+import { HEALTHY_EVALUATOR_STATUS, type ScheduleGap } from '@tocsin/api/live-events';
 import { nullLog } from '@tocsin/common/log/log';
 import { AdjustableClock } from '@tocsin/common/testing/adjustable-clock';
 import { FakeClock, settle } from '@tocsin/common/testing/fake-clock';
@@ -72,7 +72,7 @@ function createFeed(name: string, time: Clock = clock): LiveFeedService {
         failures,
         redisUnavailableSinceMs,
         scheduleGaps,
-        evaluator: ALL_EVALUATED,
+        evaluator: HEALTHY_EVALUATOR_STATUS,
       };
     },
     time,

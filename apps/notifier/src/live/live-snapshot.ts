@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
-  ALL_EVALUATED,
+  HEALTHY_EVALUATOR_STATUS,
   type Changes,
   type EvaluatorStatus,
   type Group,
@@ -74,7 +74,7 @@ export class LiveSnapshot {
     redisUnavailableSince: null,
     warnings: [],
     scheduleGaps: [],
-    evaluator: ALL_EVALUATED,
+    evaluator: HEALTHY_EVALUATOR_STATUS,
   };
 
   constructor(

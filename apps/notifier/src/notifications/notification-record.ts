@@ -312,14 +312,17 @@ export function nextSequence({ sequence, lastNotified }: NotificationRecord, now
  * late.
  */
 export function isOverdue(pending: PendingNotification, heldBackUntilMs: number, nowMs: number): boolean {
-  return nowMs >= pending.deadlineMs && !wasHeldBack(pending, heldBackUntilMs);
+  return nowMs >= pending.deadlineMs && !wasDelayedByRateLimit(pending, heldBackUntilMs);
 }
 
 /**
  * Returns whether only rate limiting has delayed a notification. That isn't a failure, so the notification is sent even
  * after its deadline. `heldBackUntilMs` is the time until which a rate limit last blocked the integration.
  */
-export function wasHeldBack({ attempts, decidedAtMs }: PendingNotification, heldBackUntilMs: number): boolean {
+export function wasDelayedByRateLimit(
+  { attempts, decidedAtMs }: PendingNotification,
+  heldBackUntilMs: number,
+): boolean {
   return attempts === 0 && heldBackUntilMs > decidedAtMs;
 }
 

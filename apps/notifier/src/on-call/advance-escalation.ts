@@ -1,4 +1,4 @@
-import { wasSetAhead } from '@tocsin/common/time/set-back';
+import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import type { Escalation, Page, PageOutcome } from '../notifications/escalation';
 import type { ResolvedStep } from './escalation-policy';
 
@@ -90,7 +90,7 @@ function hasEnded(escalation: Escalation, { nowMs, open, acknowledgedMs, countKn
   const { startMs, step, pages, pausedSinceMs = nowMs } = escalation;
   const times = [startMs, pausedSinceMs, step?.atMs ?? 0, ...Object.values(pages).map(({ atMs }) => atMs)];
   // If the clock was set back, the stored times mean nothing.
-  if (wasSetAhead(Math.max(...times), nowMs)) return true;
+  if (isImplausiblyInFuture(Math.max(...times), nowMs)) return true;
   if (nowMs - pausedSinceMs >= MAX_PAUSE_MS) return true;
   if (acknowledgedMs < startMs) return false;
   if (open === 'none') return true;

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
-import { wasSetAhead } from '@tocsin/common/time/set-back';
+import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import { type Claim, LEASE_MS, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
 import { DueRunner } from '@tocsin/state/due-queue/due-runner.service';
 import { DowntimeRecoveryService } from '../alerts/downtime-recovery.service';
@@ -153,7 +153,7 @@ export class DeliveryRunner {
 function createStartDelay(delayMs: number): (nowMs: number) => boolean {
   let endMs: number | null = null;
   return (nowMs) => {
-    if (endMs === null || wasSetAhead(endMs, nowMs, delayMs)) endMs = nowMs + delayMs;
+    if (endMs === null || isImplausiblyInFuture(endMs, nowMs, delayMs)) endMs = nowMs + delayMs;
     return nowMs >= endMs;
   };
 }

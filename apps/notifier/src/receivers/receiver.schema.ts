@@ -12,14 +12,14 @@ export interface ReceiverFields {
   readonly labels: Readonly<Record<string, string>>;
   /** Null if the receiver inherits `global.template_language`. */
   readonly templateLanguage: TemplateLanguage | null;
-  readonly entries: EntriesByKind;
+  readonly entries: IntegrationEntriesByKind;
 }
 
 /**
  * The items of a receiver's `<kind>_configs` lists, by kind. An item is null if it is null in the YAML, and undefined
  * if it has errors. Neither occurs in a valid file.
  */
-export type EntriesByKind = { readonly [K in Kind]: readonly (Written[K] | null | undefined)[] };
+export type IntegrationEntriesByKind = { readonly [K in Kind]: readonly (Written[K] | null | undefined)[] };
 
 /** Decodes the name of a receiver, which is required and must not be empty. */
 const receiverName: Decoder<string> = {
@@ -70,16 +70,16 @@ export function toSectionKey(kind: Kind): `${Kind}_configs` {
 }
 
 /** Returns the kinds of integration, such as `slack`, that a receiver configures at least once. */
-export function usedKinds(entries: EntriesByKind): Kind[] {
+export function usedKinds(entries: IntegrationEntriesByKind): Kind[] {
   return integrationKinds.filter((kind) => entries[kind].length > 0);
 }
 
 const sections = integrationKinds.map((kind) => [kind, toSectionKey(kind)] as const);
 
-function groupEntriesByKind(raw: Readonly<Record<string, unknown>>): EntriesByKind {
+function groupEntriesByKind(raw: Readonly<Record<string, unknown>>): IntegrationEntriesByKind {
   const entries: Record<string, unknown> = {};
   for (const [kind, section] of sections) entries[kind] = raw[section] ?? [];
-  return entries as unknown as EntriesByKind;
+  return entries as unknown as IntegrationEntriesByKind;
 }
 
 /** Returns a receiver as the status API shows it, with inherited settings and without secrets. */
@@ -122,11 +122,15 @@ export function resolveReceiverFiles(receiver: ReceiverFields, directory: string
   return { ...receiver, entries: { ...receiver.entries, ...Object.fromEntries(resolved) } };
 }
 
-function resolveEntries<K extends Kind>(kind: K, entries: EntriesByKind, directory: string): unknown[] {
+function resolveEntries<K extends Kind>(kind: K, entries: IntegrationEntriesByKind, directory: string): unknown[] {
   return entries[kind].map((entry) => entry && settings[kind].resolveFiles(entry, directory));
 }
 
-function compileEntries<K extends Kind>(kind: K, entries: EntriesByKind, global: GlobalConfig): IntegrationConfig<K>[] {
+function compileEntries<K extends Kind>(
+  kind: K,
+  entries: IntegrationEntriesByKind,
+  global: GlobalConfig,
+): IntegrationConfig<K>[] {
   return entries[kind].map((entry, index) => {
     if (entry == null) throw new TypeError('the receiver has invalid entries');
     const inherited = settings[kind].inherit(entry, global);

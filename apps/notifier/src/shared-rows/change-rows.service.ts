@@ -1,5 +1,5 @@
 import { AppError } from '@tocsin/common/errors/app-error';
-import { type TimeAhead, wasSetAhead } from '@tocsin/common/time/set-back';
+import { type TimeAhead, isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import type { RowTables } from './row-tables';
 
 const MAX_ATTEMPTS = 100;
@@ -25,7 +25,7 @@ export async function retryConflicts<Result>(
  */
 export async function correctRows(tables: RowTables, ahead: TimeAhead, nowMs: number): Promise<void> {
   for (const [kind, store] of tables.all()) {
-    const rows = [...store.values()].filter((row) => wasSetAhead(kind.changedAtMs(row), nowMs));
+    const rows = [...store.values()].filter((row) => isImplausiblyInFuture(kind.changedAtMs(row), nowMs));
     // After a conflict, nothing is left to do: another notifier has corrected the row, or a user has changed it.
     await Promise.all(
       rows.map((row) =>

@@ -1,5 +1,5 @@
 import type { Clock } from '@tocsin/common/time/clock';
-import { wasSetAhead } from '@tocsin/common/time/set-back';
+import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import { DELETED_ROWS, type DeletedRow, toDeletedRowId } from './deleted-row';
 import type { RowKind } from './row-store';
 import type { RowTables } from './row-tables';
@@ -140,6 +140,6 @@ export class MergeRowsService {
    * count as newer, because it came from a clock that was ahead and would override all later changes.
    */
   private isCurrent(sharedMs: number, localMs: number): boolean {
-    return sharedMs === localMs || (sharedMs > localMs && !wasSetAhead(sharedMs, this.clock.nowMs()));
+    return sharedMs === localMs || (sharedMs > localMs && !isImplausiblyInFuture(sharedMs, this.clock.nowMs()));
   }
 }

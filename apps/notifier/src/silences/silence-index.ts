@@ -1,6 +1,6 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
-import { type RegexShape, regexShape } from '@tocsin/labels/matchers/label-regex';
+import { type RegexShape, analyzeRegexLiterals } from '@tocsin/labels/matchers/label-regex';
 import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
 import type { SilenceMatcher } from './silence';
 
@@ -259,7 +259,7 @@ export class LazyMatcher {
     this.name = name;
     this.op = op;
     this.value = value;
-    this.shape = op === '=~' ? regexShape(value) : null;
+    this.shape = op === '=~' ? analyzeRegexLiterals(value) : null;
     this.cost = this.shape === null ? (op === '!~' ? 3 : 0) : this.shape.literals === null ? 2 : 1;
   }
 

@@ -1,6 +1,6 @@
 import { describeRedisProblem } from '@tocsin/common/errors/redis-unreachable';
 import { type Clock, sleep, type Timer } from '@tocsin/common/time/clock';
-import { wasSetAhead } from '@tocsin/common/time/set-back';
+import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import { ProblemError } from '@tocsin/http/server/http.errors';
 import { isPreconditionError } from '@tocsin/state/redis/lua-command.loader';
 import type { StatePorts } from './state-ports';
@@ -44,7 +44,7 @@ export class StateSwitch {
 
   mayClaim(): boolean {
     const nowMs = this.clock.nowMs();
-    return !this.isPaused && (nowMs >= this.claimsFromMs || wasSetAhead(this.claimsFromMs, nowMs));
+    return !this.isPaused && (nowMs >= this.claimsFromMs || isImplausiblyInFuture(this.claimsFromMs, nowMs));
   }
 
   /**

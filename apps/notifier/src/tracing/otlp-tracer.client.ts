@@ -26,7 +26,7 @@ import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { TracingConfig } from './tracing.schema';
 import { OtlpGrpcTransport, OtlpHttpTransport, type OtlpTransport } from './otlp-transport.client';
 import type { Span, SpanAttributes, SpanRef, SpanStart } from './tracer';
-import type { OpenTracer } from './tracing.service';
+import type { StoppableTracer } from './tracing.service';
 
 /** The dependencies of the OTLP tracer, and the values that identify this process in its spans. */
 export interface OtlpTracerContext extends Pick<HttpClientOptions, 'userAgent' | 'clock' | 'environment' | 'egress'> {
@@ -53,7 +53,7 @@ const KINDS: Readonly<Record<SpanStart['kind'], SpanKind>> = {
 const currentSpan = new AsyncLocalStorage<SpanRef>();
 
 /** Creates a tracer with the OpenTelemetry SDK that exports by OTLP. Throws if a TLS file cannot be read or used. */
-export function openOtlpTracer(config: TracingConfig, context: OtlpTracerContext): OpenTracer {
+export function openOtlpTracer(config: TracingConfig, context: OtlpTracerContext): StoppableTracer {
   const transport =
     config.clientType === 'http' ? new OtlpHttpTransport(config, context) : new OtlpGrpcTransport(config, context);
   const exporter = new OtlpExporter(transport, context.clock, context.log);

@@ -10,7 +10,7 @@ import type { TracingConfig } from './tracing.schema';
 import { openOtlpTracer } from './otlp-tracer.client';
 import { OtlpSink } from './testing/otlp-sink';
 import { formatTraceparent } from './tracer';
-import type { OpenTracer } from './tracing.service';
+import type { StoppableTracer } from './tracing.service';
 
 let sink: OtlpSink;
 let lines: { message: string; fields: LogFields }[];
@@ -28,7 +28,7 @@ beforeEach(() => {
 });
 afterEach(() => sink.stop());
 
-function tracerFor(config: Partial<TracingConfig>, clock = machineClock): OpenTracer {
+function tracerFor(config: Partial<TracingConfig>, clock = machineClock): StoppableTracer {
   const full: TracingConfig = {
     clientType: 'grpc',
     endpoint: config.endpoint ?? sink.endpoint,

@@ -3,7 +3,7 @@ import { Secret } from '@tocsin/config/secret';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { TracingConfig } from './tracing.schema';
 import { FakeTracer } from './testing/fake-tracer';
-import { type OpenTracer, TracingService } from './tracing.service';
+import { type StoppableTracer, TracingService } from './tracing.service';
 
 const config: TracingConfig = {
   clientType: 'http',
@@ -16,7 +16,7 @@ const config: TracingConfig = {
   timeoutMs: 0,
 };
 
-class Opened extends FakeTracer implements OpenTracer {
+class Opened extends FakeTracer implements StoppableTracer {
   stopped: number | null = null;
   losesSpans = false;
 

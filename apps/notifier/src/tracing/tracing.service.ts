@@ -5,7 +5,7 @@ import type { TracingConfig } from './tracing.schema';
 import type { Tracer, Tracing } from './tracer';
 
 /** A running tracer that exports spans in batches, and must be stopped to flush the last batch. */
-export interface OpenTracer extends Tracer {
+export interface StoppableTracer extends Tracer {
   /** Sends the remaining spans within `limitMs`. Returns false if some were lost. Never rejects. */
   stop(limitMs: number): Promise<boolean>;
 }
@@ -15,12 +15,12 @@ const STOP_LIMIT_MS = 5_000;
 
 /** Holds the tracer of the current configuration, so that a reload can replace it. */
 export class TracingService implements Tracing {
-  tracer: OpenTracer | null = null;
+  tracer: StoppableTracer | null = null;
   private key = toConfigKey(null);
 
   constructor(
     /** Loads the SDK, which takes time and memory, and creates a tracer. Rejects if a TLS file cannot be used. */
-    private readonly open: (config: TracingConfig) => Promise<OpenTracer>,
+    private readonly open: (config: TracingConfig) => Promise<StoppableTracer>,
     private readonly log: Log,
   ) {}
 
@@ -46,7 +46,7 @@ export class TracingService implements Tracing {
   }
 
   /** Resolves when the old tracer has sent its spans. Lost spans are only logged. */
-  private async swap(opened: OpenTracer | null, key: string): Promise<void> {
+  private async swap(opened: StoppableTracer | null, key: string): Promise<void> {
     const old = this.tracer;
     this.tracer = opened;
     this.key = key;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseAddress } from '../browser/address';
-import { parseFilterParams, withTerms } from './filter-params';
+import { parseFilterParams, withFilterParams } from './filter-params';
 import { parseTerms, formatTerm } from './term';
 
 describe('parseFilterParams', () => {
@@ -12,11 +12,11 @@ describe('parseFilterParams', () => {
     ],
     ["Alertmanager's page without active alerts", '#/alerts?active=false', ['@state="suppressed"']],
     ['notifications', '#/alerts?receiver=team%5C.x', ['@receiver=~"team\\\\.x"']],
-  ])('parses links in %s, and what withTerms makes of them', (_, address, terms) => {
+  ])('parses links in %s, and what withFilterParams makes of them', (_, address, terms) => {
     const { params } = parseAddress(address);
     const parsed = parseFilterParams(params);
     expect(parsed.terms.map(formatTerm)).toEqual(terms);
-    expect(parseFilterParams(withTerms(params, parsed.terms)).terms.map(formatTerm)).toEqual(terms);
+    expect(parseFilterParams(withFilterParams(params, parsed.terms)).terms.map(formatTerm)).toEqual(terms);
   });
 
   it('returns an error for each value that cannot be parsed', () => {
@@ -27,7 +27,7 @@ describe('parseFilterParams', () => {
   });
 });
 
-describe('withTerms', () => {
+describe('withFilterParams', () => {
   it.each([
     ['a="b",c=~"d|e"', ['{a="b",c=~"d|e"}']],
     ['@age>2h', ['@age>2h']],
@@ -35,7 +35,7 @@ describe('withTerms', () => {
     ['', []],
   ])('writes %j as %j and keeps other parameters', (text, values) => {
     const parsed = parseTerms(text);
-    const params = withTerms([['sort', 'name']], parsed.ok ? parsed.terms : []);
+    const params = withFilterParams([['sort', 'name']], parsed.ok ? parsed.terms : []);
     expect(params).toEqual([...values.map((value) => ['filter', value]), ['sort', 'name']]);
   });
 });

@@ -35,7 +35,7 @@ export function parseFilterParams(params: Params): AddressFilter {
 }
 
 /** Returns the URL parameters with the alert filter replaced by `terms`, keeping all other parameters. */
-export function withTerms(params: Params, terms: readonly FilterTerm[]): Params {
+export function withFilterParams(params: Params, terms: readonly FilterTerm[]): Params {
   const others = withParams(params, { filter: '', receiver: '', silenced: '', inhibited: '', active: '' });
   return [...filterValues(terms).map((value) => ['filter', value] as const), ...others];
 }
@@ -46,7 +46,7 @@ export function formatFilterAddress(
   values: Readonly<Record<string, string>>,
 ): string {
   const terms = Object.entries(values).map(([name, value]) => createEqualityTerm(name, value));
-  return formatAddress([page], withTerms([], terms));
+  return formatAddress([page], withFilterParams([], terms));
 }
 
 /** Returns the values for `filter`. All matchers share one value, `{a="b",c="d"}`, as in Alertmanager's links. */

@@ -1,4 +1,10 @@
-import { type Alert, ALL_EVALUATED, type Changes, type EvaluatorStatus, type Group } from '@tocsin/api/live-events';
+import {
+  type Alert,
+  HEALTHY_EVALUATOR_STATUS,
+  type Changes,
+  type EvaluatorStatus,
+  type Group,
+} from '@tocsin/api/live-events';
 import type { Silence } from '@tocsin/api/silences';
 
 /** An immutable view of the notifier's current alerts, groups, silences, and health. */
@@ -23,7 +29,7 @@ export const EMPTY_SNAPSHOT: Snapshot = {
   failedNotifications: 0,
   redisUnavailableSince: null,
   scheduleGaps: [],
-  evaluator: ALL_EVALUATED,
+  evaluator: HEALTHY_EVALUATOR_STATUS,
 };
 
 /** Accumulates `changes` events from the stream and produces immutable snapshots. */

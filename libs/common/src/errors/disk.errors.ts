@@ -15,6 +15,6 @@ export const STORAGE_WRITE_FAILED = 'storage_write_failed';
 /**
  * Returns whether an operation took effect in memory and only failed to persist its result. Retrying it is harmless.
  */
-export function tookEffect(error: unknown): error is AppError {
+export function isPersistenceOnlyError(error: unknown): error is AppError {
   return error instanceof AppError && (error.code === STORAGE_FULL || error.code === STORAGE_WRITE_FAILED);
 }

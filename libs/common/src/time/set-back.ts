@@ -8,7 +8,7 @@ export const MAX_AHEAD_MS = 5_000;
  * Returns whether a timestamp is so far in the future that the clock must have been set back since it was recorded. For
  * a deadline, pass the longest legitimate wait as `longestMs`.
  */
-export function wasSetAhead(atMs: number, nowMs: number, longestMs = 0): boolean {
+export function isImplausiblyInFuture(atMs: number, nowMs: number, longestMs = 0): boolean {
   return atMs > nowMs + longestMs + MAX_AHEAD_MS;
 }
 
@@ -17,7 +17,7 @@ export function wasSetAhead(atMs: number, nowMs: number, longestMs = 0): boolean
  * `sinceMs`, because a wait of seconds could otherwise last for days.
  */
 export function hasPassed(durationMs: number, sinceMs: number, nowMs: number): boolean {
-  return nowMs >= sinceMs + durationMs || wasSetAhead(sinceMs, nowMs);
+  return nowMs >= sinceMs + durationMs || isImplausiblyInFuture(sinceMs, nowMs);
 }
 
 /** A period during which the clock was wrong: it had jumped forward and was later set back. */

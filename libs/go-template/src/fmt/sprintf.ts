@@ -1,4 +1,4 @@
-import { joinBytes } from '@tocsin/go/text/strings';
+import { decodeSplitUtf8 } from '@tocsin/go/text/strings';
 import { getGoType } from '../basic-types';
 import type { Budget } from '../budget';
 import { Scalar, type Value } from '../value';
@@ -10,7 +10,7 @@ const MAX_NUMBER = 1_000_000;
 
 /** Go's `fmt.Sprintf`. */
 export function sprintf(format: string, args: readonly Value[], budget: Budget): string {
-  return joinBytes(new Formatting(format, args, budget).text());
+  return decodeSplitUtf8(new Formatting(format, args, budget).text());
 }
 
 class Formatting {
@@ -179,12 +179,12 @@ function isDigit(char: string | undefined): boolean {
 export function sprint(args: readonly Value[], budget: Budget): string {
   const [first] = args;
   if (args.length === 1 && typeof first === 'string') return first;
-  return joinBytes(printAll(args, budget, (place) => !isText(args[place]) && !isText(args[place - 1])));
+  return decodeSplitUtf8(printAll(args, budget, (place) => !isText(args[place]) && !isText(args[place - 1])));
 }
 
 /** Go's `fmt.Sprintln`: puts spaces between all operands and a newline at the end. */
 export function sprintln(args: readonly Value[], budget: Budget): string {
-  return joinBytes(`${printAll(args, budget, () => true)}\n`);
+  return decodeSplitUtf8(`${printAll(args, budget, () => true)}\n`);
 }
 
 function printAll(args: readonly Value[], budget: Budget, hasSpaceBefore: (place: number) => boolean): string {

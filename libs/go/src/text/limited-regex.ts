@@ -7,7 +7,7 @@ import { type CompiledRegex, compileWith } from './regex';
  * `RE2JS` can't be interrupted, and may take seconds to prepare a short pattern. So we use only its compiler, and run
  * the compiled program here.
  */
-export function compileLimited(pattern: string): CompiledRegex<LimitedRegex> {
+export function compileStepLimitedRegex(pattern: string): CompiledRegex<LimitedRegex> {
   return compileWith(pattern, (text) => new LimitedRegex(text));
 }
 

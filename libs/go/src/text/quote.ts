@@ -1,4 +1,4 @@
-import { byteChar, getInvalidByte, joinBytes, runeCount, toBytes } from './strings';
+import { byteChar, getInvalidByte, decodeSplitUtf8, runeCount, toBytes } from './strings';
 
 /**
  * Wraps a string in double quotes with Go's escapes. Which characters count as printable depends on the Unicode version
@@ -56,7 +56,7 @@ export function unquote(quoted: string): string | null {
   if (mark === '`') return body.includes('`') ? null : body.replaceAll('\r', '');
   if (mark !== '"' && mark !== "'") return null;
   const text = unescape(body.toWellFormed(), mark);
-  if (text === null || mark === '"') return text === null ? null : joinBytes(text);
+  if (text === null || mark === '"') return text === null ? null : decodeSplitUtf8(text);
   // Go also accepts the empty character ''.
   return runeCount(text) <= 1 ? text : null;
 }
@@ -69,7 +69,7 @@ export function unquoteRune(quoted: string): number | null {
 
 /**
  * Decodes the escapes in the body of a string literal that was quoted with `mark`. Returns null if the body is invalid.
- * Each `\x` or octal escape yields a separate byte; pass the result to `joinBytes` to combine them into characters.
+ * Each `\x` or octal escape yields a separate byte; pass the result to `decodeSplitUtf8` to combine them into characters.
  */
 export function unescape(body: string, mark: string): string | null {
   if (!/["'\\\n]/.test(body)) return body;

@@ -8,7 +8,7 @@ import {
   compareBytes,
   firstRunes,
   fromBytes,
-  joinBytes,
+  decodeSplitUtf8,
   runeCount,
   sliceBytes,
   toBytes,
@@ -53,8 +53,8 @@ describe('getInvalidByte', () => {
   ])('%j is %j', (char, byte) => expect(getInvalidByte(char)).toBe(byte));
 });
 
-describe('joinBytes', () => {
-  it('decodes bytes that form a character', () => expect(joinBytes('a\udcc3\udca9\udcc3')).toBe('aé\udcc3'));
+describe('decodeSplitUtf8', () => {
+  it('decodes bytes that form a character', () => expect(decodeSplitUtf8('a\udcc3\udca9\udcc3')).toBe('aé\udcc3'));
 });
 
 describe('toWellFormed', () => {

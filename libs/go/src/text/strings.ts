@@ -62,13 +62,13 @@ export function byteChar(byte: number): string {
  * Combines adjacent raw bytes, which are stored as lone surrogates, into characters wherever they form valid UTF-8.
  * This is needed after concatenating strings that were split in the middle of a character.
  */
-export function joinBytes(text: string): string {
+export function decodeSplitUtf8(text: string): string {
   return text.isWellFormed() ? text : fromBytes(toBytes(text));
 }
 
 /** Replaces invalid bytes by U+FFFD. */
 export function toWellFormed(text: string): string {
-  return text.isWellFormed() ? text : joinBytes(text).toWellFormed();
+  return text.isWellFormed() ? text : decodeSplitUtf8(text).toWellFormed();
 }
 
 const beyondAscii = /[^\0-\x7f]/;

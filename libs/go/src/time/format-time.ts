@@ -1,7 +1,7 @@
 import { quote } from '../text/quote';
 import { monthNames, weekdayNames } from './civil';
 import { type Instant, type WallTime, toWallTime } from './instant';
-import type { ZoneReading } from './zone';
+import type { ZoneOffset } from './zone';
 
 /** Source: Go `time.RFC3339Nano`. */
 export const RFC3339_NANO = '2006-01-02T15:04:05.999999999Z07:00';
@@ -57,7 +57,7 @@ const WALL_TEXTS: Readonly<Record<string, (wall: WallTime) => string>> = {
   '05': ({ second }) => padded(second, 2),
 };
 
-function elementText(element: string, wall: WallTime, zone: ZoneReading): string {
+function elementText(element: string, wall: WallTime, zone: ZoneOffset): string {
   const textOfWall = WALL_TEXTS[element];
   if (textOfWall !== undefined) return textOfWall(wall);
   if (isFraction(element)) return fractionText(wall.nanosecond, element);

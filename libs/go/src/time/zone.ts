@@ -1,5 +1,5 @@
 /** Offset and abbreviation of a time zone at an instant. */
-export interface ZoneReading {
+export interface ZoneOffset {
   readonly offsetSec: number;
   /** Such as `CEST` or `+03`; '' if the zone has none. */
   readonly abbreviation: string;
@@ -9,11 +9,11 @@ export interface ZoneReading {
 export interface Zone {
   /** `UTC`, `Local`, an IANA name, or that of a fixed zone. Source: Go `Location.String`. */
   readonly name: string;
-  at(epochSec: number): ZoneReading;
+  at(epochSec: number): ZoneOffset;
 }
 
 export const UTC: Zone = { name: 'UTC', at: () => utcReading };
-const utcReading: ZoneReading = { offsetSec: 0, abbreviation: 'UTC' };
+const utcReading: ZoneOffset = { offsetSec: 0, abbreviation: 'UTC' };
 
 /** Creates a time zone with a constant UTC offset. Source: Go's `time.FixedZone`. */
 export function fixedZone(name: string, offsetSec: number): Zone {
@@ -45,7 +45,7 @@ export function localZone(ianaName: string | undefined): Zone {
   return { name: 'Local', at: zone?.ok ? (epochSec) => zone.zone.at(epochSec) : readProcessZone };
 }
 
-function readProcessZone(epochSec: number): ZoneReading {
+function readProcessZone(epochSec: number): ZoneOffset {
   const inRange = Math.min(Math.max(epochSec, -maxDateSec), maxDateSec);
   const offsetSec = -60 * new Date(inRange * 1000).getTimezoneOffset();
   return offsetSec === 0 ? utcReading : { offsetSec, abbreviation: numericAbbreviation(offsetSec) };
@@ -78,7 +78,7 @@ const bucketSec = 900;
 const maxBuckets = 256;
 
 class IanaZone implements Zone {
-  private readonly known = new Map<number, ZoneReading>();
+  private readonly known = new Map<number, ZoneOffset>();
   private longNames: Intl.DateTimeFormat | undefined;
 
   constructor(
@@ -86,7 +86,7 @@ class IanaZone implements Zone {
     private readonly offsets: Intl.DateTimeFormat,
   ) {}
 
-  at(epochSec: number): ZoneReading {
+  at(epochSec: number): ZoneOffset {
     if (epochSec < 0) return this.read(epochSec);
     const bucket = Math.floor(epochSec / bucketSec);
     const known = this.known.get(bucket);
@@ -97,7 +97,7 @@ class IanaZone implements Zone {
     return reading;
   }
 
-  private read(epochSec: number): ZoneReading {
+  private read(epochSec: number): ZoneOffset {
     const date = new Date(Math.min(Math.max(epochSec, -maxDateSec), maxDateSec) * 1000);
     const offsetSec = parseOffset(this.offsets.format(date));
     const find = (): string => this.abbreviationAt(date, offsetSec);

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { type ArgumentsHost, Catch, type ExceptionFilter, HttpException } from '@nestjs/common';
-import { tookEffect } from '@tocsin/common/errors/disk.errors';
+import { isPersistenceOnlyError } from '@tocsin/common/errors/disk.errors';
 import { describeRedisProblem } from '@tocsin/common/errors/redis-unreachable';
 import { InvalidQueryError } from '@tocsin/common/errors/app-error';
 import { type Log, describeError } from '@tocsin/common/log/log';
@@ -78,7 +78,7 @@ export class ErrorFilter implements ExceptionFilter {
     if (error instanceof ProblemError) return error.problem;
     if (error instanceof InvalidQueryError) return { kind: 'bad-request', message: error.message };
     // The state store (Redis or the disk) is temporarily unavailable. It has already logged the problem.
-    const unavailable = describeRedisProblem(error) ?? (tookEffect(error) ? error.message : null);
+    const unavailable = describeRedisProblem(error) ?? (isPersistenceOnlyError(error) ? error.message : null);
     if (unavailable !== null) return { kind: 'unavailable', message: unavailable };
     if (isTimeout(error))
       return { kind: 'overloaded', message: `Exceeded configured timeout of ${this.style.timeout}.` };

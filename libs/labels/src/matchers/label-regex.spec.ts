@@ -8,7 +8,7 @@ import {
   type LabelRegex,
   compileNativePattern,
   type PatternSource,
-  regexShape,
+  analyzeRegexLiterals,
   checkMatcherSize,
 } from './label-regex';
 
@@ -112,7 +112,7 @@ describe('compileRegex', () => {
     ['node-(a|b)', 'node-'],
     ['a.|b', ''],
     ['.*node', ''],
-  ])('finds the prefix of %j', (pattern, prefix) => expect(regexShape(pattern)).toMatchObject({ prefix }));
+  ])('finds the prefix of %j', (pattern, prefix) => expect(analyzeRegexLiterals(pattern)).toMatchObject({ prefix }));
 
   it.each([
     ['.*node', 'node'],
@@ -124,7 +124,7 @@ describe('compileRegex', () => {
     ['[a-c]+-node\\.x$', '-node.x'],
     ['(a|b)-node', '-node'],
     ['pod-.-nodes?', ''],
-  ])('finds the suffix of %j', (pattern, suffix) => expect(regexShape(pattern)).toMatchObject({ suffix }));
+  ])('finds the suffix of %j', (pattern, suffix) => expect(analyzeRegexLiterals(pattern)).toMatchObject({ suffix }));
 
   it.each([
     ['a*', { ok: true, findsEmpty: true }],

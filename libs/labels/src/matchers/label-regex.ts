@@ -1,7 +1,7 @@
 import { memoize } from '@tocsin/common/collections';
 import { InvalidQueryError } from '@tocsin/common/errors/app-error';
 import { StepBudget } from '@tocsin/common/time/slices';
-import { compileLimited } from '@tocsin/go/text/limited-regex';
+import { compileStepLimitedRegex } from '@tocsin/go/text/limited-regex';
 import { compileRegex } from '@tocsin/go/text/regex';
 
 /** What is known about every value that a regex matches. Indexes use it to narrow down candidates. */
@@ -40,7 +40,7 @@ export type PatternSource = 'file' | 'silence' | 'query';
  * …`.
  */
 export function compileLabelRegex(pattern: string, source: PatternSource = 'file'): CompiledLabelRegex {
-  const shape = regexShape(pattern);
+  const shape = analyzeRegexLiterals(pattern);
   const { literals, prefix, suffix } = shape;
   if (literals !== null) return { ok: true, regex: { ...shape, test: (value) => literals.has(value) } };
   const native = source === 'silence' ? nativeOfSilence(pattern) : compileNativePattern(pattern);
@@ -81,7 +81,7 @@ function compileWithRe2(
   source: PatternSource,
 ): { ok: true; test(value: string): boolean | null } | CompileError {
   const anchored = `^(?${source === 'silence' ? 's' : ''}:${pattern})$`;
-  const compiled = (source === 'file' ? compileRegex : compileLimited)(anchored);
+  const compiled = (source === 'file' ? compileRegex : compileStepLimitedRegex)(anchored);
   if (!compiled.ok) return compiled;
   return {
     ok: true,
@@ -102,11 +102,11 @@ export type CheckedPattern = { ok: true; findsEmpty: boolean } | CompileError;
 
 /** Checks that a silence's regex compiles without anchors, and reports whether it matches the empty string. */
 export function checkPattern(pattern: string): CheckedPattern {
-  const { literals, prefix, suffix } = regexShape(pattern);
+  const { literals, prefix, suffix } = analyzeRegexLiterals(pattern);
   if (literals !== null) return { ok: true, findsEmpty: literals.has('') };
   const native = nativeOfSilence(pattern);
   if (native !== null) return { ok: true, findsEmpty: prefix + suffix === '' && native.test('') };
-  const compiled = compileLimited(pattern);
+  const compiled = compileStepLimitedRegex(pattern);
   return compiled.ok ? { ok: true, findsEmpty: compiled.regex.test('') === true } : compiled;
 }
 
@@ -127,7 +127,7 @@ export function checkMatcherSize(matchers: readonly { readonly op: string; reado
 
 function estimatePatternCost(pattern: string): number {
   const ofList = pattern.length / 32;
-  if (ofList > MAX_SIZE || regexShape(pattern).literals !== null) return ofList;
+  if (ofList > MAX_SIZE || analyzeRegexLiterals(pattern).literals !== null) return ofList;
   // Classes with thousands of characters, such as `\pL`.
   const largeClasses = pattern.match(/\\[pP]|-(?:[^\0-~]|\\x\{)/g)?.length ?? 0;
   let size = pattern.length / 4 + (pattern.match(/[.|*+?([\\]/g)?.length ?? 0);
@@ -145,7 +145,7 @@ function estimatePatternCost(pattern: string): number {
  * Returns the literal alternatives, or else the fixed prefix and suffix, of a valid regex without compiling it. The
  * result is cached, because creating a silence analyzes each pattern four times.
  */
-export const regexShape = memoize(8, findShape);
+export const analyzeRegexLiterals = memoize(8, findShape);
 
 function findShape(pattern: string): RegexShape {
   // Anchors at the ends change nothing.

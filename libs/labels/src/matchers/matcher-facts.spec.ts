@@ -3,7 +3,7 @@ import { parseMatchers } from './parse-matchers';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
-import { createImpliedListFinder, MatcherFacts } from './matcher-facts';
+import { createCoveringMatchersFinder, MatcherFacts } from './matcher-facts';
 
 function matchers(text: string): readonly Matcher[] {
   const parsed = parseMatchers(text, 'utf8');
@@ -84,7 +84,7 @@ it('MatcherFacts is right for random matchers and alerts', () => {
   );
 });
 
-describe('createImpliedListFinder', () => {
+describe('createCoveringMatchersFinder', () => {
   it('finds the first list that the facts imply', () => {
     fc.assert(
       fc.property(fc.array(list, { maxLength: 30 }), list, fc.nat(3), (lists, known, wanted) => {
@@ -93,7 +93,7 @@ describe('createImpliedListFinder', () => {
 
         const isWanted = (at: number): boolean => at % 4 >= wanted;
         const first = lists.findIndex((implied, at) => facts.imply(implied) && isWanted(at));
-        expect(createImpliedListFinder(lists)(facts, isWanted)).toBe(first === -1 ? undefined : first);
+        expect(createCoveringMatchersFinder(lists)(facts, isWanted)).toBe(first === -1 ? undefined : first);
       }),
       { numRuns: randomRuns(5_000) },
     );
@@ -106,7 +106,7 @@ describe('createImpliedListFinder', () => {
   ])('compares few of many lists with %s', (_, textOf) => {
     const count = 1_000;
     const lists = Array.from({ length: count }, (_, at) => matchers(textOf(at)));
-    const findImplied = createImpliedListFinder(lists);
+    const findImplied = createCoveringMatchersFinder(lists);
     let compared = 0;
     for (const [at, own] of lists.entries()) {
       const facts = new MatcherFacts(own);

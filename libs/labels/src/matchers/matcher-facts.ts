@@ -51,7 +51,7 @@ export class MatcherFacts {
  * Returns a function that finds the first of `lists` that matches every alert that `facts` describes, considering only
  * indexes that `isWanted` accepts. The function returns that list's index. `facts` must not be contradictory.
  */
-export function createImpliedListFinder(lists: readonly (readonly Matcher[])[]) {
+export function createCoveringMatchersFinder(lists: readonly (readonly Matcher[])[]) {
   const lookup = new MatcherLookup(lists);
   return (facts: MatcherFacts, isWanted: (at: number) => boolean): number | undefined =>
     lookup.candidates(facts.example()).find((at) => isWanted(at) && facts.imply(lists[at]!));

@@ -125,7 +125,7 @@ const UNKNOWN = [
  * Returns decoders for the `…_sd_configs` fields that Tocsin doesn't support. Each decodes to a warning, which
  * `collectDiscoveryWarnings` gathers.
  */
-export function unknownDiscoveries(consequence?: string): object {
+export function createUnsupportedDiscoveryFields(consequence?: string): object {
   return Object.fromEntries(UNKNOWN.map((name) => [name, unsupported(name, consequence)]));
 }
 

@@ -6,8 +6,8 @@ const BLOCK_BYTES = 1 << 20;
 const MAX_HEADER_BYTES = 24;
 
 /** The address of a chunk in the log. Later chunks have higher addresses. */
-export type ChunkPlace = number;
-export const NO_CHUNK: ChunkPlace = -1;
+export type ChunkAddress = number;
+export const NO_CHUNK: ChunkAddress = -1;
 
 interface Block {
   readonly bytes: Uint8Array;
@@ -20,7 +20,7 @@ interface Block {
 /** What is written before each chunk. */
 interface Header {
   /** The previous chunk of the series. */
-  previous: ChunkPlace;
+  previous: ChunkAddress;
   firstMs: number;
   count: number;
 }
@@ -39,7 +39,7 @@ export class ChunkLog {
   private totalBytes = 0;
   /** Scratch objects that every read reuses. */
   private readonly header: Header = { previous: NO_CHUNK, firstMs: 0, count: 0 };
-  private readonly places: ChunkPlace[] = [];
+  private readonly places: ChunkAddress[] = [];
 
   /** The size of all blocks. */
   get bytes(): number {
@@ -47,7 +47,7 @@ export class ChunkLog {
   }
 
   /** Compresses the samples from `from` to `to` (exclusive) into a chunk that follows the series' chunk `previous`. */
-  add(samples: SampleColumns, from: number, to: number, previous: ChunkPlace): ChunkPlace {
+  add(samples: SampleColumns, from: number, to: number, previous: ChunkAddress): ChunkAddress {
     const { timesMs } = samples;
     const block = this.reserve(maxChunkBytes(to - from), timesMs[from]!, timesMs[to - 1]!);
     const place = this.writeHeader(block, { previous, firstMs: timesMs[from]!, count: to - from });
@@ -55,7 +55,7 @@ export class ChunkLog {
     return place;
   }
 
-  addChunk(chunk: Chunk, previous: ChunkPlace): ChunkPlace {
+  addChunk(chunk: Chunk, previous: ChunkAddress): ChunkAddress {
     const block = this.reserve(chunk.bytes.length, chunk.firstMs, chunk.lastMs);
     const place = this.writeHeader(block, { previous, firstMs: chunk.firstMs, count: chunk.count });
     block.bytes.set(chunk.bytes, this.used);
@@ -64,7 +64,7 @@ export class ChunkLog {
   }
 
   /** Appends a series' samples in an inclusive time range. `last` is the series' newest chunk. */
-  read(last: ChunkPlace, fromMs: number, toMs: number, into: SampleColumns): void {
+  read(last: ChunkAddress, fromMs: number, toMs: number, into: SampleColumns): void {
     const header = this.header;
     const places = this.places;
     let count = 0;
@@ -83,7 +83,7 @@ export class ChunkLog {
   }
 
   /** The last chunk that starts before a time, or `NO_CHUNK`. */
-  findBefore(last: ChunkPlace, timeMs: number): ChunkPlace {
+  findBefore(last: ChunkAddress, timeMs: number): ChunkAddress {
     for (let place = last; this.has(place); place = this.header.previous) {
       this.readHeader(place);
       if (this.header.firstMs < timeMs) return place;
@@ -92,7 +92,7 @@ export class ChunkLog {
   }
 
   /** The first time of a chunk, and the previous chunk of its series. */
-  describe(place: ChunkPlace): { readonly firstMs: number; readonly previous: ChunkPlace } {
+  describe(place: ChunkAddress): { readonly firstMs: number; readonly previous: ChunkAddress } {
     this.readHeader(place);
     return { ...this.header };
   }
@@ -111,11 +111,11 @@ export class ChunkLog {
     this.removedMs = Math.max(this.removedMs, block.lastMs);
   }
 
-  private has(place: ChunkPlace): boolean {
+  private has(place: ChunkAddress): boolean {
     return place >= this.removedBlocks * BLOCK_BYTES;
   }
 
-  private getBlock(place: ChunkPlace): Block {
+  private getBlock(place: ChunkAddress): Block {
     return this.blocks[Math.floor(place / BLOCK_BYTES) - this.removedBlocks]!;
   }
 
@@ -134,7 +134,7 @@ export class ChunkLog {
     return block;
   }
 
-  private writeHeader(block: Block, { previous, firstMs, count }: Header): ChunkPlace {
+  private writeHeader(block: Block, { previous, firstMs, count }: Header): ChunkAddress {
     const place = (this.removedBlocks + this.blocks.length - 1) * BLOCK_BYTES + this.used;
     let end = writeVarint(block.bytes, this.used, previous === NO_CHUNK ? 0 : place - previous);
     end = writeVarint(block.bytes, end, encodeZigzag(firstMs - block.firstMs));
@@ -143,7 +143,7 @@ export class ChunkLog {
   }
 
   /** Reads a chunk's header into `this.header`, and returns the offset of the chunk's data in its block. */
-  private readHeader(place: ChunkPlace): number {
+  private readHeader(place: ChunkAddress): number {
     const block = this.getBlock(place);
     const reader = new WholeNumberReader(block.bytes, place % BLOCK_BYTES);
     const distance = reader.readVarint();

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { MemorySeriesStore } from '../memory-series-store';
 import { OUTCOME } from '../series-sink';
 import { storedSamples } from '../testing/stored-samples';
-import { KnownTables, loadChunks } from './load-part';
+import { SeriesTableCache, loadChunks } from './load-part';
 import { LogWriter } from './log-writer';
 import { packLog } from './pack-log';
 import { LabelList } from './testing/label-list';
@@ -24,7 +24,7 @@ function chunkFile(timeMs: number): Buffer {
 describe('loadChunks', () => {
   it('creates series again that the store removed after the file before', () => {
     const store = new MemorySeriesStore();
-    const tables = new KnownTables();
+    const tables = new SeriesTableCache();
     runToCompletion(loadChunks(chunkFile(START_MS), store, tables));
     runToCompletion(store.removeBefore(START_MS + HOUR_MS));
     expect(store.seriesCount).toBe(0);

@@ -2,11 +2,11 @@ import { crc32 } from 'node:zlib';
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { MemorySeriesStore } from '../memory-series-store';
 import type { SampleBatch } from '../series-sink';
-import { LocalNumbers } from './local-numbers';
+import { LocalIdMap } from './local-numbers';
 import { readLog } from './log-reader';
 import { getRangeStart, type LogState } from './log-writer';
 import { readChunks, readTable, getTableBytes } from './pack-log';
-import { type FilePart, readRecord, RECORD_MARKERS } from './records';
+import { type FileByteRange, readRecord, RECORD_MARKERS } from './records';
 import type { SeriesTable } from './series-table';
 
 /** The result of loading a data file. Times are in epoch ms, or -Infinity if the file has no samples. */
@@ -16,7 +16,7 @@ export interface LoadedFile {
   /** The time of the newest sample. */
   readonly lastMs: number;
   /** The corrupt byte ranges. */
-  readonly corruptParts: readonly FilePart[];
+  readonly corruptParts: readonly FileByteRange[];
   /** The state needed to keep appending to a log. Null for a chunk file or a corrupt log. */
   readonly state: LogState | null;
 }
@@ -42,8 +42,8 @@ export function* loadLog(file: Buffer, store: MemorySeriesStore): Sliced<LoadedF
 }
 
 /** Adds a chunk file's chunks to the store. Pass the same `tables` for all files. */
-export function* loadChunks(file: Buffer, store: MemorySeriesStore, tables: KnownTables): Sliced<LoadedFile> {
-  const corruptParts: FilePart[] = [];
+export function* loadChunks(file: Buffer, store: MemorySeriesStore, tables: SeriesTableCache): Sliced<LoadedFile> {
+  const corruptParts: FileByteRange[] = [];
   let lastMs = -Infinity;
   tables.startFile();
   for (
@@ -70,7 +70,7 @@ export function* loadChunks(file: Buffer, store: MemorySeriesStore, tables: Know
  * A cache of the series tables (the labels of a block's series) in the previously loaded chunk file. Most blocks of the
  * next file have identical tables, so their series don't have to be looked up in the store again.
  */
-export class KnownTables {
+export class SeriesTableCache {
   private before = new Map<number, KnownTable>();
   private current = new Map<number, KnownTable>();
 
@@ -136,8 +136,8 @@ class FoundSeries {
 
   /** Returns the state needed to append to the log. All of its series must have been found. */
   state(): LogState {
-    const series = new LocalNumbers();
-    const pairs = new LocalNumbers();
+    const series = new LocalIdMap();
+    const pairs = new LocalIdMap();
     for (const number of this.numbers) series.add(number);
     for (const number of this.pairs) pairs.add(number - 1);
     return { series, pairs };

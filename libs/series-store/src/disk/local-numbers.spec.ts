@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { LocalNumbers } from './local-numbers';
+import { LocalIdMap } from './local-numbers';
 
-describe('LocalNumbers', () => {
+describe('LocalIdMap', () => {
   it('numbers what is added, also after it was cleared', () => {
-    const numbers = new LocalNumbers();
+    const numbers = new LocalIdMap();
     const globals = [7, 0, 255, 256, 1_000_000, 4_294_967_294];
     expect(globals.map((global) => numbers.toLocal(global))).toEqual(globals.map(() => -1));
     expect(globals.map((global) => numbers.add(global))).toEqual([0, 1, 2, 3, 4, 5]);
@@ -17,7 +17,7 @@ describe('LocalNumbers', () => {
 
   it('frees the memory of removed series', () => {
     const before = process.memoryUsage().arrayBuffers;
-    const numbers = new LocalNumbers();
+    const numbers = new LocalIdMap();
     numbers.add(365_000_000);
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(20e6);
     expect(numbers.length).toBe(1);

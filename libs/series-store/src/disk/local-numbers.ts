@@ -5,7 +5,7 @@ const PAGE_BITS = 8;
 const PAGE_NUMBERS = 1 << PAGE_BITS;
 
 /** A two-way mapping between the store's IDs of series or label pairs and a file's dense IDs 0, 1, 2, …. */
-export class LocalNumbers {
+export class LocalIdMap {
   /**
    * The page for each range of 256 store IDs, or 0 if there is none. Series IDs are never reused, so a flat array would
    * keep growing for as long as the process runs.

@@ -3,7 +3,7 @@ import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import type { SampleBatch } from '../series-sink';
 import { LogReader } from './log-reader';
-import { type FilePart, readRecord, RECORD_MARKERS } from './records';
+import { type FileByteRange, readRecord, RECORD_MARKERS } from './records';
 import type { StoredParts } from './stored-parts.store';
 
 /** A position in the write-ahead log that stays valid across restarts. */
@@ -143,7 +143,7 @@ class FollowedLog {
     closeSync(this.file);
   }
 
-  private nextRecord(isFull: boolean): FilePart | null {
+  private nextRecord(isFull: boolean): FileByteRange | null {
     for (;;) {
       const record = readRecord(this.bytes, RECORD_MARKERS.log, 0);
       // A record that has only been partly read looks corrupt.

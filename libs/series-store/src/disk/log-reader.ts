@@ -4,7 +4,7 @@ import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { SampleBatch } from '../series-sink';
 import { LastValues } from './last-values';
 import { getRangeStart, getSeriesRange, REPLACES_NEWER } from './log-writer';
-import { ByteReader, type FilePart, readRecord, RECORD_MARKERS } from './records';
+import { ByteReader, type FileByteRange, readRecord, RECORD_MARKERS } from './records';
 import { SeriesTable } from './series-table';
 
 /** A partly decoded write-ahead log record: its series definitions have been read, but its samples haven't. */
@@ -131,7 +131,7 @@ interface LogContent {
    * every range because its own range is unknown.
    */
   readonly ranges: ReadonlyMap<number, readonly (LogRecord | null)[]>;
-  readonly corruptParts: readonly FilePart[];
+  readonly corruptParts: readonly FileByteRange[];
   /** When its first record was written, epoch ms; -Infinity if it has none. */
   readonly startMs: number;
 }
@@ -140,7 +140,7 @@ interface LogContent {
 export function* readLog(log: Buffer): Sliced<LogContent> {
   const reader = new LogReader();
   const ranges = new Map<number, (LogRecord | null)[]>();
-  const corruptParts: FilePart[] = [];
+  const corruptParts: FileByteRange[] = [];
   let startMs = -Infinity;
   for (
     let part = readRecord(log, RECORD_MARKERS.log, 0);

@@ -1,21 +1,21 @@
 import { ensureLength } from '../columns';
 import { OUTCOME, type SampleBatch } from '../series-sink';
 import { LastValues } from './last-values';
-import { LocalNumbers } from './local-numbers';
+import { LocalIdMap } from './local-numbers';
 import { ByteWriter, RECORD_MARKERS, writeRecord } from './records';
 import { type LabelPairs, writeSeries } from './series-table';
 
 /** The series and label pairs that a log has defined so far, which its later records refer to. */
 export interface LogState {
   /** The log's own IDs for series and pairs, which differ from those of the store. */
-  readonly series: LocalNumbers;
-  readonly pairs: LocalNumbers;
+  readonly series: LocalIdMap;
+  readonly pairs: LocalIdMap;
 }
 
 /** Returns the state of a new write-ahead log file, which hasn't defined any series or label pairs yet. */
 export const emptyLog = (): LogState => ({
-  series: new LocalNumbers(),
-  pairs: new LocalNumbers(),
+  series: new LocalIdMap(),
+  pairs: new LocalIdMap(),
 });
 
 /** The trailing byte of a record whose samples replace newer ones; see `SampleBatch.replacesNewer`. */

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { type Chunk, encodeChunk } from '../chunks/chunk-codec';
-import { LocalNumbers } from './local-numbers';
+import { LocalIdMap } from './local-numbers';
 import { readLog, readLogSeries } from './log-reader';
 import { ByteReader, ByteWriter, RECORD_MARKERS, writeRecord } from './records';
 import { type LabelPairs, SeriesTable, writeSeries } from './series-table';
@@ -60,8 +60,8 @@ class BlockEnds {
 
 /** Collects the blocks of a chunk file: each has some series, with their labels and chunks. */
 class BlockWriter {
-  private readonly series = new LocalNumbers();
-  private readonly pairs = new LocalNumbers();
+  private readonly series = new LocalIdMap();
+  private readonly pairs = new LocalIdMap();
   private readonly chunks = new ByteWriter();
   private beforeMs = 0;
 

@@ -148,7 +148,7 @@ export function writeRecord(into: ByteWriter, marker: Buffer, write: () => void)
 }
 
 /** A byte range of a data file: either one valid record with its content, or corrupt bytes (`content` is null). */
-export interface FilePart {
+export interface FileByteRange {
   readonly content: Buffer | null;
   readonly start: number;
   readonly end: number;
@@ -158,7 +158,7 @@ export interface FilePart {
  * Returns the record at `start`, or null at the end of the file. If the data there is corrupt, returns the byte range
  * up to the next valid record, with null as its content.
  */
-export function readRecord(file: Buffer, marker: Buffer, start: number): FilePart | null {
+export function readRecord(file: Buffer, marker: Buffer, start: number): FileByteRange | null {
   if (start >= file.length) return null;
   let next = start;
   let content = contentAt(file, marker, next);

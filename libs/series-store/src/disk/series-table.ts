@@ -1,5 +1,5 @@
 import { ensureLength } from '../columns';
-import type { LocalNumbers } from './local-numbers';
+import type { LocalIdMap } from './local-numbers';
 import type { ByteReader, ByteWriter } from './records';
 
 /** The labels of series, each a list of pairs of name and value. */
@@ -17,8 +17,8 @@ export interface LabelPairs {
 export function writeSeries(
   into: ByteWriter,
   labels: LabelPairs,
-  series: LocalNumbers,
-  pairs: LocalNumbers,
+  series: LocalIdMap,
+  pairs: LocalIdMap,
   first: number,
   end: number,
 ): void {
@@ -39,7 +39,7 @@ export function writeSeries(
   }
 }
 
-function writePairs(into: ByteWriter, labels: LabelPairs, pairs: LocalNumbers, known: number): void {
+function writePairs(into: ByteWriter, labels: LabelPairs, pairs: LocalIdMap, known: number): void {
   into.varint(known);
   into.varint(pairs.length - known);
   const names = new Map<string, number>();

@@ -1,13 +1,13 @@
 import { randomRuns } from '@tocsin/common/testing/random-runs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { NumberLists } from './number-lists';
+import { PackedIntLists } from './number-lists';
 
-function contentOf({ numbers, starts, lengths }: NumberLists, list: number): number[] {
+function contentOf({ numbers, starts, lengths }: PackedIntLists, list: number): number[] {
   return [...numbers.subarray(starts[list]!, starts[list]! + lengths[list]!)];
 }
 
-describe('NumberLists', () => {
+describe('PackedIntLists', () => {
   it('is like arrays', () => {
     const change = fc.record({
       list: fc.nat(20),
@@ -16,7 +16,7 @@ describe('NumberLists', () => {
     });
     fc.assert(
       fc.property(fc.array(change, { maxLength: 200 }), (changes) => {
-        const lists = new NumberLists();
+        const lists = new PackedIntLists();
         const arrays = Array.from({ length: 21 }, (): number[] => []);
         for (const { list, kind, numbers } of changes) {
           const isKept = (number: number): boolean => number % 3 !== numbers.length % 3;
@@ -41,7 +41,7 @@ describe('NumberLists', () => {
   });
 
   it('uses the room of cleared lists again', () => {
-    const lists = new NumberLists();
+    const lists = new PackedIntLists();
     const fill = (): void => {
       for (let list = 0; list < 100; list++)
         lists.pushAll(

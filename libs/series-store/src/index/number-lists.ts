@@ -4,7 +4,7 @@ import { ensureLength } from '../columns';
  * Many lists of integers packed into one typed array, which takes far less memory than an array per list. Lists are
  * identified by index. Each list's capacity is a power of two; a list that outgrows it moves, and its space is reused.
  */
-export class NumberLists {
+export class PackedIntLists {
   /** List `n` is `numbers[starts[n]]` to `numbers[starts[n] + lengths[n] - 1]`. */
   numbers = new Uint32Array(1024);
   starts = new Uint32Array(64);

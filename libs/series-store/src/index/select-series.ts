@@ -1,6 +1,6 @@
 import { compileSeriesMatcher, getLiteralValues } from '@tocsin/promql-engine/series-source';
 import type { LabelMatcher } from '@tocsin/promql/ast';
-import type { NumberLists } from './number-lists';
+import type { PackedIntLists } from './number-lists';
 import { NO_PAIR, type SeriesIndex } from './series-index';
 import { NO_ROW } from './series-rows';
 
@@ -55,7 +55,7 @@ function acceptedPairs(index: SeriesIndex, matcher: LabelMatcher): number[] {
   return pairs;
 }
 
-function countSeries(postings: NumberLists, pairs: readonly number[]): number {
+function countSeries(postings: PackedIntLists, pairs: readonly number[]): number {
   return pairs.reduce((count, pair) => count + postings.lengths[pair]!, 0);
 }
 

@@ -2,8 +2,8 @@ import type { Sliced } from '@tocsin/common/time/slices';
 import { type Labels, createLabels, sortedNames } from '@tocsin/labels/label-set';
 import { ensureLength } from '../columns';
 import { copyText, type LabelName, LabelPairs } from './label-pairs';
-import { NumberLists } from './number-lists';
-import { IdentityTable, NO_ROW, SeriesNumbers } from './series-rows';
+import { PackedIntLists } from './number-lists';
+import { IdentityTable, NO_ROW, SeriesRowMap } from './series-rows';
 
 export const NO_PAIR = -1;
 
@@ -16,11 +16,11 @@ const CLEANED_NUMBERS = 100_000;
  */
 export class SeriesIndex {
   readonly pairs = new LabelPairs();
-  readonly numbers = new SeriesNumbers();
+  readonly numbers = new SeriesRowMap();
   /** The label pair IDs of each series, indexed by row and ordered by label name. */
-  readonly labels = new NumberLists();
+  readonly labels = new PackedIntLists();
   /** The series IDs for each label pair. The IDs of removed series stay here until `clean` runs. */
-  readonly postings = new NumberLists();
+  readonly postings = new PackedIntLists();
   /** One match cache per matcher position in a selector. */
   private readonly verdicts: PairMatchCache[] = [];
   private readonly identities = new IdentityTable(this.labels);

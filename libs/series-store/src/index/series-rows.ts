@@ -1,5 +1,5 @@
 import { ensureLength } from '../columns';
-import type { NumberLists } from './number-lists';
+import type { PackedIntLists } from './number-lists';
 
 /** An open-addressing hash table from a series' label pair IDs to its row (its index in the per-series arrays). */
 export class IdentityTable {
@@ -10,7 +10,7 @@ export class IdentityTable {
   private hashes = new Uint32Array(1024);
 
   /** `labels` holds the label pair IDs of each series, indexed by row. */
-  constructor(private readonly labels: NumberLists) {}
+  constructor(private readonly labels: PackedIntLists) {}
 
   get bytes(): number {
     return 4 * (this.places.length + this.hashes.length);
@@ -92,7 +92,7 @@ interface Page {
 export const NO_ROW = -1;
 
 /** Maps series IDs to data rows. Rows are reused, but IDs never are. */
-export class SeriesNumbers {
+export class SeriesRowMap {
   /** The ID of the next new series. */
   next = 0;
   /** Pages without series are removed. */

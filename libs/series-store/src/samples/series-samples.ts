@@ -1,7 +1,7 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { type Chunk, decodeChunk } from '../chunks/chunk-codec';
-import { ChunkLog, type ChunkPlace, NO_CHUNK } from '../chunks/chunk-log';
+import { ChunkLog, type ChunkAddress, NO_CHUNK } from '../chunks/chunk-log';
 import { ensureLength } from '../columns';
 import { HEAD_SAMPLES, Heads } from './heads';
 
@@ -206,7 +206,7 @@ export class SeriesSamples {
    * Returns the time to rewrite a series from if its samples change from `timeMs` on, and the last chunk to keep. It
    * rewrites as little as possible, because the memory of replaced chunks is only freed much later.
    */
-  private unchangedBefore(row: number, timeMs: number): { readonly firstMs: number; readonly previous: ChunkPlace } {
+  private unchangedBefore(row: number, timeMs: number): { readonly firstMs: number; readonly previous: ChunkAddress } {
     const lastChunk = this.lastChunks[row]!;
     const startMs = this.heads.startMs(row);
     if (this.heads.length(row) > 0 && timeMs >= startMs) return { firstMs: startMs, previous: lastChunk };

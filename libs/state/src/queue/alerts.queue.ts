@@ -1,4 +1,4 @@
-import { wasSetAhead } from '@tocsin/common/time/set-back';
+import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import { RESOLUTION_REASONS } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { swapNoDataNames } from '@tocsin/labels/stored-annotations';
@@ -120,5 +120,5 @@ export function mergeAlertsMessages(waiting: AlertsMessage, added: AlertsMessage
  * is in the future, because it was then recorded before the clock was set back.
  */
 export function isLaterEvaluation(evaluatedAtMs: number, otherMs: number, nowMs: number): boolean {
-  return evaluatedAtMs > otherMs && !wasSetAhead(evaluatedAtMs, Math.max(nowMs, otherMs));
+  return evaluatedAtMs > otherMs && !isImplausiblyInFuture(evaluatedAtMs, Math.max(nowMs, otherMs));
 }

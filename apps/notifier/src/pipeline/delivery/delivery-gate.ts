@@ -1,5 +1,5 @@
 import { getOrAdd } from '@tocsin/common/collections';
-import { hasPassed, wasSetAhead } from '@tocsin/common/time/set-back';
+import { hasPassed, isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import { getNextTokenMs, refill, type TokenBucket, countWholeTokens } from '@tocsin/common/time/token-bucket';
 import type { PartitionCapacity } from '@tocsin/state/due-queue/due-queue';
 import {
@@ -172,7 +172,7 @@ export class DeliveryGate {
   /** Moves the stored times back if the clock was set back, so that waits don't get longer. */
   private shiftWaits(nowMs: number): void {
     const backMs = this.latestMs - nowMs;
-    const isSetBack = wasSetAhead(this.latestMs, nowMs);
+    const isSetBack = isImplausiblyInFuture(this.latestMs, nowMs);
     this.latestMs = nowMs;
     if (!isSetBack) return;
     this.waitUntilMs -= backMs;

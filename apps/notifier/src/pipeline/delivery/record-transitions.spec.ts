@@ -9,7 +9,7 @@ import {
 import {
   applyDelivery,
   applyFailure,
-  findAlertsToSettle,
+  findAlertsLeavingGroup,
   getBackoffMs,
   getDeliveryDueMs,
   decideDeliveryStep,
@@ -336,13 +336,13 @@ describe('getBackoffMs', () => {
   );
 });
 
-describe('findAlertsToSettle', () => {
+describe('findAlertsLeavingGroup', () => {
   it('returns the resolved alerts, and whether the group has no others', () => {
-    expect(findAlertsToSettle(pendingOf(1, notifiedAlert('a', 9)))).toMatchObject({
+    expect(findAlertsLeavingGroup(pendingOf(1, notifiedAlert('a', 9)))).toMatchObject({
       alerts: [{ fingerprint: 'a', version: 5 }],
       isGroupEmpty: true,
     });
-    expect(findAlertsToSettle(pendingOf(1, notifiedAlert('a', 9), notifiedAlert('b')))).toMatchObject({
+    expect(findAlertsLeavingGroup(pendingOf(1, notifiedAlert('a', 9), notifiedAlert('b')))).toMatchObject({
       alerts: [{ fingerprint: 'a' }],
       isGroupEmpty: false,
     });
@@ -350,14 +350,14 @@ describe('findAlertsToSettle', () => {
 
   it('leaves out alerts that are only sent as resolved, and includes suppressed resolved ones', () => {
     const suppressed = { ...notifiedAlert('a', 9), muted: true as const };
-    expect(findAlertsToSettle(pendingOf(2, suppressed))).toEqual({ alerts: [], isGroupEmpty: false });
+    expect(findAlertsLeavingGroup(pendingOf(2, suppressed))).toEqual({ alerts: [], isGroupEmpty: false });
     const withheld = { firing: false, ended: [{ fingerprint: 'n', version: 1, endsAtMs: 9 }] };
-    expect(findAlertsToSettle({ ...pendingOf(2, notifiedAlert('b', 9)), withheld })).toMatchObject({
+    expect(findAlertsLeavingGroup({ ...pendingOf(2, notifiedAlert('b', 9)), withheld })).toMatchObject({
       alerts: [{ fingerprint: 'b' }, { fingerprint: 'n' }],
       isGroupEmpty: true,
     });
     expect(
-      findAlertsToSettle({ ...pendingOf(2, notifiedAlert('b', 9)), withheld: { ...withheld, firing: true } }),
+      findAlertsLeavingGroup({ ...pendingOf(2, notifiedAlert('b', 9)), withheld: { ...withheld, firing: true } }),
     ).toMatchObject({
       isGroupEmpty: false,
     });

@@ -13,7 +13,7 @@ import {
 } from '../../notifications/notification-record';
 import { type ActiveConfig, listGroupIntegrations } from '../active-config';
 import { MicroBatch } from './micro-batch';
-import { findAlertsToSettle } from './record-transitions';
+import { findAlertsLeavingGroup } from './record-transitions';
 
 const MAX_BATCH = 128;
 
@@ -47,7 +47,7 @@ export class SettleDeliveredService {
 
   /** Removes the notification's resolved alerts from the group if possible. Call it after recording the delivery. */
   async settle(groupId: string, delivered: PendingNotification, nowMs: number): Promise<void> {
-    const { alerts, isGroupEmpty } = findAlertsToSettle(delivered);
+    const { alerts, isGroupEmpty } = findAlertsLeavingGroup(delivered);
     if (alerts.length === 0) return;
     const records = await this.loads.add(groupId);
     if (this.isAnyStillDue(records, delivered, alerts, nowMs)) return;

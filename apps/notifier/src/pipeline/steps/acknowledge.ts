@@ -6,8 +6,8 @@ import type {
   PendingNotification,
 } from '../../notifications/notification-record';
 import { summarizeAcknowledgements } from '../../on-call/acknowledgement';
-import { canAcknowledgeSome } from '../../receivers/integration-kinds';
-import { type NotificationDraft, forEachDraft, type SortedMembers } from './flush';
+import { supportsPartialAcknowledgement } from '../../receivers/integration-kinds';
+import { type NotificationDraft, forEachDraft, type AlertsByState } from './flush';
 import { filterAddedAlerts, filterOpenAlerts } from './notify-of-changes';
 
 /** The flush step that sends one update when an alert is acknowledged, and one when it is unacknowledged. */
@@ -18,7 +18,7 @@ export const notifyOfAcknowledgements = forEachDraft((draft, { members }) => {
   const unreported = findUnreportedAcknowledgements(kind, record.lastNotified, members);
   // Unacknowledging a PagerDuty incident would page immediately. So if PagerDuty is a target of an escalation policy,
   // Tocsin waits until its step runs.
-  const outdated = isOwn || canAcknowledgeSome(kind) ? findOutdatedAcknowledgements(record, members) : [];
+  const outdated = isOwn || supportsPartialAcknowledgement(kind) ? findOutdatedAcknowledgements(record, members) : [];
   const verdict = decideAcknowledgement(draft.verdict, record.lastNotified, {
     hasUnreported: unreported.length > 0,
     isOutdated: outdated.length > 0,
@@ -53,9 +53,9 @@ export function decideAcknowledgement<Verdict extends NotifyVerdict>(
 function findUnreportedAcknowledgements(
   kind: string,
   lastNotified: DeliveredNotification | null,
-  { acknowledged, unacknowledged }: SortedMembers,
+  { acknowledged, unacknowledged }: AlertsByState,
 ): readonly StoredAlert[] {
-  if (acknowledged.size === 0 || (unacknowledged.length > 0 && !canAcknowledgeSome(kind))) return [];
+  if (acknowledged.size === 0 || (unacknowledged.length > 0 && !supportsPartialAcknowledgement(kind))) return [];
   const known = lastNotified?.acknowledged ?? {};
   const firing = [...acknowledged.keys()];
   const added = new Set(filterAddedAlerts(lastNotified, firing));
@@ -65,7 +65,7 @@ function findUnreportedAcknowledgements(
 /** Returns the unacknowledged alerts that the receiver may still show as acknowledged. */
 export function findOutdatedAcknowledgements(
   { lastNotified, pending }: NotificationRecord,
-  { unacknowledged }: Pick<SortedMembers, 'unacknowledged'>,
+  { unacknowledged }: Pick<AlertsByState, 'unacknowledged'>,
 ): readonly StoredAlert[] {
   if (lastNotified?.acknowledged === undefined && pending?.acknowledged === undefined) return [];
   // Include the pending notification, because it may be arriving at the receiver right now. The delivery checks again
@@ -85,13 +85,13 @@ export function listReportedAcknowledgements(
   }: Pick<NotificationDraft, 'integration' | 'record'>,
   firing: readonly StoredAlert[],
   outdated: readonly StoredAlert[],
-  { acknowledged, unacknowledged }: SortedMembers,
+  { acknowledged, unacknowledged }: AlertsByState,
 ): PendingNotification['acknowledged'] {
   if (ignoresAcknowledgements) return undefined;
   // Some receivers have a single incident for the whole group. Only an acknowledgement update acknowledges that
   // incident, and it then stays acknowledged as long as no unacknowledged alert is firing.
   const staysAcknowledged = unacknowledged.length === 0 && lastNotified?.acknowledged !== undefined;
-  const taken = (canAcknowledgeSome(kind) || staysAcknowledged ? firing : []).flatMap((alert) => {
+  const taken = (supportsPartialAcknowledgement(kind) || staysAcknowledged ? firing : []).flatMap((alert) => {
     const atMs = acknowledged.get(alert)?.atMs;
     return atMs === undefined ? [] : [[alert.fingerprint, atMs] as const];
   });
@@ -106,7 +106,7 @@ export function listReportedAcknowledgements(
 function toAcknowledgementDraft(
   draft: NotificationDraft,
   unreported: readonly StoredAlert[],
-  members: SortedMembers,
+  members: AlertsByState,
 ): NotificationDraft {
   const { acknowledged, unacknowledged, notified } = members;
   const acknowledgement = summarizeAcknowledgements(unreported.flatMap((alert) => acknowledged.get(alert) ?? []));

@@ -1,4 +1,4 @@
-import { wasSetAhead } from '@tocsin/common/time/set-back';
+import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import { labelHash } from '@tocsin/labels/label-hash';
 import {
   type DeliveredNotification,
@@ -62,7 +62,7 @@ export function isRepeatDue(
 ): boolean {
   if (lastNotified === null) return false;
   const { atMs } = lastNotified;
-  return atMs < nowMs - repeatIntervalMs || wasSetAhead(atMs, nowMs, repeatIntervalMs);
+  return atMs < nowMs - repeatIntervalMs || isImplausiblyInFuture(atMs, nowMs, repeatIntervalMs);
 }
 
 /**

@@ -60,7 +60,7 @@ export function getSendableMs(context: Context, name: string, pagedMs: number): 
  * Returns whether the page created at `pagedMs` still has to be sent to a contact method: it has neither been delivered
  * nor failed.
  */
-export function isPageOwed(record: NotificationRecord, pagedMs: number, nowMs: number): boolean {
+export function isPageUndelivered(record: NotificationRecord, pagedMs: number, nowMs: number): boolean {
   return !hasAccepted(record, pagedMs, nowMs) && !hasFailed(record, pagedMs);
 }
 
@@ -118,7 +118,7 @@ export function getAcknowledgementEndMs(
  * No one is notified when a suppressed alert resolves. Removing the alert makes it count as new when it fires again, so
  * that the person is paged. It stays in `open`, so that a resolved notification can still be sent.
  */
-export function withoutSuppressedEnds(
+export function dropAlertsResolvedWhileSuppressed(
   record: NotificationRecord,
   { integration, suppressed }: NotificationDraft,
 ): NotificationRecord {

@@ -21,7 +21,7 @@ const CONFIRMATION_WAIT_MS = 120_000;
  * longest `for` with which the alert could have fired again: the time from its end to this notifier's start. The
  * extension is dropped if the sender reports the alert as resolved again.
  */
-export function isUnconfirmedEnd(alert: StoredAlert, startedAtMs: number, nowMs: number): boolean {
+export function isResolvedOnlyInBackup(alert: StoredAlert, startedAtMs: number, nowMs: number): boolean {
   if (alert.snapshotAtMs === undefined || !isResolved(alert, nowMs)) return false;
   const isRepeated = alert.updatedAtMs >= startedAtMs;
   const pendingMs = isRepeated ? 0 : Math.max(startedAtMs - alert.endsAtMs, 0);
@@ -33,7 +33,7 @@ export function isUnconfirmedEnd(alert: StoredAlert, startedAtMs: number, nowMs:
  * `firing` lists, so that those alerts are sent as new. After the backup, the receiver may have been told that they had
  * resolved.
  */
-export function withoutReturnedAlerts(
+export function dropAlertsRefiredSinceBackup(
   records: RecordsByIntegration,
   members: readonly StoredAlert[],
 ): RecordsByIntegration {

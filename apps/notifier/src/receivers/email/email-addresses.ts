@@ -14,7 +14,7 @@ export type ParsedAddresses =
  * As in mail programs, addresses can be separated by `;`, and names can have commas.
  */
 export function parseAddresses(text: string): ParsedAddresses {
-  const exact = parseExactly(text);
+  const exact = parseStrictAddressList(text);
   if (exact.ok) return exact;
   const tokens = tokenize(text);
   const tolerant = tokens === null ? exact : parseTokens(withQuotedNames(tokens));
@@ -22,7 +22,7 @@ export function parseAddresses(text: string): ParsedAddresses {
 }
 
 /** Parses an RFC 5322 `address-list` strictly. Ignores empty list elements, like Go's `mail.ParseAddressList`. */
-export function parseExactly(text: string): ParsedAddresses {
+export function parseStrictAddressList(text: string): ParsedAddresses {
   const tokens = tokenize(text);
   if (tokens === null) return { ok: false, error: `mail: invalid address list: ${JSON.stringify(text)}` };
   return parseTokens(tokens);

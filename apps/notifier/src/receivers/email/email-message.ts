@@ -7,7 +7,7 @@ import {
 } from '@tocsin/go/encoding/mime-encoding';
 import type { NotificationFacts } from '../templates/notification-facts';
 import type { Rendering } from '../templates/rendering';
-import { type ParsedAddresses, parseAddresses, parseExactly } from './email-addresses';
+import { type ParsedAddresses, parseAddresses, parseStrictAddressList } from './email-addresses';
 import type { EmailConfig } from './email.schema';
 
 /** A rendered email and its SMTP envelope. */
@@ -166,7 +166,7 @@ function threadRoot({ threading, headers }: EmailConfig, facts: NotificationFact
 }
 
 function headerLine(name: string, value: string): string {
-  const needsEncoding = !isPlainHeaderValue(value) || !parseExactly(value).ok;
+  const needsEncoding = !isPlainHeaderValue(value) || !parseStrictAddressList(value).ok;
   const addresses = ADDRESS_HEADERS.has(name) && needsEncoding ? parseAddresses(value) : null;
   if (!addresses?.ok) return `${name}: ${encodeHeader(value)}`;
   // Only the display names are encoded, so that the addresses stay readable.

@@ -1,7 +1,7 @@
 import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import { isNotifiedAsUnknown } from '../../notifications/notification-record';
-import { errorMembers, RETRY_429 } from '../sending/http-outcome';
+import { joinErrorProperties, RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
 import { loadSetting } from '../sending/secret-file.loader';
 import type { HttpAttempt } from '../sending/sender';
@@ -21,7 +21,7 @@ export async function send(config: IncidentioConfig, attempt: HttpAttempt): Prom
   const message = attempt.render((rendering) => buildIncidentioMessage(config, rendering, truncated), shown);
   return sendJson(attempt, url, message, {
     retryCodes: RETRY_429,
-    describeError: ({ body }) => errorMembers(body, ['message', 'error'], ', '),
+    describeError: ({ body }) => joinErrorProperties(body, ['message', 'error'], ', '),
     ...(token !== '' && { headers: { authorization: `Bearer ${token}` }, secrets: [token] }),
   });
 }

@@ -3,7 +3,7 @@ import { omitEmpty } from '@tocsin/go/encoding/json';
 import { joinUrl } from '@tocsin/go/net/url';
 import { quote } from '@tocsin/go/text/quote';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { parseJsonObject, stringMember } from '../sending/http-outcome';
+import { parseJsonObject, getStringProperty } from '../sending/http-outcome';
 import { withTrailingSlash } from '../settings/url.schema';
 import { buildFallbackMessage, buildSubject } from '../templates/fallback-message';
 import { type FieldRules, oneLine, plainField, truncateRunes, wikiText } from '../templates/field-rules';
@@ -178,8 +178,8 @@ export function parseFoundIssue(body: string): FoundIssue | null | undefined {
   if (first === undefined) return null;
   const issue = toRecord(first);
   const status = toRecord(toRecord(issue['fields'])['status']);
-  const category = stringMember(toRecord(status['statusCategory']), 'key');
-  const key = stringMember(issue, 'key');
+  const category = getStringProperty(toRecord(status['statusCategory']), 'key');
+  const key = getStringProperty(issue, 'key');
   return { key, isDone: key === '' || Object.keys(status).length === 0 ? null : category === 'done' };
 }
 
@@ -200,8 +200,8 @@ export function nextTransition(config: JiraConfig, { isDone }: FoundIssue, isFir
 export function findTransitionId(body: string, name: string): string | undefined {
   const transitions = parseJsonObject(body)?.['transitions'];
   if (!Array.isArray(transitions)) return undefined;
-  const found = transitions.map(toRecord).find((transition) => stringMember(transition, 'name') === name);
-  return found && stringMember(found, 'id');
+  const found = transitions.map(toRecord).find((transition) => getStringProperty(transition, 'name') === name);
+  return found && getStringProperty(found, 'id');
 }
 
 function toRecord(value: unknown): Readonly<Record<string, unknown>> {

@@ -2,7 +2,7 @@ import { encodeJson, omitEmpty } from '@tocsin/go/encoding/json';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import type { ActionUrls } from '../../notifications/integration';
-import { parseJsonObject, findErrorInBody, RETRY_429, stringMember } from '../sending/http-outcome';
+import { parseJsonObject, findErrorInBody, RETRY_429, getStringProperty } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
 import { DELIVERED, type HttpAttempt, retryable } from '../sending/sender';
 import {
@@ -25,7 +25,7 @@ export async function send(config: NtfyConfig, attempt: HttpAttempt): Promise<De
     // Retry every 429 response, because older versions of ntfy don't send a `Retry-After` header.
     retryCodes: RETRY_429,
     secrets: [topic, ...actions.flatMap(({ headers = {} }) => Object.values(headers))],
-    describeError: ({ body }) => stringMember(parseJsonObject(body) ?? {}, 'error'),
+    describeError: ({ body }) => getStringProperty(parseJsonObject(body) ?? {}, 'error'),
     successOutcome,
   });
 }

@@ -1,6 +1,6 @@
 import { encodeJson, omitEmpty } from '@tocsin/go/encoding/json';
 import type { DeliveryOutcome } from '../../notifications/delivery';
-import { type DescribeError, errorMembers, RETRY_429 } from '../sending/http-outcome';
+import { type DescribeError, joinErrorProperties, RETRY_429 } from '../sending/http-outcome';
 import { sendInOrder, sendJson } from '../sending/http.sender';
 import { loadSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected } from '../sending/sender';
@@ -29,7 +29,7 @@ export async function send(config: PagerdutyConfig, attempt: HttpAttempt, v1Url 
     return { key, events: makeEvents(config, key, rendering) };
   });
   if (key === '') return rejected(`${what} cannot be empty`);
-  const describeError: DescribeError = ({ body }) => errorMembers(body, ['message'], ',');
+  const describeError: DescribeError = ({ body }) => joinErrorProperties(body, ['message'], ',');
   const options = { secrets: [key], retryCodes, describeError };
   const outcome = await sendInOrder(events, (event) => sendJson(attempt, isV1 ? v1Url : config.url, event, options));
   // A retryable 403 can only come from the Events API v1, where it means rate limiting.

@@ -10,7 +10,7 @@ export const DEFAULT_PRIORITY = '{{ if eq .Status "firing" }}2{{ else }}0{{ end 
  * Returns the Pushover API path that cancels the repeating emergency alarm started by an earlier notification. Returns
  * '' if no alarm is repeating.
  */
-export function getStopPath(lastNotified: DeliveredNotification | null | undefined): string {
+export function getCancelEmergencyPath(lastNotified: DeliveredNotification | null | undefined): string {
   return String(lastNotified?.receiverData?.['stopPath'] ?? '');
 }
 
@@ -18,7 +18,7 @@ export function getStopPath(lastNotified: DeliveredNotification | null | undefin
 export const pushover = integrationSettings({
   name: 'pushover',
   sendResolved: true,
-  isRinging: (lastNotified) => getStopPath(lastNotified) !== '',
+  isRinging: (lastNotified) => getCancelEmergencyPath(lastNotified) !== '',
   fields: {
     httpConfig: httpConfigField,
     userKey: secretText('user_key'),

@@ -6,7 +6,7 @@ import {
   parseJsonObject,
   findErrorInBody,
   stringList,
-  stringMember,
+  getStringProperty,
 } from './http-outcome';
 
 const nowMs = Date.UTC(2026, 0, 1);
@@ -132,9 +132,9 @@ describe('parseJsonObject', () => {
 
 const object = { text: 'a', number: 1, list: ['a', 1, 'b'] };
 
-describe('stringMember', () => {
+describe('getStringProperty', () => {
   it('returns a string, or an empty one for anything else', () => {
-    expect(['text', 'number', 'other'].map((name) => stringMember(object, name))).toEqual(['a', '', '']);
+    expect(['text', 'number', 'other'].map((name) => getStringProperty(object, name))).toEqual(['a', '', '']);
   });
 });
 

@@ -91,7 +91,7 @@ export function parseJsonObject(text: string): JsonObject | null {
 }
 
 /** Returns the named property of a JSON object if it is a string, and '' otherwise. */
-export function stringMember(object: JsonObject, name: string): string {
+export function getStringProperty(object: JsonObject, name: string): string {
   const value = object[name];
   return typeof value === 'string' ? value : '';
 }
@@ -100,9 +100,9 @@ export function stringMember(object: JsonObject, name: string): string {
  * Builds an error message from a JSON response body, by joining the properties in `names` and the `errors` list.
  * Returns '' if the body has none of these properties.
  */
-export function errorMembers(body: string, names: readonly string[], listSeparator: string): string {
+export function joinErrorProperties(body: string, names: readonly string[], listSeparator: string): string {
   const json = parseJsonObject(body) ?? {};
-  const parts = [...names.map((name) => stringMember(json, name)), stringList(json, 'errors').join(listSeparator)];
+  const parts = [...names.map((name) => getStringProperty(json, name)), stringList(json, 'errors').join(listSeparator)];
   return parts.filter((part) => part !== '').join(': ');
 }
 
@@ -157,6 +157,8 @@ function isSet(error: unknown): boolean {
 
 function errorText(json: JsonObject): string {
   const inner = isRecord(json['error']) ? json['error'] : {};
-  const texts = ['error', 'message', 'msg', 'errmsg', 'description'].map((name) => stringMember(json, name));
-  return [stringMember(inner, 'message'), ...texts, ...stringList(json, 'errors')].find((text) => text !== '') ?? '';
+  const texts = ['error', 'message', 'msg', 'errmsg', 'description'].map((name) => getStringProperty(json, name));
+  return (
+    [getStringProperty(inner, 'message'), ...texts, ...stringList(json, 'errors')].find((text) => text !== '') ?? ''
+  );
 }

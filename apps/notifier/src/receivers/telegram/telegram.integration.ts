@@ -9,7 +9,7 @@ import {
   parseJsonObject,
   findErrorInBody,
   RETRY_ALL,
-  stringMember,
+  getStringProperty,
 } from '../sending/http-outcome';
 import { JSON_HEADERS } from '../sending/http.sender';
 import { loadSetting } from '../sending/secret-file.loader';
@@ -39,7 +39,7 @@ export async function send(config: TelegramConfig, attempt: HttpAttempt): Promis
   const result = await post(message);
   const rejectedMarkup = message.has('parse_mode') ? markupError(result) : null;
   const last = rejectedMarkup === null ? result : await post(messageAfter(rejectedMarkup));
-  const outcome = telegramOutcome(last, attempt.nowMs());
+  const outcome = classifyTelegramResponse(last, attempt.nowMs());
   if (outcome.kind !== 'delivered' || last.kind !== 'response') return outcome;
   // Store the message ID, so that an acknowledgement can reply to it. Even a truncated response contains the ID.
   const [, id] = /"message_id":\s*(\d+)/.exec(last.body) ?? [];
@@ -135,7 +135,7 @@ export function parseChatId(text: string): string | null {
 }
 
 /** Classifies a response from Telegram. Every error status is retried, and a 2xx response must contain `"ok": true`. */
-export function telegramOutcome(result: HttpResult, nowMs: number): DeliveryOutcome {
+export function classifyTelegramResponse(result: HttpResult, nowMs: number): DeliveryOutcome {
   const describeError = (): string => readDescription(result);
   const outcome = toDeliveryOutcome(result, nowMs, RETRY_ALL, describeError);
   if (result.kind === 'error' || outcome.kind !== 'delivered') return outcome;
@@ -152,5 +152,5 @@ export function markupError(result: HttpResult): string | null {
 }
 
 function readDescription(result: HttpResult): string {
-  return result.kind === 'response' ? stringMember(parseJsonObject(result.body) ?? {}, 'description') : '';
+  return result.kind === 'response' ? getStringProperty(parseJsonObject(result.body) ?? {}, 'description') : '';
 }

@@ -114,7 +114,7 @@ function textMethod(textOf: (data: TemplateData) => string | undefined) {
 }
 
 /** Wraps template data as the Go value that templates see as `.`. */
-export function dataValue(data: TemplateData): Value {
+export function toGoTemplateValue(data: TemplateData): Value {
   return new GoStruct(data.facts ? DATA_POINTER : DATA, data);
 }
 

@@ -15,7 +15,7 @@ import { instantFromMs } from '@tocsin/go/time/instant';
 import { LOCAL } from '@tocsin/go/time/zone';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { DEFAULT_TEMPLATES } from './default-templates';
-import { dataValue, toTemplateData, type TemplateData } from './go-template-data';
+import { toGoTemplateValue, toTemplateData, type TemplateData } from './go-template-data';
 import { NotificationFacts } from './notification-facts';
 import type { Rendered, RouteLabelLookup, TemplateLibrary, TemplateRun, Templates } from './templates';
 
@@ -53,7 +53,7 @@ export class GoTemplates implements Templates {
   }
 
   of(facts: NotificationFacts, routeLabel: RouteLabelLookup = labelsIn(facts.notification.routeLabels)): TemplateRun {
-    const data = dataValue(toTemplateData(facts));
+    const data = toGoTemplateValue(toTemplateData(facts));
     return {
       text: (source) => this.render(this.text.get(source), data, routeLabel),
       html: (source) => this.render(this.html.get(source), data, routeLabel),
@@ -62,7 +62,7 @@ export class GoTemplates implements Templates {
 
   once(input: NotificationFacts | TemplateData): TemplateRun {
     const fields = input instanceof NotificationFacts ? toTemplateData(input) : input;
-    const data = dataValue(fields);
+    const data = toGoTemplateValue(fields);
     const routeLabel = labelsIn(fields.routeLabels);
     return {
       text: (source) => this.render(this.text.set.compile(source), data, routeLabel, new Budget(UNTRUSTED)),

@@ -11,7 +11,7 @@ import type { Rendered, TemplateForm, TemplateRun, Templates } from './templates
  * the subject, body, or details of the fallback message, the `color` of a chat message, or its `tone` (mentions,
  * emojis, sounds, and priorities). Addresses, names, and links have no role and are never replaced.
  */
-export type FallbackPart = keyof FallbackMessage | 'color' | 'tone';
+export type MessageFieldRole = keyof FallbackMessage | 'color' | 'tone';
 
 const BLUE = '#439fe0';
 const GREY = '#808080';
@@ -76,18 +76,18 @@ export class Rendering {
    * Renders a text template. `part` is the setting's role, such as `subject`; if there is built-in text for that role,
    * it is returned instead. While a fallback message is being built, a failing template gives '' instead of throwing.
    */
-  text(source: string, part?: FallbackPart): string {
+  text(source: string, part?: MessageFieldRole): string {
     return this.builtIn(part) ?? this.optional(source, 'text');
   }
 
   /** As `text`, with values escaped for HTML. */
-  html(source: string, part?: FallbackPart): string {
+  html(source: string, part?: MessageFieldRole): string {
     const builtIn = this.builtIn(part);
     return builtIn === undefined ? this.optional(source, 'html') : escapeHtml(builtIn);
   }
 
   /** Returns the built-in value that replaces a setting with this role, or undefined if its template applies. */
-  builtIn(part: FallbackPart | undefined): string | undefined {
+  builtIn(part: MessageFieldRole | undefined): string | undefined {
     const { facts } = this;
     if (part === 'tone') return facts.hasConfiguredTone ? undefined : '';
     if (part === 'color') return facts.isFullyAcknowledged ? BLUE : facts.state === 'unknown' ? GREY : undefined;

@@ -4,7 +4,7 @@ import { joinUrl } from '@tocsin/go/net/url';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
 import type { DeliveryOutcome } from '../../notifications/delivery';
-import { toDeliveryOutcome, parseJsonObject, RETRY_ALL, stringMember } from '../sending/http-outcome';
+import { toDeliveryOutcome, parseJsonObject, RETRY_ALL, getStringProperty } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
 import { loadSetting } from '../sending/secret-file.loader';
 import { DELIVERED, type HttpAttempt, NotSent, rejected, retryable } from '../sending/sender';
@@ -62,11 +62,11 @@ async function requestToken(config: WechatConfig, attempt: HttpAttempt, { secret
   const outcome = toDeliveryOutcome(result, attempt.nowMs(), RETRY_ALL);
   if (outcome.kind !== 'delivered') throw new NotSent({ ...outcome, message: redact(outcome.message, [secret]) });
   const json = result.kind === 'response' ? parseJsonObject(result.body) : null;
-  const token = stringMember(json ?? {}, 'access_token');
+  const token = getStringProperty(json ?? {}, 'access_token');
   if (token !== '') return token;
   if (json === null || BUSY.has(json['errcode'])) throw new NotSent(retryable('no token in the response from WeChat'));
   // The HTTP client does not redact successful responses.
-  const message = redact(`invalid APISecret for CorpID: ${corpId}: ${stringMember(json, 'errmsg')}`, [secret]);
+  const message = redact(`invalid APISecret for CorpID: ${corpId}: ${getStringProperty(json, 'errmsg')}`, [secret]);
   throw new NotSent(rejected(message));
 }
 
@@ -105,6 +105,6 @@ function messageOutcome({ body }: HttpResponse, onTokenExpired: () => void): Del
   const isTokenExpired = typeof code === 'number' && EXPIRED_TOKEN.has(code);
   if (isTokenExpired) onTokenExpired();
   const kind = isTokenExpired || BUSY.has(code) ? 'retryable' : 'rejected';
-  const message = json === null ? `no JSON in the response from WeChat: ${body}` : stringMember(json, 'errmsg');
+  const message = json === null ? `no JSON in the response from WeChat: ${body}` : getStringProperty(json, 'errmsg');
   return { kind, reason: 'other', message: message || `error response from WeChat: ${String(code)}` };
 }

@@ -12,13 +12,13 @@ import type { Sorting } from './alerts-view';
 import { groupIntoSections, listRows, type Row, type Section } from './sections';
 
 /** The props that the list view and the column view both pass to their rows. */
-export interface ListParts extends RowActions {
+export interface AlertListSharedProps extends RowActions {
   readonly texts: RowTexts;
   /** The fingerprint of the alert that is open in the panel, or ''. */
   readonly openAlert: string;
 }
 
-interface Props extends ListParts {
+interface Props extends AlertListSharedProps {
   readonly label: string;
   readonly rows: readonly Row[];
   /** Whether `j`, `k`, `Home` and `End` move in this list. */
@@ -122,7 +122,7 @@ export function focusAlert(fingerprint: string): void {
   document.querySelector<HTMLElement>(`[data-alert="${CSS.escape(fingerprint)}"] [data-main]`)?.focus();
 }
 
-interface AlertColumnsProps extends ListParts {
+interface AlertColumnsProps extends AlertListSharedProps {
   readonly label: string;
   readonly alerts: readonly Alert[];
   readonly groups: ReadonlyMap<string, Group>;

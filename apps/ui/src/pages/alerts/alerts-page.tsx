@@ -10,7 +10,7 @@ import { PageTitle } from '../../components/page-layout';
 import { EmptyState, LoadError, Loading } from '../../components/states';
 import { plural } from '../../components/texts';
 import { FilterBar } from '../../filter/filter-bar';
-import { withTerms } from '../../filter/filter-params';
+import { withFilterParams } from '../../filter/filter-params';
 import { createEqualityTerm, isOnLabel, isOnReceiver, type FilterTerm, formatTerm } from '../../filter/term';
 import { HistoryList } from '../../history/history-list';
 import { commonLabels } from '../../live/alert-properties';
@@ -22,7 +22,7 @@ import {
   proposeSilenceForGroup,
   type SilenceProposal,
 } from '../../silencing/silence-proposal';
-import { AlertColumns, AlertList, focusAlert, getFocusedRow, type ListParts } from './alert-list';
+import { AlertColumns, AlertList, focusAlert, getFocusedRow, type AlertListSharedProps } from './alert-list';
 import { AlertPanel, scrollToNotifications } from './alert-panel';
 import classes from './alerts-page.module.css';
 import { type AlertsView, parseView } from './alerts-view';
@@ -65,7 +65,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   const rows = useMemo(() => listRows(sections, sorting, headers), [sections, sorting, headers]);
 
   const setParams = (next: Params): void => navigate(['alerts'], next, { replace: true });
-  const setTerms = (next: readonly FilterTerm[]): void => setParams(withTerms(params, next));
+  const setTerms = (next: readonly FilterTerm[]): void => setParams(withFilterParams(params, next));
   const setOpenAlert = (fingerprint: string, why = ''): void => {
     const next = withParams(params, { alert: fingerprint, why });
     // Add a history entry so that Back closes the panel, which fills the screen on phones.
@@ -82,7 +82,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
     const isNew = terms.every((other) => formatTerm(other) !== formatTerm(term));
     // On phones, close the panel too. Otherwise it would hide the filtered list, and the tap would seem to do nothing.
     const rest = isSmall ? withParams(params, { alert: '', why: '' }) : params;
-    setParams(withTerms(rest, isNew ? [...terms, term] : terms));
+    setParams(withFilterParams(rest, isNew ? [...terms, term] : terms));
   };
   const silenceAlert = ({ labels }: Alert): void => setSilencing(proposeSilenceForAlert(labels));
   const silenceGroup = ({ labels, alerts: members }: Section): void =>
@@ -111,7 +111,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
     Escape: closePanel,
   });
 
-  const list: ListParts = {
+  const list: AlertListSharedProps = {
     texts: found.texts,
     openAlert,
     onSilence: useCallbackRef(({ section, alert }) => (alert ? silenceAlert(alert) : silenceGroup(section))),

@@ -5,7 +5,7 @@ import { readStored, writeStored } from '../../browser/local-storage.client';
 import { CloseIcon } from '../../components/icons';
 import { LabelList } from '../../components/label-list';
 import { type Facet, listSelectedValues, withValueToggled } from '../../filter/facets';
-import { withTerms } from '../../filter/filter-params';
+import { withFilterParams } from '../../filter/filter-params';
 import { createEqualityTerm, type FilterTerm } from '../../filter/term';
 import { getLabel } from '../../live/alert-properties';
 import { type AlertsView, sortings } from './alerts-view';
@@ -28,7 +28,11 @@ export function CriticalCount({ found: { critical } }: Pick<Props, 'found'>) {
     [],
   );
   return (
-    <a className={classes.critical} data-severity="critical" href={formatAddress(['alerts'], withTerms([], terms))}>
+    <a
+      className={classes.critical}
+      data-severity="critical"
+      href={formatAddress(['alerts'], withFilterParams([], terms))}
+    >
       {critical.length} critical
     </a>
   );
@@ -39,7 +43,7 @@ export function Counts({ params, view, found }: Omit<Props, 'onChange'>) {
   const { active, inactive, total, texts } = found;
   const others = view.terms.filter((term) => term.kind !== 'matcher' || term.matcher.name !== '@state');
   const linkTo = (state: string) =>
-    formatAddress(['alerts'], withTerms(params, [...others, createEqualityTerm('@state', state)]));
+    formatAddress(['alerts'], withFilterParams(params, [...others, createEqualityTerm('@state', state)]));
   return (
     <>
       {/* Turn off announcements, or screen readers would read the counts nonstop during an alert storm. */}

@@ -7,7 +7,7 @@ import { DocumentPage, PageSection } from '../../components/page-layout';
 import { NotLoaded } from '../../components/states';
 import { ExplanationWithRoute, useExplanation } from '../../explain/explain-alert';
 import { FilterBar } from '../../filter/filter-bar';
-import { formatFilterAddress, parseFilterParams, withTerms } from '../../filter/filter-params';
+import { formatFilterAddress, parseFilterParams, withFilterParams } from '../../filter/filter-params';
 import {
   createAlertFilter,
   createEqualityTerm,
@@ -38,7 +38,7 @@ export default function ExplainPage() {
     >
       <FilterBar
         terms={terms}
-        onChange={(next) => navigate(['explain'], withTerms(params, next), { replace: true })}
+        onChange={(next) => navigate(['explain'], withFilterParams(params, next), { replace: true })}
         label="Labels of the alert"
         placeholder={'alertname="DiskFull", node="db-3"'}
         errors={errors}

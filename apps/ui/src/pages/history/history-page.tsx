@@ -8,7 +8,7 @@ import { changeParams, navigate, useAddress } from '../../browser/use-address';
 import { ListPage } from '../../components/list-page';
 import { plural } from '../../components/texts';
 import { FilterBar } from '../../filter/filter-bar';
-import { parseFilterParams, withTerms } from '../../filter/filter-params';
+import { parseFilterParams, withFilterParams } from '../../filter/filter-params';
 import { isOnLabel, isOnReceiver, formatTerm } from '../../filter/term';
 import { HistoryList, useHistory } from '../../history/history-list';
 import { getLastNight } from '../../time/days';
@@ -51,7 +51,7 @@ export default function HistoryPage() {
         <Box flex="1 1 18rem" miw={0}>
           <FilterBar
             terms={terms}
-            onChange={(next) => navigate(['history'], withTerms(params, next), { replace: true })}
+            onChange={(next) => navigate(['history'], withFilterParams(params, next), { replace: true })}
             label="Filter history"
             placeholder="Name, label, person or text"
             errors={[

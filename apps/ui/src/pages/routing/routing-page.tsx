@@ -10,7 +10,7 @@ import { countRoutes, withEvaluation } from '../../explain/evaluated-route';
 import { DeliveryExplanations, useExplanation } from '../../explain/explain-alert';
 import { RouteTree } from '../../explain/route-tree';
 import { FilterBar } from '../../filter/filter-bar';
-import { formatFilterAddress, parseFilterParams, withTerms } from '../../filter/filter-params';
+import { formatFilterAddress, parseFilterParams, withFilterParams } from '../../filter/filter-params';
 import { isLabel, toLabels, formatTerm } from '../../filter/term';
 import { useShownState } from '../../live/use-live';
 import { Calendar, type CalendarRow } from '../../time/calendar';
@@ -81,7 +81,7 @@ export function AlertInput() {
     <div className={classes.alert}>
       <FilterBar
         terms={terms}
-        onChange={(next) => navigate(['routing'], withTerms(params, next), { replace: true })}
+        onChange={(next) => navigate(['routing'], withFilterParams(params, next), { replace: true })}
         label="Labels of the alert"
         placeholder={'alertname="DiskFull", severity="critical"'}
         errors={[...errors, ...unused.map((text) => `${text} is not a label; use the form team="storage"`)]}

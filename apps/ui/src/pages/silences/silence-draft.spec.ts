@@ -8,7 +8,7 @@ import {
   findConcurrentChange,
   checkRows,
   type Draft,
-  draftFromLink,
+  createSilenceFormFromUrl,
   draftFromSilence,
   toLinkParams,
   matcherFromRow,
@@ -20,7 +20,7 @@ import {
 } from './silence-draft';
 
 describe('restoreDraft', () => {
-  const initial: Draft = draftFromLink([], 'jane');
+  const initial: Draft = createSilenceFormFromUrl([], 'jane');
   const draft: Draft = { ...initial, comment: 'because' };
 
   it.each<[string, Partial<StoredDraft> | null, number, Draft | null]>([
@@ -39,12 +39,12 @@ describe('restoreDraft', () => {
 
 describe('a silence until resolved', () => {
   const nowMs = Date.UTC(2026, 0, 1);
-  const draft: Draft = { ...draftFromLink([['filter', '{a="b"}']], 'jane'), annotations: UNTIL_RESOLVED };
+  const draft: Draft = { ...createSilenceFormFromUrl([['filter', '{a="b"}']], 'jane'), annotations: UNTIL_RESOLVED };
   const silence = { ...toPostableSilence(draft, nowMs), id: '1', status: { state: 'active' }, updatedAt: '' } as const;
 
   it('stays one in a link to the form, and when it is edited', () => {
     expect(isUntilResolved(silence)).toBe(true);
-    expect(isUntilResolved(draftFromLink(toLinkParams(draft), 'omar'))).toBe(true);
+    expect(isUntilResolved(createSilenceFormFromUrl(toLinkParams(draft), 'omar'))).toBe(true);
     expect(isUntilResolved(draftFromSilence(silence, false, 'omar'))).toBe(true);
   });
 
@@ -55,7 +55,7 @@ describe('a silence until resolved', () => {
 
 describe('findConcurrentChange', () => {
   const current = {
-    ...toPostableSilence(draftFromLink([['filter', '{a="b"}']], 'jane'), 0),
+    ...toPostableSilence(createSilenceFormFromUrl([['filter', '{a="b"}']], 'jane'), 0),
     id: '1',
     updatedAt: 'now',
   } as Silence;
@@ -84,7 +84,7 @@ describe('rowFromMatcher', () => {
   it('keeps any matcher unchanged from the form to the API and back', () => {
     fc.assert(
       fc.property(fc.array(anyMatcher, { minLength: 1, maxLength: 4 }), (matchers) => {
-        const draft = { ...draftFromLink([], 'me'), rows: matchers.map(rowFromMatcher) };
+        const draft = { ...createSilenceFormFromUrl([], 'me'), rows: matchers.map(rowFromMatcher) };
         expect(draft.rows.map(matcherFromRow)).toEqual(matchers);
         const silence = JSON.parse(JSON.stringify(toPostableSilence(draft, nowMs))) as Silence;
         expect(silence.matchers.map(matcherFromApi)).toEqual(matchers);
@@ -98,8 +98,8 @@ describe('rowFromMatcher', () => {
     fc.assert(
       fc.property(anyMatcher, (matcher) => {
         fc.pre(parseMatcher(formatMatcher(matcher), 'fallback').ok);
-        const draft = { ...draftFromLink([], 'me'), rows: [rowFromMatcher(matcher)] };
-        expect(draftFromLink(toLinkParams(draft), 'me').rows.map(matcherFromRow)).toEqual([matcher]);
+        const draft = { ...createSilenceFormFromUrl([], 'me'), rows: [rowFromMatcher(matcher)] };
+        expect(createSilenceFormFromUrl(toLinkParams(draft), 'me').rows.map(matcherFromRow)).toEqual([matcher]);
       }),
       { numRuns: 500 },
     );

@@ -136,7 +136,7 @@ export function findConcurrentChange(
 }
 
 /** Prefills the silence form from the URL's `filter`, `start`, `duration` or `end`, `until`, `comment` and `author`. */
-export function draftFromLink(params: Params, author: string): Draft {
+export function createSilenceFormFromUrl(params: Params, author: string): Draft {
   const filters = params.filter(([name]) => name === 'filter').map(([, value]) => parseMatchers(value, 'fallback'));
   const matchers = filters.flatMap((parsed) => (parsed.ok ? parsed.matchers : []));
   const endMs = timeParam(params, 'end');
@@ -203,7 +203,7 @@ export function toPostableSilence(draft: Draft, nowMs: number): PostableSilence 
   };
 }
 
-/** Returns the URL parameters for a link that opens the silence form with this content. See `draftFromLink`. */
+/** Returns the URL parameters for a link that opens the silence form with this content. See `createSilenceFormFromUrl`. */
 export function toLinkParams(draft: Draft): Params {
   const { rows, startsAt, end, comment } = draft;
   return [

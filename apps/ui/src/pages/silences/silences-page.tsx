@@ -1,7 +1,7 @@
 import { getUserName } from '../../browser/local-storage.client';
 import { useAddress } from '../../browser/use-address';
 import { LoadError, Loading } from '../../components/states';
-import { draftFromLink, draftFromSilence } from './silence-draft';
+import { createSilenceFormFromUrl, draftFromSilence } from './silence-draft';
 import { SilenceForm } from './silence-form';
 import { SilenceList } from './silence-list';
 import { useSilence } from './use-silences';
@@ -13,7 +13,7 @@ export default function SilencesPage() {
   if (id === undefined) return <SilenceList openId="" />;
   const author = getUserName();
   if (id === 'new') {
-    return <SilenceForm key={JSON.stringify(params)} createDraft={() => draftFromLink(params, author)} />;
+    return <SilenceForm key={JSON.stringify(params)} createDraft={() => createSilenceFormFromUrl(params, author)} />;
   }
   if (action === 'edit' || action === 'recreate') {
     return <ExistingSilenceForm id={id} isNew={action === 'recreate'} author={author} />;

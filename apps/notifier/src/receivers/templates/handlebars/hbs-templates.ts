@@ -6,7 +6,7 @@ import { NotificationFacts } from '../notification-facts';
 import { readJsonValue } from '../render-value';
 import type { Rendered, TemplateForm, TemplateRun, Templates } from '../templates';
 import { type HbsData, toHbsData } from './hbs-data';
-import { HBS_DEFAULTS, HBS_FOR_GO, type HbsPartial } from './hbs-defaults';
+import { HBS_DEFAULTS, HBS_SOURCE_BY_GO_DEFAULT, type HbsPartial } from './hbs-defaults';
 import {
   wrapHelper,
   hbsErrorText,
@@ -188,7 +188,7 @@ const NO_PROTOTYPES = {
  * returned unchanged.
  */
 function toHandlebars(source: string): string {
-  const replacement = HBS_FOR_GO.get(source);
+  const replacement = HBS_SOURCE_BY_GO_DEFAULT.get(source);
   if (replacement !== undefined) return replacement;
   const name = /^\{\{ ?template "([^"]+)" \. ?\}\}$/.exec(source)?.[1];
   return name === undefined ? source : `{{> [${name}]}}`;
