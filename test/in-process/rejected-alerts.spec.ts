@@ -145,7 +145,7 @@ describe('a rejected alert', () => {
     expect(await explain()).toBe('Firing since 12:01.');
 
     await notifier.pass(120 * MINUTE_MS);
-    expect(await explain()).toMatch(/^Not firing here. It may be pending[^.]*\.url\)\.$/);
+    expect(await explain()).toBe('Not firing here. It may be pending: set --evaluator.url so that Tocsin can check.');
   });
 
   it('is recorded again if it was accepted in between', async () => {

@@ -9,7 +9,7 @@ const MAX_WAIT_MS = 1_000;
 /** The most queries that one `limitCheckQueries` function runs at the same time. */
 const MAX_CONCURRENT_QUERIES = 8;
 
-/** The evaluation of a rule group in which a check runs. */
+/** The rule group evaluation during which Tocsin checks whether alerts have resolved or merely lost their data. */
 export interface CheckedEvaluation {
   readonly group: RuleGroup;
   readonly evaluationTimeMs: number;
