@@ -172,7 +172,7 @@ const UNKNOWN_HOST =
   'unknown name in the Host header; use the --web.external-url, or add this address to --web.allowed-origins';
 
 const OTHER_ORIGIN =
-  'web pages of other origins may not change anything. If this is Tocsin\'s own web UI, add its address to --web.allowed-origins';
+  "web pages of other origins may not change anything. If this is Tocsin's own web UI, add its address to --web.allowed-origins";
 
 function describeMissingRoute(request: FastifyRequest): [status: number, reason: string] {
   if (listAllowedMethods(request).length > 0) return [405, `method ${request.method} is not allowed`];
