@@ -189,6 +189,8 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
       (command) => !/gh |cosign /.test(command),
     );
     const output = await system.boot(`
+      # This system has no network, so apt cannot download the recommended ca-certificates.
+      echo 'APT::Install-Recommends "false";' > /etc/apt/apt.conf.d/no-recommends
       mkdir /downloads /etc/alertmanager
       echo '{ route: { receiver: a }, receivers: [{ name: a }] }' > /etc/alertmanager/alertmanager.yml
       cp /packages/tocsin* /downloads
