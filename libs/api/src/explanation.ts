@@ -105,8 +105,26 @@ export interface ExplainedRoute {
   readonly continue: boolean;
   /** The route's matchers, such as `severity="critical"`. `matches` is null if the route was not evaluated. */
   readonly matchers: readonly { readonly matcher: string; readonly matches: boolean | null }[];
+  /** Present if the route failed on one matcher only, apparently by mistake. */
+  readonly nearMiss?: RouteNearMiss;
+  /** Present if the route was not evaluated, but its matchers match the alert. */
+  readonly wouldMatch?: true;
   /** Child routes. Empty unless this route matched. */
   readonly routes: readonly ExplainedRoute[];
+}
+
+/** The one matcher that keeps a route from matching, and how the alert differs from it. */
+export interface RouteNearMiss {
+  /** Such as `severity="critical"`. */
+  readonly matcher: string;
+  /** The alert's label or annotation that nearly matches. */
+  readonly actual: { readonly name: string; readonly value: string };
+  /** The label with which the route would match. Null if there is no single such label, as for a pattern. */
+  readonly expected: { readonly name: string; readonly value: string } | null;
+  /** The kind of difference, such as `case`, `port`, `typo`, or `label name`. Later versions may add kinds. */
+  readonly difference: string;
+  /** The difference as a clause, such as `the case differs`. */
+  readonly reason: string;
 }
 
 /** An active silence that matches the alert. */

@@ -100,13 +100,14 @@ function normalizeName(name: string): string {
     .slice(0, MAX_LENGTH);
 }
 
-/**
- * Returns the number of insertions, deletions, substitutions, and swaps that turn `a` into `b`. The distance is at most
- * 1 if one name contains the other.
- */
+/** Returns `countEdits`, but at most 1 if one name contains the other. */
 function getEditDistance(a: string, b: string): number {
-  if (a.length > 3 && b.length > 3 && (a.includes(b) || b.includes(a)))
-    return Math.min(1, Math.abs(a.length - b.length));
+  const isContained = a.length > 3 && b.length > 3 && (a.includes(b) || b.includes(a));
+  return isContained ? Math.min(1, Math.abs(a.length - b.length)) : countEdits(a, b);
+}
+
+/** Returns the number of insertions, deletions, substitutions, and swaps that turn `a` into `b`, in quadratic time. */
+export function countEdits(a: string, b: string): number {
   let beforePrevious: number[] = [];
   let previous = Array.from({ length: b.length + 1 }, (_, at) => at);
   for (let i = 1; i <= a.length; i++) {
