@@ -1,4 +1,5 @@
 import { nullLog } from '@tocsin/common/log/log';
+import { LastReload } from '@tocsin/config/last-reload.service';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
 import type { ActiveConfig } from '@tocsin/notifier/pipeline/active-config';
 import type { EarlyFlushesService } from '@tocsin/notifier/pipeline/flush/early-flushes.service';
@@ -49,6 +50,7 @@ export class ModelReloads {
     this.reloader = new ConfigReloadService({
       ...common,
       metrics,
+      lastReload: new LastReload(process),
       source: {
         load: async () => ({ ok: true, config: this.inFile }),
         buildIntegrations: async () => active.integrations,

@@ -21,8 +21,8 @@ export class ReloadStepsService implements ReloadSteps {
     private readonly groups: RuleGroupsService,
   ) {}
 
-  get isCurrent(): boolean {
-    return this.active.files.ruleFileErrors.length === 0;
+  get startErrors(): readonly string[] {
+    return this.active.files.ruleFileErrors;
   }
 
   load(): Promise<LoadedFiles> {

@@ -2,6 +2,7 @@ import { Global, Module } from '@nestjs/common';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Clock } from '@tocsin/common/time/clock';
+import { LastReload } from '@tocsin/config/last-reload.service';
 import { AlertStore } from '../alerts/alert-store';
 import { ActiveGroups } from '../alerts/alerts.module';
 import { ConfigModule, InitialConfig } from '../config/config.module';
@@ -26,10 +27,12 @@ import { NotifierMetrics } from './notifier.metrics';
         return active;
       },
     }),
+    // `ActiveConfig` is injected so that the record starts when the first configuration has been loaded.
+    factory({ provide: LastReload, inject: [Clock, ActiveConfig], useFactory: (clock) => new LastReload(clock) }),
     factory({ provide: ActiveGroups, inject: [ActiveConfig], useFactory: (active) => active }),
     factory({ provide: ActiveRouting, inject: [ActiveConfig], useFactory: (active) => active }),
   ],
-  exports: [ActiveConfig, ActiveGroups, ActiveRouting],
+  exports: [ActiveConfig, ActiveGroups, ActiveRouting, LastReload],
 })
 export class ActiveConfigModule {
   constructor(private readonly active: ActiveConfig) {}

@@ -2,6 +2,7 @@ import { ConfigReloader } from '@tocsin/common/lifecycle/config-reloader.service
 import { type Log, describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
+import type { LastReload } from '@tocsin/config/last-reload.service';
 import { copyMembers, type DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore, AlertView } from '../alerts/alert-store';
 import type { ConfigSource, LoadResult } from '../config/config-source.service';
@@ -27,6 +28,7 @@ export interface ConfigReloadParts {
   readonly timers: Pick<GroupTimersService, 'setMissing' | 'shortenWaits' | 'restart'>;
   readonly clock: Clock;
   readonly metrics: Pick<NotifierMetrics, 'configLoaded' | 'configReloadFailed'>;
+  readonly lastReload: LastReload;
   readonly log: Log;
   readonly timeline: Timeline;
   /** `restart timers` is Alertmanager's behavior. Source: `--dispatch.restart-timers-on-reload`. */
@@ -105,6 +107,7 @@ export class ConfigReloadService {
     if (mode === 'restart timers') await timers.restart();
     else await timers.setMissing().then(() => timers.shortenWaits(old.config.routes));
     metrics.configLoaded(config, clock.nowMs());
+    this.parts.lastReload.recordSuccess();
     log.info('Completed loading of configuration file', {
       receivers: config.receivers.length,
       routes: config.routes.byId.size,
@@ -114,10 +117,11 @@ export class ConfigReloadService {
     return loaded;
   }
 
-  private failed(error: string): LoadResult {
+  private async failed(error: string): Promise<LoadResult> {
     this.parts.metrics.configReloadFailed();
     this.parts.log.error('Loading configuration file failed', { err: error });
     this.record(`configuration reload failed: ${error}`, {});
+    await this.parts.lastReload.recordFailure(error);
     return { ok: false, error };
   }
 

@@ -1,5 +1,6 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { LastReload } from '@tocsin/config/last-reload.service';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { ConfigSource } from '../config/config-source.service';
 import { InhibitionIndex } from '../inhibition/inhibition-index';
@@ -16,6 +17,7 @@ const configOf = (hash: number) => aNotifierConfig({ hash, routes: buildRouteTre
 let active: ActiveConfig;
 let events: string[];
 let failures: number;
+let lastReload: LastReload;
 
 beforeEach(() => {
   const config = configOf(1);
@@ -28,6 +30,7 @@ beforeEach(() => {
 
 function open(load: ConfigSource['load']): ConfigReloadService {
   const clock = new FakeClock();
+  lastReload = new LastReload(clock);
   const alertStore = { alerts: new Map() } as never;
   const queue = { dueTimes: async () => [], arm: async () => undefined } as never;
   return new ConfigReloadService({
@@ -39,6 +42,7 @@ function open(load: ConfigSource['load']): ConfigReloadService {
     timers: new GroupTimersService(queue, active, alertStore, clock, nullLog),
     clock,
     metrics: { configLoaded: () => undefined, configReloadFailed: () => void failures++ },
+    lastReload,
     log: nullLog,
     timeline: { record: ({ message }) => void events.push(message) },
     mode: 'restart timers',
@@ -53,6 +57,16 @@ describe('ConfigReloadService', () => {
     const service = open(() => Promise.reject(new Error('Redis is unavailable')));
     expect(await service.reload()).toEqual({ ok: false, error: 'Redis is unavailable' });
     expect([failures, events.length, active.config.hash]).toEqual([1, 1, 1]);
+  });
+
+  it('remembers a failed reload until a reload succeeds', async () => {
+    let isValid = false;
+    const service = open(async () => (isValid ? { ok: true, config: configOf(2) } : { ok: false, error: 'invalid' }));
+    await service.reload();
+    expect(lastReload.status.failure).toMatchObject({ error: 'invalid' });
+    isValid = true;
+    await service.reload();
+    expect(lastReload.status.failure).toBeUndefined();
   });
 
   it('reloads once more for all requests during a reload', async () => {

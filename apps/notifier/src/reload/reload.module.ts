@@ -3,6 +3,7 @@ import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
+import { LastReload } from '@tocsin/config/last-reload.service';
 import { Platform } from '@tocsin/state/instance/platform';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { AlertStore } from '../alerts/alert-store';
@@ -71,6 +72,7 @@ class InjectedReloadParts implements ConfigReloadParts {
     readonly carryOver: CarryOverService,
     readonly timers: GroupTimersService,
     readonly metrics: NotifierMetrics,
+    readonly lastReload: LastReload,
     readonly timeline: Timeline,
     readonly clock: Clock,
     readonly log: Log,

@@ -1,0 +1,29 @@
+/** The outcome of a server's attempts to load its configuration files. Times are RFC 3339. */
+export interface ReloadStatus {
+  /** When the configuration that is in effect was loaded, at startup or by a reload. */
+  readonly loadedAt: string;
+  /** Absent if the last reload succeeded. */
+  readonly failure?: FailedReload;
+}
+
+/** A reload that a server rejected. The server still uses its previous configuration. */
+export interface FailedReload {
+  /** RFC 3339. */
+  readonly at: string;
+  /** The errors, one per line, truncated after 2,000 characters. */
+  readonly error: string;
+  /** The first error that has a position in a file. Absent if none has. */
+  readonly location?: ErrorLocation;
+}
+
+/** An error in a configuration file, with the lines around it. */
+export interface ErrorLocation {
+  /** The path, as the server was given it. */
+  readonly file: string;
+  /** Starts at 1. */
+  readonly line: number;
+  /** The error without its position. */
+  readonly message: string;
+  /** The line and its neighbors, without values that could be secret. Empty if the file can't be read. */
+  readonly excerpt: readonly { readonly line: number; readonly text: string }[];
+}
