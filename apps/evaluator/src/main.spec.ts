@@ -330,6 +330,7 @@ describe('startEvaluator', () => {
       lookbackMs: 300_000,
       lateMs: 60_000,
       scrapeFailures: async () => [],
+      summarizeTargets: async () => null,
       queryAll: async () => answer,
       write: async () => answer,
       handle: async () => ({ status: 404, headers: {}, body: '' }),

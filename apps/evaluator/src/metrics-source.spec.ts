@@ -41,6 +41,7 @@ async function start(options: Partial<EvaluatorOptions>, configText = ''): Promi
     lookbackMs: 300_000,
     lateMs: 0,
     scrapeFailures: async () => [],
+    summarizeTargets: async () => null,
     configText,
     queryAll: async (expressions) => ({ kind: 'done', value: expressions.map(() => null) }),
     write: async () => ({ kind: 'done', value: new Map() }),

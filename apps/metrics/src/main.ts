@@ -112,6 +112,10 @@ export async function startMetrics(
       const failures = await thread.call('scrapeFailures', undefined);
       return failures.kind === 'done' ? failures.value : [];
     },
+    summarizeTargets: async () => {
+      const summary = await thread.call('summarizeTargets', undefined);
+      return summary.kind === 'done' ? summary.value : null;
+    },
     write: (samples) => thread.call('write', samples),
     handle: async (request, signal) => {
       const response = await thread.call('handle', request, signal);

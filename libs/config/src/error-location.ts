@@ -1,4 +1,5 @@
-import type { ErrorLocation } from '@tocsin/api/reloads';
+import type { ConfigFile } from '@tocsin/api/health';
+import type { ErrorLocation, ReloadStatus } from '@tocsin/api/reloads';
 
 const POSITION = /:(\d{1,9}):\d{1,9}: /;
 
@@ -45,4 +46,10 @@ function hideSecrets(line: string): string {
   const innerNames = Array.from(value.matchAll(/(?<!\w)(\w+)["']?:[\s"'[{]/g), ([, inner = '']) => inner);
   const isPublic = [name, ...innerNames].every((one) => PUBLIC_SETTINGS.has(one));
   return value === '' || isPublic ? code.trimEnd() : `${indentation}${name}: …`;
+}
+
+/** Describes a loaded file for the health API, and marks it if an error of the last reload names it. */
+export function toConfigFile(path: string, summary: string, { loadedAt, failure }: ReloadStatus): ConfigFile {
+  const errors = failure?.error.split('\n') ?? [];
+  return { path, summary, loadedAt, hasError: errors.some((error) => error.startsWith(`${path}:`)) };
 }

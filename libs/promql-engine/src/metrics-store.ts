@@ -1,3 +1,4 @@
+import type { TargetsHealth } from '@tocsin/api/health';
 import type { CallResult } from '@tocsin/common/worker/channel.client';
 import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import type { Labels } from '@tocsin/labels/label-set';
@@ -31,6 +32,8 @@ export interface MetricsStore {
   ): Promise<CallResult<readonly (RuleResult | null)[]>>;
   /** Returns the targets that are down. Empty while the thread is restarting. */
   scrapeFailures(): Promise<readonly ScrapeFailure[]>;
+  /** Counts the targets that are up and down. Null while the thread is restarting. */
+  summarizeTargets(): Promise<TargetsHealth | null>;
   /** Stores the samples of rules. Returns the reason for each rejected sample, keyed by index. */
   write(samples: readonly RuleSample[]): Promise<CallResult<ReadonlyMap<number, string>>>;
   /** Handles an HTTP request. The body's buffer is transferred to the thread, so don't use it afterward. */

@@ -90,6 +90,7 @@ export class EvaluatorRun {
       lookbackMs: 300_000,
       lateMs: 0,
       scrapeFailures: async () => [],
+      summarizeTargets: async () => null,
       configText: '',
       queryAll: async (expressions, atMs) => {
         if (this.metrics === 'datasource unavailable') return { kind: 'unavailable', reason: 'connection refused' };

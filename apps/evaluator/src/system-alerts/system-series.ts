@@ -38,10 +38,13 @@ export function computeSystemSeries(
     case 'tocsin_rule_group_overrunning':
       return samplesOfGroups(groups, ({ group, latest }) => (latest?.summary.durationMs ?? 0) > group.intervalMs);
     case 'tocsin_rule_group_not_evaluated':
-      return samplesOfGroups(groups, ({ group, latest, sinceMs }) => {
-        return nowMs - Math.max(latest?.evaluationTimeMs ?? 0, sinceMs) > MISSED_INTERVALS * group.intervalMs;
-      });
+      return samplesOfGroups(groups, (group) => isNotEvaluated(group, nowMs));
   }
+}
+
+/** Returns whether three intervals have passed since the group was last evaluated or first loaded. */
+export function isNotEvaluated({ group, latest, sinceMs }: KnownGroup, nowMs: number): boolean {
+  return nowMs - Math.max(latest?.evaluationTimeMs ?? 0, sinceMs) > MISSED_INTERVALS * group.intervalMs;
 }
 
 /** If more rules than this fail for the same reason, such as an unavailable datasource, they share a single alert. */

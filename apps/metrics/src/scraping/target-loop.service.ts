@@ -17,6 +17,8 @@ export interface LastScrape {
   readonly atMs: number;
   readonly durationMs: number;
   readonly isUp: boolean;
+  /** The first scrape since `isUp` last changed, in epoch ms. */
+  readonly sinceMs: number;
   /** Why the scrape failed or why some of its series were dropped. Null if there was no problem. */
   readonly error: string | null;
 }
@@ -103,7 +105,9 @@ export class TargetLoop {
     const { error, rejectedSeries } = outcome;
     const problem =
       rejectedSeries > 0 ? `${rejectedSeries} new series of this target are not stored: ${STORE_IS_FULL}` : null;
-    this.last = { atMs: startMs, durationMs: elapsedMs(), isUp: error === null, error: error?.reason ?? problem };
+    const isUp = error === null;
+    const sinceMs = this.last?.isUp === isUp ? this.last.sinceMs : startMs;
+    this.last = { atMs: startMs, durationMs: elapsedMs(), isUp, sinceMs, error: error?.reason ?? problem };
     this.account(outcome);
   }
 

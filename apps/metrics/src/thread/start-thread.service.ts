@@ -115,6 +115,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
       return results.map((timed) => packResult({ ...timed, isPartial }));
     },
     scrapeFailures: () => scraping.failures(),
+    summarizeTargets: () => scraping.summarizeTargets(),
     write: (samples: readonly RuleSample[]) => recording.write(samples),
     handle: async (request: ApiRequest, signal: AbortSignal): Promise<ApiResponse> => {
       if (writePaths.has(request.path)) return writes.handle(request, signal);

@@ -28,7 +28,7 @@ import { NotifierMetrics } from './notifier.metrics';
       },
     }),
     // `ActiveConfig` is injected so that the record starts when the first configuration has been loaded.
-    factory({ provide: LastReload, inject: [Clock, ActiveConfig], useFactory: (clock) => new LastReload(clock) }),
+    factory({ provide: LastReload, inject: [ActiveConfig, Clock], useFactory: (_, clock) => new LastReload(clock) }),
     factory({ provide: ActiveGroups, inject: [ActiveConfig], useFactory: (active) => active }),
     factory({ provide: ActiveRouting, inject: [ActiveConfig], useFactory: (active) => active }),
   ],

@@ -1,0 +1,56 @@
+import type { ConfigFile, RulesHealth } from '@tocsin/api/health';
+import type { ReloadStatus } from '@tocsin/api/reloads';
+import { toConfigFile } from '@tocsin/config/error-location';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import type { RuleGroup } from '../rules/rule-group';
+import { isNotEvaluated, type KnownGroup } from '../system-alerts/system-series';
+
+const MAX_RULE_FILES = 100;
+
+/** Counts the rules that are waiting for their first evaluation, are overdue, fail, or have no data. */
+export function summarizeRules(groups: readonly KnownGroup[], nowMs: number): RulesHealth {
+  const overdue = groups.filter((group) => isNotEvaluated(group, nowMs));
+  const pending = groups.filter((group) => group.latest === null && !isNotEvaluated(group, nowMs));
+  const results = groups.flatMap(listResults);
+  // A recording rule without a remote write target has nowhere to write, which follows from the setup.
+  const failing = results.filter(
+    ({ health, problems = [] }) => health === 'err' && !problems.includes('no-remote-write'),
+  );
+  const [first] = failing;
+  const latestMs = groups.reduce((latest, group) => Math.max(latest, group.latest?.summary.evaluatedAtMs ?? 0), 0);
+  return {
+    total: countRules(groups),
+    pending: countRules(pending),
+    overdue: countRules(overdue),
+    failing: failing.length,
+    firstFailure: first === undefined ? null : { rule: first.name, error: first.lastError },
+    withoutData: results.filter(({ kept = [] }) => kept.length > 0).length,
+    evaluatedAt: latestMs === 0 ? null : formatRfc3339Millis(latestMs),
+  };
+}
+
+/** Returns the last result of each rule, except for rules whose result was empty. */
+function listResults({ group, latest }: KnownGroup) {
+  return group.rules.flatMap(({ id, name }) => {
+    const result = latest?.summary.rules[id];
+    return result === undefined ? [] : [{ ...result, name }];
+  });
+}
+
+function countRules(groups: readonly KnownGroup[]): number {
+  return groups.reduce((sum, { group }) => sum + group.rules.length, 0);
+}
+
+/** Lists the configuration file, unless it is null, and the first 100 files that have rule groups. */
+export function listEvaluatorFiles(
+  configFile: string | null,
+  groups: readonly RuleGroup[],
+  reload: ReloadStatus,
+): ConfigFile[] {
+  const groupsByFile = [...Map.groupBy(groups, ({ file }) => file)].slice(0, MAX_RULE_FILES);
+  const ruleFiles = groupsByFile.map(([path, groupsOfFile]) => {
+    const count = groupsOfFile.reduce((sum, { rules }) => sum + rules.length, 0);
+    return toConfigFile(path, count === 1 ? '1 rule' : `${count} rules`, reload);
+  });
+  return configFile === null ? ruleFiles : [toConfigFile(configFile, 'Evaluator settings', reload), ...ruleFiles];
+}

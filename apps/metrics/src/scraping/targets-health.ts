@@ -1,0 +1,30 @@
+import type { TargetsHealth } from '@tocsin/api/health';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import type { ScrapeTarget } from './target-labels';
+import type { LastScrape } from './target-loop.service';
+
+/** A target and its last scrape, which is null before the first one. */
+export interface ScrapedTarget {
+  readonly target: Pick<ScrapeTarget, 'labels'>;
+  readonly last: LastScrape | null;
+}
+
+const MAX_NAMED = 3;
+
+/** Counts the targets that are up and down, and names those that have been down for longest. */
+export function summarizeTargets(targets: readonly ScrapedTarget[]): TargetsHealth {
+  const scraped = targets.flatMap(({ target, last }) => (last === null ? [] : [{ labels: target.labels, ...last }]));
+  const down = scraped.filter(({ isUp }) => !isUp).sort((a, b) => a.sinceMs - b.sinceMs);
+  const latestMs = scraped.reduce((latest, { atMs }) => Math.max(latest, atMs), 0);
+  return {
+    total: targets.length,
+    up: scraped.length - down.length,
+    down: down.length,
+    longestDown: down.slice(0, MAX_NAMED).map(({ labels, error, sinceMs }) => ({
+      instance: labels['instance'] ?? '',
+      error: error ?? '',
+      since: formatRfc3339Millis(sinceMs),
+    })),
+    scrapedAt: scraped.length === 0 ? null : formatRfc3339Millis(latestMs),
+  };
+}

@@ -1,0 +1,153 @@
+// The checks that show whether monitoring works. Times are RFC 3339.
+import type { ReloadStatus } from './reloads';
+
+/** The response to `GET /api/tocsin/v1/health`. */
+export interface Health {
+  /** The worst status of all checks. */
+  readonly status: CheckStatus;
+  /** In the order in which an alert passes through them. Checks that don't apply are left out. */
+  readonly checks: readonly HealthCheck[];
+  /** Why checks fail, critical problems first. */
+  readonly problems: readonly HealthProblem[];
+  /** The programs that post alerts: late ones first, then regular ones, each by name. At most 100. */
+  readonly senders: readonly Sender[];
+  /** The running notifiers, followed by the evaluators. */
+  readonly members: readonly Member[];
+  /** The configuration files of the responding notifier and of its evaluator. */
+  readonly files: readonly ConfigFile[];
+}
+
+/**
+ * The result of a check:
+ *
+ * - `ok`: it passes.
+ * - `pending`: there is no result yet, as right after a start.
+ * - `warning`: it fails, and someone should look today.
+ * - `critical`: it fails, and alerts may be missing.
+ */
+export type CheckStatus = 'ok' | 'pending' | 'warning' | 'critical';
+
+/** The part of monitoring that a check covers. */
+export type CheckName = 'targets' | 'rules' | 'senders' | 'configuration' | 'notifications' | 'storage';
+
+/** A text in parts. Clients show `time` as a time of day, and `ago` as an age such as `4s ago`. */
+export type HealthText = readonly (string | { readonly time: string } | { readonly ago: string })[];
+
+/** The worst status in each of the last 24 hours, oldest first. Null for an hour that the notifier knows nothing of. */
+export type StatusHistory = readonly (CheckStatus | null)[];
+
+/** The proof that one part of monitoring works. */
+export interface HealthCheck {
+  readonly name: CheckName;
+  readonly status: CheckStatus;
+  /** Such as `48 of 48 up`. */
+  readonly summary: string;
+  /** The age of the proof, such as `Scraped 4s ago`. */
+  readonly detail: HealthText;
+  readonly history: StatusHistory;
+}
+
+/** A reason why a check fails. */
+export interface HealthProblem {
+  readonly check: CheckName;
+  readonly status: 'warning' | 'critical';
+  /** A sentence without a period, such as `2 targets are down`. */
+  readonly title: string;
+  /** The cause and the consequence, in full sentences. */
+  readonly detail: HealthText;
+  /** The name of the sender, if the problem is that it has stopped sending. */
+  readonly sender?: string;
+}
+
+/** A program that posts alerts, such as a Prometheus server or a script. */
+export interface Sender {
+  /** The host in its alerts' `generatorURL`, or else its login, or else its IP address. */
+  readonly name: string;
+  /** Only a sender with a `heartbeat` can be `late`. The others are `irregular`. */
+  readonly state: 'on time' | 'late' | 'irregular';
+  readonly lastAlertAt: string;
+  /** The alert that the sender repeats, and how often. Absent if the sender is irregular. */
+  readonly heartbeat?: { readonly alertname: string; readonly intervalMs: number };
+  readonly history: StatusHistory;
+}
+
+/** A running notifier or evaluator. In standalone mode, one process is both. */
+export interface Member {
+  readonly name: string;
+  readonly role: 'notifier' | 'evaluator';
+  /** `host:port`. */
+  readonly address: string;
+  /** Whether it is the notifier that responds. */
+  readonly isSelf: boolean;
+  /** Absent if the member runs version 0.3 or earlier. */
+  readonly report?: MemberReport;
+}
+
+/** What a member tells the others about itself. */
+export interface MemberReport {
+  readonly hostname: string;
+  /** Such as `0.4.0`. */
+  readonly version: string;
+  readonly startedAt: string;
+  readonly reload: ReloadStatus;
+}
+
+/** A file whose content is in effect. */
+export interface ConfigFile {
+  /** The path, as the server was given it. */
+  readonly path: string;
+  /** What was loaded from the file, such as `6 people, 4 schedules`. */
+  readonly summary: string;
+  readonly loadedAt: string;
+  /** Whether the last reload failed because of this file. */
+  readonly hasError: boolean;
+}
+
+/** The data of `GET /api/tocsin/v1/rules/health` on an evaluator. */
+export interface EvaluatorHealth {
+  readonly member: Member;
+  readonly rules: RulesHealth;
+  /** Null if the built-in metrics store is off or is restarting. */
+  readonly targets: TargetsHealth | null;
+  /** The configuration file and the first 100 rule files. */
+  readonly files: readonly ConfigFile[];
+}
+
+/** How the evaluation of the configured rules is going. The numbers count rules. */
+export interface RulesHealth {
+  readonly total: number;
+  /** Rules whose first evaluation is still to come. */
+  readonly pending: number;
+  /** Rules that haven't been evaluated for three intervals. */
+  readonly overdue: number;
+  /** Rules whose last evaluation failed. */
+  readonly failing: number;
+  /** The name and error of the first failing rule. Null if none fails. */
+  readonly firstFailure: { readonly rule: string; readonly error: string } | null;
+  /** Rules that keep alerts firing because their data is missing. */
+  readonly withoutData: number;
+  /** The latest evaluation of any rule. Null if there has been none. */
+  readonly evaluatedAt: string | null;
+}
+
+/** The state of the targets that Tocsin scrapes. */
+export interface TargetsHealth {
+  readonly total: number;
+  readonly up: number;
+  /** Targets that are neither up nor down haven't been scraped yet. */
+  readonly down: number;
+  /** The three targets that have been down for longest. */
+  readonly longestDown: readonly { readonly instance: string; readonly error: string; readonly since: string }[];
+  /** The latest scrape of any target. Null if there has been none. */
+  readonly scrapedAt: string | null;
+}
+
+/** Returns whether a check with this status fails. */
+export function isFailing(status: CheckStatus): status is HealthProblem['status'] {
+  return status === 'warning' || status === 'critical';
+}
+
+/** Returns whether an alert with this name always fires, to show that its sender is running. */
+export function isHeartbeatName(alertname: string): boolean {
+  return /^(?:watchdog|heartbeat|dead_?mans?_?(?:switch|snitch))$/i.test(alertname);
+}
