@@ -128,6 +128,12 @@ export interface DismissResult {
   readonly dropped: 1;
 }
 
+/** The response to `GET /api/tocsin/v1/people`: the people of the on-call file, in its order. */
+export interface People {
+  /** Each person is also a receiver with the same name, whose integrations are their contact methods. */
+  readonly people: readonly { readonly name: string }[];
+}
+
 /** The response to `GET /api/tocsin/v1/schedules`: who is on call. Times are RFC 3339. */
 export interface Schedules {
   readonly schedules: readonly Schedule[];

@@ -108,9 +108,8 @@ describe('tocsin demo', () => {
     const { page } = await openPage(browser, `${url}/#/silences`, PHONE);
     await page.getByRole('link', { name: 'Alerts 3 critical' }).waitFor();
     await page.getByRole('button', { name: 'More 2 problems' }).click();
-    await page.getByRole('menuitem', { name: /^Receivers.*1 failed/ }).waitFor();
-    await page.getByRole('menuitem', { name: /^Targets.*1 down/ }).waitFor();
-    await page.getByRole('menuitem', { name: /^Settings/ }).click();
+    await page.getByRole('link', { name: /^Receivers.*1 failed/ }).waitFor();
+    await page.getByRole('link', { name: /^Targets.*1 down/ }).waitFor();
     await page.getByText('UTC', { exact: true }).click();
     await page.getByTitle('All times are in UTC').waitFor();
   });

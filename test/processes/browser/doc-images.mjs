@@ -74,7 +74,7 @@ async function takeImage(browser, url, { name, width = 1280, height = 100, scale
   if (html === undefined) {
     await page.addInitScript(setUp);
     await page.goto(`${url}/#/${address}`);
-    await page.getByRole('button', { name: /^More \d/ }).waitFor({ state: 'attached' });
+    await page.getByTitle(/^\d+ problems?$/).waitFor({ state: 'attached' });
     await prepare?.(page);
     await page.mouse.move(0, 0);
     // Charts and explanations load after the rest of the page.

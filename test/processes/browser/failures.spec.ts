@@ -118,9 +118,7 @@ describe('an alert about a failing rule', () => {
     };
     await postAlerts(tocsin.url, [anAlert({ alertname: 'TocsinRuleFailing', ...place })]);
     await open('#/alerts');
-    await page.getByRole('button', { name: /^More \d problem/ }).click();
-    await page.getByRole('menuitem', { name: /^Rules.*1 failing/ }).waitFor();
-    await page.keyboard.press('Escape');
+    await page.getByRole('link', { name: 'Rules 1 failing' }).waitFor();
     await page.getByRole('button', { name: /^TocsinRuleFailing.* rule/ }).click();
     await page.getByRole('link', { name: 'Open rule' }).waitFor();
     await checkLayout(page, 'failing rule');

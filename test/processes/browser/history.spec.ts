@@ -178,15 +178,14 @@ describe('pages with a failed notification', () => {
 
   it('mark the alert and count the notification, until the alert reaches someone', async () => {
     await page.getByRole('button', { name: /Rejected.*no one notified/ }).waitFor();
-    await page.getByRole('button', { name: 'More 1 problem' }).waitFor();
+    await page.getByRole('link', { name: 'Receivers 1 failed' }).waitFor();
     await page.getByRole('button', { name: 'undelivered 1' }).click();
     await expect.poll(() => page.locator('main [role=status] strong').textContent()).toBe('1');
     await pager.behave({ kind: 'accept' });
-    await page.getByRole('button', { name: 'More 1 problem' }).click();
-    await page.getByRole('menuitem', { name: /^Receivers.*1 failed/ }).click();
+    await page.getByRole('link', { name: 'Receivers 1 failed' }).click();
     await page.getByRole('button', { name: 'Retry' }).click();
     await page.getByText('No one was notified').waitFor({ state: 'detached' });
-    await page.getByRole('navigation').getByRole('button', { name: 'More', exact: true }).waitFor();
+    await page.getByRole('navigation').getByRole('link', { name: 'Receivers', exact: true }).waitFor();
   });
 });
 

@@ -291,7 +291,7 @@ describe('the menu on a phone', () => {
   it('has all pages', async () => {
     await open('#/alerts', { viewport: { width: 390, height: 844 } });
     await page.getByRole('navigation').getByRole('button', { name: 'More' }).click();
-    await page.getByRole('menuitem', { name: 'Status' }).click();
+    await page.getByRole('dialog').getByRole('link', { name: 'Status' }).click();
     await page.getByRole('heading', { name: 'Status' }).waitFor();
     await expect.poll(() => page.title()).toBe('Status · Tocsin');
   });

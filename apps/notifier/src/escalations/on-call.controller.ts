@@ -35,6 +35,12 @@ export class OnCallController {
     private readonly clock: Clock,
   ) {}
 
+  @Get('people')
+  @Operation({ id: 'listPeople', summary: 'Lists the people of the on-call file', response: 'People' })
+  people(): api.People {
+    return { people: this.active.config.people.map((name) => ({ name })) };
+  }
+
   @Get('schedules')
   @Operation({
     id: 'listSchedules',

@@ -19,8 +19,11 @@ import { listActiveAlerts } from '../live/alert-properties';
 import { useLive } from '../live/use-live';
 import { type PageEntry, pages } from '../pages/pages';
 import { Banners, ConnectionBanner, UndeliveredBanner } from './banners';
-import { KeyboardHelp, LiveButton, PageMenu, SettingsDialog, ThemeButton } from './menus';
+import logo from './logo.svg';
+import { KeyboardHelp, LiveButton } from './menus';
+import { Navigation } from './navigation';
 import classes from './shell.module.css';
+import { UserMenu } from './user-menu';
 
 const lazyPages = new Map<PageEntry, LazyExoticComponent<ComponentType>>(pages.map((page) => [page, lazy(page.load)]));
 
@@ -31,14 +34,15 @@ export function Shell() {
   const page = pages.find(({ path: target }) => target === name);
   const Page = page && lazyPages.get(page);
   const { zone } = useSettings();
-  const [dialog, setDialog] = useState<'help' | 'settings' | null>(null);
+  const [isHelpOpen, setHelpOpen] = useState(false);
+  const showHelp = () => setHelpOpen(true);
 
   const title = useNamedTitle() || (page?.title ?? 'Page not found');
   useEffect(() => {
     document.title = `${title} · Tocsin`;
   }, [title]);
   useKeys({
-    '?': () => setDialog('help'),
+    '?': showHelp,
     ...Object.fromEntries(pages.map(({ key, path: target }) => [`g ${key}`, () => navigate([target])])),
   });
 
@@ -49,13 +53,14 @@ export function Shell() {
       </a>
       <header className={classes.bar}>
         <a className={classes.brand} href="#/alerts" aria-label="Tocsin: alerts">
+          <img src={logo} alt="" width={26} height={26} />
           Tocsin
         </a>
-        <PageMenu current={name} onSettings={() => setDialog('settings')} />
+        <Navigation current={name} onHelp={showHelp} />
         <div className={classes.tools}>
           {zone === 'utc' && <span title="All times are in UTC">UTC</span>}
           <LiveButton />
-          <ThemeButton />
+          <UserMenu onHelp={showHelp} />
         </div>
       </header>
       <ConnectionBanner />
@@ -69,8 +74,7 @@ export function Shell() {
       </main>
       <AcknowledgeDialogHost />
       <Toasts />
-      {dialog === 'settings' && <SettingsDialog close={() => setDialog(null)} onHelp={() => setDialog('help')} />}
-      {dialog === 'help' && <KeyboardHelp close={() => setDialog(null)} />}
+      {isHelpOpen && <KeyboardHelp close={() => setHelpOpen(false)} />}
     </div>
   );
 }

@@ -47,6 +47,14 @@ export function getUserName(): string {
   return readStored<string>(USER_NAME_KEY) ?? '';
 }
 
+const userName = new SharedValue(getUserName());
+
+/** Returns the same as `getUserName`, and rerenders the component when the name changes. */
+export function useUserName(): string {
+  return userName.use();
+}
+
 export function rememberUserName(name: string): void {
   writeStored(USER_NAME_KEY, name);
+  userName.set(name);
 }

@@ -1,5 +1,16 @@
 import type { ComponentType } from 'react';
-import { BellIcon, ClockIcon, PhoneIcon, SuppressedIcon } from '../components/icons';
+import {
+  BellIcon,
+  ClockIcon,
+  GraphIcon,
+  PhoneIcon,
+  PulseIcon,
+  RouteIcon,
+  SendIcon,
+  ServerIcon,
+  SuppressedIcon,
+  TargetIcon,
+} from '../components/icons';
 import * as alertsPage from './alerts/alerts-page';
 
 /** A screen of the web UI. To add one, create a directory beside this file and add an entry below. */
@@ -9,29 +20,86 @@ export interface PageEntry {
   readonly title: string;
   /** The shortcut key. Pressing `g` and then this key opens the screen. */
   readonly key: string;
-  /** Screens with an icon appear in the menu bar. `PageMenu` has the list of those under **More**. */
-  readonly Icon?: ComponentType;
+  /**
+   * The entry in the menu bar, if there is one. The places `daily` and `setup` are before and after its divider. In a
+   * narrow window, only the screens of `always` stay in the bar, and the others move under **More**.
+   */
+  readonly menu?: { readonly place: 'always' | 'daily' | 'setup'; readonly Icon: ComponentType };
   /** Loads the screen's code when it is first opened. */
   readonly load: () => Promise<{ readonly default: ComponentType }>;
 }
 
 export const pages: readonly PageEntry[] = [
   // Most visits start here, so this screen is part of the main bundle.
-  { path: 'alerts', title: 'Alerts', key: 'a', Icon: BellIcon, load: async () => alertsPage },
+  {
+    path: 'alerts',
+    title: 'Alerts',
+    key: 'a',
+    menu: { place: 'always', Icon: BellIcon },
+    load: async () => alertsPage,
+  },
   {
     path: 'silences',
     title: 'Silences',
     key: 's',
-    Icon: SuppressedIcon,
+    menu: { place: 'always', Icon: SuppressedIcon },
     load: () => import('./silences/silences-page'),
   },
-  { path: 'on-call', title: 'On call', key: 'o', Icon: PhoneIcon, load: () => import('./on-call/on-call-page') },
-  { path: 'history', title: 'History', key: 'h', Icon: ClockIcon, load: () => import('./history/history-page') },
+  {
+    path: 'on-call',
+    title: 'On call',
+    key: 'o',
+    menu: { place: 'always', Icon: PhoneIcon },
+    load: () => import('./on-call/on-call-page'),
+  },
+  {
+    path: 'history',
+    title: 'History',
+    key: 'h',
+    menu: { place: 'always', Icon: ClockIcon },
+    load: () => import('./history/history-page'),
+  },
   { path: 'explain', title: 'Explain', key: 'x', load: () => import('./explain/explain-page') },
-  { path: 'routing', title: 'Routing', key: 'r', load: () => import('./routing/routing-page') },
-  { path: 'receivers', title: 'Receivers', key: 'e', load: () => import('./receivers/receivers-page') },
-  { path: 'rules', title: 'Rules', key: 'u', load: () => import('./rules/rules-page') },
-  { path: 'targets', title: 'Targets', key: 'm', load: () => import('./targets/targets-page') },
-  { path: 'query', title: 'Query', key: 'q', load: () => import('./query/query-page') },
-  { path: 'status', title: 'Status', key: 't', load: () => import('./status/status-page') },
+  {
+    path: 'rules',
+    title: 'Rules',
+    key: 'u',
+    menu: { place: 'setup', Icon: PulseIcon },
+    load: () => import('./rules/rules-page'),
+  },
+  {
+    path: 'targets',
+    title: 'Targets',
+    key: 'm',
+    menu: { place: 'setup', Icon: TargetIcon },
+    load: () => import('./targets/targets-page'),
+  },
+  {
+    path: 'routing',
+    title: 'Routing',
+    key: 'r',
+    menu: { place: 'setup', Icon: RouteIcon },
+    load: () => import('./routing/routing-page'),
+  },
+  {
+    path: 'receivers',
+    title: 'Receivers',
+    key: 'e',
+    menu: { place: 'setup', Icon: SendIcon },
+    load: () => import('./receivers/receivers-page'),
+  },
+  {
+    path: 'query',
+    title: 'Query',
+    key: 'q',
+    menu: { place: 'setup', Icon: GraphIcon },
+    load: () => import('./query/query-page'),
+  },
+  {
+    path: 'status',
+    title: 'Status',
+    key: 't',
+    menu: { place: 'setup', Icon: ServerIcon },
+    load: () => import('./status/status-page'),
+  },
 ];

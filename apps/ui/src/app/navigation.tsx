@@ -1,0 +1,59 @@
+import { type ReactNode, useMemo } from 'react';
+import { DotsIcon } from '../components/icons';
+import { plural } from '../components/texts';
+import { getSeverity, listActiveAlerts } from '../live/alert-properties';
+import { useLive } from '../live/use-live';
+import { type PageEntry, pages } from '../pages/pages';
+import { countFailingRules } from '../pages/rules/rules';
+import classes from './shell.module.css';
+import { MenuSheet } from './user-menu';
+
+/** Renders the main navigation. `current` is the path of the open screen, such as `alerts`. */
+export function Navigation({ current, onHelp }: { current: string; onHelp: () => void }) {
+  const { alerts, groups, failedNotifications, evaluator } = useLive();
+  const active = listActiveAlerts({ alerts, groups });
+  const critical = useMemo(() => active.filter(({ labels }) => getSeverity(labels) === 'critical').length, [active]);
+  const failingRules = useMemo(() => countFailingRules(alerts), [alerts]);
+  const { targetsDown = 0 } = evaluator;
+  const problems = failedNotifications + failingRules + targetsDown;
+  const countsByPath: Record<string, ReactNode> = {
+    alerts: <Count count={critical} word="critical" isRed />,
+    rules: <Count count={failingRules} word="failing" isRed />,
+    targets: <Count count={targetsDown} word="down" />,
+    receivers: <Count count={failedNotifications} word="failed" isRed />,
+  };
+  // The Explain screen has no menu entry. Users reach it from the History screen, so highlight History instead.
+  const highlighted = current === 'explain' ? 'history' : current;
+  const renderLink = ({ path, title, menu }: PageEntry) =>
+    menu && (
+      <a key={path} href={`#/${path}`} aria-current={path === highlighted && 'page'} data-place={menu.place}>
+        <menu.Icon />
+        {title} {countsByPath[path]}
+      </a>
+    );
+  const more = pages.filter(({ menu }) => menu !== undefined && menu.place !== 'always');
+  return (
+    <nav className={classes.menu} aria-label="Pages">
+      {pages.filter(({ menu }) => menu?.place !== 'setup').map(renderLink)}
+      <hr />
+      {pages.filter(({ menu }) => menu?.place === 'setup').map(renderLink)}
+      <MenuSheet position="bottom-start" links={more.map(renderLink)} onHelp={onHelp}>
+        <button type="button" aria-current={more.some(({ path }) => path === current)}>
+          <DotsIcon />
+          More <Count count={problems} word={plural(problems, 'problem')} />
+        </button>
+      </MenuSheet>
+    </nav>
+  );
+}
+
+/** Renders a badge such as "3 failed". In the menu bar, CSS hides the word from everyone but screen readers. */
+function Count({ count, word, isRed }: { count: number; word: string; isRed?: true }) {
+  if (count === 0) return null;
+  const number = count === Infinity ? '10+' : String(count);
+  return (
+    <span className={classes.count} data-severity={isRed ? 'critical' : 'warning'} title={`${number} ${word}`}>
+      {number} <span>{word}</span>
+    </span>
+  );
+}

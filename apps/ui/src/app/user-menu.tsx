@@ -1,0 +1,142 @@
+import { Popover, SegmentedControl, TextInput, useMantineColorScheme } from '@mantine/core';
+import { cloneElement, type ReactElement, type ReactNode, useState } from 'react';
+import { changeSettings, rememberUserName, useSettings, useUserName } from '../browser/local-storage.client';
+import { ChevronIcon, ClockIcon, DensityIcon, KeyboardIcon, PersonIcon, ThemeIcon } from '../components/icons';
+import { Avatar } from '../components/person';
+import { Mark } from '../components/tones';
+import classes from './user-menu.module.css';
+
+/** Renders the button with the user's name at the right end of the menu bar. On a phone, **More** takes its place. */
+export function UserMenu({ onHelp }: { onHelp: () => void }) {
+  const name = useUserName();
+  return (
+    <MenuSheet position="bottom-end" onHelp={onHelp}>
+      <button type="button" className={classes.user} aria-label={`${name} settings`.trim()}>
+        {name === '' ? <PersonIcon /> : <Avatar name={name} />}
+        <span className="ellipsis">{name || 'Settings'}</span>
+        <ChevronIcon />
+      </button>
+    </MenuSheet>
+  );
+}
+
+interface MenuSheetProps {
+  readonly position: 'bottom-start' | 'bottom-end';
+  /** Links to the screens that don't fit into the menu bar. */
+  readonly links?: ReactNode;
+  readonly onHelp: () => void;
+  /** The button that opens the sheet. */
+  readonly children: ReactElement<{ onClick: () => void }>;
+}
+
+/** Renders a button and the sheet that it opens, with the user's name and this browser's settings. */
+export function MenuSheet({ position, links, onHelp, children }: MenuSheetProps) {
+  const [isOpen, setOpen] = useState(false);
+  const showHelp = (): void => {
+    setOpen(false);
+    onHelp();
+  };
+  return (
+    <Popover
+      opened={isOpen}
+      onChange={setOpen}
+      position={position}
+      offset={6}
+      trapFocus
+      returnFocus
+      withOverlay
+      overlayProps={{ className: classes.overlay ?? '' }}
+    >
+      <Popover.Target>{cloneElement(children, { onClick: () => setOpen(!isOpen) })}</Popover.Target>
+      <Popover.Dropdown className={classes.sheet ?? ''}>
+        {/* Focusing the name field instead would open a phone's keyboard. */}
+        <div className={classes.identity} tabIndex={-1} data-autofocus>
+          <Identity />
+        </div>
+        {links && (
+          <div className={classes.entries} onClick={() => setOpen(false)}>
+            {links}
+          </div>
+        )}
+        <div className={classes.entries}>
+          <Settings />
+          <button type="button" className="for-desktop" onClick={showHelp}>
+            <KeyboardIcon />
+            Keyboard shortcuts <small>?</small>
+          </button>
+        </div>
+      </Popover.Dropdown>
+    </Popover>
+  );
+}
+
+/** Renders who the user is. Without a login, users enter the name that their silences and acknowledgements carry. */
+function Identity() {
+  const name = useUserName();
+  const [typed, setTyped] = useState(name);
+  const rename = (text: string): void => {
+    setTyped(text);
+    rememberUserName(text.trim());
+  };
+  return (
+    <>
+      {name === '' ? (
+        <Mark tone="plain">
+          <PersonIcon />
+        </Mark>
+      ) : (
+        <Avatar name={name} isLarge />
+      )}
+      <TextInput
+        flex={1}
+        aria-label="Your name"
+        placeholder="Your name"
+        autoComplete="username"
+        value={typed}
+        onChange={(event) => rename(event.currentTarget.value)}
+      />
+    </>
+  );
+}
+
+const schemes = { auto: 'System', light: 'Light', dark: 'Dark' };
+const zones = { browser: 'Browser', utc: 'UTC' };
+const densities = { normal: 'Normal', dense: 'Compact' };
+
+function Settings() {
+  const { colorScheme, setColorScheme } = useMantineColorScheme();
+  const { zone, density } = useSettings();
+  return (
+    <>
+      <Setting title="Theme" options={schemes} value={colorScheme} select={setColorScheme}>
+        <ThemeIcon />
+      </Setting>
+      <Setting title="Time zone" options={zones} value={zone} select={(zone) => changeSettings({ zone })}>
+        <ClockIcon />
+      </Setting>
+      <Setting title="Density" options={densities} value={density} select={(density) => changeSettings({ density })}>
+        <DensityIcon />
+      </Setting>
+    </>
+  );
+}
+
+interface SettingProps<Name extends string> {
+  readonly title: string;
+  readonly options: Readonly<Record<Name, string>>;
+  readonly value: Name;
+  readonly select: (name: Name) => void;
+  /** The icon. */
+  readonly children: ReactNode;
+}
+
+function Setting<Name extends string>({ title, options, value, select, children }: SettingProps<Name>) {
+  const data = (Object.keys(options) as Name[]).map((name) => ({ value: name, label: options[name] }));
+  return (
+    <div>
+      {children}
+      {title}
+      <SegmentedControl size="xs" aria-label={title} data={data} value={value} onChange={select} />
+    </div>
+  );
+}
