@@ -22,7 +22,8 @@ export interface AcknowledgedGroup extends Acknowledgement {
 
 /** Body of `POST /api/tocsin/v1/groups/{id}/acknowledgement`. */
 export interface NewAcknowledgement {
-  readonly by: string;
+  /** Required unless a person is signed in, whose login replaces it. */
+  readonly by?: string;
   readonly note?: string;
   /**
    * When the acknowledgement times out: an RFC 3339 time or a duration such as `2h`. Defaults to the escalation

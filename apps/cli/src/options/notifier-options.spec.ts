@@ -41,6 +41,7 @@ describe('readNotifierOptions', () => {
       webConfigFile: null,
       timelineRetentionMs: 172_800_000,
       timelineMaxEntries: 200_000,
+      auditRetentionMs: 400 * 86_400_000,
       redisOutageGraceMs: 30_000,
       storagePath: 'data/',
     });

@@ -1,5 +1,6 @@
 import { Controller, Get } from '@nestjs/common';
 import type { EvaluatorHealth } from '@tocsin/api/health';
+import { Requires } from '@tocsin/http/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { PrometheusApi } from '../web/prometheus-api.decorator';
 import { EvaluatorHealthService } from './evaluator-health.service';
@@ -11,6 +12,7 @@ export class HealthController {
   constructor(private readonly health: EvaluatorHealthService) {}
 
   @Get('health')
+  @Requires('viewer')
   @Operation({
     id: 'getEvaluatorHealth',
     summary: 'Summarizes the targets, the rules, and the last reload',

@@ -1,4 +1,8 @@
 import { All, Controller, Get, Req, Res, UseFilters } from '@nestjs/common';
+import { Caller, Permit, Requires } from '@tocsin/http/access/access.decorator';
+import { AuditLog } from '@tocsin/http/access/audit-log';
+import type { Identity } from '@tocsin/http/access/identity';
+import type { ApiResponse } from '@tocsin/http/server/api-handler';
 import { getRequestPath } from '@tocsin/http/server/error.filter';
 import { MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { MetricsStore } from '@tocsin/promql-engine/metrics-store';
@@ -7,6 +11,7 @@ import { DatasourceService } from '../datasource/datasource.service';
 import { PrometheusError } from '../web/envelope.sender';
 import { METRICS_INPUT } from '../web/paths';
 import { PrometheusErrorFilter } from '../web/prometheus-api.decorator';
+import { findPushPermission, isWipePath } from './push-permission';
 
 /** The same limit applies to the decompressed body. Source: Prometheus, remote write. */
 const MAX_METRICS_BYTES = 32 * MIB;
@@ -18,16 +23,25 @@ const MAX_METRICS_BYTES = 32 * MIB;
 @Controller()
 @UseFilters(PrometheusErrorFilter)
 export class MetricsInputController {
-  constructor(private readonly datasource: DatasourceService) {}
+  constructor(
+    private readonly datasource: DatasourceService,
+    private readonly audit: AuditLog,
+  ) {}
 
   @All(METRICS_INPUT)
+  @Permit(findPushPermission)
   @RouteFlags({ hasRawBody: true, maxBodyBytes: MAX_METRICS_BYTES })
-  write(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return forwardToMetrics(this.datasource.metricsStore, request, reply);
+  async write(@Caller() caller: Identity, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+    const response = await askMetricsStore(this.datasource.metricsStore, request);
+    if (response.status === 202 && isWipePath(getRequestPath(request))) {
+      await this.audit.record(caller, { action: 'wipe', summary: 'deleted all pushed metrics' });
+    }
+    sendResponse(reply, response);
   }
 
   /** Pushgateway's status. */
   @Get('api/v1/status')
+  @Requires('viewer')
   status(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     return forwardToMetrics(this.datasource.metricsStore, request, reply);
   }
@@ -39,6 +53,7 @@ export class PushServerController {
   constructor(private readonly datasource: DatasourceService) {}
 
   @All(['metrics', 'api/v1/metrics', '-/healthy', '-/ready'])
+  @Permit(findPushPermission)
   read(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     return forwardToMetrics(this.datasource.metricsStore, request, reply);
   }
@@ -56,9 +71,17 @@ export async function forwardToMetrics(
   reply: FastifyReply,
   signal?: AbortSignal,
 ): Promise<void> {
+  sendResponse(reply, await askMetricsStore(metricsStore, request, signal));
+}
+
+async function askMetricsStore(
+  metricsStore: MetricsStore | null,
+  request: FastifyRequest,
+  signal?: AbortSignal,
+): Promise<ApiResponse> {
   if (metricsStore === null) throw new PrometheusError('unavailable', IS_OFF);
   const path = getRequestPath(request);
-  const { status, headers, body } = await metricsStore.handle(
+  return metricsStore.handle(
     {
       method: request.method,
       path,
@@ -68,6 +91,9 @@ export async function forwardToMetrics(
     },
     signal,
   );
+}
+
+function sendResponse(reply: FastifyReply, { status, headers, body }: ApiResponse): void {
   const bytes = typeof body === 'string' ? Buffer.from(body) : Buffer.from(body.buffer, body.byteOffset, body.length);
   void reply.status(status).headers(headers).send(bytes);
 }

@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { OnStart } from '@tocsin/common/lifecycle/lifecycle.service';
 import { ShutdownService } from '@tocsin/common/lifecycle/shutdown.service';
+import { AuditLog } from '@tocsin/http/access/audit-log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { DatasourceModule } from '../datasource/datasource.module';
 import { DatasourceService } from '../datasource/datasource.service';
@@ -19,12 +20,17 @@ export class PushesModule {
     private readonly web: WebService,
     private readonly datasource: DatasourceService,
     private readonly shutdown: ShutdownService,
+    private readonly audit: AuditLog,
   ) {}
 
   @OnStart('http')
   async startPushServer(): Promise<void> {
     if (this.web.pushListeners.length === 0) return;
-    const module = { module: PushServerModule, providers: [{ provide: DatasourceService, useValue: this.datasource }] };
+    const providers = [
+      { provide: DatasourceService, useValue: this.datasource },
+      { provide: AuditLog, useValue: this.audit },
+    ];
+    const module = { module: PushServerModule, providers };
     const server = await HttpServer.create({ ...this.web.serverOptions, module });
     this.shutdown.add('intake', 'http server for metrics', () => server.close());
     for (const listener of this.web.pushListeners) server.serve(listener);

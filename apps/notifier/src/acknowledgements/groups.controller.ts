@@ -4,10 +4,15 @@ import { Clock } from '@tocsin/common/time/clock';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { quote } from '@tocsin/go/text/quote';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
+import { Caller, Requires } from '@tocsin/http/access/access.decorator';
+import { AuditLog } from '@tocsin/http/access/audit-log';
+import { type Identity, mayActOnAlert } from '@tocsin/http/access/identity';
+import { formatOnly } from '@tocsin/http/access/permission';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import { sendJsonPieces } from '@tocsin/http/server/json-slices.sender';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import * as z from 'zod';
 import type { QueryResults, GroupWithAlerts } from '../alert-queries/alert-queries';
@@ -40,7 +45,7 @@ const end = z.string().transform((text, context): End => {
 
 /** Body of `POST /api/tocsin/v1/groups/{id}/acknowledgement`. */
 const newAcknowledgement = z.strictObject({
-  by: z.string().transform(sanitizeName).refine(Boolean, 'expected who acknowledges the alerts'),
+  by: z.string().transform(sanitizeName).default(''),
   note: z.string().transform(normalizeNote).default(''),
   until: end.nullable().default(null),
   alerts: z.array(z.string()).nullable().default(null),
@@ -57,10 +62,12 @@ export class GroupsController {
     private readonly queries: AlertQueriesService,
     private readonly acknowledgements: AcknowledgementsService,
     private readonly current: CurrentAcknowledgementsService,
+    private readonly audit: AuditLog,
     private readonly clock: Clock,
   ) {}
 
   @Get()
+  @Requires('viewer')
   @RouteFlags({ needsState: true })
   @Operation({
     id: 'listGroups',
@@ -81,6 +88,7 @@ export class GroupsController {
   }
 
   @Post(':id/acknowledgement')
+  @Requires('responder', 'Acknowledging')
   @RouteFlags({ maxBodyBytes: MAX_BODY_BYTES, needsState: true })
   @Operation({
     id: 'acknowledge',
@@ -94,16 +102,22 @@ export class GroupsController {
   async acknowledge(
     @Param('id') id: string,
     @Body(new BodyPipe(newAcknowledgement)) body: Parsed<typeof newAcknowledgement>,
-    @Req() request: FastifyRequest,
+    @Caller() caller: Identity,
   ): Promise<AcknowledgedGroup> {
     const { by, note, until, alerts, replace: replaces } = body;
+    if (by === '' && caller.person === null) throw badRequest('by: expected who acknowledges the alerts');
     const nowMs = this.clock.nowMs();
     const untilMs = until && (until.kind === 'at' ? until.ms : nowMs + until.ms);
     if (untilMs !== null && untilMs <= nowMs) throw badRequest('until: expected a time in the future');
-    const person = describeRequester(request, by) ?? by;
-    const options = { alerts: alerts && new Set(alerts), replaces };
+    const person = describeRequester(caller, by) ?? by;
+    const options = {
+      alerts: alerts && new Set(alerts),
+      replaces,
+      mayActOn: (labels: Labels) => mayActOnAlert(caller, labels),
+    };
     const result = await this.acknowledgements.acknowledge(id, { by: person, note, untilMs }, options);
-    if (typeof result === 'string') throw toProblemError(id, result);
+    if (typeof result === 'string') throw toProblemError(id, result, caller);
+    if (result.change) await this.audit.record(caller, result.change);
     return {
       ...toAcknowledgementJson(result),
       alerts: result.alerts,
@@ -112,6 +126,7 @@ export class GroupsController {
   }
 
   @Delete(':id/acknowledgement')
+  @Requires('responder', 'Unacknowledging')
   @RouteFlags({ maxBodyBytes: MAX_BODY_BYTES, needsState: true })
   @Operation({
     id: 'withdrawAcknowledgement',
@@ -126,21 +141,28 @@ export class GroupsController {
     @Body(new BodyPipe(unacknowledgement, { isOptional: true }))
     { alerts }: Parsed<typeof unacknowledgement>,
     @Req() request: FastifyRequest,
+    @Caller() caller: Identity,
   ): Promise<void> {
     const { 'content-length': length = '0', 'transfer-encoding': encoding } = request.headers;
     // A body with another content type wasn't parsed. Ignoring it would unacknowledge all alerts of the group.
     if (!request.body && (Number(length) > 0 || encoding !== undefined)) {
       throw badRequest('the body needs the header Content-Type: application/json');
     }
-    const result = await this.acknowledgements.unacknowledge(id, describeRequester(request, by) ?? '', {
+    const result = await this.acknowledgements.unacknowledge(id, describeRequester(caller, by) ?? '', {
       of: typeof of === 'string' ? of : null,
       alerts: alerts && new Set(alerts),
+      mayActOn: (labels) => mayActOnAlert(caller, labels),
     });
-    if (typeof result === 'string') throw toProblemError(id, result);
+    if (typeof result === 'string') throw toProblemError(id, result, caller);
+    if (result.change) await this.audit.record(caller, result.change);
   }
 }
 
-function toProblemError(id: string, reason: RejectionReason): ProblemError {
+function toProblemError(id: string, reason: RejectionReason, { only }: Identity): ProblemError {
+  if (reason === 'not permitted') {
+    const message = `You may act only on alerts with ${formatOnly(only)}.`;
+    return new ProblemError({ kind: 'status', status: 403, message });
+  }
   const messages = {
     'unknown group': `no group with alerts has the ID ${quote(id)}`,
     'not acknowledged': `group ${quote(id)} is not acknowledged`,

@@ -1,5 +1,8 @@
 import { Controller, Post } from '@nestjs/common';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { Caller, Requires } from '@tocsin/http/access/access.decorator';
+import { AuditLog } from '@tocsin/http/access/audit-log';
+import type { Identity } from '@tocsin/http/access/identity';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import * as z from 'zod';
 import { LinkKeyService } from '../on-call/link-key.store';
@@ -10,15 +13,24 @@ const revocation = z.object({ revokedAt: z.string().describe('When the key was r
 /** Serves the endpoint that revokes all acknowledge and silence links by replacing their signing key. */
 @Controller('api/tocsin/v1/links')
 export class LinkKeyController {
-  constructor(private readonly key: LinkKeyService) {}
+  constructor(
+    private readonly key: LinkKeyService,
+    private readonly audit: AuditLog,
+  ) {}
 
   @Post('revoke')
+  @Requires('admin', 'Revoking links')
   @Operation({
     id: 'revokeLinks',
     summary: 'Replaces the signing key, which revokes the links and buttons of all earlier notifications',
     response: revocation,
   })
-  async revoke(): Promise<Parsed<typeof revocation>> {
-    return { revokedAt: formatRfc3339Millis(await this.key.replace()) };
+  async revoke(@Caller() caller: Identity): Promise<Parsed<typeof revocation>> {
+    const revokedAtMs = await this.key.replace();
+    await this.audit.record(caller, {
+      action: 'links.revoke',
+      summary: 'revoked the links of all earlier notifications',
+    });
+    return { revokedAt: formatRfc3339Millis(revokedAtMs) };
   }
 }

@@ -1,5 +1,6 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
+import { NO_AUDIT_LOG } from '@tocsin/http/access/audit-log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../alerts/alert-store';
@@ -61,6 +62,7 @@ beforeEach(async () => {
   silencedUntilMs = -Infinity;
   receivers = ['alice', 'bob'];
   const actions = new LinkedActionsService({
+    audit: NO_AUDIT_LOG,
     key: { current: () => 'key' },
     linkedAlerts: { find: () => new Set(['db1']) },
     alerts: { values: () => firing.values() },

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { Body, Controller, Get, Head, Param, Post, Query, Req, Res } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
+import { Open } from '@tocsin/http/access/access.decorator';
 import { KIB, MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { StoredAlert } from '../alerts/alert-store';
@@ -30,17 +31,20 @@ export class LinksController {
   ) {}
 
   @Get(':token')
+  @Open()
   async show(@Param('token') token: string, @Res() reply: FastifyReply): Promise<void> {
     await this.sendScreen(reply, await this.actions.look(token));
   }
 
   @Head(':token')
+  @Open()
   async check(@Param('token') token: string, @Res() reply: FastifyReply): Promise<void> {
     await this.sendScreen(reply, await this.actions.look(token));
   }
 
   /** The token authorizes the request, so other origins, such as ntfy's web app, may send it. */
   @Post(':token')
+  @Open()
   @RouteFlags({ hasOwnPermission: true })
   async act(@Param('token') token: string, @Query('do') what: unknown, @Res() reply: FastifyReply): Promise<void> {
     await this.sendScreen(
@@ -51,12 +55,14 @@ export class LinksController {
 
   /** Handles a button press in Slack. The body limit is high because Slack includes the whole message. */
   @Post('slack')
+  @Open()
   @RouteFlags({ maxBodyBytes: MIB, hasOwnPermission: true, hasRawBody: true })
   pressedInSlack(@Req() request: FastifyRequest, @Body() body: unknown, @Res() reply: FastifyReply): Promise<void> {
     return this.pressed('slack', request, body, reply);
   }
 
   @Post('telegram')
+  @Open()
   @RouteFlags({ maxBodyBytes: 256 * KIB, hasOwnPermission: true, hasRawBody: true })
   pressedInTelegram(@Req() request: FastifyRequest, @Body() body: unknown, @Res() reply: FastifyReply): Promise<void> {
     return this.pressed('telegram', request, body, reply);

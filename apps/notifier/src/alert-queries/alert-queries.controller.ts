@@ -1,5 +1,6 @@
 import { Controller, Get, Query as QueryOf, Res } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
+import { Requires } from '@tocsin/http/access/access.decorator';
 import { sendJsonPieces } from '@tocsin/http/server/json-slices.sender';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { FastifyReply } from 'fastify';
@@ -27,11 +28,13 @@ export class AlertQueriesController {
   ) {}
 
   @Get('alerts')
+  @Requires('viewer')
   get(@QueryOf() query: Query, @Res() reply: FastifyReply): Promise<void> {
     return sendJsonPieces(reply, serializeAlerts(this.queries.findAlerts(query)));
   }
 
   @Get('alerts/groups')
+  @Requires('viewer')
   groups(@QueryOf() query: Query, @Res() reply: FastifyReply): Promise<void> {
     const { alertStore, active, routeLabels, clock } = this;
     const nowMs = clock.nowMs();
@@ -45,6 +48,7 @@ export class AlertQueriesController {
 
   /** Lists all configured receivers, even those that no route uses. */
   @Get('receivers')
+  @Requires('viewer')
   receivers(@QueryOf() query: Query, @Res() reply: FastifyReply): Promise<void> {
     const matchers = parseReceiverMatchers(query, this.parsing);
     return sendJsonPieces(reply, serializeReceivers(queryReceivers(this.active.config.receivers, matchers)));

@@ -6,6 +6,7 @@ import { LifecycleService } from '@tocsin/common/lifecycle/lifecycle.service';
 import { nullLog } from '@tocsin/common/log/log';
 import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { Clock, machineClock } from '@tocsin/common/time/clock';
+import { Open } from '@tocsin/http/access/access.decorator';
 import { createApp } from '@tocsin/http/server/http-server.service';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { writeEntries } from '@tocsin/state/backup/snapshot-stream.client';
@@ -36,18 +37,21 @@ class NotesController {
   ) {}
 
   @Get()
+  @Open()
   @Operation({ id: 'listNotes', summary: 'Lists the IDs of all notes', response: z.array(z.string()) })
   list(): string[] {
     return Array.from(this.notes.values(), ({ id }) => id).sort();
   }
 
   @Post()
+  @Open()
   @Operation({ id: 'createNote', summary: 'Creates a note' })
   async create(@Body(new BodyPipe(newNote)) body: z.output<typeof newNote>): Promise<void> {
     await this.notes.write([{ kind: 'store', expectedVersion: 0, row: { ...body, changedAtMs: this.clock.nowMs() } }]);
   }
 
   @Delete(':id')
+  @Open()
   @Operation({ id: 'deleteNote', summary: 'Deletes a note', errors: { 404: 'There is no such note.' } })
   async delete(@Param('id') id: string): Promise<void> {
     if (this.notes.get(id) === undefined) throw new NotFoundException('no such note');

@@ -1,6 +1,7 @@
 import { Controller, Get } from '@nestjs/common';
 import type { Cluster } from '@tocsin/api/status';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { Requires } from '@tocsin/http/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { QueueStatus } from '@tocsin/state/queue/queue-status.client';
@@ -13,6 +14,7 @@ export class ClusterController {
   constructor(private readonly connection: StateConnection) {}
 
   @Get('cluster')
+  @Requires('viewer')
   @Operation({
     id: 'getCluster',
     summary: 'Lists the notifiers, and whether each can reach Redis',

@@ -3,6 +3,7 @@ import type * as api from '@tocsin/api/receivers';
 import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { Requires } from '@tocsin/http/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import * as z from 'zod';
@@ -36,12 +37,14 @@ export class OnCallController {
   ) {}
 
   @Get('people')
+  @Requires('viewer')
   @Operation({ id: 'listPeople', summary: 'Lists the people of the on-call file', response: 'People' })
   people(): api.People {
     return { people: this.active.config.people.map((name) => ({ name })) };
   }
 
   @Get('schedules')
+  @Requires('viewer')
   @Operation({
     id: 'listSchedules',
     summary: 'Lists who is on call now and in the coming weeks',
@@ -54,6 +57,7 @@ export class OnCallController {
   }
 
   @Get('incidents')
+  @Requires('viewer')
   @RouteFlags({ needsState: true })
   @Operation({
     id: 'listIncidents',

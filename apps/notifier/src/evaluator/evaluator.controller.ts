@@ -1,5 +1,6 @@
 import { Controller, Get, Param, Req, Res } from '@nestjs/common';
 import type { LastPush } from '@tocsin/api/pushes';
+import { Requires } from '@tocsin/http/access/access.decorator';
 import { getRequestPath } from '@tocsin/http/server/error.filter';
 import { encodePathSegment, ProblemError } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
@@ -33,6 +34,7 @@ export class EvaluatorController {
 
   /** Lists the pushed groups of jobs whose last push is overdue. */
   @Get('pushes')
+  @Requires('viewer')
   @Operation({
     id: 'listLatePushes',
     summary: 'Lists the jobs whose push of metrics is overdue',
@@ -44,6 +46,7 @@ export class EvaluatorController {
   }
 
   @Get('rules')
+  @Requires('viewer')
   @Operation(
     describeQuery('rules', {
       id: 'listRules',
@@ -56,6 +59,7 @@ export class EvaluatorController {
   }
 
   @Get('rules/:group/:rule/evaluations')
+  @Requires('viewer')
   @Operation({
     id: 'listEvaluations',
     summary: 'Lists the recent evaluations of a rule, given its IDs from `/api/v1/rules` (on either server)',
@@ -70,6 +74,7 @@ export class EvaluatorController {
   }
 
   @Get('metrics/query')
+  @Requires('viewer')
   @Operation(
     describeQuery('query', {
       id: 'query',
@@ -82,6 +87,7 @@ export class EvaluatorController {
   }
 
   @Get('metrics/query_range')
+  @Requires('viewer')
   @Operation(
     describeQuery('query_range', {
       id: 'queryRange',
@@ -99,18 +105,21 @@ export class EvaluatorController {
   }
 
   @Get('metrics/series')
+  @Requires('viewer')
   @Operation(describeQuery('series', { id: 'listSeries', response: 'Labels[]', query: SERIES_QUERY }))
   listSeries(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     return this.forward(`api/v1/series${getQueryString(request)}`, reply);
   }
 
   @Get('metrics/labels')
+  @Requires('viewer')
   @Operation(describeQuery('labels', { id: 'listLabelNames', response: STRINGS, query: SERIES_QUERY }))
   listLabelNames(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     return this.forward(`api/v1/labels${getQueryString(request)}`, reply);
   }
 
   @Get('metrics/metadata')
+  @Requires('viewer')
   @Operation(
     describeQuery('metadata', {
       id: 'listMetadata',
@@ -123,6 +132,7 @@ export class EvaluatorController {
   }
 
   @Get('metrics/targets')
+  @Requires('viewer')
   @Operation(
     describeQuery('targets', {
       id: 'listTargets',
@@ -135,6 +145,7 @@ export class EvaluatorController {
   }
 
   @Get('metrics/format_query')
+  @Requires('viewer')
   @Operation(
     describeQuery('format_query', {
       id: 'formatQuery',
@@ -147,6 +158,7 @@ export class EvaluatorController {
   }
 
   @Get('metrics/label/:name/values')
+  @Requires('viewer')
   @Operation(describeQuery('label/{name}/values', { id: 'listLabelValues', response: STRINGS, query: SERIES_QUERY }))
   labelValues(@Param('name') name: string, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     return this.forward(`api/v1/label/${encodePathSegment(name)}/values${getQueryString(request)}`, reply);

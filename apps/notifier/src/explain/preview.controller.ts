@@ -2,6 +2,7 @@ import { Body, Controller, Header, Post } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
 import { Clock } from '@tocsin/common/time/clock';
 import { quote } from '@tocsin/go/text/quote';
+import { Requires } from '@tocsin/http/access/access.decorator';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { KIB, MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
@@ -22,6 +23,7 @@ export class SimulateController {
 
   /** A worker thread validates the scenario and returns the result as JSON text, because both can be large. */
   @Post()
+  @Requires('viewer')
   @RouteFlags({ maxBodyBytes: MIB, isReadOnly: true, rejectsOtherOrigins: true })
   @Operation({
     id: 'simulate',
@@ -43,6 +45,7 @@ export class RenderTemplateController {
   constructor(private readonly service: RenderTemplateService) {}
 
   @Post()
+  @Requires('viewer')
   @RouteFlags({ maxBodyBytes: 256 * KIB, isReadOnly: true, rejectsOtherOrigins: true })
   @Operation({
     id: 'renderTemplate',

@@ -1,5 +1,6 @@
 import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
+import { AuditLog, NO_AUDIT_LOG } from '@tocsin/http/access/audit-log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { FailedNotificationPage } from '../notifications/notification-log';
@@ -52,7 +53,10 @@ const service: Pick<FailedNotificationsService, 'list' | 'retry' | 'retryReceive
 
 @Module({
   controllers: [FailedNotificationsController],
-  providers: [{ provide: FailedNotificationsService, useValue: service }],
+  providers: [
+    { provide: AuditLog, useValue: NO_AUDIT_LOG },
+    { provide: FailedNotificationsService, useValue: service },
+  ],
 })
 class TestModule {}
 

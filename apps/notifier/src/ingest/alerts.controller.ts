@@ -1,6 +1,7 @@
 import { Body, Controller, Post, Req, Res } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
+import { Requires } from '@tocsin/http/access/access.decorator';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import type { JsonBody } from '@tocsin/http/server/json-body';
 import { getClientAddress } from '@tocsin/http/server/rejected-request';
@@ -33,6 +34,7 @@ export class AlertsController {
   ) {}
 
   @Post('alerts')
+  @Requires('sender', 'Sending alerts')
   // Alertmanager has no limit. This one only prevents a single request from crashing the process.
   @RouteFlags({ maxBodyBytes: 128 * MIB })
   async post(

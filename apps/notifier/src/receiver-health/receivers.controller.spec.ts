@@ -1,5 +1,6 @@
 import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
+import { AuditLog, NO_AUDIT_LOG } from '@tocsin/http/access/audit-log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import {
@@ -21,6 +22,7 @@ const testNotifications: Pick<TestNotificationsService, 'send'> = {
 @Module({
   controllers: [ReceiversController],
   providers: [
+    { provide: AuditLog, useValue: NO_AUDIT_LOG },
     { provide: ReceiverHealthService, useValue: {} },
     { provide: TestNotificationsService, useValue: testNotifications },
   ],

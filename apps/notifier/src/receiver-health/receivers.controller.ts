@@ -1,6 +1,9 @@
 import { Body, Controller, Get, Param, Post } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
 import { quote } from '@tocsin/go/text/quote';
+import { Caller, Requires } from '@tocsin/http/access/access.decorator';
+import { AuditLog } from '@tocsin/http/access/audit-log';
+import type { Identity } from '@tocsin/http/access/identity';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import * as z from 'zod';
@@ -31,9 +34,11 @@ export class ReceiversController {
   constructor(
     private readonly health: ReceiverHealthService,
     private readonly testNotifications: TestNotificationsService,
+    private readonly audit: AuditLog,
   ) {}
 
   @Get()
+  @Requires('viewer')
   @Operation({
     id: 'listReceivers',
     summary: 'Lists the receivers, and whether their notifications are being delivered',
@@ -44,6 +49,7 @@ export class ReceiversController {
   }
 
   @Post(':name/test')
+  @Requires('admin', 'Sending a test notification')
   @Operation({
     id: 'testReceiver',
     summary: 'Sends a test notification',
@@ -51,6 +57,7 @@ export class ReceiversController {
     errors: { 404: 'There is no such receiver.', 429: 'Too many tests: see the header `Retry-After`.' },
   })
   async test(
+    @Caller() caller: Identity,
     @Param('name') name: string,
     @Body(new BodyPipe(testRequest, { isOptional: true })) request: Parsed<typeof testRequest>,
   ): Promise<api.ReceiverTest> {
@@ -67,6 +74,7 @@ export class ReceiversController {
           againMs: result.retryAfterMs,
         });
       case 'done':
+        await this.audit.record(caller, { action: 'test', id: name, summary: `sent a test notification to ${name}` });
         return { receiver: name, integrations: result.integrations.map(integrationTestJson) };
     }
   }

@@ -5,6 +5,7 @@ import { formatInputPath } from '@tocsin/common/errors/input-errors';
 import { Clock } from '@tocsin/common/time/clock';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { Requires } from '@tocsin/http/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import type { NotifierConfig } from '../config/notifier-config';
@@ -24,6 +25,7 @@ export class ConfigController {
   ) {}
 
   @Get('config')
+  @Requires('viewer')
   @Operation({
     id: 'getConfig',
     summary: 'Returns the running configuration, without secrets',
@@ -35,6 +37,7 @@ export class ConfigController {
   }
 
   @Get('config/lint')
+  @Requires('viewer')
   @Operation({ id: 'lintConfig', summary: 'Lists lint warnings about the configuration', response: 'ConfigLint' })
   lint(): ConfigLint {
     const { lint } = this.active.config;
@@ -50,6 +53,7 @@ export class ConfigController {
   }
 
   @Get('routes')
+  @Requires('viewer')
   @Operation({ id: 'getRoutes', summary: 'Returns the routing tree and the time intervals', response: 'Routes' })
   routes(): api.Routes {
     const { active, clock } = this;

@@ -1,3 +1,4 @@
+import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import * as z from 'zod';
 
 /**
@@ -16,6 +17,12 @@ export function parameter<Value>(expected: string, parse: (text: string) => Valu
 }
 
 export const textParameter = parameter('a text', (text) => text);
+
+/** A time in RFC 3339 format, as epoch ms. */
+export const timeParameter = parameter('a time such as 2026-01-31T12:00:00Z', (text) => {
+  const parsed = parseRfc3339(text);
+  return parsed.ok && text !== '' ? parsed.ms : null;
+});
 
 const DEFAULT_LIMIT = 100;
 const MAX_LIMIT = 1_000;

@@ -3,6 +3,7 @@ import type * as api from '@tocsin/api/status';
 import { LifecycleService } from '@tocsin/common/lifecycle/lifecycle.service';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { Requires } from '@tocsin/http/access/access.decorator';
 import { getRequestPath, sendJson } from '@tocsin/http/server/error.filter';
 import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { Platform } from '@tocsin/state/instance/platform';
@@ -24,6 +25,7 @@ export class StatusController {
 
   /** Fields are sorted by name, as Alertmanager sends them. */
   @Get('status')
+  @Requires('viewer')
   status(@Res() reply: FastifyReply): void {
     const { branch, buildDate, buildUser, runtime, revision, version } = this.platform.build;
     sendJson(reply, {
@@ -43,6 +45,7 @@ export class StatusController {
 
   /** Serves the OpenAPI document. Alertmanager has the same document, but doesn't serve it. */
   @Get('openapi.json')
+  @Requires('viewer')
   openApi(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
     const serverUrl = getRequestPath(request).replace(/\/openapi\.json\/?$/, '');
     const info = { ...document.info, version: this.platform.build.version };

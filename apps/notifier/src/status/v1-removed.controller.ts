@@ -1,5 +1,6 @@
 import { Controller, Delete, Get, Post, Req, Res } from '@nestjs/common';
 import { Log } from '@tocsin/common/log/log';
+import { Requires } from '@tocsin/http/access/access.decorator';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import { getClientAddress, readJsonValue } from '@tocsin/http/server/rejected-request';
 import { MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
@@ -24,11 +25,13 @@ export class V1RemovedController {
   ) {}
 
   @Get(['status', 'receivers', 'alerts', 'silences', 'silence/:sid'])
+  @Requires('viewer')
   get(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
     this.answer(request, reply);
   }
 
   @Post('alerts')
+  @Requires('sender', 'Sending alerts')
   // The response is always 410, but the body names the alerts that are lost.
   @RouteFlags({ maxBodyBytes: 4 * MIB })
   postAlerts(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
@@ -42,11 +45,13 @@ export class V1RemovedController {
   }
 
   @Post('silences')
+  @Requires('responder', 'Silencing')
   post(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
     this.answer(request, reply);
   }
 
   @Delete('silence/:sid')
+  @Requires('responder', 'Expiring a silence')
   delete(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
     this.answer(request, reply);
   }

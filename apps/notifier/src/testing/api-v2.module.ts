@@ -4,6 +4,7 @@ import { Log, nullLog } from '@tocsin/common/log/log';
 import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { Clock } from '@tocsin/common/time/clock';
+import { AuditLog, NO_AUDIT_LOG } from '@tocsin/http/access/audit-log';
 import { Platform } from '@tocsin/state/instance/platform';
 import { AlertQueriesController } from '../alert-queries/alert-queries.controller';
 import { AlertQueriesService } from '../alert-queries/alert-queries.service';
@@ -71,6 +72,7 @@ export class ApiV2Module {
     return {
       module: ApiV2Module,
       providers: [
+        { provide: AuditLog, useValue: NO_AUDIT_LOG },
         { provide: Clock, useValue: clock },
         { provide: Log, useValue: log },
         { provide: Platform, useValue: { build: fakes.build ?? NO_BUILD } },

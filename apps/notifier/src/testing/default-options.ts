@@ -27,6 +27,7 @@ export const DEFAULT_OPTIONS: Omit<NotifierOptions, 'configFile' | 'instance' | 
   timelineRetentionMs: 172_800_000,
   evaluator: () => null,
   timelineMaxEntries: 200_000,
+  auditRetentionMs: 400 * 86_400_000,
   redisOutageGraceMs: 30_000,
   storagePath: null,
   features: {

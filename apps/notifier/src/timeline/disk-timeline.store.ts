@@ -15,6 +15,8 @@ import {
 /** The dependencies and retention limits of `DiskTimeline`. */
 export interface DiskTimelineOptions {
   store: TableStore;
+  /** The name of the table. Default: `timeline`. */
+  table?: string;
   clock: Clock;
   limits: TimelineLimits;
 }
@@ -42,7 +44,7 @@ export class DiskTimeline implements TimelineStore {
 
   /** Loads the stored timeline. */
   constructor(private readonly options: DiskTimelineOptions) {
-    this.table = options.store.largeTable('timeline');
+    this.table = options.store.largeTable(options.table ?? 'timeline');
     for (const { key, value } of this.table.entries()) {
       readRow(this.table, key, value, (batch) => {
         const { keptAtMs, text } = decode(batch);

@@ -2,14 +2,14 @@ import { Controller, Get, Query } from '@nestjs/common';
 import type * as api from '@tocsin/api/timeline';
 import type { TimelineKind } from '@tocsin/api/timeline';
 import { Clock } from '@tocsin/common/time/clock';
-import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
+import { Requires } from '@tocsin/http/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import * as z from 'zod';
 import { checkFilterLength } from '../requests/query.schema';
 import { type Parsed, QueryPipe } from '../requests/request.pipe';
-import { limitParameter, parameter, textParameter } from '../requests/request.schema';
+import { limitParameter, parameter, textParameter, timeParameter } from '../requests/request.schema';
 import { toEventJson } from './event-json';
 import { type TimelineQueryResult, TimelineQueriesService } from './timeline-queries.service';
 import { formatCursor, isBatchId, parseCursor } from './timeline-query';
@@ -27,11 +27,6 @@ const KINDS: Readonly<Record<TimelineKind, true>> = {
   cluster: true,
   system: true,
 };
-
-const timeParameter = parameter('a time such as 2026-01-31T12:00:00Z', (text) => {
-  const parsed = parseRfc3339(text);
-  return parsed.ok && text !== '' ? parsed.ms : null;
-});
 
 const matchersParameter = parameter('matchers such as {severity="critical"}', (text) => {
   checkFilterLength(text);
@@ -80,6 +75,7 @@ export class TimelineController {
   ) {}
 
   @Get()
+  @Requires('viewer')
   @Operation({
     id: 'listEvents',
     summary: 'Lists timeline events, such as alerts received and notifications sent, newest first',
@@ -92,6 +88,7 @@ export class TimelineController {
   }
 
   @Get('history')
+  @Requires('viewer')
   @Operation({
     id: 'getHistory',
     summary: 'Lists the alerts that fired in a time range, and the outcome of each',
@@ -106,6 +103,7 @@ export class TimelineController {
   }
 
   @Get('notifications')
+  @Requires('viewer')
   @Operation({
     id: 'countNotifications',
     summary: 'Counts the notifications of the last 24 hours',

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { Controller, Get, Param, Req, Res } from '@nestjs/common';
+import { Open } from '@tocsin/http/access/access.decorator';
 import { getRequestPath } from '@tocsin/http/server/error.filter';
 import { type Home, renderHomePage } from '@tocsin/http/server/http-base.module';
 import { ProblemError } from '@tocsin/http/server/http.errors';
@@ -27,6 +28,7 @@ export class WebUiController {
   ) {}
 
   @Get()
+  @Open()
   async get(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     const path = getRequestPath(request);
     const index = wantsHtml(request.headers.accept) ? await this.files.index() : null;
@@ -42,6 +44,7 @@ export class WebUiController {
   }
 
   @Get('assets/:name')
+  @Open()
   @RouteFlags({ isUnlimited: true })
   async asset(@Param('name') name: string, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     const file = await this.files.asset(name, parseAcceptedValues(request.headers['accept-encoding']));

@@ -4,6 +4,7 @@ import { Controller, Get, Module, Post, Res } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import type { FastifyReply } from 'fastify';
 import { afterEach, describe, expect, it } from 'vitest';
+import { Open } from '../access/access.decorator';
 import { sendText } from './error.filter';
 import { HttpListeners } from './http-listeners.client';
 import { HttpServer, type HttpServerOptions } from './http-server.service';
@@ -16,29 +17,34 @@ const held: (() => void)[] = [];
 @Controller()
 class ThingsController {
   @Get('api/v2/fast')
+  @Open()
   fast(@Res() reply: FastifyReply): void {
     sendText(reply, 'fast', 200);
   }
 
   @Get('api/v2/slow')
+  @Open()
   async slow(@Res() reply: FastifyReply): Promise<void> {
     await new Promise<void>((resolve) => held.push(resolve));
     sendText(reply, 'slow', 200);
   }
 
   @Get('stream')
+  @Open()
   @RouteFlags({ isUnlimited: true })
   async stream(@Res() reply: FastifyReply): Promise<void> {
     await this.slow(reply);
   }
 
   @Get('fails-late')
+  @Open()
   async failsLate(): Promise<void> {
     await new Promise<void>((resolve) => held.push(resolve));
     throw new Error('too late to matter');
   }
 
   @Post('api/v2/fast')
+  @Open()
   post(@Res() reply: FastifyReply): void {
     sendText(reply, 'posted', 200);
   }

@@ -2,6 +2,7 @@ import { Body, Controller, Delete, Get, Module, Post, Query, Res } from '@nestjs
 import { nullLog } from '@tocsin/common/log/log';
 import type { FastifyReply } from 'fastify';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { Open } from '../access/access.decorator';
 import { cleanPath, sendJson } from './error.filter';
 import { HttpServer } from './http-server.service';
 
@@ -10,16 +11,19 @@ import { HttpServer } from './http-server.service';
 @Controller()
 class EchoController {
   @Get('api/v2/echo')
+  @Open()
   get(@Query() query: unknown, @Res() reply: FastifyReply): void {
     sendJson(reply, query);
   }
 
   @Post('api/v2/echo')
+  @Open()
   post(@Body() body: unknown, @Res() reply: FastifyReply): void {
     sendJson(reply, body);
   }
 
   @Delete('api/v2/echo')
+  @Open()
   remove(@Res() reply: FastifyReply): void {
     void reply.status(200).send();
   }

@@ -4,6 +4,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import type { FastifyReply } from 'fastify';
 import { Registry } from 'prom-client';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { Open } from '../access/access.decorator';
 import { HttpBaseModule } from './http-base.module';
 import { HttpServer, type TracedRequest } from './http-server.service';
 import { RouteFlags } from './route-flags.controller';
@@ -14,6 +15,7 @@ let seen: (string | undefined)[] = [];
 @Controller()
 class ThingsController {
   @Post('api/v2/things')
+  @Open()
   @RouteFlags({ maxBodyBytes: 1_000_000 })
   async post(@Body() _body: unknown, @Res() reply: FastifyReply): Promise<void> {
     seen.push(underWay.getStore());
@@ -23,12 +25,14 @@ class ThingsController {
   }
 
   @Get('api/v2/thing/:id')
+  @Open()
   get(@Res() reply: FastifyReply): void {
     seen.push(underWay.getStore());
     void reply.status(418).send();
   }
 
   @Get('slow')
+  @Open()
   slow(): Promise<void> {
     seen.push('slow');
     return new Promise(() => {});

@@ -10,6 +10,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
 import { hashSync } from 'bcryptjs';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
+import { Open } from '../access/access.decorator';
 import { TestAuthority } from '../testing/certificates';
 import { ANONYMOUS_LIMITS } from './anonymous-connections';
 import { HttpServer, type HttpServerOptions } from './http-server.service';
@@ -21,17 +22,20 @@ let runningHandlers = 0;
 @Controller()
 class ThingsController {
   @Get(['thing', 'open', '-/healthy'])
+  @Open()
   thing(): string {
     return 'a thing';
   }
 
   @Get(['slow', 'open-slow'])
+  @Open()
   slow(): Promise<never> {
     runningHandlers++;
     return new Promise(() => undefined);
   }
 
   @Post(['open', 'thing'])
+  @Open()
   @RouteFlags({ maxBodyBytes: 8 * MIB, hasRawBody: true })
   take(): string {
     return 'taken';

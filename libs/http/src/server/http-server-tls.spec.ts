@@ -10,6 +10,7 @@ import { machineClock } from '@tocsin/common/time/clock';
 import { hashSync } from 'bcryptjs';
 import type { FastifyReply } from 'fastify';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
+import { Open } from '../access/access.decorator';
 import { TestAuthority } from '../testing/certificates';
 import { sendJson, sendText } from './error.filter';
 import { HttpServer } from './http-server.service';
@@ -19,16 +20,19 @@ import { WebAccessControl } from './web-access-control.service';
 @Controller()
 class ThingsController {
   @Get('thing')
+  @Open()
   thing(@Res() reply: FastifyReply): void {
     sendText(reply, 'a thing', 200);
   }
 
   @Get('open')
+  @Open()
   open(@Res() reply: FastifyReply): void {
     sendText(reply, 'open', 200);
   }
 
   @Post('thing')
+  @Open()
   take(@Body() body: unknown, @Res() reply: FastifyReply): void {
     sendJson(reply, body);
   }

@@ -23,6 +23,7 @@ import { machineClock } from '@tocsin/common/time/clock';
 import type { FastifyReply } from 'fastify';
 import { Registry } from 'prom-client';
 import { afterEach, describe, expect, it } from 'vitest';
+import { Open } from '../access/access.decorator';
 import { sendJson } from './error.filter';
 import { HttpBaseModule } from './http-base.module';
 import { HttpServer, type HttpServerOptions } from './http-server.service';
@@ -35,55 +36,65 @@ const seen: { problem: Problem | Error; body?: unknown; release?: () => void } =
 @Controller()
 class ThingsController {
   @Get('api/v2/things')
+  @Open()
   get(): never {
     throw seen.problem instanceof Error ? seen.problem : new ProblemError(seen.problem);
   }
 
   @Post('api/v2/things')
+  @Open()
   post(@Body() body: unknown, @Res() reply: FastifyReply): void {
     seen.body = body;
     void reply.status(200).send();
   }
 
   @Get('api/v2/thing/:id')
+  @Open()
   thing(@Res() reply: FastifyReply): void {
     sendJson(reply, { thing: 1 });
   }
 
   @Post('api/v2/large')
+  @Open()
   @RouteFlags({ maxBodyBytes: 1_000_000 })
   large(@Body() body: unknown, @Res() reply: FastifyReply): void {
     this.post(body, reply);
   }
 
   @Get('guarded')
+  @Open()
   @UseGuards({ canActivate: () => false })
   guarded(): string {
     return 'secret';
   }
 
   @Post('expensive')
+  @Open()
   @RouteFlags({ isReadOnly: true, rejectsOtherOrigins: true })
   expensive(): void {}
 
   @Post('query')
+  @Open()
   @RouteFlags({ isReadOnly: true })
   query(@Res() reply: FastifyReply): void {
     void reply.status(201).send();
   }
 
   @Post('signed')
+  @Open()
   @RouteFlags({ hasOwnPermission: true })
   signed(@Res() reply: FastifyReply): void {
     void reply.status(201).send();
   }
 
   @Get('plain')
+  @Open()
   plain(): never {
     return this.get();
   }
 
   @Get('slow')
+  @Open()
   async slow(@Res() reply: FastifyReply): Promise<void> {
     await new Promise<void>((resolve) => (seen.release = resolve));
     void reply.send('done');

@@ -3,6 +3,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { type RateLimit, takeToken, type TokenBucket } from '@tocsin/common/time/token-bucket';
+import { UNRESTRICTED } from '../access/identity';
+import { setIdentity } from '../access/request-identity';
 import { BasicAuth, type LoginResult, parseUserName } from './basic-auth.client';
 import { onRequestEnd } from './request-end.client';
 import type { WebConfig } from './web-config';
@@ -18,17 +20,6 @@ export interface Admission {
   readonly proceed: (isAnonymous: boolean) => void;
   /** Called before a response with status 401 or 429. */
   readonly onRejected: (status: number, reason: string) => void;
-}
-
-/** Requests whose user name and password have been checked. */
-const authenticatedRequests = new WeakSet<IncomingMessage>();
-
-/**
- * Returns the name of the user that a request authenticated as. Returns undefined if no users are configured, or if the
- * request was admitted without a user name.
- */
-export function getLogin(request: IncomingMessage): string | undefined {
-  return authenticatedRequests.has(request) ? parseUserName(request.headers.authorization) : undefined;
 }
 
 /** Applies a `--web.config.file` to connections and requests: TLS, passwords, headers, rate limit. */
@@ -91,7 +82,10 @@ export class WebAccessControl {
 
   private applyResult(result: LoginResult, admission: Admission, config: WebConfig): void {
     const { request, response } = admission;
-    if (result === 'user') authenticatedRequests.add(request);
+    if (result === 'user') {
+      const login = parseUserName(request.headers.authorization) ?? '';
+      setIdentity(request, { ...UNRESTRICTED, login, via: 'basic_auth' });
+    }
     if (result === 'user' || result === 'token') return this.proceedWithinLimit(admission, config);
     if (result === 'busy') {
       // Senders retry after a 503. After a 401, remote write would drop its samples.

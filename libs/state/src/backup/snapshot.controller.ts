@@ -1,5 +1,8 @@
 import { Controller, ForbiddenException, Post, Res, ServiceUnavailableException } from '@nestjs/common';
 import { describeError } from '@tocsin/common/log/log';
+import { Caller, Requires } from '@tocsin/http/access/access.decorator';
+import { AuditLog } from '@tocsin/http/access/audit-log';
+import type { Identity } from '@tocsin/http/access/identity';
 import type { FastifyReply } from 'fastify';
 import { Platform } from '../instance/platform';
 import type { SnapshotEntry } from './snapshot';
@@ -36,11 +39,13 @@ export class SnapshotController {
     private readonly options: AdminOptions,
     private readonly source: SnapshotSource,
     private readonly platform: Platform,
+    private readonly audit: AuditLog,
   ) {}
 
   /** Uses POST so that cross-origin requests are rejected and no cache stores the response. */
   @Post('-/snapshot')
-  snapshot(@Res() reply: FastifyReply): void {
+  @Requires('admin', 'A backup')
+  async snapshot(@Caller() caller: Identity, @Res() reply: FastifyReply): Promise<void> {
     const { adminApi } = this.options;
     if (!adminApi) throw new ForbiddenException('the admin API is disabled; start Tocsin with --web.enable-admin-api');
     const reason = this.isRunning ? 'another backup is running' : this.source.unavailableBecause();
@@ -49,6 +54,8 @@ export class SnapshotController {
     const { build, backend, log } = this.platform;
     const header = { createdBy: build.version, createdAtMs: backend.clock.nowMs() };
     this.isRunning = true;
+    // Recorded first, because a client that disconnects halfway has still read a part of the state.
+    await this.audit.record(caller, { action: 'backup', summary: 'started a backup' });
     const body = encodeSnapshot(header, this.readEntries(adminApi), (error) => {
       this.isRunning = false;
       if (error === null) log.info('Snapshot sent', { durationMs: backend.clock.nowMs() - header.createdAtMs });

@@ -1,4 +1,5 @@
 import { Body, Controller, Get, Param, Put } from '@nestjs/common';
+import { Requires } from '@tocsin/http/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import * as z from 'zod';
 import { BodyPipe, type Parsed } from '@tocsin/notifier/requests/request.pipe';
@@ -12,12 +13,14 @@ export class NotesController {
   constructor(private readonly notes: NotesService) {}
 
   @Get()
+  @Requires('viewer')
   @Operation({ id: 'listNotes', summary: 'All notes', response: noteList })
   list(): Parsed<typeof noteList> {
     return { notes: this.notes.list().map(({ id, text }) => ({ id, text })) };
   }
 
   @Put(':id')
+  @Requires('responder', 'Saving a note')
   @Operation({ id: 'saveNote', summary: 'Creates or replaces a note' })
   save(@Param('id') id: string, @Body(new BodyPipe(newNote)) body: Parsed<typeof newNote>): Promise<void> {
     return this.notes.save(id, body.text);

@@ -1,0 +1,19 @@
+import { OPEN, type Permission, requireRole } from '@tocsin/http/access/permission';
+
+/**
+ * Returns who may call a path of Pushgateway's API or of remote write.
+ *
+ * The metrics store removes the prefixes of hosted services from the raw path, so every route with a wildcard also
+ * leads to the wipe and to the pushed metrics. The end of the raw path and the method therefore decide, not the route.
+ */
+export function findPushPermission(method: string, path: string): Permission {
+  if (method === 'OPTIONS' || path === '/-/healthy' || path === '/-/ready') return OPEN;
+  if (isWipePath(path)) return requireRole('admin', 'Wiping the pushed metrics');
+  if (method !== 'GET' && method !== 'HEAD') return requireRole('sender', 'Sending metrics');
+  return path === '/metrics' ? requireRole(['viewer', 'sender'], 'Reading metrics') : requireRole('viewer');
+}
+
+/** Returns whether the metrics store may take a raw path for the request to delete all pushed metrics. */
+export function isWipePath(path: string): boolean {
+  return path.endsWith('/api/v1/admin/wipe');
+}

@@ -1,0 +1,79 @@
+import type { AuditEntry } from '@tocsin/api/access';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import type { Actor, AuditedChange } from '@tocsin/http/access/audit-log';
+import { oneLine, truncateRunes } from '../receivers/templates/field-rules';
+import type { TimelineEvent } from '../timeline/timeline-event';
+
+/** The longest summary, in characters. Clients choose the length of matchers and comments. */
+const MAX_SUMMARY_LENGTH = 1_000;
+
+/** The fields of an entry that a timeline event has no place for. */
+interface AuditDetail extends Pick<AuditEntry, 'login' | 'via' | 'action' | 'id'> {
+  /** Unique, so that an entry counts once even if a write that seemed to fail is repeated. */
+  readonly key: string;
+}
+
+/** The entries that a client asks for. A null field matches all. */
+export interface AuditQuery {
+  readonly login: string | null;
+  /** Inclusive, epoch ms. */
+  readonly fromMs: number | null;
+  /** Inclusive, epoch ms. */
+  readonly toMs: number | null;
+  readonly limit: number;
+}
+
+/** Reduces a summary to one line of limited length. */
+export function shortenSummary(summary: string): string {
+  return truncateRunes(oneLine(summary), MAX_SUMMARY_LENGTH);
+}
+
+/** Converts a change to the form in which the timeline's stores keep it. */
+export function toAuditEvent({ login, via }: Actor, change: AuditedChange, atMs: number, key: string): TimelineEvent {
+  const { action, id, summary } = change;
+  const detail: AuditDetail = { key, login, via, action, ...(id !== undefined && { id }) };
+  return { atMs, kind: 'system', message: summary, detail: { ...detail } };
+}
+
+/** Converts a stored event to the API's form. */
+export function toAuditEntry(event: TimelineEvent): AuditEntry {
+  const { login, via, action, id } = getDetail(event);
+  const at = formatRfc3339Millis(event.atMs);
+  return { at, login, via, action, ...(id !== undefined && { id }), summary: event.message };
+}
+
+/** Collects the newest events that match a query. An entry that had to wait is stored after newer ones. */
+export class AuditSearch {
+  private found: TimelineEvent[] = [];
+
+  constructor(private readonly query: AuditQuery) {}
+
+  /** The matching events, newest first, with one more than the limit if there are more. */
+  get events(): readonly TimelineEvent[] {
+    return this.found;
+  }
+
+  /** Adds events that were stored before the ones added so far, the last one first. */
+  add(events: readonly TimelineEvent[]): void {
+    const matching = events.filter((event) => this.matches(event));
+    if (matching.length === 0) return;
+    const eventsByKey = new Map([...this.found, ...matching].map((event) => [getDetail(event).key, event]));
+    this.found = [...eventsByKey.values()].sort((a, b) => b.atMs - a.atMs).slice(0, this.query.limit + 1);
+  }
+
+  /** Returns whether events that were stored at or before this time can't change the result. */
+  isCompleteAt(storedAtMs: number): boolean {
+    const { fromMs, limit } = this.query;
+    return storedAtMs < Math.max(fromMs ?? -Infinity, this.found[limit]?.atMs ?? -Infinity);
+  }
+
+  private matches(event: TimelineEvent): boolean {
+    const { login, fromMs, toMs } = this.query;
+    const isInPeriod = event.atMs >= (fromMs ?? -Infinity) && event.atMs <= (toMs ?? Infinity);
+    return isInPeriod && (login === null || getDetail(event).login.toLowerCase() === login.toLowerCase());
+  }
+}
+
+function getDetail({ detail }: TimelineEvent): AuditDetail {
+  return detail as unknown as AuditDetail;
+}

@@ -1,0 +1,34 @@
+import { createParamDecorator, type ExecutionContext } from '@nestjs/common';
+import type { Role } from '@tocsin/api/access';
+import type { FastifyRequest } from 'fastify';
+import { addRouteConfig } from '../server/route-flags.controller';
+import type { Identity } from './identity';
+import { OPEN, requireRole, type RoutePermission } from './permission';
+import { getIdentity } from './request-identity';
+
+/**
+ * Declares the role that a route needs. A route without this decorator, `@Open`, or `@Permit` stops the start.
+ *
+ * `activity` begins the sentence of a rejection: `@Requires('responder', 'Silencing')` results in "Silencing needs
+ * responder." The server checks the role before it reads the body.
+ */
+export function Requires(role: 'viewer'): MethodDecorator;
+export function Requires(role: Role | readonly Role[], activity: string): MethodDecorator;
+export function Requires(role: Role | readonly Role[], activity?: string): MethodDecorator {
+  return Permit(requireRole(role, activity));
+}
+
+/** Declares that a route needs no login, because it reveals nothing or checks a signature of its own. */
+export function Open(): MethodDecorator {
+  return Permit(OPEN);
+}
+
+/** Declares who may call a route, for the few routes that `@Requires` and `@Open` can't describe. */
+export function Permit(permission: RoutePermission): MethodDecorator {
+  return addRouteConfig({ permission });
+}
+
+/** Injects who sent the request: `@Caller() caller: Identity`. */
+export const Caller = createParamDecorator((_data: unknown, context: ExecutionContext): Identity =>
+  getIdentity(context.switchToHttp().getRequest<FastifyRequest>().raw),
+);

@@ -1,0 +1,32 @@
+import type { AuditAction } from '@tocsin/api/access';
+import type { Log } from '@tocsin/common/log/log';
+import type { Identity } from './identity';
+
+/** Who made a change. An `Identity` is one. */
+export type Actor = Pick<Identity, 'login' | 'via'>;
+
+/** A change that has been made. */
+export interface AuditedChange {
+  readonly action: AuditAction;
+  /** The ID or name of what was changed. Leave it out if the action has no object. */
+  readonly id?: string;
+  /** Describes the change in the past tense, such as `dismissed a failed notification`. It must not contain secrets. */
+  readonly summary: string;
+}
+
+/** Records who changed what. Every module can inject it without an import. */
+export abstract class AuditLog {
+  /**
+   * Logs and stores a change. Call it after the change has succeeded, and await it before responding. Never throws: if
+   * the store is unavailable, the entry waits in memory.
+   */
+  abstract record(actor: Actor, change: AuditedChange): Promise<void>;
+}
+
+/** An audit log that discards all entries. */
+export const NO_AUDIT_LOG: AuditLog = { record: () => Promise.resolve() };
+
+/** Writes the log line of a change. */
+export function logChange(log: Log, { login, via }: Actor, { action, id, summary }: AuditedChange): void {
+  log.info('Audit', { login, via, action, ...(id !== undefined && { id }), summary });
+}
