@@ -8,6 +8,8 @@ export interface Receivers {
 /** A configured receiver with the delivery status of its integrations. */
 export interface Receiver {
   readonly name: string;
+  /** Present if the receiver is a person of the on-call file. Its integrations are then contact methods. */
+  readonly isPerson?: true;
   readonly integrations: readonly Integration[];
   /** The steps of the receiver's escalation policy. Absent if it has no policy. */
   readonly escalation?: readonly EscalationStep[];
@@ -17,8 +19,10 @@ export interface Receiver {
 export interface EscalationStep {
   /** The time from the start of the escalation, such as `10m`. */
   readonly after: string;
-  /** Names of people and receivers, and schedules such as `schedule db`. */
+  /** Schedules such as `schedule db`, followed by the names of people and receivers. */
   readonly notify: readonly string[];
+  /** Who is on call now in each of the step's schedules, or null if no one is. Absent if the step has no schedules. */
+  readonly onCall?: readonly { readonly schedule: string; readonly person: string | null }[];
 }
 
 /** The delivery status of an integration. An instance reports only its own attempts. Times are RFC 3339. */
@@ -27,6 +31,8 @@ export interface Integration {
   readonly integration: string;
   /** The integration type, such as `slack`. */
   readonly kind: string;
+  /** The channel or the email address. Absent if the integration has none, or if it is a template. */
+  readonly destination?: string;
   readonly sendResolved: boolean;
   /** The number of pending notifications across all instances, including those in flight. */
   readonly waiting: number;
@@ -144,6 +150,8 @@ export interface Schedule {
   readonly name: string;
   /** The time zone in which shifts begin, such as `Europe/Berlin`. */
   readonly location: string;
+  /** When the current shift began. Absent if that was more than a week ago. */
+  readonly currentSince?: string;
   /**
    * Consecutive shifts, starting with the current one. They cover the number of weeks in the `weeks` parameter, which
    * defaults to four.

@@ -41,13 +41,21 @@ describe('tocsin demo', () => {
     expect(earlier).toContain('SearchLatencyHigh');
   });
 
-  it('shows on a phone, with one tap and without scrolling, who is on call tomorrow', async () => {
+  it('shows on a phone, with one tap and without scrolling, who is on call now and next', async () => {
     const { page, errors } = await openPage(browser, `${url}/#/silences`, PHONE);
     await page.getByRole('link', { name: 'On call' }).click();
-    const tomorrow = page.getByRole('row', { name: /^search/ }).getByRole('cell', { name: 'erin all day' });
-    expect((await tomorrow.boundingBox())!.y).toBeLessThan(700);
-    await page.getByRole('heading', { name: 'No one is on call' }).waitFor();
-    await page.getByRole('link', { name: /^KubePersistentVolumeFillingUp.*alice was paged.*failed/ }).waitFor();
+    const search = page.getByText(/^search · until .+, then \w+$/);
+    expect((await search.boundingBox())!.y).toBeLessThan(700);
+    await page
+      .getByText(/^No one is on call for /)
+      .first()
+      .waitFor();
+    await page
+      .getByRole('listitem')
+      .getByText(/alice was paged.*failed/)
+      .waitFor();
+    const contacts = page.getByRole('region', { name: 'Contact methods' }).getByRole('listitem');
+    expect(await contacts.first().innerText()).toMatch(/^alice[^]*ntfy failed \w+ ago/);
     await checkLayout(page, 'on call');
     expect(errors).toEqual([]);
   });

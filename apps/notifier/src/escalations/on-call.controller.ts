@@ -11,7 +11,7 @@ import { NotificationLog } from '../notifications/notification-log';
 import { ESCALATION } from '../notifications/notification-record';
 import { resolveSteps } from '../on-call/escalation-policy';
 import { describeEscalation } from '../on-call/escalation-text';
-import { type Schedule, listShifts } from '../on-call/schedule';
+import { type Schedule, findShift, listShifts } from '../on-call/schedule';
 import { ActiveConfig } from '../pipeline/active-config';
 import { type Parsed, QueryPipe } from '../requests/request.pipe';
 import { parameter } from '../requests/request.schema';
@@ -101,9 +101,11 @@ function* toSchedulesJson(schedules: readonly Schedule[], nowMs: number, endMs: 
   const shown: api.Schedule[] = [];
   for (const schedule of schedules) {
     const shifts = yield* listShifts(schedule, nowMs, endMs);
+    const { startMs } = findShift(schedule, nowMs);
     shown.push({
       name: schedule.name,
       location: schedule.zone.name === 'Local' ? getLocalZoneName() : schedule.zone.name,
+      ...(startMs !== -Infinity && { currentSince: formatRfc3339Millis(startMs) }),
       shifts: shifts.map((shift) => ({
         person: shift.person,
         from: formatRfc3339Millis(shift.startMs),

@@ -26,6 +26,7 @@ describe('notificationCounts', () => {
           { from: '1970-01-01T01:00:00.000Z', sent: 0, retried: 0, failed: 1 },
           { from: '1970-01-01T02:00:00.000Z', sent: 2, retried: 1, failed: 0 },
         ],
+        last: { at: '1970-01-01T02:00:00.005Z', outcome: 'delivered' },
         fallback: null,
       },
     ]);
@@ -40,8 +41,18 @@ describe('notificationCounts', () => {
     expect(counts?.fallback).toEqual({ sent: 2, at: '1970-01-01T00:00:00.020Z', error: 'newer error' });
   });
 
-  it('ignores test notifications, and failed notifications that were dismissed', () => {
-    const withoutReason = { reason: undefined, drill: true };
-    expect(count([event(0, 'delivered', withoutReason), event(0, 'dead-letter', withoutReason)])).toEqual([]);
+  it('has the error of the last notification if it failed', () => {
+    const message = 'notification to team by slack failed (first notification): status 403: no (really): never';
+    const [counts] = count([{ ...event(20, 'dead-letter'), message }, event(10, 'delivered')]);
+    expect(counts?.last).toMatchObject({ outcome: 'failed', error: 'status 403: no (really): never' });
+  });
+
+  it('ignores failed notifications that were dismissed', () => {
+    expect(count([event(0, 'dead-letter', { reason: undefined })])).toEqual([]);
+  });
+
+  it('takes a test notification as the last delivery, without counting it', () => {
+    const [counts] = count([event(20, 'delivered', { drill: true }), event(10, 'dead-letter')]);
+    expect(counts).toMatchObject({ hours: [{ sent: 0, failed: 1 }], last: { outcome: 'delivered' } });
   });
 });

@@ -1,4 +1,5 @@
 import {
+  extractError,
   type IntegrationHistory,
   isFailedNotification,
   isTestNotification,
@@ -120,12 +121,12 @@ export function startOfHour(ms: number): number {
 
 /** Counts delivered and failed notifications by integration and hour. `events` must be ordered newest first. */
 export function countNotificationsByHour(events: readonly TimelineEvent[]): IntegrationHistory[] {
-  const counted = events.filter((one) =>
-    one.kind === 'delivered' ? !isTestNotification(one) : isFailedNotification(one),
-  );
+  const outcomes = events.filter((one) => one.kind === 'delivered' || isFailedNotification(one));
   return Array.from(
-    Map.groupBy(counted, ({ integration }) => integration ?? ''),
-    ([integration, own]) => {
+    Map.groupBy(outcomes, ({ integration }) => integration ?? ''),
+    ([integration, withTests]) => {
+      const latest = withTests.reduce((a, b) => (b.atMs > a.atMs ? b : a));
+      const own = withTests.filter((one) => !isTestNotification(one));
       const byHour = [...Map.groupBy(own, ({ atMs }) => startOfHour(atMs))].sort(([a], [b]) => a - b);
       const hours = byHour.map(([fromMs, all]) => {
         const sent = all.filter(({ kind }) => kind === 'delivered');
@@ -137,7 +138,17 @@ export function countNotificationsByHour(events: readonly TimelineEvent[]): Inte
         at: formatRfc3339Millis(degraded[0].atMs),
         error: String(degraded[0].detail?.['degraded']),
       };
-      return { integration, hours, fallback: last ? { sent: degraded.length, ...last } : null };
+      return {
+        integration,
+        hours,
+        last: toOutcome(latest),
+        fallback: last ? { sent: degraded.length, ...last } : null,
+      };
     },
   );
+}
+
+function toOutcome({ atMs, kind, message }: TimelineEvent): IntegrationHistory['last'] {
+  const at = formatRfc3339Millis(atMs);
+  return kind === 'delivered' ? { at, outcome: 'delivered' } : { at, outcome: 'failed', error: extractError(message) };
 }

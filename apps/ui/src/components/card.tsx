@@ -122,7 +122,7 @@ export function Item({ lead, title, note, detail, href, onSelect, isExpanded }: 
       {lead}
       <div>
         {name}
-        {note ? <span className="small-print"> · {note}</span> : null}
+        {note ? <span className="small-print"> ·&nbsp;{note}</span> : null}
         {detail ? <small>{detail}</small> : null}
       </div>
     </div>
@@ -186,7 +186,8 @@ interface LimitedRowsProps<Entry> {
 /** Renders the first entries of a list inside `Rows`, followed by a row that shows more. */
 export function LimitedRows<Entry>({ entries, limit, children }: LimitedRowsProps<Entry>) {
   const [added, setAdded] = useState(0);
-  const shown = entries.slice(0, limit + added);
+  // A single hidden row would take no more room than the button.
+  const shown = entries.length === limit + added + 1 ? entries : entries.slice(0, limit + added);
   const hidden = entries.length - shown.length;
   return (
     <>

@@ -2,13 +2,15 @@ import type { People } from '@tocsin/api/receivers';
 import { useApi } from '../api/request.client';
 import classes from './person.module.css';
 
+export const PEOPLE_PATH = 'tocsin/v1/people';
+
 /** The number of colors that `app.css` defines for `data-person`. */
 const COLORS = 6;
 const REFRESH_MS = 60_000;
 
 /** Returns the names of the people in the on-call file, in its order. The list is empty until it has loaded. */
 export function usePeople(): readonly string[] {
-  const { data } = useApi<People>('tocsin/v1/people', { staleTime: REFRESH_MS });
+  const { data } = useApi<People>(PEOPLE_PATH, { staleTime: REFRESH_MS });
   return data?.people.map(({ name }) => name) ?? [];
 }
 

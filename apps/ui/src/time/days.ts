@@ -22,12 +22,22 @@ export function getDayPosition(midnightsMs: readonly number[], ms: number): numb
   return endMs === undefined ? midnightsMs.length - 1 : day + (ms - startMs) / (endMs - startMs);
 }
 
+/** Returns the day of the week, where 0 is Sunday. */
+export function getWeekday(ms: number, zone: Zone): number {
+  return zone === 'utc' ? new Date(ms).getUTCDay() : new Date(ms).getDay();
+}
+
 /** Formats a date as `Mon 28 Dec`, or with only the given `parts`. */
 export function formatDay(ms: number, zone: Zone, parts: Intl.DateTimeFormatOptions = WHOLE_DAY): string {
-  return new Date(ms)
-    .toLocaleDateString(undefined, { ...parts, ...(zone === 'utc' && { timeZone: 'UTC' }) })
-    .replace(',', '');
+  const options = { ...parts, ...(zone === 'utc' && { timeZone: 'UTC' }) };
+  const key = JSON.stringify(options);
+  const format = formatsByOptions.get(key) ?? new Intl.DateTimeFormat(undefined, options);
+  formatsByOptions.set(key, format);
+  return format.format(ms).replace(',', '');
 }
+
+/** Creating a format takes much longer than using it, and a calendar formats thousands of dates. */
+const formatsByOptions = new Map<string, Intl.DateTimeFormat>();
 
 const WHOLE_DAY = { weekday: 'short', day: 'numeric', month: 'short' } as const;
 
@@ -36,8 +46,8 @@ const WHOLE_DAY = { weekday: 'short', day: 'numeric', month: 'short' } as const;
  * "tomorrow", because that word is ambiguous to someone reading it after midnight.
  */
 export function formatDayAndTime(ms: number, nowMs: number, zone: Zone): string {
-  const day = Math.floor(getDayPosition(midnights(nowMs, zone, 7), ms));
-  const date = day === 0 ? '' : formatDay(ms, zone, day < 7 ? { weekday: 'short' } : WHOLE_DAY);
+  const day = midnights(nowMs, zone, 7).findLastIndex((startMs) => startMs <= ms);
+  const date = day === 0 ? '' : formatDay(ms, zone, day > 0 && day < 7 ? { weekday: 'short' } : WHOLE_DAY);
   return `${date} ${formatClockTime(ms, ms, zone)}`.trim();
 }
 

@@ -1,192 +1,116 @@
-import type { Incidents, Schedules } from '@tocsin/api/receivers';
-import { type ReactNode, useMemo } from 'react';
+import { ActionIcon, Button } from '@mantine/core';
+import { keepPreviousData } from '@tanstack/react-query';
+import type { People, Schedules } from '@tocsin/api/receivers';
+import { useState } from 'react';
 import { useApi } from '../../api/request.client';
-import { formatAlertAddress } from '../../browser/address';
-import { getUserName, useSettings } from '../../browser/local-storage.client';
-import { DocumentPage, PageSection } from '../../components/page-layout';
-import { NotLoaded, StaleDataWarning } from '../../components/states';
-import { formatFilterAddress } from '../../filter/filter-params';
-import { getLabel } from '../../live/alert-properties';
+import { useUserName } from '../../browser/local-storage.client';
+import { useIsWide } from '../../browser/use-width';
+import { Card } from '../../components/card';
+import { BackIcon, ChevronIcon } from '../../components/icons';
+import { PEOPLE_PATH } from '../../components/person';
+import { Panel, Screen } from '../../components/screen';
+import { EmptyState, NotLoaded, StaleDataWarning } from '../../components/states';
+import { plural } from '../../components/texts';
 import { useLive } from '../../live/use-live';
-import { Calendar, type CalendarRow } from '../../time/calendar';
-import { formatDay, formatDayAndTime, midnights } from '../../time/days';
-import type { Zone } from '../../time/format-time';
-import { ClockTime, useNow } from '../../time/times';
-import {
-  type ActiveEscalation,
-  listActiveEscalations,
-  formatShiftPeriod,
-  type Shift,
-  listShifts,
-  listTomorrowsShifts,
-} from './on-call';
-import classes from './on-call.module.css';
+import { isUnreachable } from '../../receivers/receiver-status';
+import { useReceiverStatuses } from '../../receivers/receivers.client';
+import { useNow } from '../../time/times';
+import { ActiveEscalations, useEscalations } from './active-escalations';
+import { Contacts } from './contacts';
+import { isShiftOf, listShifts, type Shift } from './on-call';
+import { ShiftCalendar } from './shift-calendar';
+import { OnCallNow, UpcomingShifts } from './shift-lists';
 
+/** The number of weeks to load, counted from the calendar's first day. */
 const WEEKS = 5;
+/** The calendar moves by this many weeks at a time, up to the nine weeks that the API serves. */
+const STEP_WEEKS = 2;
+const MAX_OFFSET_WEEKS = 4;
 const REFRESH_MS = 10_000;
-/** The maximum number of gaps or shifts to list per schedule. An office-hours schedule has a gap every night. */
-const MAX_LISTED = 3;
 
-/** Renders `#/on-call`: the shifts, the gaps between them, and the active escalations. */
+/** Renders `#/on-call`: the calendar of shifts, the active escalations, and whether people can be paged. */
 export default function OnCallPage() {
-  const query = useApi<Schedules>(`tocsin/v1/schedules?weeks=${WEEKS}`, { refetchInterval: REFRESH_MS });
-  const { zone } = useSettings();
+  const [offsetWeeks, setOffsetWeeks] = useState(0);
+  const query = useApi<Schedules>(`tocsin/v1/schedules?weeks=${WEEKS + offsetWeeks}`, {
+    refetchInterval: REFRESH_MS,
+    placeholderData: keepPreviousData,
+  });
+  const { receivers = [], isSettled } = useReceiverStatuses(REFRESH_MS);
   const nowMs = useNow(60_000);
-  // Wait for the escalations to load before rendering, or they would shift the sections below them when they appear.
-  const isWaiting = useLive().connection.phase === 'loading';
-  if (!useEscalations().isFetched || isWaiting || query.data === undefined) return <NotLoaded query={query} />;
+  const me = useUserName();
+  const isWide = useIsWide();
+  // Wait for all parts, or the late ones would move the others when they appear.
+  const loaded = [useEscalations().isFetched, useApi<People>(PEOPLE_PATH).isFetched, isSettled];
+  const isWaiting = useLive().connection.phase === 'loading' || loaded.includes(false);
+  if (isWaiting || query.data === undefined) return <NotLoaded query={query} />;
+
   const schedules = query.data.schedules.map((schedule) => listShifts(schedule, nowMs));
-  const all = schedules.flat().sort((a, b) => a.fromMs - b.fromMs);
-  const line = (shift: Shift, name: ReactNode) => (
-    <div key={`${shift.schedule} ${shift.fromMs}`}>
-      <b>{name}</b> <div className="small-print">{formatShiftPeriod(shift, nowMs, zone)}</div>
-    </div>
-  );
-  const section = (title: ReactNode, shifts: readonly Shift[]) => {
-    const listed = shifts.filter(
-      (one) => shifts.filter(({ schedule }) => schedule === one.schedule).indexOf(one) < MAX_LISTED,
-    );
+  const people = receivers.filter(({ isPerson }) => isPerson);
+  if (schedules.length === 0) {
     return (
-      shifts.length > 0 && (
-        <PageSection
-          title={title}
-          note={shifts.length > listed.length && `${listed.length} of ${shifts.length}; see All shifts`}
-        >
-          <div className="card entries">{listed.map((shift) => line(shift, shift.schedule))}</div>
-        </PageSection>
-      )
-    );
-  };
-  if (all.length === 0) {
-    return (
-      <DocumentPage title="On call" intro={NO_SCHEDULES}>
+      <Screen title="On call">
         <ActiveEscalations />
-      </DocumentPage>
+        <Card>
+          <EmptyState title="There are no schedules">
+            Add them to your on-call file (<code>--oncall.file</code>) to see who is on call.
+          </EmptyState>
+        </Card>
+        <Contacts people={people} schedules={schedules} />
+      </Screen>
     );
   }
+  const unreachable = new Set(people.filter(isUnreachable).map(({ name }) => name));
+  const now = <OnCallNow schedules={schedules} unreachable={unreachable} />;
+  const hasShifts = schedules.flat().some((shift) => isShiftOf(me, shift));
+  const panel = (
+    <Panel title={hasShifts ? 'Your shifts' : 'Shifts'}>
+      <UpcomingShifts schedules={schedules} receivers={receivers}>
+        {isWide && now}
+      </UpcomingShifts>
+    </Panel>
+  );
+  const actions = <WeekButtons offsetWeeks={offsetWeeks} onChange={setOffsetWeeks} />;
   return (
-    <DocumentPage title="On call">
+    <Screen title="On call" state={describeCoverage(schedules)} actions={actions} panel={panel}>
       <StaleDataWarning query={query} />
-      <div className={classes.calendar}>
-        <Calendar days={7 * WEEKS} rows={schedules.map(calendarRow)} />
-      </div>
-      <div className={classes.halves}>
-        <div>
-          <NowAndTomorrow schedules={schedules} nowMs={nowMs} zone={zone} />
-          <ActiveEscalations />
-        </div>
-        <div>
-          {section(<div className="error">Gaps: no one is on call</div>, all.filter(isGap))}
-          {section('Your next shifts', all.filter(isMine))}
-          <PageSection title="All shifts" note={!all.some(isGap) && 'No gaps in the next five weeks'}>
-            <div className="card entries">
-              {schedules.map((shifts, at) => (
-                <details key={at}>
-                  <summary>{shifts[0]?.schedule}</summary>
-                  {shifts.map((shift) => line(shift, renderPerson(shift)))}
-                </details>
-              ))}
-            </div>
-          </PageSection>
-        </div>
-      </div>
-    </DocumentPage>
+      {!isWide && <Card isPadded>{now}</Card>}
+      <ShiftCalendar schedules={schedules} offsetWeeks={offsetWeeks} />
+      <ActiveEscalations />
+      <Contacts people={people} schedules={schedules} />
+    </Screen>
   );
 }
 
-const NO_SCHEDULES = 'There are no schedules. Add them to your on-call file (--oncall.file).';
-
-const isGap = ({ person }: Shift): boolean => person === null;
-const isMine = ({ person }: Shift): boolean => person?.toLowerCase() === getUserName().toLowerCase();
-const renderPerson = ({ person }: Shift): ReactNode => person ?? <span className="error">no one</span>;
-
-function calendarRow(shifts: readonly Shift[]): CalendarRow {
-  const spans = shifts.map((shift) => {
-    const kind = isGap(shift) ? 'gap' : isMine(shift) ? 'mine' : 'plain';
-    return { ...shift, text: shift.person ?? 'no one', kind } as const;
-  });
-  return { name: shifts[0]!.schedule, spans };
+function describeCoverage(schedules: readonly (readonly Shift[])[]): string {
+  const withGaps = schedules.filter((shifts) => shifts.some(({ person }) => person === null)).length;
+  const total = `${schedules.length} ${plural(schedules.length, 'schedule')}`;
+  return withGaps === 0 ? `${total}, no gaps in the next five weeks` : `${total}, ${withGaps} with gaps`;
 }
 
-function NowAndTomorrow({ schedules, nowMs, zone }: { schedules: readonly Shift[][]; nowMs: number; zone: Zone }) {
+function WeekButtons({ offsetWeeks, onChange }: { offsetWeeks: number; onChange: (weeks: number) => void }) {
   return (
-    <table className={classes.people}>
-      <thead>
-        <tr>
-          <td />
-          <th>Now</th>
-          <th>
-            Tomorrow <div className="small-print">{formatDay(midnights(nowMs, zone, 1)[1]!, zone)}</div>
-          </th>
-        </tr>
-      </thead>
-      <tbody>
-        {schedules.map((shifts) => (
-          <tr key={shifts[0]!.schedule}>
-            <th scope="row">{shifts[0]!.schedule}</th>
-            <td>
-              <b>{renderPerson(shifts[0]!)}</b>
-              <div className="small-print">
-                {shifts[1] ? (
-                  <>
-                    until {formatDayAndTime(shifts[1].fromMs, nowMs, zone)}, then&nbsp;{renderPerson(shifts[1])}
-                  </>
-                ) : (
-                  'for five weeks or more'
-                )}
-              </div>
-            </td>
-            <td>
-              {listTomorrowsShifts(shifts, nowMs, zone).map((shift) => (
-                <div key={shift.fromMs}>
-                  <b>{renderPerson(shift)}</b> <span className="small-print">{shift.hours}</span>
-                </div>
-              ))}
-            </td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
-  );
-}
-
-const useEscalations = () => useApi<Incidents>('tocsin/v1/incidents', { refetchInterval: REFRESH_MS });
-
-function ActiveEscalations() {
-  const query = useEscalations();
-  const { alerts, groups, isLoaded } = useLive();
-  const { data } = query;
-  const open = useMemo(() => data && listActiveEscalations(data, { alerts, groups }), [data, alerts, groups]);
-  if (open === undefined || !isLoaded) return <NotLoaded query={query} title="Could not load escalations" />;
-  return (
-    <PageSection title="Active escalations" note={data?.more ? `${data.more} more groups are not shown` : undefined}>
-      <ul className="card entries">
-        {open.length === 0 && <li className="dimmed">No one is being paged.</li>}
-        {open.map((escalation) => (
-          <EscalationRow key={escalation.group.id} {...escalation} />
-        ))}
-      </ul>
-    </PageSection>
-  );
-}
-
-function EscalationRow({ group: { labels, receiver }, called, alerts, people }: ActiveEscalation) {
-  const names = new Set(alerts.map((alert) => getLabel(alert.labels, 'alertname')));
-  const places = Object.values(labels).filter((value) => !names.has(value));
-  const all = formatFilterAddress('alerts', { ...labels, '@receiver': receiver });
-  return (
-    <li>
-      <a className={classes.escalation} href={alerts.length === 1 ? formatAlertAddress(alerts[0]!.fingerprint) : all}>
-        <b>{[...names].slice(0, 3).join(', ') || receiver}</b> {places.map((place) => `· ${place} `)}
-        {alerts.length > 1 && `(${alerts.length})`}
-        <div className="small-print">
-          {people.length > 0
-            ? `Acknowledged by ${people.join(' and ')}`
-            : called.map((part, at) =>
-                typeof part === 'string' ? part : <ClockTime key={at} ms={Date.parse(part.time)} />,
-              )}
-        </div>
-      </a>
-    </li>
+    <>
+      <Button className="for-desktop" variant="default" onClick={() => onChange(0)}>
+        Today
+      </Button>
+      <ActionIcon
+        className="for-desktop"
+        size="lg"
+        aria-label="Earlier"
+        disabled={offsetWeeks === 0}
+        onClick={() => onChange(offsetWeeks - STEP_WEEKS)}
+      >
+        <BackIcon />
+      </ActionIcon>
+      <ActionIcon
+        className="for-desktop"
+        size="lg"
+        aria-label="Later"
+        disabled={offsetWeeks === MAX_OFFSET_WEEKS}
+        onClick={() => onChange(offsetWeeks + STEP_WEEKS)}
+      >
+        <ChevronIcon />
+      </ActionIcon>
+    </>
   );
 }

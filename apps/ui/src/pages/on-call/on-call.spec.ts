@@ -1,6 +1,6 @@
 import type { Alert } from '@tocsin/api/live-events';
 import { describe, expect, it } from 'vitest';
-import { listActiveEscalations, formatShiftPeriod, listShifts, listTomorrowsShifts } from './on-call';
+import { listActiveEscalations, formatShiftPeriod, listShifts, describeHandoff } from './on-call';
 
 /** A Tuesday. */
 const NOW_MS = Date.parse('2026-12-22T03:12:00Z');
@@ -12,14 +12,13 @@ function shifts(people: readonly (string | null)[], ...changes: string[]) {
   return listShifts({ name: 'db', location: 'UTC', shifts: all }, NOW_MS);
 }
 
-describe('listTomorrowsShifts', () => {
+describe('describeHandoff', () => {
   it.each([
-    [shifts(['alice']), ['alice all day']],
-    [shifts(['alice', 'bob', 'carol'], '23T00:00', '24T00:00'), ['bob all day']],
-    [shifts(['alice', 'bob'], '23T09:00'), ['alice until 09:00', 'bob from 09:00']],
-    [shifts([null, 'bob', null], '23T09:00', '23T18:00'), ['null until 09:00', 'bob 09:00 – 18:00', 'null from 18:00']],
-  ])('says who is on call when: %#', (all, expected) => {
-    expect(listTomorrowsShifts(all, NOW_MS, 'utc').map(({ person, hours }) => `${person} ${hours}`)).toEqual(expected);
+    [shifts(['alice']), 'for five weeks or more'],
+    [shifts(['alice', 'bob'], '23T09:00'), 'until Wed 09:00, then bob'],
+    [shifts(['alice', null], '22T18:00'), 'until 18:00, then no one'],
+  ])('says who is next: %#', ([, next], expected) => {
+    expect(describeHandoff(next, NOW_MS, 'utc')).toBe(expected);
   });
 });
 

@@ -2,23 +2,25 @@ import type { Alert, Group } from '@tocsin/api/live-events';
 import type { Incidents, Schedule } from '@tocsin/api/receivers';
 import { getInactiveReason } from '../../live/alert-properties';
 import type { Snapshot } from '../../live/snapshot';
-import { formatDayAndTime, midnights } from '../../time/days';
-import { formatClockTime, type Zone } from '../../time/format-time';
+import { formatDayAndTime } from '../../time/days';
+import type { Zone } from '../../time/format-time';
 
 export interface Shift {
   readonly schedule: string;
   /** Null for a gap, when no one is on call. */
   readonly person: string | null;
+  /** -Infinity if the shift began more than a week ago. */
   readonly fromMs: number;
   /** Infinity if the shift doesn't end within the weeks that were loaded. */
   readonly toMs: number;
 }
 
 /** Returns the current and future shifts of a schedule, dropping any that have ended since it was fetched. */
-export function listShifts({ name: schedule, shifts }: Schedule, nowMs: number): Shift[] {
+export function listShifts({ name: schedule, shifts, currentSince }: Schedule, nowMs: number): Shift[] {
+  const currentSinceMs = currentSince === undefined ? -Infinity : Date.parse(currentSince);
   return shifts
     .map(({ person, from, until }, at) => {
-      const fromMs = at === 0 ? nowMs : Date.parse(from);
+      const fromMs = at === 0 ? currentSinceMs : Date.parse(from);
       const toMs = until === null ? Infinity : Date.parse(until);
       return { schedule, person, fromMs, toMs };
     })
@@ -31,24 +33,15 @@ export function formatShiftPeriod({ fromMs, toMs }: Shift, nowMs: number, zone: 
   return toMs === Infinity ? `from ${from} on` : `${from} – ${formatDayAndTime(toMs, nowMs, zone)}`;
 }
 
-/** Returns tomorrow's shifts, each with its `hours`: `all day`, `until 09:00`, `from 09:00`, or `09:00 – 18:00`. */
-export function listTomorrowsShifts(
-  shifts: readonly Shift[],
-  nowMs: number,
-  zone: Zone,
-): (Shift & { hours: string })[] {
-  const [, startMs = 0, endMs = 0] = midnights(nowMs, zone, 2);
-  return shifts
-    .filter(({ fromMs, toMs }) => fromMs < endMs && toMs > startMs)
-    .map((shift) => {
-      const [from, to] = [shift.fromMs, shift.toMs].map(
-        (ms) => ms > startMs && ms < endMs && formatClockTime(ms, ms, zone),
-      );
-      return {
-        ...shift,
-        hours: from && to ? `${from} – ${to}` : from ? `from ${from}` : to ? `until ${to}` : 'all day',
-      };
-    });
+/** Returns whether the shift belongs to the person with this name, ignoring case. */
+export function isShiftOf(name: string, { person }: Shift): boolean {
+  return person?.toLowerCase() === name.toLowerCase();
+}
+
+/** Says when the current shift ends, such as `until Wed 09:00, then bob`. `next` is the shift that follows it. */
+export function describeHandoff(next: Shift | undefined, nowMs: number, zone: Zone): string {
+  if (next === undefined) return 'for five weeks or more';
+  return `until ${formatDayAndTime(next.fromMs, nowMs, zone)}, then ${next.person ?? 'no one'}`;
 }
 
 /** An alert group for which an escalation policy is paging people, or which someone has acknowledged. */

@@ -23,7 +23,7 @@ import {
   describeFallback,
   buildHourBars,
   getIntegrationHealth,
-} from './notification-history';
+} from '../../receivers/notification-history';
 import classes from './receivers.module.css';
 
 interface Props {

@@ -34,7 +34,7 @@ export default function RoutingPage() {
       <TestedRoutes route={data.route} />
       {data.timeIntervals.length > 0 && (
         <PageSection title="Time intervals">
-          <Calendar days={7} rows={data.timeIntervals.map(calendarRow)} />
+          <Calendar startMs={Date.now()} days={7} rows={data.timeIntervals.map(calendarRow)} />
         </PageSection>
       )}
     </DocumentPage>

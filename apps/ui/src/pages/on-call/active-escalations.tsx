@@ -1,0 +1,67 @@
+import type { Incidents } from '@tocsin/api/receivers';
+import { useMemo } from 'react';
+import { useApi } from '../../api/request.client';
+import { formatAlertAddress } from '../../browser/address';
+import { Card, Item, LimitedRows, Row, Rows } from '../../components/card';
+import { AcknowledgeIcon, PagerIcon } from '../../components/icons';
+import { NotLoaded } from '../../components/states';
+import { Mark } from '../../components/tones';
+import { formatFilterAddress } from '../../filter/filter-params';
+import { getLabel } from '../../live/alert-properties';
+import { useLive } from '../../live/use-live';
+import { ClockTime } from '../../time/times';
+import { type ActiveEscalation, listActiveEscalations } from './on-call';
+
+const REFRESH_MS = 10_000;
+
+export function useEscalations() {
+  return useApi<Incidents>('tocsin/v1/incidents', { refetchInterval: REFRESH_MS });
+}
+
+/** Lists the alert groups for which people are being paged, or renders nothing if there are none. */
+export function ActiveEscalations() {
+  const query = useEscalations();
+  const { alerts, groups, isLoaded } = useLive();
+  const { data } = query;
+  const open = useMemo(() => data && listActiveEscalations(data, { alerts, groups }), [data, alerts, groups]);
+  if (open === undefined || !isLoaded) return <NotLoaded query={query} title="Could not load escalations" />;
+  if (open.length === 0) return null;
+  return (
+    <Card title="Active escalations" footer={data?.more ? `${data.more} more groups are not shown.` : undefined}>
+      <Rows>
+        <LimitedRows entries={open} limit={4}>
+          {(escalation) => <EscalationRow key={escalation.group.id} {...escalation} />}
+        </LimitedRows>
+      </Rows>
+    </Card>
+  );
+}
+
+function EscalationRow({ group: { labels, receiver }, called, alerts, people }: ActiveEscalation) {
+  const names = new Set(alerts.map((alert) => getLabel(alert.labels, 'alertname')));
+  const places = Object.values(labels).filter((value) => !names.has(value));
+  const only = alerts.length === 1 ? alerts[0] : undefined;
+  const isAcknowledged = people.length > 0;
+  const progress = called.map((part, at) =>
+    typeof part === 'string' ? part : <ClockTime key={at} ms={Date.parse(part.time)} />,
+  );
+  return (
+    <Row>
+      <Item
+        lead={
+          <Mark tone={isAcknowledged ? 'plain' : 'critical'}>
+            {isAcknowledged ? <AcknowledgeIcon /> : <PagerIcon />}
+          </Mark>
+        }
+        title={[...names].slice(0, 3).join(', ') || receiver}
+        note={[...places, ...(only ? [] : [`${alerts.length} alerts`])].join(' · ')}
+        detail={isAcknowledged ? `Acknowledged by ${people.join(' and ')}` : progress}
+        href={
+          only
+            ? formatAlertAddress(only.fingerprint)
+            : formatFilterAddress('alerts', { ...labels, '@receiver': receiver })
+        }
+      />
+    </Row>
+  );
+}

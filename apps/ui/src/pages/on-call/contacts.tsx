@@ -1,0 +1,56 @@
+import { useSettings } from '../../browser/local-storage.client';
+import { Card, Cell, Item, LimitedRows, Row, Rows } from '../../components/card';
+import { Avatar } from '../../components/person';
+import { ContactStatus, formatReceiverAddress } from '../../receivers/receiver-parts';
+import { isFailing, type ReceiverStatus } from '../../receivers/receiver-status';
+import { formatDayAndTime } from '../../time/days';
+import { useNow } from '../../time/times';
+import type { Shift } from './on-call';
+import classes from './on-call.module.css';
+
+interface Props {
+  readonly people: readonly ReceiverStatus[];
+  readonly schedules: readonly (readonly Shift[])[];
+}
+
+/** Lists each person's contact methods: people with a failing one first, then in the order of their next shifts. */
+export function Contacts({ people, schedules }: Props) {
+  const { zone } = useSettings();
+  const nowMs = useNow(60_000);
+  if (people.length === 0) return null;
+  const shifts = schedules.flat();
+  const entries = people.map((person) => {
+    const starts = shifts.filter((shift) => shift.person === person.name).map(({ fromMs }) => fromMs);
+    return { person, hasFailure: person.integrations.some(isFailing), nextMs: Math.max(nowMs, Math.min(...starts)) };
+  });
+  entries.sort((a, b) => Number(b.hasFailure) - Number(a.hasFailure) || Math.sign(a.nextMs - b.nextMs) || 0);
+  const describeDuty = (nextMs: number): string => {
+    if (nextMs === Infinity) return '';
+    return nextMs === nowMs ? 'on call now' : `on call from ${formatDayAndTime(nextMs, nowMs, zone)}`;
+  };
+  return (
+    <Card title="Contact methods" note="With the last delivery or failure. Select a person to send a test.">
+      <Rows columns="minmax(0, 1fr) minmax(0, 1.3fr)" isTight>
+        <LimitedRows entries={entries} limit={12}>
+          {({ person: { name, integrations }, nextMs }) => (
+            <Row key={name}>
+              <Item
+                lead={<Avatar name={name} />}
+                title={name}
+                note={describeDuty(nextMs)}
+                href={formatReceiverAddress(name)}
+              />
+              <Cell isBelow>
+                <div className={classes.contacts}>
+                  {integrations.map((integration) => (
+                    <ContactStatus key={integration.integration} integration={integration} />
+                  ))}
+                </div>
+              </Cell>
+            </Row>
+          )}
+        </LimitedRows>
+      </Rows>
+    </Card>
+  );
+}

@@ -1,0 +1,82 @@
+import { NativeSelect, SegmentedControl } from '@mantine/core';
+import { useState } from 'react';
+import { useSettings, useUserName } from '../../browser/local-storage.client';
+import { useIsPhone } from '../../browser/use-width';
+import { Card } from '../../components/card';
+import { getPersonColor, usePeople } from '../../components/person';
+import { Calendar, CalendarKey, type CalendarRow, type CalendarSpan, WeekCalendar } from '../../time/calendar';
+import { midnights } from '../../time/days';
+import { useNow } from '../../time/times';
+import { isShiftOf, type Shift } from './on-call';
+import classes from './on-call.module.css';
+
+const DAYS = 28;
+/** The most characters of schedule names that fit side by side on a phone. */
+const MAX_TAB_CHARACTERS = 32;
+
+interface Props {
+  /** The shifts of each schedule. */
+  readonly schedules: readonly (readonly Shift[])[];
+  /** How many weeks after today the calendar starts. */
+  readonly offsetWeeks: number;
+}
+
+/** Renders four weeks of shifts: all schedules side by side, or on a phone, one schedule at a time. */
+export function ShiftCalendar({ schedules, offsetWeeks }: Props) {
+  const { zone } = useSettings();
+  const nowMs = useNow(60_000);
+  const me = useUserName();
+  const people = usePeople();
+  const isPhone = useIsPhone();
+  const startMs = midnights(nowMs, zone, 7 * offsetWeeks).at(-1) ?? nowMs;
+  const toSpan = (shift: Shift): CalendarSpan => {
+    const { person, fromMs, toMs } = shift;
+    if (person === null) return { fromMs, toMs, text: 'No one', kind: 'gap' };
+    const color = getPersonColor(people, person);
+    if (isShiftOf(me, shift)) return { fromMs, toMs, color, text: `${person} (you)`, kind: 'mine' };
+    return { fromMs, toMs, color, text: person, kind: 'plain' };
+  };
+  const rows = schedules.map((shifts) => ({
+    name: shifts[0]?.schedule ?? '',
+    note: `${shifts[0]?.person ?? 'no one'} now`,
+    spans: shifts.map(toSpan),
+  }));
+  const legend = (
+    <>
+      {rows.some(hasOwnShift) && <CalendarKey kind="mine" color={getPersonColor(people, me)} text="You" />}
+      <CalendarKey kind="gap" text="No one on call" />
+      <span className={classes.zone}>
+        Times in {zone === 'utc' ? 'UTC' : new Intl.DateTimeFormat().resolvedOptions().timeZone}
+      </span>
+    </>
+  );
+  return (
+    <Card footer={legend} isPadded={isPhone}>
+      {isPhone ? <OneSchedule rows={rows} startMs={startMs} /> : <Calendar rows={rows} startMs={startMs} days={DAYS} />}
+    </Card>
+  );
+}
+
+function hasOwnShift({ spans }: CalendarRow): boolean {
+  return spans.some(({ kind }) => kind === 'mine');
+}
+
+/** Renders the schedule that the user chooses, starting with one of their own. */
+function OneSchedule({ rows, startMs }: { rows: readonly CalendarRow[]; startMs: number }) {
+  const [chosen, setChosen] = useState('');
+  const current = rows.find(({ spans }) => spans[0]?.kind === 'mine');
+  const row = rows.find(({ name }) => name === chosen) ?? current ?? rows.find(hasOwnShift) ?? rows[0];
+  if (row === undefined) return null;
+  const names = rows.map(({ name }) => name);
+  const choice = { 'aria-label': 'Schedule', data: names, value: row.name };
+  return (
+    <>
+      {names.join('  ').length <= MAX_TAB_CHARACTERS ? (
+        <SegmentedControl fullWidth {...choice} onChange={setChosen} />
+      ) : (
+        <NativeSelect {...choice} onChange={(event) => setChosen(event.currentTarget.value)} />
+      )}
+      <WeekCalendar row={row} startMs={startMs} days={DAYS} />
+    </>
+  );
+}
