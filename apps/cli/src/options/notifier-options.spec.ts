@@ -39,7 +39,7 @@ describe('readNotifierOptions', () => {
       restartTimersOnReload: false,
       webTimeoutMs: null,
       webConfigFile: null,
-      timelineRetentionMs: 172_800_000,
+      timelineRetentionMs: 3_024_000_000,
       timelineMaxEntries: 200_000,
       auditRetentionMs: 400 * 86_400_000,
       redisOutageGraceMs: 30_000,

@@ -24,7 +24,7 @@ export const DEFAULT_OPTIONS: Omit<NotifierOptions, 'configFile' | 'instance' | 
   webTimeoutMs: null,
   webConfigFile: null,
   egress: { refusal: () => null },
-  timelineRetentionMs: 172_800_000,
+  timelineRetentionMs: 3_024_000_000,
   evaluator: () => null,
   timelineMaxEntries: 200_000,
   auditRetentionMs: 400 * 86_400_000,

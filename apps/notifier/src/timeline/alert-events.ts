@@ -143,6 +143,7 @@ export function buildTimedOutEvents(groupId: string, alerts: readonly Alert[], n
   return Array.from(byEnd).flatMap(([endsAtMs, some]) =>
     resolvedEvents(some, nowMs).map((event, index) => ({
       ...event,
+      detail: { ...event.detail, hasTimedOut: true },
       state: { key: `${groupId}|ended ${endsAtMs} ${index}`, value: 'resolved' },
     })),
   );

@@ -12,7 +12,7 @@ import { TimelineService } from './timeline.service';
 
 /** The command-line settings of the timeline. */
 export abstract class TimelineOptions {
-  /** How long events are kept, ms. Default 172 800 000. Source: `--timeline.retention`. */
+  /** How long events are kept, ms. Default: 35 days. Source: `--timeline.retention`. */
   abstract readonly timelineRetentionMs: number;
   /** Default 200 000. Source: `--timeline.max-entries`. */
   abstract readonly timelineMaxEntries: number;

@@ -94,14 +94,17 @@ describe('TimelineService', () => {
     expect(logged).toEqual(['Cannot write the timeline: unavailable', 'The timeline can be written again']);
   });
 
-  it('drops and counts events if too many wait', async () => {
+  it('drops and counts events if too many wait, and says so afterward', async () => {
     store.failure = new Error('unavailable');
     record(...upTo(9_000));
     await clock.advance(200);
     expect(counted.dropped).toBe(9_000 - 8_192);
     store.failure = null;
     await clock.advance(2_000);
-    expect(messages().flat()).toEqual(upTo(8_192).map(String));
+    expect(messages().flat()).toEqual([
+      ...upTo(8_192).map(String),
+      '808 events are missing, because the timeline could not be written in time',
+    ]);
   });
 
   it('stores waiting events when it stops, and no later ones', async () => {

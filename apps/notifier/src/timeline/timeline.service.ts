@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import type { DroppedDetail } from '@tocsin/api/timeline';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log, createFailureLog } from '@tocsin/common/log/log';
 import { Clock, type Timer } from '@tocsin/common/time/clock';
@@ -22,13 +23,15 @@ export abstract class TimelineMetrics {
 
 /**
  * Stores events in batches, in the background. While the store fails, events wait; if too many do, the newest are
- * dropped.
+ * dropped, and a later event says when.
  */
 @Injectable()
 export class TimelineService implements Timeline {
   private waiting: TimelineEvent[] = [];
   private timer: Timer | null = null;
   private flushing: Promise<void> | null = null;
+  /** The dropped events that the timeline doesn't mention yet. */
+  private gap: DroppedDetail | null = null;
   private isFailing = false;
   private isStopped = false;
   private readonly failure;
@@ -43,7 +46,7 @@ export class TimelineService implements Timeline {
   }
 
   record(event: TimelineEvent): void {
-    if (this.isStopped || this.waiting.length >= MAX_WAITING) return this.metrics.timelineDropped(1);
+    if (this.isStopped || this.waiting.length >= MAX_WAITING) return this.drop(event);
     this.waiting.push(event);
     if (this.waiting.length >= MAX_BATCH && !this.isFailing) void this.flush();
     else this.timer ??= this.clock.setTimer(this.isFailing ? RETRY_DELAY_MS : FLUSH_DELAY_MS, () => void this.flush());
@@ -67,6 +70,20 @@ export class TimelineService implements Timeline {
     this.waiting = [];
   }
 
+  private drop({ atMs }: TimelineEvent): void {
+    this.metrics.timelineDropped(1);
+    const { dropped = 0, fromMs = atMs } = this.gap ?? {};
+    this.gap = { dropped: dropped + 1, fromMs, toMs: atMs };
+  }
+
+  /** Adds an event about the dropped events, so that a backtest can tell a gap from a quiet period. */
+  private reportGap(): void {
+    if (this.gap === null) return;
+    const message = `${this.gap.dropped} events are missing, because the timeline could not be written in time`;
+    this.waiting.push({ atMs: this.clock.nowMs(), kind: 'system', message, detail: { ...this.gap } });
+    this.gap = null;
+  }
+
   private async flushAll(): Promise<void> {
     // `record` must return before the store does any work.
     await Promise.resolve();
@@ -84,6 +101,7 @@ export class TimelineService implements Timeline {
       this.failure.recovered('The timeline can be written again');
       this.waiting = this.waiting.slice(batch.length);
       this.metrics.timelineRecorded(batch.length);
+      if (this.waiting.length === 0) this.reportGap();
     }
   }
 }
