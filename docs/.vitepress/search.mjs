@@ -30,6 +30,7 @@ const EXPECTED = {
   'push notification': 'paging',
   'swap shift': 'shifts',
   'maintenance window': 'silences',
+  'silences as code': 'silences',
   flapping: 'reducing-noise',
   'no data': 'missing-data',
   backoff: 'receivers',

@@ -70,6 +70,7 @@ export const SECTIONS: readonly Section[] = [
       'reference/receivers/common': 'Receivers',
       'reference/templates': 'Templates',
       'reference/oncall-yml': 'oncall.yml',
+      'reference/silences': 'Planned silences',
       'reference/prometheus-yml': 'prometheus.yml',
       'reference/rules': 'Rule files',
       'reference/test-files': 'Test files',

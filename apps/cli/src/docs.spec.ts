@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { REPEAT_ANNOTATIONS } from '@tocsin/api/silences';
 import { NO_DATA } from '@tocsin/labels/alert';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
@@ -95,7 +96,7 @@ describe('the pages for users', () => {
     const documented = read('docs/reference/metrics.md');
     // Names of two words are labels, keys and packages.
     const names = named(/`(?:rate\()?((?:alertmanager|prometheus|tocsin)_[a-z]+_[a-z_]+)/g);
-    const metrics = names.filter((name) => name !== NO_DATA);
+    const metrics = names.filter((name) => name !== NO_DATA && !REPEAT_ANNOTATIONS.includes(name));
     expect(metrics.length).toBeGreaterThan(4);
     expect(metrics.filter((name) => !documented.includes(`\`${name}\``))).toEqual([]);
   });

@@ -42,6 +42,32 @@ export function isUntilResolved({ annotations = {} }: { readonly annotations?: L
   return annotations['tocsin_until'] === 'resolved';
 }
 
+/** The annotation that makes a silence recurring. Its value is five fields of cron, such as `0 2 * * tue`. */
+export const REPEAT = 'tocsin_repeat';
+/** The annotation with the time zone of `REPEAT`. Default: UTC. */
+export const REPEAT_LOCATION = 'tocsin_repeat_location';
+/** The annotation with the RFC 3339 time after which no occurrence begins. Default: no end. */
+export const REPEAT_UNTIL = 'tocsin_repeat_until';
+/** The annotations that an occurrence passes on to the next one when it begins. */
+export const REPEAT_ANNOTATIONS: readonly string[] = [REPEAT, REPEAT_LOCATION, REPEAT_UNTIL];
+
+/** The annotation with which `tocsin silence apply` marks its silences, as `NAME/ENTRY`. */
+export const SOURCE = 'tocsin_source';
+
+/** Returns whether a silence has the `REPEAT` annotation. An occurrence that has begun no longer has it. */
+export function hasSchedule({ annotations }: { readonly annotations?: Labels }): boolean {
+  return annotations?.[REPEAT] !== undefined;
+}
+
+export function omitSchedule(annotations: Labels): Labels {
+  return Object.fromEntries(Object.entries(annotations).filter(([name]) => !REPEAT_ANNOTATIONS.includes(name)));
+}
+
+/** Returns the part of a silence's UUID that all occurrences of its series share: everything but the last group. */
+export function getSeriesKey(id: string): string {
+  return id.slice(0, 24);
+}
+
 /** A label matcher of a silence. `isRegex` and `isEqual` together select the operator: `=`, `!=`, `=~`, or `!~`. */
 export interface SilenceMatcher {
   readonly name: string;

@@ -89,6 +89,16 @@ function withAdvice(error: unknown, urlFlag: string): unknown {
 /** A request that got no HTTP response. */
 export class UnreachableError extends UsageError {}
 
+/** A response with an error status other than 401. */
+export class ResponseError extends UsageError {
+  constructor(
+    message: string,
+    readonly status: number,
+  ) {
+    super(message);
+  }
+}
+
 /** Sends a request and returns the response body. Throws a `UsageError` with the server's message unless it is 2xx. */
 export async function callApi(baseUrl: string, call: CliRequest, options: CallOptions): Promise<string> {
   const { url, headers } = toTarget(baseUrl, call, options);
@@ -153,7 +163,8 @@ function toUsageError(
   if (response.status === 401) return new UsageError(describeUnauthorized(url, 'authorization' in headers, options));
   const waitMs = response.status === 429 ? retryAfter(response, machineClock.nowMs()) : null;
   const advice = waitMs === null ? '' : `; try again in ${Math.ceil(waitMs / 1000)} s`;
-  return new UsageError(`${url.origin}: ${statusText(response)}: ${describeProblem(response, url)}${advice}`);
+  const message = `${url.origin}: ${statusText(response)}: ${describeProblem(response, url)}${advice}`;
+  return new ResponseError(message, response.status);
 }
 
 function describeUnauthorized({ origin }: URL, hasUserInUrl: boolean, options: CallOptions): string {

@@ -1,4 +1,4 @@
-import { ALERTMANAGER_FLAGS } from '../client/client-flags';
+import { ALERTMANAGER_FLAGS, notifierFlags } from '../client/client-flags';
 import type { Command } from '../command-line/command';
 import { duration, type Flag, optIn, optOut, singleSection, text, texts } from '../command-line/flag';
 import { outputFlag } from '../command-line/text-output';
@@ -8,6 +8,12 @@ const LIST_FLAGS: readonly Flag[] = [{ ...optIn('quiet', 'Print only the IDs.'),
 const COMMENT: Flag = { ...text('comment', 'TEXT', 'Why the alerts are silenced.'), short: 'c' };
 
 const END = text('end', 'TIME', 'When the silence expires, in RFC 3339 format. Overrides --duration.');
+
+const AUTHOR: Flag = { ...text('author', 'TEXT', 'Author of the silence. Default: your user name.'), short: 'a' };
+
+const ANNOTATION = texts('annotation', 'NAME=VALUE', 'Add an annotation to the silence.');
+
+const REQUIRE_COMMENT = optOut('require-comment', 'Fail without --comment.');
 
 const QUERY: Omit<Command, 'name' | 'summary'> = {
   args: '[MATCHER…]',
@@ -34,12 +40,49 @@ export const SILENCE_COMMANDS: readonly Command[] = [
       { ...duration('duration', '1h', 'How long the silence lasts.'), short: 'd' },
       text('start', 'TIME', 'When the silence starts, in RFC 3339 format. Default: now.'),
       END,
-      { ...text('author', 'TEXT', 'Author of the silence. Default: your user name.'), short: 'a' },
-      texts('annotation', 'NAME=VALUE', 'Add an annotation to the silence.'),
-      optOut('require-comment', 'Fail without --comment.'),
+      text('repeat', 'CRON', "Repeat the silence on this schedule of five cron fields, such as '0 2 * * tue'."),
+      text('location', 'ZONE', 'Time zone of --repeat, such as Europe/Berlin. Default: UTC.'),
+      text('until', 'TIME', 'With --repeat, begin no occurrence after this time, in RFC 3339 format.'),
+      AUTHOR,
+      ANNOTATION,
+      REQUIRE_COMMENT,
       ...ALERTMANAGER_FLAGS,
     ),
-    load: async () => (await import('./silences')).addSilence,
+    load: async () => (await import('./add-silence')).addSilence,
+  },
+  {
+    name: 'silence apply',
+    args: 'FILE',
+    summary: 'Creates, changes, and expires silences to match a YAML file.',
+    details:
+      'Prints each change. It never touches silences that came from elsewhere. FILE can be - for standard input.',
+    sections: singleSection(
+      optIn('dry-run', 'Print the changes without making them.'),
+      { ...AUTHOR, help: 'Author of the silences. Default: the name in the file.' },
+      ...notifierFlags(),
+    ),
+    load: async () => (await import('./apply-silences')).applySilences,
+  },
+  {
+    name: 'silence run',
+    args: 'MATCHER… -- COMMAND…',
+    keepsDoubleDash: true,
+    summary: 'Silences alerts while a command runs.',
+    details:
+      "Exits with the command's exit code. If the server is unavailable, the command runs anyway; if the server rejects the silence, it doesn't.",
+    sections: singleSection(
+      COMMENT,
+      {
+        ...duration('duration', '5m', 'How long the silence lasts if tocsin is killed and cannot extend it.'),
+        short: 'd',
+      },
+      duration('linger', '2m', 'How long the silence stays after the command has succeeded.'),
+      AUTHOR,
+      ANNOTATION,
+      REQUIRE_COMMENT,
+      ...notifierFlags('URL of the notifier or Alertmanager', '10s'),
+    ),
+    load: async () => (await import('./run-silenced')).runSilenced,
   },
   {
     ...QUERY,

@@ -10,13 +10,6 @@ import type { FlagValues } from '../command-line/parse-flags';
 import { describeInput, readInput } from '../command-line/read-input';
 import { formatOutput, formatTable, formatUtcTime } from '../command-line/text-output';
 
-/** Runs `tocsin silence add`, which works like `amtool silence add`. */
-export const addSilence: RunCommand = async (flags, args, console) => {
-  const silence = parseSilenceArguments(flags, args, Date.now(), getUserName());
-  console.out(`${await postSilence(flags, silence, console)}\n`);
-  return 0;
-};
-
 /**
  * Builds a silence from the command line. `user` is the default author. Throws a `UsageError` for invalid arguments.
  */
@@ -26,18 +19,29 @@ export function parseSilenceArguments(
   nowMs: number,
   user: string,
 ): PostableSilence {
-  const matchers = parseMatcherArguments(args).map(matcherToApi);
   const startMs = timeFlagMs(flags, 'start') ?? nowMs;
   const endMs = timeFlagMs(flags, 'end') ?? startMs + durationFlagMs(flags);
   checkOrder(startMs, endMs);
+  return { ...parseSilenceContent(flags, args, user), ...formatPeriod(startMs, endMs) };
+}
+
+/** A silence without its times. */
+export type SilenceContent = Omit<PostableSilence, 'startsAt' | 'endsAt'>;
+
+/** Converts epoch ms to the times of a silence. */
+export function formatPeriod(startMs: number, endMs: number): Pick<Silence, 'startsAt' | 'endsAt'> {
+  return { startsAt: new Date(startMs).toISOString(), endsAt: new Date(endMs).toISOString() };
+}
+
+/** Like `parseSilenceArguments`, but reads no times. */
+export function parseSilenceContent(flags: FlagValues, args: readonly string[], user: string): SilenceContent {
+  const matchers = parseMatcherArguments(args).map(matcherToApi);
   const comment = flags.text('comment');
   if (comment === '' && flags.isOn('require-comment')) {
     throw new UsageError('comment required: --comment=TEXT (or --no-require-comment)');
   }
   return {
     matchers,
-    startsAt: new Date(startMs).toISOString(),
-    endsAt: new Date(endMs).toISOString(),
     createdBy: flags.isSet('author') ? flags.text('author') : user,
     comment,
     annotations: parsePairs(flags.texts('annotation'), 'annotations'),
@@ -92,17 +96,18 @@ function updatedSilence(silence: Silence, flags: FlagValues): Silence {
   checkOrder(startMs, endMs);
   return {
     ...silence,
-    startsAt: new Date(startMs).toISOString(),
-    endsAt: new Date(endMs).toISOString(),
+    ...formatPeriod(startMs, endMs),
     comment: flags.isSet('comment') ? flags.text('comment') : silence.comment,
   };
 }
 
 /** Runs `tocsin silence expire`, which works like `amtool silence expire`. */
 export const expireSilences: RunCommand = (flags, ids, console) =>
-  forEachId(ids, console, async (id) => {
-    await callServer(flags, { method: 'DELETE', path: `${silencePath(id)}${changedBy()}` });
-  });
+  forEachId(ids, console, (id) => expireSilence(flags, id));
+
+export async function expireSilence(flags: FlagValues, id: string): Promise<void> {
+  await callServer(flags, { method: 'DELETE', path: `${silencePath(id)}${changedBy()}` });
+}
 
 /** Returns the query string that records who changed a silence. Alertmanager ignores it. */
 function changedBy(): string {
@@ -110,7 +115,7 @@ function changedBy(): string {
   return name === '' ? '' : `?${new URLSearchParams({ changedBy: name })}`;
 }
 
-function silencePath(id: string): string {
+export function silencePath(id: string): string {
   return `/api/v2/silence/${encodeURIComponent(id)}`;
 }
 
@@ -130,12 +135,12 @@ export async function postSilence(flags: FlagValues, body: PostableSilence, cons
 }
 
 /** Null if the flag is not set. */
-function timeFlagMs(flags: FlagValues, name: string): number | null {
+export function timeFlagMs(flags: FlagValues, name: string): number | null {
   const text = readTimeFlag(flags, name);
   return text === '' ? null : Date.parse(text);
 }
 
-function durationFlagMs(flags: FlagValues): number {
+export function durationFlagMs(flags: FlagValues): number {
   const ms = flags.durationMs('duration');
   if (ms === 0) throw new UsageError('silence duration must be greater than 0');
   return ms;

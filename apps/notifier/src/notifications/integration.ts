@@ -96,6 +96,11 @@ export interface Notification extends Pick<
    * original firing message keeps them in that message.
    */
   readonly alarmActions?: Pick<Notification, 'links' | 'buttons'>;
+  /**
+   * A line such as `Was silenced until 04:00 by alice: kernel patches` in the first notification after a silence. A page
+   * has it at the end of `why` instead.
+   */
+  readonly wasSilenced?: string;
   /** Send the fallback message, without rendering templates: they may be why earlier attempts never finished. */
   readonly useFallback?: true;
 }

@@ -1,6 +1,6 @@
 import type { Labels } from '@tocsin/labels/label-set';
 import type { LabelledAlert } from '../notifications/suppression';
-import { hasSameMatchers, getSilenceState, type StoredSilence } from './silence';
+import { findLongestSilence, hasSameMatchers, getSilenceState, type StoredSilence } from './silence';
 import { type IndexedSet, matchesSet, SilenceIndex } from './silence-index';
 import type { SilenceChange } from './silence-store';
 
@@ -98,6 +98,17 @@ export class SilenceLookup {
           .map(({ silence }) => silence)
           .sort(byStart)
           .map(({ id }) => id);
+  }
+
+  /** Returns the matching silence that ended last after `sinceMs`, up to `untilMs`. It must have been active. */
+  findLastEnded(labels: Labels, sinceMs: number, untilMs: number): StoredSilence | undefined {
+    const current = this.cachedMatches(labels);
+    const matches = sinceMs < this.endedBeforeMs ? [...current, ...this.ended.owners(labels)] : current;
+    if (matches.length === 0) return undefined;
+    const silences = matches.filter(({ isRemoved }) => !isRemoved).map(({ silence }) => silence);
+    return findLongestSilence(
+      silences.filter(({ startsAtMs, endsAtMs }) => endsAtMs > Math.max(startsAtMs, sinceMs) && endsAtMs <= untilMs),
+    );
   }
 
   private cachedMatches(labels: Labels): readonly IndexedSilence[] {

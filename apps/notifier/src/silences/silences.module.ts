@@ -12,6 +12,7 @@ import { TimelineModule } from '../timeline/timeline.module';
 import { LastMatches, LastMatchesService } from './last-matches.service';
 import { DiskLastMatches, RedisLastMatches } from './last-matches.store';
 import { ResolvedSilencesService } from './resolved-silences.service';
+import { SeriesService } from './series.service';
 import { SilenceLookup } from './silence-lookup';
 import { SilenceMatchesController } from './silence-matches.controller';
 import { SILENCES, SilenceStore } from './silence-store';
@@ -28,6 +29,7 @@ import { SilenceIds, SilencesService } from './silences.service';
     SilencesService,
     SilencesMetrics,
     ResolvedSilencesService,
+    SeriesService,
     { provide: SilenceIds, useValue: { next: () => randomUUID() } satisfies SilenceIds },
     factory({ provide: SilenceLookup, inject: [SilenceStore, Clock], useFactory: createLookup }),
     factory({ provide: LastMatches, inject: [Platform], useFactory: openLastMatches }),

@@ -26,10 +26,13 @@ export class PeriodicTask {
   /** Schedules the first round, which runs after one delay. */
   start(): void {
     if (this.isStopped) return;
-    const { clock, delayMs, round } = this.options;
-    this.timer = clock.setTimer(delayMs(), () => {
-      this.running = this.attempt(async () => round()).then(() => this.start());
-    });
+    const { clock, delayMs } = this.options;
+    this.timer = clock.setTimer(delayMs(), () => this.startNow());
+  }
+
+  /** Like `start`, but begins the first round immediately. */
+  startNow(): void {
+    this.running = this.attempt(async () => this.options.round()).then(() => this.start());
   }
 
   /** Resolves when the current round has finished. */

@@ -67,6 +67,7 @@ export const HBS_EMAIL = `${buildEmailStart('{{> subject}}', STYLE, 8)}
 <tr><td style="padding:4px 20px 20px">
 {{#if acknowledgeUrl}}<p style="${FONT};font-size:16px;margin:16px 0 0"><a href="{{acknowledgeUrl}}" ${BUTTON}>Acknowledge</a></p>
 {{/if}}{{#if acknowledgement}}<p class="text" style="${FONT};font-size:14px;color:#24282c;margin:16px 0 0"><strong>{{acknowledgement}}</strong></p>
+{{/if}}{{#if wasSilenced}}<p class="text" style="${FONT};font-size:14px;color:#24282c;margin:16px 0 0">{{wasSilenced}}</p>
 {{/if}}${section('New', 'new')}${section('Firing again', 'unmuted')}${section('Still firing', 'stillFiring')}${section('Unknown', 'unknown')}${section('{{#if suppression}}No longer notified{{else}}Resolved{{/if}}', 'resolved')}
 <p style="${FONT};font-size:14px;margin:20px 0 0"><a href="{{links.alerts}}" ${LINK}>All alerts of {{receiver}}</a></p>
 </td></tr>

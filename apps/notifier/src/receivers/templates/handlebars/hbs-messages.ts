@@ -96,7 +96,8 @@ function message(markup: Markup, end = ''): string {
     section(markup, 'Unknown', 'unknown'),
     section(markup, '{{#if suppression}}No longer notified{{else}}Resolved{{/if}}', 'resolved'),
   ];
-  const notes = ['suppression', 'acknowledgement'].map((name) => `{{#if ${name}}}${value(markup, name)}\n\n{{/if}}`);
+  const noteNames = ['suppression', 'acknowledgement', 'wasSilenced'];
+  const notes = noteNames.map((name) => `{{#if ${name}}}${value(markup, name)}\n\n{{/if}}`);
   return `{{#trim}}${notes.join('')}${sections.join('')}{{/trim}}${end && `\n\n${end}`}`;
 }
 

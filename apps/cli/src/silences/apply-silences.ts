@@ -1,0 +1,98 @@
+import { REPEAT, REPEAT_LOCATION, type Silence } from '@tocsin/api/silences';
+import { describeFileError } from '@tocsin/common/errors/input-errors';
+import { findCronWarning } from '@tocsin/common/time/cron-schedule';
+import { decodeDocument } from '@tocsin/config/decode';
+import { parseYaml } from '@tocsin/config/parse-yaml';
+import { formatFinding, formatFindings, type YamlFinding, type YamlPath } from '@tocsin/config/yaml-document';
+import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
+import { formatMatchers } from '@tocsin/labels/matchers/matcher';
+import { callNotifier, ResponseError } from '../client/call-api';
+import { type Console, type RunCommand, UsageError } from '../command-line/command';
+import type { FlagValues } from '../command-line/parse-flags';
+import { describeInput, readInput } from '../command-line/read-input';
+import { formatUtcTime } from '../command-line/text-output';
+import { type ApplyStep, planApply } from './plan-apply';
+import { expireSilence, postSilence } from './silences';
+import { createSilencesFileDecoder, type SilencesFile } from './silences-file.schema';
+
+const VERBS = {
+  create: { done: 'Created', planned: 'Would create' },
+  change: { done: 'Changed', planned: 'Would change' },
+  expire: { done: 'Expired', planned: 'Would expire' },
+};
+
+/** Formats a message as `FILE:LINE:COLUMN: message`, with the position of the value at `path`. */
+type Locate = (path: YamlPath, message: string) => string;
+
+/**
+ * Runs `tocsin silence apply`. A file with mistakes changes nothing. If the server rejects an entry, the others are
+ * still applied, and the exit code is 1.
+ */
+export const applySilences: RunCommand = async (flags, [path = '', extra], console) => {
+  if (extra !== undefined) throw new UsageError(`unexpected ${extra}: apply one file at a time`);
+  const text = await readInput(path).catch((error: unknown) => {
+    throw new UsageError(`cannot read ${path}: ${describeFileError(error)}`);
+  });
+  const read = parseFile(describeInput(path), text);
+  if (!read.ok) {
+    console.err(`${formatFindings(describeInput(path), read.findings)}\n`);
+    return 1;
+  }
+  const { file, locate } = read;
+  printWarnings(file, locate, console);
+  const existing = await callNotifier<Silence[]>(flags, { method: 'GET', path: '/api/v2/silences' });
+  const steps = planApply(file, existing, flags.isSet('author') ? flags.text('author') : file.name, Date.now());
+  const isDryRun = flags.isOn('dry-run');
+  let code = 0;
+  for (const step of steps) {
+    try {
+      if (!isDryRun) await perform(step, flags, console);
+      console.out(`${describeStep(step, file.name, isDryRun)}\n`);
+    } catch (error) {
+      if (!(error instanceof ResponseError) || error.status >= 500) throw error;
+      console.err(`${locate(['silences', step.key], `cannot ${step.kind} ${step.key}: ${error.message}`)}\n`);
+      code = 1;
+    }
+  }
+  if (steps.every(({ kind }) => kind === 'skip')) console.out('No changes.\n');
+  return code;
+};
+
+function parseFile(
+  name: string,
+  text: string,
+): { ok: true; file: SilencesFile; locate: Locate } | { ok: false; findings: readonly YamlFinding[] } {
+  const parsed = parseYaml(text);
+  if (!parsed.ok) return parsed;
+  const { document } = parsed;
+  const decoded = decodeDocument(document, createSilencesFileDecoder(Date.now()));
+  if (!decoded.ok) return decoded;
+  const locate: Locate = (path, message) =>
+    formatFinding(name, { ...document.position(document.findOffset(path)), path, message });
+  return { ok: true, file: decoded.value, locate };
+}
+
+function printWarnings({ silences }: SilencesFile, locate: Locate, console: Console): void {
+  for (const [key, entry] of Object.entries(silences)) {
+    const warning = entry.kind === 'series' ? findCronWarning(entry.schedule[REPEAT] ?? '') : null;
+    if (warning !== null) console.err(`${locate(['silences', key, 'repeat'], `warning: ${warning}`)}\n`);
+  }
+}
+
+async function perform(step: ApplyStep, flags: FlagValues, console: Console): Promise<void> {
+  if (step.kind === 'expire') await expireSilence(flags, step.silence.id);
+  else if (step.kind !== 'skip') await postSilence(flags, step.silence, console);
+}
+
+/** Returns a line such as `Changed db-team/move-r7 (end): {rack="r7"} from … to …`. */
+function describeStep(step: ApplyStep, fileName: string, isDryRun: boolean): string {
+  const source = `${fileName}/${step.key}`;
+  if (step.kind === 'skip') return `Skipped ${source}: it is over, so you can remove it from the file`;
+  const verb = VERBS[step.kind][isDryRun ? 'planned' : 'done'];
+  const fields = step.kind === 'change' ? ` (${step.fields.join(', ')})` : '';
+  const { matchers, startsAt, endsAt, annotations = {} } = step.silence;
+  const { [REPEAT]: cron, [REPEAT_LOCATION]: location = 'UTC' } = annotations;
+  const period = `from ${formatUtcTime(startsAt)} to ${formatUtcTime(endsAt)}`;
+  const schedule = cron === undefined ? '' : `, repeating "${cron}" in ${location}`;
+  return `${verb} ${source}${fields}: ${formatMatchers(matchers.map(matcherFromApi))} ${period}${schedule}`;
+}
