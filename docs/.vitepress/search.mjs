@@ -44,7 +44,7 @@ const EXPECTED = {
   cardinality: 'metrics-storage',
   "dead man's switch": 'monitoring',
   SSO: 'security',
-  'dry run': 'testing',
+  'dry run': 'shadow-mode',
   'high availability': 'high-availability',
   troubleshooting: 'troubleshooting',
   faq: 'troubleshooting',

@@ -20,7 +20,7 @@ export const SECTIONS: readonly Section[] = [
   },
   {
     title: 'Migrate',
-    pages: { migrating: 'From Alertmanager', 'migrating-rules': 'Rules and metrics' },
+    pages: { 'shadow-mode': 'Shadow mode', migrating: 'From Alertmanager', 'migrating-rules': 'Rules and metrics' },
   },
   {
     title: 'Alerts and notifications',
@@ -84,6 +84,7 @@ export const SECTIONS: readonly Section[] = [
       'reference/redis': 'Redis',
       'reference/metrics-store': 'Metrics store',
       'reference/web-ui': 'Web UI',
+      'reference/shadow-mode': 'Shadow mode',
       'reference/failures': 'Failure modes',
       'reference/compatibility': 'Compatibility',
     },

@@ -11,7 +11,7 @@ export function readAlertmanagerVersion(): string {
   return /version (\S+)/.exec(output)?.[1] ?? '';
 }
 
-/** Debian's Alertmanager without clustering: the peer we compare with. */
+/** Debian's Alertmanager, the peer we compare with. Clustering is off unless a flag gives it an address. */
 export class Alertmanager {
   url = '';
   process!: RunningProcess;
@@ -60,7 +60,9 @@ export class Alertmanager {
         `--config.file=${this.directory.file('alertmanager.yml')}`,
         `--storage.path=${this.directory.file('data')}`,
         `--web.listen-address=${this.url === '' ? '127.0.0.1:0' : new URL(this.url).host}`,
-        '--cluster.listen-address=',
+        ...(this.flags.some((flag) => flag.startsWith('--cluster.listen-address='))
+          ? []
+          : ['--cluster.listen-address=']),
         ...this.flags,
       ],
     });

@@ -22,8 +22,8 @@ export function leaks(where: string, text: string): string[] {
 
 const EVENTS = '/api/tocsin/v1/events';
 
-/** Skipped paths: the web UI, which needs a build; API v1, which no longer exists; and the evaluator's endpoints. */
-const UNAVAILABLE = /^\/$|^\/api\/v1\/|^\/api\/tocsin\/v1\/(?:rules|metrics)\b/;
+/** Skipped paths: the web UI, which needs a build; API v1, which no longer exists; and the evaluator's and shadow's. */
+const UNAVAILABLE = /^\/$|^\/api\/v1\/|^\/api\/tocsin\/v1\/(?:rules|metrics|shadow)\b/;
 
 function needsInput(route: Route): boolean {
   const endpoint = toEndpoint(route, 'notifier');

@@ -1,4 +1,6 @@
+import type { ShadowReport } from '@tocsin/api/shadow';
 import { Alertmanager } from '../alertmanager';
+import { Shadow } from '../shadow';
 import { Started } from '../started';
 import { startNotifier } from '../tocsin';
 import { sleep } from '../wait-for';
@@ -55,6 +57,20 @@ export async function playScenarios(
     });
     const [peerRecording, tocsinRecording] = await Promise.all([peerPlay, tocsinPlay]);
     return { peer: peerRecording, tocsin: tocsinRecording };
+  } finally {
+    await started.stopAll();
+  }
+}
+
+/** Plays the scenarios to a new Alertmanager that a shadow follows, and returns the shadow's report. */
+export async function playToShadow(scenarios: readonly Scenario[], stepMs: number): Promise<ShadowReport> {
+  const started = new Started();
+  try {
+    const webhook = await started.add(RecordingWebhook.start(scenarios));
+    const peer = await started.add(Alertmanager.start(printConfigAt(0, scenarios, webhook, stepMs)));
+    const shadow = await started.add(Shadow.start([peer.url]));
+    await play(toPlayer(peer, webhook), scenarios, { startMs: Date.now() + stepMs, stepMs });
+    return await shadow.waitForComparisons();
   } finally {
     await started.stopAll();
   }

@@ -13,7 +13,7 @@ export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 export type StandIn = readonly [documented: string | RegExp, actual: string];
 
 export const startsServer = (command: string) =>
-  /^(\w+=\S+ )?(npm start|tocsin (standalone|notifier|evaluator))\b/.test(command);
+  /^(\w+=\S+ )?(npm start|tocsin (standalone|notifier|evaluator|shadow(?! report)))\b/.test(command);
 
 /**
  * Someone who follows pages of the documentation, with a home directory and a copy of the repository. One terminal runs
@@ -88,7 +88,7 @@ export class Reader {
     const isFirst = this.server === null;
     this.serverCommand = command;
     const hasNotifier = !command.includes('tocsin evaluator');
-    const hasEvaluator = !command.includes('tocsin notifier');
+    const hasEvaluator = !/tocsin (notifier|shadow)/.test(command);
     // With `exec`, signals reach the server. npm would not pass them on.
     const npmStart = isFirst ? `sh ${ROOT}scripts/start.sh` : 'tocsin quickstart';
     const line = command.replace(/^npm start( --)?/, npmStart);
@@ -137,6 +137,7 @@ export class Reader {
     const standIns: StandIn[] = [
       ...this.standIns,
       [/\b(localhost|tocsin(-\d)?):9093/g, this.notifier],
+      [/\b(localhost|127\.0\.0\.1):9193/g, this.notifier],
       [/\b(localhost|tocsin(-\d)?):8880/g, this.evaluator],
       [/(?<=[ =])\/(etc|var\/lib)\//g, `${this.home.path}/$1/`],
     ];

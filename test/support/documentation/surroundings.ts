@@ -2,6 +2,7 @@ import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { freePort } from '@tocsin/common/testing/free-port';
 import { SMTPServer } from 'smtp-server';
+import { Alertmanager } from '../alertmanager';
 import { RunningProcess } from '../process';
 import { startOwnRedis } from '../redis';
 import type { Started } from '../started';
@@ -58,7 +59,10 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
     `--web.listen-address=127.0.0.1:${prometheus}`,
   );
 
+  const alertmanager = await started.add(Alertmanager.start('route: { receiver: db }\nreceivers: [{ name: db }]'));
+
   const standIns: StandIn[] = [
+    [/(?<=--alertmanager\.url=|Alertmanager at )http:\/\/alertmanager:9093/g, alertmanager.url],
     [/localhost:9100/g, `127.0.0.1:${web}`],
     [/https:\/\/(hooks\.slack\.com|hooks\.example\.com|hc-ping\.com)/g, `http://127.0.0.1:${web}`],
     ['  smtp_from: alerts@example.com\n', `  smtp_from: alerts@example.com\n  ntfy_api_url: http://127.0.0.1:${web}\n`],

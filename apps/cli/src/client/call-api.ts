@@ -142,7 +142,12 @@ function toCallOptions(flags: FlagValues, urlFlag: string): CallOptions {
   return { timeoutMs: flags.durationMs('timeout'), httpConfigFile: flags.text('http.config.file'), urlFlag };
 }
 
-function toTarget(baseUrl: string, call: CliRequest, options: CallOptions) {
+/** Returns the URL of a request, and a header with the credentials from `baseUrl`. Throws a `UsageError` if it is invalid. */
+export function toTarget(
+  baseUrl: string,
+  call: Pick<CliRequest, 'path'>,
+  options: Pick<CallOptions, 'httpConfigFile'>,
+) {
   const { url, headers } = withoutCredentials(baseUrl);
   if (options.httpConfigFile !== '' && headers['authorization'] !== undefined) {
     throw new UsageError('a user in the URL and --http.config.file cannot be used together');
@@ -175,7 +180,8 @@ function describeUnauthorized({ origin }: URL, hasUserInUrl: boolean, options: C
   return `${origin} requires authentication (401); add credentials to --${urlFlag} or use --http.config.file`;
 }
 
-async function openClient(file: string) {
+/** Creates an HTTP client with the settings in `--http.config.file`, or with the defaults if `file` is empty. */
+export async function openClient(file: string) {
   // Imported only if needed, so that other commands start faster.
   const { HttpClient } = await import('@tocsin/http/client/http-client.client');
   const config = file === '' ? DEFAULT_CLIENT_CONFIG : (await import('./load-http-config')).loadHttpConfig(file);

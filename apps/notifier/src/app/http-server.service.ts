@@ -32,6 +32,8 @@ export abstract class WebOptions {
    * may. Source: `--web.cors.origin`.
    */
   abstract readonly allowsCors?: (origin: string) => boolean;
+  /** The error with which a shadow rejects all changes. Absent in any other notifier. */
+  abstract readonly readOnlyBecause?: string;
 }
 
 /** Runs the HTTP server, with the rules that apply to all routes. */
@@ -85,6 +87,7 @@ export class HttpServerService {
       hosts: externalUrl ? readOwnHosts([externalUrl], this.platform.hostname) : null,
       checksHostOfReads: true,
       spans: createServerSpans(this.tracing, `${urls.routePrefix}/api/`),
+      readOnlyBecause: options.readOnlyBecause,
       unavailableBecause: this.readiness.apiUnavailableBecause,
       rejections: watchAlertRequests(this.rejectedAlerts),
       observe: (request) => metrics.answered(request),

@@ -24,17 +24,20 @@ export function createConfigFileSource(
   log: Log,
 ): ConfigSource {
   return {
-    load: async () => {
-      const loaded = await loadConfig(file, { ...options, ignoresConflicts: true });
-      if (!loaded.ok) return { ok: false, error: formatFindings(file, loaded.findings) };
-      for (const { file: own = file, line, column, message } of loaded.warnings) {
-        log.warn('Configuration has warnings', { file: own, line, column, finding: message });
-      }
-      for (const { file: own = file, line, column, code, message } of loaded.config.lint) {
-        log.warn('Configuration has lint warnings', { file: own, line, column, code, finding: message });
-      }
-      return loaded;
-    },
+    load: () => loadConfigFile(file, options, log),
     buildIntegrations: (config) => buildIntegrations(config, context),
   };
+}
+
+/** Reads the configuration from disk, and logs its warnings. */
+export async function loadConfigFile(file: string, options: ConfigOptions, log: Log): Promise<LoadResult> {
+  const loaded = await loadConfig(file, { ...options, ignoresConflicts: true });
+  if (!loaded.ok) return { ok: false, error: formatFindings(file, loaded.findings) };
+  for (const { file: own = file, line, column, message } of loaded.warnings) {
+    log.warn('Configuration has warnings', { file: own, line, column, finding: message });
+  }
+  for (const { file: own = file, line, column, code, message } of loaded.config.lint) {
+    log.warn('Configuration has lint warnings', { file: own, line, column, code, finding: message });
+  }
+  return loaded;
 }

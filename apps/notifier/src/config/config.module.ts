@@ -26,6 +26,8 @@ export abstract class ConfigFileOptions {
   abstract readonly matcherMode: MatcherMode;
   /** Changes the text of these files before it is parsed. */
   abstract readonly editConfig?: (text: string) => string;
+  /** The source that a shadow uses instead of the usual one, so that no sender or tracer is created. */
+  abstract readonly configSource?: ConfigSource;
 }
 
 interface BuiltConfig {
@@ -71,6 +73,7 @@ function createConfigSource(
   tracing: TracingService,
   log: Log,
 ): ConfigSource {
+  if (options.configSource !== undefined) return options.configSource;
   const files = createConfigFileSource(
     options.configFile,
     options,
@@ -90,7 +93,7 @@ async function loadInitialConfig(source: ConfigSource, options: ConfigFileOption
   const { config } = loaded;
   const integrations = await source.buildIntegrations(config);
   log.info('Completed loading of configuration file', {
-    file: options.configFile,
+    ...(options.configSource === undefined && { file: options.configFile }),
     receivers: config.receivers.length,
     routes: config.routes.byId.size,
   });

@@ -24,6 +24,7 @@ import {
 import type { Explanation, LaterExplanation } from './explain-alert';
 import { type Sentence, sentence, formatSetting, formatSpan } from './sentence';
 import type { GroupTrace, IntegrationTrace, StepTrace } from './trace-group';
+import { toWouldHave } from './would-have';
 
 /** Explains why one integration was or wasn't notified. The command line and the web UI show this sentence first. */
 export function explainDelivery(
@@ -32,7 +33,8 @@ export function explainDelivery(
   integration: IntegrationTrace,
 ): DeliveryExplanation {
   const { alert, nowMs } = explanation;
-  const delivery = describeDelivery(explanation, group, integration);
+  const described = describeDelivery(explanation, group, integration);
+  const delivery = integration.isShadow ? { ...described, sentence: toWouldHave(described.sentence) } : described;
   const hint = alert === null ? '' : describeFlapping('The alert', countRecentFirings(alert, nowMs));
   return hint === '' ? delivery : { ...delivery, sentence: sentence`${delivery.sentence} ${hint}` };
 }

@@ -20,6 +20,8 @@ export interface Integration {
   readonly maxAlerts: number;
   /** True for a webhook that has not asked for acknowledgements. It is notified as if there were none. */
   readonly ignoresAcknowledgements?: boolean;
+  /** Set in a shadow, where `notify` reports a delivery but sends nothing. */
+  readonly isShadow?: true;
   /**
    * Returns a hash of its settings, including secrets but not the contents of files. Absent if it has no settings, as
    * in a simulation.

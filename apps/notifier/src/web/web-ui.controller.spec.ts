@@ -6,7 +6,7 @@ import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { WebUiController, HomeLinks } from './web-ui.controller';
+import { WebUiController, HomeLinks, WebUiOptions } from './web-ui.controller';
 import { WebUiFiles } from './web-ui-files.loader';
 
 let folder: string;
@@ -18,6 +18,7 @@ async function start(routePrefix = ''): Promise<void> {
     controllers: [WebUiController],
     providers: [
       { provide: HomeLinks, useValue: { name: 'Things', version: '1', links: ['metrics'] } },
+      { provide: WebUiOptions, useValue: {} },
       { provide: WebUiFiles, useValue: new WebUiFiles(`${folder}/`) },
     ],
   })

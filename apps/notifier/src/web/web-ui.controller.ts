@@ -16,6 +16,15 @@ export abstract class HomeLinks implements Home {
   abstract readonly links: Home['links'];
 }
 
+/** What the web UI must know before it renders anything. */
+export abstract class WebUiOptions {
+  /** Whether this notifier is a shadow, whose web UI has a banner and offers no changes. */
+  abstract readonly isShadow?: true;
+}
+
+/** The placeholder in `index.html` for `shadow` or `notifier`. */
+const MODE_PLACEHOLDER = '__MODE__';
+
 /** The placeholder in `index.html` for the Content Security Policy nonce of its styles. */
 const NONCE_PLACEHOLDER = '__NONCE__';
 
@@ -25,6 +34,7 @@ export class WebUiController {
   constructor(
     private readonly files: WebUiFiles,
     private readonly home: HomeLinks,
+    private readonly options: WebUiOptions,
   ) {}
 
   @Get()
@@ -39,7 +49,8 @@ export class WebUiController {
       void reply.redirect(`./${path.slice(path.lastIndexOf('/') + 1)}/`, 302);
     } else {
       const nonce = randomBytes(16).toString('base64url');
-      void reply.headers(buildHtmlHeaders(nonce)).send(index.replaceAll(NONCE_PLACEHOLDER, nonce));
+      const html = index.replace(MODE_PLACEHOLDER, this.options.isShadow ? 'shadow' : 'notifier');
+      void reply.headers(buildHtmlHeaders(nonce)).send(html.replaceAll(NONCE_PLACEHOLDER, nonce));
     }
   }
 

@@ -17,7 +17,7 @@ import { filterAddedAlerts } from '../steps/notify-of-changes';
 
 /** One notification on its way to one integration. */
 export interface Delivery {
-  readonly integration: Pick<Integration, 'key' | 'kind' | 'receiver'>;
+  readonly integration: Pick<Integration, 'key' | 'kind' | 'receiver' | 'isShadow'>;
   readonly groupId: string;
   readonly pending: PendingNotification;
   /** The previous notification that this integration delivered for the group, or null if there is none. */
@@ -52,7 +52,8 @@ export class DeliveryReportService {
     this.permanentFailures.delete(integration.key);
     this.log[wasFailing ? 'info' : 'debug']('Notify success', toLogFields(delivery, attempts));
     const reason = describeNotifyReason(pending.reason, filterAddedAlerts(previous, firing), alerts);
-    const message = `notified ${describeIntegration(integration.key)} (${reason}): ${formatAlertCounts(firing.length, resolved.length, noData.length)}`;
+    const verb = integration.isShadow ? 'would have notified' : 'notified';
+    const message = `${verb} ${describeIntegration(integration.key)} (${reason}): ${formatAlertCounts(firing.length, resolved.length, noData.length)}`;
     const sent = { ...delivery, pending: { ...pending, alerts } };
     const detail = { attempts, ...(resolved.length > 0 && { resolved }), ...(noData.length > 0 && { noData }) };
     if (degraded === null) {

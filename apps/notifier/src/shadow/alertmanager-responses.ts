@@ -1,0 +1,101 @@
+import { getOrAdd } from '@tocsin/common/collections';
+import { parseJson } from '@tocsin/common/json';
+import { fields, labels, listOf, nullable, optional, type Shape, text } from '@tocsin/common/shape';
+import type { Labels } from '@tocsin/labels/label-set';
+
+/** What the shadow needs from `GET /api/v2/status`. */
+export interface ReplicaStatus {
+  /** When the process started, by its own clock. It changes with every restart. */
+  readonly startedAtMs: number;
+  /** The configuration as YAML. It contains secrets in Alertmanager 0.25, so never store or log it. */
+  readonly config: string;
+  /** The number of replicas in the cluster, including this one. It is 0 if clustering is off. */
+  readonly peers: number;
+}
+
+/** An alert in Alertmanager's API. It also has the fields of a posted alert. Source: `gettableAlert`. */
+export interface ListedAlert {
+  readonly fingerprint: string;
+  readonly labels: Labels;
+  readonly updatedAt: string;
+  readonly status: { readonly silencedBy: readonly string[] | null; readonly inhibitedBy: readonly string[] | null };
+}
+
+/** An alert group in Alertmanager's API. Source: `alertGroup`. */
+export interface ListedGroup {
+  readonly labels: Labels;
+  readonly receiver: { readonly name: string };
+  readonly alerts: readonly ListedAlert[];
+}
+
+/** A replica's requests to receivers since it started, by kind of integration. */
+export type RequestCounts = ReadonlyMap<string, { readonly total: number; readonly failed: number }>;
+
+interface ListedStatus {
+  readonly uptime: string;
+  readonly config: { readonly original: string };
+  readonly cluster: { readonly peers: readonly object[] | null | undefined };
+}
+
+const statusShape = fields<ListedStatus>({
+  uptime: text,
+  config: fields({ original: text }),
+  cluster: fields({ peers: optional(nullable(listOf(fields<object>({})))) }),
+});
+
+const ids = nullable(listOf(text));
+const alertsShape = listOf(
+  fields<ListedAlert>({
+    fingerprint: text,
+    labels,
+    updatedAt: text,
+    status: fields({ silencedBy: ids, inhibitedBy: ids }),
+  }),
+);
+const groupsShape = listOf(fields<ListedGroup>({ labels, receiver: fields({ name: text }), alerts: alertsShape }));
+
+/** Parses the response to `GET /api/v2/status`. Returns null if it is anything else. */
+export function parseStatus(body: string): ReplicaStatus | null {
+  const status = parseWithShape(body, statusShape);
+  if (status === null) return null;
+  const startedAtMs = Date.parse(status.uptime);
+  if (Number.isNaN(startedAtMs)) return null;
+  return { startedAtMs, config: status.config.original, peers: status.cluster.peers?.length ?? 0 };
+}
+
+/** Parses the response to `GET /api/v2/alerts`. Returns null if it is anything else. */
+export function parseAlerts(body: string): readonly ListedAlert[] | null {
+  return parseWithShape(body, alertsShape);
+}
+
+/** Parses the response to `GET /api/v2/alerts/groups`. Returns null if it is anything else. */
+export function parseGroups(body: string): readonly ListedGroup[] | null {
+  return parseWithShape(body, groupsShape);
+}
+
+const REQUESTS_METRIC = /^alertmanager_notification_requests(_failed)?_total\{/;
+
+/**
+ * Reads the request counters from Alertmanager's `/metrics`. Returns null if the text isn't Alertmanager's.
+ *
+ * `alertmanager_notifications_total` won't do, because it also counts what `send_resolved: false` withholds.
+ */
+export function parseRequestCounts(body: string): RequestCounts | null {
+  if (!/^alertmanager_/m.test(body)) return null;
+  const countsByKind = new Map<string, { total: number; failed: number }>();
+  for (const line of body.split('\n')) {
+    const metric = REQUESTS_METRIC.exec(line);
+    if (metric === null) continue;
+    const kind = /[{,]integration="(\w+)"/.exec(line)?.[1];
+    const value = Number.parseFloat(line.slice(line.lastIndexOf('}') + 1));
+    if (kind === undefined || !Number.isFinite(value)) continue;
+    const counts = getOrAdd(countsByKind, kind, () => ({ total: 0, failed: 0 }));
+    counts[metric[1] === undefined ? 'total' : 'failed'] += value;
+  }
+  return countsByKind;
+}
+
+function parseWithShape<Value>(body: string, shape: Shape<Value>): Value | null {
+  const value = parseJson(body);
+  return shape(value) === null ? (value as Value) : null;
+}

@@ -1,0 +1,59 @@
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
+import { describe, expect, it } from 'vitest';
+import type { Notification } from '../notifications/integration';
+import { ComparisonService } from './comparison.service';
+import { ComparisonStore } from './comparison.store';
+
+const ALERT = { fingerprint: 'a', labels: { alertname: 'A' }, endsAtMs: 9_000 };
+
+/** Creates a comparison for a Tocsin that has one active alert, in a group of the receiver `db`. */
+function createComparison() {
+  const store = new ComparisonStore(new MemoryStore(), 0);
+  const service = new ComparisonService(
+    store,
+    { alerts: new Map([['a', ALERT]]) } as never,
+    { groups: { listGroupsForAlert: () => [{ route: { receiver: 'db' }, labels: {} }] } } as never,
+    { at: () => ({ silencedBy: () => [], inhibitedBy: () => null }) } as never,
+    { nowMs: () => 1_000 } as never,
+  );
+  return { store, service };
+}
+
+describe('ComparisonService', () => {
+  it.each([
+    [['web', 'db', 'web', 'db'], 0],
+    [['web', 'chat'], 0],
+    [['web', 'web'], 1],
+    [['web', 'web', 'web', 'db', 'web', 'web'], 1],
+  ])('reports the receivers %j in a row as %i differences', async (receivers, count) => {
+    const { store, service } = createComparison();
+    const alerts = [{ ...ALERT, updatedAt: '', status: { silencedBy: [], inhibitedBy: [] } }];
+    for (const name of receivers) await service.compare([{ receiver: { name }, labels: {}, alerts }]);
+    expect(store.differences).toHaveLength(count);
+  });
+
+  it('reports a notification that Alertmanager never sends', () => {
+    const { store, service } = createComparison();
+    for (const reason of ['all alerts resolved', 'muted by silence']) {
+      const notification = { reason, groupLabels: { team: 'db' } } as unknown as Notification;
+      service.recordNotification({ kind: 'slack', key: 'db/slack/0' }, notification);
+    }
+    expect(store.totals.notifications).toEqual({ slack: { alertmanager: 0, tocsin: 2 } });
+    expect(store.differences).toMatchObject([
+      { subject: '{team="db"}', alertmanager: 'sends nothing', tocsin: expect.stringContaining('muted by silence') },
+    ]);
+  });
+});
+
+describe('ComparisonStore', () => {
+  it('keeps the last 1,000 differences over a restart, and counts the others', () => {
+    const disk = new MemoryStore();
+    const finding = { kind: 'receivers', alertmanager: 'a', tocsin: 'b' } as const;
+    const findings = Array.from({ length: 1_002 }, (_, index) => ({ ...finding, subject: String(index) }));
+    new ComparisonStore(disk, 0).addDifferences(findings, 0);
+
+    const { differences, totals } = new ComparisonStore(disk, 5);
+
+    expect([differences.length, differences[0]?.subject, totals.omittedDifferences]).toEqual([1_000, '2', 2]);
+  });
+});

@@ -1,0 +1,113 @@
+import { Injectable } from '@nestjs/common';
+import { Clock } from '@tocsin/common/time/clock';
+import { runInSlices } from '@tocsin/common/time/slices';
+import { isResolved } from '@tocsin/labels/alert';
+import { formatLabelSet } from '@tocsin/labels/label-set';
+import { AlertStore } from '../alerts/alert-store';
+import type { InvalidAlert } from '../ingest/alerts.schema';
+import type { Integration, Notification } from '../notifications/integration';
+import { ActiveConfig } from '../pipeline/active-config';
+import { CurrentSuppression } from '../pipeline/flush/current-suppression';
+import type { ListedGroup } from './alertmanager-responses';
+import type { ReplicaCounters } from './alertmanager.client';
+import { compareAlerts, type Decision, type Finding, toFindingKey } from './compare-alerts';
+import { ComparisonStore } from './comparison.store';
+import { countDelivered, isAlertmanagerReason, isCatchingUp } from './count-notifications';
+import type { AlertChanges } from './mirror.service';
+
+/** Compares what Alertmanager does with what Tocsin would do, and records the result. */
+@Injectable()
+export class ComparisonService {
+  private readonly startedAtMs: number;
+  private readonly countersByUrl = new Map<string, ReplicaCounters>();
+  /** The fingerprints of the alerts that have been firing since before this process started. Null until they are known. */
+  private earlyAlerts: Set<string> | null = null;
+  /** How many comparisons in a row have had each finding of the last comparison, by its key. */
+  private streaksByKey = new Map<string, number>();
+
+  constructor(
+    private readonly store: ComparisonStore,
+    private readonly alertStore: AlertStore,
+    private readonly active: ActiveConfig,
+    private readonly suppression: CurrentSuppression,
+    private readonly clock: Clock,
+  ) {
+    this.startedAtMs = clock.nowMs();
+  }
+
+  /** Counts the alerts that have started, and reports those that Tocsin rejects. */
+  recordAlerts({ started, resolved, invalid }: AlertChanges): void {
+    this.store.addAlerts(started.length);
+    this.store.addDifferences(invalid.map(describeRejectedAlert), this.clock.nowMs());
+    if (this.earlyAlerts === null) {
+      this.earlyAlerts = new Set(started.map(({ fingerprint }) => fingerprint));
+      return;
+    }
+    for (const { fingerprint } of [...started, ...resolved]) this.earlyAlerts.delete(fingerprint);
+  }
+
+  recordRejectedConfig(error: string): void {
+    const subject = 'the configuration';
+    const finding: Finding = { kind: 'configuration', subject, alertmanager: 'loaded', tocsin: error };
+    this.store.addDifferences([finding], this.clock.nowMs());
+  }
+
+  /** Counts the notifications that Alertmanager has sent since the last call. */
+  recordCounters(counters: readonly ReplicaCounters[]): void {
+    for (const current of counters) {
+      const deliveredByKind = countDelivered(this.countersByUrl.get(current.url), current, this.startedAtMs);
+      for (const [kind, delivered] of deliveredByKind) this.store.addNotifications(kind, 'alertmanager', delivered);
+      this.countersByUrl.set(current.url, current);
+    }
+  }
+
+  /** Counts a notification that Tocsin would have sent, and reports it if Alertmanager never sends its like. */
+  recordNotification({ kind, key }: Pick<Integration, 'kind' | 'key'>, notification: Notification): void {
+    if (this.earlyAlerts !== null && isCatchingUp(notification, this.earlyAlerts)) return;
+    this.store.addNotifications(kind, 'tocsin', 1);
+    if (isAlertmanagerReason(notification.reason)) return;
+    const finding: Finding = {
+      kind: 'notification',
+      subject: formatLabelSet(notification.groupLabels),
+      alertmanager: 'sends nothing',
+      tocsin: `would have notified ${key} (${notification.reason})`,
+    };
+    this.store.addDifferences([finding], this.clock.nowMs());
+  }
+
+  /**
+   * Compares the decisions about all alerts. A finding becomes a difference when the next comparison has it too,
+   * because Alertmanager's silences, alerts, and groups aren't read at the same moment.
+   */
+  async compare(groups: readonly ListedGroup[]): Promise<void> {
+    const nowMs = this.clock.nowMs();
+    const findings = await runInSlices(compareAlerts(groups, (fingerprint) => this.decide(fingerprint, nowMs)));
+    const streaksByKey = new Map<string, number>();
+    const confirmed: Finding[] = [];
+    for (const finding of findings) {
+      const key = toFindingKey(finding);
+      const streak = (this.streaksByKey.get(key) ?? 0) + 1;
+      streaksByKey.set(key, streak);
+      if (streak === 2) confirmed.push(finding);
+    }
+    this.streaksByKey = streaksByKey;
+    this.store.addDifferences(confirmed, nowMs);
+  }
+
+  private decide(fingerprint: string, nowMs: number): Decision | null {
+    const alert = this.alertStore.alerts.get(fingerprint);
+    if (alert === undefined || isResolved(alert, nowMs)) return null;
+    const suppression = this.suppression.at(nowMs);
+    const groups = this.active.groups.listGroupsForAlert(alert);
+    return {
+      isSilenced: suppression.silencedBy(alert).length > 0,
+      inhibitedBy: suppression.inhibitedBy(alert)?.fingerprint ?? null,
+      groups: groups.map(({ route, labels }) => ({ receiver: route.receiver, labels })),
+    };
+  }
+}
+
+function describeRejectedAlert({ labels, reason }: InvalidAlert): Finding {
+  const subject = labels === null ? 'an alert' : formatLabelSet(labels);
+  return { kind: 'alert', subject, alertmanager: 'accepted', tocsin: `rejected: ${reason}` };
+}

@@ -1,0 +1,117 @@
+import type { ShadowCounts, ShadowDifference, ShadowGap } from '@tocsin/api/shadow';
+import { count, fields, labels, listOf, mapOf, number, oneOf, optional, text, time } from '@tocsin/common/shape';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import type { DiskTable, TableStore } from '@tocsin/state/disk/disk-table';
+import { type Finding, toFindingKey } from './compare-alerts';
+
+/** The figures of a shadow's report. */
+export interface Totals {
+  readonly sinceMs: number;
+  /** When Alertmanager last responded. */
+  readonly checkedAtMs: number;
+  /** The time up to which every moment counts either as compared or as a gap. */
+  readonly coveredToMs: number;
+  readonly alerts: number;
+  readonly notComparedMs: number;
+  readonly gaps: readonly ShadowGap[];
+  readonly notifications: Readonly<Record<string, ShadowCounts>>;
+  readonly omittedDifferences: number;
+}
+
+const MAX_DIFFERENCES = 1_000;
+const MAX_GAPS = 100;
+const KEY = 'all';
+
+const totalsShape = fields<Totals>({
+  sinceMs: time,
+  checkedAtMs: time,
+  coveredToMs: time,
+  alerts: count,
+  notComparedMs: count,
+  gaps: listOf(fields<ShadowGap>({ from: text, to: text, reason: oneOf('unreachable', 'stopped', 'configuration') })),
+  notifications: mapOf(fields<ShadowCounts>({ alertmanager: number, tocsin: number })),
+  omittedDifferences: count,
+});
+
+const differenceShape = fields<ShadowDifference>({
+  at: text,
+  kind: oneOf('suppression', 'receivers', 'grouping', 'alert', 'configuration', 'notification'),
+  subject: text,
+  alertmanager: text,
+  tocsin: text,
+  labels: optional(labels),
+  fingerprint: optional(text),
+});
+
+/** Stores what a shadow has found, so that its report survives restarts. */
+export class ComparisonStore {
+  totals: Totals;
+  /** The latest differences, oldest first. */
+  differences: readonly ShadowDifference[];
+  private readonly totalsTable: DiskTable<Totals>;
+  private readonly differencesTable: DiskTable<readonly ShadowDifference[]>;
+
+  constructor(store: TableStore, nowMs: number) {
+    this.totalsTable = store.table('shadow-totals', totalsShape);
+    this.differencesTable = store.table('shadow-differences', listOf(differenceShape));
+    this.totals = this.totalsTable.get(KEY) ?? createTotals(nowMs);
+    this.differences = this.differencesTable.get(KEY) ?? [];
+  }
+
+  addAlerts(started: number): void {
+    if (started > 0) this.update({ alerts: this.totals.alerts + started });
+  }
+
+  addNotifications(kind: string, sender: keyof ShadowCounts, added: number): void {
+    const { notifications } = this.totals;
+    const counts = notifications[kind] ?? { alertmanager: 0, tocsin: 0 };
+    this.update({ notifications: { ...notifications, [kind]: { ...counts, [sender]: counts[sender] + added } } });
+  }
+
+  /** Adds the findings that aren't listed yet. */
+  addDifferences(findings: readonly Finding[], nowMs: number): void {
+    if (findings.length === 0) return;
+    const knownKeys = new Set(this.differences.map(toFindingKey));
+    const at = formatRfc3339Millis(nowMs);
+    const added = findings.filter((finding) => !knownKeys.has(toFindingKey(finding)));
+    if (added.length === 0) return;
+    const all = [...this.differences, ...added.map((finding) => ({ at, ...finding }))];
+    this.differences = all.slice(-MAX_DIFFERENCES);
+    this.differencesTable.put(KEY, this.differences);
+    this.update({ omittedDifferences: this.totals.omittedDifferences + all.length - this.differences.length });
+  }
+
+  /** Records that Alertmanager has responded, and that the time since the last record was compared. */
+  markChecked(nowMs: number): void {
+    this.update({ checkedAtMs: nowMs, coveredToMs: nowMs });
+  }
+
+  /** Records that the time since the last record wasn't compared. Extends the last gap if that is still open. */
+  addGap(reason: ShadowGap['reason'], nowMs: number): void {
+    const { coveredToMs, notComparedMs, gaps } = this.totals;
+    if (nowMs <= coveredToMs) return;
+    const gap = { from: formatRfc3339Millis(coveredToMs), to: formatRfc3339Millis(nowMs), reason };
+    const last = gaps.at(-1);
+    const isContinued = last?.reason === reason && last.to === gap.from;
+    const all = isContinued ? gaps.with(-1, { ...last, to: gap.to }) : [...gaps, gap];
+    this.update({ coveredToMs: nowMs, notComparedMs: notComparedMs + nowMs - coveredToMs, gaps: all.slice(-MAX_GAPS) });
+  }
+
+  private update(changes: Partial<Totals>): void {
+    this.totals = { ...this.totals, ...changes };
+    this.totalsTable.put(KEY, this.totals);
+  }
+}
+
+function createTotals(nowMs: number): Totals {
+  return {
+    sinceMs: nowMs,
+    checkedAtMs: nowMs,
+    coveredToMs: nowMs,
+    alerts: 0,
+    notComparedMs: 0,
+    gaps: [],
+    notifications: {},
+    omittedDifferences: 0,
+  };
+}

@@ -1,0 +1,124 @@
+import { Injectable } from '@nestjs/common';
+import type { ShadowReport } from '@tocsin/api/shadow';
+import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { Log } from '@tocsin/common/log/log';
+import { Clock } from '@tocsin/common/time/clock';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
+import { ConfigReloadService } from '../reload/config-reload.service';
+import type { Poll, Snapshot } from './alertmanager.client';
+import { ComparisonService } from './comparison.service';
+import { ComparisonStore } from './comparison.store';
+import { MirrorService } from './mirror.service';
+import { FollowedAlertmanager } from './shadow-options';
+import { buildReport } from './shadow-report';
+
+/** The wait after a poll is at least this many times as long as the poll, which limits the load on Alertmanager. */
+const WAIT_FACTOR = 10;
+
+/** Only one in this many polls reads and compares the groups, which cost Alertmanager as much as all the rest. */
+const POLLS_PER_COMPARISON = 3;
+
+/** Polls Alertmanager, and passes its configuration, silences, alerts, and counters on. */
+@Injectable()
+export class FollowService {
+  private readonly polls: PeriodicTask;
+  private pollCount = 0;
+  private lastDurationMs = 0;
+  private isReachable = true;
+  private errorsByUrl: Poll['errorsByUrl'] = new Map();
+  private peers = 0;
+
+  constructor(
+    private readonly alertmanager: FollowedAlertmanager,
+    private readonly mirror: MirrorService,
+    private readonly comparison: ComparisonService,
+    private readonly store: ComparisonStore,
+    private readonly reloader: ConfigReloadService,
+    private readonly clock: Clock,
+    private readonly log: Log,
+  ) {
+    alertmanager.config.onNotification((integration, sent) => comparison.recordNotification(integration, sent));
+    this.polls = new PeriodicTask({
+      clock,
+      delayMs: () => Math.max(alertmanager.intervalMs, WAIT_FACTOR * this.lastDurationMs),
+      round: () => this.poll(),
+      report: { log, failed: "Cannot copy Alertmanager's state", recovered: "Alertmanager's state is copied again" },
+    });
+  }
+
+  @OnStart('intake')
+  async start(): Promise<void> {
+    const { totals } = this.store;
+    const isRestart = totals.coveredToMs > totals.sinceMs;
+    if (isRestart) this.store.addGap('stopped', this.clock.nowMs());
+    const first = this.alertmanager.takeFirstPoll();
+    if (first !== null) await this.apply(first);
+    this.polls.start();
+  }
+
+  @OnStop('intake', 'polling of Alertmanager')
+  async stop(): Promise<void> {
+    await Promise.all([this.polls.stop(), this.alertmanager.client.close()]);
+  }
+
+  getReport(): ShadowReport {
+    const { client, config } = this.alertmanager;
+    return buildReport(this.store.totals, this.store.differences, {
+      urls: client.replicas.map(({ url }) => url),
+      peers: this.peers,
+      isReachable: this.isReachable,
+      errors: [...this.errorsByUrl.values()],
+      hasConfigFile: config.hasFile,
+      isConfigRejected: config.rejection !== null,
+    });
+  }
+
+  private async poll(): Promise<void> {
+    this.pollCount++;
+    const poll = await this.alertmanager.client.poll(this.pollCount % POLLS_PER_COMPARISON === 0);
+    if (!this.polls.isStopped) await this.apply(poll);
+  }
+
+  private async apply({ snapshot, counters, errorsByUrl, durationMs }: Poll): Promise<void> {
+    const wasReachable = this.isReachable;
+    this.isReachable = snapshot !== null;
+    this.lastDurationMs = durationMs;
+    this.logOutages(errorsByUrl);
+    this.comparison.recordCounters(counters);
+    if (snapshot === null || !wasReachable) this.store.addGap('unreachable', this.clock.nowMs());
+    if (snapshot === null) return;
+    await this.copy(snapshot);
+    const { rejection } = this.alertmanager.config;
+    if (rejection !== null) {
+      // The shadow still runs the previous configuration, so comparing alerts would only repeat this difference.
+      this.comparison.recordRejectedConfig(rejection);
+      this.store.addGap('configuration', this.clock.nowMs());
+    } else if (snapshot.groups !== null) {
+      await this.comparison.compare(snapshot.groups);
+    }
+    this.store.markChecked(this.clock.nowMs());
+  }
+
+  /** Copies the configuration and the silences before the alerts, so that they apply to the first notification. */
+  private async copy(snapshot: Snapshot): Promise<void> {
+    const { config } = this.alertmanager;
+    this.peers = snapshot.status.peers;
+    if (snapshot.status.config !== config.reportedText) {
+      config.reportedText = snapshot.status.config;
+      await this.reloader.reload();
+    }
+    await this.mirror.copySilences(snapshot.silences);
+    await this.mirror.copyAlerts(snapshot, (changes) => this.comparison.recordAlerts(changes));
+  }
+
+  /** Logs one line when a replica starts to fail, even if the error changes later, and one when it recovers. */
+  private logOutages(errorsByUrl: Poll['errorsByUrl']): void {
+    for (const [url, err] of errorsByUrl) {
+      if (!this.errorsByUrl.has(url)) this.log.warn('Cannot read Alertmanager; the report will be incomplete', { err });
+    }
+    for (const url of this.errorsByUrl.keys()) {
+      if (!errorsByUrl.has(url)) this.log.info('Alertmanager responds again', { url });
+    }
+    this.errorsByUrl = errorsByUrl;
+  }
+}
