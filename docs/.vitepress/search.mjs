@@ -29,6 +29,8 @@ const EXPECTED = {
   'escalation policy': 'on-call',
   'push notification': 'paging',
   'swap shift': 'shifts',
+  vacation: 'shifts',
+  'moving from Opsgenie': 'migrating-on-call',
   'maintenance window': 'silences',
   'silences as code': 'silences',
   flapping: 'reducing-noise',

@@ -20,7 +20,12 @@ export const SECTIONS: readonly Section[] = [
   },
   {
     title: 'Migrate',
-    pages: { 'shadow-mode': 'Shadow mode', migrating: 'From Alertmanager', 'migrating-rules': 'Rules and metrics' },
+    pages: {
+      'shadow-mode': 'Shadow mode',
+      migrating: 'From Alertmanager',
+      'migrating-rules': 'Rules and metrics',
+      'migrating-on-call': 'From another pager',
+    },
   },
   {
     title: 'Alerts and notifications',
@@ -71,6 +76,7 @@ export const SECTIONS: readonly Section[] = [
       'reference/templates': 'Templates',
       'reference/oncall-yml': 'oncall.yml',
       'reference/silences': 'Planned silences',
+      'reference/shifts': 'Overrides and handoffs',
       'reference/prometheus-yml': 'prometheus.yml',
       'reference/rules': 'Rule files',
       'reference/test-files': 'Test files',

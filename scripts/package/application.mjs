@@ -30,6 +30,7 @@ const RUNTIME_PACKAGES = [
   '@aws-sdk/credential-providers',
   'bcryptjs',
   'handlebars',
+  'node-ical',
   'nodemailer',
   'snappy',
 ];

@@ -55,6 +55,8 @@ export type AuditAction =
   | 'silence.expire'
   | 'acknowledge'
   | 'unacknowledge'
+  | 'override.create'
+  | 'override.expire'
   | 'retry'
   | 'dismiss'
   | 'test'

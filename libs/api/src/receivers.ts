@@ -153,8 +153,8 @@ export interface Schedule {
   /** When the current shift began. Absent if that was more than a week ago. */
   readonly currentSince?: string;
   /**
-   * Consecutive shifts, starting with the current one. They cover the number of weeks in the `weeks` parameter, which
-   * defaults to four.
+   * Consecutive shifts, by default from now for four weeks. If `from` is in the past, they start no earlier than Tocsin's
+   * record of this schedule.
    */
   readonly shifts: readonly Shift[];
 }
@@ -163,10 +163,12 @@ export interface Schedule {
 export interface Shift {
   /** Null if no one is on call. */
   readonly person: string | null;
-  /** When the shift starts. For the current shift, this is the current time. */
+  /** When the shift starts. The first shift is clipped to the parameter `from`, which defaults to now. */
   readonly from: string;
   /** Null if the shift doesn't end within the requested weeks. */
   readonly until: string | null;
+  /** The ID of the live override that put `person` on call. Absent if the on-call file did. */
+  readonly override?: string;
 }
 
 /** The response to `GET /api/tocsin/v1/incidents`: the groups whose receiver has an escalation policy. */

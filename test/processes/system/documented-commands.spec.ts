@@ -47,6 +47,11 @@ const BEFORE: Readonly<Record<string, string>> = {
   'docs/migrating.md': `${COPY_TO_ETC}
     echo '  - { name: db-team, webhook_configs: [{ url: "http://localhost:9100" }] }' >> /etc/alertmanager/alertmanager.yml`,
   'docs/migrating-rules.md': COPY_TO_ETC,
+  'docs/migrating-on-call.md': `printf '%s\\r\\n' BEGIN:VCALENDAR \\
+    BEGIN:VEVENT UID:1 'SUMMARY:On Call - Alice Archer' 'DTSTART;TZID=Europe/Berlin:20261221T090000' \\
+    'DTEND;TZID=Europe/Berlin:20261228T090000' 'RRULE:FREQ=WEEKLY;INTERVAL=2' END:VEVENT \\
+    BEGIN:VEVENT UID:2 'SUMMARY:On Call - Robert Baker' 'DTSTART;TZID=Europe/Berlin:20261228T090000' \\
+    'DTEND;TZID=Europe/Berlin:20270104T090000' 'RRULE:FREQ=WEEKLY;INTERVAL=2' END:VEVENT END:VCALENDAR > old.ics`,
 };
 
 const otherPages = ['docs/', 'docs/reference/', 'docs/reference/receivers/']

@@ -47,6 +47,9 @@ const plainText = { 'text/plain': { schema: { type: 'string' } } };
 const jsonError = json({ type: 'object', properties: { error: { type: 'string' } }, required: ['error'] });
 
 function describeSuccess(endpoint: Endpoint): Schema {
+  if (endpoint.textType !== undefined) {
+    return { description: 'Success.', content: { [endpoint.textType]: { schema: { type: 'string' } } } };
+  }
   if (endpoint.events !== undefined) {
     const anyOf = endpoint.events.types.map((type) => toJsonSchema(type, 'output'));
     return { description: endpoint.events.description, content: { 'text/event-stream': { schema: { anyOf } } } };

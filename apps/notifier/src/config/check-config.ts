@@ -13,7 +13,13 @@ import {
 } from '@tocsin/config/variables';
 import { comparePositions, type YamlDocument, type YamlFinding, type YamlPath } from '@tocsin/config/yaml-document';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
-import { addOnCall, explainContact, listPeopleNames, enableSendResolvedForEscalations } from './add-on-call';
+import {
+  addOnCall,
+  explainContact,
+  listPeopleNames,
+  listPeopleWithoutHandoffMessage,
+  enableSendResolvedForEscalations,
+} from './add-on-call';
 import { checkSections } from './check-sections';
 import { addExtensions } from './extensions';
 import { type ConfigError, dropMissingReferences } from './ignored-settings';
@@ -180,7 +186,8 @@ function* readDocuments(
   }
   warnings.push(...ofVariables);
   const ignored = errors.filter(isIgnored).map(toIgnoredSetting);
-  const written = { ...file, people: people ?? [] };
+  const peopleWithoutHandoffMessage = onCall === null ? [] : listPeopleWithoutHandoffMessage(onCall);
+  const written = { ...file, people: people ?? [], peopleWithoutHandoffMessage };
   const usable = ignored.length === 0 ? written : dropMissingReferences(written);
   return { ok: true, file: enableSendResolvedForEscalations(usable, document), document, warnings, ignored };
 }

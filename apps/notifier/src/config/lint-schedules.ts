@@ -1,8 +1,9 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { YamlDocument } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
+import { describeDoubleDuty, findDoubleDuties } from '../on-call/double-duty';
 import { listSchedules } from '../on-call/escalation-text';
-import { formatInZone, findPersonOnCall, type Schedule, listShifts } from '../on-call/schedule';
+import { formatInZone, findPersonOnCall, type Override, type Schedule, listShifts } from '../on-call/schedule';
 import type { LintCode, LintFinding, NotifierConfig } from './notifier-config';
 
 /** How far ahead to search for gaps. Five weeks cover every time interval that repeats weekly or monthly. */
@@ -10,7 +11,10 @@ const SEARCHED_MS = 5 * 7 * 24 * 3_600_000;
 /** The maximum number of gaps that one warning lists. */
 const MAX_LISTED = 3;
 
-/** Finds unused schedules, and gaps in the next five weeks during which no one is on call. */
+/**
+ * Finds unused schedules, overrides that others hide, and periods in the next five weeks during which no one is on call
+ * or someone is their own backup.
+ */
 export function* lintSchedules(
   { schedules, escalationPolicies }: Pick<NotifierConfig, 'schedules' | 'escalationPolicies'>,
   document: YamlDocument,
@@ -24,6 +28,7 @@ export function* lintSchedules(
     };
     const name = `schedule ${quote(schedule.name)}`;
     if (!used.has(schedule)) report('schedule-unused', `no escalation policy uses ${name}`);
+    findings.push(...findHiddenOverrides(schedule, document, nowMs));
     const gaps = yield* findGaps(schedule, nowMs);
     if (gaps.length === 0) continue;
     const others = gaps.length > MAX_LISTED ? `, and ${gaps.length - MAX_LISTED} more in the next five weeks` : '';
@@ -32,7 +37,50 @@ export function* lintSchedules(
       : 'add a rotation without active_time_intervals at the end';
     report('schedule-gap', `${name}: no one is on call ${gaps.slice(0, MAX_LISTED).join(', ')}${others}: ${advice}`);
   }
-  return findings;
+  return [...findings, ...(yield* findOwnBackups(escalationPolicies, document, nowMs))];
+}
+
+/** Reports the first period in which each person is in the same two steps of a policy. */
+function* findOwnBackups(
+  policies: NotifierConfig['escalationPolicies'],
+  document: YamlDocument,
+  nowMs: number,
+): Sliced<LintFinding[]> {
+  const duties = yield* findDoubleDuties(policies, nowMs, nowMs + SEARCHED_MS);
+  return [...Map.groupBy(duties, describeDoubleDuty)].flatMap(([warning, [first]]): LintFinding[] => {
+    const zone = first?.schedules[0]?.zone;
+    if (first === undefined || zone === undefined) return [];
+    const when = first.startMs === nowMs ? 'from now on' : `from ${formatInZone(first.startMs, zone)}`;
+    const until = first.endMs === nowMs + SEARCHED_MS ? '' : ` until ${formatInZone(first.endMs, zone)}`;
+    const message = `${when}${until}: ${warning}, so there is no backup`;
+    return [{ ...document.finding(['escalation_policies', first.policy], message), code: 'own-backup' }];
+  });
+}
+
+/** Reports each override that hasn't ended and that an earlier one in the list hides, completely or in part. */
+function findHiddenOverrides(
+  { name, zone, overrides }: Schedule,
+  document: YamlDocument,
+  nowMs: number,
+): LintFinding[] {
+  return overrides.flatMap((override, at): LintFinding[] => {
+    const hiding = overrides.slice(0, at).find((earlier) => hides(earlier, override, nowMs));
+    if (hiding === undefined) return [];
+    const from = formatInZone(Math.max(hiding.startMs, override.startMs), zone);
+    const to = formatInZone(Math.min(hiding.endMs, override.endMs), zone);
+    const message =
+      `schedule ${quote(name)}: the override for ${hiding.person} hides the one for ${override.person} ` +
+      `from ${from} to ${to}, because the first override in the list wins`;
+    return [{ ...document.finding(['schedules', name, 'overrides', at], message), code: 'override-hidden' }];
+  });
+}
+
+function hides(earlier: Override, later: Override, nowMs: number): boolean {
+  const isOverlapping = Math.max(earlier.startMs, later.startMs, nowMs) < Math.min(earlier.endMs, later.endMs);
+  const isCovering = earlier.startMs <= later.startMs && earlier.endMs >= later.endMs;
+  // A short override above a longer one that contains it is a deliberate exception.
+  const isContained = earlier.startMs >= later.startMs && earlier.endMs <= later.endMs;
+  return isOverlapping && earlier.person !== later.person && (isCovering || !isContained);
 }
 
 /** Describes each period in which no one is on call, in the schedule's time zone. */

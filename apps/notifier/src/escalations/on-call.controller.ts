@@ -1,33 +1,20 @@
-import { Controller, Get, Query } from '@nestjs/common';
+import { Controller, Get } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
 import { Clock } from '@tocsin/common/time/clock';
-import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Requires } from '@tocsin/http/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
-import * as z from 'zod';
 import { NotificationLog } from '../notifications/notification-log';
 import { ESCALATION } from '../notifications/notification-record';
 import { resolveSteps } from '../on-call/escalation-policy';
 import { describeEscalation } from '../on-call/escalation-text';
-import { type Schedule, findShift, listShifts } from '../on-call/schedule';
 import { ActiveConfig } from '../pipeline/active-config';
-import { type Parsed, QueryPipe } from '../requests/request.pipe';
-import { parameter } from '../requests/request.schema';
-
-const WEEK_MS = 7 * 24 * 3_600_000;
-const DEFAULT_WEEKS = 4;
-const schedulesQuery = z.object({
-  weeks: parameter('a number from 1 to 9', (text) => (/^[1-9]$/.test(text) ? Number(text) : null)).describe(
-    `From 1 to 9. Default: ${DEFAULT_WEEKS}.`,
-  ),
-});
 
 /** The response lists at most this many escalations and only counts the rest. */
 const MAX_ESCALATIONS = 200;
 
-/** Serves the on-call schedules and the active escalations. */
+/** Serves the people of the on-call file and the active escalations. */
 @Controller('api/tocsin/v1')
 export class OnCallController {
   constructor(
@@ -41,19 +28,6 @@ export class OnCallController {
   @Operation({ id: 'listPeople', summary: 'Lists the people of the on-call file', response: 'People' })
   people(): api.People {
     return { people: this.active.config.people.map((name) => ({ name })) };
-  }
-
-  @Get('schedules')
-  @Requires('viewer')
-  @Operation({
-    id: 'listSchedules',
-    summary: 'Lists who is on call now and in the coming weeks',
-    response: 'Schedules',
-  })
-  schedules(@Query(new QueryPipe(schedulesQuery)) { weeks }: Parsed<typeof schedulesQuery>): Promise<api.Schedules> {
-    const nowMs = this.clock.nowMs();
-    const endMs = nowMs + (weeks ?? DEFAULT_WEEKS) * WEEK_MS;
-    return runInSlices(toSchedulesJson(this.active.config.schedules, nowMs, endMs));
   }
 
   @Get('incidents')
@@ -84,34 +58,4 @@ export class OnCallController {
     });
     return { incidents, more: all.length - groups.length };
   }
-}
-
-let localZoneName: string | undefined;
-
-/**
- * Returns the IANA name of this process's time zone, because `Local` means nothing to a client in another zone. The
- * lookup is lazy because it loads ICU's data.
- */
-function getLocalZoneName(): string {
-  localZoneName ??= new Intl.DateTimeFormat().resolvedOptions().timeZone;
-  return localZoneName;
-}
-
-function* toSchedulesJson(schedules: readonly Schedule[], nowMs: number, endMs: number): Sliced<api.Schedules> {
-  const shown: api.Schedule[] = [];
-  for (const schedule of schedules) {
-    const shifts = yield* listShifts(schedule, nowMs, endMs);
-    const { startMs } = findShift(schedule, nowMs);
-    shown.push({
-      name: schedule.name,
-      location: schedule.zone.name === 'Local' ? getLocalZoneName() : schedule.zone.name,
-      ...(startMs !== -Infinity && { currentSince: formatRfc3339Millis(startMs) }),
-      shifts: shifts.map((shift) => ({
-        person: shift.person,
-        from: formatRfc3339Millis(shift.startMs),
-        until: shift.endMs === endMs ? null : formatRfc3339Millis(shift.endMs),
-      })),
-    });
-  }
-  return { schedules: shown };
 }

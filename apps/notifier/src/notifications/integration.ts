@@ -103,6 +103,8 @@ export interface Notification extends Pick<
    * has it at the end of `why` instead.
    */
   readonly wasSilenced?: string;
+  /** The text of a message about the person's own shifts, such as the handoff message. It replaces the templates. */
+  readonly shiftMessage?: { readonly subject: string; readonly body: string };
   /** Send the fallback message, without rendering templates: they may be why earlier attempts never finished. */
   readonly useFallback?: true;
 }

@@ -124,7 +124,7 @@ export function describeFlapping(alertName: string, firings: number): string {
 }
 
 /** Capitalizes a plain lowercase name for the start of a sentence. */
-function capitalizeName(name: string): string {
+export function capitalizeName(name: string): string {
   return /^[a-z]+$/.test(name) ? name.charAt(0).toUpperCase() + name.slice(1) : name;
 }
 

@@ -101,10 +101,11 @@ function withShortErrors(
 
 /**
  * Returns the built-in message that replaces the user's templates when alerts are acknowledged or time out with no
- * data. Returns null if the user's templates apply.
+ * data, and in messages about shifts. Returns null if the user's templates apply.
  */
 function builtInMessage({ isForPrograms, incidents }: KindTraits, facts: NotificationFacts): FallbackMessage | null {
   if (isForPrograms) return null;
+  if (facts.notification.shiftMessage !== undefined) return { ...facts.notification.shiftMessage, details: '' };
   if (facts.state === 'unknown') return buildNoDataMessage(facts);
   return facts.notification.acknowledgement === undefined || incidents === 'updated'
     ? null

@@ -8,6 +8,7 @@ import type { AlertStore, AlertView } from '../alerts/alert-store';
 import type { ConfigSource, LoadResult } from '../config/config-source.service';
 import type { NotifierConfig } from '../config/notifier-config';
 import { indexInhibition } from '../inhibition/inhibition-index';
+import { applyOverrides } from '../on-call/live-override';
 import type { ActiveConfig } from '../pipeline/active-config';
 import type { GroupTimersService } from '../pipeline/group-timers.service';
 import { GroupIndex } from '../pipeline/groups';
@@ -52,6 +53,7 @@ const MAX_BATCH = 1_000;
 export class ConfigReloadService {
   private readonly reloads: ConfigReloader<LoadResult>;
   private lastChange: Promise<unknown> = Promise.resolve();
+  private readonly listeners: (() => void)[] = [];
 
   constructor(private readonly parts: ConfigReloadParts) {
     this.reloads = new ConfigReloader(() => this.reloadOnce(), parts.clock);
@@ -60,6 +62,11 @@ export class ConfigReloadService {
   /** Reloads the configuration files. After any error, it returns the error and keeps the running configuration. */
   reload(): Promise<LoadResult> {
     return this.reloads.reload();
+  }
+
+  /** Calls the listener after each successful reload. */
+  onReload(listener: () => void): void {
+    this.listeners.push(listener);
   }
 
   /** Resolves when the current reload has finished. */
@@ -88,7 +95,8 @@ export class ConfigReloadService {
       // If the configuration text is unchanged, keep the routes and groups. Still replace the rest, because templates
       // and secrets in other files may have changed.
       if (config.hash === old.config.hash) {
-        Object.assign(active, { integrations, config: { ...config, routes: old.config.routes } });
+        const withOldRoutes = { ...config, routes: old.config.routes };
+        Object.assign(active, { integrations, config: applyOverrides(withOldRoutes, old.config.liveOverrides) });
       } else {
         await activate(this.parts, await withKeptIds(config), integrations);
       }
@@ -97,6 +105,7 @@ export class ConfigReloadService {
       return this.failed(`group timers could not be copied: ${describeError(error)}`);
     }
     void old.integrations.close();
+    for (const listener of this.listeners) listener();
     const replaced: ReplacedConfig = {
       hash: old.config.hash,
       partition: old.config.routes.partition,
@@ -167,7 +176,8 @@ export async function activate(
     await runInSlices(addAlerts(alertStore.alerts, active.incoming));
     if (from.partition !== config.routes.partition) await copyTimers(flushQueue, from, config.routes, groups);
     await carryOver.carryOver(active.groups, { config, groups });
-    Object.assign(active, { config, integrations, groups, inhibition });
+    const withOverrides = applyOverrides(config, active.config.liveOverrides);
+    Object.assign(active, { config: withOverrides, integrations, groups, inhibition });
   } finally {
     active.incoming = null;
   }

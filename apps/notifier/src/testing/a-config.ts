@@ -36,6 +36,7 @@ export function aNotifierConfig(overrides: Partial<NotifierConfig> = {}): Notifi
     lint: [],
     receivers: [],
     people: [],
+    peopleWithoutHandoffMessage: [],
     escalationPolicies: new Map(),
     schedules: [],
     buttons: {},

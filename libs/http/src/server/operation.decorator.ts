@@ -26,6 +26,8 @@ export interface Operation {
   readonly body?: PayloadType;
   /** The type of a successful response's body, without Prometheus's `{status, data}` envelope. Default: no body. */
   readonly response?: PayloadType;
+  /** For a response that is text instead of JSON: its media type, such as `text/calendar`. */
+  readonly textType?: string;
   /** For a response of server-sent events: their order, and the types of their data. */
   readonly events?: { readonly description: string; readonly types: readonly PayloadType[] };
   /** What each error status means, apart from the usual 400 and 503. */

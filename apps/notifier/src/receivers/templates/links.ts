@@ -16,6 +16,10 @@ export function buildGroupLinks({
   groupReceiver,
   notification,
 }: Pick<NotificationFacts, 'externalUrl' | 'groupReceiver' | 'notification'>): GroupLinks {
+  if (notification.shiftMessage !== undefined) {
+    const onCall = `${externalUrl}/#/on-call`;
+    return { alerts: onCall, group: onCall };
+  }
   // As in Alertmanager's links, the receiver is a regular expression.
   const alerts = `${externalUrl}/#/alerts?receiver=${urlPart(quoteMeta(groupReceiver))}`;
   const filter = formatLabelMatchers(notification.groupLabels);

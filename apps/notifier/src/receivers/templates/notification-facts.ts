@@ -95,9 +95,10 @@ export class NotificationFacts {
 
   /**
    * Whether the configured mentions, emojis, sounds, and priorities apply. Users write them for firing and resolved
-   * alerts, so they don't apply to acknowledged alerts or no-data timeouts.
+   * alerts, so they don't apply to acknowledged alerts, no-data timeouts, or messages about shifts.
    */
   get hasConfiguredTone(): boolean {
+    if (this.notification.shiftMessage !== undefined) return false;
     return !this.isAcknowledgement && !this.isFullyAcknowledged && this.state !== 'unknown';
   }
 

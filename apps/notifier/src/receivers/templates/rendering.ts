@@ -90,6 +90,7 @@ export class Rendering {
   builtIn(part: MessageFieldRole | undefined): string | undefined {
     const { facts } = this;
     if (part === 'tone') return facts.hasConfiguredTone ? undefined : '';
+    if (part === 'color' && facts.notification.shiftMessage !== undefined) return BLUE;
     if (part === 'color') return facts.isFullyAcknowledged ? BLUE : facts.state === 'unknown' ? GREY : undefined;
     return part && this.fallback?.[part];
   }

@@ -1,0 +1,73 @@
+import { notifierFlags } from '../client/client-flags';
+import type { Command } from '../command-line/command';
+import { singleSection, text, texts } from '../command-line/flag';
+import { outputFlag } from '../command-line/text-output';
+import { LOCAL_CONFIG_FLAGS, localConfigFlag } from '../options/local-config';
+
+const QUERY: Omit<Command, 'name' | 'summary'> = {
+  args: null,
+  sections: singleSection(outputFlag('table'), ...notifierFlags()),
+  load: async () => (await import('./overrides')).queryOverrides,
+};
+
+export const SHIFT_COMMANDS: readonly Command[] = [
+  {
+    name: 'oncall',
+    args: '[SCHEDULE]',
+    summary: 'Shows who is on call, or the shifts of a schedule.',
+    details:
+      "A TIME is written as 2026-11-01 or '2026-11-01 09:00' in the schedule's time zone, or in RFC 3339 format.",
+    sections: singleSection(
+      text('from', 'TIME', 'List the shifts from this time on. Past shifts are kept for 400 days. Default: now.'),
+      text('until', 'TIME', 'List the shifts up to this time. Default: four weeks from now.'),
+      outputFlag('table'),
+      ...notifierFlags(),
+    ),
+    load: async () => (await import('./on-call')).showOnCall,
+  },
+  {
+    name: 'override add',
+    args: '[SCHEDULE]',
+    summary: 'Puts someone on call without editing the on-call file.',
+    details:
+      "Prints the shifts that change. Without SCHEDULE, the override applies to all schedules and needs --instead-of. A TIME is written as 2027-01-08 or '2027-01-08 18:00' in the schedule's time zone (without a schedule, in yours), or in RFC 3339 format.",
+    sections: singleSection(
+      text('person', 'NAME', 'Who goes on call. Required.'),
+      text('instead-of', 'NAME', 'Apply the override only while this person would be on call.'),
+      text('from', 'TIME', 'When the override starts. Default: now.'),
+      text('until', 'TIME', 'When the override ends, or a duration such as 12h. Default: when the shift ends.'),
+      text('note', 'TEXT', 'A note that is shown with the override.'),
+      text('by', 'NAME', 'Who adds the override. Default: your user name.'),
+      outputFlag(),
+      ...notifierFlags(),
+    ),
+    load: async () => (await import('./overrides')).addOverride,
+  },
+  { ...QUERY, name: 'override query', summary: 'Lists the live overrides that have not ended.' },
+  {
+    name: 'override expire',
+    args: 'ID…',
+    summary: 'Ends live overrides now.',
+    details: 'Prints the shifts that change back.',
+    sections: singleSection(
+      text('by', 'NAME', 'Who expires the overrides. Default: your user name.'),
+      ...notifierFlags(),
+    ),
+    load: async () => (await import('./overrides')).expireOverrides,
+  },
+  { ...QUERY, name: 'override', summary: 'Same as `override query`.' },
+  {
+    name: 'check schedule',
+    args: 'SCHEDULE FILE',
+    summary: 'Compares a schedule with an iCalendar export from another pager.',
+    details:
+      "Compares to the minute, from now until the calendar's last event, for at most a year. Works without a server, and exits with 1 if there is a difference.",
+    sections: singleSection(
+      localConfigFlag('The alertmanager.yml that belongs to the on-call file. Required.'),
+      ...LOCAL_CONFIG_FLAGS,
+      texts('person', 'TEXT=NAME', 'Events with this text in their summary or attendees belong to this person.'),
+      outputFlag(),
+    ),
+    load: async () => (await import('./check-schedule')).checkSchedule,
+  },
+];

@@ -1,0 +1,82 @@
+import type { Zone } from '@tocsin/go/time/zone';
+import { formatInZone, localToEpochMs, type Schedule } from '@tocsin/notifier/on-call/schedule';
+import { formatShiftTime, formatZonedShiftTime } from '@tocsin/notifier/on-call/shift-time';
+import { toLocalMs } from '@tocsin/notifier/time-intervals/time-interval';
+import { formatTable } from '../command-line/text-output';
+import type { CalendarShift, Difference } from './compare-schedule';
+
+/** The result of `tocsin check schedule`. Times are epoch ms. */
+export interface Comparison {
+  readonly schedule: Schedule;
+  readonly calendar: readonly CalendarShift[];
+  readonly differences: readonly Difference[];
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** How many shifts and differences are shown if the rotation is wrong. */
+const MAX_EXAMPLES = 8;
+
+/** Formats the differences, followed by the overrides that remove them or by advice. */
+export function formatComparison(comparison: Comparison): string {
+  const { schedule, calendar, differences, fromMs, toMs } = comparison;
+  const counts = `${formatCount(calendar.length, 'shift')}, ${formatCount(differences.length, 'difference')}`;
+  const summary = `Compared until ${formatZonedShiftTime(toMs, schedule.zone)}: ${counts}\n`;
+  if (differences.length === 0) return summary;
+  const differentMs = differences.reduce((sum, { startMs, endMs }) => sum + endMs - startMs, 0);
+  const isRotationWrong = differentMs > (toMs - fromMs) / 2;
+  const shown = isRotationWrong ? differences.slice(0, MAX_EXAMPLES) : differences;
+  const more = differences.length > shown.length ? `  and ${differences.length - shown.length} more\n` : '';
+  const advice = isRotationWrong ? [formatFirstShifts(comparison)] : formatAdvice(comparison);
+  return [summary, formatDifferences(shown, schedule.zone) + more, ...advice].join('\n');
+}
+
+function formatCount(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+function formatPeriod({ startMs, endMs }: Pick<Difference, 'startMs' | 'endMs'>, zone: Zone): string {
+  return `  ${formatShiftTime(startMs, zone)} to ${formatShiftTime(endMs, zone)} `;
+}
+
+function formatDifferences(differences: readonly Difference[], zone: Zone): string {
+  const rows = differences.map((difference) => [
+    formatPeriod(difference, zone),
+    `calendar: ${difference.calendar.join(', ') || 'no one'}  `,
+    `schedule: ${difference.schedule ?? 'no one'}`,
+  ]);
+  return formatTable(rows);
+}
+
+function formatFirstShifts({ schedule, calendar }: Comparison): string {
+  const rows = calendar.slice(0, MAX_EXAMPLES).map((shift) => [formatPeriod(shift, schedule.zone), shift.person]);
+  const advice = "More than half of the time differs, so check the rotation's people, start, and shift.";
+  return `${advice}\nThe calendar's first shifts are:\n${formatTable(rows)}`;
+}
+
+/** Returns the overrides to paste, and a paragraph for each kind of difference that an override can't remove. */
+function formatAdvice({ schedule: { zone, overrides }, differences }: Comparison): string[] {
+  const lines = differences.flatMap(({ calendar: [person], startMs, endMs }) => {
+    const [start, end] = [startMs, endMs].map((atMs) => formatInZone(atMs, zone));
+    if (person === undefined || String(end) <= String(start)) return [];
+    return [`      - { person: ${toYamlName(person)}, start: ${start}, end: ${end} }\n`];
+  });
+  const paragraphs = [];
+  if (lines.length > 0)
+    paragraphs.push(`To follow the calendar, add to the schedule:\n    overrides:\n${lines.join('')}`);
+  if (lines.length > 0 && overrides.length > 0) {
+    paragraphs.push("Put these lines above the schedule's other overrides, because the first one wins.\n");
+  }
+  if (differences.some(({ calendar }) => calendar.length === 0)) {
+    paragraphs.push('An override cannot leave a gap. To have one, limit the rotation with active_time_intervals.\n');
+  }
+  const isAmbiguous = (atMs: number): boolean => localToEpochMs(toLocalMs(atMs, zone), zone) !== atMs;
+  if (differences.some(({ startMs, endMs }) => isAmbiguous(startMs) || isAmbiguous(endMs))) {
+    paragraphs.push('A time occurs twice when daylight saving time ends. The on-call file means the first one.\n');
+  }
+  return paragraphs;
+}
+
+function toYamlName(name: string): string {
+  return /^(?!null$)[a-z][\w.-]*$/i.test(name) ? name : JSON.stringify(name);
+}

@@ -1,0 +1,82 @@
+import type { Schedule, Schedules, Shift } from '@tocsin/api/receivers';
+import { didYouMean } from '@tocsin/common/errors/input-errors';
+import { callNotifier } from '../client/call-api';
+import { type RunCommand, UsageError } from '../command-line/command';
+import type { FlagValues } from '../command-line/parse-flags';
+import { formatOutput, formatTable } from '../command-line/text-output';
+
+export const showOnCall: RunCommand = async (flags, [name], console) => {
+  const query = new URLSearchParams();
+  for (const flag of ['from', 'until']) if (flags.isSet(flag)) query.set(flag, flags.text(flag));
+  const schedules = await fetchSchedules(flags, query);
+  const hasPeriod = query.size > 0;
+  if (name !== undefined) {
+    console.out(formatOutput(flags, findSchedule(schedules, name), (one) => formatShiftTable(one, hasPeriod)));
+  } else {
+    console.out(formatOutput(flags, schedules, hasPeriod ? formatShiftTables : formatOnCallTable));
+  }
+  return 0;
+};
+
+/** Returns the notifier's schedules with their shifts. `query` has the parameters of `GET /schedules`. */
+export async function fetchSchedules(flags: FlagValues, query = new URLSearchParams()): Promise<readonly Schedule[]> {
+  const path = `/api/tocsin/v1/schedules${query.size > 0 ? `?${query}` : ''}`;
+  const { schedules } = await callNotifier<Schedules>(flags, { method: 'GET', path });
+  return schedules;
+}
+
+/** Returns the schedule with this name. Throws a `UsageError` that suggests a similar name if there is none. */
+export function findSchedule<Named extends { readonly name: string }>(
+  schedules: readonly Named[],
+  name: string,
+): Named {
+  const schedule = schedules.find((one) => one.name === name);
+  if (schedule !== undefined) return schedule;
+  const names = schedules.map((one) => one.name);
+  throw new UsageError(`there is no schedule named '${name}'${didYouMean(name, names)}`);
+}
+
+/** Formats a table of who is on call now and next, with one row per schedule. */
+export function formatOnCallTable(schedules: readonly Schedule[]): string {
+  if (schedules.length === 0) return 'No schedules.\n';
+  const rows = schedules.map(({ name, location, shifts }) => {
+    // An override can give the same person two shifts in a row.
+    const next = shifts.find(({ person }) => person !== shifts[0]?.person);
+    const end = describeEnd(next?.from ?? null, location);
+    return [name, describePerson(shifts[0]), end, next === undefined ? '' : describePerson(next)];
+  });
+  return formatTable([['SCHEDULE', 'ON CALL', 'UNTIL', 'THEN'], ...rows]);
+}
+
+function formatShiftTables(schedules: readonly Schedule[]): string {
+  if (schedules.length === 0) return 'No schedules.\n';
+  return schedules.map((schedule) => `${schedule.name}\n${formatShiftTable(schedule, true)}`).join('\n');
+}
+
+/** Formats a table of a schedule's shifts. Without `hasPeriod`, they start now. */
+export function formatShiftTable({ location, shifts }: Schedule, hasPeriod = false): string {
+  if (shifts.length === 0) return 'Tocsin has no record of this period.\n';
+  const rows = shifts.map((shift, at) => [
+    at === 0 && !hasPeriod ? 'now' : localTime(shift.from, location),
+    describeEnd(shift.until, location),
+    `${describePerson(shift)}${shift.override === undefined ? '' : ' (override)'}`,
+  ]);
+  return formatTable([['FROM', 'UNTIL', 'ON CALL'], ...rows]);
+}
+
+function describePerson(shift: Shift | undefined): string {
+  return shift?.person ?? '(no one)';
+}
+
+function describeEnd(until: string | null, location: string): string {
+  return until === null ? 'more than four weeks' : `${localTime(until, location)} ${location}`;
+}
+
+/** Formats a time in the schedule's time zone, such as `Mon 2026-12-28 09:00`. */
+function localTime(time: string, location: string): string {
+  const date = new Date(time);
+  const weekday = date.toLocaleDateString('en-US', { timeZone: location, weekday: 'short' });
+  // Sweden writes dates like ISO 8601.
+  const minute = date.toLocaleString('sv-SE', { timeZone: location, dateStyle: 'short', timeStyle: 'short' });
+  return `${weekday} ${minute}`;
+}

@@ -1,0 +1,86 @@
+import { stat } from 'node:fs/promises';
+import { describeFileError } from '@tocsin/common/errors/input-errors';
+import { describeError } from '@tocsin/common/log/log';
+import type { Zone } from '@tocsin/go/time/zone';
+import { localToEpochMs } from '@tocsin/notifier/on-call/schedule';
+import type { EventInstance, ParameterValue, VEvent } from 'node-ical';
+import { UsageError } from '../command-line/command';
+import { describeInput, readInput, STANDARD_INPUT } from '../command-line/read-input';
+
+/** One occurrence of an event. Times are epoch ms, rounded to the minute. */
+export interface CalendarEvent {
+  readonly summary: string;
+  /** Addresses without `mailto:`. */
+  readonly attendees: readonly string[];
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+const MAX_BYTES = 5 * 1024 * 1024;
+const MINUTE_MS = 60_000;
+const DAY_MS = 24 * 60 * MINUTE_MS;
+
+/**
+ * Returns the events of an iCalendar file that overlap a period, ordered by their start. It expands recurring events,
+ * skips canceled ones, and reads times without a time zone in `zone`. Throws a `UsageError` if the file is unusable.
+ */
+export async function readCalendar(file: string, zone: Zone, fromMs: number, toMs: number): Promise<CalendarEvent[]> {
+  const text = await readCalendarText(file);
+  const { expandRecurringEvent, sync } = await import('node-ical');
+  // The margin allows for times that node-ical reads in the wrong zone.
+  const range = { from: new Date(fromMs - 2 * DAY_MS), to: new Date(toMs + 2 * DAY_MS), expandOngoing: true };
+  let instances: EventInstance[];
+  try {
+    const events = Object.values(sync.parseICS(text)).filter((part): part is VEvent => part?.type === 'VEVENT');
+    instances = events
+      .filter((event) => !isCanceled(event) || event.recurrences !== undefined)
+      .flatMap((event) => expandRecurringEvent(event, range));
+  } catch (error) {
+    throw new UsageError(`${describeInput(file)} is not a valid calendar: ${describeError(error)}`);
+  }
+  return instances
+    .filter(({ event }) => !isCanceled(event))
+    .map((instance) => toCalendarEvent(instance, zone))
+    .filter(({ startMs, endMs }) => Math.max(startMs, fromMs) < Math.min(endMs, toMs))
+    .sort((a, b) => a.startMs - b.startMs);
+}
+
+async function readCalendarText(file: string): Promise<string> {
+  const name = describeInput(file);
+  let text: string | null;
+  try {
+    const isTooLarge = file !== STANDARD_INPUT && (await stat(file)).size > MAX_BYTES;
+    text = isTooLarge ? null : await readInput(file);
+  } catch (error) {
+    throw new UsageError(`cannot read ${name}: ${describeFileError(error)}`);
+  }
+  if (text === null || Buffer.byteLength(text) > MAX_BYTES) {
+    throw new UsageError(`${name} is larger than 5 MiB; export a single schedule or a shorter period`);
+  }
+  if (!/^BEGIN:VCALENDAR/i.test(text.trimStart())) {
+    throw new UsageError(`${name} is not a calendar: it does not start with BEGIN:VCALENDAR`);
+  }
+  // Without this check, a download that was cut off would look like a shorter calendar.
+  if (!/^END:VCALENDAR/im.test(text)) throw new UsageError(`${name} is not a calendar: END:VCALENDAR is missing`);
+  return text;
+}
+
+function isCanceled({ status }: VEvent): boolean {
+  return status?.toUpperCase() === 'CANCELLED';
+}
+
+function toCalendarEvent({ event, summary, start, end, isFullDay }: EventInstance, zone: Zone): CalendarEvent {
+  const isFloating = isFullDay || event.start.tz === undefined;
+  const toMinuteMs = (date: Date): number => {
+    // node-ical reads a time without a zone in the zone of this machine.
+    const localMs = date.getTime() - date.getTimezoneOffset() * MINUTE_MS;
+    const atMs = isFloating ? localToEpochMs(localMs, zone) : date.getTime();
+    return Math.round(atMs / MINUTE_MS) * MINUTE_MS;
+  };
+  const attendees = [event.attendee ?? []].flat().map((one) => readValue(one).replace(/^mailto:/i, ''));
+  return { summary: readValue(summary), attendees, startMs: toMinuteMs(start), endMs: toMinuteMs(end) };
+}
+
+function readValue(value: ParameterValue<string, unknown>): string {
+  return String(typeof value === 'object' ? value.val : value).trim();
+}

@@ -1,0 +1,115 @@
+import { Body, Controller, Delete, Get, NotFoundException, Param, Post, Query } from '@nestjs/common';
+import type * as api from '@tocsin/api/overrides';
+import { quote } from '@tocsin/go/text/quote';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { Caller, Requires } from '@tocsin/http/access/access.decorator';
+import { AuditLog } from '@tocsin/http/access/audit-log';
+import type { Identity } from '@tocsin/http/access/identity';
+import { badRequest } from '@tocsin/http/server/http.errors';
+import { Operation } from '@tocsin/http/server/operation.decorator';
+import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
+import * as z from 'zod';
+import { formatUtcMinute } from '../receivers/templates/notification-facts';
+import { BodyPipe, type Parsed, QueryPipe } from '../requests/request.pipe';
+import { textParameter } from '../requests/request.schema';
+import { describeRequester } from '../requests/requester';
+import { newOverride } from './override.schema';
+import { OverridesService } from './overrides.service';
+import type { OverridePlan } from './plan-overrides';
+import { describeOverride } from './shift-texts';
+
+const expiryQuery = z.object({ by: textParameter.describe('Who expires the override.') });
+
+/** Serves the live overrides, which change who is on call without an edit of the on-call file. */
+@Controller('api/tocsin/v1/overrides')
+export class OverridesController {
+  constructor(
+    private readonly overrides: OverridesService,
+    private readonly audit: AuditLog,
+  ) {}
+
+  @Get()
+  @Requires('viewer')
+  @RouteFlags({ needsState: true })
+  @Operation({ id: 'listOverrides', summary: 'Lists the live overrides that have not ended', response: 'Overrides' })
+  list(): api.Overrides {
+    const overrides = this.overrides.list().map((override) => {
+      const { id, person, schedule, insteadOf, by, note, noEffect } = override;
+      const from = formatRfc3339Millis(override.startMs);
+      const until = formatRfc3339Millis(override.endMs);
+      const createdAt = formatRfc3339Millis(override.createdAtMs);
+      const json = { id, person, schedule, insteadOf, from, until, by, note, createdAt };
+      return noEffect === null ? json : { ...json, noEffect };
+    });
+    return { overrides };
+  }
+
+  @Post()
+  @Requires('responder', 'Adding an override')
+  @RouteFlags({ needsState: true })
+  @Operation({ id: 'addOverride', summary: 'Puts someone on call, or swaps two shifts', response: 'AddedOverride' })
+  async add(
+    @Body(new BodyPipe(newOverride)) body: Parsed<typeof newOverride>,
+    @Caller() caller: Identity,
+  ): Promise<api.AddedOverride> {
+    if (body.by === '' && caller.person === null) throw badRequest('by: expected who adds the override');
+    const plan = await this.overrides.add({ ...body, by: describeRequester(caller, body.by) ?? body.by });
+    if ('error' in plan) throw badRequest(plan.error);
+    for (const row of plan.rows) {
+      const period = `from ${formatUtcMinute(row.startMs)} to ${formatUtcMinute(row.endMs)}`;
+      const summary = `added an override: ${describeOverride(row)}, ${period}`;
+      await this.audit.record(caller, { action: 'override.create', id: row.id, summary });
+    }
+    const [id = '', inReturnId] = plan.rows.map((row) => row.id);
+    return { id, ...(inReturnId !== undefined && { inReturnId }), ...toEffectJson(plan) };
+  }
+
+  @Post('preview')
+  @Requires('responder', 'Previewing an override')
+  @RouteFlags({ needsState: true, isReadOnly: true, rejectsOtherOrigins: true })
+  @Operation({
+    id: 'previewOverride',
+    summary: 'Shows what an override would change, without adding it',
+    isInternal: true,
+    response: 'OverrideEffect',
+  })
+  async preview(@Body(new BodyPipe(newOverride)) body: Parsed<typeof newOverride>): Promise<api.OverrideEffect> {
+    const plan = await this.overrides.preview(body);
+    if ('error' in plan) throw badRequest(plan.error);
+    return toEffectJson(plan);
+  }
+
+  @Delete(':id')
+  @Requires('responder', 'Expiring an override')
+  @RouteFlags({ needsState: true })
+  @Operation({
+    id: 'expireOverride',
+    summary: 'Ends an override now',
+    response: 'OverrideEffect',
+    errors: { 404: 'There is no such override.' },
+  })
+  async expire(
+    @Param('id') id: string,
+    @Query(new QueryPipe(expiryQuery)) { by }: Parsed<typeof expiryQuery>,
+    @Caller() caller: Identity,
+  ): Promise<api.OverrideEffect> {
+    const plan = await this.overrides.expire(id, describeRequester(caller, by) ?? '');
+    if (plan === null) throw new NotFoundException(`there is no override with the ID ${quote(id)}`);
+    for (const row of plan.rows) {
+      const summary = `expired an override: ${describeOverride(row)}`;
+      await this.audit.record(caller, { action: 'override.expire', id, summary });
+    }
+    return toEffectJson(plan);
+  }
+}
+
+function toEffectJson({ changes, warnings }: OverridePlan): api.OverrideEffect {
+  const shifts = changes.map(({ schedule, person, insteadOf, startMs, endMs }) => ({
+    schedule: schedule.name,
+    person,
+    insteadOf,
+    from: formatRfc3339Millis(startMs),
+    until: formatRfc3339Millis(endMs),
+  }));
+  return { shifts, warnings };
+}

@@ -1,0 +1,151 @@
+import { Controller, Get, NotFoundException, Query, Res } from '@nestjs/common';
+import type * as api from '@tocsin/api/receivers';
+import { Clock } from '@tocsin/common/time/clock';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { Requires } from '@tocsin/http/access/access.decorator';
+import { badRequest } from '@tocsin/http/server/http.errors';
+import { Operation } from '@tocsin/http/server/operation.decorator';
+import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
+import type { FastifyReply } from 'fastify';
+import * as z from 'zod';
+import { findShift, localToEpochMs, parseLocalTime, type Schedule } from '../on-call/schedule';
+import { ActiveConfig } from '../pipeline/active-config';
+import { type Parsed, QueryPipe } from '../requests/request.pipe';
+import { parameter, textParameter } from '../requests/request.schema';
+import { formatCalendar } from './calendar';
+import { parseTimestamp } from './override.schema';
+import { describeUnknown } from './plan-overrides';
+import { type Period, type ScheduleShifts, SchedulesService } from './schedules.service';
+
+const WEEK_MS = 7 * 24 * 3_600_000;
+const DEFAULT_WEEKS = 4;
+/** How far ahead shifts can be listed. That covers every override. */
+const MAX_AHEAD_MS = 63 * WEEK_MS;
+const CALENDAR_PAST_MS = 4 * WEEK_MS;
+const CALENDAR_AHEAD_MS = 13 * WEEK_MS;
+
+/** Parses a time into a function that returns epoch ms, because a local time depends on the schedule. */
+const timeParameter = parameter('a time such as 2026-11-01, 2026-11-01 09:00, or 2026-11-01T08:00:00Z', (text) => {
+  const localMs = parseLocalTime(text);
+  if (localMs !== null) return ({ zone }: Schedule) => localToEpochMs(localMs, zone);
+  const atMs = parseTimestamp(text);
+  return atMs === null ? null : () => atMs;
+});
+
+const schedulesQuery = z.object({
+  from: timeParameter.describe(
+    "RFC 3339, or a date and optional time in each schedule's time zone. Past shifts come from the record. Default: now.",
+  ),
+  until: timeParameter.describe('Written like `from`. Default: see `weeks`.'),
+  weeks: parameter('a number from 1 to 9', (text) => (/^[1-9]$/.test(text) ? Number(text) : null)).describe(
+    `How far to look beyond now or \`from\`, whichever is later. From 1 to 9. Default: ${DEFAULT_WEEKS}.`,
+  ),
+});
+
+const calendarQuery = z.object({
+  person: textParameter.describe("Include only this person's shifts."),
+  schedule: textParameter.describe('Include only the shifts of this schedule.'),
+});
+
+/** Serves the past and coming shifts, as JSON and as a calendar. */
+@Controller('api/tocsin/v1')
+export class SchedulesController {
+  constructor(
+    private readonly active: ActiveConfig,
+    private readonly shifts: SchedulesService,
+    private readonly clock: Clock,
+  ) {}
+
+  @Get('schedules')
+  @Requires('viewer')
+  @RouteFlags({ needsState: true })
+  @Operation({
+    id: 'listSchedules',
+    summary: 'Lists who is on call now, in the coming weeks, or in the past',
+    response: 'Schedules',
+  })
+  async schedules(@Query(new QueryPipe(schedulesQuery)) query: Parsed<typeof schedulesQuery>): Promise<api.Schedules> {
+    const nowMs = this.clock.nowMs();
+    const getPeriod = (schedule: Schedule): Period => resolvePeriod(query, schedule, nowMs);
+    const listed = await this.shifts.list(this.active.config.schedules, getPeriod, nowMs);
+    return {
+      schedules: listed.map((one) => toScheduleJson(one, getPeriod(one.schedule), query.until === null, nowMs)),
+    };
+  }
+
+  @Get('calendar.ics')
+  @Requires('viewer')
+  @RouteFlags({ needsState: true })
+  @Operation({
+    id: 'getCalendar',
+    summary: 'Returns the shifts of the last 4 and the next 13 weeks as iCalendar',
+    textType: 'text/calendar',
+    errors: { 404: 'There is no such person or schedule.' },
+  })
+  async calendar(
+    @Query(new QueryPipe(calendarQuery)) query: Parsed<typeof calendarQuery>,
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
+    const { people, schedules } = this.active.config;
+    if (query.person !== null && !people.includes(query.person)) {
+      throw new NotFoundException(describeUnknown('person', query.person, people));
+    }
+    const names = schedules.map(({ name }) => name);
+    if (query.schedule !== null && !names.includes(query.schedule)) {
+      throw new NotFoundException(describeUnknown('schedule', query.schedule, names));
+    }
+    const nowMs = this.clock.nowMs();
+    const period = { fromMs: nowMs - CALENDAR_PAST_MS, toMs: nowMs + CALENDAR_AHEAD_MS };
+    const selected = schedules.filter(({ name }) => query.schedule === null || name === query.schedule);
+    const listed = await this.shifts.list(selected, () => period, nowMs);
+    const events = listed.flatMap(({ schedule, shifts }) =>
+      shifts.flatMap(({ person, startMs, endMs }) => {
+        const isWanted = person !== null && (query.person === null || person === query.person);
+        return isWanted ? [{ schedule: schedule.name, person, startMs, endMs }] : [];
+      }),
+    );
+    const name = ['On call', query.person, query.schedule].filter((part) => part !== null).join(': ');
+    await reply.type('text/calendar; charset=utf-8').send(formatCalendar(name, events, nowMs));
+  }
+}
+
+/** Returns the period that a query asks for. Throws a 400 if it is empty or too far ahead. */
+function resolvePeriod(query: Parsed<typeof schedulesQuery>, schedule: Schedule, nowMs: number): Period {
+  const fromMs = query.from?.(schedule) ?? nowMs;
+  const toMs = query.until?.(schedule) ?? Math.max(fromMs, nowMs) + (query.weeks ?? DEFAULT_WEEKS) * WEEK_MS;
+  if (toMs <= fromMs) throw badRequest('parameter until: expected a time after from, which defaults to now');
+  if (toMs > nowMs + MAX_AHEAD_MS) throw badRequest('shifts can be listed for at most a year from now');
+  return { fromMs, toMs };
+}
+
+let localZoneName: string | undefined;
+
+/**
+ * Returns the IANA name of this process's time zone, because `Local` means nothing to a client in another zone. The
+ * lookup is lazy because it loads ICU's data.
+ */
+function getLocalZoneName(): string {
+  localZoneName ??= new Intl.DateTimeFormat().resolvedOptions().timeZone;
+  return localZoneName;
+}
+
+/** Clips the shifts to the period. With `isOpenEnded`, the shift that reaches the end of the period has no `until`. */
+function toScheduleJson(
+  { schedule, shifts }: ScheduleShifts,
+  { fromMs, toMs }: Period,
+  isOpenEnded: boolean,
+  nowMs: number,
+): api.Schedule {
+  const sinceMs = findShift(schedule, nowMs).startMs;
+  return {
+    name: schedule.name,
+    location: schedule.zone.name === 'Local' ? getLocalZoneName() : schedule.zone.name,
+    ...(sinceMs !== -Infinity && { currentSince: formatRfc3339Millis(sinceMs) }),
+    shifts: shifts.map(({ person, startMs, endMs, override }) => ({
+      person,
+      from: formatRfc3339Millis(Math.max(startMs, fromMs)),
+      until: isOpenEnded && endMs >= toMs ? null : formatRfc3339Millis(Math.min(endMs, toMs)),
+      ...(override !== undefined && { override }),
+    })),
+  };
+}

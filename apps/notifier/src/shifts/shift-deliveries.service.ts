@@ -1,0 +1,111 @@
+import { Injectable } from '@nestjs/common';
+import { describeIntegration } from '@tocsin/api/timeline';
+import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { describeError, Log } from '@tocsin/common/log/log';
+import { Clock, type Timer } from '@tocsin/common/time/clock';
+import type { DeliveryOutcome } from '../notifications/delivery';
+import type { Notification } from '../notifications/integration';
+import { ActiveConfig } from '../pipeline/active-config';
+import { DeliverDueService } from '../pipeline/delivery/deliver-due.service';
+import { DeliveryAttempts } from '../pipeline/delivery/delivery-attempts';
+import { Timeline } from '../timeline/timeline-event';
+import { buildShiftNotification, takesShiftMessages } from './shift-notification';
+import type { ShiftMessage } from './shift-texts';
+
+/** The time limit of an attempt without a configured timeout. */
+const DEFAULT_TIMEOUT_MS = 30_000;
+
+/** The waits before the second and the third attempt. */
+const RETRY_DELAYS_MS = [10_000, 60_000];
+
+const MESSAGE_NAMES = { handoff: 'handoff message', shifts: 'message about new shifts' } as const;
+
+/** A message on its way to one contact. */
+interface ShiftDelivery {
+  readonly kind: ShiftMessage['kind'];
+  readonly person: string;
+  /** The key of the contact's integration. */
+  readonly key: string;
+  readonly notification: Notification;
+}
+
+/** Delivers messages about shifts. They aren't stored, so a crash can lose one. */
+@Injectable()
+export class ShiftDeliveriesService {
+  private readonly attempts: DeliveryAttempts;
+  private readonly retries = new Set<Timer>();
+  private isStopped = false;
+
+  constructor(
+    private readonly active: ActiveConfig,
+    private readonly deliverer: DeliverDueService,
+    private readonly timeline: Timeline,
+    private readonly clock: Clock,
+    private readonly log: Log,
+  ) {
+    this.attempts = new DeliveryAttempts(clock);
+  }
+
+  /** Starts sending the message to each of the person's contacts, unless the person has turned these messages off. */
+  send(person: string, message: ShiftMessage): void {
+    const { config, integrations } = this.active;
+    if (config.peopleWithoutHandoffMessage.includes(person)) return;
+    const notification = buildShiftNotification(message, this.clock.nowMs());
+    for (const { key } of integrations.listForReceiver(person).filter(takesShiftMessages)) {
+      void this.deliver({ kind: message.kind, person, key, notification }, 0);
+    }
+  }
+
+  @OnStop('workers', 'handoff messages')
+  stop(): void {
+    this.isStopped = true;
+    for (const timer of this.retries) timer.cancel();
+    this.attempts.cancelAll();
+  }
+
+  private async deliver(delivery: ShiftDelivery, failures: number): Promise<void> {
+    const outcome = await this.attempt(delivery);
+    if (outcome === null || this.isStopped) return;
+    this.deliverer.reportAttempt(delivery.key, outcome);
+    this.record(delivery, outcome);
+    const delayMs = RETRY_DELAYS_MS[failures];
+    if (outcome.kind !== 'retryable' || outcome.mayBeDelivered || delayMs === undefined) return;
+    const timer = this.clock.setTimer(delayMs, () => {
+      this.retries.delete(timer);
+      void this.deliver(delivery, failures + 1);
+    });
+    this.retries.add(timer);
+  }
+
+  /** Makes one attempt. Returns null if a reload has removed the contact. Never rejects. */
+  private async attempt({ key, notification }: ShiftDelivery): Promise<DeliveryOutcome | null> {
+    const integration = this.active.integrations.byKey(key);
+    if (integration === undefined) return null;
+    const timeoutMs = integration.limits.attemptTimeoutMs ?? DEFAULT_TIMEOUT_MS;
+    try {
+      return await this.attempts.run(integration, notification, timeoutMs);
+    } catch (error) {
+      this.log.error('Message about a shift could not be built', { integration: key, err: describeError(error) });
+      return { kind: 'rejected', reason: 'other', message: 'internal error, see the log' };
+    }
+  }
+
+  private record({ kind, person, key }: ShiftDelivery, outcome: DeliveryOutcome): void {
+    const error = outcome.kind === 'delivered' ? null : outcome.message;
+    if (error !== null) {
+      this.log.warn('Message about a shift failed; pages to this contact may fail too', {
+        integration: key,
+        err: error,
+      });
+    }
+    const result = error === null ? 'delivered' : `failed: ${error}`;
+    this.timeline.record({
+      atMs: this.clock.nowMs(),
+      kind: error === null ? 'delivered' : 'attempt',
+      receiver: person,
+      integration: key,
+      message: `${MESSAGE_NAMES[kind]} to ${describeIntegration(key)} ${result}`,
+      detail: error === null ? { shiftMessage: kind } : { shiftMessage: kind, error },
+    });
+  }
+}

@@ -1,0 +1,55 @@
+import { Module, type OnModuleInit } from '@nestjs/common';
+import { factory } from '@tocsin/common/lifecycle/factory.provider';
+import { OnStart } from '@tocsin/common/lifecycle/lifecycle.service';
+import { AcknowledgementsModule } from '../acknowledgements/acknowledgements.module';
+import { AlertsModule } from '../alerts/alerts.module';
+import { OVERRIDES, OverrideStore } from '../on-call/live-override';
+import { ActiveConfig } from '../pipeline/active-config';
+import { DispatchModule } from '../pipeline/dispatch.module';
+import { EarlyFlushesService } from '../pipeline/flush/early-flushes.service';
+import { ReloadModule } from '../reload/reload.module';
+import { sharedTable } from '../shared-rows/shared-table.provider';
+import { TimelineModule } from '../timeline/timeline.module';
+import { HANDOFFS, HandoffStore } from './handoff';
+import { HandoffsService } from './handoffs.service';
+import { OverrideFollower } from './override-follower.service';
+import { OverridesController } from './overrides.controller';
+import { OverridesService } from './overrides.service';
+import { SchedulesController } from './schedules.controller';
+import { SchedulesService } from './schedules.service';
+import { ShiftDeliveriesService } from './shift-deliveries.service';
+import { ShiftMessagesService } from './shift-messages.service';
+import { ShiftWorkersService } from './shift-workers.service';
+
+/** Lets people change shifts without a reload, tells them when they come on call, and records who was on call. */
+@Module({
+  imports: [AcknowledgementsModule, AlertsModule, DispatchModule, ReloadModule, TimelineModule],
+  controllers: [OverridesController, SchedulesController],
+  providers: [
+    sharedTable(OverrideStore, OVERRIDES),
+    sharedTable(HandoffStore, HANDOFFS),
+    HandoffsService,
+    OverridesService,
+    SchedulesService,
+    ShiftDeliveriesService,
+    ShiftMessagesService,
+    ShiftWorkersService,
+    factory({
+      provide: OverrideFollower,
+      inject: [ActiveConfig, OverrideStore, EarlyFlushesService],
+      useFactory: (active, store, earlyFlushes) => new OverrideFollower(active, store, earlyFlushes),
+    }),
+  ],
+})
+export class ShiftsModule implements OnModuleInit {
+  constructor(private readonly follower: OverrideFollower) {}
+
+  onModuleInit(): void {
+    this.follower.follow();
+  }
+
+  @OnStart('workers')
+  startPaging(): void {
+    this.follower.startPaging();
+  }
+}
