@@ -54,6 +54,7 @@ const EXPECTED = {
   ansible: 'reference/api',
   api: 'reference/api',
   smtp: 'reference/receivers/email',
+  'health checks': 'reference/health-checks',
   heartbeat: 'monitoring',
   'first alert': 'first-alert',
   ingress: 'kubernetes',

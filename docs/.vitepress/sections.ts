@@ -85,6 +85,7 @@ export const SECTIONS: readonly Section[] = [
       'reference/kubernetes': 'Kubernetes details',
       'reference/metrics': "Tocsin's own metrics",
       'reference/alerts': 'Alerts about Tocsin',
+      'reference/health-checks': 'Health checks',
       'reference/explanations': 'Explanations',
       'reference/missing-data': 'Missing data',
       'reference/redis': 'Redis',

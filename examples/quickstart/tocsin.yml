@@ -9,8 +9,9 @@ rule_files:
 
 # Tocsin's own metrics come from --metrics.scrape-self, which is on in the quick start. If notifier and evaluator are separate processes,
 # list both here instead, as the job tocsin.
-scrape_configs:
-  # A node exporter, if one runs on this machine. Otherwise the target is down, which causes no alert.
-  - job_name: node
-    static_configs:
-      - targets: [localhost:9100]
+#
+# If a node exporter runs on this machine, uncomment these lines to scrape it:
+# scrape_configs:
+#   - job_name: node
+#     static_configs:
+#       - targets: [localhost:9100]

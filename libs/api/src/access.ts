@@ -61,6 +61,7 @@ export type AuditAction =
   | 'dismiss'
   | 'test'
   | 'reload'
+  | 'sender.forget'
   | 'backup'
   | 'links.revoke'
   | 'wipe';

@@ -63,8 +63,11 @@ export interface HealthProblem {
 export interface Sender {
   /** The host in its alerts' `generatorURL`, or else its login, or else its IP address. */
   readonly name: string;
-  /** Only a sender with a `heartbeat` can be `late`. The others are `irregular`. */
-  readonly state: 'on time' | 'late' | 'irregular';
+  /**
+   * Only a sender with a `heartbeat` can be `late`, and the others are `irregular`. An overdue sender is `awaited` while
+   * the notifier has only just started.
+   */
+  readonly state: 'on time' | 'awaited' | 'late' | 'irregular';
   readonly lastAlertAt: string;
   /** The alert that the sender repeats, and how often. Absent if the sender is irregular. */
   readonly heartbeat?: { readonly alertname: string; readonly intervalMs: number };

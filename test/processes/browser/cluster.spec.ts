@@ -80,7 +80,7 @@ describe('the web UI of a cluster', () => {
     try {
       const { page } = await openPage(browser, `${proxy.url}/#/alerts`, { viewport: { width: 390, height: 844 } });
       const warning = page.getByRole('alert').filter({ hasText: /^Redis unavailable since \d\d:\d\d\./ });
-      await page.getByText('No alerts match').or(page.locator('[data-row]')).first().waitFor();
+      await page.getByRole('list', { name: 'Checks' }).or(page.locator('[data-row]')).first().waitFor();
       redis.process?.signal('SIGSTOP');
       await warning.waitFor();
       expect(await accessibilityViolations(page)).toEqual([]);

@@ -148,7 +148,7 @@ describe('the strips about the evaluator', () => {
       .getByRole('alert')
       .filter({ hasText: /^Evaluator unavailable since .*\. Alerts may be missing/ });
     await banner.waitFor({ timeout: 60_000 });
-    expect(await page.getByRole('main').innerText()).not.toContain('No alerts firing');
+    expect(await page.getByRole('main').innerText()).not.toContain('No alerts are firing');
     await evaluator.restart();
     await banner.waitFor({ state: 'detached' });
     await page.context().close();

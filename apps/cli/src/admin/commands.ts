@@ -1,6 +1,7 @@
 import { EVALUATOR_CLIENT_FLAGS, notifierFlags } from '../client/client-flags';
 import { type Command, listFlags } from '../command-line/command';
 import { optIn, singleSection, text } from '../command-line/flag';
+import { outputFlag } from '../command-line/text-output';
 import { SERVER_COMMANDS } from '../servers/commands';
 
 const BOTH_SERVERS = [...notifierFlags(), ...EVALUATOR_CLIENT_FLAGS.filter(({ name }) => name === 'evaluator.url')];
@@ -11,6 +12,14 @@ const REDIS_FLAGS = SERVER_COMMANDS.filter(({ name }) => name === 'notifier')
   .filter(({ name }) => name.startsWith('redis.') && name !== 'redis.outage-grace');
 
 export const ADMIN_COMMANDS: readonly Command[] = [
+  {
+    name: 'status',
+    args: null,
+    summary: 'Checks that monitoring works: targets, rules, senders, configuration, and notifications.',
+    details: 'These are the checks that the web UI shows. The exit code is 1 if one of them fails.',
+    sections: singleSection(...notifierFlags(), outputFlag()),
+    load: async () => (await import('./status')).status,
+  },
   {
     name: 'reload',
     args: null,

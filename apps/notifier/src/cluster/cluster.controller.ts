@@ -1,9 +1,9 @@
 import { Controller, Get } from '@nestjs/common';
-import type { Cluster } from '@tocsin/api/status';
+import type { Cluster, ClusterInstance } from '@tocsin/api/status';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Requires } from '@tocsin/http/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
-import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import type { Instance, InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { QueueStatus } from '@tocsin/state/queue/queue-status.client';
 import { StateConnection } from './state-connection';
 import type { StateStatus } from './state-status';
@@ -34,7 +34,7 @@ export function clusterJson(
 ): Cluster {
   const members = {
     self: registry?.self.name ?? null,
-    instances: registry?.live().map(({ name, address, details = {} }) => ({ name, address, ...details })) ?? [],
+    instances: registry?.live().map(instanceJson) ?? [],
   };
   if (state === null) return { ...members, mode: 'standalone' };
   const { phase, sinceMs, isAvailable, reachedAtMs, epoch, replicaLag } = state;
@@ -48,4 +48,10 @@ export function clusterJson(
     replicaLag,
     queue: queue && { depth: queue.depth, oldestJobAgeSeconds: queue.oldestAgeMs / 1_000, failedJobs: queue.failed },
   };
+}
+
+function instanceJson({ name, address, details = {} }: Instance): ClusterInstance {
+  // `GET /health` serves the report.
+  const { report: _, ...hashes } = details;
+  return { name, address, ...hashes };
 }

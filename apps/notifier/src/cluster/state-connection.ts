@@ -1,4 +1,4 @@
-import { type InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import { type Instance, type InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { QueueStatus } from '@tocsin/state/queue/queue-status.client';
 import type { StateStatus } from './state-status';
 
@@ -24,6 +24,8 @@ export abstract class StateConnection {
    * unavailable.
    */
   abstract evaluatorHeartbeatMs(): Promise<number | null>;
+  /** Returns the evaluators with a recent heartbeat, sorted by name. Empty if Redis is not used or unavailable. */
+  abstract listEvaluators(): Promise<readonly Instance[]>;
   /** Returns the status of the queue `alerts`. Null if Redis is not used or unavailable. */
   abstract readQueueStatus(): Promise<QueueStatus | null>;
   /** Announces this notifier to the others. `address` is its `host:port`. */

@@ -8,7 +8,7 @@ import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import { NotificationLog } from '../notifications/notification-log';
 import { ESCALATION } from '../notifications/notification-record';
 import { resolveSteps } from '../on-call/escalation-policy';
-import { describeEscalation } from '../on-call/escalation-text';
+import { describeOpenEscalation } from '../on-call/escalation-text';
 import { ActiveConfig } from '../pipeline/active-config';
 
 /** The response lists at most this many escalations and only counts the rest. */
@@ -44,13 +44,13 @@ export class OnCallController {
     const policies = active.config.escalationPolicies;
     const all = [...active.groups.groups()].flatMap(({ id, route }) => {
       const policy = policies.get(route.receiver);
-      return policy === undefined ? [] : [{ id, policy }];
+      return policy === undefined ? [] : [{ id, route, policy }];
     });
     const groups = all.slice(0, MAX_ESCALATIONS);
     const loaded = await this.records.load(groups.map(({ id }) => id));
-    const incidents = groups.map(({ id, policy }) => {
+    const incidents = groups.map(({ id, route, policy }) => {
       const escalation = loaded.records.get(id)?.get(ESCALATION)?.escalation ?? null;
-      const text = describeEscalation(escalation, resolveSteps(policy, clock.nowMs()));
+      const text = describeOpenEscalation(escalation, resolveSteps(policy, clock.nowMs()), route.repeatIntervalMs);
       const called = text.map((part) =>
         typeof part === 'string' ? part : 'atMs' in part ? { time: formatRfc3339Millis(part.atMs) } : '',
       );

@@ -1,7 +1,8 @@
 import { Body, Controller, Post, Req, Res } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
-import { Requires } from '@tocsin/http/access/access.decorator';
+import { Caller, Requires } from '@tocsin/http/access/access.decorator';
+import type { Identity } from '@tocsin/http/access/identity';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import type { JsonBody } from '@tocsin/http/server/json-body';
 import { getClientAddress } from '@tocsin/http/server/rejected-request';
@@ -12,7 +13,9 @@ import { StateConnection } from '../cluster/state-connection';
 import { ActiveConfig } from '../pipeline/active-config';
 import { NotifierMetrics } from '../pipeline/notifier.metrics';
 import { MatcherParsing } from '../requests/query.schema';
+import { describeRequester } from '../requests/requester';
 import { getLabelNameMode } from '../routing/matchers.schema';
+import { SendersService } from '../senders/senders.service';
 import { type InvalidAlert, parsePostedAlerts } from './alerts.schema';
 import { HEAP_FULL_REASON, HeapLimitService } from './heap-limit.service';
 import { RejectedAlertsService } from './rejected-alerts.service';
@@ -26,6 +29,7 @@ export class AlertsController {
   constructor(
     private readonly intake: HeapLimitService,
     private readonly rejectedAlerts: RejectedAlertsService,
+    private readonly senders: SendersService,
     private readonly active: ActiveConfig,
     private readonly connection: StateConnection,
     private readonly metrics: NotifierMetrics,
@@ -38,6 +42,7 @@ export class AlertsController {
   // Alertmanager has no limit. This one only prevents a single request from crashing the process.
   @RouteFlags({ maxBodyBytes: 128 * MIB })
   async post(
+    @Caller() caller: Identity,
     @Body() body: JsonBody | undefined,
     @Req() request: FastifyRequest,
     @Res() reply: FastifyReply,
@@ -54,6 +59,7 @@ export class AlertsController {
     metrics.alertsReceived('v2', received);
     metrics.alertsInvalid('v2', invalid.length);
     const sender = getClientAddress(request.raw);
+    this.senders.recordArrival(alerts, describeRequester(caller, undefined) ?? sender, nowMs);
     const rejected = await intake.ingest(alerts, nowMs, sender);
     const errors = this.reportInvalid(invalid.slice(0, MAX_ERRORS), sender);
     // Send these errors directly instead of throwing. A thrown error would be logged as a rejection of every alert in

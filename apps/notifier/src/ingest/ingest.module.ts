@@ -8,6 +8,7 @@ import { Platform } from '@tocsin/state/instance/platform';
 import { AlertStore } from '../alerts/alert-store';
 import { ActiveConfig } from '../pipeline/active-config';
 import { NotifierMetrics } from '../pipeline/notifier.metrics';
+import { SendersModule } from '../senders/senders.module';
 import { Timeline } from '../timeline/timeline-event';
 import { TimelineModule, TimelineOptions } from '../timeline/timeline.module';
 import { TraceCauses } from '../tracing/trace-causes';
@@ -25,7 +26,7 @@ import { RejectedAlertsService } from './rejected-alerts.service';
 
 /** Accepts alerts over HTTP, from the queue in Redis, and from an evaluator in the same process. */
 @Module({
-  imports: [TimelineModule, TracingModule],
+  imports: [SendersModule, TimelineModule, TracingModule],
   controllers: [AlertsController],
   providers: [
     AlertLimitService,

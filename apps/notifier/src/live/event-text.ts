@@ -78,13 +78,15 @@ function event(name: string, data: string): string {
 }
 
 /** Serializes a group as `api.Group`. */
-function groupJson({ id, route, receiver, labels, mutedBy, failed, retrying, unreached }: LiveGroup): string {
+function groupJson(group: LiveGroup): string {
+  const { id, route, receiver, labels, mutedBy, failed, retrying, unreached, nextPageAt } = group;
   const muted = mutedBy.length === 0 ? '' : `,"mutedBy":${JSON.stringify(mutedBy)}`;
   const failures = failed.length === 0 ? '' : `,"failed":${JSON.stringify(failed)}`;
   const retries = retrying.length === 0 ? '' : `,"retrying":${JSON.stringify(retrying)}`;
   const people = unreached === '' ? '' : `,"unreached":${JSON.stringify(unreached)}`;
+  const nextPage = nextPageAt === 0 ? '' : `,"nextPageAt":${nextPageAt}`;
   const text = `{"id":"${id}","route":"${route}","receiver":${JSON.stringify(receiver)},"labels":${encodeLabelsJson(labels)}`;
-  return `${text}${muted}${failures}${retries}${people}}`;
+  return `${text}${muted}${failures}${retries}${people}${nextPage}}`;
 }
 
 /** Serializes an alert as `api.Alert`. */

@@ -16,6 +16,7 @@ import type { Versioned } from '../shared-rows/row-store';
 import type { StoredSilence } from '../silences/silence';
 import { aRoute } from '../testing/a-config';
 import { NO_SUPPRESSION } from '../testing/no-suppression';
+import { NO_LIVE_CHECKS } from './live-checks.service';
 import { type LiveFailures, NO_FAILURES } from './live-failures.service';
 import { LiveFeedService, MAX_CLIENTS } from './live-feed.service';
 import { EventClient } from './testing/event-client';
@@ -70,6 +71,7 @@ function createFeed(name: string, time: Clock = clock): LiveFeedService {
           nowMs,
         }),
         failures,
+        checks: NO_LIVE_CHECKS,
         redisUnavailableSinceMs,
         scheduleGaps,
         evaluator: HEALTHY_EVALUATOR_STATUS,
@@ -154,6 +156,7 @@ describe('LiveFeedService', () => {
           warnings: [],
           scheduleGaps: [],
           evaluator: { jobsWithoutData: [] },
+          problems: [],
           gone: { alerts: [], groups: [], silences: [] },
         },
       ],

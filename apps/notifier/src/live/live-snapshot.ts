@@ -16,6 +16,7 @@ import { describeScheduleGap } from '../on-call/escalation-text';
 import { type GroupIndex, type GroupRef } from '../pipeline/groups';
 import type { StoredSilence } from '../silences/silence';
 import type { SilenceView } from '../silences/silence-store';
+import type { LiveChecks } from './live-checks.service';
 import type { LiveFailures } from './live-failures.service';
 import { LiveItems } from './live-items';
 
@@ -27,6 +28,7 @@ export interface LiveSource {
   readonly suppression: Suppression;
   readonly acknowledgements: Pick<CurrentAcknowledgements, 'isEmpty' | 'findForAlert'>;
   readonly failures: LiveFailures;
+  readonly checks: LiveChecks;
   /** When Redis became unavailable, epoch ms. Null if it is available or not used. */
   readonly redisUnavailableSinceMs: number | null;
   /** See `api.Changes`. */
@@ -52,6 +54,7 @@ export interface LiveAlert {
   readonly acknowledgements: ReadonlyMap<string, AcknowledgementSummary>;
 }
 
+/** A group with all optional fields. `nextPageAt` is 0 unless the group's escalation has run out. */
 export type LiveGroup = Required<Group>;
 
 /** Expired silences stay in the snapshot for this long. */
@@ -75,6 +78,7 @@ export class LiveSnapshot {
     warnings: [],
     scheduleGaps: [],
     evaluator: HEALTHY_EVALUATOR_STATUS,
+    problems: [],
   };
 
   constructor(
@@ -108,6 +112,7 @@ export class LiveSnapshot {
       warnings: scheduleGaps.map(describeScheduleGap),
       scheduleGaps,
       evaluator,
+      problems: source.checks.problems,
     };
     const hasOtherStatus = !isDeepStrictEqual(status, this.status);
     this.status = status;
@@ -119,11 +124,13 @@ export class LiveSnapshot {
   }
 }
 
-function* currentGroups({ groups, suppression, failures }: LiveSource): Generator<[string, LiveGroup]> {
+function* currentGroups({ groups, suppression, failures, checks }: LiveSource): Generator<[string, LiveGroup]> {
   for (const { id, route, labels } of groups.groups()) {
     const mutedBy = intervalTexts(suppression.timeMute(route));
     const { integrations: failed = NONE, retrying = NONE, unreached = '' } = failures.groups.get(id) ?? {};
-    yield [id, { id, route: route.id, receiver: route.receiver, labels, mutedBy, failed, retrying, unreached }];
+    const nextPageAt = checks.nextPageMsByGroup.get(id) ?? 0;
+    const { receiver } = route;
+    yield [id, { id, route: route.id, receiver, labels, mutedBy, failed, retrying, unreached, nextPageAt }];
   }
 }
 
@@ -187,6 +194,7 @@ function isSameGroup(a: LiveGroup, b: LiveGroup): boolean {
   return (
     a.receiver === b.receiver &&
     a.unreached === b.unreached &&
+    a.nextPageAt === b.nextPageAt &&
     areEqual(a.mutedBy, b.mutedBy) &&
     areEqual(a.failed, b.failed) &&
     areEqual(a.retrying, b.retrying)

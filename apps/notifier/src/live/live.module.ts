@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Injectable, Module } from '@nestjs/common';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
-import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { AcknowledgementsModule } from '../acknowledgements/acknowledgements.module';
@@ -9,8 +9,8 @@ import { CurrentAcknowledgementsService } from '../acknowledgements/current-ackn
 import { type AlertChange, AlertStore } from '../alerts/alert-store';
 import { StateConnection } from '../cluster/state-connection';
 import { unavailableSinceMs } from '../cluster/state-status';
-import { EvaluatorClient } from '../evaluator/evaluator.client';
-import { EvaluatorModule } from '../evaluator/evaluator.module';
+import { EvaluatorStatusService } from '../health/evaluator-status.service';
+import { HealthModule } from '../health/health.module';
 import { AcknowledgementStore } from '../on-call/acknowledgement';
 import { findScheduleGaps } from '../on-call/escalation-text';
 import { OnCallModule } from '../on-call/on-call.module';
@@ -20,8 +20,8 @@ import { CurrentSuppression } from '../pipeline/flush/current-suppression';
 import { SilenceStore } from '../silences/silence-store';
 import { SilencesModule } from '../silences/silences.module';
 import { StatePorts } from '../state/state-ports';
-import { EvaluatorStatusService } from './evaluator-status.service';
 import { EventsController } from './events.controller';
+import { LiveChecksService } from './live-checks.service';
 import { LiveFailuresService } from './live-failures.service';
 import { LiveFeedService } from './live-feed.service';
 import type { LiveSource } from './live-snapshot';
@@ -34,7 +34,6 @@ import type { LiveSource } from './live-snapshot';
 class LiveSourcesService {
   readonly feed: LiveFeedService;
   private readonly failures: LiveFailuresService;
-  private readonly evaluatorStatus: EvaluatorStatusService;
 
   constructor(
     private readonly active: ActiveConfig,
@@ -44,34 +43,27 @@ class LiveSourcesService {
     private readonly currentAcknowledgements: CurrentAcknowledgementsService,
     private readonly suppression: CurrentSuppression,
     private readonly connection: StateConnection,
+    private readonly evaluatorStatus: EvaluatorStatusService,
+    private readonly checks: LiveChecksService,
     { records, deliveryQueue }: StatePorts,
-    evaluator: EvaluatorClient,
     clock: Clock,
     log: Log,
   ) {
     const onChange = (): void => this.feed.changed();
-    const lastHeartbeatMs = () => connection.evaluatorHeartbeatMs();
     this.failures = new LiveFailuresService(records, { active, deliveryQueue }, clock, onChange);
-    this.evaluatorStatus = new EvaluatorStatusService({ evaluator, lastHeartbeatMs, clock, onChange });
     this.feed = new LiveFeedService(
       (nowMs) => this.read(nowMs),
       clock,
       log,
       randomUUID(),
       () => this.follow(onChange),
-      () => this.failures.refresh(),
+      async () => void (await Promise.all([this.failures.refresh(), checks.refresh()])),
     );
-  }
-
-  /** Runs in the first phase, because the web UI shows the evaluator's status even while Redis is unavailable. */
-  @OnStart('http')
-  start(): void {
-    this.evaluatorStatus.start();
   }
 
   @OnStop('intake', 'live feed')
   stop(): Promise<void> {
-    this.evaluatorStatus.stop();
+    this.checks.stop();
     return this.feed.stop();
   }
 
@@ -86,11 +78,14 @@ class LiveSourcesService {
       suppression: this.suppression.at(nowMs),
       acknowledgements: this.currentAcknowledgements.at(nowMs),
       failures: this.failures.current(),
+      checks: this.checks.current(),
     };
   }
 
   private follow(onChange: () => void): void {
     this.alertStore.onChange((changes) => changes.some(hasNewVersion) && onChange());
+    this.evaluatorStatus.follow(onChange);
+    this.checks.follow(onChange);
     this.silences.onChange(onChange);
     this.acknowledgements.onChange(onChange);
   }
@@ -98,9 +93,10 @@ class LiveSourcesService {
 
 /** Streams changes to the web UI as server-sent events. */
 @Module({
-  imports: [AcknowledgementsModule, DispatchModule, EvaluatorModule, OnCallModule, SilencesModule],
+  imports: [AcknowledgementsModule, DispatchModule, HealthModule, OnCallModule, SilencesModule],
   controllers: [EventsController],
   providers: [
+    LiveChecksService,
     LiveSourcesService,
     factory({ provide: LiveFeedService, inject: [LiveSourcesService], useFactory: ({ feed }) => feed }),
   ],

@@ -6,6 +6,7 @@ import type { Page, Escalation } from '../notifications/escalation';
 import { toLocalMs } from '../time-intervals/time-interval';
 import { type PageReason, findNextStep } from './advance-escalation';
 import type { EscalationPolicy, ResolvedStep } from './escalation-policy';
+import { findRepeatPageMs } from './exhausted-escalation';
 import { formatLocalTime, findPersonOnCall, type Schedule, findShift } from './schedule';
 
 /** A text made of strings, timestamps, and error messages, which stay separate so that each client can format them. */
@@ -17,15 +18,34 @@ export type TimedText = readonly (string | { readonly atMs: number } | { readonl
  */
 export function describeEscalation(escalation: Escalation | null, steps: readonly ResolvedStep[]): TimedText {
   if (escalation === null) return [];
-  const paged = sortPagesByTime(escalation).flatMap(([name, { atMs, outcome }], at) => {
-    const failed = outcome?.kind === 'failed' ? [' (failed', { error: outcome.error }, ')'] : [];
-    return [`${at === 0 ? '' : ', '}${name}${at === 0 ? ' was paged' : ''} at `, { atMs }, ...failed];
-  });
+  const paged = describePastPages(escalation);
   const coming = findNextStep(escalation, steps);
   if (coming === null) return [...paged, paged.length === 0 ? 'no one is on call' : '; no escalation steps are left'];
   const { next, dueMs } = coming;
   const start = paged.length === 0 ? '' : '; ';
   return [...paged, `${start}next: ${next.names.join(', ') || 'no one on call'} at `, { atMs: dueMs }];
+}
+
+/**
+ * Describes the escalation of alerts that no one has acknowledged. If it has run out of steps, the text says so first,
+ * and ends with the time of the next page. Otherwise, it is that of `describeEscalation`.
+ */
+export function describeOpenEscalation(
+  escalation: Escalation | null,
+  steps: readonly ResolvedStep[],
+  repeatIntervalMs: number,
+): TimedText {
+  const atMs = escalation && findRepeatPageMs(escalation, steps, repeatIntervalMs);
+  if (escalation === null || atMs === null) return describeEscalation(escalation, steps);
+  const start = 'Nobody acknowledged, and the escalation policy has no more steps: ';
+  return [start, ...describePastPages(escalation), '. The next page is due at ', { atMs }];
+}
+
+function describePastPages(escalation: Escalation): TimedText {
+  return sortPagesByTime(escalation).flatMap(([name, { atMs, outcome }], at) => {
+    const failed = outcome?.kind === 'failed' ? [' (failed', { error: outcome.error }, ')'] : [];
+    return [`${at === 0 ? '' : ', '}${name}${at === 0 ? ' was paged' : ''} at `, { atMs }, ...failed];
+  });
 }
 
 /** A past or upcoming page of an escalation. The values of `state` are part of the API. */

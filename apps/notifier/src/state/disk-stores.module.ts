@@ -8,12 +8,11 @@ import { Platform } from '@tocsin/state/instance/platform';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { StateConnection } from '../cluster/state-connection';
 import { DiskNotificationLog } from '../notifications/disk-notification-log.store';
-import { ActiveConfig } from '../pipeline/active-config';
 import { RetentionOptions } from '../shared-rows/retention-options';
 import { findSharedTables } from '../shared-rows/shared-table.provider';
 import { OpenPorts, WebModule } from '../web/web.module';
 import { openMovedToRedisMarker, openDiskPorts } from './disk-ports';
-import { getInstanceDetails } from './instance-details';
+import { InstanceDetailsService } from './instance-details.service';
 import { OutageMetrics } from './outage.metrics';
 import { portProviders } from './ports.provider';
 import { StatePorts } from './state-ports';
@@ -26,7 +25,7 @@ class DiskConnection implements StateConnection {
     private readonly backend: DiskBackend,
     private readonly platform: Platform,
     private readonly ports: StatePorts,
-    private readonly active: ActiveConfig,
+    private readonly details: InstanceDetailsService,
     metrics: OutageMetrics,
   ) {
     metrics.observeDisk(backend.store);
@@ -67,13 +66,17 @@ class DiskConnection implements StateConnection {
     return null;
   }
 
+  async listEvaluators(): Promise<[]> {
+    return [];
+  }
+
   async readQueueStatus(): Promise<null> {
     return null;
   }
 
   async join(address: string): Promise<void> {
     const self = { name: this.platform.instance, address };
-    this.registry = new SingleInstanceRegistry(self, () => getInstanceDetails(this.active));
+    this.registry = new SingleInstanceRegistry(self, () => this.details.read());
   }
 }
 
@@ -83,6 +86,7 @@ class DiskConnection implements StateConnection {
   imports: [DiscoveryModule, WebModule],
   providers: [
     ...portProviders,
+    InstanceDetailsService,
     OutageMetrics,
     factory({ provide: UnreadableRows, inject: [DiskBackend], useFactory: ({ store }) => store.unreadable }),
     { provide: StateConnection, useClass: DiskConnection },

@@ -1,9 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { resultWithin } from '@tocsin/common/time/clock';
 import { RedisBackend } from '@tocsin/state/instance/backend.client';
-import { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import { type Instance, InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { Platform } from '@tocsin/state/instance/platform';
-import { RedisInstanceRegistry } from '@tocsin/state/instance/redis-instance-registry';
+import { listLiveInstances, RedisInstanceRegistry } from '@tocsin/state/instance/redis-instance-registry';
 import { type QueueStatus, readAlertsQueueStatus } from '@tocsin/state/queue/queue-status.client';
 import { setLuaPrecondition } from '@tocsin/state/redis/lua-command.loader';
 import { StateConnection } from '../cluster/state-connection';
@@ -12,7 +13,7 @@ import { ActiveConfig } from '../pipeline/active-config';
 import { BLOCK_MS } from '../shared-rows/redis-stream';
 import { RetentionOptions } from '../shared-rows/retention-options';
 import { Timeline } from '../timeline/timeline-event';
-import { getInstanceDetails } from './instance-details';
+import { InstanceDetailsService } from './instance-details.service';
 import { OutageModeService } from './outage-mode.service';
 import { OutageMetrics } from './outage.metrics';
 import { RedisEpoch } from './redis-epoch.store';
@@ -29,6 +30,9 @@ export abstract class RedisStateOptions extends RetentionOptions {
   abstract readonly redisOutageGraceMs: number;
 }
 
+/** How long to wait for the list of evaluators if Redis hangs. */
+const LIST_TIMEOUT_MS = 2_000;
+
 /** Connects the notifier to Redis, and continues with a local state while Redis is unavailable. */
 @Injectable()
 export class RedisConnectionService implements StateConnection {
@@ -41,7 +45,8 @@ export class RedisConnectionService implements StateConnection {
     private readonly backend: RedisBackend,
     private readonly platform: Platform,
     private readonly state: RedisState,
-    private readonly active: ActiveConfig,
+    private readonly details: InstanceDetailsService,
+    active: ActiveConfig,
     timeline: Timeline,
     metrics: OutageMetrics,
   ) {
@@ -116,6 +121,12 @@ export class RedisConnectionService implements StateConnection {
     return Number(await redis.commands.get(keys.lastHeartbeat('evaluator')).catch(() => null)) || null;
   }
 
+  async listEvaluators(): Promise<readonly Instance[]> {
+    if (!this.status().isAvailable) return [];
+    const listing = listLiveInstances(this.backend, 'evaluator').catch(() => []);
+    return (await resultWithin(this.backend.clock, LIST_TIMEOUT_MS, listing)) ?? [];
+  }
+
   async readQueueStatus(): Promise<QueueStatus | null> {
     return this.status().isAvailable ? readAlertsQueueStatus(this.backend) : null;
   }
@@ -124,7 +135,7 @@ export class RedisConnectionService implements StateConnection {
     const { redis, keys, clock } = this.backend;
     const { instance, log } = this.platform;
     const self = { name: instance, address };
-    const details = () => getInstanceDetails(this.active);
+    const details = () => this.details.read();
     const registry = new RedisInstanceRegistry({ app: 'notifier', self, details, redis, keys, clock, log });
     await registry.start();
     this.registry = registry;

@@ -11,6 +11,7 @@ import { RetentionOptions } from '../shared-rows/retention-options';
 import { findSharedTables } from '../shared-rows/shared-table.provider';
 import { TimelineModule } from '../timeline/timeline.module';
 import { OpenPorts, WebModule } from '../web/web.module';
+import { InstanceDetailsService } from './instance-details.service';
 import { OutageMetrics } from './outage.metrics';
 import { portProviders } from './ports.provider';
 import { RedisConnectionService } from './redis-connection.service';
@@ -23,6 +24,7 @@ import { StatePorts } from './state-ports';
   imports: [DiscoveryModule, TimelineModule, WebModule],
   providers: [
     ...portProviders,
+    InstanceDetailsService,
     OutageMetrics,
     { provide: StateConnection, useClass: RedisConnectionService },
     // `OpenPorts` is injected so that connections are made only after the configuration and the ports have been

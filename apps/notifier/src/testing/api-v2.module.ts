@@ -21,6 +21,7 @@ import { getConfiguredRouteLabels, GroupIndex, type RouteLabelRenderer } from '.
 import { NotifierMetrics } from '../pipeline/notifier.metrics';
 import { RouteLabels } from '../pipeline/route-labels.service';
 import { MatcherParsing } from '../requests/query.schema';
+import { SendersService } from '../senders/senders.service';
 import { SilenceStore } from '../silences/silence-store';
 import { SilencesController } from '../silences/silences.controller';
 import { SilencesService } from '../silences/silences.service';
@@ -83,6 +84,7 @@ export class ApiV2Module {
         { provide: AlertStore, useValue: alertStore },
         { provide: HeapLimitService, useValue: heapLimit },
         { provide: SilencesService, useValue: aSilencesService(clock, { store: fakes.silenceStore }) },
+        { provide: SendersService, useValue: { recordArrival: ignore } },
         { provide: RejectedAlertsService, useValue: rejectedAlerts },
         { provide: CurrentSuppression, useValue: fakes.suppression ?? { at: () => NO_SUPPRESSION } },
         { provide: NotifierMetrics, useValue: fakes.metrics ?? { alertsReceived: ignore, alertsInvalid: ignore } },

@@ -10,17 +10,19 @@ import { MenuSheet } from './user-menu';
 
 /** Renders the main navigation. `current` is the path of the open screen, such as `alerts`. */
 export function Navigation({ current, onHelp }: { current: string; onHelp: () => void }) {
-  const { alerts, groups, failedNotifications, evaluator } = useLive();
+  const { alerts, groups, failedNotifications, evaluator, problems: failedChecks } = useLive();
   const active = listActiveAlerts({ alerts, groups });
   const critical = useMemo(() => active.filter(({ labels }) => getSeverity(labels) === 'critical').length, [active]);
   const failingRules = useMemo(() => countFailingRules(alerts), [alerts]);
   const { targetsDown = 0 } = evaluator;
-  const problems = failedNotifications + failingRules + targetsDown;
+  const statusProblems = failedChecks.filter(({ check }) => check === 'configuration' || check === 'senders').length;
+  const problems = failedNotifications + failingRules + targetsDown + statusProblems;
   const countsByPath: Record<string, ReactNode> = {
     alerts: <Count count={critical} word="critical" isRed />,
     rules: <Count count={failingRules} word="failing" isRed />,
-    targets: <Count count={targetsDown} word="down" />,
+    targets: <Count count={targetsDown} word="down" isRed />,
     receivers: <Count count={failedNotifications} word="failed" isRed />,
+    status: <Count count={statusProblems} word={plural(statusProblems, 'problem')} />,
   };
   // The Explain screen has no menu entry. Users reach it from the History screen, so highlight History instead.
   const highlighted = current === 'explain' ? 'history' : current;

@@ -46,6 +46,25 @@ export function getInactiveReason(
   return getAcknowledgement(alert, groups, within) ?? getSuppression(alert, groups);
 }
 
+/**
+ * Returns when the next page is due, in epoch ms, if an escalation of the alert has run out without an acknowledgement.
+ * Returns null otherwise, and for a suppressed alert. For `within`, see `getAcknowledgement`.
+ */
+export function getNextPageMs(
+  alert: Alert,
+  groups: ReadonlyMap<string, Group>,
+  within: readonly string[] = alert.groups,
+): number | null {
+  let earliestMs = Infinity;
+  for (const id of alert.groups) {
+    const { nextPageAt, mutedBy } = groups.get(id) ?? {};
+    if (nextPageAt === undefined || mutedBy !== undefined) continue;
+    if (within.includes(id) && alert.acknowledgements?.[id] === undefined)
+      earliestMs = Math.min(earliestMs, nextPageAt);
+  }
+  return earliestMs === Infinity || getSuppression(alert, groups) !== null ? null : earliestMs;
+}
+
 /** Returns whether an alert is neither acknowledged nor suppressed. */
 export function isActive(alert: Alert, groups: ReadonlyMap<string, Group>): boolean {
   return getInactiveReason(alert, groups) === null;

@@ -19,6 +19,8 @@ export interface Snapshot {
   readonly redisUnavailableSince: number | null;
   readonly scheduleGaps: NonNullable<Changes['scheduleGaps']>;
   readonly evaluator: EvaluatorStatus;
+  /** Why health checks fail. */
+  readonly problems: NonNullable<Changes['problems']>;
 }
 
 export const EMPTY_SNAPSHOT: Snapshot = {
@@ -30,6 +32,7 @@ export const EMPTY_SNAPSHOT: Snapshot = {
   redisUnavailableSince: null,
   scheduleGaps: [],
   evaluator: HEALTHY_EVALUATOR_STATUS,
+  problems: [],
 };
 
 /** Accumulates `changes` events from the stream and produces immutable snapshots. */

@@ -123,6 +123,19 @@ export async function isInstanceLive(
   return members.some((member) => readInstance(member).name === name);
 }
 
+/** Returns the instances of an application that have a recent heartbeat, sorted by name. Rejects if Redis fails. */
+export async function listLiveInstances(
+  { redis, keys, clock }: Pick<RedisInstanceRegistryOptions, 'redis' | 'keys' | 'clock'>,
+  app: string,
+): Promise<Instance[]> {
+  const [members, details] = await Promise.all([
+    redis.commands.zrangebyscore(keys.instances(app), clock.nowMs() - INSTANCE_TTL_MS, '+inf'),
+    redis.commands.hgetall(keys.instanceDetails(app)),
+  ]);
+  const instances = members.toSorted().map(readInstance);
+  return instances.map((instance) => withDetails(instance, details[instance.name]));
+}
+
 function readInstance(member: string): Instance {
   const at = member.indexOf(' ');
   return { name: member.slice(0, at), address: member.slice(at + 1) };

@@ -46,11 +46,13 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
   const place = text.places.join(' · ');
   const [name, restOfName] = breakName(text.name, (part) => measureTextWidth(part, 600) <= room);
   const isPlaceBelow = restOfName !== '' || measureTextWidth(name, 600) + measureTextWidth(` · ${place}`, 400) > room;
-  const states = <States section={section} alerts={target.alerts} inactivity={inactivity} />;
+  const nextPageMs = findNextPageMs(row);
+  const states = <States section={section} alerts={target.alerts} inactivity={inactivity} nextPageMs={nextPageMs} />;
   return (
     <div
       className={classes.row}
       data-inside={isInside || undefined}
+      data-unanswered={nextPageMs !== null || undefined}
       data-open={isOpen || undefined}
       data-swiped={offset === 0 ? undefined : offset > 0 ? 'right' : 'left'}
     >
@@ -113,6 +115,12 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
   );
 });
 
+/** Returns when the next page is due for a row whose escalation has run out, in epoch ms. Null for any other row. */
+function findNextPageMs({ section: { unanswered }, alert }: Row): number | null {
+  if (alert !== null) return unanswered.get(alert.fingerprint) ?? null;
+  return unanswered.size === 0 ? null : [...unanswered.values()].reduce((a, b) => Math.min(a, b));
+}
+
 /** Returns the row's text, and a `label` that lets screen readers tell the buttons of different rows apart. */
 function describeRow({ section, alert, isInside }: Row, texts: RowTexts): { text: RowText; label: string } {
   const isUrgent = (one: Alert) => classifyAlert(one, section.inactive.get(one.fingerprint) ?? null) === section.class;
@@ -142,10 +150,12 @@ function measureTextWidth(text: string, weight: number): number {
 
 interface StatesProps extends Pick<Section, 'alerts' | 'inactivity'> {
   readonly section: Section;
+  /** Null unless the escalation has run out. */
+  readonly nextPageMs: number | null;
 }
 
 /** Renders badges for unusual states: a failed notification, no data, an acknowledgement, or a suppression. */
-function States({ section, alerts, inactivity }: StatesProps) {
+function States({ section, alerts, inactivity, nextPageMs }: StatesProps) {
   const [first] = alerts as [Alert];
   const { groups: all } = useShownState();
   const ids = section.groups.length > 0 ? section.groups : [...new Set(alerts.flatMap((alert) => alert.groups))];
@@ -165,6 +175,7 @@ function States({ section, alerts, inactivity }: StatesProps) {
           {isInGap ? 'no one is on call' : alerts.every(({ undelivered }) => undelivered) ? 'no one notified' : failure}
         </State>
       )}
+      {nextPageMs !== null && <State kind="failed">Nobody acknowledged</State>}
       {noDataReasons.length > 0 && (
         <State kind="noData" title={`No data: ${noDataReasons[0]}`}>
           {noDataReasons.length < alerts.length ? `no data for ${noDataReasons.length}` : 'no data'}
@@ -172,6 +183,11 @@ function States({ section, alerts, inactivity }: StatesProps) {
       )}
       {noDataReasons.length === 0 && alerts.length === 1 && lastPushed !== null && (
         <State kind="noData">{lastPushed}</State>
+      )}
+      {nextPageMs !== null && (
+        <span className={classes.nextPage}>
+          next page at <ClockTime ms={nextPageMs} />
+        </span>
       )}
       {inactivity === null && inactiveCount > 0 && (
         <span className="dimmed">{alerts.length - inactiveCount} active</span>

@@ -1,7 +1,8 @@
 import { Button, Modal } from '@mantine/core';
 import { useCallbackRef, useMediaQuery } from '@mantine/hooks';
+import { isHeartbeatName } from '@tocsin/api/health';
 import type { Alert } from '@tocsin/api/live-events';
-import { useMemo, useRef, useState } from 'react';
+import { lazy, useMemo, useRef, useState } from 'react';
 import { openAcknowledgeDialog } from '../../acknowledging/acknowledging';
 import { param, type Params, withParams } from '../../browser/address';
 import { closeOverlay, navigate, openOverlay, useAddress } from '../../browser/use-address';
@@ -13,7 +14,7 @@ import { FilterBar } from '../../filter/filter-bar';
 import { withFilterParams } from '../../filter/filter-params';
 import { createEqualityTerm, isOnLabel, isOnReceiver, type FilterTerm, formatTerm } from '../../filter/term';
 import { HistoryList } from '../../history/history-list';
-import { commonLabels } from '../../live/alert-properties';
+import { commonLabels, getLabel } from '../../live/alert-properties';
 import { live, setPaused, useIsPaused, useLive, useShownState } from '../../live/use-live';
 import { SilenceDialog } from '../../silencing/silence-dialog';
 import {
@@ -29,6 +30,8 @@ import { type AlertsView, parseView } from './alerts-view';
 import { type Expansion, listRows, type Section, sortAlerts, withNewSections, withToggled } from './sections';
 import { Arrangement, Counts, CriticalCount, Facets, SavedViews } from './toolbar';
 import { useFilteredAlerts } from './use-filtered-alerts';
+
+const QuietScreen = lazy(() => import('./quiet-screen'));
 
 /** Renders `#/alerts`: all firing alerts, and a panel with the details of one. */
 export default function AlertsPage() {
@@ -49,7 +52,7 @@ export default function AlertsPage() {
 }
 
 function Alerts({ params, view }: { params: Params; view: AlertsView }) {
-  const { alertById } = useShownState();
+  const { alerts: all, alertById } = useShownState();
   const isPaused = useIsPaused();
   const input = useRef<HTMLInputElement>(null);
   const isSmall = useMediaQuery('(max-width: 55em)', false, { getInitialValueInEffect: false });
@@ -121,6 +124,9 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
       else setOpenAlert(alert.fingerprint);
     }),
   };
+  const isBrowsing = terms.length > 0 || view.errors.length > 0 || openAlert !== '' || silencing !== null;
+  if (!isBrowsing && all.every(isHeartbeat)) return <QuietScreen heartbeats={all} />;
+
   const filtered = proposeSilenceForFilter(terms);
   const acknowledgeAll = (): void => {
     setFiltersOpen(false);
@@ -225,19 +231,17 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   );
 }
 
+function isHeartbeat({ labels }: Alert): boolean {
+  return isHeartbeatName(getLabel(labels, 'alertname'));
+}
+
 /**
  * Renders the empty state of the alert list. It also lists past alerts that match the filter, because users often open
  * a notification's link after its alerts have resolved.
  */
 function NoAlerts({ terms, onClearFilter }: { terms: readonly FilterTerm[]; onClearFilter: () => void }) {
-  const isEvaluated = useLive().evaluator.unavailableSince === undefined;
-  if (terms.length === 0) {
-    return isEvaluated ? (
-      <EmptyState title="No alerts firing">New alerts appear automatically.</EmptyState>
-    ) : (
-      <EmptyState title="Alert status unknown">Rules are not evaluated while the evaluator is unavailable.</EmptyState>
-    );
-  }
+  // Without a filter, the list is empty only beside an open panel or dialog. `QuietScreen` follows when that closes.
+  if (terms.length === 0) return <EmptyState title="No alerts to show" />;
   return (
     <div className={classes.noAlerts}>
       <EmptyState title="No alerts match the filter">

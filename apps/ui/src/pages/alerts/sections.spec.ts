@@ -47,6 +47,16 @@ describe('groupIntoSections', () => {
     expect(summary('newest').map(([name]) => name)).toEqual(['a', 'b']);
   });
 
+  it.each<[string, Partial<Alert>, string]>([
+    ['puts an alert first whose escalation has run out', {}, 'a'],
+    ['does not if it is silenced', { silencedBy: ['s'] }, 'b'],
+    ['does not if it is acknowledged', { acknowledgements: { 1: { by: 'bob', at: 1, note: '' } } }, 'b'],
+  ])('%s', (_, changes, first) => {
+    const exhausted = new Map(groups).set('1', { ...groups.get('1')!, nextPageAt: 9 });
+    const list = [alert('a', 'info', 1, ['1'], changes), alert('b', 'critical', 2, ['3'])];
+    expect(groupIntoSections(list, exhausted, byNotification, 'urgent')[0]?.labels['alertname']).toBe(first);
+  });
+
   it('has the newest problem first within a severity, whatever joins it later, and the Watchdog last', () => {
     const list = [
       alert('Watchdog', 'none', 9, []),

@@ -8,6 +8,7 @@ import {
   classifyAlert,
   getInactiveReason,
   getLabel,
+  getNextPageMs,
   findLatest,
   getSeverity,
   type SuppressedBy,
@@ -32,6 +33,8 @@ export interface Section {
    * Null if any of its alerts is active.
    */
   readonly inactivity: Acknowledgement | SuppressedBy | null;
+  /** When the next page is due, in epoch ms, by the fingerprint of each alert whose escalation has run out. */
+  readonly unanswered: ReadonlyMap<string, number>;
   /** The start times of the section's newest and oldest alerts. */
   readonly newestMs: number;
   readonly oldestMs: number;
@@ -128,10 +131,14 @@ function groupByLabels(alerts: readonly Alert[], names: readonly string[]): Sect
 function completeSection(draft: SectionDraft, groups: ReadonlyMap<string, Group>): Section {
   const classes = new Set<AlertClass>();
   const inactive = new Map<string, Acknowledgement | SuppressedBy>();
+  const unanswered = new Map<string, number>();
   let newestMs = 0;
   let oldestMs = Infinity;
   for (const alert of draft.alerts) {
-    const inactivity = getInactiveReason(alert, groups, draft.groups.length > 0 ? draft.groups : alert.groups);
+    const within = draft.groups.length > 0 ? draft.groups : alert.groups;
+    const inactivity = getInactiveReason(alert, groups, within);
+    const nextPageMs = getNextPageMs(alert, groups, within);
+    if (nextPageMs !== null) unanswered.set(alert.fingerprint, nextPageMs);
     classes.add(classifyAlert(alert, inactivity));
     if (inactivity !== null) inactive.set(alert.fingerprint, inactivity);
     newestMs = Math.max(newestMs, alert.startsAt);
@@ -143,6 +150,7 @@ function completeSection(draft: SectionDraft, groups: ReadonlyMap<string, Group>
     ...draft,
     class: byUrgency.find((name) => classes.has(name)) ?? 'suppressed',
     inactive,
+    unanswered,
     inactivity: isActive ? null : (findLatest(acknowledgements) ?? [...inactive.values()][0] ?? null),
     newestMs,
     oldestMs,
@@ -150,11 +158,11 @@ function completeSection(draft: SectionDraft, groups: ReadonlyMap<string, Group>
 }
 
 /** Returns a sorted copy of a section's alerts. */
-export function sortAlerts({ alerts, inactive }: Section, sorting: Sorting): Alert[] {
-  return [...alerts].sort(alertOrder(sorting, inactive));
+export function sortAlerts(section: Section, sorting: Sorting): Alert[] {
+  return [...section.alerts].sort(alertOrder(sorting, section));
 }
 
-function alertOrder(sorting: Sorting, inactive: Section['inactive']): (a: Alert, b: Alert) => number {
+function alertOrder(sorting: Sorting, { inactive, unanswered }: Section): (a: Alert, b: Alert) => number {
   const byLabels = (a: Alert, b: Alert): number =>
     compareLabels(a.labels, b.labels) || (a.fingerprint < b.fingerprint ? -1 : 1);
   const byTime = (a: Alert, b: Alert): number => b.startsAt - a.startsAt || byLabels(a, b);
@@ -164,7 +172,9 @@ function alertOrder(sorting: Sorting, inactive: Section['inactive']): (a: Alert,
   const classRank = (alert: Alert): number =>
     byUrgency.indexOf(classifyAlert(alert, inactive.get(alert.fingerprint) ?? null));
   const severityRank = ({ labels }: Alert): number => byUrgency.indexOf(getSeverity(labels));
-  return (a, b) => classRank(a) - classRank(b) || severityRank(a) - severityRank(b) || byTime(a, b);
+  const answerRank = ({ fingerprint }: Alert): number => Number(!unanswered.has(fingerprint));
+  return (a, b) =>
+    answerRank(a) - answerRank(b) || classRank(a) - classRank(b) || severityRank(a) - severityRank(b) || byTime(a, b);
 }
 
 /** Compares two label sets by the first label whose values differ. */
@@ -180,6 +190,7 @@ function sectionOrder(sorting: Sorting): (a: Section, b: Section) => number {
   const byName = (a: Section, b: Section): number => (a.key < b.key ? -1 : 1);
   const rank = (section: Section): number =>
     isWatchdog(section) ? byUrgency.length : byUrgency.indexOf(section.class);
+  const answerRank = ({ unanswered }: Section): number => Number(unanswered.size === 0);
   switch (sorting) {
     case 'newest':
       return (a, b) => b.newestMs - a.newestMs || byName(a, b);
@@ -191,7 +202,7 @@ function sectionOrder(sorting: Sorting): (a: Section, b: Section) => number {
       return byName;
     case 'urgent':
       // Break ties by the oldest alert, so that a section doesn't move when new alerts join it.
-      return (a, b) => rank(a) - rank(b) || b.oldestMs - a.oldestMs || byName(a, b);
+      return (a, b) => answerRank(a) - answerRank(b) || rank(a) - rank(b) || b.oldestMs - a.oldestMs || byName(a, b);
   }
 }
 

@@ -1,155 +1,145 @@
-import { Code } from '@mantine/core';
-import { useQuery } from '@tanstack/react-query';
-import type { AlertsQueue, Cluster, ConfigLint, LintFinding, RunningConfig, Status } from '@tocsin/api/status';
-import { request, useApi } from '../../api/request.client';
-import { CopyTextButton } from '../../components/copy-text-button';
-import { DocumentPage, Fact, PageSection } from '../../components/page-layout';
+import { Button } from '@mantine/core';
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import type { Health } from '@tocsin/api/health';
+import type { AlertsQueue, Cluster, LintFinding } from '@tocsin/api/status';
+import { useAccess } from '../../access/use-access';
+import { requestChange, useApi } from '../../api/request.client';
+import { Card, LimitedRows, ProblemRow, Rows } from '../../components/card';
+import { RepeatIcon } from '../../components/icons';
+import { Fact } from '../../components/page-layout';
+import { Facts, Screen } from '../../components/screen';
 import { Loading, NotLoaded, StaleDataWarning } from '../../components/states';
+import { showFailure } from '../../components/toast';
+import { CheckChain } from '../../health/check-chain';
+import { getFileName } from '../../health/health-view';
+import { ProblemRows } from '../../health/problem-rows';
+import { SendersCard } from '../../health/senders-card';
+import { HEALTH_PATH, useHealth } from '../../health/use-health';
 import { formatShortDuration } from '../../time/format-time';
-import { ClockTime, TimeFromNow } from '../../time/times';
-import classes from './status.module.css';
+import { ClockTime } from '../../time/times';
+import { FailedReloads } from './failed-reloads';
+import { InstallationPanel } from './installation-panel';
+import { MembersCard } from './members-card';
+import { useRunningConfig } from './running-config.client';
 
 const REFRESH_MS = 5_000;
 /** The alerts queue is shown as stuck if its oldest job is older than this. Jobs normally wait only milliseconds. */
 const STUCK_AFTER_SECONDS = 60;
 
-/** Renders `#/status`: the version, storage, alerts queue, cluster members, and configuration. */
+/** Renders `#/status`: failed reloads, the health checks, the cluster, and the running configuration. */
 export default function StatusPage() {
+  const healthQuery = useHealth();
   const clusterQuery = useApi<Cluster>('tocsin/v1/cluster', { refetchInterval: REFRESH_MS });
-  const cluster = clusterQuery.data;
-  const self = cluster?.instances.find(({ name }) => name === cluster.self);
-  // The configuration can be long, so it is only loaded again when its hash changes.
-  const statusQuery = useQuery({
-    queryKey: ['status', self?.name, self?.config],
-    queryFn: async ({ signal }) => {
-      const [status, { config }, lint] = await Promise.all([
-        request<Status>('v2/status', { signal }),
-        request<RunningConfig>('tocsin/v1/config', { signal }),
-        request<ConfigLint>('tocsin/v1/config/lint', { signal }),
-      ]);
-      return { status, config, warnings: lint.findings };
-    },
-    enabled: cluster !== undefined,
-    staleTime: Infinity,
-    placeholderData: (previous) => previous,
-  });
-  const failed = [clusterQuery, statusQuery].find(({ data, error }) => data === undefined && error !== null);
+  const configQuery = useRunningConfig(healthQuery.data);
+  const queries = [healthQuery, clusterQuery, configQuery];
+  const failed = queries.find(({ data, error }) => data === undefined && error !== null);
   if (failed !== undefined) return <NotLoaded query={failed} />;
-  if (cluster === undefined || statusQuery.data === undefined) return <Loading />;
-  const { status, config, warnings } = statusQuery.data;
-  const { version, revision, goVersion: runtime } = status.versionInfo;
-  const [api, own] = version.split('+tocsin.');
-  const startMs = Date.parse(status.uptime);
+  const { data: health } = healthQuery;
+  const { data: cluster } = clusterQuery;
+  const { data: running } = configQuery;
+  if (health === undefined || cluster === undefined || running === undefined) return <Loading />;
+  const problems = health.problems.filter(({ check }) => check !== 'configuration');
+  const panel = <InstallationPanel health={health} cluster={cluster} running={running} />;
   return (
-    <DocumentPage title="Status">
-      <StaleDataWarning query={clusterQuery} />
-      <dl className={classes.facts}>
-        <Fact name="Version">
-          {own}{' '}
-          <span className="small-print">
-            {revision.slice(0, 12)}, API of Alertmanager {api}
-          </span>
-        </Fact>
-        <Fact name="Runtime">{runtime.replace(/^node/, 'Node.js ')}</Fact>
-        <Fact name="Uptime">
-          <TimeFromNow ms={startMs} /> (since <ClockTime ms={startMs} />)
-        </Fact>
-        <Fact name="Storage">
-          <StorageState cluster={cluster} />
-        </Fact>
-      </dl>
-      {cluster.mode !== 'standalone' && (
-        <PageSection
-          title="Alerts queue"
-          note={cluster.queue ? 'From the evaluators to the notifiers' : "Can't be read while Redis is unavailable"}
-        >
-          {cluster.queue && <QueueFacts queue={cluster.queue} />}
-        </PageSection>
-      )}
-      {cluster.mode !== 'standalone' && (
-        <PageSection title="Cluster members">
-          <ClusterMembers cluster={cluster} />
-        </PageSection>
-      )}
-      <PageSection title="Warnings" note={warnings.length === 0 && 'None'}>
-        {warnings.length > 0 && <Warnings warnings={warnings} />}
-      </PageSection>
-      <PageSection
-        title="Running configuration"
-        note="Defaults are filled in and secrets are hidden, so line numbers differ from your file"
-      >
-        <div className={classes.config}>
-          <CopyTextButton text={config}>Copy</CopyTextButton>
-          <Code block tabIndex={0}>
-            {config}
-          </Code>
-        </div>
-      </PageSection>
-    </DocumentPage>
+    <Screen title="Status" state={<LoadedTime health={health} />} actions={<ReloadButton />} panel={panel}>
+      <StaleDataWarning query={healthQuery} />
+      <FailedReloads members={health.members} />
+      <Card>
+        {problems.length > 0 && (
+          <div role="alert">
+            <ProblemRows problems={problems} />
+          </div>
+        )}
+        <CheckChain checks={health.checks} />
+      </Card>
+      {running.warnings.length > 0 && <Warnings warnings={running.warnings} mainFile={health.files[0]?.path ?? ''} />}
+      <MembersCard members={health.members} cluster={cluster} />
+      {cluster.mode !== 'standalone' && <QueueCard queue={cluster.queue} />}
+      <SendersCard senders={health.senders} />
+    </Screen>
   );
 }
 
-function StorageState({ cluster }: { cluster: Cluster }) {
-  if (cluster.mode === 'standalone') return 'local';
-  const { mode, stateAvailable, stateReachedAt, replicaLag } = cluster;
-  if (!stateAvailable) {
-    return (
-      <strong className="error">
-        Redis unavailable
-        {stateReachedAt && (
-          <>
-            {' '}
-            since <ClockTime ms={Date.parse(stateReachedAt)} seconds />
-          </>
-        )}
-      </strong>
-    );
-  }
-  return `Redis${replicaLag > 0 ? `, ${replicaLag} changes behind` : ''}${mode === 'shared' ? '' : ` (${mode === 'alone' ? 'outage mode' : mode})`}`;
+function LoadedTime({ health }: { health: Health }) {
+  const loadedAt = health.members.find(({ isSelf }) => isSelf)?.report?.reload.loadedAt;
+  if (loadedAt === undefined) return null;
+  return (
+    <>
+      Running with the configuration from <ClockTime ms={Date.parse(loadedAt)} />.
+    </>
+  );
+}
+
+/** Reloads the files of the notifier that receives the request. Only admins see the button. */
+function ReloadButton() {
+  const { isAdmin } = useAccess();
+  const queries = useQueryClient();
+  const reload = useMutation({
+    mutationFn: () => requestChange('../-/reload', 'POST'),
+    onError: ({ message }) => {
+      // The screen itself shows an error in a file, with its line.
+      if (!message.startsWith('failed to reload config')) showFailure('reload', `Could not reload: ${message}`);
+    },
+    onSettled: () => queries.invalidateQueries({ queryKey: [HEALTH_PATH] }),
+  });
+  if (!isAdmin) return null;
+  return (
+    <Button
+      variant="default"
+      title="Reload the files of this notifier. To include the evaluator, run tocsin reload."
+      leftSection={<RepeatIcon />}
+      loading={reload.isPending}
+      onClick={() => reload.mutate()}
+    >
+      Reload
+    </Button>
+  );
+}
+
+function Warnings({ warnings, mainFile }: { warnings: readonly LintFinding[]; mainFile: string }) {
+  return (
+    <Card title="Warnings" note="Settings that are valid, but probably a mistake">
+      <Rows>
+        <LimitedRows entries={warnings} limit={5}>
+          {({ file = mainFile, line, path, message }) => (
+            <ProblemRow
+              key={`${path} ${message}`}
+              tone="warning"
+              title={message}
+              detail={
+                <>
+                  {getFileName(file)}, line {line}: <code>{path}</code>
+                </>
+              }
+            />
+          )}
+        </LimitedRows>
+      </Rows>
+    </Card>
+  );
+}
+
+/** `queue` is null while Redis is unavailable. */
+function QueueCard({ queue }: { queue: AlertsQueue | null }) {
+  return (
+    <Card title="Alerts queue" note="From the evaluators to the notifiers" isPadded>
+      {queue === null ? "The queue can't be read while Redis is unavailable." : <QueueFacts queue={queue} />}
+    </Card>
+  );
 }
 
 function QueueFacts({ queue: { depth, oldestJobAgeSeconds, failedJobs } }: { queue: AlertsQueue }) {
   const age = depth === 0 ? 'None' : formatShortDuration(oldestJobAgeSeconds * 1_000);
   const isStuck = oldestJobAgeSeconds > STUCK_AFTER_SECONDS;
   return (
-    <dl className={classes.facts}>
+    <Facts>
       <Fact name="Waiting jobs">{depth}</Fact>
       <Fact name="Oldest job">
         {isStuck ? <strong className="error">{age}. Alerts are delayed; check the notifiers' logs.</strong> : age}
       </Fact>
-      <Fact name="Failed jobs in the past hour">
+      <Fact name="Failed in the past hour">
         {failedJobs > 0 ? <strong className="error">{failedJobs}. The notifiers' logs say why.</strong> : 0}
       </Fact>
-    </dl>
-  );
-}
-
-function ClusterMembers({ cluster: { self, instances } }: { cluster: Cluster }) {
-  const ownConfig = instances.find(({ name }) => name === self)?.config;
-  return (
-    <ul className="card entries">
-      {instances.map(({ name, address, config }) => (
-        <li key={name}>
-          <strong>{address}</strong> <span className="small-print">{name}</span>
-          {name === self && ' this instance'}
-          {config !== ownConfig && <span className="error"> different configuration</span>}
-        </li>
-      ))}
-    </ul>
-  );
-}
-
-function Warnings({ warnings }: { warnings: readonly LintFinding[] }) {
-  return (
-    <ul className="card entries warning">
-      {warnings.map(({ file = 'your own file', line, path, message }, at) => (
-        <li key={at}>
-          {message}
-          <div className="small-print">
-            <code>{path}</code> (in {file}: line {line})
-          </div>
-        </li>
-      ))}
-    </ul>
+    </Facts>
   );
 }

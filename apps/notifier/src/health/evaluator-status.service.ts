@@ -12,8 +12,6 @@ export interface EvaluatorStatusParts {
   /** Returns the time of the last heartbeat of any evaluator in Redis, epoch ms. Null if there is none, or no Redis. */
   readonly lastHeartbeatMs: () => Promise<number | null>;
   readonly clock: Clock;
-  /** Called when the result of `current` changes. */
-  readonly onChange: () => void;
 }
 
 /**
@@ -37,6 +35,7 @@ export class EvaluatorStatusService {
   private missingSinceMs: number | null = null;
   private checkedAtMs = -Infinity;
   private refreshedAtMs = -Infinity;
+  private onChange = (): void => {};
   private readonly checks: PeriodicTask;
 
   constructor(private readonly parts: EvaluatorStatusParts) {
@@ -53,6 +52,16 @@ export class EvaluatorStatusService {
   /** Stops checking. It doesn't wait for a running check, because the evaluator may hang. */
   stop(): void {
     void this.checks.stop();
+  }
+
+  /** Sets the listener that is called when the result of `current` changes. */
+  follow(onChange: () => void): void {
+    this.onChange = onChange;
+  }
+
+  /** Since when no evaluator has been running, as of the last check, in RFC 3339. Undefined if one runs. */
+  get unavailableSince(): string | undefined {
+    return this.status.unavailableSince;
   }
 
   /** Returns the last known status, which is the same object until it changes, and refreshes it if it is stale. */
@@ -76,7 +85,7 @@ export class EvaluatorStatusService {
           : HEALTHY_EVALUATOR_STATUS;
     if (JSON.stringify(status) === JSON.stringify(this.status)) return;
     this.status = status;
-    this.parts.onChange();
+    this.onChange();
   }
 
   /**

@@ -23,7 +23,6 @@ beforeEach(() => {
     evaluator: { get: async (path) => (paths.add(path), response) },
     lastHeartbeatMs: async () => heartbeatMs(),
     clock,
-    onChange: () => undefined,
   });
   service.start();
 });

@@ -1,0 +1,66 @@
+import { type CheckStatus, type Health, type HealthText, isFailing, type Sender } from '@tocsin/api/health';
+import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { callNotifier } from '../client/call-api';
+import type { RunCommand } from '../command-line/command';
+import { formatLocalTime } from '../command-line/local-time';
+import { formatOutput, formatTable } from '../command-line/text-output';
+
+const VERDICTS: Readonly<Record<CheckStatus, string>> = {
+  ok: 'Monitoring is working.',
+  pending: 'No check has failed, but some have no result yet.',
+  warning: 'Monitoring needs attention.',
+  critical: 'Alerts may be missing.',
+};
+
+const RESULTS: Readonly<Record<CheckStatus, string>> = {
+  ok: 'ok',
+  pending: 'pending',
+  warning: 'FAILED',
+  critical: 'FAILED',
+};
+
+/** Runs `tocsin status`, which prints the notifier's health checks. Returns 1 if one of them fails. */
+export const status: RunCommand = async (flags, _args, console) => {
+  const health = await callNotifier<Health>(flags, { method: 'GET', path: '/api/tocsin/v1/health' });
+  console.out(formatOutput(flags, health, (printable) => formatHealth(printable, Date.now())));
+  return isFailing(health.status) ? 1 : 0;
+};
+
+/** Formats the verdict, the problems, a table of the checks, and a table of the senders. */
+export function formatHealth(health: Health, nowMs: number): string {
+  const problems = health.problems.map(({ title, detail }) => `- ${title}. ${formatText(detail, nowMs)}\n`);
+  const checks = health.checks.map(({ name, status: result, summary, detail }) => {
+    return [name, RESULTS[result], summary, formatText(detail, nowMs)];
+  });
+  const senders = health.senders.map((sender) => {
+    return [sender.name, sender.state, formatAge(sender.lastAlertAt, nowMs), describeHeartbeat(sender)];
+  });
+  const errors = new Set(health.members.flatMap(({ report }) => report?.reload.failure?.error ?? []));
+  const sections = [
+    `${VERDICTS[health.status]}\n${problems.join('')}`,
+    formatTable([['CHECK', 'STATUS', 'RESULT', 'DETAIL'], ...checks]),
+  ];
+  if (senders.length > 0) sections.push(formatTable([['SENDER', 'STATE', 'LAST ALERT', 'SENDS'], ...senders]));
+  for (const error of errors) sections.push(`Error of the last reload: ${error}\n`);
+  return sections.join('\n');
+}
+
+function describeHeartbeat({ heartbeat }: Sender): string {
+  if (heartbeat === undefined) return '';
+  return `${heartbeat.alertname} every ${formatPrometheusDuration(heartbeat.intervalMs)}`;
+}
+
+function formatText(text: HealthText, nowMs: number): string {
+  const parts = text.map((part) => {
+    if (typeof part === 'string') return part;
+    return 'time' in part ? formatLocalTime(Date.parse(part.time), nowMs) : formatAge(part.ago, nowMs);
+  });
+  return parts.join('');
+}
+
+/** Returns the time since `time` in its largest unit, such as `4s ago` or `12h ago`. */
+function formatAge(time: string, nowMs: number): string {
+  const ageMs = Math.max(0, nowMs - Date.parse(time));
+  const unitMs = [86_400_000, 3_600_000, 60_000].find((ms) => ageMs >= ms) ?? 1_000;
+  return `${formatPrometheusDuration(Math.floor(ageMs / unitMs) * unitMs)} ago`;
+}

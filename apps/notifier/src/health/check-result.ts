@@ -1,0 +1,43 @@
+import type { CheckName, CheckStatus, HealthCheck, HealthProblem, HealthText } from '@tocsin/api/health';
+
+/** The outcome of one check, with the reasons why it fails. */
+export interface CheckResult extends Omit<HealthCheck, 'history'> {
+  readonly problems: readonly HealthProblem[];
+}
+
+/** A problem that doesn't name its check yet. */
+export type Finding = Omit<HealthProblem, 'check'>;
+
+/** The statuses, worst first. */
+const BY_SEVERITY = ['critical', 'warning', 'pending', 'ok'] as const;
+
+/** Returns the worst of the statuses, or `ok` if there are none. */
+export function findWorstStatus(statuses: readonly CheckStatus[]): CheckStatus {
+  return BY_SEVERITY.find((status) => statuses.includes(status)) ?? 'ok';
+}
+
+/** Returns the result of a check, which passes if there are no findings. */
+export function toResult(
+  name: CheckName,
+  summary: string,
+  detail: HealthText,
+  findings: readonly Finding[] = [],
+): CheckResult {
+  const status = findWorstStatus(findings.map((finding) => finding.status));
+  return { name, status, summary, detail, problems: findings.map((finding) => ({ check: name, ...finding })) };
+}
+
+export function toPendingResult(name: CheckName, summary: string, detail: HealthText): CheckResult {
+  return { name, status: 'pending', summary, detail, problems: [] };
+}
+
+/** Returns a number with its noun, such as `1 target` or `2 targets`. */
+export function formatCount(count: number, singular: string, plural = `${singular}s`): string {
+  return `${count} ${count === 1 ? singular : plural}`;
+}
+
+/** Returns, for example, `a`, `a and b`, or `a, b, and 3 more`. `total` counts the names that aren't given, too. */
+export function formatNames(names: readonly string[], total = names.length): string {
+  const shown = total > 3 ? [...names.slice(0, 2), `${total - 2} more`] : names;
+  return shown.length < 3 ? shown.join(' and ') : `${shown.slice(0, -1).join(', ')}, and ${shown.at(-1)}`;
+}

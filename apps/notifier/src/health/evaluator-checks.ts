@@ -1,0 +1,93 @@
+import type { EvaluatorHealth, RulesHealth, TargetsHealth } from '@tocsin/api/health';
+import { type CheckResult, type Finding, formatCount, formatNames, toPendingResult, toResult } from './check-result';
+
+/** What a notifier knows about the evaluator. */
+export type EvaluatorFacts =
+  /** No evaluator is expected, as when Prometheus evaluates the rules. */
+  | { readonly kind: 'none' }
+  /** No evaluator has been running for a while. `since` is RFC 3339. */
+  | { readonly kind: 'unavailable'; readonly since: string }
+  /** The request failed just now, as it does during a restart. */
+  | { readonly kind: 'no response'; readonly reason: string }
+  /** An evaluator is running, but the notifier doesn't have its URL, or its version is too old to report. */
+  | { readonly kind: 'running'; readonly hint: string }
+  | { readonly kind: 'reported'; readonly health: EvaluatorHealth };
+
+/** Checks the targets and the rules. Leaves out either check if there is nothing to check. */
+export function checkEvaluator(facts: EvaluatorFacts): CheckResult[] {
+  switch (facts.kind) {
+    case 'none':
+      return [];
+    case 'unavailable': {
+      const since = { time: facts.since };
+      const detail = ['No rules have been evaluated since ', since, '. Check that the evaluator is running.'];
+      const finding: Finding = { status: 'critical', title: 'The evaluator is unavailable', detail };
+      return [toResult('rules', 'Not evaluated', ['Since ', since], [finding])];
+    }
+    case 'no response': {
+      const detail = [`Targets and rules can't be checked: ${facts.reason}.`];
+      const finding: Finding = { status: 'warning', title: 'The evaluator did not report its health', detail };
+      return [toResult('rules', 'Unknown', ['No report from the evaluator'], [finding])];
+    }
+    case 'running':
+      return [toResult('rules', 'Evaluator is running', [facts.hint])];
+    case 'reported': {
+      const { targets, rules } = facts.health;
+      const ofTargets = targets !== null && targets.total > 0 ? [checkTargets(targets)] : [];
+      return rules.total > 0 ? [...ofTargets, checkRules(rules)] : ofTargets;
+    }
+  }
+}
+
+function checkTargets({ total, up, down, longestDown, scrapedAt }: TargetsHealth): CheckResult {
+  const [first] = longestDown;
+  if (first !== undefined) {
+    const instances = longestDown.map(({ instance }) => instance);
+    const names = formatNames(instances, down);
+    const since = { time: first.since };
+    const detail =
+      down === 1
+        ? [`Scrapes of ${names} have failed since `, since, `: ${first.error}.`]
+        : [`${names} can't be scraped. ${first.instance} has failed since `, since, `: ${first.error}.`];
+    const title = `${formatCount(down, 'target is', 'targets are')} down`;
+    return toResult('targets', `${down} of ${total} down`, ['Since ', since], [{ status: 'critical', title, detail }]);
+  }
+  const summary = `${up} of ${total} up`;
+  if (scrapedAt === null || up < total) return toPendingResult('targets', summary, ['Waiting for the first scrape']);
+  return toResult('targets', summary, ['Scraped ', { ago: scrapedAt }]);
+}
+
+function checkRules(rules: RulesHealth): CheckResult {
+  const { total, pending, overdue, evaluatedAt } = rules;
+  const evaluated = `${total - pending - overdue} evaluated`;
+  const [worst, ...others] = listRuleFindings(rules);
+  if (worst !== undefined) {
+    const detail = evaluatedAt === null ? ['Never evaluated'] : [`${evaluated} `, { ago: evaluatedAt }];
+    const findings = [worst, ...others].map(({ finding }) => finding);
+    return toResult('rules', worst.summary, detail, findings);
+  }
+  // A group with a long interval can take an hour to come up, which is no reason to withhold the proof.
+  if (evaluatedAt === null) return toPendingResult('rules', `${total} loaded`, ['Waiting for the first evaluation']);
+  return toResult('rules', evaluated, [{ ago: evaluatedAt }, ', no errors']);
+}
+
+/** Returns the problems of the rules, worst first, each with a summary for the check. */
+function listRuleFindings({ overdue, failing, firstFailure, withoutData }: RulesHealth) {
+  const found: { readonly summary: string; readonly finding: Finding }[] = [];
+  if (overdue > 0) {
+    const title = `${formatCount(overdue, 'rule is', 'rules are')} not being evaluated`;
+    const detail = ["No evaluation has finished for three intervals. Check the evaluator's datasource and its log."];
+    found.push({ summary: `${overdue} not evaluated`, finding: { status: 'critical', title, detail } });
+  }
+  if (firstFailure !== null) {
+    const title = `${formatCount(failing, 'rule is', 'rules are')} failing`;
+    const detail = [`A failing rule can't fire new alerts. ${firstFailure.rule}: ${firstFailure.error}`];
+    found.push({ summary: `${failing} failing`, finding: { status: 'critical', title, detail } });
+  }
+  if (withoutData > 0) {
+    const title = `${formatCount(withoutData, 'rule has', 'rules have')} no data`;
+    const detail = ["Alerts keep firing because Tocsin can't tell whether their problems are fixed."];
+    found.push({ summary: `${withoutData} with no data`, finding: { status: 'warning', title, detail } });
+  }
+  return found;
+}

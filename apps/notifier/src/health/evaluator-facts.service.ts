@@ -1,0 +1,40 @@
+import { Injectable } from '@nestjs/common';
+import type { EvaluatorHealth } from '@tocsin/api/health';
+import { StateConnection } from '../cluster/state-connection';
+import { EvaluatorClient } from '../evaluator/evaluator.client';
+import { EVALUATOR_TIMEOUT_MS, readResponseData } from '../evaluator/rule-lookup';
+import type { EvaluatorFacts } from './evaluator-checks';
+import { EvaluatorStatusService } from './evaluator-status.service';
+
+/** Asks the evaluator how its targets and rules are doing. */
+@Injectable()
+export class EvaluatorFactsService {
+  constructor(
+    private readonly evaluator: EvaluatorClient,
+    private readonly status: EvaluatorStatusService,
+    private readonly connection: StateConnection,
+  ) {}
+
+  /** `hasLiveEvaluator` says whether Redis has a recent heartbeat of any evaluator. Never throws. */
+  async read(hasLiveEvaluator: boolean): Promise<EvaluatorFacts> {
+    const response = await this.evaluator
+      .get('api/tocsin/v1/rules/health', EVALUATOR_TIMEOUT_MS)
+      // An evaluator in this process throws while it stops.
+      .catch(() => ({ kind: 'failed', reason: 'the evaluator is stopping' }) as const);
+    const parsed = readResponseData<EvaluatorHealth>(response);
+    if (parsed.kind === 'data') return { kind: 'reported', health: parsed.data };
+    if (response.kind === 'response' && response.status === 404) {
+      return { kind: 'running', hint: 'Upgrade it to check targets and rules' };
+    }
+    if (parsed.kind === 'no evaluator' && hasLiveEvaluator) {
+      return { kind: 'running', hint: 'Set --evaluator.url to check targets and rules' };
+    }
+    const since = this.status.unavailableSince;
+    if (since !== undefined) return { kind: 'unavailable', since };
+    if (parsed.kind === 'failed') return { kind: 'no response', reason: parsed.reason };
+    const isExpected = (await this.connection.evaluatorHeartbeatMs()) !== null;
+    return isExpected
+      ? { kind: 'no response', reason: 'Redis has no recent heartbeat of an evaluator' }
+      : { kind: 'none' };
+  }
+}

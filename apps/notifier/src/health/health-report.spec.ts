@@ -1,0 +1,83 @@
+import type { RulesHealth, TargetsHealth } from '@tocsin/api/health';
+import { describe, expect, it } from 'vitest';
+import type { EvaluatorFacts } from './evaluator-checks';
+import { type HealthFacts, HealthReporter } from './health-report';
+
+const TIME = '2026-01-05T12:00:00.000Z';
+const NOW_MS = Date.parse(TIME);
+const HOUR_MS = 3_600_000;
+
+function reported(targets: Partial<TargetsHealth> = {}, rules: Partial<RulesHealth> = {}): EvaluatorFacts {
+  const counts = { total: 9, pending: 0, overdue: 0, failing: 0, withoutData: 0 };
+  return {
+    kind: 'reported',
+    health: {
+      member: { name: 'a', role: 'evaluator', address: 'a:8880', isSelf: false },
+      targets: { total: 4, up: 4, down: 0, longestDown: [], scrapedAt: TIME, ...targets },
+      rules: { ...counts, firstFailure: null, evaluatedAt: TIME, ...rules },
+      files: [],
+    },
+  };
+}
+
+const DELIVERIES = { failed: 0, retrying: [], deliveredAt: TIME };
+const HEALTHY: HealthFacts = {
+  evaluator: reported(),
+  members: [],
+  files: [],
+  senders: [],
+  listeningSinceMs: 0,
+  deliveries: DELIVERIES,
+  redisUnavailableSinceMs: null,
+  writeProblem: null,
+};
+const TARGET_DOWN = reported({ up: 3, down: 1, longestDown: [{ instance: 'db1', error: 'refused', since: TIME }] });
+
+const report = (changes: Partial<HealthFacts>) => new HealthReporter().report({ ...HEALTHY, ...changes }, NOW_MS);
+
+describe('HealthReporter', () => {
+  it.each<[Partial<HealthFacts>, string, string[]]>([
+    [{}, 'ok', []],
+    [{ evaluator: reported({ up: 3 }) }, 'pending', []],
+    [{ evaluator: reported({}, { pending: 9, evaluatedAt: null }) }, 'pending', []],
+    [{ deliveries: null }, 'pending', []],
+    [{ evaluator: TARGET_DOWN }, 'critical', ['1 target is down']],
+    [{ evaluator: reported({}, { overdue: 2 }) }, 'critical', ['2 rules are not being evaluated']],
+    [
+      { evaluator: reported({}, { failing: 1, firstFailure: { rule: 'A', error: 'e' } }) },
+      'critical',
+      ['1 rule is failing'],
+    ],
+    [{ evaluator: reported({}, { withoutData: 7 }) }, 'warning', ['7 rules have no data']],
+    [{ evaluator: { kind: 'unavailable', since: TIME } }, 'critical', ['The evaluator is unavailable']],
+    [{ evaluator: { kind: 'no response', reason: 'refused' } }, 'warning', ['The evaluator did not report its health']],
+    [{ deliveries: { ...DELIVERIES, failed: 2 } }, 'warning', ['2 notifications failed']],
+    [
+      { deliveries: { ...DELIVERIES, retrying: [{ integration: 'db/slack/0', error: '503' }] } },
+      'warning',
+      ['Notifications to db/slack/0 are delayed'],
+    ],
+    [{ redisUnavailableSinceMs: NOW_MS }, 'warning', ['Redis is unavailable']],
+    [{ writeProblem: 'the disk is full: /data' }, 'warning', ["The state can't be saved"]],
+  ])('judges situation %#', (changes, status, titles) => {
+    const health = report(changes);
+    expect([health.status, health.problems.map(({ title }) => title)]).toEqual([status, titles]);
+  });
+
+  it.each<[string, EvaluatorFacts, string[]]>([
+    ['everything', reported(), ['targets', 'rules', 'configuration', 'notifications']],
+    ['no targets', reported({ total: 0, up: 0 }), ['rules', 'configuration', 'notifications']],
+    ['no evaluator', { kind: 'none' }, ['configuration', 'notifications']],
+  ])('leaves out the checks that do not apply, with %s', (_, evaluator, names) => {
+    expect(report({ evaluator }).checks.map(({ name }) => name)).toEqual(names);
+  });
+
+  it('keeps the worst status of each hour for a day', () => {
+    const reporter = new HealthReporter();
+    reporter.report({ ...HEALTHY, evaluator: TARGET_DOWN }, NOW_MS);
+    reporter.report(HEALTHY, NOW_MS + 60_000);
+    const readHistory = (hours: number) => reporter.report(HEALTHY, NOW_MS + hours * HOUR_MS).checks[0]?.history;
+    expect(readHistory(2)?.slice(-4)).toEqual([null, 'critical', null, 'ok']);
+    expect(readHistory(24)).not.toContain('critical');
+  });
+});

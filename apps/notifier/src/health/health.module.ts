@@ -1,0 +1,49 @@
+import { Module } from '@nestjs/common';
+import { factory } from '@tocsin/common/lifecycle/factory.provider';
+import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { Clock } from '@tocsin/common/time/clock';
+import { StateConnection } from '../cluster/state-connection';
+import { EvaluatorClient } from '../evaluator/evaluator.client';
+import { EvaluatorModule } from '../evaluator/evaluator.module';
+import { DispatchModule } from '../pipeline/dispatch.module';
+import { SendersModule } from '../senders/senders.module';
+import { TimelineModule } from '../timeline/timeline.module';
+import { DeliveryFactsService } from './delivery-facts.service';
+import { EvaluatorFactsService } from './evaluator-facts.service';
+import { EvaluatorStatusService } from './evaluator-status.service';
+import { HealthController } from './health.controller';
+import { HealthService } from './health.service';
+import { InstallationFactsService } from './installation-facts.service';
+
+/** Checks whether monitoring works, from the targets to the notifications. */
+@Module({
+  imports: [DispatchModule, EvaluatorModule, SendersModule, TimelineModule],
+  controllers: [HealthController],
+  providers: [
+    DeliveryFactsService,
+    EvaluatorFactsService,
+    HealthService,
+    InstallationFactsService,
+    factory({
+      provide: EvaluatorStatusService,
+      inject: [EvaluatorClient, StateConnection, Clock],
+      useFactory: (evaluator, connection, clock) =>
+        new EvaluatorStatusService({ evaluator, lastHeartbeatMs: () => connection.evaluatorHeartbeatMs(), clock }),
+    }),
+  ],
+  exports: [EvaluatorStatusService, HealthService],
+})
+export class HealthModule {
+  constructor(private readonly evaluatorStatus: EvaluatorStatusService) {}
+
+  /** Runs in the first phase, because the web UI shows the evaluator's status even while Redis is unavailable. */
+  @OnStart('http')
+  start(): void {
+    this.evaluatorStatus.start();
+  }
+
+  @OnStop('intake', 'evaluator status')
+  stop(): void {
+    this.evaluatorStatus.stop();
+  }
+}

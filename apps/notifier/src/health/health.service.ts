@@ -1,0 +1,62 @@
+import { Injectable } from '@nestjs/common';
+import type { Health } from '@tocsin/api/health';
+import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { Clock, resultWithin } from '@tocsin/common/time/clock';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
+import { DeliveryFactsService } from './delivery-facts.service';
+import { EvaluatorFactsService } from './evaluator-facts.service';
+import { HealthReporter } from './health-report';
+import { InstallationFactsService } from './installation-facts.service';
+
+/** The checks also run while no one asks for them, so that their history has no gaps. */
+const BACKGROUND_INTERVAL_MS = 60_000;
+
+/** How long the checks wait for a Redis that hangs. */
+const STATE_TIMEOUT_MS = 3_000;
+
+/** Runs the health checks for the web UI, its banners, and `tocsin status`. */
+@Injectable()
+export class HealthService {
+  private readonly reporter = new HealthReporter();
+  private readonly background: PeriodicTask;
+  private running: Promise<Health> | null = null;
+
+  constructor(
+    private readonly installation: InstallationFactsService,
+    private readonly evaluator: EvaluatorFactsService,
+    private readonly deliveries: DeliveryFactsService,
+    private readonly clock: Clock,
+  ) {
+    const round = async (): Promise<void> => void (await this.check());
+    this.background = new PeriodicTask({ clock, delayMs: () => BACKGROUND_INTERVAL_MS, round });
+  }
+
+  @OnStart('workers')
+  start(): void {
+    this.background.start();
+  }
+
+  /** Doesn't wait for running checks, because the evaluator may hang. */
+  @OnStop('intake', 'health checks')
+  stop(): void {
+    void this.background.stop();
+  }
+
+  /** Runs all checks. Concurrent callers share one run. */
+  check(): Promise<Health> {
+    this.running ??= this.runChecks().finally(() => {
+      this.running = null;
+    });
+    return this.running;
+  }
+
+  private async runChecks(): Promise<Health> {
+    const readingDeliveries = this.deliveries.read().catch(() => null);
+    const installation = await this.installation.read();
+    const [evaluator, deliveries] = await Promise.all([
+      this.evaluator.read(installation.members.some(({ role }) => role === 'evaluator')),
+      resultWithin(this.clock, STATE_TIMEOUT_MS, readingDeliveries),
+    ]);
+    return this.reporter.report({ ...installation, evaluator, deliveries }, this.clock.nowMs());
+  }
+}

@@ -1,0 +1,40 @@
+import { Injectable } from '@nestjs/common';
+import { LifecycleService } from '@tocsin/common/lifecycle/lifecycle.service';
+import { LastReload } from '@tocsin/config/last-reload.service';
+import { toMember } from '@tocsin/state/instance/member-report';
+import { StateConnection } from '../cluster/state-connection';
+import { unavailableSinceMs } from '../cluster/state-status';
+import { ConfigFileOptions } from '../config/config.module';
+import { ActiveConfig } from '../pipeline/active-config';
+import { SendersService } from '../senders/senders.service';
+import { listNotifierFiles } from './config-files';
+import type { HealthFacts } from './health-report';
+
+/** Collects what the health checks need to know about the members, their files, the senders, and the storage. */
+@Injectable()
+export class InstallationFactsService {
+  constructor(
+    private readonly options: ConfigFileOptions,
+    private readonly active: ActiveConfig,
+    private readonly lastReload: LastReload,
+    private readonly connection: StateConnection,
+    private readonly senders: SendersService,
+    private readonly lifecycle: LifecycleService,
+  ) {}
+
+  /** Never throws. */
+  async read(): Promise<Omit<HealthFacts, 'evaluator' | 'deliveries'>> {
+    const evaluators = await this.connection.listEvaluators();
+    const registry = this.connection.instances();
+    const notifiers = registry?.live().map((one) => toMember(one, 'notifier', one.name === registry.self.name)) ?? [];
+    const state = this.connection.status();
+    return {
+      members: [...notifiers, ...evaluators.map((one) => toMember(one, 'evaluator'))],
+      files: listNotifierFiles(this.options, this.active.config, this.lastReload.status),
+      senders: this.senders.list(),
+      listeningSinceMs: Math.max(this.lifecycle.startedAtMs, state?.sinceMs ?? 0),
+      redisUnavailableSinceMs: unavailableSinceMs(state),
+      writeProblem: this.connection.writeProblem(),
+    };
+  }
+}

@@ -1,0 +1,107 @@
+import type { FailedReload } from '@tocsin/api/reloads';
+import type { HealthText, Member, Sender } from '@tocsin/api/health';
+import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { type CheckResult, type Finding, formatCount, formatNames, toPendingResult, toResult } from './check-result';
+
+/** Checks that every regular sender is on time. Returns no result if there are no senders. */
+export function checkSenders(senders: readonly Omit<Sender, 'history'>[]): CheckResult[] {
+  const latest = senders
+    .map(({ lastAlertAt }) => lastAlertAt)
+    .sort()
+    .at(-1);
+  if (latest === undefined) return [];
+  const detail = ['Last alert ', { ago: latest }];
+  const regular = senders.filter(({ state }) => state !== 'irregular');
+  const late = regular.filter(({ state }) => state === 'late');
+  const awaited = regular.filter(({ state }) => state === 'awaited');
+  if (late.length > 0) {
+    return [toResult('senders', `${late.length} of ${regular.length} late`, detail, late.map(describeLateSender))];
+  }
+  if (awaited.length > 0) return [toPendingResult('senders', `Waiting for ${awaited.length}`, detail)];
+  const summary = regular.length === 0 ? 'None sends regularly' : `${regular.length} of ${regular.length} on time`;
+  return [toResult('senders', summary, detail)];
+}
+
+function describeLateSender({ name, lastAlertAt, heartbeat }: Omit<Sender, 'history'>): Finding {
+  const interval = formatPrometheusDuration(heartbeat?.intervalMs ?? 0);
+  const detail = ['Nothing has arrived since ', { time: lastAlertAt }, `. It usually sends every ${interval}.`];
+  return { status: 'critical', title: `${name} has stopped sending`, detail, sender: name };
+}
+
+/** Checks that the last reload of every member succeeded. */
+export function checkConfiguration(members: readonly Member[]): CheckResult {
+  const reports = members.flatMap(({ report, role }) => (report === undefined ? [] : [{ ...report, role }]));
+  const failed = reports.flatMap(({ reload: { failure, loadedAt }, hostname, role }) => {
+    return failure === undefined ? [] : [{ failure, loadedAt, hostname, role }];
+  });
+  const latest = failed.toSorted((a, b) => a.failure.at.localeCompare(b.failure.at)).at(-1);
+  if (latest === undefined) {
+    const loadedAt = reports
+      .map(({ reload }) => reload.loadedAt)
+      .sort()
+      .at(-1);
+    return toResult('configuration', 'Loaded', loadedAt === undefined ? [] : ['In effect since ', { time: loadedAt }]);
+  }
+  const isCluster = new Set(members.map(({ name }) => name)).size > 1;
+  const where = isCluster ? ` on ${formatNames(failed.map(({ role, hostname }) => `${role} ${hostname}`))}` : '';
+  const detail: HealthText = [
+    `${describeReloadError(latest.failure)} The configuration from `,
+    { time: latest.loadedAt },
+    ' is still in effect.',
+  ];
+  const finding: Finding = { status: 'warning', title: `The last reload failed${where}`, detail };
+  return toResult('configuration', 'Reload failed', ['At ', { time: latest.failure.at }], [finding]);
+}
+
+function describeReloadError({ error, location }: FailedReload): string {
+  if (location === undefined) return `The error was: ${error.split('\n')[0]}.`;
+  return `${location.file.split('/').at(-1)} has an error in line ${location.line}.`;
+}
+
+/** What a notifier knows about its notifications. */
+export interface DeliveryFacts {
+  /** The number of notifications that Tocsin has given up on, and that no one has retried or dismissed. */
+  readonly failed: number;
+  /** The integrations that have notifications waiting after a failed attempt, with the error of that attempt. */
+  readonly retrying: readonly { readonly integration: string; readonly error: string }[];
+  /** RFC 3339. Null if the history has no delivered notification. */
+  readonly deliveredAt: string | null;
+}
+
+/** Checks that notifications arrive. `facts` is null if the state can't be read. */
+export function checkNotifications(facts: DeliveryFacts | null): CheckResult {
+  if (facts === null) return toPendingResult('notifications', 'Unknown', ["The state can't be read"]);
+  const { failed, retrying, deliveredAt } = facts;
+  const findings: Finding[] = [];
+  if (failed > 0) {
+    const detail = ['Tocsin has stopped retrying. Fix the receiver, and then retry or dismiss the notifications.'];
+    findings.push({ status: 'warning', title: `${formatCount(failed, 'notification')} failed`, detail });
+  }
+  const [first] = retrying;
+  if (first !== undefined) {
+    const title = `Notifications to ${formatNames(retrying.map(({ integration }) => integration))} are delayed`;
+    findings.push({ status: 'warning', title, detail: [`Tocsin is retrying after this error: ${first.error}`] });
+  }
+  const detail = deliveredAt === null ? ['None delivered recently'] : ['Last delivered ', { ago: deliveredAt }];
+  if (failed > 0) return toResult('notifications', `${failed} failed`, detail, findings);
+  if (first !== undefined) return toResult('notifications', 'Retrying', detail, findings);
+  return toResult('notifications', deliveredAt === null ? 'No failures' : 'All delivered', detail);
+}
+
+/**
+ * Checks that the state is stored. Returns a result only if it isn't. `redisUnavailableSince` is RFC 3339, and
+ * `writeProblem` says why the disk can't be written.
+ */
+export function checkStorage(redisUnavailableSince: string | null, writeProblem: string | null): CheckResult[] {
+  if (redisUnavailableSince !== null) {
+    const since = { time: redisUnavailableSince };
+    const detail = ['Notifications may be late or duplicated since ', since, '. Check Redis.'];
+    const finding: Finding = { status: 'warning', title: 'Redis is unavailable', detail };
+    return [toResult('storage', 'Redis unavailable', ['Since ', since], [finding])];
+  }
+  if (writeProblem === null) return [];
+  // The details after the colon can reveal file paths. They are in the log.
+  const detail = [`New silences and acknowledgements are lost at the next restart: ${writeProblem.split(':')[0]}.`];
+  const finding: Finding = { status: 'warning', title: "The state can't be saved", detail };
+  return [toResult('storage', 'Not saved', ['State is kept in memory only'], [finding])];
+}

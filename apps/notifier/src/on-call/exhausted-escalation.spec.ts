@@ -1,0 +1,28 @@
+import { describe, expect, it } from 'vitest';
+import type { Escalation } from '../notifications/escalation';
+import type { ResolvedStep } from './escalation-policy';
+import { findRepeatPageMs } from './exhausted-escalation';
+
+const MINUTE_MS = 60_000;
+const STEPS: ResolvedStep[] = [
+  { afterMs: 0, names: ['alice'], people: ['alice'] },
+  { afterMs: 10 * MINUTE_MS, names: ['bob'], people: ['bob'] },
+];
+const alice = { atMs: 0, outcome: { kind: 'accepted' } } as const;
+const bob = { atMs: 10 * MINUTE_MS, outcome: null };
+const exhausted: Escalation = { startMs: 0, step: { afterMs: bob.atMs, atMs: bob.atMs }, pages: { alice, bob } };
+
+describe('findRepeatPageMs', () => {
+  it.each<[string, Escalation, number | null]>([
+    ['a step is left', { startMs: 0, step: { afterMs: 0, atMs: 0 }, pages: { alice } }, null],
+    ['all steps have run', exhausted, 250 * MINUTE_MS],
+    ['the escalation is paused', { ...exhausted, pausedSinceMs: 11 * MINUTE_MS }, null],
+    [
+      'the last person is unreachable',
+      { ...exhausted, pages: { alice, bob: { ...bob, outcome: { kind: 'failed', error: '404' } } } },
+      20 * MINUTE_MS,
+    ],
+  ])('finds the next page if %s', (_, escalation, expected) => {
+    expect(findRepeatPageMs(escalation, STEPS, 240 * MINUTE_MS)).toBe(expected);
+  });
+});

@@ -1,0 +1,115 @@
+import { isHeartbeatName, type Sender } from '@tocsin/api/health';
+import { type Alert, isResolved } from '@tocsin/labels/alert';
+import { labelValue } from '@tocsin/labels/label-set';
+
+/** What the notifiers know about a program that posts alerts. Times are epoch ms. */
+export interface SenderRecord {
+  readonly name: string;
+  readonly lastAlertMs: number;
+  /** Null if the sender has no firing alert that it can be expected to send again. */
+  readonly repeated: RepeatedAlert | null;
+}
+
+/**
+ * One firing alert of a sender, from which Tocsin learns how often the sender sends. Prometheus repeats each alert
+ * until it reports it as resolved, so silence before then means that the sender is gone.
+ */
+export interface RepeatedAlert {
+  readonly fingerprint: string;
+  readonly alertname: string;
+  /** When the alert last arrived, oldest first. Never empty. */
+  readonly arrivalsMs: readonly number[];
+  /** The longest usual time between two arrivals. Null until the alert has arrived at a steady pace. */
+  readonly intervalMs: number | null;
+}
+
+const MINUTE_MS = 60_000;
+const MAX_NAME_LENGTH = 100;
+const MAX_ARRIVALS = 9;
+/** How many alerts of a request are considered for following. This limits the work for large requests. */
+const MAX_CANDIDATES = 64;
+/** Arrivals that are closer together are retries, or copies that other notifiers of the cluster received. */
+const MIN_GAP_MS = 500;
+/** Rule engines repeat alerts at least this often. A nightly script that fails three times in a row isn't regular. */
+const MAX_RESEND_INTERVAL_MS = 5 * MINUTE_MS;
+/** The minimum delay that a sender is allowed. It covers the time until other notifiers learn of an arrival. */
+const MIN_TOLERANCE_MS = 3_000;
+/** A restarted Prometheus may never resolve its old alerts, so only a missing heartbeat alert counts for longer. */
+const MAX_LATE_MS = 60 * MINUTE_MS;
+
+/** Returns the host in the first alert's `generatorURL`, or else `client`, which is a login or an IP address. */
+export function nameSender(alerts: readonly Pick<Alert, 'generatorURL'>[], client: string): string {
+  const host = URL.parse(alerts[0]?.generatorURL ?? '')?.host ?? '';
+  return (host === '' ? client : host).slice(0, MAX_NAME_LENGTH);
+}
+
+/** Returns a sender's record after a request with these alerts. `known` is undefined for a new sender. */
+export function advanceSender(
+  known: SenderRecord | undefined,
+  name: string,
+  alerts: readonly Alert[],
+  nowMs: number,
+): SenderRecord {
+  const followed = followAlert(known?.repeated ?? null, alerts, nowMs);
+  return { name, lastAlertMs: nowMs, repeated: chooseAlert(followed, alerts, nowMs) };
+}
+
+/** Adds an arrival if the alert is among `alerts`. Returns null if it has resolved, or only other alerts still come. */
+function followAlert(repeated: RepeatedAlert | null, alerts: readonly Alert[], nowMs: number): RepeatedAlert | null {
+  if (repeated === null) return null;
+  const gapMs = nowMs - (repeated.arrivalsMs.at(-1) ?? nowMs);
+  const alert = alerts.find(({ fingerprint }) => fingerprint === repeated.fingerprint);
+  if (alert === undefined) return gapMs > 2 * (repeated.intervalMs ?? MAX_RESEND_INTERVAL_MS) ? null : repeated;
+  if (isResolved(alert, nowMs)) return null;
+  if (gapMs < MIN_GAP_MS) return repeated;
+  const arrivalsMs = [...repeated.arrivalsMs, nowMs].slice(-MAX_ARRIVALS);
+  // After an outage of the sender, the arrivals aren't steady for a while. Keep the interval from before.
+  return { ...repeated, arrivalsMs, intervalMs: findInterval(repeated.alertname, arrivalsMs) ?? repeated.intervalMs };
+}
+
+/** Returns the alert to follow: a heartbeat alert if there is one, or else `followed`, or else any repeated alert. */
+function chooseAlert(followed: RepeatedAlert | null, alerts: readonly Alert[], nowMs: number): RepeatedAlert | null {
+  if (followed !== null && isHeartbeatName(followed.alertname)) return followed;
+  const firing = alerts.slice(0, MAX_CANDIDATES).filter((alert) => !isResolved(alert, nowMs));
+  const heartbeat = firing.find((alert) => isHeartbeatName(getAlertName(alert)));
+  if (heartbeat === undefined && followed !== null) return followed;
+  // A script that sends neither an end nor a link resolves its alerts by going silent.
+  const alert = heartbeat ?? firing.find(({ timeout, generatorURL }) => !timeout || generatorURL !== '');
+  if (alert === undefined) return null;
+  return { fingerprint: alert.fingerprint, alertname: getAlertName(alert), arrivalsMs: [nowMs], intervalMs: null };
+}
+
+function getAlertName({ labels }: Alert): string {
+  return (labelValue(labels, 'alertname') ?? '').slice(0, MAX_NAME_LENGTH);
+}
+
+/**
+ * Returns the longest gap between the arrivals, if they span about three such gaps, or two for a heartbeat alert. The
+ * gaps needn't be equal, because two replicas of Prometheus can share a name.
+ */
+function findInterval(alertname: string, arrivalsMs: readonly number[]): number | null {
+  const gapsMs = arrivalsMs.slice(1).map((atMs, index) => atMs - (arrivalsMs[index] ?? atMs));
+  const longestMs = Math.max(...gapsMs);
+  const intervals = gapsMs.reduce((sum, gapMs) => sum + gapMs, 0) / longestMs;
+  if (isHeartbeatName(alertname)) return intervals >= 1.75 ? longestMs : null;
+  return intervals >= 2.75 && longestMs <= MAX_RESEND_INTERVAL_MS ? longestMs : null;
+}
+
+/**
+ * Returns whether a regular sender has been silent for one and a half intervals. It is only `awaited` until that much
+ * time has passed since `listeningSinceMs`, because the notifier couldn't receive alerts before.
+ */
+export function getSenderState(sender: SenderRecord, listeningSinceMs: number, nowMs: number): Sender['state'] {
+  const { repeated, lastAlertMs } = sender;
+  if (repeated === null || repeated.intervalMs === null) return 'irregular';
+  if (!isHeartbeatName(repeated.alertname) && nowMs - lastAlertMs > MAX_LATE_MS) return 'irregular';
+  const allowedMs = repeated.intervalMs + Math.max(repeated.intervalMs / 2, MIN_TOLERANCE_MS);
+  if (nowMs - lastAlertMs <= allowedMs) return 'on time';
+  return nowMs - listeningSinceMs > allowedMs ? 'late' : 'awaited';
+}
+
+/** Returns the irregular senders, in the order in which they make room for new ones: the longest silent first. */
+export function listReplaceable(senders: Iterable<SenderRecord>, nowMs: number): SenderRecord[] {
+  const irregular = [...senders].filter((sender) => getSenderState(sender, 0, nowMs) === 'irregular');
+  return irregular.sort((a, b) => a.lastAlertMs - b.lastAlertMs);
+}

@@ -1,0 +1,167 @@
+import { type CheckStatus, isFailing } from '@tocsin/api/health';
+import type { Alert } from '@tocsin/api/live-events';
+import type { History, HistoryRow } from '@tocsin/api/timeline';
+import type { ReactNode } from 'react';
+import { useApi } from '../../api/request.client';
+import { formatAddress, formatAlertAddress } from '../../browser/address';
+import { Card, Cell, Item, Row, Rows } from '../../components/card';
+import { BlindIcon, CheckIcon, ClockIcon, WarningIcon } from '../../components/icons';
+import { RowTexts, withName } from '../../components/row-text';
+import { Screen } from '../../components/screen';
+import { Loading } from '../../components/states';
+import { CheckChain } from '../../health/check-chain';
+import { TONES } from '../../health/health-view';
+import { ProblemRows } from '../../health/problem-rows';
+import { SendersCard } from '../../health/senders-card';
+import { useHealth } from '../../health/use-health';
+import { getLabel } from '../../live/alert-properties';
+import { useLive } from '../../live/use-live';
+import { TimeFromNow } from '../../time/times';
+import { QuietPanel } from './quiet-panel';
+import classes from './quiet-screen.module.css';
+
+const HISTORY_REFRESH_MS = 60_000;
+const MAX_RECENT = 3;
+
+const VERDICTS: Readonly<Record<CheckStatus, { icon: ReactNode; title: string; text: string }>> = {
+  ok: { icon: <CheckIcon />, title: 'No alerts are firing', text: 'Monitoring is working.' },
+  pending: { icon: <ClockIcon />, title: 'No alerts are firing', text: 'Some checks have no result yet.' },
+  warning: {
+    icon: <WarningIcon />,
+    title: 'No alerts are firing',
+    text: 'But part of your monitoring needs attention.',
+  },
+  critical: {
+    icon: <BlindIcon />,
+    title: 'Alerts may be missing',
+    text: 'Nothing is firing, but part of your monitoring is not working.',
+  },
+};
+
+/**
+ * Renders the Alerts screen while nothing is firing: the proof that monitoring works, or the reasons why it doesn't.
+ * `heartbeats` are the alerts that always fire, such as Watchdog.
+ */
+export default function QuietScreen({ heartbeats }: { heartbeats: readonly Alert[] }) {
+  const { data: health, error } = useHealth();
+  const isConnected = useLive().connection.phase !== 'disconnected';
+  const history = useApi<History>('tocsin/v1/timeline/history?limit=20', { refetchInterval: HISTORY_REFRESH_MS });
+  const ended = listEnded(history.data?.rows ?? []);
+  const [last] = ended;
+  const state = heartbeats.length > 0 && <HeartbeatLink heartbeats={heartbeats} />;
+  if (error !== null || !isConnected) {
+    return (
+      <Screen title="Alerts">
+        <Card>
+          <Verdict status="warning" icon={<WarningIcon />} title="Alert status unknown">
+            Tocsin can't check whether monitoring works. {error?.message ?? 'The notifier is unreachable.'}
+          </Verdict>
+        </Card>
+      </Screen>
+    );
+  }
+  if (health === undefined) return <Loading />;
+  const { status, checks, problems, senders } = health;
+  const { icon, title, text } = VERDICTS[status];
+  return (
+    <Screen title="Alerts" state={state} panel={<QuietPanel />}>
+      <Card>
+        <div role={isFailing(status) ? 'alert' : undefined}>
+          <Verdict status={status} icon={icon} title={title}>
+            {text}
+            {status === 'ok' && last !== undefined && (
+              <>
+                {' '}
+                The last alert ended <TimeFromNow ms={last.endsAtMs} isShort /> ago.
+              </>
+            )}
+          </Verdict>
+          {problems.length > 0 && <ProblemRows problems={problems} />}
+        </div>
+        {problems.length === 0 && <CheckChain checks={checks} />}
+      </Card>
+      {problems.length > 0 && (
+        <Card>
+          <CheckChain checks={checks} />
+        </Card>
+      )}
+      <SendersCard senders={senders} />
+      {ended.length > 0 && <RecentlyEnded rows={ended.slice(0, MAX_RECENT)} />}
+    </Screen>
+  );
+}
+
+interface VerdictProps {
+  readonly status: CheckStatus;
+  readonly icon: ReactNode;
+  readonly title: string;
+  readonly children: ReactNode;
+}
+
+function Verdict({ status, icon, title, children }: VerdictProps) {
+  return (
+    <div className={classes.verdict} data-tone={TONES[status]}>
+      <span>{icon}</span>
+      <div>
+        <h2>{title}</h2>
+        <p>{children}</p>
+      </div>
+    </div>
+  );
+}
+
+/** Links to the list of the alerts that always fire, which this screen takes the place of. */
+function HeartbeatLink({ heartbeats }: { heartbeats: readonly Alert[] }) {
+  const names = [...new Set(heartbeats.map(({ labels }) => getLabel(labels, 'alertname')))];
+  const href = formatAddress(['alerts'], [['filter', `alertname=~"${names.join('|')}"`]]);
+  return (
+    <>
+      <a href={href}>{names.join(', ')}</a> always {names.length === 1 ? 'fires, as it' : 'fire, as they'} should.
+    </>
+  );
+}
+
+type EndedRow = HistoryRow & { readonly endsAtMs: number };
+
+/** Returns the rows whose alerts have ended, the latest end first. */
+function listEnded(rows: readonly HistoryRow[]): EndedRow[] {
+  const ended = rows.filter((row): row is EndedRow => row.endsAtMs !== null);
+  return ended.sort((a, b) => b.endsAtMs - a.endsAtMs);
+}
+
+function RecentlyEnded({ rows }: { rows: readonly EndedRow[] }) {
+  const texts = new RowTexts(
+    rows.flatMap(({ alerts }) => alerts),
+    {},
+  );
+  const link = (
+    <a className="link" href="#/history">
+      History
+    </a>
+  );
+  return (
+    // An alert that timed out with no data hasn't resolved.
+    <Card title={rows.every(({ state }) => state !== 'no data') ? 'Recently resolved' : 'Recently ended'} action={link}>
+      <Rows columns="minmax(0, 17rem) minmax(6rem, 1fr) 6.5rem">
+        {rows.map(({ alerts: [alert], outcome, endsAtMs }) => {
+          if (alert === undefined) return null;
+          const { name, places, affected } = withName(texts.describeAlert(alert));
+          const detail = [...places, ...affected].join(' · ');
+          return (
+            <Row key={alert.fingerprint}>
+              <Item title={name} detail={detail} href={formatAlertAddress(alert.fingerprint)} />
+              <Cell>
+                <span className="dimmed">{outcome}</span>
+              </Cell>
+              <Cell>
+                <span className="dimmed">
+                  <TimeFromNow ms={endsAtMs} isShort /> ago
+                </span>
+              </Cell>
+            </Row>
+          );
+        })}
+      </Rows>
+    </Card>
+  );
+}

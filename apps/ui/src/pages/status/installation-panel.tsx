@@ -1,0 +1,88 @@
+import type { ConfigFile, Health } from '@tocsin/api/health';
+import type { Cluster } from '@tocsin/api/status';
+import { Cell, Item, LimitedRows, Row, Rows } from '../../components/card';
+import { CopyTextButton } from '../../components/copy-text-button';
+import { FileIcon } from '../../components/icons';
+import { Fact } from '../../components/page-layout';
+import { ButtonRow, Facts, Folded, Panel, PanelSection } from '../../components/screen';
+import { StatusText } from '../../components/tones';
+import { getFileName } from '../../health/health-view';
+import { ClockTime, TimeFromNow } from '../../time/times';
+import type { RunningNotifier } from './running-config.client';
+
+interface Props {
+  readonly health: Health;
+  readonly cluster: Cluster;
+  readonly running: RunningNotifier;
+}
+
+/** Renders the version, the storage, the configuration files, and the running configuration. */
+export function InstallationPanel({ health, cluster, running: { status, config } }: Props) {
+  const { version, revision, goVersion: runtime } = status.versionInfo;
+  const [apiVersion, ownVersion] = version.split('+tocsin.');
+  const startMs = Date.parse(status.uptime);
+  const isSaving = health.checks.every(({ name }) => name !== 'storage');
+  return (
+    <Panel title="This installation">
+      <Facts>
+        <Fact name="Version">
+          Tocsin {ownVersion} <span className="dimmed">{revision.slice(0, 12)}</span>
+        </Fact>
+        <Fact name="API">Alertmanager {apiVersion}</Fact>
+        <Fact name="Runtime">{runtime.replace(/^node/, 'Node.js ')}</Fact>
+        <Fact name="Uptime">
+          <TimeFromNow ms={startMs} />, since <ClockTime ms={startMs} />
+        </Fact>
+      </Facts>
+      <PanelSection title="Storage">
+        <Rows>
+          <Row>
+            <Item
+              title={cluster.mode === 'standalone' ? 'Local disk' : 'Redis'}
+              detail="Alerts, silences, and history"
+            />
+            <Cell>
+              <StorageState cluster={cluster} isSaving={isSaving} />
+            </Cell>
+          </Row>
+        </Rows>
+      </PanelSection>
+      <PanelSection title="Configuration files">
+        <Rows>
+          <LimitedRows entries={health.files.toSorted((a, b) => Number(b.hasError) - Number(a.hasError))} limit={8}>
+            {(file) => <FileRow key={file.path} file={file} />}
+          </LimitedRows>
+        </Rows>
+      </PanelSection>
+      <Folded title="Running configuration" summary="without secrets">
+        <p className="small-print">Defaults are filled in, so line numbers differ from your file.</p>
+        <pre className="code-block">{config}</pre>
+        <ButtonRow>
+          <CopyTextButton text={config}>Copy</CopyTextButton>
+        </ButtonRow>
+      </Folded>
+    </Panel>
+  );
+}
+
+function StorageState({ cluster, isSaving }: { cluster: Cluster; isSaving: boolean }) {
+  if (cluster.mode === 'standalone') {
+    return <StatusText tone={isSaving ? 'good' : 'warning'}>{isSaving ? 'Working' : 'Not saved'}</StatusText>;
+  }
+  const { mode, stateAvailable, replicaLag } = cluster;
+  if (!stateAvailable) return <StatusText tone="warning">Unavailable</StatusText>;
+  if (mode !== 'shared') return <StatusText tone="warning">{mode === 'alone' ? 'Outage mode' : 'Loading'}</StatusText>;
+  return <StatusText tone="good">{replicaLag > 0 ? `${replicaLag} changes behind` : 'Connected'}</StatusText>;
+}
+
+function FileRow({ file: { path, summary, loadedAt, hasError } }: { file: ConfigFile }) {
+  const loaded = <ClockTime ms={Date.parse(loadedAt)} />;
+  return (
+    <Row>
+      <Item lead={<FileIcon />} title={<span title={path}>{getFileName(path)}</span>} detail={summary} />
+      <Cell detail={hasError && <>Using {loaded}</>}>
+        <StatusText tone={hasError ? 'warning' : 'good'}>{hasError ? 'Not loaded' : loaded}</StatusText>
+      </Cell>
+    </Row>
+  );
+}

@@ -1,0 +1,108 @@
+import type { Health } from '@tocsin/api/health';
+import { tocsin } from '@tocsin/cli/testing/fake-server';
+import { afterEach, describe, expect, it } from 'vitest';
+import { startRedis } from '../support/redis';
+import { Started } from '../support/started';
+import { InProcessNotifier } from './support/in-process-notifier';
+import { MovableClock } from './support/movable-clock';
+
+const started = new Started();
+afterEach(() => started.stopAll());
+
+const CONFIG = 'route:\n  receiver: ops\n  group_by: [alertname]\nreceivers: [{ name: ops }]\n';
+const BROKEN_CONFIG = CONFIG.replace('receiver: ops', 'receiver: oops');
+const POLL = { timeout: 15_000 };
+
+type Notifier = InProcessNotifier<MovableClock>;
+
+async function readHealth({ url }: Notifier): Promise<Health> {
+  return (await fetch(`${url}/api/tocsin/v1/health`)).json() as Promise<Health>;
+}
+
+async function listProblems(notifier: Notifier): Promise<string[]> {
+  return (await readHealth(notifier)).problems.map(({ title }) => title);
+}
+
+async function send({ url }: Notifier, alertname: string, host: string): Promise<void> {
+  const body = JSON.stringify([{ labels: { alertname }, generatorURL: `http://${host}/graph` }]);
+  await fetch(`${url}/api/v2/alerts`, { method: 'POST', headers: { 'content-type': 'application/json' }, body });
+}
+
+/** Sends three heartbeats from `prometheus-eu`, `intervalMs` apart. */
+async function sendHeartbeats(notifier: Notifier, intervalMs: number): Promise<void> {
+  for (const delayMs of [0, intervalMs, intervalMs]) {
+    notifier.clock.move(delayMs);
+    await send(notifier, 'Watchdog', 'prometheus-eu');
+  }
+}
+
+describe('the health checks', () => {
+  it('pass on a new notifier, and make tocsin status fail after a broken reload', async () => {
+    const notifier = await started.add(InProcessNotifier.start(CONFIG, new MovableClock()));
+    const status = () => tocsin('status', `--notifier.url=${notifier.url}`);
+    expect(await status()).toMatchObject({ code: 0, out: expect.stringMatching(/^Monitoring is working\.\n/) });
+
+    notifier.writeConfig(BROKEN_CONFIG);
+    await notifier.reload();
+    const { code, out } = await status();
+    expect(code).toBe(1);
+    expect(out).toContain('- The last reload failed. alertmanager.yml has an error in line 2.');
+    expect(out).toMatch(/^configuration +FAILED +Reload failed/m);
+    expect(out).toContain('"oops"');
+    const { members, files } = await readHealth(notifier);
+    expect(members[0]?.report?.reload.failure?.location?.excerpt).toContainEqual({ line: 2, text: '  receiver: oops' });
+    expect(files).toMatchObject([{ summary: '1 route, 1 receiver', hasError: true }]);
+
+    notifier.writeConfig(CONFIG);
+    await notifier.reload();
+    expect((await status()).code).toBe(0);
+  });
+
+  it('report a silent sender across a restart, until it is forgotten', async () => {
+    const notifier = await started.add(InProcessNotifier.start(CONFIG, new MovableClock()));
+    await sendHeartbeats(notifier, 60_000);
+    await send(notifier, 'BackupFailed', 'backup');
+    expect(await listProblems(notifier)).toEqual([]);
+    notifier.clock.move(100_000);
+    expect(await listProblems(notifier)).toEqual(['prometheus-eu has stopped sending']);
+
+    await notifier.halt();
+    await notifier.resume();
+    expect((await readHealth(notifier)).status).toBe('pending');
+    notifier.clock.move(100_000);
+    expect(await listProblems(notifier)).toEqual(['prometheus-eu has stopped sending']);
+
+    const forget = () => fetch(`${notifier.url}/api/tocsin/v1/senders/prometheus-eu`, { method: 'DELETE' });
+    expect([(await forget()).status, (await forget()).status]).toEqual([200, 404]);
+    expect(await listProblems(notifier)).toEqual([]);
+  });
+
+  it('keep a regular sender in a flood of new names', async () => {
+    const notifier = await started.add(InProcessNotifier.start(CONFIG, new MovableClock()));
+    await sendHeartbeats(notifier, 3_600_000);
+    for (let index = 0; index < 150; index++) {
+      if (index % 50 === 0) notifier.clock.move(3_000);
+      await send(notifier, 'Down', `host-${index}`);
+    }
+    notifier.clock.move(3_000);
+    const listNames = async () => (await readHealth(notifier)).senders.map(({ name }) => name);
+    await expect.poll(listNames, POLL).toContain('host-149');
+    expect(await listNames()).toHaveLength(100);
+    expect(await listNames()).toContain('prometheus-eu');
+  });
+
+  it("show another notifier's failed reload and senders", async () => {
+    const redis = await started.add(startRedis());
+    const clock = new MovableClock();
+    const first = await started.add(InProcessNotifier.start(CONFIG, clock, redis));
+    const second = await started.add(InProcessNotifier.start(CONFIG, clock, redis));
+    await sendHeartbeats(second, 1_000);
+    second.writeConfig(BROKEN_CONFIG);
+    await second.reload();
+    clock.move(2_000);
+    const listFailed = async () => (await readHealth(first)).members.filter(({ report }) => report?.reload.failure);
+    await expect.poll(listFailed, POLL).toMatchObject([{ role: 'notifier', isSelf: false }]);
+    clock.move(3_000);
+    await expect.poll(() => listProblems(first), POLL).toContain('prometheus-eu has stopped sending');
+  });
+});
