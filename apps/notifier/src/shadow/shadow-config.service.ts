@@ -5,6 +5,7 @@ import type { NotifierConfig } from '../config/notifier-config';
 import type { Integration, Notification } from '../notifications/integration';
 import { IntegrationRegistry } from '../receivers/configured.integration';
 import { describeIntegration, type IntegrationConfig } from '../receivers/integration-kinds';
+import { repairReportedConfig } from './repair-reported-config';
 
 type NotificationListener = (integration: Pick<Integration, 'kind' | 'key'>, notification: Notification) => void;
 
@@ -50,7 +51,8 @@ export class ShadowConfigService implements ConfigSource {
   }
 
   private async loadReported(): Promise<LoadResult> {
-    const loaded = await readConfig(this.reportedText, '/', { matcherMode: this.options.matcherMode });
+    const text = repairReportedConfig(this.reportedText);
+    const loaded = await readConfig(text, '/', { matcherMode: this.options.matcherMode });
     // Lint warnings would be about hidden secrets, and about files that only Alertmanager's machine has.
     if (loaded.ok) return { ok: true, config: { ...loaded.config, lint: [] } };
     // An error is logged and stored, and may quote a webhook URL, which Alertmanager 0.25 doesn't hide.

@@ -5,6 +5,7 @@ import { getSeverity, listActiveAlerts } from '../live/alert-properties';
 import { useLive } from '../live/use-live';
 import { type PageEntry, pages } from '../pages/pages';
 import { countFailingRules } from '../pages/rules/rules';
+import { countDifferences, useShadowReport } from '../shadow/shadow.client';
 import classes from './shell.module.css';
 import { MenuSheet } from './user-menu';
 
@@ -17,7 +18,10 @@ export function Navigation({ current, onHelp }: { current: string; onHelp: () =>
   const { targetsDown = 0 } = evaluator;
   const statusProblems = failedChecks.filter(({ check }) => check === 'configuration' || check === 'senders').length;
   const problems = failedNotifications + failingRules + targetsDown + statusProblems;
+  const { data: report } = useShadowReport();
+  const differences = report === undefined ? 0 : countDifferences(report);
   const countsByPath: Record<string, ReactNode> = {
+    comparison: <Count count={differences} word={plural(differences, 'difference')} />,
     alerts: <Count count={critical} word="critical" isRed />,
     rules: <Count count={failingRules} word="failing" isRed />,
     targets: <Count count={targetsDown} word="down" isRed />,

@@ -18,6 +18,8 @@ import { EmptyState, LoadError, Loading } from '../components/states';
 import { listActiveAlerts } from '../live/alert-properties';
 import { useLive } from '../live/use-live';
 import { type PageEntry, pages } from '../pages/pages';
+import { ShadowBanner } from '../shadow/shadow-banner';
+import { IS_SHADOW } from '../shadow/shadow.client';
 import { Banners, ConnectionBanner, UndeliveredBanner } from './banners';
 import logo from './logo.svg';
 import { KeyboardHelp, LiveButton } from './menus';
@@ -63,6 +65,7 @@ export function Shell() {
           <UserMenu onHelp={showHelp} />
         </div>
       </header>
+      {IS_SHADOW && <ShadowBanner />}
       <ConnectionBanner />
       <Banners />
       <UndeliveredBanner />

@@ -9,8 +9,10 @@ import {
   SendIcon,
   ServerIcon,
   SuppressedIcon,
+  SwapIcon,
   TargetIcon,
 } from '../components/icons';
+import { IS_SHADOW } from '../shadow/shadow.client';
 import * as alertsPage from './alerts/alerts-page';
 
 /** A screen of the web UI. To add one, create a directory beside this file and add an entry below. */
@@ -29,7 +31,7 @@ export interface PageEntry {
   readonly load: () => Promise<{ readonly default: ComponentType }>;
 }
 
-export const pages: readonly PageEntry[] = [
+const ALL_PAGES: readonly PageEntry[] = [
   // Most visits start here, so this screen is part of the main bundle.
   {
     path: 'alerts',
@@ -58,6 +60,13 @@ export const pages: readonly PageEntry[] = [
     key: 'h',
     menu: { place: 'always', Icon: ClockIcon },
     load: () => import('./history/history-page'),
+  },
+  {
+    path: 'comparison',
+    title: 'Comparison',
+    key: 'c',
+    menu: { place: 'always', Icon: SwapIcon },
+    load: () => import('./comparison/comparison-page'),
   },
   { path: 'explain', title: 'Explain', key: 'x', load: () => import('./explain/explain-page') },
   {
@@ -103,3 +112,9 @@ export const pages: readonly PageEntry[] = [
     load: () => import('./status/status-page'),
   },
 ];
+
+/** The screens of a shadow, which has no on-call file and no evaluator. */
+const SHADOW_PATHS = ['alerts', 'silences', 'history', 'comparison', 'explain', 'routing', 'receivers', 'status'];
+
+/** The screens that this notifier has. */
+export const pages = ALL_PAGES.filter(({ path }) => (IS_SHADOW ? SHADOW_PATHS.includes(path) : path !== 'comparison'));

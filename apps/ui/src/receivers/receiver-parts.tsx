@@ -16,6 +16,12 @@ export function ReceiverIcon({ receiver }: { receiver: Receiver | undefined }) {
   if (isPaging(receiver)) return <PagerIcon />;
   const kind = receiver.integrations[0]?.kind;
   if (kind === undefined) return <SuppressedIcon />;
+  return <KindIcon kind={kind} />;
+}
+
+/** Renders the icon for a kind of integration, such as `slack`. */
+export function KindIcon({ kind }: { kind: string }) {
+  if (['pagerduty', 'opsgenie', 'victorops', 'incidentio', 'pushover'].includes(kind)) return <PagerIcon />;
   if (kind === 'email') return <MailIcon />;
   return ['webhook', 'sns', 'jira'].includes(kind) ? <WebhookIcon /> : <ChatIcon />;
 }

@@ -1,0 +1,28 @@
+import { describe, expect, it } from 'vitest';
+import { ShadowConfigService } from './shadow-config.service';
+
+const receiver = (integrations: string) => `route: { receiver: a }\nreceivers: [{ name: a, ${integrations} }]\n`;
+
+describe('ShadowConfigService', () => {
+  it.each([
+    [
+      'a Slack app token',
+      'global: { slack_api_url: <secret>, slack_app_token: <secret> }\n' +
+        receiver(
+          'slack_configs: [{ api_url: <secret>, app_token: <secret>, http_config: { authorization: { credentials: <secret> } } }]',
+        ),
+    ],
+    [
+      'an inherited proxy',
+      receiver(
+        'msteamsv2_configs: [{ webhook_url: <secret>, http_config: { proxy_url: "http://a", proxy_from_environment: true } }]',
+      ),
+    ],
+    ['an IPv6 mail server', receiver('email_configs: [{ to: a@b.test, from: c@b.test, smarthost: "::1:587" }]')],
+    ['an empty pattern', `${receiver('webhook_configs: []')}inhibit_rules: [{ source_match_re: { host: null } }]`],
+  ])('loads %s as Alertmanager prints it', async (_, text) => {
+    const source = new ShadowConfigService(text, null, { matcherMode: 'fallback' });
+    await source.load();
+    expect(source.rejection).toBeNull();
+  });
+});

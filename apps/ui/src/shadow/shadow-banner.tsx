@@ -1,0 +1,22 @@
+import { EyeIcon } from '../components/icons';
+import { plural } from '../components/texts';
+import classes from './shadow-banner.module.css';
+import { countDifferences, useShadowReport } from './shadow.client';
+
+/** Says on every screen of a shadow that nothing is sent, and links to the report. */
+export function ShadowBanner() {
+  const { data: report } = useShadowReport();
+  const count = report && countDifferences(report);
+  return (
+    <div className={classes.banner} role="status">
+      <EyeIcon />
+      <span>
+        <strong>Shadow mode: nothing is sent.</strong>{' '}
+        <span className={classes.advice}>Tocsin is following your Alertmanager. Create silences there.</span>
+      </span>
+      <a href="#/comparison">
+        {count === undefined ? 'Comparison' : `${count.toLocaleString('en')} ${plural(count, 'difference')}`}
+      </a>
+    </div>
+  );
+}

@@ -1,0 +1,18 @@
+import type { ShadowReport } from '@tocsin/api/shadow';
+import { useApi } from '../api/request.client';
+
+const REFRESH_INTERVAL_MS = 5_000;
+
+/** Whether the notifier is a shadow. The notifier writes that into the HTML, so that no button shows even briefly. */
+export const IS_SHADOW =
+  typeof document !== 'undefined' &&
+  document.querySelector('meta[name="tocsin-mode"]')?.getAttribute('content') === 'shadow';
+
+/** Fetches the shadow's report, and keeps it up to date. In any other notifier, it has no data. */
+export function useShadowReport() {
+  return useApi<ShadowReport>('tocsin/v1/shadow', { enabled: IS_SHADOW, refetchInterval: REFRESH_INTERVAL_MS });
+}
+
+export function countDifferences({ differences, omittedDifferences }: ShadowReport): number {
+  return differences.length + omittedDifferences;
+}
