@@ -14,6 +14,13 @@ export interface Explanation {
    * sets `exact`, these are always the requested labels.
    */
   readonly labels: Labels;
+  /**
+   * The text to show first. It includes the alert's state, and its first sentence names the most likely cause of a
+   * surprise, such as a file that wasn't reloaded or a route that nearly matched.
+   */
+  readonly summary: ExplanationSentence;
+  /** What else nearly applied, most important first. If several alerts match, these concern all of them. */
+  readonly notes: readonly ExplanationSentence[];
   /** Whether the alert is firing, and why or why not. */
   readonly firing: ExplanationSentence;
   /**

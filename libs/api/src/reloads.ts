@@ -27,3 +27,19 @@ export interface ErrorLocation {
   /** The line and its neighbors, without values that could be secret. Empty if the file can't be read. */
   readonly excerpt: readonly { readonly line: number; readonly text: string }[];
 }
+
+/** A configuration file that is no longer what the server loaded. */
+export interface UnloadedChange {
+  /** The path, as the server was given it. */
+  readonly file: string;
+  readonly change: 'edited' | 'added' | 'removed';
+  /** When the file was last written, in RFC 3339. Absent if it was removed. */
+  readonly at?: string;
+}
+
+/** Whether a server runs what its files say. It is the data of the evaluator's `GET /api/tocsin/v1/rules/files`. */
+export interface ConfigState extends ReloadStatus {
+  readonly changes: readonly UnloadedChange[];
+  /** The paths and patterns that the evaluator reads rule files from. Absent for a notifier. */
+  readonly ruleFiles?: readonly string[];
+}

@@ -90,6 +90,8 @@ export interface RuleAlert {
    * Prometheus's API.
    */
   readonly sentLabels?: Labels;
+  /** Present if `alert_relabel_configs` drops the alert, so that it is never sent. Not in Prometheus's API. */
+  readonly isDropped?: true;
   readonly annotations: Labels;
   readonly state: 'pending' | 'firing';
   readonly activeAt: string;

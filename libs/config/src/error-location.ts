@@ -1,7 +1,8 @@
 import type { ConfigFile } from '@tocsin/api/health';
 import type { ErrorLocation, ReloadStatus } from '@tocsin/api/reloads';
 
-const POSITION = /:(\d{1,9}):\d{1,9}: /;
+/** Errors in rule files have a space after the file, as in Prometheus. */
+const POSITION = /: ?(\d{1,9}):\d{1,9}: /;
 
 /** Finds the first line of the form `FILE:LINE:COL: message`, as `formatFinding` writes it. Null if there is none. */
 export function findErrorLocation(errors: string): Omit<ErrorLocation, 'excerpt'> | null {

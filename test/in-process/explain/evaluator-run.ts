@@ -109,7 +109,10 @@ export class EvaluatorRun {
       write: async () => ({ kind: 'done', value: new Map() }),
       // The queries of `explain`: no target is down, and the disk has space.
       handle: async (request) => {
-        const result = JSON.stringify(request).includes('absent') ? [] : [{ metric: {}, value: [0, '0.4'] }];
+        const result =
+          JSON.stringify(request).includes('topk%283') || JSON.stringify(request).includes('query_range')
+            ? []
+            : [{ metric: {}, value: [0, '0.4'] }];
         const body = JSON.stringify({ status: 'success', data: { resultType: 'vector', result } });
         return { status: 200, headers: { 'content-type': 'application/json' }, body };
       },

@@ -61,7 +61,7 @@ export const RULES: readonly RuleSituation[] = [
     what: 'The expression returns nothing',
     metrics: [['disk is not full', 3]],
     firing:
-      'Not firing: at 12:02:42, the expression of the rule DiskFull returned nothing with these labels. The value is now 0.4, threshold 0.1.',
+      'Not firing: at 12:02:42, the expression of the rule DiskFull returned nothing with these labels; the value is now 0.4, threshold 0.1.',
     notified: 'If it fired now, a notification would be sent at 12:03:30 (group_wait 30s).',
   },
   {

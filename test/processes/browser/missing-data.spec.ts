@@ -59,10 +59,12 @@ describe('missing data', () => {
     };
     await expect
       .poll(() => firing('DiskFull'), { timeout: 20_000 })
-      .toBe('Not firing, but its rule has no data: there is no series disk_used_ratio. Target db1:9100 is down.');
+      .toBe(
+        'Not firing, but its rule has no data: there is no series disk_used_ratio, perhaps because target db1:9100 is down.',
+      );
     const body = 'disk_used_ratio{disk="a"} 0.2\ndisk_used_ratio{disk="b"} 0.71\n';
     await fetch(`${tocsin.evaluatorUrl}/metrics/job/disks`, { method: 'POST', body });
-    expect(await firing('DiskFull')).toMatch(/ The values are now 0.2 to 0.71, threshold 0.9.$/);
+    expect(await firing('DiskFull')).toMatch(/; the values are now 0.2 to 0.71, threshold 0.9.$/);
   });
 
   it('is named in the list, the alert and the history, and its end is not called resolved', async () => {

@@ -2,11 +2,15 @@ import { type Explanation } from '@tocsin/api/explanation';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeServer } from '../testing/fake-server';
 
+const firing = { sentence: 'Firing since 11:00.', parts: ['Firing since ', { time: '2026-01-05T11:00:00.000Z' }, '.'] };
+
 const view: Explanation = {
   at: '2026-01-05T12:00:00.000Z',
   fingerprint: 'c32b3e097b96a615',
   labels: { alertname: 'a', b: 'c "d"' },
-  firing: { sentence: 'Firing since 11:00.', parts: ['Firing since ', { time: '2026-01-05T11:00:00.000Z' }, '.'] },
+  summary: firing,
+  notes: [{ sentence: 'Not routed to db.', parts: ['Not routed to db.'] }],
+  firing,
   matching: [],
   answers: [
     {
@@ -137,6 +141,7 @@ const ANSWER = [
   'pager by webhook: Not notified: silenced until 14:00 (1h) by jane: "known issue".',
   'mail: Not sent: a b.',
   '  Error: status 500',
+  'Not routed to db.',
 ];
 
 describe('tocsin explain', () => {
@@ -150,7 +155,7 @@ describe('tocsin explain', () => {
   it("adds the date to a time that is on another day in the user's time zone", async () => {
     vi.stubEnv('TZ', 'Pacific/Auckland');
     const parts = ['Firing since ', { time: '2026-01-05T10:59:30.000Z' }, '.'];
-    expect(await explain({ ...view, firing: { sentence: '', parts } })).toContain('Firing since 2026-01-05 23:59:30.');
+    expect(await explain({ ...view, summary: { sentence: '', parts } })).toContain('Firing since 2026-01-05 23:59:30.');
   });
 
   it('adds routes, suppression, and groups with --verbose', async () => {
@@ -200,6 +205,25 @@ describe('tocsin explain', () => {
     });
   });
 
+  it.each([
+    ['3:00', '2026-01-05T02:00:00.000Z'],
+    ['23:15:30', '2026-01-04T22:15:30.000Z'],
+    ['2026-07-01 03:00', '2026-07-01T01:00:00.000Z'],
+  ])("reads --at='%s' in the user's time zone, at most a day ago", async (text, at) => {
+    const now = vi.spyOn(Date, 'now').mockReturnValue(Date.parse('2026-01-05T12:00:00Z'));
+    const notifier = await FakeServer.start();
+    notifier.responses = { 'POST /api/tocsin/v1/explain': view };
+    await notifier.tocsin('explain', 'Full', `--at=${text}`);
+    notifier.stop();
+    now.mockRestore();
+    expect(JSON.parse(notifier.requests[0]?.body ?? '')).toMatchObject({ at });
+  });
+
+  it('prints the state from a notifier that sends no summary', async () => {
+    const { summary: _, notes: __, ...older } = view;
+    expect(await explain(older as Explanation)).toContain(ANSWER[0]);
+  });
+
   it('lists the alerts if several are meant', async () => {
     const notifier = await FakeServer.start();
     const other = { labels: { alertname: 'Full', b: 'c' }, state: 'firing' as const };
@@ -208,6 +232,7 @@ describe('tocsin explain', () => {
     const { out } = await notifier.tocsin('explain', 'Full');
     notifier.stop();
     expect(out.split('\n')).toEqual([
+      'Not routed to db.',
       'Several alerts have {alertname="Full"}. Add labels to choose one:',
       '  firing  {b="c"}',
       '  pending  {b="d"}',

@@ -3,14 +3,14 @@ import { describeIntegration } from '@tocsin/api/timeline';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, formatLabelSet, pickLabels } from '@tocsin/labels/label-set';
 import { callNotifier } from '../client/call-api';
-import { parseLabelArguments } from '../command-line/arguments';
+import { parseLabelArguments, readTimeOfDayFlag } from '../command-line/arguments';
 import type { RunCommand } from '../command-line/command';
 import { formatLocalDateTime, formatLocalOffset, formatLocalTime } from '../command-line/local-time';
 import { formatOutput, stripControlCharacters } from '../command-line/text-output';
 
 /** Runs `tocsin explain`. Text output shows times in the user's time zone; JSON output is the raw API response. */
 export const explain: RunCommand = async (flags, args, console) => {
-  const at = flags.text('at');
+  const at = readTimeOfDayFlag(flags, 'at', Date.now());
   const explanation = await callNotifier<api.Explanation>(flags, {
     method: 'POST',
     path: '/api/tocsin/v1/explain',
@@ -23,14 +23,15 @@ export const explain: RunCommand = async (flags, args, console) => {
   return 0;
 };
 
-function matchingText({ matching }: api.Explanation): string {
+function matchingText({ matching, notes }: api.Explanation): string {
   const first = matching[0]?.labels ?? {};
   const shared = Object.keys(first).filter((name) => matching.every(({ labels }) => labels[name] === first[name]));
   const alerts = matching.map(({ labels, state }) => {
     const own = Object.keys(labels).filter((name) => !shared.includes(name));
     return `  ${state}  ${formatLabelSet(pickLabels(labels, own))}\n`;
   });
-  return `Several alerts have ${formatLabelSet(pickLabels(first, shared))}. Add labels to choose one:\n${alerts.join('')}`;
+  const choose = `Several alerts have ${formatLabelSet(pickLabels(first, shared))}. Add labels to choose one:`;
+  return `${[...notes.map(statementText), choose].join('\n')}\n${alerts.join('')}`;
 }
 
 /** Formats an RFC 3339 time for a sentence. */
@@ -51,13 +52,16 @@ function localizeSentences(explanation: api.Explanation): api.Explanation {
     ...statement,
     sentence: statement.parts.map(formatPart).join(''),
   });
-  return { ...explanation, firing: localize(explanation.firing), answers: explanation.answers.map(localize) };
+  // Notifiers before version 0.4.0 send no summary and no notes.
+  const { summary = explanation.firing, notes = [] } = explanation as Partial<api.Explanation>;
+  const answers = explanation.answers.map(localize);
+  return { ...explanation, summary: localize(summary), notes: notes.map(localize), answers };
 }
 
-/** Returns one line that says whether the alert is firing, and one for each integration. */
-function formatExplanation({ labels, firing, answers }: api.Explanation): string {
-  const lines = [`${describeAlert(labels)}: ${statementText(firing)}`, ...answers.map(describeDelivery)];
-  return `${lines.join('\n')}\n`;
+/** Returns the summary, one line for each integration, and what else nearly applied. */
+function formatExplanation({ labels, summary, answers, notes }: api.Explanation): string {
+  const first = `${describeAlert(labels)}: ${statementText(summary)}`;
+  return `${[first, ...answers.map(describeDelivery), ...notes.map(statementText)].join('\n')}\n`;
 }
 
 /** Returns the alert's name followed by its other labels, such as `DiskFull{instance="db1"}`. */
@@ -102,10 +106,13 @@ function routeText(
   isDefault: boolean,
 ): string {
   const all = matchers.map(({ matcher }) => matcher).join(', ');
-  if (outcome === 'not asked') return `${receiver}: not evaluated, an earlier route matched (${all || 'no matchers'})`;
+  if (outcome === 'not asked') {
+    const wouldMatch = route.wouldMatch ? ', although this one would, too' : '';
+    return `${receiver}: not evaluated, an earlier route matched${wouldMatch} (${all || 'no matchers'})`;
+  }
   if (outcome === 'not matched') {
     const failed = matchers.filter(({ matches }) => !matches).map(({ matcher }) => matcher);
-    return `${receiver}: does not match ${failed.join(', ')}`;
+    return `${receiver}: does not match ${failed.join(', ')}${route.nearMiss ? ` (${route.nearMiss.reason})` : ''}`;
   }
   const why = isDefault ? 'default route' : all === '' ? 'no matchers' : `matches ${all}`;
   return [

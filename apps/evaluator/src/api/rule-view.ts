@@ -87,7 +87,7 @@ export function toGroupView({ group, state }: ViewedGroup, filter: RuleFilter, s
       const alerts = state?.alerts.get(rule.id) ?? NO_ALERTS;
       const listed = excludeAlerts
         ? null
-        : listActiveAlerts(alerts, isSelected).map((alert) => withSentLabels(alert, sentLabels));
+        : listActiveAlerts(alerts, isSelected).map((alert) => toSentAlert(alert, sentLabels));
       return withSentLabels(toAlertingView(rule, alerts, health, listed), sentLabels);
     }),
     interval: group.intervalMs / 1000,
@@ -96,6 +96,10 @@ export function toGroupView({ group, state }: ViewedGroup, filter: RuleFilter, s
     lastEvaluation: formatRfc3339Nano(state?.summary.evaluatedAtMs ?? GO_ZERO_TIME_MS),
     id: group.id,
   };
+}
+
+function toSentAlert(alert: api.RuleAlert, sentLabels: SentLabels): api.RuleAlert {
+  return sentLabels(alert.labels) === null ? { ...alert, isDropped: true } : withSentLabels(alert, sentLabels);
 }
 
 function withSentLabels<View extends api.RuleAlert | api.AlertingRule>(view: View, sentLabels: SentLabels): View {

@@ -1,6 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { Log } from '@tocsin/common/log/log';
+import { globFilesDeep } from '@tocsin/config/file-pattern.loader';
+import { FileSnapshot } from '@tocsin/config/file-snapshot.loader';
 import { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { HttpConfig } from '@tocsin/http/client/http-config';
 import { createAlertmanagerConfig } from '@tocsin/prometheus-config/discovery/discovered-endpoints';
@@ -11,6 +13,7 @@ import { ClusterRules } from '../kubernetes/cluster-rules.service';
 import type { LoadedResources } from '../kubernetes/rule-resources.loader';
 import type { RuleParseOptions } from '../rules/parse-rule-files';
 import { RuleFiles } from '../rules/rule-files.service';
+import { isRuleUrl } from '../rules/rule-texts.loader';
 import { SavedRulesService } from '../rules/saved-rules.service';
 import {
   ActiveFiles,
@@ -38,6 +41,8 @@ const WARNING = 'Configuration has warnings';
  */
 @Injectable()
 export class ConfigLoader {
+  /** The local files as they were at the last successful load. */
+  readonly snapshot = new FileSnapshot();
   private readonly ruleFiles: RuleFiles;
 
   constructor(
@@ -86,13 +91,21 @@ export class ConfigLoader {
       retentionMs: (datasource === null && metricsStore?.retentionMs) || Infinity,
     });
     if (!loaded.ok) return loaded;
-    const { config, warnings, ruleFileErrors } = loaded.files;
+    const { config, warnings, ruleFileErrors, rulePatterns } = loaded.files;
+    await this.snapshot.take(() => this.listLocalFiles(rulePatterns));
     for (const finding of warnings) this.log.warn(WARNING, { finding });
     if (ruleFileErrors.length > 0) {
       this.log.error('Rule files are invalid: the last valid ones are used', { err: ruleFileErrors.join('\n') });
     }
     const remoteWrites = this.listRuleTargets(withRemoteWriteUrls(config.remoteWrites, this.options.remoteWriteUrls));
     return { ok: true, files: { ...loaded.files, config: { ...config, remoteWrites } } };
+  }
+
+  private async listLocalFiles(rulePatterns: readonly string[]): Promise<string[]> {
+    const { configFile, ruleTemplates } = this.options;
+    const patterns = [...rulePatterns.filter((pattern) => !isRuleUrl(pattern)), ...ruleTemplates];
+    const matched = await Promise.all(patterns.map(globFilesDeep));
+    return [...(configFile === null ? [] : [configFile]), ...matched.flat()];
   }
 
   /** Reads the rules in Kubernetes resources, and logs their problems. */

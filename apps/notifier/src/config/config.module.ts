@@ -2,6 +2,7 @@ import { Module } from '@nestjs/common';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { Log } from '@tocsin/common/log/log';
+import { FileSnapshot } from '@tocsin/config/file-snapshot.loader';
 import type { Variables } from '@tocsin/config/variables';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { IntegrationRegistry } from '../receivers/configured.integration';
@@ -55,22 +56,27 @@ export class InitialConfig {
 @Module({
   imports: [ServerUrlsModule, TracingModule],
   providers: [
+    FileSnapshot,
     factory({
       provide: ConfigSource,
-      inject: [ConfigFileOptions, OutgoingContext, TracingService, Log],
+      inject: [ConfigFileOptions, OutgoingContext, TracingService, FileSnapshot, Log],
       useFactory: createConfigSource,
     }),
     factory({ provide: InitialConfig, inject: [ConfigSource, ConfigFileOptions, Log], useFactory: loadInitialConfig }),
   ],
-  exports: [ConfigSource, InitialConfig],
+  exports: [ConfigSource, FileSnapshot, InitialConfig],
 })
 export class ConfigModule {}
 
-/** Returns a source that replaces the tracer whenever it builds the integrations of a configuration. */
+/**
+ * Returns a source that takes a snapshot of the files that it loads, and replaces the tracer whenever it builds the
+ * integrations of a configuration.
+ */
 function createConfigSource(
   options: ConfigFileOptions,
   outgoing: OutgoingContext,
   tracing: TracingService,
+  snapshot: FileSnapshot,
   log: Log,
 ): ConfigSource {
   if (options.configSource !== undefined) return options.configSource;
@@ -81,7 +87,14 @@ function createConfigSource(
     log,
   );
   return {
-    load: () => files.load(),
+    load: async () => {
+      const loaded = await files.load();
+      if (!loaded.ok) return loaded;
+      const named = [options.configFile, options.extensionsFile, options.onCallFile].filter((file) => file !== null);
+      const paths = [...named, ...loaded.config.templateFiles.map(({ path }) => path)];
+      await snapshot.take(async () => paths);
+      return loaded;
+    },
     buildIntegrations: (config) => tracing.replaceWith(config.tracing, () => files.buildIntegrations(config)),
   };
 }

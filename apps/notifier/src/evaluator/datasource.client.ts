@@ -5,7 +5,9 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { parseCondition, restrictToSeries, findAlertSeries } from '@tocsin/promql/condition';
-import { buildDataQueries, readRuleData, type RuleData, type Series } from './rule-data';
+import { checkRuleData } from './check-rule-data.service';
+import { buildPendingQueries, type PendingPeriods, readPendingPeriods } from './pending-periods';
+import { buildDataQueries, type RuleData, type Series } from './rule-data';
 import {
   type EvaluatedRule,
   type Evaluator,
@@ -59,27 +61,34 @@ export class DatasourceClient {
   ) {}
 
   /**
-   * Queries the current data behind a rule for an alert with these labels: missing series, down targets, and values.
-   * Returns null if the rule has no selectors to query.
+   * Queries the data behind a rule for an alert with these labels: missing series, down targets, and values. `atMs` is
+   * an earlier time, or null for now. Returns null if the rule has no selectors to query.
    */
-  async ruleData(rule: EvaluatedRule, labels: Labels): Promise<RuleData | null> {
+  async ruleData(rule: EvaluatedRule, labels: Labels, atMs: number | null = null): Promise<RuleData | null> {
     const queries = buildDataQueries(rule, labels);
     if (queries === null) return null;
-    const { counts, down, values } = queries;
-    const pendingResults = [...counts.values(), down].map(async (query) => [query, await this.query(query)] as const);
-    // This query evaluates the whole expression and may time out. The result then simply has no values.
-    if (values !== null)
-      pendingResults.push(
-        this.query(values).then(
-          (series) => [values, series] as const,
-          () => [values, []],
-        ),
-      );
     try {
-      const results = new Map(await Promise.all(pendingResults));
-      return readRuleData(queries, (query) => results.get(query) ?? []);
+      return await checkRuleData(queries, {
+        query: (query) => this.query(query, atMs),
+        listLabelValues: (label, selector) => this.listLabelValues(label, selector, atMs ?? this.clock.nowMs()),
+      });
     } catch (error) {
       return { kind: 'failed', reason: describeError(error) };
+    }
+  }
+
+  /** Finds the times before `atMs` at which an alert was pending. Null if there are none, or if a query fails. */
+  async findPendingPeriods(rule: EvaluatedRule, labels: Labels, atMs: number): Promise<PendingPeriods | null> {
+    const queries = buildPendingQueries(rule, labels, atMs);
+    const { startMs, endMs, stepMs } = queries;
+    const range = { start: `${startMs / 1_000}`, end: `${endMs / 1_000}`, step: `${stepMs / 1_000}` };
+    const run = (query: string) => this.ask<RangeQueryData>('query_range', { query, ...range }, EVALUATOR_TIMEOUT_MS);
+    try {
+      const recorded = await run(queries.recorded);
+      const isRecorded = recorded.result.length > 0;
+      return readPendingPeriods(isRecorded ? recorded : await run(queries.replayed), queries, isRecorded);
+    } catch {
+      return null;
     }
   }
 
@@ -129,8 +138,17 @@ export class DatasourceClient {
     return parsed.data;
   }
 
-  private async query(query: string): Promise<readonly Series[]> {
-    const data = await this.ask<InstantQueryData>('query', { query }, EVALUATOR_TIMEOUT_MS);
+  /** Lists the values that a label had during the day before `endMs`. */
+  private async listLabelValues(label: string, selector: string | undefined, endMs: number): Promise<string[]> {
+    const range = { start: `${(endMs - 24 * HOUR_MS) / 1_000}`, end: `${endMs / 1_000}` };
+    const params = { ...range, ...(selector !== undefined && { 'match[]': selector }) };
+    const path = `label/${encodeURIComponent(label)}/values`;
+    return (await this.ask<string[] | null>(path, params, EVALUATOR_TIMEOUT_MS)) ?? [];
+  }
+
+  private async query(query: string, atMs: number | null = null): Promise<readonly Series[]> {
+    const params = { query, ...(atMs !== null && { time: `${atMs / 1_000}` }) };
+    const data = await this.ask<InstantQueryData>('query', params, EVALUATOR_TIMEOUT_MS);
     if (data.resultType !== 'vector') return [];
     return data.result.flatMap(({ metric: { __name__: _, ...labels }, value }) =>
       value === undefined ? [] : [{ labels, value: Number(value[1].replace('Inf', 'Infinity')) }],

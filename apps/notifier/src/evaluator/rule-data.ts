@@ -1,7 +1,7 @@
 // Checks whether a rule has data to evaluate. A rule such as "disk is full" returns nothing both when the disk has
 // space and when its exporter is down, so the rule's own result can't tell these cases apart.
-import { type Labels, labelValue } from '@tocsin/labels/label-set';
-import type { LabelMatcher, VectorSelector } from '@tocsin/promql/ast';
+import { createLabels, type Labels, labelValue } from '@tocsin/labels/label-set';
+import type { Expression, LabelMatcher, VectorSelector } from '@tocsin/promql/ast';
 import { findComparedValue } from '@tocsin/promql/compared-value';
 import { replaceSelectors } from '@tocsin/promql/expressions';
 import { ALL_FEATURES } from '@tocsin/promql/features';
@@ -16,8 +16,9 @@ export type RuleData =
       readonly kind: 'data';
       /** Selectors without any series. */
       readonly missing: readonly string[];
-      /** The targets that are down and may have the rule's series: the first few names, and the total count. */
-      readonly down: { readonly names: readonly string[]; readonly count: number };
+      readonly down: DownTargets;
+      /** Why the expression can never have a result, as a clause. Null if no mistake was found. */
+      readonly mistake: string | null;
       /** The lowest and highest value that the rule compares with its threshold. Empty if unknown. */
       readonly values: readonly number[];
       readonly threshold: number | null;
@@ -26,6 +27,15 @@ export type RuleData =
     }
   | { readonly kind: 'failed'; readonly reason: string };
 
+/** The targets that are down and may have a rule's series. */
+export interface DownTargets {
+  /** The first few names. */
+  readonly names: readonly string[];
+  readonly count: number;
+  /** False if the rule's series haven't existed recently, so that any target might be the one that provides them. */
+  readonly isRelated: boolean;
+}
+
 export interface Series {
   readonly labels: Labels;
   readonly value: number;
@@ -33,9 +43,14 @@ export interface Series {
 
 /** The instant queries that check a rule's data. Each returns only a few series, however many the rule reads. */
 export interface DataQueries {
-  /** A query for the number of series, by selector. */
-  readonly counts: ReadonlyMap<string, string>;
-  readonly down: string;
+  /** The rule's selectors, narrowed to the alert's labels. */
+  readonly selectors: readonly VectorSelector[];
+  /** The rule's expression with these selectors. */
+  readonly expression: Expression;
+  /** A query for the down targets whose job has the rule's series, or that had these series themselves recently. */
+  readonly relatedDown: string;
+  /** A query for all down targets, if a selector has had no series recently. */
+  readonly otherDown: string;
   /** A query for the lowest and highest compared value. Null if the rule has no comparison. */
   readonly values: string | null;
   readonly threshold: number | null;
@@ -51,26 +66,35 @@ const MAX_TARGETS = 3;
 export function buildDataQueries(rule: EvaluatedRule, labels: Labels): DataQueries | null {
   const parsed = parseExpression(rule.query, ALL_FEATURES);
   if (!parsed.ok) return null;
-  const ofSeries = seriesLabels(rule, labels);
+  const ofSeries = Object.entries(listSeriesLabels(rule, labels)).map(([name, value]): LabelMatcher => ({
+    name,
+    operator: '=',
+    value,
+  }));
   const narrowed = new Map(listInputs(parsed.expression).map((input) => [input.selector, narrow(input, ofSeries)]));
-  const inputs = [...new Map(Array.from(narrowed.values(), (one) => [printExpression(one), one]))].slice(0, MAX_INPUTS);
-  if (inputs.length === 0) return null;
-  const down = inputs.map(([text, selector]) => downTargets(text, selector)).join(' or ');
+  const distinct = new Map(Array.from(narrowed.values(), (one) => [printExpression(one), one]));
+  const selectors = [...distinct.values()].slice(0, MAX_INPUTS);
+  if (selectors.length === 0) return null;
+  const narrowAll = (node: Expression): Expression => replaceSelectors(node, (one) => narrowed.get(one) ?? one);
   const compared = findComparedValue(parsed.expression);
-  const value = compared && printExpression(replaceSelectors(compared.value, (one) => narrowed.get(one) ?? one));
+  const value = compared && printExpression(narrowAll(compared.value));
   return {
-    counts: new Map(inputs.map(([text]) => [text, `count(${text})`])),
-    down: `topk(${MAX_TARGETS}, ${down}) or count(${down})`,
+    selectors,
+    expression: narrowAll(parsed.expression),
+    relatedDown: limitTargets(selectors.map(buildRelatedDownQuery)),
+    otherDown: limitTargets(
+      selectors.map((one) => `${selectDown(one)} and on () absent_over_time(${selectRecent(one)})`),
+    ),
     values: value && `bottomk(1, ${value}) or topk(1, ${value})`,
     threshold: compared?.threshold ?? null,
   };
 }
 
-/** Returns matchers for the alert's labels that come from its series, not from the rule or the external labels. */
-function seriesLabels({ labels: own, sentLabels = {} }: EvaluatedRule, labels: Labels): LabelMatcher[] {
-  return Object.entries(labels)
-    .filter(([name, value]) => name !== 'alertname' && !Object.hasOwn(own, name) && sentLabels[name] !== value)
-    .map(([name, value]) => ({ name, operator: '=', value }));
+/** Returns the alert's labels that come from its series, not from the rule or the external labels. */
+export function listSeriesLabels({ labels: own, sentLabels = {} }: EvaluatedRule, labels: Labels): Labels {
+  const isFromSeries = ([name, value]: [string, string]): boolean =>
+    name !== 'alertname' && !Object.hasOwn(own, name) && sentLabels[name] !== value;
+  return createLabels(Object.entries(labels).filter(isFromSeries));
 }
 
 function narrow({ selector, shares }: ExpressionInput, labels: readonly LabelMatcher[]): VectorSelector {
@@ -79,25 +103,34 @@ function narrow({ selector, shares }: ExpressionInput, labels: readonly LabelMat
   return { ...selector, matchers: [...labels.filter((one) => shares(one.name) && isNew(one)), ...selector.matchers] };
 }
 
-/** Builds a query for the down targets of the jobs that have the series, or of all jobs if there is no such series. */
-function downTargets(text: string, selector: VectorSelector): string {
-  const matchers = selector.matchers.filter(({ name }) => name === 'job' || name === 'instance');
-  const down = `${printExpression({ ...selector, name: 'up', matchers, edges: null })} == 0`;
-  return `${down} and on (job) ${text} or ${down} and on () absent(${text})`;
+/** Returns the matchers of a selector that choose targets. */
+function listTargetMatchers({ matchers }: VectorSelector): LabelMatcher[] {
+  return matchers.filter(({ name }) => name === 'job' || name === 'instance');
 }
 
-/** Combines the results of `queries`. `resultOf` returns the result of one query. */
-export function readRuleData(queries: DataQueries, resultOf: (query: string) => readonly Series[]): RuleData {
-  const down = resultOf(queries.down);
-  const names = down.flatMap(({ labels }) => labelValue(labels, 'instance') ?? labelValue(labels, 'job') ?? []);
-  const values = queries.values === null ? [] : resultOf(queries.values);
-  return {
-    kind: 'data',
-    missing: [...queries.counts].flatMap(([selector, query]) => (resultOf(query).length === 0 ? [selector] : [])),
-    // The result has the targets with the value 0, and their count as one more series.
-    down: { names: names.sort(), count: Math.max(0, ...down.map(({ value }) => value)) },
-    values: [...new Set(values.map(({ value }) => value))].sort((a, b) => a - b),
-    series: values.map(({ labels }) => labels),
-    threshold: queries.threshold,
-  };
+function selectDown(selector: VectorSelector): string {
+  return `${printExpression({ ...selector, name: 'up', matchers: listTargetMatchers(selector), edges: null })} == 0`;
+}
+
+function selectRecent(selector: VectorSelector): string {
+  return `${printExpression(selector)}[1h]`;
+}
+
+function buildRelatedDownQuery(selector: VectorSelector): string {
+  const down = selectDown(selector);
+  if (listTargetMatchers(selector).some(({ operator }) => operator === '=')) return down;
+  const hadSeries = `${down} and on (job, instance) last_over_time(${selectRecent(selector)})`;
+  return `${down} and on (job) ${printExpression(selector)} or ${hadSeries}`;
+}
+
+/** Combines queries for targets into one for the first few and their count. */
+function limitTargets(queries: readonly string[]): string {
+  const all = queries.join(' or ');
+  return `topk(${MAX_TARGETS}, ${all}) or count(${all})`;
+}
+
+/** Reads the result of `relatedDown` or `otherDown`: the targets with the value 0, and their count as one more series. */
+export function readDownTargets(result: readonly Series[], isRelated: boolean): DownTargets {
+  const names = result.flatMap(({ labels }) => labelValue(labels, 'instance') ?? labelValue(labels, 'job') ?? []);
+  return { names: names.sort(), count: Math.max(0, ...result.map(({ value }) => value)), isRelated };
 }

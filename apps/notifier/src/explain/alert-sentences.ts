@@ -7,13 +7,14 @@ import { fingerprint } from '@tocsin/labels/fingerprint';
 import { type Labels, formatLabelSet, labelValue } from '@tocsin/labels/label-set';
 import type { StoredAlert } from '../alerts/alert-store';
 import { resolvedText, whyResolved } from '../alerts/why-resolved';
-import { type EvaluatedRule, findRuleAlert, getFiresAtMs, type RuleLookup } from '../evaluator/rule-lookup';
+import { type EvaluatedRule, findRuleAlert, getFiresAtMs } from '../evaluator/rule-lookup';
 import { findLongestSilence, type Silence } from '../silences/silence';
 import { describeRejection } from '../timeline/rejection';
 import type { Explanation, InhibitionTrace } from './explain-alert';
 import { listDifferingLabels, formatNamedLabels } from './look-up-alert';
-import { describeRuleData, describeMissingSeries } from './rule-data-text';
+import { describeDownTargets, describeMissingSeries, describePendingPeriods, describeValues } from './rule-data-text';
 import {
+  capitalize,
   joinSentences,
   type Sentence,
   sentence,
@@ -24,11 +25,38 @@ import {
 } from './sentence';
 import type { GroupTrace, TimeMuteTrace } from './trace-group';
 
-/** Returns the first sentence of an explanation: whether the alert is firing, and why or why not. */
+/** Says whether the alert is firing, and why or why not. */
 export function describeFiringState(explanation: Explanation): Sentence {
   const { latePush, nowMs } = explanation;
   const state = addRejection(stateText(explanation), explanation);
   return latePush === null ? state : sentence`Its data is old, ${describeLastPush(latePush, nowMs)}. ${state}`;
+}
+
+/** Returns whether the alert's state needs an explanation of its own, which then matters more than its routing. */
+export function hasSurprisingState(explanation: Explanation): boolean {
+  const { alert, isFiring, labels, rules, rejection, latePush, similarRule, nowMs } = explanation;
+  if (rejection !== null || latePush !== null || similarRule !== null) return true;
+  if (describeRuleProblem(explanation) !== null) return true;
+  if (rules.kind === 'rules' && rules.rules.some(({ health }) => health === 'err')) return true;
+  const atRule = findRuleAlert(rules, labels)?.alert;
+  if (atRule?.keepFiringSince !== undefined || (atRule?.state === 'firing' && !isFiring)) return true;
+  if (labelValue((atRule ?? alert)?.annotations ?? {}, NO_DATA) !== undefined) return true;
+  const because = alert && whyResolved(alert, nowMs)?.because;
+  return Boolean(because) && because !== 'sender' && because !== 'no-result';
+}
+
+/** Says what keeps the rule of an alert from firing, apart from normal values. Returns a clause, or null. */
+export function describeRuleProblem({ data, pendingPeriods, nowMs }: Explanation): Sentence | null {
+  const missing = describeMissingSeries(data);
+  if (missing !== null) return [`its rule has no data: ${missing}`];
+  if (data?.kind === 'data' && data.missing.length === 0 && data.mistake !== null) {
+    return [`its expression has no result, because ${data.mistake}`];
+  }
+  const periods = describePendingPeriods(pendingPeriods, nowMs);
+  const down = describeDownTargets(data);
+  if (down === null) return periods;
+  const partial = `some of its data is missing, because ${down}`;
+  return periods === null ? [partial] : sentence`${periods}, and ${partial}`;
 }
 
 function addRejection(state: Sentence, { alert, rejection }: Explanation): Sentence {
@@ -58,6 +86,9 @@ function stateText(explanation: Explanation): Sentence {
         return sentence`Not firing yet: pending, but it has no data: ${noDataReason}. ${waits}.`;
       }
       const fires = sentence`fires at ${{ atMs: getFiresAtMs(rule, atRule) }} if its expression still returns it`;
+      const periods = describePendingPeriods(explanation.pendingPeriods, explanation.nowMs);
+      if (periods !== null)
+        return sentence`Not firing yet: ${periods}. Pending again since ${{ atMs: sinceMs }}, ${fires}.`;
       return sentence`Not firing yet: pending since ${{ atMs: sinceMs }}, ${fires} (${formatSetting('for', rule.duration * 1_000)}).`;
     }
     if (atRule.keepFiringSince !== undefined) {
@@ -66,39 +97,53 @@ function stateText(explanation: Explanation): Sentence {
       const until = sentence`resolves at ${{ atMs: goneMs + keepMs }} (${formatSetting('keep_firing_for', keepMs)})`;
       return sentence`${known ?? ['Firing']}, although its expression has not returned it since ${{ atMs: goneMs }}: ${until}.`;
     }
+    if (known === null && atRule.isDropped)
+      return sentence`Firing at the evaluator since ${{ atMs: sinceMs }}, but alert_relabel_configs drops it.`;
     if (known === null)
       return sentence`Firing at the evaluator since ${{ atMs: sinceMs }}, but the alert has not arrived here.`;
   }
+  const pendingSinceMs = explanation.earlier && explanation.pendingPeriods?.currentSinceMs;
+  if (pendingSinceMs) return sentence`Not firing yet: pending since about ${{ atMs: pendingSinceMs }}.`;
   if (alert === null) return notFiringText(explanation);
-  if (known === null) return endText(alert, explanation);
+  if (known === null) {
+    const problem = describeRuleProblem(explanation);
+    const end = endText(alert, explanation);
+    return problem === null ? end : sentence`Not firing, but ${problem}. ${end}`;
+  }
   const noDataReason = labelValue(alert.annotations, NO_DATA);
   if (noDataReason !== undefined) return sentence`${known}, but it has no data: ${noDataReason}.`;
   return sentence`${known}${explanation.later === null ? '' : ', but it may resolve before then'}.`;
 }
 
-function endText(alert: StoredAlert, { nowMs, labels, data }: Explanation): Sentence {
+function endText(alert: StoredAlert, { nowMs, labels }: Explanation): Sentence {
   const at = { atMs: alert.endsAtMs };
   const noData = getNoDataEndReason(alert, nowMs);
   const why = whyResolved(alert, nowMs);
-  const missing = describeMissingSeries(data);
-  // With `on_no_data: resolve`, the evaluator reports `no-result` even if the data was missing.
-  const isSuspect = missing !== null && (noData !== undefined || why?.because === 'no-result');
-  const now = isSuspect ? sentence` The rule has no data: ${missing}.${describeRuleData(data)}` : '';
-  if (noData !== undefined) return sentence`Timed out at ${at}. ${describeNoDataEnd(noData)}.${now}`;
+  if (noData !== undefined) return sentence`Timed out at ${at}. ${describeNoDataEnd(noData)}.`;
   if (why?.continuedBy !== undefined) return successorText(labels, why.continuedBy, at);
   const reason = resolvedText(alert, nowMs) ?? '';
   if (why === null || why.because === 'sender' || why.because === 'no-result')
-    return sentence`Resolved at ${at}: ${reason}.${now}`;
+    return sentence`Resolved at ${at}: ${reason}.`;
   return sentence`Resolved at ${at} only because ${reason}: the problem may still be there.`;
 }
 
-function notFiringText({ labels, rules, matching, similar, data }: Explanation): Sentence {
+function notFiringText(explanation: Explanation): Sentence {
+  const { labels, matching, similar, data, earlier } = explanation;
   if (matching.length > 1) return sentence`${matching.length} alerts have at least these labels.`;
-  const missing = describeMissingSeries(data);
-  const why = similar === null ? whyNot(rules, labels) : sentence`: ${similarText(labels, similar)}`;
-  if (missing === null) return sentence`Not firing${why}.${describeRuleData(data)}`;
-  const other = similar === null ? '' : sentence` ${similarText(labels, similar)}.`;
-  return sentence`Not firing, but its rule has no data: ${missing}.${describeRuleData(data)}${other}`;
+  if (earlier?.timelineFromMs) {
+    return sentence`Tocsin can't tell whether it was firing: the timeline begins at ${{ atMs: earlier.timelineFromMs }}.`;
+  }
+  const problem = describeRuleProblem(explanation);
+  const values = describeValues(data, earlier !== null);
+  if (problem !== null) {
+    const others = [values === null ? null : [values], similar && similarText(labels, similar)];
+    const more = others.flatMap((clause) => (clause === null ? [] : sentence` ${capitalize(clause)}.`));
+    return sentence`Not firing, but ${problem}.${more}`;
+  }
+  const why = similar === null ? whyNot(explanation) : sentence`: ${similarText(labels, similar)}`;
+  const state = sentence`Not firing${why}${values === null ? '' : `; ${values}`}.`;
+  if (data?.kind !== 'failed') return state;
+  return sentence`${state} Tocsin could not check whether the rule has data.${{ error: data.reason }}`;
 }
 
 function successorText(labels: Labels, successor: Labels, at: SentencePart): Sentence {
@@ -124,7 +169,7 @@ function failureText({ name, lastError = 'unknown error', lastEvaluation }: Eval
   return sentence`the rule ${name} failed at ${at}${{ error: lastError }}`;
 }
 
-function whyNot(lookup: RuleLookup, labels: Labels): Sentence {
+function whyNot({ rules: lookup, labels, similarRule, configs }: Explanation): Sentence {
   const name = labelValue(labels, 'alertname') ?? '';
   switch (lookup.kind) {
     case 'not asked':
@@ -138,11 +183,28 @@ function whyNot(lookup: RuleLookup, labels: Labels): Sentence {
       const [other] = lookup.others;
       if (rule === undefined && other !== undefined)
         return sentence`: the rule ${name} has other labels, ${formatLabelSet(other.labels)}`;
-      if (rule === undefined) return sentence`: the evaluator has no rule ${name}`;
-      if (rule.health === 'unknown') return sentence`: the rule ${name} has not been evaluated yet`;
-      return sentence`: at ${{ atMs: Date.parse(rule.lastEvaluation) }}, the expression of the rule ${name} returned nothing with these labels`;
+      if (rule === undefined && similarRule !== null) {
+        return sentence`: the evaluator has no rule ${name}, but it has ${similarRule}`;
+      }
+      if (rule === undefined) return sentence`: the evaluator has no rule ${name}${describeRuleFiles(configs)}`;
+      const interval =
+        rule.interval > USUAL_INTERVAL_SECONDS ? ` (${formatSetting('interval', rule.interval * 1_000)})` : '';
+      if (rule.health === 'unknown') return sentence`: the rule ${name} has not been evaluated yet${interval}`;
+      return sentence`: at ${{ atMs: Date.parse(rule.lastEvaluation) }}${interval}, the expression of the rule ${name} returned nothing with these labels`;
     }
   }
+}
+
+/** A longer evaluation interval is mentioned, because it can be the reason that an alert is late. */
+const USUAL_INTERVAL_SECONDS = 60;
+
+const MAX_RULE_FILES = 3;
+
+/** Says where the evaluator looks for rules, because the rule's file may not be among those. */
+function describeRuleFiles(configs: Explanation['configs']): string {
+  const patterns = configs?.evaluator?.ruleFiles ?? [];
+  if (patterns.length === 0 || patterns.length > MAX_RULE_FILES) return '';
+  return ` in its rule files (${patterns.join(', ')})`;
 }
 
 /** Lists everything that suppresses the alert on one route: who, why, and until when. Null if it isn't suppressed. */
@@ -171,12 +233,15 @@ function silencedText(silence: Silence, nowMs: number): Sentence {
 
 function inhibitedText({ rule, labels, equal, fingerprint }: InhibitionTrace, inhibited: Labels): Sentence {
   const source = { text: labelValue(labels, 'alertname') ?? formatLabelSet(labels), alert: fingerprint };
-  const same = equal.map((name) => `${name}=${quote(labelValue(labels, name) ?? '')}`).join(', ');
+  const compared = equal.map((name) => {
+    const value = labelValue(labels, name);
+    return value === undefined ? `, both without ${name}` : `, same ${name}=${quote(value)}`;
+  });
   // Name the labels that differ, or it would read as if the alert inhibited itself.
   const isSameName = labelValue(labels, 'alertname') === labelValue(inhibited, 'alertname');
   const differing = isSameName ? listDifferingLabels(labels, inhibited) : [];
   const which = differing.length === 0 ? '' : ` with ${formatNamedLabels(differing, labels)}`;
-  return sentence`inhibited while ${source}${which} fires (rule ${rule}${same === '' ? '' : `, same ${same}`})`;
+  return sentence`inhibited while ${source}${which} fires (rule ${rule}${compared.join('')})`;
 }
 
 function mutedText({ kind, names, timeZones, endMs }: TimeMuteTrace, nowMs: number): Sentence {

@@ -9,6 +9,7 @@ import {
 import type { EndedOnArrival } from '../ingest/ended-on-arrival.service';
 import { filterOpenAlerts } from '../pipeline/steps/notify-of-changes';
 import type { TimelineEvent } from '../timeline/timeline-event';
+import type { Hint } from './hints/hint';
 import { type Sentence, sentence, formatSetting } from './sentence';
 import type { GroupTrace, IntegrationTrace } from './trace-group';
 
@@ -30,6 +31,8 @@ type DeliveryState =
 export interface DeliveryExplanation {
   readonly state: DeliveryState;
   readonly sentence: Sentence;
+  /** Why the notification is missing or late, for the explanation's first sentence. An error needs no hint. */
+  readonly hint?: Hint;
 }
 
 /** The alert, group, and integration that an explanation is about. */

@@ -1,3 +1,4 @@
+import { describeIntegration } from '@tocsin/api/timeline';
 import { quote } from '@tocsin/go/text/quote';
 import { hasTimedOutWithNoData, NO_DATA } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../alerts/alert-store';
@@ -22,6 +23,7 @@ import {
   explainPendingDelivery,
 } from './delivery-explanation';
 import type { Explanation, LaterExplanation } from './explain-alert';
+import type { Hint } from './hints/hint';
 import { type Sentence, sentence, formatSetting, formatSpan } from './sentence';
 import type { GroupTrace, IntegrationTrace, StepTrace } from './trace-group';
 import { toWouldHave } from './would-have';
@@ -64,6 +66,7 @@ function describeDelivery(
   return {
     ...delivery,
     sentence: sentence`No one is on call in schedule ${group.uncovered.join(', ')}. ${delivery.sentence}`,
+    hint: toHint(sentence`no one is on call in schedule ${group.uncovered.join(', ')}`),
   };
 }
 
@@ -73,12 +76,37 @@ export function explainMissingIntegrations({ group: { route }, uncovered }: Grou
     return {
       state: 'failing',
       sentence: sentence`Not notified: no one is on call in schedule ${uncovered.join(', ')}.`,
+      hint: toHint(sentence`no one is on call in schedule ${uncovered.join(', ')}`),
     };
-  return { state: 'not sent', sentence: sentence`Not sent: the receiver ${route.receiver} has no integrations.` };
+  return {
+    state: 'not sent',
+    sentence: sentence`Not sent: the receiver ${route.receiver} has no integrations.`,
+    hint: { kind: 'no integrations', clause: sentence`routed to ${route.receiver}, which has no integrations` },
+  };
+}
+
+function toHint(clause: Sentence): Hint {
+  return { kind: 'delivery', clause };
+}
+
+/** Explains that no notification about the alert was sent, and why. */
+function explainUnsent(state: DeliveryExplanation['state'], reason: Sentence): DeliveryExplanation {
+  return { state, sentence: sentence`Not notified: ${reason}.`, hint: toHint(sentence`not notified: ${reason}`) };
+}
+
+/** A wait up to this long surprises no one. */
+const USUAL_WAIT_MS = 60_000;
+
+/** Explains that the first notification about a firing alert is waiting for its group's timer. */
+function explainWaitForFlush(group: GroupTrace, nowMs: number): DeliveryExplanation {
+  const waiting = { state: 'scheduled', sentence: sentence`Will be notified ${nextFlush(group, nowMs)}.` } as const;
+  if (group.nextFlushMs - nowMs <= USUAL_WAIT_MS) return waiting;
+  const clause = sentence`not notified until ${{ atMs: group.nextFlushMs }} (${timerText(group)})`;
+  return { ...waiting, hint: { kind: 'setting', clause } };
 }
 
 function explainIfItFired(
-  { rules, labels }: Explanation,
+  { rules, labels, earlier }: Explanation,
   group: GroupTrace,
   { firstPage }: IntegrationTrace,
   suppression: Sentence | null,
@@ -96,11 +124,11 @@ function explainIfItFired(
     return { state, sentence: sentence`Not notified: pending until ${until}${then}.` };
   }
   const time = isLater ? stepText(firstPage) : sentence`at ${{ atMs: group.nextFlushMs }} (${timerText(group)})`;
+  const [condition, sent] =
+    earlier === null ? ['If it fired now', 'would be sent'] : ['If it had fired then', 'would have been sent'];
   const result =
-    suppression === null
-      ? sentence`a notification would be sent ${time}`
-      : sentence`no notification would be sent: ${suppression}`;
-  return { state, sentence: sentence`If it fired now, ${result}.` };
+    suppression === null ? sentence`a notification ${sent} ${time}` : sentence`no notification ${sent}: ${suppression}`;
+  return { state, sentence: sentence`${condition}, ${result}.` };
 }
 
 /** Explains what will happen at a later time, assuming that the alert is still firing then. */
@@ -146,7 +174,7 @@ function explainFiringAlert(subject: DeliverySubject): DeliveryExplanation {
   if (!isNotified && !wasEverPaged && group.called.length > 0) {
     return { state: 'failing', sentence: sentence`Not notified: ${group.called}.` };
   }
-  if (!isNotified) return { state: 'scheduled', sentence: sentence`Will be notified ${nextFlush(group, nowMs)}.` };
+  if (!isNotified) return explainWaitForFlush(group, nowMs);
   if (integration.isBeyondMaxAlerts) return explainMaxAlerts(integration, last);
   const { acknowledgement } = group;
   const isKnown = last.acknowledged?.[alert.fingerprint] !== undefined;
@@ -202,7 +230,8 @@ function explainResolvedAlert(subject: DeliverySubject): DeliveryExplanation {
   if (last === null || !(isSent || isAlertOpen(last, alert))) return explainNeverNotified(subject, resolved);
   if (!sendResolved) {
     const text = sentence`Notified ${firingTime(last, alert)}, but not that ${resolved} (send_resolved: false).`;
-    return { state: 'not sent', sentence: text };
+    const clause = sentence`${describeIntegration(integration.key)} wasn't told, because it has send_resolved: false`;
+    return { state: 'not sent', sentence: text, hint: { kind: 'setting', clause } };
   }
   if (isSent && integration.isBeyondMaxAlerts) return explainMaxAlerts(integration, last);
   if (isSent) return { state: 'notified', sentence: sentence`${notification} sent ${sentText(last)}.` };
@@ -230,7 +259,7 @@ function explainNeverNotified(subject: DeliverySubject, resolved: Sentence): Del
   const { alert, ended, group, integration, suppression } = subject;
   if (ended !== null) {
     const arrival = sentence`it had already ended when it arrived at ${{ atMs: ended.receivedAtMs }}`;
-    return { state: 'not sent', sentence: sentence`Not notified: ${arrival}; ${ENDED_HINTS[ended.because]}.` };
+    return explainUnsent('not sent', sentence`${arrival}; ${ENDED_HINTS[ended.because]}`);
   }
   const { lastNotified: last } = integration.record;
   const failed = explainFailedDelivery(subject);
@@ -239,7 +268,7 @@ function explainNeverNotified(subject: DeliverySubject, resolved: Sentence): Del
   const sent = past.find((event) => event.kind === 'delivered' && event.integration === integration.key);
   if (sent !== undefined) return { state: 'notified', sentence: sentence`Last notified at ${{ atMs: sent.atMs }}.` };
   const why = past.map(readSuppressionText).find(Boolean);
-  if (why) return { state: 'suppressed', sentence: sentence`Not notified: ${resolved} while it was ${why}.` };
+  if (why) return explainUnsent('suppressed', sentence`${resolved} while it was ${why}`);
   if (suppression !== null)
     return { state: 'suppressed', sentence: sentence`Not notified: ${resolved}, and is ${suppression}.` };
   if (past.length === 0 && last !== null && last.atMs >= alert.startsAtMs) {
@@ -255,7 +284,9 @@ function explainNeverNotified(subject: DeliverySubject, resolved: Sentence): Del
   const reason = isShort
     ? sentence`${resolved}, before a notification was due (${formatSetting(name, timerMs)})`
     : sentence`${resolved} before a notification was sent`;
-  return { state: 'not sent', sentence: sentence`Not notified: ${reason}.` };
+  // It is normal that an alert resolves before a later step of the escalation policy.
+  if (!integration.isOwn && afterMs > 0) return { state: 'not sent', sentence: sentence`Not notified: ${reason}.` };
+  return explainUnsent('not sent', reason);
 }
 
 function explainMaxAlerts(
@@ -264,7 +295,11 @@ function explainMaxAlerts(
 ): DeliveryExplanation {
   const total = firing.length + resolved.length;
   const text = sentence`Not sent: the notification at ${{ atMs }} lists only ${maxAlerts} of ${total} alerts (max_alerts: ${maxAlerts}).`;
-  return { state: 'not sent', sentence: text };
+  return {
+    state: 'not sent',
+    sentence: text,
+    hint: toHint(sentence`cut from its notification (max_alerts: ${maxAlerts})`),
+  };
 }
 
 /** Returns, for example, `at 12:00:30, in 9s (group_wait 30s)`. */

@@ -43,7 +43,12 @@ const explanation: Explanation = {
   rejection: null,
   data: null,
   latePush: null,
+  pendingPeriods: null,
+  similarRule: null,
   later: null,
+  earlier: null,
+  hints: [],
+  configs: null,
   ended: null,
   route: {
     id: root.id,
@@ -144,6 +149,8 @@ describe('POST /api/tocsin/v1/explain', () => {
       at: '2026-01-05T12:00:00.000Z',
       fingerprint: 'f',
       labels: { alertname: 'a' },
+      summary: { sentence: 'Not firing.', parts: ['Not firing.'] },
+      notes: [],
       firing: { sentence: 'Not firing.', parts: ['Not firing.'] },
       matching: [{ labels: { alertname: 'a', c: 'd' }, state: 'pending' }],
       answers: ['chat/webhook/0', 'chat/webhook/1'].map((integration) => ({
@@ -152,12 +159,12 @@ describe('POST /api/tocsin/v1/explain', () => {
         group: 'i',
         state: 'not firing',
         sentence:
-          'If it fired now, no notification would be sent: inhibited while b fires (rule #1, same b=""); ' +
+          'If it fired now, no notification would be sent: inhibited while b fires (rule #1, both without b); ' +
           'also muted by time interval night until 12:01 UTC (1m); also silenced until 12:00:01 (1s) by jane: "known".',
         parts: [
           'If it fired now, no notification would be sent: inhibited while ',
           { text: 'b', alert: 'g' },
-          ' fires (rule #1, same b=""); also muted by time interval night until ',
+          ' fires (rule #1, both without b); also muted by time interval night until ',
           { time: '2026-01-05T12:01:00.000Z' },
           ' (1m); also ',
           { text: 'silenced', silence: 's' },

@@ -15,12 +15,12 @@ import { ENDED_HINTS } from '../ingest/ended-on-arrival.service';
 import { BodyPipe, type Parsed } from '../requests/request.pipe';
 import type { Silence } from '../silences/silence';
 import { describeFiringState } from './alert-sentences';
-import { explainDelivery, explainMissingIntegrations } from './explain-delivery';
-import type { DeliveryExplanation } from './delivery-explanation';
 import type { Explanation } from './explain-alert';
 import { ExplainService } from './explain.service';
+import { type Delivery, listDeliveries } from './list-deliveries';
 import { labelSet, timestamp } from './request-fields.schema';
 import { type Sentence, formatSentence } from './sentence';
+import { summarize } from './summarize';
 import type { GroupTrace, IntegrationTrace } from './trace-group';
 
 const explainRequest = z.strictObject({
@@ -54,13 +54,17 @@ const MAX_MATCHING = 100;
 
 function explanationJson(explanation: Explanation): api.Explanation {
   const { nowMs, fingerprint, labels, alert, isFiring, ended, inhibition } = explanation;
+  const deliveries = listDeliveries(explanation);
+  const { lead, notes } = summarize(explanation, deliveries);
   return {
     at: formatRfc3339Millis(nowMs),
     fingerprint,
     labels,
+    summary: statementJson(lead, nowMs),
+    notes: notes.map((note) => statementJson(note, nowMs)),
     firing: statementJson(describeFiringState(explanation), nowMs),
     matching: explanation.matching.slice(0, MAX_MATCHING),
-    answers: explanation.groups.flatMap((group) => toDeliverySummaries(explanation, group)),
+    answers: deliveries.map((delivery) => toIntegrationSummary(delivery, nowMs)),
     alert: alert && {
       status: isFiring ? 'firing' : 'resolved',
       startsAt: formatRfc3339Millis(alert.startsAtMs),
@@ -77,17 +81,9 @@ function explanationJson(explanation: Explanation): api.Explanation {
   };
 }
 
-function toDeliverySummaries(explanation: Explanation, trace: GroupTrace): api.IntegrationSummary[] {
-  const { group, integrations } = trace;
-  const view = (integration: string | null, { state, sentence }: DeliveryExplanation): api.IntegrationSummary => ({
-    receiver: group.route.receiver,
-    integration,
-    group: group.id,
-    state,
-    ...statementJson(sentence, explanation.nowMs),
-  });
-  if (integrations.length === 0) return [view(null, explainMissingIntegrations(trace))];
-  return integrations.map((integration) => view(integration.key, explainDelivery(explanation, trace, integration)));
+function toIntegrationSummary(delivery: Delivery, nowMs: number): api.IntegrationSummary {
+  const { receiver, integration, groupId, state, sentence } = delivery;
+  return { receiver, integration, group: groupId, state, ...statementJson(sentence, nowMs) };
 }
 
 function statementJson(sentence: Sentence, nowMs: number): api.ExplanationSentence {

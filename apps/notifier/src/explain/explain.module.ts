@@ -2,9 +2,12 @@ import { Injectable, Module } from '@nestjs/common';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Clock } from '@tocsin/common/time/clock';
+import { FileSnapshot } from '@tocsin/config/file-snapshot.loader';
+import { LastReload } from '@tocsin/config/last-reload.service';
 import { Platform } from '@tocsin/state/instance/platform';
 import { AlertStore } from '../alerts/alert-store';
 import { ReportedEnds } from '../alerts/reported-ends';
+import { ConfigModule } from '../config/config.module';
 import { DatasourceClient } from '../evaluator/datasource.client';
 import { EvaluatorClient } from '../evaluator/evaluator.client';
 import { EvaluatorModule } from '../evaluator/evaluator.module';
@@ -30,6 +33,7 @@ import { ExplainController } from './explain.controller';
 import { type ExplainParts, ExplainService } from './explain.service';
 import { PreviewClient } from './preview.client';
 import { RenderTemplateController, SimulateController } from './preview.controller';
+import { RuleChecksService } from './rule-checks.service';
 import { RenderTemplateService } from './templates/render-template.service';
 
 /** Collects the dependencies of `ExplainService`, which inspects every stage that an alert passes through. */
@@ -49,8 +53,9 @@ class InjectedParts implements ExplainParts {
     readonly endedOnArrival: EndedOnArrivalService,
     readonly rejectedAlerts: RejectedAlertsService,
     readonly history: TimelineQueriesService,
-    readonly evaluator: EvaluatorClient,
-    readonly datasource: DatasourceClient,
+    readonly ruleChecks: RuleChecksService,
+    readonly lastReload: LastReload,
+    readonly files: FileSnapshot,
     readonly clock: Clock,
   ) {}
 }
@@ -58,6 +63,7 @@ class InjectedParts implements ExplainParts {
 /** Explains what happened to an alert, simulates what would happen, and previews templates. */
 @Module({
   imports: [
+    ConfigModule,
     DispatchModule,
     EvaluatorModule,
     IngestModule,
@@ -69,6 +75,11 @@ class InjectedParts implements ExplainParts {
   controllers: [ExplainController, SimulateController, RenderTemplateController],
   providers: [
     InjectedParts,
+    factory({
+      provide: RuleChecksService,
+      inject: [EvaluatorClient, DatasourceClient],
+      useFactory: (evaluator, datasource) => new RuleChecksService(evaluator, datasource),
+    }),
     factory({ provide: ExplainService, inject: [InjectedParts], useFactory: (parts) => new ExplainService(parts) }),
     factory({
       provide: PreviewClient,

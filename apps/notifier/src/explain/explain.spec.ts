@@ -4,6 +4,8 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { SimulatedClock } from '@tocsin/common/time/simulated-clock';
 import { runToCompletion } from '@tocsin/common/time/slices';
+import { FileSnapshot } from '@tocsin/config/file-snapshot.loader';
+import { LastReload } from '@tocsin/config/last-reload.service';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
@@ -12,6 +14,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { ReportedEnds } from '../alerts/reported-ends';
 import { checkConfig } from '../config/check-config';
 import { compileConfig } from '../config/compile-config';
+import { DatasourceClient } from '../evaluator/datasource.client';
 import { CurrentSuppression } from '../pipeline/flush/current-suppression';
 import { NotifierMetrics } from '../pipeline/notifier.metrics';
 import type { StoredSilence } from '../silences/silence';
@@ -20,6 +23,7 @@ import { anAlertWith } from '../testing/an-alert';
 import { describeFiringState } from './alert-sentences';
 import { explainDelivery } from './explain-delivery';
 import { ExplainService } from './explain.service';
+import { RuleChecksService } from './rule-checks.service';
 import { formatSentence } from './sentence';
 import { createRecordingIntegrations } from './simulation/simulated-notifier.service';
 import { assembleSimulatedPipeline, type SimulatedPipeline } from './simulation/simulated-pipeline';
@@ -85,6 +89,7 @@ beforeEach(() => {
   });
   const evaluator = { get: async () => ({ kind: 'no evaluator' as const }) };
   const suppression = new CurrentSuppression(pipeline.active, lookup, pipeline.alertStore.alerts);
+  const unavailable = () => Promise.reject(new Error('Redis is unavailable'));
   service = new ExplainService({
     ...pipeline,
     clock,
@@ -94,9 +99,10 @@ beforeEach(() => {
     reportedEnds: new ReportedEnds(),
     endedOnArrival: new Map(),
     rejectedAlerts: { listRecent: () => [] },
-    history: { query: () => Promise.reject(new Error('Redis is unavailable')) },
-    evaluator,
-    datasource: { ruleData: async () => null, lastPushes: async () => [] },
+    history: { query: unavailable, listSince: unavailable },
+    ruleChecks: new RuleChecksService(evaluator, new DatasourceClient(evaluator, clock)),
+    lastReload: new LastReload(clock),
+    files: new FileSnapshot(),
   });
 });
 

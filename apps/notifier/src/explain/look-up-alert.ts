@@ -9,6 +9,7 @@ import { hasLabels, type RuleLookup } from '../evaluator/rule-lookup';
 export interface AlertLookupResult {
   /** All its labels, as far as they are known. */
   readonly labels: Labels;
+  readonly fingerprint: string;
   /** The candidates if the labels are ambiguous, or else empty. Resolved alerts are listed only if none is active. */
   readonly matching: readonly MatchingAlert[];
 }
@@ -28,8 +29,14 @@ interface Known {
 /**
  * Finds the alert with exactly the labels that the user typed, or else the only alert whose labels include them. If
  * several match, lists them in `matching`. If none does, returns the labels of the alert that the rule would create.
+ * With `isExact`, the typed labels are taken as they are.
  */
-export function lookUpAlert(typed: Labels, known: Known): AlertLookupResult {
+export function lookUpAlert(typed: Labels, known: Known, isExact: boolean): AlertLookupResult {
+  const found = isExact ? { labels: typed, matching: [] } : completeLabels(typed, known);
+  return { ...found, fingerprint: fingerprint(found.labels) };
+}
+
+function completeLabels(typed: Labels, known: Known): Omit<AlertLookupResult, 'fingerprint'> {
   const pending = pendingAlerts(known.rules);
   const isExact = known.alerts.get(fingerprint(typed)) !== undefined || pending.some((one) => hasLabels(typed, one));
   if (isExact) return { labels: typed, matching: [] };

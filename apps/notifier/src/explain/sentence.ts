@@ -38,6 +38,13 @@ export function joinSentences(sentences: readonly Sentence[], separator: string)
   return sentences.reduce((all, next) => (all.length === 0 ? next : sentence`${all}${separator}${next}`), []);
 }
 
+/** Makes a clause the start of a sentence. */
+export function capitalize([first = '', ...rest]: Sentence): Sentence {
+  const toUpper = (text: string): string => text.slice(0, 1).toUpperCase() + text.slice(1);
+  if (typeof first === 'string') return [toUpper(first), ...rest];
+  return ['silence' in first ? { ...first, text: toUpper(first.text) } : first, ...rest];
+}
+
 /** Returns the sentence as plain text with times in UTC: `12:00:30`, or `2026-01-06 12:00` if the day isn't today. */
 export function formatSentence(parts: Sentence, nowMs: number): string {
   return parts

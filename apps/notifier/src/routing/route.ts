@@ -114,7 +114,7 @@ export function buildRouteTree(root: RouteSpec, keptIds: RouteTree['idByHash'] =
  *
  * If `evaluated` is given, it receives the result for every route that was tested.
  */
-export function matchRoutes(tree: RouteTree, labels: Labels, evaluated?: Map<Route, boolean>): Route[] {
+export function matchRoutes(tree: Pick<RouteTree, 'root'>, labels: Labels, evaluated?: Map<Route, boolean>): Route[] {
   const matched: Route[] = [];
   collect(tree.root, labels, matched, evaluated);
   return matched;

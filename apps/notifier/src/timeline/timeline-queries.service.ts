@@ -97,6 +97,14 @@ export class TimelineQueriesService {
     });
   }
 
+  /** Returns the events of these kinds since `fromMs`, newest first. `oldestMs` is set if the timeline starts later. */
+  listSince(
+    kinds: readonly TimelineKind[],
+    fromMs: number,
+  ): Promise<{ events: TimelineEvent[]; oldestMs: number | null }> {
+    return this.summaries.run(() => this.scan(kinds, fromMs));
+  }
+
   /** Counts the notifications of the last 24 hours. */
   countNotifications(nowMs: number): Promise<NotificationHistory> {
     const fromMs = startOfHour(nowMs) - 23 * HOUR_MS;

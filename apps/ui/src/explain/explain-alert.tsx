@@ -67,10 +67,15 @@ export function DeliveryExplanations({ explanation }: { explanation: Explanation
   return (
     <div className={classes.explanation}>
       <p>
-        <Sentence {...explanation.firing} />
+        <Sentence {...explanation.summary} />
       </p>
-      {explanation.groups.map((group) => (
+      {listGroups(explanation).map((group) => (
         <Receiver key={group.id} explanation={explanation} group={group} />
+      ))}
+      {explanation.notes.map((note) => (
+        <p key={note.sentence} className="dimmed">
+          <Sentence {...note} />
+        </p>
       ))}
       <Silences silences={explanation.silencedBy} />
       {isElsewhere && <a href={formatFilterAddress('explain', explanation.labels)}>Try other labels in Explain</a>}
@@ -78,7 +83,18 @@ export function DeliveryExplanations({ explanation }: { explanation: Explanation
   );
 }
 
-function Receiver({ explanation, group }: { explanation: Explanation; group: ExplainedGroup }) {
+type ShownGroup = Pick<ExplainedGroup, 'id' | 'receiver' | 'labels' | 'alerts'>;
+
+/** Lists the groups that have answers. For a past time, these may belong to routes that no longer exist. */
+function listGroups({ groups, answers }: Explanation): ShownGroup[] {
+  const receiverByGroup = new Map(answers.map(({ group, receiver }) => [group, receiver]));
+  return Array.from(
+    receiverByGroup,
+    ([id, receiver]) => groups.find((group) => group.id === id) ?? { id, receiver, labels: {}, alerts: 0 },
+  );
+}
+
+function Receiver({ explanation, group }: { explanation: Explanation; group: ShownGroup }) {
   const { id, receiver, labels, alerts } = group;
   const others = explanation.alert === null ? alerts : alerts - 1;
   const answers = explanation.answers.filter((answer) => answer.group === id);

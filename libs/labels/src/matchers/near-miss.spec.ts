@@ -1,3 +1,4 @@
+// cspell:ignore critcal severty
 import { describe, expect, it } from 'vitest';
 import { createMatcher, type Matcher, type MatchOp } from './matcher';
 import { findMissedExclusion, findNearMiss } from './near-miss';

@@ -1,0 +1,94 @@
+import { quote } from '@tocsin/go/text/quote';
+import { hasNoData, isResolved } from '@tocsin/labels/alert';
+import { formatLabelSet, type Labels, labelValue } from '@tocsin/labels/label-set';
+import { matchesLabels } from '@tocsin/labels/matchers/matcher';
+import { findNearMiss } from '@tocsin/labels/matchers/near-miss';
+import { compareValues } from '@tocsin/labels/matchers/value-difference';
+import type { AlertView, StoredAlert } from '../../alerts/alert-store';
+import type { InhibitRule } from '../../inhibition/inhibit-rule.schema';
+import type { LabelledAlert } from '../../notifications/suppression';
+import type { InhibitionTrace } from '../explain-alert';
+import { formatNamedLabels, listDifferingLabels } from '../look-up-alert';
+import { type Sentence, sentence, type SentencePart } from '../sentence';
+import { describeNearMiss, type Hint } from './hint';
+
+/** Limits the rules for which all alerts are searched. */
+const MAX_SEARCHES = 10;
+
+/** Returns a hint about a firing alert that would inhibit this one, but for one matcher or one `equal` label. */
+export function findInhibitionHint(
+  rules: readonly InhibitRule[],
+  alerts: Pick<AlertView, 'values'>,
+  alert: LabelledAlert,
+  nowMs: number,
+): Hint | null {
+  const { labels } = alert;
+  const isRelated = ({ source, target }: InhibitRule): boolean =>
+    matchesLabels(target, labels) || matchesLabels(source, labels) || findNearMiss(target, alert) !== null;
+  const related = [...rules.entries()].filter(([, rule]) => isRelated(rule)).slice(0, MAX_SEARCHES);
+  for (const [position, rule] of related) {
+    const name = rule.name || `#${position + 1}`;
+    for (const other of alerts.values()) {
+      if (other.fingerprint === alert.fingerprint || isResolved(other, nowMs)) continue;
+      const reason = findReason(rule, other, labels);
+      if (reason === null) continue;
+      return { kind: 'inhibition', clause: sentence`not inhibited by ${linkTo(other)}: rule ${name} ${reason}` };
+    }
+  }
+  return null;
+}
+
+/** Returns why a rule doesn't let `other` inhibit the alert with these labels, if that looks like a mistake. */
+function findReason(rule: InhibitRule, other: StoredAlert, labels: Labels): string | null {
+  const [unequal, ...moreUnequal] = rule.equal.filter((name) => !hasSameValue(name, labels, other.labels));
+  if (moreUnequal.length > 0) return null;
+  const isSource = matchesLabels(rule.source, other.labels);
+  const isTarget = matchesLabels(rule.target, labels);
+  if (unequal !== undefined) return isSource && isTarget ? describeUnequal(unequal, rule, other.labels, labels) : null;
+  if (isSource && isTarget) {
+    if (hasNoData(other)) return 'has no effect while its source alert has no data';
+    return 'matches both alerts as source and as target, and such alerts never inhibit each other';
+  }
+  if (isSource || isTarget) {
+    const nearMiss = isSource ? findNearMiss(rule.target, { labels }) : findNearMiss(rule.source, other);
+    return nearMiss && describeNearMiss(nearMiss, isSource ? 'this alert' : 'that alert');
+  }
+  const isSwapped = matchesLabels(rule.source, labels) && matchesLabels(rule.target, other.labels);
+  const hidesCritical = other.labels['severity'] === 'critical' && labelValue(labels, 'severity') === 'warning';
+  return isSwapped && hidesCritical
+    ? 'has this warning as its source, so it inhibits the critical alert instead'
+    : null;
+}
+
+function hasSameValue(name: string, a: Labels, b: Labels): boolean {
+  return (labelValue(a, name) ?? '') === (labelValue(b, name) ?? '');
+}
+
+/** Describes an `equal` label that differs. Returns null if the alerts simply concern different things. */
+function describeUnequal(name: string, rule: InhibitRule, source: Labels, target: Labels): string | null {
+  const [ofSource, ofTarget] = [labelValue(source, name), labelValue(target, name)];
+  const namesSource =
+    name === 'alertname' && rule.source.some((matcher) => matcher.name === name && matcher.op === '=');
+  const isMistake = ofSource === undefined || ofTarget === undefined || compareValues(ofSource, ofTarget) !== null;
+  if (name === 'alertname' ? !namesSource : !isMistake) return null;
+  const describe = (value: string | undefined): string => (value === undefined ? 'no such label' : quote(value));
+  return `needs an equal ${name}, and that alert has ${describe(ofSource)}, but this one ${describe(ofTarget)}`;
+}
+
+/** Says why a rule lets an alert inhibit the one with these labels. */
+export function explainInhibition(inhibition: InhibitionTrace, labels: Labels): Hint {
+  const { rule, equal } = inhibition;
+  const lacking = equal.filter((name) => labelValue(labels, name) === undefined);
+  const differing = listDifferingLabels(inhibition.labels, labels).filter((name) => name !== 'alertname');
+  const other = differing.length === 0 ? '' : ` with ${formatNamedLabels(differing.slice(0, 3), inhibition.labels)}`;
+  const start: Sentence = sentence`inhibited by ${linkTo(inhibition)}`;
+  const toHint = (clause: Sentence): Hint => ({ kind: 'suppression', clause });
+  if (equal.length === 0) return toHint(sentence`${start}${other}: rule ${rule} has no equal labels to limit it`);
+  if (lacking.length === 0) return toHint(sentence`${start}${other}: rule ${rule} compares only ${equal.join(', ')}`);
+  const names = `${lacking.length === 1 ? 'label' : 'labels'} ${lacking.join(', ')}`;
+  return toHint(sentence`${start}: both alerts lack the ${names}, which counts as equal in rule ${rule}`);
+}
+
+function linkTo({ fingerprint, labels }: LabelledAlert): SentencePart {
+  return { text: labelValue(labels, 'alertname') ?? formatLabelSet(labels), alert: fingerprint };
+}

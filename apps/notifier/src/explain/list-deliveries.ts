@@ -1,0 +1,37 @@
+import { describeIntegration } from '@tocsin/api/timeline';
+import type { DeliveryExplanation } from './delivery-explanation';
+import type { Explanation } from './explain-alert';
+import { explainDelivery, explainMissingIntegrations } from './explain-delivery';
+import { explainPastDeliveries } from './past/explain-past-deliveries';
+
+/** The explanation for one integration, or for a receiver that has none. */
+export interface Delivery extends DeliveryExplanation {
+  readonly groupId: string;
+  /** The receiver of the group's route. */
+  readonly receiver: string;
+  /** `receiver/kind/index`. Null if the receiver has no integrations. */
+  readonly integration: string | null;
+  /** A name for sentences, such as `alice by email`. */
+  readonly recipient: string;
+}
+
+/** Explains the notifications about an alert, for each of its groups and their integrations in order. */
+export function listDeliveries(explanation: Explanation): Delivery[] {
+  if (explanation.earlier !== null && explanation.alert !== null) {
+    return explainPastDeliveries(explanation, explanation.alert, explanation.earlier);
+  }
+  return explanation.groups.flatMap((trace): Delivery[] => {
+    const { id: groupId, route } = trace.group;
+    const { receiver } = route;
+    if (trace.integrations.length === 0) {
+      return [{ groupId, receiver, integration: null, recipient: receiver, ...explainMissingIntegrations(trace) }];
+    }
+    return trace.integrations.map((integration) => ({
+      groupId,
+      receiver,
+      integration: integration.key,
+      recipient: describeIntegration(integration.key),
+      ...explainDelivery(explanation, trace, integration),
+    }));
+  });
+}
