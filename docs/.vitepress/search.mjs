@@ -28,6 +28,7 @@ const EXPECTED = {
   'business hours': 'routing',
   'escalation policy': 'on-call',
   'push notification': 'paging',
+  'phone call': 'paging',
   'swap shift': 'shifts',
   vacation: 'shifts',
   'moving from Opsgenie': 'migrating-on-call',

@@ -89,6 +89,9 @@ function everyKind(name: string, services: FakeServices): object {
     telegram_configs: [{ api_url: at('telegram'), bot_token: 'token', chat_id: 1 }],
     pushover_configs: [pushover(services, name, { token: name, sound: 'siren' })],
     ntfy_configs: [{ api_url: services.http.origin(), topic: name }],
+    twilio_configs: [
+      { api_url: at('twilio'), account_sid: 'AC1', auth_token: 't', from: '+12025550100', to: '+12025550123' },
+    ],
     sns_configs: [{ api_url: at('sns'), topic_arn: 'arn:aws:sns:eu-west-1:1:ops', sigv4 }],
     email_configs: [{ ...mail, to: `${name}@x.org`, headers: { 'X-Priority': '1' } }],
     webhook_configs: [
@@ -122,6 +125,7 @@ const SIGNS: Readonly<Record<string, readonly RegExp[]>> = {
   telegram: [/sendMessage/, /"disable_(notification)"/, /"(reply)_parameters"/],
   pushover: [/cancel/, /priority=(-?\d)/, /siren/],
   ntfy: [/"priority":(\d)/, /"tags":\["(\w+)/],
+  twilio: [/Calls/],
   sns: [TITLE],
   email: [TITLE, /X-Priority/],
   webhook: [/"notification_reason":"([^"]+)/],
@@ -190,6 +194,7 @@ describe('what arrives at each service', () => {
         "telegram: sendMessage | sendMessage | sendMessage notification reply | sendMessage | sendMessage | sendMessage",
         "pushover: 2 siren | cancel 2 siren | cancel -1 | 2 siren | cancel 0 siren | 0",
         "ntfy: 4 rotating_light | 4 rotating_light | 2 ok_hand | 4 rotating_light | 2 white_check_mark | 3 grey_question",
+        "twilio: Calls | - | - | - | - | -",
         "sns: FIRING | FIRING | ACKNOWLEDGED | FIRING | RESOLVED | UNKNOWN",
         "email: FIRING X-Priority | FIRING X-Priority | ACKNOWLEDGED | FIRING X-Priority | RESOLVED X-Priority | UNKNOWN",
         "webhook: first notification | some alerts resolved | acknowledged | not acknowledged | all alerts resolved | no data",
@@ -204,6 +209,7 @@ describe('what arrives at each service', () => {
         "telegram: sendMessage | sendMessage notification | sendMessage notification reply | sendMessage | sendMessage notification | sendMessage",
         "pushover: 2 siren | -1 siren | cancel -1 | 2 siren | cancel 0 siren | 0",
         "ntfy: 4 rotating_light | 2 rotating_light | 2 ok_hand | 4 rotating_light | 2 white_check_mark | 3 grey_question",
+        "twilio: Calls | - | - | Calls | - | -",
         "payload: firing | firing | - | firing | resolved | resolved",
       ]
     `);

@@ -57,6 +57,7 @@ export type AuditAction =
   | 'unacknowledge'
   | 'override.create'
   | 'override.expire'
+  | 'reassign'
   | 'retry'
   | 'dismiss'
   | 'test'

@@ -46,6 +46,24 @@ export interface Unacknowledgement {
   readonly alerts?: readonly string[];
 }
 
+/** Body of `POST /api/tocsin/v1/groups/{id}/reassignment`. */
+export interface NewReassignment {
+  /** Who reassigns the alerts. A person's login replaces it. */
+  readonly by?: string;
+  /** A person in the on-call file. Defaults to the first person after the step of `by` who hasn't been paged. */
+  readonly to?: string;
+  /** A note for that person. */
+  readonly note?: string;
+  /** The fingerprints of the alerts to reassign. Defaults to all of the group's firing alerts. */
+  readonly alerts?: readonly string[];
+}
+
+/** The response to `POST /api/tocsin/v1/groups/{id}/reassignment`. */
+export interface Reassigned {
+  /** The person who is paged. */
+  readonly to: string;
+}
+
 /**
  * The response to `GET /api/tocsin/v1/groups`: the groups with firing alerts that match the parameters `filter`, sorted
  * by labels and receiver.
@@ -67,6 +85,8 @@ export interface FiringGroup {
   readonly labels: Labels;
   /** Fingerprints of the firing alerts that match. */
   readonly alerts: readonly string[];
+  /** Present if the receiver has an escalation policy. Only then can the alerts be reassigned. */
+  readonly hasEscalationPolicy?: true;
   /** Absent if none of these alerts is acknowledged. */
   readonly acknowledgements?: readonly GroupAcknowledgement[];
 }

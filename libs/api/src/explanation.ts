@@ -174,6 +174,8 @@ export interface ExplainedGroup {
     readonly name: string;
     readonly at: string;
     readonly state: 'called' | 'not reached' | 'next';
+    /** Present if this is a delayed contact method of someone who was paged, such as `Phone call`. */
+    readonly contact?: string;
   }[];
 }
 

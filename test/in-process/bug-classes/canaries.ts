@@ -39,6 +39,7 @@ const KINDS: Readonly<Record<string, readonly string[]>> = {
   ],
   sns: ['topic_arn: "arn:aws:sns:us-east-2:1:a", sigv4: { region: us-east-2, access_key: a, secret_key: CANARY-sns }'],
   telegram: ['bot_token: CANARY-bot, chat_id: 1', 'chat_id: 2'],
+  twilio: ['to: "+12025550123", auth_token: CANARY-twilio', 'to: "+12025550124"'],
   victorops: ['api_key: CANARY-victorops, routing_key: a', 'routing_key: b'],
   webex: [`room_id: a, ${http('authorization: { credentials: CANARY-webex }')}`],
   wechat: ['api_secret: CANARY-wechat, corp_id: a', 'to_user: from-global'],
@@ -64,6 +65,11 @@ const GLOBAL = `
   jira_api_url: http://127.0.0.1:1/
   ntfy_api_url: http://127.0.0.1:1/
   ntfy_token: CANARY-global-ntfy
+  pushover_token: CANARY-global-pushover
+  twilio_api_url: http://127.0.0.1:1/
+  twilio_account_sid: AC1
+  twilio_auth_token: CANARY-global-twilio
+  twilio_from: '+12025550100'
   http_config: { http_headers: { X-Key: { secrets: [CANARY-global-header] } } }
 `;
 

@@ -110,6 +110,13 @@ export function echoedConfig(servers: Places, file: WriteFile): string {
       { api_url: `${at}/telegram`, chat_id: 1, bot_token: '1:CANARY-bot' },
       { api_url: `${at}/telegram`, chat_id: 1, bot_token_file: inFile('bot') },
     ],
+    twilio_configs: [{ auth_token: 'CANARY-twilio' }, { auth_token_file: inFile('twilio') }].map((token) => ({
+      api_url: `${at}/twilio`,
+      account_sid: 'AC1',
+      from: '+12025550100',
+      to: '+12025550123',
+      ...token,
+    })),
     victorops_configs: [
       { api_url: `${at}/victorops`, routing_key: 'a', api_key: 'CANARY-victorops' },
       { api_url: `${at}/victorops`, routing_key: 'a', api_key_file: inFile('victorops') },

@@ -44,14 +44,14 @@ export const ON_CALL: readonly OnCallSituation[] = [
   {
     what: 'Alice was paged',
     steps: [fires(), passes('1m')],
-    alice: 'Notified at 12:00:30. alice was paged at 12:00:30; next: bob at 12:10:30.',
+    alice: 'Notified at 12:00:30. alice was paged at 12:00:30. Next: bob at 12:10:30.',
     bob: 'Will be notified at 12:10:30, in 9m30s, if no one acknowledges (after 10m).',
   },
   {
     what: 'No one acknowledged',
     steps: [fires(), passes('11m')],
     alice: 'Notified at 12:00:30.',
-    bob: 'Notified at 12:10:30. alice was paged at 12:00:30, bob at 12:10:30; next: alice at 12:30:30.',
+    bob: 'Notified at 12:10:30. alice was paged at 12:00:30, bob at 12:10:30. Next: alice at 12:30:30.',
   },
   {
     what: 'Alice acknowledged',
@@ -68,7 +68,7 @@ export const ON_CALL: readonly OnCallSituation[] = [
   {
     what: 'Alice acknowledged, then unacknowledged at 12:13',
     steps: [fires(), passes('11m'), acknowledges(), passes('2m'), withdraws, passes('1m')],
-    alice: 'Notified at 12:13. alice was paged at 12:13; next: bob at 12:23.',
+    alice: 'Notified at 12:13. alice was paged at 12:13. Next: bob at 12:23.',
     bob: 'Notified at 12:13.',
   },
   {

@@ -17,8 +17,10 @@ import { LinkKeyService } from '../on-call/link-key.store';
 import { ButtonPressesService } from '../on-call/button-presses.service';
 import { type LinkedActionsParts, LinkedActionsService } from '../on-call/linked-actions.service';
 import { LinkedAlertsService } from '../on-call/linked-alerts.service';
+import { LinkedReassignmentService } from '../on-call/linked-reassignment.service';
 import { AcknowledgementsMetrics } from '../on-call/on-call.metrics';
 import { OnCallModule } from '../on-call/on-call.module';
+import { ReassignmentsService } from '../on-call/reassignments.service';
 import { AcknowledgeableGroups } from '../pipeline/acknowledgeable-groups.service';
 import { ActiveConfig } from '../pipeline/active-config';
 import { DispatchModule } from '../pipeline/dispatch.module';
@@ -35,6 +37,7 @@ import { CurrentAcknowledgementsService } from './current-acknowledgements.servi
 import { GroupsController } from './groups.controller';
 import { LinkKeyController } from './link-key.controller';
 import { LinksController } from './links.controller';
+import { ReassignmentsController } from './reassignments.controller';
 
 /** Collects the dependencies of `LinkedActionsService`. */
 @Injectable()
@@ -103,7 +106,7 @@ class OldAcknowledgementsService {
   }
 }
 
-/** Lets people acknowledge alerts through the API, the links in notifications, and the buttons in chats. */
+/** Lets people acknowledge and reassign alerts through the API, the links in notifications, and the buttons in chats. */
 @Module({
   imports: [
     AlertQueriesModule,
@@ -114,7 +117,7 @@ class OldAcknowledgementsService {
     SilencesModule,
     TimelineModule,
   ],
-  controllers: [GroupsController, LinkKeyController, LinksController],
+  controllers: [GroupsController, LinkKeyController, LinksController, ReassignmentsController],
   providers: [
     AcknowledgementsMetrics,
     CurrentAcknowledgementsService,
@@ -136,6 +139,35 @@ class OldAcknowledgementsService {
       provide: LinkedActionsService,
       inject: [InjectedLinkParts],
       useFactory: (parts) => new LinkedActionsService(parts),
+    }),
+    factory({
+      provide: ReassignmentsService,
+      inject: [AcknowledgementStore, AcknowledgeableGroups, InjectedLinkParts, Timeline, Clock, Log],
+      useFactory: (
+        store,
+        { group, flushNow, findPolicy, listPeople, listPaged },
+        { areSuppressed },
+        timeline,
+        clock,
+        log,
+      ) =>
+        new ReassignmentsService({
+          store,
+          group,
+          flushNow,
+          findPolicy,
+          listPeople,
+          listPaged,
+          areSuppressed,
+          timeline,
+          clock,
+          log,
+        }),
+    }),
+    factory({
+      provide: LinkedReassignmentService,
+      inject: [LinkedActionsService, ReassignmentsService, AuditLog],
+      useFactory: (links, reassignments, audit) => new LinkedReassignmentService(links, reassignments, audit),
     }),
     factory({
       provide: ButtonPressesService,

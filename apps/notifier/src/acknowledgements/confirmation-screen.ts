@@ -24,6 +24,8 @@ export interface ConfirmationScreenContext {
   readonly nowMs: number;
   /** The graph of the first alert, if it is available. */
   readonly graph: AlertGraph | null;
+  /** The people to whom the alerts can be reassigned. If it is empty, the screen doesn't offer that. */
+  readonly assignees: readonly string[];
 }
 
 const MAX_ALERTS = 5;
@@ -36,7 +38,7 @@ const BUTTONS: Readonly<Record<LinkedAction, string>> = { acknowledge: 'Acknowle
  */
 export function renderConfirmationScreen(
   state: LinkState,
-  { externalUrl, nonce, nowMs, graph }: ConfirmationScreenContext,
+  { externalUrl, nonce, nowMs, graph, assignees }: ConfirmationScreenContext,
 ): ConfirmationScreen {
   const { status, title, text, alerts = [], button, canUnacknowledge = false } = getContent(state, nowMs);
   const [first] = alerts;
@@ -56,6 +58,7 @@ export function renderConfirmationScreen(
     link(externalUrl + toWebUiPath(alerts), ['All alerts', 'Open alert'][alerts.length] ?? 'Open alerts'),
     runbook ? link(runbook, 'Runbook') : '',
     canUnacknowledge ? form('withdraw', 'Unacknowledge') : '',
+    assignees.length > 0 ? renderReassignForm(assignees) : '',
   ];
   const html = [
     '<!DOCTYPE html><html lang="en"><head><meta charset="utf-8">',
@@ -67,6 +70,12 @@ export function renderConfirmationScreen(
     `<nav>${buttons.join('')}</nav></main></body></html>\n`,
   ].join('');
   return { status, html };
+}
+
+function renderReassignForm(people: readonly string[]): string {
+  const options = people.map((name) => `<option value="${escapeHtml(name)}">${escapeHtml(name)}</option>`);
+  const select = `<select name="to" aria-label="Reassign to"><option value="">Next person</option>${options.join('')}</select>`;
+  return `<form class="reassign" method="post" action="?do=reassign">${select}<button>Reassign</button></form>`;
 }
 
 /** Returns the web UI's path for these alerts: one alert's details, a filtered list, or the list of all alerts. */
@@ -86,6 +95,13 @@ export function formatChatReply(state: LinkState, nowMs: number): string {
   // Show which alerts were silenced, because no one will be notified of them anymore.
   const isSilenced = state.kind === 'done' && state.action === 'silence';
   return [title, text, isSilenced ? namesText(alerts) : ''].filter(Boolean).join('\n');
+}
+
+/** Returns what a phone call says after a key was pressed. */
+export function formatSpokenReply(state: LinkState, nowMs: number): string {
+  const { title, text } = getContent(state, nowMs);
+  // The text of an earlier acknowledgement has an abbreviated duration, which is not meant to be read aloud.
+  return state.kind === 'acknowledged' ? `${title}.` : `${title}. ${text}`;
 }
 
 interface Content {
@@ -141,6 +157,14 @@ function getContent(state: LinkState, nowMs: number): Content {
         button: BUTTONS.acknowledge,
       };
     }
+    case 'reassigned': {
+      const text = `Tocsin is paging ${state.to}. The escalation continues until someone acknowledges.`;
+      return { status: 200, title: `Reassigned to ${state.to}`, text, alerts: state.alerts };
+    }
+    case 'not reassigned': {
+      const text = `${state.message.charAt(0).toUpperCase()}${state.message.slice(1)}${state.message.endsWith('?') ? '' : '.'}`;
+      return { status: 400, title: 'Not reassigned', text, alerts: state.alerts, button: BUTTONS.acknowledge };
+    }
     case 'possible': {
       const { action, by, alerts } = state;
       const title = `${alerts.length} firing ${alerts.length === 1 ? 'alert' : 'alerts'}`;
@@ -189,6 +213,7 @@ const STYLE = [
   'text{fill:var(--dim);font-size:12px}.firing{fill:var(--soft)}.threshold{stroke:var(--red);stroke-dasharray:5 4}',
   '.series{fill:none;stroke:#4a82d4;stroke-width:2;stroke-linecap:round;stroke-linejoin:round}',
   'nav{position:sticky;bottom:0;display:flex;flex-wrap:wrap;gap:.5rem;padding:1rem 0;background:var(--ground)}nav>*{flex:1 0 40%;display:grid}',
-  'a,button{padding:.75rem 0;border:0;border-radius:4px;box-shadow:inset 0 0 0 1px var(--line);background:var(--surface);color:inherit;font:inherit;font-weight:600;text-align:center;text-decoration:none}',
+  'nav>.reassign{flex-basis:100%;grid-template-columns:1fr 1fr;gap:.5rem}select{min-width:0}',
+  'a,button,select{padding:.75rem 0;border:0;border-radius:4px;box-shadow:inset 0 0 0 1px var(--line);background:var(--surface);color:inherit;font:inherit;font-weight:600;text-align:center;text-decoration:none}',
   'nav>:first-child{flex-basis:100%}nav>a:first-child,nav>:first-child button{padding:1rem 0;box-shadow:none;background:#3d6cb5;color:#fff}',
 ].join('');

@@ -21,6 +21,7 @@ import type { AcknowledgementSummary } from '../notifications/notification-recor
 import { normalizeNote } from '../on-call/acknowledgement';
 import { AcknowledgementsService, type RejectionReason } from '../on-call/acknowledgements.service';
 import type { CurrentAcknowledgements } from '../on-call/current-acknowledgements';
+import { ActiveConfig } from '../pipeline/active-config';
 import { streamJsonArray } from '../requests/json-text';
 import type { Query } from '../requests/query.schema';
 import { BodyPipe, type Parsed } from '../requests/request.pipe';
@@ -29,7 +30,7 @@ import { toAcknowledgementJson } from './acknowledgement-json';
 import { CurrentAcknowledgementsService } from './current-acknowledgements.service';
 
 /** Large enough for a body that lists every alert of a group. */
-const MAX_BODY_BYTES = 4 * MIB;
+export const MAX_BODY_BYTES = 4 * MIB;
 
 /** When an acknowledgement expires: at a given time, or after a duration. */
 type End = { readonly kind: 'at'; readonly ms: number } | { readonly kind: 'after'; readonly ms: number };
@@ -63,6 +64,7 @@ export class GroupsController {
     private readonly acknowledgements: AcknowledgementsService,
     private readonly current: CurrentAcknowledgementsService,
     private readonly audit: AuditLog,
+    private readonly active: ActiveConfig,
     private readonly clock: Clock,
   ) {}
 
@@ -84,7 +86,8 @@ export class GroupsController {
   list(@QueryOf() query: Query, @Res() reply: FastifyReply): Promise<void> {
     // The response can be very large, so it is streamed.
     const found = this.queries.findGroups(query);
-    return sendJsonPieces(reply, groupsJson(found, this.current.at(this.clock.nowMs())));
+    const policies = this.active.config.escalationPolicies;
+    return sendJsonPieces(reply, groupsJson(found, this.current.at(this.clock.nowMs()), policies));
   }
 
   @Post(':id/acknowledgement')
@@ -158,7 +161,8 @@ export class GroupsController {
   }
 }
 
-function toProblemError(id: string, reason: RejectionReason, { only }: Identity): ProblemError {
+/** Converts the reason for which a request about a group was rejected to its response. */
+export function toProblemError(id: string, reason: RejectionReason, { only }: Identity): ProblemError {
   if (reason === 'not permitted') {
     const message = `You may act only on alerts with ${formatOnly(only)}.`;
     return new ProblemError({ kind: 'status', status: 403, message });
@@ -176,6 +180,7 @@ function toProblemError(id: string, reason: RejectionReason, { only }: Identity)
 function* groupsJson(
   found: QueryResults<GroupWithAlerts>,
   acknowledgements: Pick<CurrentAcknowledgements, 'findForAlert'>,
+  policiesByReceiver: ReadonlyMap<string, unknown>,
 ): Generator<string> {
   yield '{"groups":';
   yield* streamJsonArray(found, (item) => {
@@ -190,6 +195,7 @@ function* groupsJson(
       receiver: route.receiver,
       labels,
       alerts: item.alerts.map(({ alert }) => alert.fingerprint),
+      ...(policiesByReceiver.has(route.receiver) && { hasEscalationPolicy: true }),
       ...(given.size > 0 && {
         acknowledgements: Array.from(given, ([one, alerts]) => ({ ...toAcknowledgementJson(one), alerts })),
       }),

@@ -9,6 +9,7 @@ import type { AcknowledgedAlerts } from '../on-call/acknowledgements.service';
 import { hashReceiverName, signLink } from '../on-call/action-links';
 import { ButtonPressesService } from '../on-call/button-presses.service';
 import { LinkedActionsService } from '../on-call/linked-actions.service';
+import { LinkedReassignmentService } from '../on-call/linked-reassignment.service';
 import { ServerUrls } from '../server-urls/server-urls';
 import { LinksController } from './links.controller';
 
@@ -106,6 +107,7 @@ beforeEach(async () => {
     controllers: [LinksController],
     providers: [
       { provide: LinkedActionsService, useValue: actions },
+      { provide: LinkedReassignmentService, useValue: { listTargets: () => [] } },
       { provide: ButtonPressesService, useValue: presses },
       { provide: ServerUrls, useValue: { external: 'http://tocsin.test' } },
       { provide: Clock, useValue: { nowMs: () => NOW_MS } },

@@ -6,17 +6,21 @@ import { KIB, MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { StoredAlert } from '../alerts/alert-store';
 import { type AlertGraph, DatasourceClient } from '../evaluator/datasource.client';
+import { toActionUrl } from '../on-call/action-links';
 import type { ButtonChat } from '../on-call/chat-buttons.schema';
 import { ButtonPressesService } from '../on-call/button-presses.service';
 import { LinkedActionsService, type LinkState } from '../on-call/linked-actions.service';
+import { LinkedReassignmentService } from '../on-call/linked-reassignment.service';
+import { buildTwiml, KEY_PROMPT, KEYS, toSpeech } from '../receivers/twilio/twiml';
 import { ServerUrls } from '../server-urls/server-urls';
-import { formatChatReply, renderConfirmationScreen } from './confirmation-screen';
+import { formatChatReply, formatSpokenReply, renderConfirmationScreen } from './confirmation-screen';
 
 const MAX_LOADING_GRAPHS = 2;
+const MAX_SPOKEN_LENGTH = 1_000;
 
 /**
  * Serves the links in notifications at `/a/TOKEN`. Email scanners open links, so only POST changes anything. `/a/slack`
- * and `/a/telegram` receive button presses from those chats.
+ * and `/a/telegram` receive button presses from those chats, and Twilio posts the keys of a phone call to `?do=key`.
  */
 @Controller('a')
 export class LinksController {
@@ -24,6 +28,7 @@ export class LinksController {
 
   constructor(
     private readonly actions: LinkedActionsService,
+    private readonly reassignment: LinkedReassignmentService,
     private readonly presses: ButtonPressesService,
     private readonly datasource: DatasourceClient,
     private readonly urls: ServerUrls,
@@ -46,11 +51,38 @@ export class LinksController {
   @Post(':token')
   @Open()
   @RouteFlags({ hasOwnPermission: true })
-  async act(@Param('token') token: string, @Query('do') what: unknown, @Res() reply: FastifyReply): Promise<void> {
-    await this.sendScreen(
-      reply,
-      await (what === 'withdraw' ? this.actions.unacknowledge(token) : this.actions.act(token)),
-    );
+  async act(
+    @Param('token') token: string,
+    @Query('do') what: unknown,
+    @Body() body: unknown,
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
+    const form = new URLSearchParams(Buffer.isBuffer(body) ? body.toString() : '');
+    switch (what) {
+      case 'key':
+        return void reply
+          .status(200)
+          .type('text/xml; charset=utf-8')
+          .send(await this.pressKey(token, form.get('Digits')));
+      case 'reassign':
+        return this.sendScreen(reply, await this.reassignment.reassign(token, form.get('to') || null));
+      case 'withdraw':
+        return this.sendScreen(reply, await this.actions.unacknowledge(token));
+      default:
+        return this.sendScreen(reply, await this.actions.act(token));
+    }
+  }
+
+  /** Handles a key that was pressed during a phone call. Returns the TwiML that speaks the result. */
+  private async pressKey(token: string, key: string | null): Promise<string> {
+    const keyUrl = `${toActionUrl(this.urls.external, token)}?do=key`;
+    if (key !== KEYS.acknowledge && key !== KEYS.reassign) {
+      return buildTwiml({ speech: `Nothing was changed. ${KEY_PROMPT}`, times: 3, keyUrl });
+    }
+    const state = await (key === KEYS.acknowledge ? this.actions.act(token) : this.reassignment.reassign(token, null));
+    const speech = toSpeech(formatSpokenReply(state, this.clock.nowMs()), MAX_SPOKEN_LENGTH);
+    if (state.kind !== 'not reassigned') return buildTwiml({ speech, times: 1, keyUrl: null });
+    return buildTwiml({ speech: `${speech} Press ${KEYS.acknowledge} to acknowledge.`, times: 1, keyUrl });
   }
 
   /** Handles a button press in Slack. The body limit is high because Slack includes the whole message. */
@@ -108,6 +140,7 @@ export class LinksController {
       nonce,
       nowMs: this.clock.nowMs(),
       graph,
+      assignees: this.reassignment.listTargets(state),
     });
     void reply
       .status(status)

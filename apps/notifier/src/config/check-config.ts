@@ -21,6 +21,7 @@ import {
   enableSendResolvedForEscalations,
 } from './add-on-call';
 import { checkSections } from './check-sections';
+import { readContactDelays } from './contact-delays';
 import { addExtensions } from './extensions';
 import { type ConfigError, dropMissingReferences } from './ignored-settings';
 import { lintConfig } from './lint-config';
@@ -33,7 +34,10 @@ interface ValidConfig {
   readonly document: YamlDocument;
   /** Warnings about valid settings, such as matchers that the classic syntax reads differently. */
   readonly warnings: readonly YamlFinding[];
-  /** The errors that were tolerated because of the `ignoresConflicts` option. `file` omits the affected settings. */
+  /**
+   * The settings that have no effect. These include the errors that were tolerated because of the `ignoresConflicts`
+   * option, whose settings `file` omits.
+   */
   readonly ignored: readonly LintFinding[];
 }
 
@@ -187,9 +191,11 @@ function* readDocuments(
   warnings.push(...ofVariables);
   const ignored = errors.filter(isIgnored).map(toIgnoredSetting);
   const peopleWithoutHandoffMessage = onCall === null ? [] : listPeopleWithoutHandoffMessage(onCall);
-  const written = { ...file, people: people ?? [], peopleWithoutHandoffMessage };
+  const { delaysByKey, lint } = readContactDelays(onCall);
+  const written = { ...file, people: people ?? [], contactDelays: delaysByKey, peopleWithoutHandoffMessage };
   const usable = ignored.length === 0 ? written : dropMissingReferences(written);
-  return { ok: true, file: enableSendResolvedForEscalations(usable, document), document, warnings, ignored };
+  const complete = enableSendResolvedForEscalations(usable, document);
+  return { ok: true, file: complete, document, warnings, ignored: [...ignored, ...lint] };
 }
 
 function toIgnoredSetting({ isIgnorable: _, ...error }: ConfigError): LintFinding {

@@ -6,10 +6,11 @@ import { Requires } from '@tocsin/http/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import { NotificationLog } from '../notifications/notification-log';
-import { ESCALATION } from '../notifications/notification-record';
+import { ESCALATION, type NotificationRecord } from '../notifications/notification-record';
 import { resolveSteps } from '../on-call/escalation-policy';
 import { describeOpenEscalation } from '../on-call/escalation-text';
 import { ActiveConfig } from '../pipeline/active-config';
+import { listUpcomingContacts } from '../pipeline/steps/contact-timing';
 
 /** The response lists at most this many escalations and only counts the rest. */
 const MAX_ESCALATIONS = 200;
@@ -49,8 +50,14 @@ export class OnCallController {
     const groups = all.slice(0, MAX_ESCALATIONS);
     const loaded = await this.records.load(groups.map(({ id }) => id));
     const incidents = groups.map(({ id, route, policy }) => {
-      const escalation = loaded.records.get(id)?.get(ESCALATION)?.escalation ?? null;
-      const text = describeOpenEscalation(escalation, resolveSteps(policy, clock.nowMs()), route.repeatIntervalMs);
+      const nowMs = clock.nowMs();
+      const records = loaded.records.get(id) ?? new Map<string, NotificationRecord>();
+      const escalation = records.get(ESCALATION)?.escalation ?? null;
+      const integrations = Object.keys(escalation?.pages ?? {}).flatMap((name) =>
+        active.integrations.listForReceiver(name),
+      );
+      const contacts = listUpcomingContacts(escalation, { integrations, records, nowMs });
+      const text = describeOpenEscalation(escalation, resolveSteps(policy, nowMs), route.repeatIntervalMs, contacts);
       const called = text.map((part) =>
         typeof part === 'string' ? part : 'atMs' in part ? { time: formatRfc3339Millis(part.atMs) } : '',
       );

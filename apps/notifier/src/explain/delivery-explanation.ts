@@ -142,7 +142,9 @@ function earlierText(earlier: FailedNotification['earlier'] | null): Sentence {
  */
 export function describePages({ group: { called, calls, integrations }, integration }: DeliverySubject): Sentence {
   const names = new Set(calls.flatMap(({ name, state }) => (state === 'next' ? [] : name)));
-  const last = integrations.findLast(({ receiver, isOwn, isOffDuty }) => !isOwn && !isOffDuty && names.has(receiver));
+  const last = integrations.findLast(
+    ({ receiver, isOwn, isOffDuty, firstPage }) => !isOwn && !isOffDuty && firstPage === null && names.has(receiver),
+  );
   return called.length > 0 && last === integration ? sentence` ${called}.` : [];
 }
 

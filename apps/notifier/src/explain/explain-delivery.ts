@@ -209,7 +209,7 @@ function describeNextNotification({ group, integration, nowMs }: DeliverySubject
   }
   // An acknowledgement stops all escalation steps, but the route's own webhook keeps getting repeats if it ignores
   // acknowledgements.
-  const keepsRepeating = integration.isOwn && integration.ignoresAcknowledgements;
+  const keepsRepeating = integration.isOwn && integration.ignoresAcknowledgements && !integration.takesOnlyPages;
   if (group.acknowledgement !== null && !keepsRepeating)
     return sentence`No repeats: ${acknowledgedText(group.acknowledgement)}.`;
   if (!group.isStillSent) return ['No repeats until its sender sends the alert again.'];

@@ -119,7 +119,7 @@ function silenceJson({ id, matcherSets, createdBy, comment, startsAtMs, endsAtMs
 
 function groupJson(trace: GroupTrace): api.ExplainedGroup {
   const { group, members, timeMute, nextFlushMs, exists, integrations } = trace;
-  const calls = trace.calls.map(({ name, atMs, state }) => ({ name, at: formatRfc3339Millis(atMs), state }));
+  const calls = trace.calls.map(({ name, atMs, ...others }) => ({ name, at: formatRfc3339Millis(atMs), ...others }));
   return {
     id: group.id,
     key: group.key,

@@ -23,7 +23,7 @@ interface StoredAlert {
   readonly goneMs?: number;
 }
 
-interface StoredRun extends Pick<Escalation, 'startMs' | 'step' | 'unreachedMs'> {
+interface StoredRun extends Pick<Escalation, 'startMs' | 'step' | 'unreachedMs' | 'heldUntilMs'> {
   readonly calls: Escalation['pages'];
 }
 
@@ -72,8 +72,9 @@ export const storedEscalation = fields<StoredEscalation>({
     fields<StoredRun>({
       startMs: time,
       step: nullable(fields<NonNullable<Escalation['step']>>({ afterMs: time, atMs: time })),
-      calls: mapOf(fields<Page>({ atMs: time, outcome: nullable(outcome) })),
+      calls: mapOf(fields<Page>({ atMs: time, firstMs: optional(time), outcome: nullable(outcome) })),
       unreachedMs: optional(time),
+      heldUntilMs: optional(time),
     }),
   ),
 });

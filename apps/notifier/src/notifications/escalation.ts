@@ -18,7 +18,7 @@ export interface Escalation {
    * from `atMs`. Null if no step has run.
    */
   readonly step: { readonly afterMs: number; readonly atMs: number } | null;
-  /** The last page of each person and receiver in the steps, by name. */
+  /** The last page of each person and receiver in the steps, and of each assignee, by name. */
   readonly pages: Readonly<Record<string, Page>>;
   /**
    * Since when no firing alert has been both unacknowledged and unsuppressed, in epoch ms. Absent while the steps run.
@@ -26,6 +26,8 @@ export interface Escalation {
   readonly pausedSinceMs?: number;
   /** When Tocsin found that everyone is unreachable, in epoch ms. Absent while someone is reachable. */
   readonly unreachedMs?: number;
+  /** Until when the first step waits for an assignee to take over, in epoch ms. Absent if it doesn't. */
+  readonly heldUntilMs?: number;
 }
 
 /** A page to one person or receiver, through all of their contact methods. */
@@ -34,6 +36,8 @@ export interface Page {
    * When a flush decided to send it, epoch ms. This also identifies the page in notification records, as `calledAtMs`.
    */
   readonly atMs: number;
+  /** When the person was first paged in this escalation, epoch ms. Absent if this is that page. */
+  readonly firstMs?: number;
   /** Null while the page is undelivered: no contact method has accepted it, and not all of them have failed. */
   readonly outcome: PageOutcome | null;
 }

@@ -33,6 +33,10 @@ export interface Integration {
    * never ring like that.
    */
   readonly isRinging?: ((lastNotified: DeliveredNotification | null) => boolean) | undefined;
+  /** Set if every notification rings, as a phone does. Such an integration gets no updates. */
+  readonly takesOnlyPages?: true | undefined;
+  /** How long after a person's first page this contact method is used (`after`). Absent if it is used immediately. */
+  readonly afterMs?: number | undefined;
   /**
    * Makes one delivery attempt, which ends when `signal` aborts. Receiver and network errors are returned, not thrown.
    * `onResponse` gets the response to each request that isn't read-only.

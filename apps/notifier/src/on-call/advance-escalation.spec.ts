@@ -19,6 +19,8 @@ const at = (minute: number, more: Partial<EscalationInput> = {}): EscalationInpu
   getSendableMs: (_, pagedMs) => pagedMs,
   countKnown: () => ({ known: 1, unknown: 0 }),
   repeatIntervalMs: 240 * MINUTE,
+  reassignments: [],
+  heldUntilMs: null,
   ...more,
 });
 

@@ -1,6 +1,7 @@
 import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import type { Escalation, Page, PageOutcome } from '../notifications/escalation';
 import type { ResolvedStep } from './escalation-policy';
+import type { Reassignment } from './reassignment';
 
 /**
  * The state of a group at one flush, as far as its escalation depends on it. All times are epoch ms, and a `name` is
@@ -38,17 +39,23 @@ export interface EscalationInput {
   readonly getSendableMs: (name: string, pagedMs: number) => number;
   /**
    * Returns how many open alerts a person has been notified of (`known`), and how many they haven't (`unknown`). New
-   * alerts that are still waiting for `group_interval` aren't counted.
+   * alerts that are still waiting for `group_interval` aren't counted, and those that wait for an assignee aren't
+   * `unknown`.
    */
   readonly countKnown: (name: string) => { readonly known: number; readonly unknown: number };
   readonly repeatIntervalMs: number;
+  /** The latest reassignment of open alerts to each person. */
+  readonly reassignments: readonly Pick<Reassignment, 'to' | 'atMs'>[];
+  /** Until when all open alerts wait for their assignees to take over. Null if any alert doesn't. */
+  readonly heldUntilMs: number | null;
 }
 
 /**
  * Why someone is paged. `nobody reached before` means that a step runs early because no one in the previous step was
  * reachable. `nobody reached` means that the route's receiver is paged because no one in any step was reachable.
  */
-export type PageReason = 'step' | 'nobody reached before' | 'came on call' | 'new alerts' | 'repeat' | 'nobody reached';
+export type PageReason =
+  'step' | 'nobody reached before' | 'came on call' | 'new alerts' | 'repeat' | 'nobody reached' | 'reassigned';
 
 /** The result of `advanceEscalation`. */
 export interface AdvancedEscalation {
@@ -63,7 +70,7 @@ export interface AdvancedEscalation {
 const MINUTE_MS = 60_000;
 
 /** How long to wait for a page to be delivered before treating the person as unreachable. */
-const PAGE_DELIVERY_TIMEOUT_MS = MINUTE_MS;
+export const PAGE_DELIVERY_TIMEOUT_MS = MINUTE_MS;
 
 /** How long to wait before the steps start again if everyone in the last step is unreachable. */
 const RESTART_WAIT_MS = 10 * MINUTE_MS;
@@ -82,7 +89,13 @@ export function advanceEscalation(stored: Escalation | null, now: EscalationInpu
     return { escalation: isRunning ? pause(current, nowMs) : current, pages: new Map(), nextMs: Infinity };
   }
   // Rule 1: an open alert starts the escalation.
-  return makeMoves(current === null ? { startMs: nowMs, step: null, pages: {} } : resume(current, nowMs), now);
+  const running = current === null ? { startMs: nowMs, step: null, pages: {} } : resume(current, nowMs);
+  return makeMoves(withHold(running, now), now);
+}
+
+/** Rule 9: steps that would start again wait for the assignees. Steps that are already running don't. */
+function withHold({ heldUntilMs: _, ...escalation }: Escalation, { heldUntilMs }: EscalationInput): Escalation {
+  return heldUntilMs === null || escalation.step !== null ? escalation : { ...escalation, heldUntilMs };
 }
 
 /** Rule 2: an escalation ends after a long pause, or when everything that its people were paged for is acknowledged. */
@@ -128,12 +141,13 @@ function withShortFiring(escalation: Escalation, { resolvedMs }: EscalationInput
   return pausedMs > 0 && pausedMs < MAX_PAUSE_MS ? pause(resume(escalation, resolvedMs), resolvedMs) : escalation;
 }
 
-/** Adds the outcomes of the pages, and removes people who are no longer in the steps. */
-function withOutcomes(escalation: Escalation, { steps, fallback, getOutcome }: EscalationInput): Escalation {
-  const names = new Set([fallback, ...steps.flatMap((step) => step.names)]);
+/** Adds the outcomes of the pages, and removes people who are neither in the steps nor assignees. */
+function withOutcomes(escalation: Escalation, now: EscalationInput): Escalation {
+  const { steps, fallback, reassignments, getOutcome } = now;
+  const names = new Set([fallback, ...steps.flatMap((step) => step.names), ...reassignments.map(({ to }) => to)]);
   const entries = Object.entries(escalation.pages)
     .filter(([name]) => names.has(name))
-    .map(([name, { atMs, outcome }]): [string, Page] => [name, { atMs, outcome: outcome ?? getOutcome(name, atMs) }]);
+    .map(([name, page]): [string, Page] => [name, { ...page, outcome: page.outcome ?? getOutcome(name, page.atMs) }]);
   const pages = Object.fromEntries(entries);
   const isAnyoneReachable = steps.some(({ people }) => people.some((name) => isDelivered(pages[name])));
   const { unreachedMs: _, ...reachable } = escalation;
@@ -162,7 +176,11 @@ function makeMoves(start: Escalation, now: EscalationInput): AdvancedEscalation 
   for (;;) {
     const progress = new Progress(escalation, now);
     const move =
-      runDueStep(progress) ?? pageForNewAlerts(progress) ?? skipUnreachable(progress) ?? waitOrRepeat(progress);
+      pageAssignees(progress) ??
+      runDueStep(progress) ??
+      pageForNewAlerts(progress) ??
+      skipUnreachable(progress) ??
+      waitOrRepeat(progress);
     switch (move.kind) {
       case 'wait': {
         const { unreachedMs = nowMs } = escalation;
@@ -175,11 +193,20 @@ function makeMoves(start: Escalation, now: EscalationInput): AdvancedEscalation 
         break;
       case 'page': {
         for (const name of move.names) pages.set(name, move.reason);
-        const owed = Object.fromEntries(move.names.map((name) => [name, { atMs: nowMs, outcome: null }]));
+        const owed = Object.fromEntries(move.names.map((name) => [name, progress.createPage(name)]));
         escalation = { ...escalation, step: move.step ?? escalation.step, pages: { ...escalation.pages, ...owed } };
       }
     }
   }
+}
+
+/** Rule 9: pages each person to whom open alerts were reassigned, unless they have been paged since. */
+function pageAssignees(progress: Progress): Move | null {
+  const { reassignments, nowMs } = progress.now;
+  // A page can't be later than a reassignment in the future, so paging for that one would never end.
+  const owed = reassignments.filter(({ to, atMs }) => atMs <= nowMs && progress.getPagedMs(to) < atMs);
+  const names = owed.map(({ to }) => to);
+  return names.length === 0 ? null : { kind: 'page', names, reason: 'reassigned' };
 }
 
 /** Rule 1: each step pages its people at its scheduled time. */
@@ -260,12 +287,12 @@ export interface UpcomingStep {
 
 /** Returns the step after the last one that has run, or null if all have run. */
 export function findNextStep(
-  { startMs, step }: Pick<Escalation, 'startMs' | 'step'>,
+  { startMs, step, heldUntilMs = -Infinity }: Pick<Escalation, 'startMs' | 'step' | 'heldUntilMs'>,
   steps: readonly ResolvedStep[],
 ): UpcomingStep | null {
   const next = steps.find(({ afterMs }) => step === null || afterMs > step.afterMs);
   const { afterMs, atMs } = step ?? { afterMs: 0, atMs: startMs };
-  return next === undefined ? null : { next, dueMs: atMs + next.afterMs - afterMs };
+  return next === undefined ? null : { next, dueMs: Math.max(atMs + next.afterMs - afterMs, heldUntilMs) };
 }
 
 /** Read-only queries about an escalation's steps and pages at one instant. */
@@ -288,6 +315,13 @@ class Progress {
   /** Returns when someone was last paged, epoch ms, or -Infinity if they haven't been. */
   getPagedMs(name: string): number {
     return this.escalation.pages[name]?.atMs ?? -Infinity;
+  }
+
+  /** Returns a new page for someone, which remembers when they were first paged. */
+  createPage(name: string): Page {
+    const page = { atMs: this.now.nowMs, outcome: null };
+    const before = this.escalation.pages[name];
+    return before === undefined ? page : { ...page, firstMs: before.firstMs ?? before.atMs };
   }
 
   wasJustPaged(name: string): boolean {

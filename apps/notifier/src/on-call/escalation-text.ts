@@ -7,23 +7,43 @@ import { toLocalMs } from '../time-intervals/time-interval';
 import { type PageReason, findNextStep } from './advance-escalation';
 import type { EscalationPolicy, ResolvedStep } from './escalation-policy';
 import { findRepeatPageMs } from './exhausted-escalation';
+import type { Reassignment } from './reassignment';
 import { formatLocalTime, findPersonOnCall, type Schedule, findShift } from './schedule';
 
 /** A text made of strings, timestamps, and error messages, which stay separate so that each client can format them. */
 export type TimedText = readonly (string | { readonly atMs: number } | { readonly error: string })[];
 
+/** A delayed contact method of someone who was paged, which is still to be used. */
+export interface UpcomingContact {
+  /** The key of its integration. */
+  readonly key: string;
+  readonly kind: string;
+  /** The name of the person. */
+  readonly name: string;
+  readonly atMs: number;
+}
+
 /**
- * Returns who was paged and who is next, such as `alice was paged at 03:00 (failed: 404); next: bob at 03:10`. Empty if
- * there is no escalation.
+ * Returns who was paged and what comes next, such as `alice was paged at 03:00. Phone call at 03:03. Next: bob at
+ * 03:10`. Empty if there is no escalation.
  */
-export function describeEscalation(escalation: Escalation | null, steps: readonly ResolvedStep[]): TimedText {
+export function describeEscalation(
+  escalation: Escalation | null,
+  steps: readonly ResolvedStep[],
+  contacts: readonly UpcomingContact[],
+): TimedText {
   if (escalation === null) return [];
-  const paged = describePastPages(escalation);
+  const paged = describePages(escalation, contacts);
   const coming = findNextStep(escalation, steps);
   if (coming === null) return [...paged, paged.length === 0 ? 'no one is on call' : '; no escalation steps are left'];
   const { next, dueMs } = coming;
-  const start = paged.length === 0 ? '' : '; ';
-  return [...paged, `${start}next: ${next.names.join(', ') || 'no one on call'} at `, { atMs: dueMs }];
+  const start = paged.length === 0 ? 'next' : '. Next';
+  return [...paged, `${start}: ${next.names.join(', ') || 'no one on call'} at `, { atMs: dueMs }];
+}
+
+function getContactTitle(kind: string): string {
+  if (kind === 'twilio') return 'Phone call';
+  return kind === 'ntfy' ? kind : capitalizeName(kind);
 }
 
 /**
@@ -34,18 +54,25 @@ export function describeOpenEscalation(
   escalation: Escalation | null,
   steps: readonly ResolvedStep[],
   repeatIntervalMs: number,
+  contacts: readonly UpcomingContact[] = [],
 ): TimedText {
   const atMs = escalation && findRepeatPageMs(escalation, steps, repeatIntervalMs);
-  if (escalation === null || atMs === null) return describeEscalation(escalation, steps);
+  if (escalation === null || atMs === null) return describeEscalation(escalation, steps, contacts);
   const start = 'Nobody acknowledged, and the escalation policy has no more steps: ';
-  return [start, ...describePastPages(escalation), '. The next page is due at ', { atMs }];
+  return [start, ...describePages(escalation, contacts), '. The next page is due at ', { atMs }];
 }
 
-function describePastPages(escalation: Escalation): TimedText {
-  return sortPagesByTime(escalation).flatMap(([name, { atMs, outcome }], at) => {
+/** Says who was paged, and which of their delayed contact methods are still to come. */
+function describePages(escalation: Escalation, contacts: readonly UpcomingContact[]): TimedText {
+  const pages = sortPagesByTime(escalation);
+  const past = pages.flatMap(([name, { atMs, outcome }], at) => {
     const failed = outcome?.kind === 'failed' ? [' (failed', { error: outcome.error }, ')'] : [];
     return [`${at === 0 ? '' : ', '}${name}${at === 0 ? ' was paged' : ''} at `, { atMs }, ...failed];
   });
+  const later = contacts.flatMap(({ kind, name, atMs }) => {
+    return [`. ${getContactTitle(kind)}${pages.length > 1 ? ` to ${name}` : ''} at `, { atMs }];
+  });
+  return [...past, ...later];
 }
 
 /** A past or upcoming page of an escalation. The values of `state` are part of the API. */
@@ -53,19 +80,31 @@ export interface PageTrace {
   readonly name: string;
   readonly atMs: number;
   readonly state: 'called' | 'not reached' | 'next';
+  /** Present for a delayed contact method, such as `Phone call`. */
+  readonly contact?: string;
 }
 
-/** Returns who was paged, oldest first, followed by the people of the next step. */
-export function listPages(escalation: Escalation | null, steps: readonly ResolvedStep[]): PageTrace[] {
+/** Returns who was paged, oldest first, followed by their delayed contact methods and the people of the next step. */
+export function listPages(
+  escalation: Escalation | null,
+  steps: readonly ResolvedStep[],
+  contacts: readonly UpcomingContact[],
+): PageTrace[] {
   if (escalation === null) return [];
   const past = sortPagesByTime(escalation).map(([name, { atMs, outcome }]): PageTrace => {
     return { name, atMs, state: outcome?.kind === 'failed' ? 'not reached' : 'called' };
   });
   const coming = findNextStep(escalation, steps);
-  return past.concat(coming?.next.names.map((name) => ({ name, atMs: coming.dueMs, state: 'next' })) ?? []);
+  const later = contacts.map(({ kind, name, atMs }): PageTrace => ({
+    name,
+    atMs,
+    state: 'next',
+    contact: getContactTitle(kind),
+  }));
+  return past.concat(later, coming?.next.names.map((name) => ({ name, atMs: coming.dueMs, state: 'next' })) ?? []);
 }
 
-/** Joins the parts with times in UTC, such as `alice was paged at 03:00; next: bob at 03:10 (UTC)`. */
+/** Joins the parts with times in UTC, such as `alice was paged at 03:00. Next: bob at 03:10 (UTC)`. */
 export function toUtcText(parts: TimedText): string {
   const texts = parts.map((part) =>
     typeof part === 'string' ? part : 'error' in part ? `: ${part.error}` : formatLocalTime(part.atMs).slice(-5),
@@ -132,6 +171,12 @@ export function describePageReason(name: string, context: PageContext): string {
         return paged;
     }
   }
+}
+
+/** Returns why an assignee is paged, such as `Alice reassigned this to you: needs the storage team.` */
+export function describeReassignment({ by, note }: Pick<Reassignment, 'by' | 'note'>): string {
+  const text = `${capitalizeName(by)} reassigned this to you${note && `: ${note}`}`;
+  return /[.!?]$/.test(text) ? text : `${text}.`;
 }
 
 /** An alert that returns for the third time within an hour is flapping. */

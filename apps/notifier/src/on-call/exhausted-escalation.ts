@@ -27,6 +27,8 @@ export function findRepeatPageMs(
     getSendableMs: (_, atMs) => atMs,
     countKnown: () => ({ known: 1, unknown: 0 }),
     repeatIntervalMs,
+    reassignments: [],
+    heldUntilMs: null,
   });
   // If someone is due to be paged right away, such as a person who has just come on call, the steps start again.
   return pages.size === 0 ? nextMs : null;

@@ -60,7 +60,8 @@ export function buildIntegration(
   return {
     ...described,
     ignoresAcknowledgements:
-      configured.kind === 'webhook' && !wantsAcknowledgements(configured.config, context.templates),
+      traits.takesOnlyPages ??
+      (configured.kind === 'webhook' && !wantsAcknowledgements(configured.config, context.templates)),
     hashSettings: () => (settingsHash ??= hash('sha256', JSON.stringify(config, revealValue))),
     notify(notification, signal, onResponse) {
       const outcome = attempt(notification, signal, onResponse).finally(() => running.delete(outcome));

@@ -36,7 +36,7 @@ const timedOut = on('db4', { ...ended, resolution: { text: 'its sender did not s
 const GOOD = '{{ if eq .Status "firing" }}ALARM{{ else }}ALL-IS-WELL{{ end }}';
 const chat = { title: GOOD, text: GOOD, color: GOOD };
 
-const ENTRIES: Readonly<Record<Exclude<Kind, 'email'>, (url: string) => object>> = {
+const ENTRIES: Readonly<Record<Exclude<Kind, 'email' | 'twilio'>, (url: string) => object>> = {
   discord: (url) => ({ webhook_url: url, title: GOOD, message: GOOD, content: GOOD }),
   incidentio: (url) => ({ url, alert_source_token: 't' }),
   jira: (url) => ({ api_url: url, project: 'OPS', issue_type: 'Bug', summary: GOOD, resolve_transition: 'Done' }),
@@ -103,7 +103,8 @@ describe('The notification that alerts timed out with no data', () => {
   it('does not look like a recovery in any receiver, whatever its templates say', async () => {
     const shown: string[] = [];
     for (const kind of integrationKinds) {
-      if (kind === 'email') continue;
+      // A phone gets no updates.
+      if (kind === 'email' || kind === 'twilio') continue;
       // People on call get it like this.
       const requests = await received(kind, { loudness: 'quiet' });
       expect(requests, kind).toContain('o data for one hour: ');

@@ -2,6 +2,7 @@ import { type Decoder, map, object, copyShape, string, tocsinOnly, withDefault }
 import { quote } from '@tocsin/go/text/quote';
 import type { ConfigView } from '@tocsin/http/client/http-config-view';
 import { labelValue } from '@tocsin/labels/label-set';
+import { integrationKey } from '../notifications/integration';
 import { type IntegrationConfig, integrationKinds, type Kind, settings, type Written } from './integration-kinds';
 import { type GlobalConfig, templateLanguage } from './settings/global.schema';
 import type { TemplateLanguage } from './templates/templates';
@@ -98,11 +99,19 @@ function entriesView<K extends Kind>(kind: K, { entries }: ReceiverFields, globa
   return shown.length > 0 ? [[toSectionKey(kind), shown]] : [];
 }
 
-/** Applies inherited settings to a valid receiver. */
-export function compileReceiver(receiver: ReceiverFields, global: GlobalConfig): Receiver {
+/** Applies inherited settings to a valid receiver. `delaysByKey` has the `after` of contact methods, in ms. */
+export function compileReceiver(
+  receiver: ReceiverFields,
+  global: GlobalConfig,
+  delaysByKey: ReadonlyMap<string, number>,
+): Receiver {
   const { name, labels, entries } = receiver;
   const inherited = getInheritedGlobal(receiver, global);
-  const integrations = usedKinds(entries).flatMap((kind) => compileEntries(kind, entries, inherited));
+  const compiled = usedKinds(entries).flatMap((kind) => compileEntries(kind, entries, inherited));
+  const integrations = compiled.map((integration) => {
+    const afterMs = delaysByKey.get(integrationKey(name, integration.kind, integration.index));
+    return afterMs === undefined ? integration : { ...integration, afterMs };
+  });
   return Object.freeze({
     name,
     labels: { ...labels, name },

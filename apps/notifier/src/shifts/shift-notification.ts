@@ -8,8 +8,8 @@ import type { ShiftMessage } from './shift-texts';
 const ALERT_NAMES = { handoff: 'TocsinHandoff', shifts: 'TocsinShiftsGiven' } as const;
 
 /** Returns whether a contact can take a message without ringing a telephone or opening an incident. */
-export function takesShiftMessages({ kind }: Pick<Integration, 'kind'>): boolean {
-  return kind !== 'phone' && !opensIncidents(kind);
+export function takesShiftMessages({ kind, takesOnlyPages }: Pick<Integration, 'kind' | 'takesOnlyPages'>): boolean {
+  return !takesOnlyPages && !opensIncidents(kind);
 }
 
 /**

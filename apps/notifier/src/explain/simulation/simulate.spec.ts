@@ -85,7 +85,7 @@ escalation_policies:
     const alerts = [critical('a', { endsAt: '12m' })];
     const simulation = await simulate(onCall, { duration: '1h', alerts });
     const messages = simulation.events.map(({ message }) => message);
-    expect(messages).toContain('bob was paged at 12:10; next: carol at 12:15 (UTC)');
+    expect(messages).toContain('bob was paged at 12:10. Next: carol at 12:15 (UTC)');
     expect(notificationsOf(simulation)).toEqual([
       '10s pager firing a (first notification)',
       '610s bob firing a (first notification)',

@@ -259,9 +259,15 @@ export class DeliveryGates {
 
   enter(integrationKey: string, nowMs: number): AdmittedDelivery {
     const gate = this.getGate(integrationKey);
-    const pass = gate.enter(this.getLimits(this.active.integrations.byKey(integrationKey)), nowMs);
+    const integration = this.active.integrations.byKey(integrationKey);
+    const pass = gate.enter(this.getLimits(integration), nowMs);
     return {
-      attempted: (outcome, atMs) => gate.attempted(pass, outcome, atMs),
+      attempted: (outcome, atMs) => {
+        gate.attempted(pass, outcome, atMs);
+        // A phone's rate limit protects the person's sleep, so it must not delay the retry of a call that never rang.
+        if (integration?.takesOnlyPages && outcome.kind !== 'delivered' && !outcome.mayBeDelivered)
+          pass.isAttempted = false;
+      },
       leave: () => {
         if (gate.leave(pass)) this.onCapacity(-Infinity);
       },

@@ -7,7 +7,7 @@ import {
   type NotificationRecord,
   openFingerprints,
 } from '../../notifications/notification-record';
-import { findAcknowledgement } from '../../on-call/acknowledgement';
+import { findLatestEntry } from '../../on-call/acknowledgement';
 import { findOutdatedAcknowledgements } from './acknowledge';
 import type { NotificationDraft, FlushContext } from './flush';
 import { filterAddedAlerts } from './notify-of-changes';
@@ -64,13 +64,15 @@ export function isPageUndelivered(record: NotificationRecord, pagedMs: number, n
   return !hasAccepted(record, pagedMs, nowMs) && !hasFailed(record, pagedMs);
 }
 
-function hasAccepted({ lastNotified }: NotificationRecord, pagedMs: number, nowMs: number): boolean {
+/** Returns whether a contact method has accepted the page created at `pagedMs`, or a later one. */
+export function hasAccepted({ lastNotified }: NotificationRecord, pagedMs: number, nowMs: number): boolean {
   const { calledAtMs = 0 } = lastNotified ?? {};
   // A time in the future belongs to an earlier page, which was sent before the clock was set back.
   return calledAtMs >= pagedMs && calledAtMs <= nowMs;
 }
 
-function hasFailed({ pending, lastFailed }: NotificationRecord, pagedMs: number): boolean {
+/** Returns whether a contact method has given up on a notification that was created at `pagedMs` or later. */
+export function hasFailed({ pending, lastFailed }: NotificationRecord, pagedMs: number): boolean {
   return pending?.calledAtMs === undefined && (lastFailed?.sequence ?? 0) >= pagedMs;
 }
 
@@ -108,7 +110,8 @@ export function getAcknowledgementEndMs(
   { acknowledgements }: Pick<FlushContext, 'acknowledgements'>,
   alert: StoredAlert,
 ): number {
-  return findAcknowledgement(acknowledgements, alert, -Infinity)?.untilMs ?? -Infinity;
+  const entry = findLatestEntry(acknowledgements, alert);
+  return entry === null || entry.wasAcknowledged === false ? -Infinity : (entry.untilMs ?? -Infinity);
 }
 
 /**

@@ -35,6 +35,7 @@ httpIntegrationContract({
       { templates },
     ),
   success: (_, response) => response.end('{"id":"sPs71M8A2T","event":"message"}'),
+  kept: { receiverData: { sequenceId: expect.stringMatching(/^\w{1,64}$/) } },
   retried: [429, 500, 507],
   rejected: [400, 401, 403, 404, 413],
   refusals: [
@@ -60,7 +61,7 @@ describe('sending to ntfy', () => {
   it('publishes to the topic', async () => {
     const ntfy = await startNtfy();
     const integration = builtIntegration('ntfy', { topic: 'ops' }, { global: { ntfy_api_url: ntfy.url } });
-    expect(await integration.notify(aNotification(), signal)).toEqual({ kind: 'delivered' });
+    expect(await integration.notify(aNotification(), signal)).toMatchObject({ kind: 'delivered' });
     expect(ntfy.of('ops')).toMatchObject([{ title: 'ntfy.default.title', message: 'ntfy.default.message' }]);
   });
 
@@ -70,7 +71,7 @@ describe('sending to ntfy', () => {
   ])('authenticates with %s', async (_, credentials) => {
     const ntfy = await startNtfy(alice);
     const integration = builtIntegration('ntfy', { api_url: ntfy.url, topic: 'ops', ...credentials });
-    expect(await integration.notify(aNotification(), signal)).toEqual({ kind: 'delivered' });
+    expect(await integration.notify(aNotification(), signal)).toMatchObject({ kind: 'delivered' });
     expect(ntfy.of('ops')).toHaveLength(1);
   });
 
@@ -81,7 +82,7 @@ describe('sending to ntfy', () => {
     writeFileSync(token_file, 'tk_old\n');
     expect(await integration.notify(aNotification(), signal)).toMatchObject({ kind: 'rejected', reason: 'authError' });
     writeFileSync(token_file, 'tk_alice\n');
-    expect(await integration.notify(aNotification(), signal)).toEqual({ kind: 'delivered' });
+    expect(await integration.notify(aNotification(), signal)).toMatchObject({ kind: 'delivered' });
   });
 
   it.each([
@@ -128,6 +129,7 @@ function published(message: NtfyMessage): object {
 describe('buildNtfyMessage', () => {
   it('has a title, a message, tags and a link by default', () => {
     expect(renderMessageText({})).toEqual({
+      sequence_id: expect.any(String),
       topic: 'ops',
       title: 'ntfy.default.title',
       message: 'ntfy.default.message',
@@ -216,6 +218,7 @@ describe('buildNtfyMessage', () => {
       ],
     };
     expect(renderMessageText(own, {}, fakeTemplates({ none: '' }))).toEqual({
+      sequence_id: expect.any(String),
       topic: 'ops',
       priority: 4,
       message: '(no details)',
@@ -258,6 +261,7 @@ describe('buildNtfyMessage', () => {
       ],
     };
     expect(renderMessageText(own)).toEqual({
+      sequence_id: expect.any(String),
       topic: 'ops',
       title: '[FIRING:1] DiskFull',
       message: expect.stringMatching(/DiskFull.*it is broken/s),

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { encodeJson, omitEmpty } from '@tocsin/go/encoding/json';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery';
@@ -14,20 +15,22 @@ import {
   truncateLink,
   truncateRunes,
 } from '../templates/field-rules';
+import type { NotificationFacts } from '../templates/notification-facts';
 import type { Rendering } from '../templates/rendering';
 import { MAX_ACTIONS, type NtfyConfig } from './ntfy.schema';
 
 /** Publishes messages to a topic of ntfy. */
 export async function send(config: NtfyConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
   const message = attempt.render((rendering) => buildNtfyMessage(config, rendering));
-  const { topic, actions = [] } = message;
-  return sendJson(attempt, config.apiUrl, message, {
+  const { topic, actions = [], sequence_id: sequenceId } = message;
+  const outcome = await sendJson(attempt, config.apiUrl, message, {
     // Retry every 429 response, because older versions of ntfy don't send a `Retry-After` header.
     retryCodes: RETRY_429,
     secrets: [topic, ...actions.flatMap(({ headers = {} }) => Object.values(headers))],
     describeError: ({ body }) => getStringProperty(parseJsonObject(body) ?? {}, 'error'),
     successOutcome,
   });
+  return outcome.kind === 'delivered' ? { ...outcome, receiverData: { sequenceId } } : outcome;
 }
 
 /** Checks a 2xx response. ntfy returns JSON, so HTML must come from another server or from a login proxy. */
@@ -73,6 +76,8 @@ export interface NtfyAction {
 /** The JSON body of an ntfy publish request. Undefined members are omitted. */
 export interface NtfyMessage {
   readonly topic: string;
+  /** The app replaces an earlier message that has the same ID. */
+  readonly sequence_id: string;
   readonly title: string | undefined;
   /** From 1 (lowest) to 5 (urgent). */
   readonly priority: number | undefined;
@@ -90,6 +95,7 @@ export function buildNtfyMessage(config: NtfyConfig, rendering: Rendering): Ntfy
   const icon = rendering.text(config.icon).trim();
   const rest = {
     topic: rendering.secret(config.topic.reveal(), 'topic').trim(),
+    sequence_id: getSequenceId(rendering.facts),
     title: omitEmpty(oneLine(renderField(rendering, config.title, TITLE, 'subject'))),
     ...renderTone(config, rendering),
     click: omitEmpty(toLink(rendering.text(config.click))),
@@ -102,6 +108,19 @@ export function buildNtfyMessage(config: NtfyConfig, rendering: Rendering): Ntfy
   const text = truncateBytes(rendering.text(config.message, 'body').trim(), MAX_BYTES.message);
   const spare = MAX_BYTES.request - Buffer.byteLength(encodeJson({ ...rest, message: '' }));
   return { ...rest, message: truncateJson(text, spare) || '(no details)' };
+}
+
+/**
+ * Returns the ID with which an update replaces the group's last urgent message. Each urgent message gets a new ID,
+ * because the Android app makes no sound when it replaces a message that is still showing.
+ */
+function getSequenceId({ notification, state, isQuiet }: NotificationFacts): string {
+  const { groupKey, sequence, reason, loudness, receiverData } = notification;
+  const isPartlyResolved = reason === 'some alerts resolved' && loudness !== 'call';
+  const isAudible = (state === 'firing' || state === 'unknown') && !isQuiet && !isPartlyResolved;
+  const lastId = receiverData['sequenceId'];
+  if (!isAudible && typeof lastId === 'string') return lastId;
+  return hash('sha256', JSON.stringify([groupKey, sequence])).slice(0, 32);
 }
 
 function renderTone(config: NtfyConfig, rendering: Rendering): Pick<NtfyMessage, 'priority' | 'tags'> {

@@ -60,6 +60,8 @@ export const ntfy = integrationSettings({
   name: 'ntfy',
   sendResolved: true,
   isTocsinOnly: true,
+  // Source: ntfy, the defaults of `visitor-request-limit-burst` and `visitor-request-limit-replenish`.
+  defaultLimits: { rate: { perSecond: 1 / 5, burst: 60 } },
   fields: {
     httpConfig: httpConfigField,
     apiUrl: { ...url('api_url'), decoder: ntfyServerOr('') },

@@ -1,5 +1,5 @@
 import type { DeliveredNotification } from '../../notifications/notification-record';
-import { exactlyOne } from '../settings/checks';
+import { atMostOne, exactlyOne, hasEither, ownOrGlobal } from '../settings/checks';
 import { file, flag, goDurationMs, httpConfigField, secretText, text } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
 
@@ -41,9 +41,11 @@ export const pushover = integrationSettings({
   },
   checks: (own) => [
     exactlyOne(own, 'userKey'),
-    exactlyOne(own, 'token'),
+    atMostOne(own, 'token'),
     [own.html && own.monospace, 'at most one of monospace & html must be configured'],
   ],
+  inherit: (own, global) => ownOrGlobal(own, 'token', global, 'pushover_token'),
+  checksWithGlobal: (config) => [[!hasEither(config, 'token'), 'one of token or token_file must be configured']],
 });
 
 export type PushoverConfig = ConfigOf<typeof pushover>;

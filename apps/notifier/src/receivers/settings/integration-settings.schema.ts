@@ -83,7 +83,7 @@ export type WrittenOf<S> = S extends IntegrationSettings<infer Written, infer _C
  * Flags that describe how a kind of integration behaves. A kind without flags is treated like a chat service: when
  * alerts are acknowledged or time out with no data, it gets a short built-in message instead of the user's templates.
  */
-export interface KindTraits extends Pick<Integration, 'isRinging'> {
+export interface KindTraits extends Pick<Integration, 'isRinging' | 'takesOnlyPages'> {
   /**
    * Set if the service opens one incident or ticket for each alert group. With `acknowledged`, Tocsin forwards an
    * acknowledgement to that incident. With `updated`, the service has no acknowledged state, so Tocsin sends the usual
@@ -104,6 +104,8 @@ interface SettingsSpec<F extends FieldTable, P extends object> extends KindTrait
   readonly name: string;
   /** Default of `send_resolved`. */
   readonly sendResolved: boolean;
+  /** The limits that apply unless a `delivery` section sets them. By default, there are none. */
+  readonly defaultLimits?: DeliverySettings;
   readonly fields: F;
   /** Validates one `<kind>_configs` entry as written in the file, before it inherits from `global`. */
   checks?(written: Written<F>): Checks;
@@ -164,7 +166,7 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
       ...own,
       ...(hasHttp && { httpConfig: getHttpConfig(written) ?? global.http_config }),
       ...spec.inherit?.(written, global),
-      limits: mergeLimits(global.delivery, { ...delivery, ...getOwnTimeout(written) }),
+      limits: mergeLimits({ ...spec.defaultLimits, ...global.delivery }, { ...delivery, ...getOwnTimeout(written) }),
       templateLanguage: global.template_language,
     } as Complete<F, P>;
   }

@@ -1,0 +1,63 @@
+import { Body, Controller, Param, Post } from '@nestjs/common';
+import type { Reassigned } from '@tocsin/api/acknowledgements';
+import { Caller, Requires } from '@tocsin/http/access/access.decorator';
+import { AuditLog } from '@tocsin/http/access/audit-log';
+import { type Identity, mayActOnAlert } from '@tocsin/http/access/identity';
+import { badRequest } from '@tocsin/http/server/http.errors';
+import { Operation } from '@tocsin/http/server/operation.decorator';
+import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
+import * as z from 'zod';
+import { normalizeNote } from '../on-call/acknowledgement';
+import { ReassignmentsService } from '../on-call/reassignments.service';
+import { BodyPipe, type Parsed } from '../requests/request.pipe';
+import { describeRequester, sanitizeName } from '../requests/requester';
+import { MAX_BODY_BYTES, toProblemError } from './groups.controller';
+
+const newReassignment = z.strictObject({
+  by: z.string().transform(sanitizeName).default(''),
+  to: z.string().transform(sanitizeName).nullable().default(null),
+  note: z.string().transform(normalizeNote).default(''),
+  alerts: z.array(z.string()).nullable().default(null),
+});
+
+/** Lets people hand the alerts of a group to someone else. */
+@Controller('api/tocsin/v1/groups')
+export class ReassignmentsController {
+  constructor(
+    private readonly reassignments: ReassignmentsService,
+    private readonly audit: AuditLog,
+  ) {}
+
+  @Post(':id/reassignment')
+  @Requires('responder', 'Reassigning')
+  @RouteFlags({ maxBodyBytes: MAX_BODY_BYTES, needsState: true })
+  @Operation({
+    id: 'reassign',
+    summary: 'Reassigns the alerts of a group, which pages another person',
+    body: 'NewReassignment',
+    response: 'Reassigned',
+    errors: {
+      400: 'The person is unknown, no one is left to page, the group has no escalation policy, or the alerts are suppressed.',
+      404: 'There is no such group, or none of these alerts is firing.',
+    },
+  })
+  async reassign(
+    @Param('id') id: string,
+    @Body(new BodyPipe(newReassignment)) { by, to, note, alerts }: Parsed<typeof newReassignment>,
+    @Caller() caller: Identity,
+  ): Promise<Reassigned> {
+    if (by === '' && caller.person === null) throw badRequest('by: expected who reassigns the alerts');
+    const result = await this.reassignments.reassign(id, {
+      by: describeRequester(caller, by) ?? by,
+      person: caller.person ?? by,
+      to,
+      note,
+      alerts: alerts && new Set(alerts),
+      mayActOn: (labels) => mayActOnAlert(caller, labels),
+    });
+    if (result.kind === 'rejected') throw toProblemError(id, result.reason, caller);
+    if (result.kind === 'impossible') throw badRequest(result.message);
+    if (result.change) await this.audit.record(caller, result.change);
+    return { to: result.to };
+  }
+}

@@ -1,0 +1,137 @@
+import { findSimilarName } from '@tocsin/common/errors/input-errors';
+import { quote } from '@tocsin/go/text/quote';
+import type { AuditedChange } from '@tocsin/http/access/audit-log';
+import { isResolved } from '@tocsin/labels/alert';
+import type { Labels } from '@tocsin/labels/label-set';
+import type { StoredAlert } from '../alerts/alert-store';
+import type { GroupAcknowledgements } from './acknowledgement';
+import { describeAcknowledgementChange } from './acknowledgement-audit';
+import {
+  type AcknowledgeableGroup,
+  type AcknowledgementChange,
+  type ChangeParts,
+  toTimelineEvent,
+} from './acknowledgement-change';
+import { changeAcknowledgements } from './change-acknowledgements.service';
+import { type EscalationPolicy, resolveSteps } from './escalation-policy';
+import { findNextPerson, listRecentReassignments, markReassigned } from './reassignment';
+
+/** The dependencies of `ReassignmentsService`. */
+export interface ReassignmentsParts extends ChangeParts {
+  /** Returns the escalation policy of a receiver, or undefined if it has none. */
+  readonly findPolicy: (receiver: string) => EscalationPolicy | undefined;
+  /** Returns the names of the people who have a usable contact method. */
+  readonly listPeople: () => readonly string[];
+  /** Returns the names of everyone who was paged for the alerts that a group has now. */
+  readonly listPaged: (groupId: string) => Promise<ReadonlySet<string>>;
+  /** Returns whether all of these alerts are silenced, inhibited, or muted right now. */
+  readonly areSuppressed: (groupId: string, alerts: readonly StoredAlert[]) => boolean;
+}
+
+/** A request to reassign firing alerts of a group. */
+export interface ReassignRequest {
+  /** Who asks, as others see it. */
+  readonly by: string;
+  /** Who asks, as the on-call file would name them. Defaults to `by`. */
+  readonly person?: string;
+  /** If null, the first person after the requester's own step who hasn't been paged. */
+  readonly to: string | null;
+  readonly note: string;
+  /** The fingerprints of the alerts. If null, all firing alerts of the group. */
+  readonly alerts: ReadonlySet<string> | null;
+  /** Returns whether the user may act on an alert with these labels. By default, they may on all. */
+  readonly mayActOn?: (labels: Labels) => boolean;
+}
+
+/** What became of a `ReassignRequest`. */
+export type ReassignResult =
+  /** `change` is the entry for the audit log. It is absent if the request only repeated a recent one. */
+  | { readonly kind: 'reassigned'; readonly to: string; readonly change?: AuditedChange }
+  | { readonly kind: 'rejected'; readonly reason: 'unknown group' | 'nothing fires' | 'not permitted' }
+  /** No one could be paged. `message` says why, and what to do. */
+  | { readonly kind: 'impossible'; readonly message: string };
+
+/** Reassigns firing alerts to a person. The flush that follows pages them; see rule 9 in `oncall-yml.md`. */
+export class ReassignmentsService {
+  constructor(private readonly parts: ReassignmentsParts) {}
+
+  /** Returns the people to whom a group's alerts can be reassigned. Empty if the group has no escalation policy. */
+  listTargets(groupId: string): readonly string[] {
+    const group = this.parts.group(groupId);
+    return group === null || this.parts.findPolicy(group.receiver) === undefined ? [] : this.parts.listPeople();
+  }
+
+  /** Reassigns alerts and ends their acknowledgement. Resolves once the change is durable. */
+  async reassign(groupId: string, request: ReassignRequest): Promise<ReassignResult> {
+    const paged = request.to === null ? await this.parts.listPaged(groupId) : new Set<string>();
+    const result = await changeAcknowledgements(this.parts, groupId, (group, current, nowMs) =>
+      this.decide({ group, current, paged, nowMs }, request),
+    );
+    return result === 'unknown group' ? { kind: 'rejected', reason: result } : result;
+  }
+
+  private decide(state: GroupState, request: ReassignRequest): AcknowledgementChange<ReassignResult> {
+    const { group, current, nowMs } = state;
+    const { by, note, alerts: meant, mayActOn = () => true } = request;
+    const firing = group.members.filter(
+      (alert) => !isResolved(alert, nowMs) && (meant?.has(alert.fingerprint) ?? true),
+    );
+    if (firing.length === 0) return { result: { kind: 'rejected', reason: 'nothing fires' } };
+    const alerts = firing.filter(({ labels }) => mayActOn(labels));
+    if (alerts.length === 0) return { result: { kind: 'rejected', reason: 'not permitted' } };
+    const target = this.findTarget(state, request, alerts);
+    if ('message' in target) return { result: { kind: 'impossible', message: target.message } };
+    const { to } = target;
+    const acknowledgements = markReassigned(current, alerts, { by, to, note }, group.members, nowMs);
+    if (acknowledgements === null) return { result: { kind: 'reassigned', to } };
+    const message = `reassigned to ${to} by ${by}${note && `: ${note}`}`;
+    const detail = { action: 'withdrawn', groupLabels: group.labels, by, note, to } as const;
+    const audited = describeAcknowledgementChange('reassign', group, alerts.length);
+    return {
+      write: { acknowledgements, event: toTimelineEvent(group, nowMs, alerts, message, detail) },
+      result: { kind: 'reassigned', to, change: { ...audited, summary: `${audited.summary} to ${to}` } },
+    };
+  }
+
+  private findTarget(
+    { group, current, paged, nowMs }: GroupState,
+    { by, person = by, to }: ReassignRequest,
+    alerts: readonly StoredAlert[],
+  ): { readonly to: string } | { readonly message: string } {
+    const policy = this.parts.findPolicy(group.receiver);
+    if (policy === undefined) {
+      const advice = 'add one to escalation_policies in the on-call file';
+      return { message: `receiver ${quote(group.receiver)} has no escalation policy; ${advice}` };
+    }
+    const people = this.parts.listPeople();
+    if (to !== null && !people.includes(to)) return { message: describeUnknownPerson(to, people) };
+    if (this.parts.areSuppressed(group.id, alerts)) {
+      return { message: 'the alerts are silenced, inhibited, or muted, so no one would be paged; end that first' };
+    }
+    if (to !== null) return { to };
+    // A repeated request must find the same person again, although the first request has paged them.
+    const recent = new Set(listRecentReassignments(current, group.members, by, nowMs).map((one) => one.to));
+    const candidates = new Set(people.filter((name) => !paged.has(name) || recent.has(name)));
+    const next = findNextPerson(resolveSteps({ rounds: policy.steps }, nowMs), person, candidates);
+    if (next !== null) return { to: next };
+    return { message: 'no one is left to page in the later steps; name the person to reassign to' };
+  }
+}
+
+interface GroupState {
+  readonly group: AcknowledgeableGroup;
+  readonly current: GroupAcknowledgements | null;
+  /** See `ReassignmentsParts.listPaged`. */
+  readonly paged: ReadonlySet<string>;
+  readonly nowMs: number;
+}
+
+/** The most people that an error lists. */
+const MAX_LISTED = 20;
+
+function describeUnknownPerson(name: string, people: readonly string[]): string {
+  const similar = findSimilarName(name, people);
+  if (similar !== null) return `unknown person ${quote(name)}, did you mean ${quote(similar)}?`;
+  const listed = people.slice(0, MAX_LISTED).join(', ') + (people.length > MAX_LISTED ? ', and others' : '');
+  return `unknown person ${quote(name)}; the on-call file has ${listed || 'no people'}`;
+}

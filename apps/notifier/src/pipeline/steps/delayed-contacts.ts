@@ -1,0 +1,43 @@
+import type { Page } from '../../notifications/escalation';
+import { getContactDueMs, getDelayEndMs } from './contact-timing';
+import { isRunning, type RunningFlush, toLatestPage } from './escalate';
+import { type FlushState, isDelayed, type NotificationDraft } from './flush';
+import { filterAddedAlerts } from './notify-of-changes';
+
+/** A delayed contact method that was first used this shortly before another page counts for that page, too. */
+const RINGING_MS = 60_000;
+
+/**
+ * The flush step that sends a person's latest page to their contact methods with `after` when those are due.
+ *
+ * The escalation only decides about people. Once it has ended or paused, or has dropped someone whose shift is over,
+ * there is no page left to send.
+ */
+export function pageDelayedContacts(flush: FlushState): FlushState {
+  if (!isRunning(flush)) return flush;
+  const { context, escalation } = flush;
+  let { nextOnCallMs } = flush;
+  const drafts = flush.drafts.map((draft) => {
+    const page = escalation.pages[draft.integration.receiver];
+    if (page === undefined || !isDelayed(draft.integration)) return draft;
+    const dueMs = getContactDueMs(draft.integration, page, context);
+    if (dueMs <= context.nowMs) return countRecentUse(draft, page, flush) ?? toLatestPage(draft, page, flush);
+    nextOnCallMs = Math.min(nextOnCallMs, dueMs);
+    return draft;
+  });
+  return { ...flush, drafts, nextOnCallMs };
+}
+
+/**
+ * Records a page as delivered if the contact method has just been used for the same alerts, because its delay ended
+ * shortly before the page. Returns null otherwise. Without this, a phone would ring twice within a minute.
+ */
+function countRecentUse(draft: NotificationDraft, page: Page, { members }: RunningFlush): NotificationDraft | null {
+  const { lastNotified } = draft.record;
+  if (lastNotified?.calledAtMs === undefined || page.firstMs === undefined) return null;
+  const delayEndMs = getDelayEndMs(draft.integration, page);
+  const wasUsed = lastNotified.calledAtMs >= page.firstMs && lastNotified.sequence >= delayEndMs;
+  const isRecent = delayEndMs <= page.atMs && page.atMs < delayEndMs + RINGING_MS;
+  if (!wasUsed || !isRecent || filterAddedAlerts(lastNotified, members.unacknowledged).length > 0) return null;
+  return { ...draft, amendment: { calledAtMs: page.atMs } };
+}

@@ -1,0 +1,53 @@
+import { labelValue } from '@tocsin/labels/label-set';
+import type { DeliveryOutcome } from '../../notifications/delivery';
+import { joinErrorProperties, RETRY_429, toOutcomeByStatus } from '../sending/http-outcome';
+import { loadSetting } from '../sending/secret-file.loader';
+import type { HttpAttempt } from '../sending/sender';
+import { buildGroupTitle } from '../templates/fallback-message';
+import type { NotificationFacts } from '../templates/notification-facts';
+import type { TwilioConfig } from './twilio.schema';
+import { buildTwiml, KEY_PROMPT, toSpeech } from './twiml';
+
+/** Places a phone call. `delivered` means that Twilio has queued the call, not that anyone has picked up. */
+export async function send(config: TwilioConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
+  const { apiUrl, accountSid, to, from } = config;
+  const token = await loadSetting(config, 'authToken');
+  const credentials = Buffer.from(`${accountSid}:${token}`).toString('base64');
+  const url = `${apiUrl.replace(/\/$/, '')}/2010-04-01/Accounts/${encodeURIComponent(accountSid)}/Calls.json`;
+  const result = await attempt.request('POST', url, {
+    headers: {
+      accept: 'application/json',
+      authorization: `Basic ${credentials}`,
+      'content-type': 'application/x-www-form-urlencoded',
+    },
+    body: new URLSearchParams({ To: to, From: from, Twiml: buildCallTwiml(attempt.facts) }).toString(),
+    secrets: [token, credentials],
+  });
+  return toOutcomeByStatus(result, attempt.nowMs(), RETRY_429, ({ body }) =>
+    joinErrorProperties(body, ['message'], ''),
+  );
+}
+
+/**
+ * The maximum length of each spoken part, after escaping. Twilio accepts 4,000 characters in total, but nobody listens
+ * that long before the keys are offered.
+ */
+const MAX_LENGTH = { title: 200, summary: 400, why: 400 };
+
+/** Builds the call, which reads the title, the summary, and the reason for the page three times. */
+export function buildCallTwiml(facts: NotificationFacts): string {
+  const { links, why = '' } = facts.notification;
+  // A page lists the alerts that caused it first.
+  const [first] = facts.firing;
+  const summary = (first && labelValue(first.annotations, 'summary')) ?? '';
+  const parts = [
+    facts.status === 'firing' ? 'Alert from Tocsin' : 'Resolved',
+    toSpeech(buildGroupTitle(facts), MAX_LENGTH.title),
+    toSpeech(summary, MAX_LENGTH.summary),
+    toSpeech(why, MAX_LENGTH.why),
+    links === undefined ? '' : KEY_PROMPT,
+  ];
+  const sentences = parts.filter((part) => part !== '').map((part) => (/[.!?]$/.test(part) ? part : `${part}.`));
+  const keyUrl = links === undefined ? null : `${links.acknowledge}?do=key`;
+  return buildTwiml({ speech: sentences.join(' '), times: 3, keyUrl });
+}

@@ -1,0 +1,156 @@
+import type { Explanation } from '@tocsin/api/explanation';
+import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
+import { aNotification } from '@tocsin/notifier/notifications/integration.contract';
+import { builtIntegration } from '@tocsin/notifier/receivers/testing/built-integration';
+import twilio from 'twilio';
+import { afterEach, describe, expect, it } from 'vitest';
+import { Started } from '../support/started';
+import { PagingRun, TWILIO } from './support/paging-run';
+
+const started = new Started();
+afterEach(() => started.stopAll());
+
+const phone = '+12025550123';
+const onlyPhone = () => [{ phone }];
+const pushThenPhone = (url: string) => [{ webhook: `${url}/push` }, { phone, after: '3m' }];
+
+/** Presses a key in the latest call. Returns the status and what is spoken. */
+async function press(run: PagingRun, key: string): Promise<string> {
+  const [, action = ''] = /action="([^"]+)"/.exec(run.listFields('phone', 'Twiml').at(-1) ?? '') ?? [];
+  const response = await run.open(action, { CallSid: 'CA1', Digits: key });
+  return response.replace(/<\?xml.*?<Response>(?:<Gather.*?>)?<Say.*?>(.*)<\/Say>.*<\/Response>$/, '$1');
+}
+
+describe('a phone', () => {
+  it('gets the request that the Twilio SDK sends', async () => {
+    const peer = await started.add(HttpPeer.start((_, response) => response.writeHead(201).end('{"sid":"CA1"}')));
+    const global = { ...TWILIO, twilio_api_url: peer.origin() };
+    const links = { acknowledge: 'https://tocsin.test/a/1', silence: 'https://tocsin.test/a/2' };
+    const notification = aNotification({ why: 'Zoë said: 1 + 1 & more.', links });
+    await builtIntegration('twilio', { to: phone }, { global }).notify(notification, new AbortController().signal);
+    const client = twilio(TWILIO.twilio_account_sid, TWILIO.twilio_auth_token);
+    client.api.baseUrl = peer.origin();
+    const twiml = new URLSearchParams(peer.requests[0]?.body).get('Twiml') ?? '';
+    await client.calls.create({ to: phone, from: TWILIO.twilio_from, twiml });
+    const [ours, theirs] = peer.requests.map(({ method, target, headers, body }: ReceivedRequest) => {
+      const { authorization, accept, 'content-type': type } = headers;
+      return { method, target, authorization, accept, type, form: [...new URLSearchParams(body)] };
+    });
+    expect(ours).toEqual(theirs);
+    expect(twiml).toContain('Zoë said: 1 + 1 &amp; more.');
+  });
+
+  it('acknowledges with key 1, ignores other keys, and gets no updates', async () => {
+    const run = await PagingRun.start(started, onlyPhone);
+    await run.notifier.fire(['DiskFull']);
+    expect(await press(run, '7')).toMatch(/^200 Nothing was changed/);
+    expect(await press(run, '1')).toMatch(/^200 Acknowledged by alice\./);
+    expect(await press(run, '1')).toBe('200 Already acknowledged by alice.');
+    await run.passMinutes(12);
+    await run.notifier.resolve(['DiskFull']);
+    await run.passMinutes(6);
+    expect(await press(run, '1')).toMatch(/^200 The alerts no longer fire/);
+    expect(run.log).toEqual(['0s phone']);
+    expect(await run.notifier.request('GET', '/api/tocsin/v1/incidents')).toMatchObject({ incidents: [] });
+  });
+
+  it('reassigns to the next person with key 2, and says if no one is left', async () => {
+    const run = await PagingRun.start(started, onlyPhone);
+    await run.notifier.fire(['DiskFull']);
+    expect(await press(run, '2')).toMatch(/^200 Reassigned to bob\./);
+    expect(run.log).toEqual(['0s bob', '0s phone']);
+    await run.passMinutes(21);
+    expect(await press(run, '2')).toMatch(/^200 Not reassigned\. No one is left.* Press 1 to acknowledge\.$/);
+  });
+
+  it('rings again for an alert that resolves and fires again', async () => {
+    const run = await PagingRun.start(started, onlyPhone);
+    await run.notifier.fire(['DiskFull'], { instance: 'db1' });
+    await run.notifier.fire(['DiskFull'], { instance: 'db2' });
+    await run.passMinutes(6);
+    await run.post('acknowledgement', { by: 'alice' });
+    await run.notifier.resolve(['DiskFull'], { instance: 'db2' });
+    await run.passMinutes(5);
+    await run.notifier.fire(['DiskFull'], { instance: 'db2' });
+    await run.passMinutes(5);
+    expect(run.log).toEqual(['0s phone', '300s phone', '900s phone']);
+  });
+
+  it('rings without keys if there is no external URL', async () => {
+    const run = await PagingRun.start(started, onlyPhone, null);
+    await run.notifier.fire(['DiskFull']);
+    expect(run.listFields('phone', 'Twiml')).toEqual([expect.not.stringMatching(/Gather|Press/)]);
+  });
+
+  it('rings at most once in two minutes, and not for an alert that is acknowledged meanwhile', async () => {
+    const run = await PagingRun.start(started, (url) => [{ webhook: `${url}/push` }, { phone }]);
+    for (const name of ['First', 'DiskFull', 'Third']) await run.notifier.fire([name]);
+    await run.post('acknowledgement', { by: 'alice' });
+    await run.passMinutes(9);
+    expect(run.log.filter((line) => line.endsWith('phone'))).toEqual(['0s phone', '120s phone']);
+    expect(run.listFields('phone', 'Twiml').join()).not.toContain('DiskFull');
+  });
+
+  it('is tried again soon after an error of Twilio, because that call never rang', async () => {
+    const run = await PagingRun.start(started, onlyPhone);
+    run.statusByContact.set('phone', 503);
+    await run.notifier.fire(['DiskFull']);
+    run.statusByContact.delete('phone');
+    await run.passMinutes(9);
+    expect(run.log).toEqual(['0s phone', expect.stringMatching(/^[01]s phone$/)]);
+  });
+});
+
+describe('a phone with "after"', () => {
+  it('rings on time even after a restart, and explain says so beforehand', async () => {
+    const run = await PagingRun.start(started, pushThenPhone);
+    await run.notifier.fire(['DiskFull']);
+    const body = { labels: { alertname: 'DiskFull' } };
+    const { answers, groups } = (await run.notifier.request('POST', '/api/tocsin/v1/explain', body)) as Explanation;
+    expect(answers.slice(0, 2).map(({ sentence }) => sentence)).toEqual([
+      'Notified at 12:00. alice was paged at 12:00. Phone call at 12:03. Next: bob at 12:10.',
+      'Will be notified at 12:03, in 3m, if no one acknowledges (after 3m).',
+    ]);
+    expect(groups[0]?.calls?.map(({ name, contact }) => contact ?? name)).toEqual(['alice', 'Phone call', 'bob']);
+    await run.notifier.halt();
+    await run.notifier.start();
+    await run.passMinutes(9);
+    expect(run.log).toEqual(['0s push', '180s phone']);
+  });
+
+  it('rings immediately for a test notification', async () => {
+    const run = await PagingRun.start(started, pushThenPhone);
+    await run.notifier.request('POST', '/api/tocsin/v1/receivers/alice/test', {});
+    expect(run.log).toEqual(['0s phone', '0s push']);
+  });
+});
+
+describe('ntfy', () => {
+  const onlyNtfy = () => [{ ntfy: 'alice' }];
+
+  it('replaces the last page with each update, but never with another page', async () => {
+    const run = await PagingRun.start(started, onlyNtfy);
+    await run.notifier.fire(['DiskFull'], { instance: 'db1' });
+    await run.notifier.fire(['DiskFull'], { instance: 'db2' });
+    await run.passMinutes(6);
+    await run.post('acknowledgement', { by: 'alice' });
+    for (const instance of ['db1', 'db2']) await run.notifier.resolve(['DiskFull'], { instance });
+    await run.passMinutes(5);
+    const [first, second, ...updates] = run.listFields('ntfy', 'sequence_id');
+    expect(first).not.toBe(second);
+    expect(updates).toEqual([second, second]);
+  });
+
+  it('gets 60 messages at once, then one in five seconds, with pages before updates', async () => {
+    const run = await PagingRun.start(started, onlyNtfy);
+    const storm = Array.from({ length: 59 }, (_, at) => `Storm${at}`);
+    await run.notifier.fire([...storm, 'DiskFull']);
+    await run.notifier.pass(1_000);
+    for (const name of ['Storm0', 'Storm1']) await run.post('acknowledgement', { by: 'bob' }, name);
+    await run.notifier.pass(1_000);
+    await run.post('reassignment', { by: 'bob', to: 'alice' });
+    await run.notifier.pass(14_000);
+    const later = run.arrivals.slice(60).map(({ seconds, fields }) => `${seconds}s priority ${fields['priority']}`);
+    expect(later).toEqual(['5s priority 4', '10s priority 2', '15s priority 2']);
+  });
+});
