@@ -27,6 +27,15 @@ redis:
   existingSecret: ''
   existingSecretKey: url
 
+# Logins, tokens, and roles, for the notifier and the evaluator: docs/reference/access-yml.md#helm-chart.
+access:
+  enabled: false
+  # The access file, as YAML or as text.
+  config: {}
+  # A Secret that is mounted at /etc/tocsin-access, such as for the OpenID client secret. The notifier and the evaluator
+  # call each other with the token under its key `token`, which needs the roles sender and viewer.
+  existingSecret: ''
+
 notifier:
   enabled: true
   # More than one replica requires Redis.

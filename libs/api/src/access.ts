@@ -22,6 +22,9 @@ export function hasRole(roles: readonly Role[], needed: Role): boolean {
  */
 export type LoginMethod = 'openid' | 'proxy' | 'token' | 'basic_auth' | 'link' | 'anonymous';
 
+/** The header of a 401 that names the host of the OpenID provider, if people can sign in at `/login`. */
+export const SIGN_IN_HEADER = 'Tocsin-Sign-In';
+
 /** The response to `GET /api/tocsin/v1/me`. */
 export interface Me {
   /** The user's login, or the name of the token. Empty without a login. */
@@ -39,6 +42,8 @@ export interface Me {
    * there is no such limit.
    */
   readonly only: readonly (readonly OnlyMatcher[])[] | null;
+  /** The host of the OpenID provider. Null if people can't sign in at `/login`. */
+  readonly provider: string | null;
 }
 
 /** A matcher of `only` in the access file. */

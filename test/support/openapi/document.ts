@@ -108,14 +108,17 @@ export const openApi = {
   openapi: '3.1.0',
   info: { title: "Tocsin's own API", version: '1', license: { name: 'Apache-2.0', identifier: 'Apache-2.0' } },
   servers: [{ url: `http://localhost:9093${BASE}`, description: 'The notifier' }],
-  security: [{}, { basic: [] }],
+  security: [{}, { basic: [] }, { token: [] }],
   tags: [
     { name: 'stable', description: 'Later versions only add to it. Ignore fields and values that you do not know.' },
     { name: 'web page', description: 'It may change in any version.' },
   ],
   paths,
   components: {
-    securitySchemes: { basic: { type: 'http', scheme: 'basic', description: 'If --web.config.file has users.' } },
+    securitySchemes: {
+      basic: { type: 'http', scheme: 'basic', description: 'If --web.config.file has users.' },
+      token: { type: 'http', scheme: 'bearer', description: 'A token of --access.file.' },
+    },
     schemas: Object.fromEntries(Object.entries(types.schemas).sort(([a], [b]) => (a < b ? -1 : 1))),
   },
 };

@@ -1,6 +1,6 @@
 import { EVALUATOR_CLIENT_FLAGS, notifierFlags } from '../client/client-flags';
 import { type Command, listFlags } from '../command-line/command';
-import { optIn, singleSection, text } from '../command-line/flag';
+import { integer, optIn, singleSection, text } from '../command-line/flag';
 import { outputFlag } from '../command-line/text-output';
 import { SERVER_COMMANDS } from '../servers/commands';
 
@@ -28,6 +28,21 @@ export const ADMIN_COMMANDS: readonly Command[] = [
       'A server with invalid files keeps its previous configuration, and the exit code is 1. A server whose URL you did not set is skipped if it is not running.',
     sections: singleSection(...BOTH_SERVERS),
     load: async () => (await import('./reload')).reload,
+  },
+  {
+    name: 'audit',
+    args: null,
+    summary: 'Shows who changed what, newest first.',
+    details: 'With --access.file, it needs the role admin.',
+    sections: singleSection(
+      text('login', 'NAME', 'Show only the changes of this login or token.'),
+      text('from', 'TIME', 'Start of the time range, in RFC 3339 format.'),
+      text('to', 'TIME', 'End of the time range, in RFC 3339 format.'),
+      integer('limit', 100, 'Maximum number of entries, at most 1000.'),
+      outputFlag('table'),
+      ...notifierFlags(),
+    ),
+    load: async () => (await import('./audit')).audit,
   },
   {
     name: 'backup',

@@ -6,6 +6,7 @@ import type { Console, RunCommand } from '../command-line/command';
 import { describeInput, readInput, STANDARD_INPUT } from '../command-line/read-input';
 import { readEnabledFeatures } from '../options/features';
 import { readConfigOptions } from '../options/local-config';
+import { checkAccessFile, isAccessFile } from './check-access-file';
 import { checkPrometheusConfig, isPrometheusConfig } from './check-prometheus-config';
 
 /**
@@ -38,6 +39,10 @@ export const checkConfig: RunCommand = async (flags, files, console) => {
     }
     if (/^(?:basic_auth_users|tls_server_config|http_server_config):/m.test(text) && file !== STANDARD_INPUT) {
       if (!(await checkWebConfig(file, console))) invalid++;
+      continue;
+    }
+    if (isAccessFile(text)) {
+      if (!(await checkAccessFile(name, text, console))) invalid++;
       continue;
     }
     if (/^groups:/m.test(text) && !/^route:/m.test(text)) {

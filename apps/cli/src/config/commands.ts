@@ -32,4 +32,12 @@ export const CONFIG_COMMANDS: readonly Command[] = [
     sections: [],
     load: async () => (await import('./set-password')).setPassword,
   },
+  {
+    name: 'token',
+    args: 'NAME',
+    summary: 'Creates a token for a program, and prints its line for --access.file.',
+    details: 'Prints the token, then the line with its hash. It stores neither, so copy both.',
+    sections: [],
+    load: async () => (await import('./token')).createToken,
+  },
 ];

@@ -39,6 +39,7 @@ describe('readNotifierOptions', () => {
       restartTimersOnReload: false,
       webTimeoutMs: null,
       webConfigFile: null,
+      accessFile: null,
       timelineRetentionMs: 3_024_000_000,
       timelineMaxEntries: 200_000,
       auditRetentionMs: 400 * 86_400_000,

@@ -1,3 +1,4 @@
+import { queryUnescape } from '@tocsin/go/net/url';
 import { OPEN, type Permission, requireRole } from '@tocsin/http/access/permission';
 
 /**
@@ -7,13 +8,14 @@ import { OPEN, type Permission, requireRole } from '@tocsin/http/access/permissi
  * leads to the wipe and to the pushed metrics. The end of the raw path and the method therefore decide, not the route.
  */
 export function findPushPermission(method: string, path: string): Permission {
-  if (method === 'OPTIONS' || path === '/-/healthy' || path === '/-/ready') return OPEN;
+  if (path === '/-/healthy' || path === '/-/ready') return OPEN;
   if (isWipePath(path)) return requireRole('admin', 'Wiping the pushed metrics');
   if (method !== 'GET' && method !== 'HEAD') return requireRole('sender', 'Sending metrics');
   return path === '/metrics' ? requireRole(['viewer', 'sender'], 'Reading metrics') : requireRole('viewer');
 }
 
-/** Returns whether the metrics store may take a raw path for the request to delete all pushed metrics. */
+/** Returns whether the router or the metrics store may take a raw path for the request to delete all pushed metrics. */
 export function isWipePath(path: string): boolean {
-  return path.endsWith('/api/v1/admin/wipe');
+  const decoded = queryUnescape(path);
+  return [path, decoded.ok ? decoded.text : ''].some((one) => /\/api\/v1\/admin\/wipe\/?$/.test(one));
 }

@@ -6,6 +6,7 @@ import { RemoteWriteService } from '../remote-write/remote-write.service';
 import { GroupSchedulerService } from '../scheduling/group-scheduler.service';
 import { AlertmanagerAlertSender } from '../sending/alertmanager-alert.sender';
 import { RuleGroupsService } from '../system-alerts/rule-groups.service';
+import { WebService } from '../web/web.service';
 import type { ReloadSteps } from './rule-reload.service';
 
 /** Passes a new configuration to every part of the evaluator that depends on it. */
@@ -19,6 +20,7 @@ export class ReloadStepsService implements ReloadSteps {
     private readonly datasource: DatasourceService,
     private readonly scheduler: GroupSchedulerService,
     private readonly groups: RuleGroupsService,
+    private readonly web: WebService,
   ) {}
 
   get startErrors(): readonly string[] {
@@ -31,12 +33,14 @@ export class ReloadStepsService implements ReloadSteps {
 
   async prepare(files: EvaluatorFiles): Promise<() => Promise<void>> {
     const { config } = files;
+    const applyAccessFile = this.web.serverOptions.access?.prepareReload();
     const alertmanagers = this.alertmanagers.prepare(config.alertmanagers);
     const targets = this.remoteWrite.writer.prepare(config.remoteWrites, config.externalLabels);
     // The built-in metrics store uses the new file from here on, so this is the last step that may fail.
     const error = (await this.datasource.metricsStore?.reload(config.text)) ?? null;
     if (error !== null) throw new Error(error);
     return async () => {
+      applyAccessFile?.();
       alertmanagers.use();
       await targets.use();
       this.active.replace({ files });

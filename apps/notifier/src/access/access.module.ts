@@ -1,6 +1,31 @@
-import { Module } from '@nestjs/common';
+import { Module, type OnModuleInit } from '@nestjs/common';
+import { toComparableLogin } from '@tocsin/http/access/access-config';
+import type { NotifierConfig } from '../config/notifier-config';
+import { ActiveConfig } from '../pipeline/active-config';
+import { ServerUrlsModule, WebAccess } from '../server-urls/server-urls.module';
+import { indexPeopleByLogin } from './find-person';
+import { LoginController } from './login.controller';
+import { LoginService } from './login.service';
 import { MeController } from './me.controller';
 
-/** Tells clients who they are. */
-@Module({ controllers: [MeController] })
-export class AccessModule {}
+/** Signs people in, and tells clients who they are. The HTTP server enforces the roles; see `AccessGate`. */
+@Module({ imports: [ServerUrlsModule], controllers: [LoginController, MeController], providers: [LoginService] })
+export class AccessModule implements OnModuleInit {
+  private readonly indexesByConfig = new WeakMap<NotifierConfig, ReturnType<typeof indexPeopleByLogin>>();
+
+  constructor(
+    private readonly access: WebAccess,
+    private readonly active: ActiveConfig,
+  ) {}
+
+  onModuleInit(): void {
+    if (this.access.file !== null) this.access.file.findPerson = (login) => this.findPerson(login);
+  }
+
+  private findPerson(login: string): string | null {
+    const { config } = this.active;
+    const peopleByLogin = this.indexesByConfig.get(config) ?? indexPeopleByLogin(config);
+    this.indexesByConfig.set(config, peopleByLogin);
+    return peopleByLogin.get(toComparableLogin(login)) ?? null;
+  }
+}

@@ -80,6 +80,7 @@ export class HttpServerService {
       getLimit: metrics.getLimit(options.getConcurrency),
       timeoutMs: options.webTimeoutMs,
       guard: this.access.guard,
+      access: this.access.file,
       allowedOrigins: () => [urls.external, ...(options.allowedOrigins ?? [])],
       ...(options.allowsCors && { allowsCors: options.allowsCors }),
       isOpen: (path) => path.startsWith(urls.routePrefix) && isLinkPath(path.slice(urls.routePrefix.length)),

@@ -9,10 +9,13 @@ import { AuditService } from './audit.service';
 
 const MAX_ENTRIES = 1_000;
 
+/** A form sends an empty value for a field that wasn't filled in. */
+const optionalTime = z.preprocess((value) => (value === '' ? undefined : value), timeParameter);
+
 const auditQuery = z.strictObject({
   login: textParameter.describe('Only the changes of this login.'),
-  from: timeParameter.describe('Start of the period, RFC 3339.'),
-  to: timeParameter.describe('End of the period, RFC 3339.'),
+  from: optionalTime.describe('Start of the period, RFC 3339.'),
+  to: optionalTime.describe('End of the period, RFC 3339.'),
   limit: parameter(`a number from 1 to ${MAX_ENTRIES}`, (text) =>
     /^[1-9]\d{0,3}$/.test(text) && Number(text) <= MAX_ENTRIES ? Number(text) : null,
   ).describe(`The maximum number of entries. Default, and at most: ${MAX_ENTRIES}.`),
@@ -24,7 +27,6 @@ export class AuditController {
   constructor(private readonly audit: AuditService) {}
 
   @Get()
-  @Requires('viewer')
   @Requires('admin', 'Reading the audit log')
   @Operation({ id: 'listAuditEntries', summary: 'Lists who changed what, newest first', response: 'AuditEntries' })
   list(@Query(new QueryPipe(auditQuery)) query: Parsed<typeof auditQuery>): Promise<AuditEntries> {

@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { isSchemaError, schemaValidator } from '@tocsin/config/testing/schema-validator';
 import { runToCompletion } from '@tocsin/common/time/slices';
 import { buildJsonSchema } from '@tocsin/config/json-schema';
+import { accessConfig } from '@tocsin/http/access/access-config.schema';
 import { describe, expect, it } from 'vitest';
 import { onCallForm } from '../on-call/people.schema';
 import { descriptionOf } from '../receivers/testing/reference-pages';
@@ -100,4 +101,23 @@ describe('the JSON Schema of the on-call file', () => {
     ['people: {alice: {contacts: [{mail: a}]}}', '/people/alice/contacts/0'],
     ['escalation_policies: {a: {step: []}}', '/escalation_policies/a'],
   ])('rejects %s', (text, at) => expect(errorsOf(text)).toContainEqual(expect.stringMatching(`^${at} `)));
+});
+
+describe('the JSON Schema of the access file', () => {
+  const access = buildJsonSchema(accessConfig, 'Logins, tokens, and roles, for --access.file');
+  const errorsOf = schemaValidator(access);
+
+  it('is equal to docs/schemas/access.json', async () => {
+    await expect(`${JSON.stringify(access, null, 2)}\n`).toMatchFileSnapshot(
+      path('../../../../docs/schemas/access.json'),
+    );
+  });
+
+  it('accepts the example of the documentation, and rejects a wrong key', () => {
+    const manual = readFileSync(path('../../../../docs/reference/access-yml.md'), 'utf8');
+    const [, example = ''] = /```yaml\n(proxy:[^`]*)```/.exec(manual) ?? [];
+    expect(example).toContain('roles:');
+    expect(errorsOf(example)).toEqual([]);
+    expect(errorsOf('roles: [{ users: a, role: admin }]')).not.toEqual([]);
+  });
 });

@@ -26,7 +26,7 @@ export class EventsController {
 
   @Get()
   @Requires('viewer')
-  @RouteFlags({ isUnlimited: true })
+  @RouteFlags({ isUnlimited: true, isStream: true })
   @Operation({
     id: 'streamEvents',
     summary: 'Streams alerts, groups, and silences as server-sent events',

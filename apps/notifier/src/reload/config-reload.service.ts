@@ -3,6 +3,7 @@ import { type Log, describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { LastReload } from '@tocsin/config/last-reload.service';
+import type { AccessFile } from '@tocsin/http/access/access-file.service';
 import { copyMembers, type DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore, AlertView } from '../alerts/alert-store';
 import type { ConfigSource, LoadResult } from '../config/config-source.service';
@@ -22,6 +23,8 @@ import type { RemovedByReload } from './removed-groups.service';
 /** The dependencies of `ConfigReloadService`. */
 export interface ConfigReloadParts {
   readonly source: ConfigSource;
+  /** Absent or null without `--access.file`. */
+  readonly accessFile?: AccessFile | null;
   readonly active: ActiveConfig;
   readonly alertStore: Pick<AlertStore, 'alerts'>;
   readonly flushQueue: DueQueue;
@@ -104,6 +107,7 @@ export class ConfigReloadService {
       void integrations.close();
       return this.failed(`group timers could not be copied: ${describeError(error)}`);
     }
+    loaded.applyAccessFile?.();
     void old.integrations.close();
     for (const listener of this.listeners) listener();
     const replaced: ReplacedConfig = {
@@ -140,11 +144,12 @@ export class ConfigReloadService {
   }
 
   private async loadAndBuild(): Promise<LoadedConfig | { ok: false; error: string }> {
-    const { source } = this.parts;
+    const { source, accessFile } = this.parts;
     try {
       const loaded = await source.load();
       if (!loaded.ok) return loaded;
-      return { ...loaded, integrations: await source.buildIntegrations(loaded.config) };
+      const applyAccessFile = accessFile?.prepareReload();
+      return { ...loaded, applyAccessFile, integrations: await source.buildIntegrations(loaded.config) };
     } catch (error) {
       return { ok: false as const, error: describeError(error) };
     }
@@ -155,6 +160,7 @@ interface LoadedConfig {
   readonly ok: true;
   readonly config: NotifierConfig;
   readonly integrations: IntegrationRegistry;
+  readonly applyAccessFile: (() => void) | undefined;
 }
 
 /** Replaces the running configuration. Groups keep their timers if their route is the same. */

@@ -20,6 +20,7 @@ import { DispatchModule } from '../pipeline/dispatch.module';
 import { EarlyFlushesService } from '../pipeline/flush/early-flushes.service';
 import { GroupTimersService } from '../pipeline/group-timers.service';
 import { NotifierMetrics } from '../pipeline/notifier.metrics';
+import { ServerUrlsModule, WebAccess } from '../server-urls/server-urls.module';
 import { Timeline } from '../timeline/timeline-event';
 import { TimelineModule } from '../timeline/timeline.module';
 import { CarryOverService } from './carry-over.service';
@@ -61,10 +62,12 @@ class InjectedUsedConfigsParts implements UsedConfigsParts {
 /** Collects the dependencies of `ConfigReloadService`. */
 @Injectable()
 class InjectedReloadParts implements ConfigReloadParts {
+  readonly accessFile: WebAccess['file'];
   readonly mode: ConfigReloadParts['mode'];
 
   constructor(
     options: ReloadOptions,
+    access: WebAccess,
     readonly source: ConfigSource,
     readonly active: ActiveConfig,
     readonly alertStore: AlertStore,
@@ -81,6 +84,7 @@ class InjectedReloadParts implements ConfigReloadParts {
     private readonly deliverer: DeliverDueService,
     private readonly ignoredSettingsAlert: IgnoredSettingsAlertService,
   ) {
+    this.accessFile = access.file;
     this.mode = toReloadMode(options);
   }
 
@@ -96,7 +100,7 @@ class InjectedReloadParts implements ConfigReloadParts {
 
 /** Replaces the active configuration, and moves groups from previous configurations to it. */
 @Module({
-  imports: [ConfigModule, DispatchModule, IngestModule, OnCallModule, TimelineModule],
+  imports: [ConfigModule, DispatchModule, IngestModule, OnCallModule, ServerUrlsModule, TimelineModule],
   controllers: [ConfigController],
   providers: [
     CarryOverService,

@@ -2,6 +2,7 @@ import { Injectable, Module } from '@nestjs/common';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
+import { AccessFile } from '@tocsin/http/access/access-file.service';
 import type { EgressPolicy } from '@tocsin/http/client/egress.client';
 import { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { openWebAccessControl, WebAccessControl } from '@tocsin/http/server/web-access-control.service';
@@ -13,6 +14,8 @@ import { AddressOptions, ServerUrls } from './server-urls';
 export abstract class AccessOptions {
   /** The file with the server's TLS settings, users, and headers. Source: `--web.config.file`. */
   abstract readonly webConfigFile: string | null;
+  /** The file with logins and roles. Without it, no roles apply. Source: `--access.file`. */
+  abstract readonly accessFile?: string | null;
   /**
    * Where receivers and tracing may send requests. Source: `--receiver.allowed-hosts`,
    * `--receiver.refuse-private-addresses`.
@@ -20,14 +23,18 @@ export abstract class AccessOptions {
   abstract readonly egress: EgressPolicy;
 }
 
-/** Holds the access control of the HTTP server. Throws if `--web.config.file` is invalid. */
+/** Holds the access control of the HTTP server. Throws if `--web.config.file` or `--access.file` is invalid. */
 @Injectable()
 export class WebAccess {
   /** Null without `--web.config.file`. */
   readonly guard: WebAccessControl | null;
+  /** Null without `--access.file`. */
+  readonly file: AccessFile | null;
 
-  constructor({ webConfigFile }: AccessOptions, clock: Clock, log: Log) {
+  constructor({ webConfigFile, accessFile }: AccessOptions, { externalUrl }: AddressOptions, clock: Clock, log: Log) {
     this.guard = openWebAccessControl(webConfigFile, clock, log);
+    const use = { signsIn: true, hasExternalUrl: externalUrl !== undefined };
+    this.file = accessFile ? new AccessFile(accessFile, use, clock, log) : null;
   }
 }
 

@@ -62,6 +62,29 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 {{- end }}
 
 {{/*
+Adds the access file to the `flags` and `files` of the notifier or the evaluator. `clientFlag` is its flag for the
+credentials with which it calls the other one. The names don't end in .yml, which would make them rule files.
+*/}}
+{{- define "tocsin.addAccess" -}}
+{{- $values := .root.Values }}
+{{- /* `helm upgrade --reuse-values` keeps the values of an older chart, which have no such section. */}}
+{{- $access := $values.access | default dict }}
+{{- if $access.enabled }}
+{{- $_ := set .flags "access.file" "/etc/tocsin/access.yaml" }}
+{{- $_ := set .files "access.yaml" $access.config }}
+{{- if and $values.notifier.enabled $values.evaluator.enabled (not (hasKey .settings.flags .clientFlag)) }}
+{{- if or (not $access.existingSecret) .settings.existingConfigSecret }}
+{{- fail (printf "access.enabled: the notifier and the evaluator need a token for each other: set access.existingSecret, or the flag %s" .clientFlag) }}
+{{- end }}
+{{- $_ := set .flags .clientFlag "/etc/tocsin/client.yaml" }}
+{{- $_ := set .files "client.yaml" (dict "authorization" (dict "credentials_file" "/etc/tocsin-access/token")) }}
+{{- end }}
+{{- else if $access.config }}
+{{- fail "access.config has no effect unless access.enabled is true" }}
+{{- end }}
+{{- end }}
+
+{{/*
 Everything that notifier and evaluator have in common.
   component, port, settings: its section of the values
   flags: by name
@@ -74,6 +97,7 @@ new pod cannot start with an invalid file. A running pod reloads the files, and 
 {{- define "tocsin.server" -}}
 {{- $root := .root }}
 {{- $name := printf "%s-%s" (include "tocsin.name" $root) .component }}
+{{- $accessSecret := get ($root.Values.access | default dict) "existingSecret" }}
 {{- if and (gt (int .settings.replicas) 1) (not (include "tocsin.hasRedis" $root)) }}
 {{- fail (printf "%s.replicas: several replicas need redis.url or redis.existingSecret" .component) }}
 {{- end }}
@@ -188,10 +212,16 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: config, mountPath: /etc/tocsin, readOnly: true }
+            {{- if $accessSecret }}
+            - { name: access, mountPath: /etc/tocsin-access, readOnly: true }
+            {{- end }}
             {{- with .settings.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - name: config
           secret: { secretName: {{ .settings.existingConfigSecret | default (printf "%s-files" $name) }} }
+        {{- with $accessSecret }}
+        - { name: access, secret: { secretName: {{ . }} } }
+        {{- end }}
         {{- if not .settings.storage.enabled }}
         - { name: data, emptyDir: {} }
         {{- end }}

@@ -27,5 +27,6 @@
 {{- with $rules.namespaces }}{{ $_ := set $flags "kubernetes.namespace" . }}{{ end }}
 {{- with $rules.namespaceSelector }}{{ $_ := set $flags "kubernetes.namespace-selector" . }}{{ end }}
 {{- end }}
+{{- include "tocsin.addAccess" (dict "root" . "settings" $settings "flags" $flags "files" $files "clientFlag" "notifier.http-config-file") }}
 {{- include "tocsin.server" (dict "root" . "component" "evaluator" "port" 8880 "settings" $settings "flags" $flags "files" $files "readsKubernetes" $rules.enabled) }}
 {{- end }}

@@ -14,5 +14,6 @@
 {{- if .Values.evaluator.enabled }}
 {{- $_ := set $flags "evaluator.url" (printf "%s://%s-evaluator:8880" (include "tocsin.scheme" .Values.evaluator) $name) }}
 {{- end }}
+{{- include "tocsin.addAccess" (dict "root" . "settings" $settings "flags" $flags "files" $files "clientFlag" "evaluator.http-config-file") }}
 {{- include "tocsin.server" (dict "root" . "component" "notifier" "port" 9093 "settings" $settings "flags" $flags "files" $files) }}
 {{- end }}

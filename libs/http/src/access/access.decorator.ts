@@ -4,7 +4,7 @@ import type { FastifyRequest } from 'fastify';
 import { addRouteConfig } from '../server/route-flags.controller';
 import type { Identity } from './identity';
 import { OPEN, requireRole, type RoutePermission } from './permission';
-import { getIdentity } from './request-identity';
+import { getIdentity } from './request-identity.service';
 
 /**
  * Declares the role that a route needs. A route without this decorator, `@Open`, or `@Permit` stops the start.

@@ -6,7 +6,7 @@ import type { Identity } from './identity';
 export type Permission =
   /** Anyone, even with wrong credentials. */
   | { readonly kind: 'open' }
-  /** Anyone who has a login or a role. */
+  /** Anyone who has a login, or who may read without one. */
   | { readonly kind: 'identified' }
   /** Anyone with one of these roles. `activity` begins the sentence that explains a rejection, such as `Silencing`. */
   | { readonly kind: 'role'; readonly roles: readonly Role[]; readonly activity: string };
@@ -27,7 +27,7 @@ export function isPermitted({ via, roles }: Identity, permission: Permission): b
     case 'open':
       return true;
     case 'identified':
-      return via !== 'anonymous' || roles.length > 0;
+      return via !== 'anonymous' || hasRole(roles, 'viewer');
     case 'role':
       return permission.roles.some((needed) => hasRole(roles, needed));
   }

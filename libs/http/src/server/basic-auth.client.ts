@@ -54,6 +54,7 @@ export interface Login {
 interface Candidate {
   /** Identifies the user, hash, and password without revealing the password. */
   readonly key: string;
+  readonly user: string;
   readonly password: string;
   readonly hash: string;
   readonly resultIfRight: LoginResult;
@@ -86,6 +87,12 @@ export class BasicAuth {
     return candidates.every(({ key }) => this.wrong.has(key)) ? 'wrong' : null;
   }
 
+  /** Returns the user whose password an earlier check has found in a login, or null if there is none. */
+  findUser(login: Login): string | null {
+    const candidates = this.listCandidates(login).filter(({ resultIfRight }) => resultIfRight !== 'wrong');
+    return candidates.find(({ key }) => this.right.has(key))?.user ?? null;
+  }
+
   /** Checks a login from an IP address. Abort `disconnected` to take its comparisons out of the queue. */
   async check(login: Login, address: string, disconnected: AbortSignal): Promise<LoginResult> {
     for (const candidate of this.listCandidates(login)) {
@@ -106,7 +113,7 @@ export class BasicAuth {
     const add = (user: string, password: string, hash: string, resultIfRight: LoginResult): void => {
       const parts = JSON.stringify([user, hash, password]);
       const key = createHmac('sha256', this.salt).update(parts).digest('base64');
-      candidates.push({ key, password, hash, resultIfRight });
+      candidates.push({ key, user, password, hash, resultIfRight });
     };
     const given = parseBasicCredentials(header);
     if (given !== null) {

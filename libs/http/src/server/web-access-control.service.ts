@@ -4,7 +4,7 @@ import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { type RateLimit, takeToken, type TokenBucket } from '@tocsin/common/time/token-bucket';
 import { UNRESTRICTED } from '../access/identity';
-import { setIdentity } from '../access/request-identity';
+import { setIdentity } from '../access/request-identity.service';
 import { BasicAuth, type LoginResult, parseUserName } from './basic-auth.client';
 import { onRequestEnd } from './request-end.client';
 import type { WebConfig } from './web-config';
@@ -16,10 +16,17 @@ export interface Admission {
   readonly response: ServerResponse;
   /** The credentials that it needs if there are users. `password` means that the user name does not matter. */
   readonly needs: 'user' | 'password' | 'nothing';
-  /** Handles the request. `isAnonymous` is true if the server has users and the request needed no password. */
+  /** Handles the request. `isAnonymous` is true if the server requires a login and the request has proved none. */
   readonly proceed: (isAnonymous: boolean) => void;
   /** Called before a response with status 401 or 429. */
   readonly onRejected: (status: number, reason: string) => void;
+}
+
+/** The user whose password a request has. */
+export interface PasswordUser {
+  readonly name: string;
+  /** False if the request has only the password, as a token. */
+  readonly isNamed: boolean;
 }
 
 /** Applies a `--web.config.file` to connections and requests: TLS, passwords, headers, rate limit. */
@@ -28,6 +35,12 @@ export class WebAccessControl {
   /** Failed logins are rate-limited separately, so that they can't use up the rate limit of authenticated users. */
   private readonly admittedBudget = new RequestBudget();
   private readonly rejectedBudget = new RequestBudget();
+  /** The last valid settings. Keeping them saves a look at the file for each step of a request. */
+  private config: Pick<WebConfig, 'headers' | 'users' | 'rateLimit'> = {
+    headers: {},
+    users: new Map(),
+    rateLimit: null,
+  };
   /** Whether connections use TLS. It is fixed at startup, so that editing the file can't turn encryption off. */
   readonly isSecure: boolean;
 
@@ -58,50 +71,92 @@ export class WebAccessControl {
    */
   admit(admission: Admission): void {
     const { request, response, needs } = admission;
-    const { config } = this.file.current();
-    if (!config.ok) return sendError(response, 500, 'Internal Server Error');
-    const { headers, users } = config.value;
-    for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
-    if (users.size === 0) return this.proceedWithinLimit(admission, config.value);
+    if (!this.prepareResponse(response)) return;
+    if (!this.hasUsers) return this.proceedWithinLimit(admission);
     // Probes bypass the rate limit. Otherwise, anyone could make them fail and get the server restarted.
     if (needs === 'nothing') return admission.proceed(true);
-    const login = { header: request.headers.authorization, users, acceptsToken: needs === 'password' };
+    this.checkPassword(admission, (user) => {
+      if (user === null) return this.rejectPassword(admission);
+      if (user.isNamed) setIdentity(request, { ...UNRESTRICTED, login: user.name, via: 'basic_auth' });
+      this.proceedWithinLimit(admission);
+    });
+  }
+
+  /**
+   * Reads the file again if it has changed, and sets its headers. If the file is invalid, it responds with an error and
+   * returns false.
+   */
+  prepareResponse(response: ServerResponse): boolean {
+    const { config } = this.file.current();
+    if (!config.ok) {
+      sendError(response, 500, 'Internal Server Error');
+      return false;
+    }
+    this.config = config.value;
+    for (const [name, value] of Object.entries(this.config.headers)) response.setHeader(name, value);
+    return true;
+  }
+
+  /** Whether the file had users at the last `prepareResponse`. */
+  get hasUsers(): boolean {
+    return this.config.users.size > 0;
+  }
+
+  /**
+   * Calls `onChecked` with the user whose password the request has, or with null. It doesn't if the client disconnects,
+   * or if it responds with 503 because too many passwords are waiting.
+   */
+  checkPassword({ request, response, needs }: Admission, onChecked: (user: PasswordUser | null) => void): void {
+    const header = request.headers.authorization;
+    const login = { header, users: this.config.users, acceptsToken: needs === 'password' };
+    const finish = (result: LoginResult): void => {
+      if (result === 'wrong') return onChecked(null);
+      if (result === 'user') return onChecked({ name: parseUserName(header) ?? '', isNamed: true });
+      if (result === 'token') return onChecked({ name: this.auth.findUser(login) ?? '', isNamed: false });
+      // Senders retry after a 503. After a 401, remote write would drop its samples.
+      response.setHeader('Retry-After', '1');
+      sendError(response, 503, 'Too many passwords are waiting to be checked, try again later');
+    };
     const cached = this.auth.checkCached(login);
-    if (cached !== null) return this.applyResult(cached, admission, config.value);
+    if (cached !== null) return finish(cached);
     const disconnected = new AbortController();
     const stopWatching = onRequestEnd(request, response, () => disconnected.abort());
     void this.auth.check(login, request.socket.remoteAddress ?? '', disconnected.signal).then((result) => {
       stopWatching();
-      if (!disconnected.signal.aborted) this.applyResult(result, admission, config.value);
+      if (!disconnected.signal.aborted) finish(result);
     });
+  }
+
+  /** Returns whether the password that a request was admitted with is still in the file. */
+  isPasswordStillValid({ headers }: IncomingMessage): boolean {
+    const { config } = this.file.current();
+    const { users } = config.ok ? config.value : this.config;
+    return this.auth.checkCached({ header: headers.authorization, users, acceptsToken: false }) === 'user';
+  }
+
+  /** Counts a request toward `rate_limit`. Above the limit, it responds with 429 and returns false. */
+  takeFromRateLimit(admission: Admission, isStranger: boolean): boolean {
+    const budget = isStranger ? this.rejectedBudget : this.admittedBudget;
+    const isWithinLimit = budget.take(this.config.rateLimit, this.clock.nowMs());
+    if (!isWithinLimit) rejectOverLimit(admission);
+    return isWithinLimit;
   }
 
   async close(): Promise<void> {
     await this.auth.close();
   }
 
-  private applyResult(result: LoginResult, admission: Admission, config: WebConfig): void {
+  private rejectPassword(admission: Admission): void {
     const { request, response } = admission;
-    if (result === 'user') {
-      const login = parseUserName(request.headers.authorization) ?? '';
-      setIdentity(request, { ...UNRESTRICTED, login, via: 'basic_auth' });
-    }
-    if (result === 'user' || result === 'token') return this.proceedWithinLimit(admission, config);
-    if (result === 'busy') {
-      // Senders retry after a 503. After a 401, remote write would drop its samples.
-      response.setHeader('Retry-After', '1');
-      return sendError(response, 503, 'Too many passwords are waiting to be checked, try again later');
-    }
-    if (!this.rejectedBudget.take(config.rateLimit, this.clock.nowMs())) return rejectOverLimit(admission);
+    if (!this.takeFromRateLimit(admission, true)) return;
     const hasCredentials = request.headers.authorization !== undefined;
     admission.onRejected(401, hasCredentials ? 'the user name or password is wrong' : 'the request has no password');
     response.setHeader('WWW-Authenticate', 'Basic');
     sendError(response, 401, 'Unauthorized');
   }
 
-  private proceedWithinLimit(admission: Admission, { rateLimit }: WebConfig): void {
-    if (this.admittedBudget.take(rateLimit, this.clock.nowMs())) admission.proceed(false);
-    else rejectOverLimit(admission);
+  private proceedWithinLimit(admission: Admission): void {
+    if (this.takeFromRateLimit(admission, false)) admission.proceed(false);
   }
 }
 

@@ -1,0 +1,24 @@
+import type { AuditEntries } from '@tocsin/api/access';
+import { callNotifier } from '../client/call-api';
+import type { RunCommand } from '../command-line/command';
+import { formatOutput, formatTable, formatUtcTime } from '../command-line/text-output';
+
+const FILTERS = ['login', 'from', 'to', 'limit'];
+
+/** Runs `tocsin audit`, which prints who changed what. */
+export const audit: RunCommand = async (flags, _args, console) => {
+  const query = new URLSearchParams();
+  for (const name of FILTERS) if (flags.text(name) !== '') query.set(name, flags.text(name));
+  const path = `/api/tocsin/v1/audit?${query.toString()}`;
+  const response = await callNotifier<AuditEntries>(flags, { method: 'GET', path });
+  console.out(formatOutput(flags, response, formatEntries));
+  const oldest = response.entries.at(-1);
+  if (response.hasMore && oldest) console.err(`There are older entries. To see them, add --to=${oldest.at}\n`);
+  return 0;
+};
+
+function formatEntries({ entries }: AuditEntries): string {
+  if (entries.length === 0) return 'no changes\n';
+  const rows = entries.map((one) => [formatUtcTime(one.at), one.login || '-', one.via, one.action, one.summary]);
+  return formatTable([['Time', 'Login', 'Via', 'Action', 'Summary'], ...rows]);
+}

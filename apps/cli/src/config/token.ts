@@ -1,0 +1,15 @@
+import { createHash, randomBytes } from 'node:crypto';
+import { type RunCommand, UsageError } from '../command-line/command';
+
+/** Runs `tocsin token`, which prints a new token and its line for the access file. It stores nothing. */
+export const createToken: RunCommand = (_flags, args, console) => {
+  const [name] = args;
+  if (name === undefined || args.length > 1) throw new UsageError('expected a name, as in: tocsin token ci');
+  if (!/^\w[\w.-]*$/.test(name)) throw new UsageError('a name consists of letters, digits, _, ., and -');
+  // The prefix lets secret scanners find a token that has leaked.
+  const token = `tocsin_${randomBytes(32).toString('base64url')}`;
+  const hash = createHash('sha256').update(token).digest('hex');
+  console.out(`${token}\n  - { name: ${name}, sha256: ${hash} }\n`);
+  console.err('The first line is the token. Add the second to "tokens" in the access file, and give it a role.\n');
+  return Promise.resolve(0);
+};

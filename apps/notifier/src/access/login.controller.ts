@@ -1,0 +1,63 @@
+import { randomBytes } from 'node:crypto';
+import { Controller, Get, NotFoundException, Post, Query, Req, Res } from '@nestjs/common';
+import { escapeHtml } from '@tocsin/go/text/escape';
+import { Open } from '@tocsin/http/access/access.decorator';
+import { getRequestPath } from '@tocsin/http/server/error.filter';
+import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { parseNext } from './login-attempt';
+import { LoginService, type LoginStep } from './login.service';
+
+const STYLE =
+  'html{color-scheme:light dark}body{font:16px/1.5 system-ui,sans-serif;max-width:30rem;margin:20vh auto;padding:0 1rem}h1{font-size:1.4rem}';
+
+/**
+ * Signs people in and out with OpenID Connect. The routes are exempt from the limit of GET requests, so that strangers
+ * who wait for a slow provider can't use it up.
+ */
+@Controller()
+export class LoginController {
+  constructor(private readonly login: LoginService) {}
+
+  @Get('login')
+  @Open()
+  @RouteFlags({ isUnlimited: true })
+  async begin(@Query('next') next: unknown, @Res() reply: FastifyReply): Promise<void> {
+    sendStep(reply, await this.login.begin(parseNext(next)));
+  }
+
+  @Get('login/callback')
+  @Open()
+  @RouteFlags({ isUnlimited: true })
+  async complete(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+    const search = request.url.slice(getRequestPath(request).length);
+    sendStep(reply, await this.login.complete(request.raw, search));
+  }
+
+  /** Uses POST, so that another site can't sign anyone out. */
+  @Post('logout')
+  @Open()
+  @RouteFlags({ isProcessLocal: true })
+  signOut(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
+    void reply.status(200).header('Set-Cookie', this.login.signOut(request.raw)).send();
+  }
+}
+
+function sendStep(reply: FastifyReply, step: LoginStep): void {
+  if (step.kind === 'not configured') throw new NotFoundException('the access file has no section openid');
+  void reply.headers({ 'Cache-Control': 'no-store', 'Referrer-Policy': 'no-referrer' });
+  if (step.kind === 'redirect') return void reply.header('Set-Cookie', step.cookies).redirect(step.url, 302);
+  const nonce = randomBytes(16).toString('base64url');
+  const html = [
+    '<!DOCTYPE html>',
+    '<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">',
+    `<title>Not signed in · Tocsin</title><style nonce="${nonce}">${STYLE}</style></head><body>`,
+    `<h1>You are not signed in</h1><p>The login failed: ${escapeHtml(step.reason)}.</p>`,
+    `<p><a href="${escapeHtml(step.retryUrl)}">Try again</a></p></body></html>`,
+  ];
+  void reply
+    .status(step.status)
+    .header('Content-Type', 'text/html; charset=utf-8')
+    .header('Content-Security-Policy', `default-src 'none'; style-src 'nonce-${nonce}'; frame-ancestors 'none'`)
+    .send(`${html.join('\n')}\n`);
+}

@@ -1,0 +1,149 @@
+import { randomBytes } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
+import { Injectable } from '@nestjs/common';
+import { createFailureLog, describeError, Log } from '@tocsin/common/log/log';
+import { Clock } from '@tocsin/common/time/clock';
+import { listNamedGroups } from '@tocsin/http/access/access-config';
+import type { LoadedAccessConfig } from '@tocsin/http/access/access-config.loader';
+import { SESSION, type Session, SESSION_COOKIE } from '@tocsin/http/access/session';
+import { type CookieSigner, formatCookie, readCookies } from '@tocsin/http/access/signed-cookie';
+import { getClientAddress } from '@tocsin/http/server/rejected-request';
+import { ServerUrls } from '../server-urls/server-urls';
+import { WebAccess } from '../server-urls/server-urls.module';
+import type { ClaimedPerson } from './claims';
+import { LOGIN_ATTEMPT, type LoginAttempt, toAttemptCookieName } from './login-attempt';
+import { OpenIdClient } from './openid.client';
+
+/** The next step of a login. `cookies` are `Set-Cookie` headers. */
+export type LoginStep =
+  | { readonly kind: 'redirect'; readonly url: string; readonly cookies: readonly string[] }
+  /** `retryUrl` begins the login again. */
+  | { readonly kind: 'failed'; readonly status: number; readonly reason: string; readonly retryUrl: string }
+  | { readonly kind: 'not configured' };
+
+/** What a login needs, for one version of the access file. */
+interface Provider {
+  readonly loaded: LoadedAccessConfig;
+  readonly client: OpenIdClient;
+  readonly attempts: CookieSigner<LoginAttempt>;
+  readonly sessions: CookieSigner<Session>;
+}
+
+/** Browsers silently drop a larger cookie. Source: RFC 6265. */
+const MAX_COOKIE_BYTES = 4_096;
+
+const OTHER_BROWSER = 'this login began in another browser, at another address, or more than 15 minutes ago';
+
+/** Signs people in with OpenID Connect. All state is in cookies, so any notifier can handle any step. */
+@Injectable()
+export class LoginService {
+  private provider: Provider | null = null;
+  private readonly failure;
+
+  constructor(
+    private readonly access: WebAccess,
+    private readonly urls: ServerUrls,
+    private readonly clock: Clock,
+    private readonly log: Log,
+  ) {
+    this.failure = createFailureLog(log);
+  }
+
+  /** Sends the browser to the provider. `next` is the result of `parseNext`. */
+  async begin(next: string): Promise<LoginStep> {
+    const provider = this.getProvider();
+    if (provider === null) return { kind: 'not configured' };
+    const secrets = { state: createRandomText(), nonce: createRandomText(), verifier: createRandomText() };
+    let url: string;
+    try {
+      url = await provider.client.buildLoginUrl(secrets);
+    } catch (error) {
+      this.failure.failed('Cannot reach the OpenID provider; no one can sign in', describeProviderError(error));
+      return this.fail(503, 'the provider is unavailable. The links in notifications still work', next);
+    }
+    this.failure.recovered('The OpenID provider is reachable again');
+    const value = provider.attempts.sign({ ...secrets, next, atMs: this.clock.nowMs() });
+    return { kind: 'redirect', url, cookies: [this.formatAttemptCookie(secrets.state, value)] };
+  }
+
+  /** Handles the browser's return from the provider. `search` is the request's query, with its `?`. */
+  async complete(request: IncomingMessage, search: string): Promise<LoginStep> {
+    const provider = this.getProvider();
+    if (provider === null) return { kind: 'not configured' };
+    const state = new URLSearchParams(search).get('state') ?? '';
+    const values = readCookies(request.headers.cookie, toAttemptCookieName(state));
+    const attempts = values.map((value) => provider.attempts.verify(value, this.clock.nowMs()));
+    const attempt = attempts.find((one) => one?.state === state);
+    if (!attempt) return this.reject(request, 400, OTHER_BROWSER, '');
+    const named = listNamedGroups(provider.loaded.config);
+    let person: ClaimedPerson;
+    try {
+      person = await provider.client.fetchPerson(search, attempt, named.size > 0);
+    } catch (error) {
+      return this.reject(request, 400, describeProviderError(error), attempt.next);
+    }
+    if (!person.ok) return this.reject(request, 403, person.reason, attempt.next);
+    const { login } = person;
+    const groups = [...new Set(person.groups)].filter((group) => named.has(group));
+    const value = provider.sessions.sign({ id: createRandomText(), login, groups, atMs: this.clock.nowMs() });
+    const cookie = formatCookie(SESSION_COOKIE, value, SESSION.lifetimeMs, this.urls.external);
+    if (cookie.length > MAX_COOKIE_BYTES) {
+      return this.reject(request, 403, `${login} is in too many of the groups that the access file names`, '');
+    }
+    this.log.info('Signed in', { login, groups: groups.join(',') });
+    const cookies = [cookie, this.formatAttemptCookie(state, '')];
+    return { kind: 'redirect', url: `${this.urls.external}/${attempt.next}`, cookies };
+  }
+
+  /** Ends the session of a request, and returns the `Set-Cookie` header that deletes its cookie. */
+  signOut(request: IncomingMessage): string {
+    this.access.file?.endSession(request);
+    return formatCookie(SESSION_COOKIE, '', 0, this.urls.external);
+  }
+
+  /** An empty value deletes the cookie. */
+  private formatAttemptCookie(state: string, value: string): string {
+    const lifetimeMs = value === '' ? 0 : LOGIN_ATTEMPT.lifetimeMs;
+    return formatCookie(toAttemptCookieName(state), value, lifetimeMs, this.callbackUrl);
+  }
+
+  private get callbackUrl(): string {
+    return `${this.urls.external}/login/callback`;
+  }
+
+  private reject(request: IncomingMessage, status: number, reason: string, next: string): LoginStep {
+    this.access.file?.rejectedLogins.report(getClientAddress(request), reason);
+    return this.fail(status, reason, next);
+  }
+
+  private fail(status: number, reason: string, next: string): LoginStep {
+    const retryUrl = `${this.urls.external}/login?next=${encodeURIComponent(next)}`;
+    return { kind: 'failed', status, reason, retryUrl };
+  }
+
+  private getProvider(): Provider | null {
+    const { file } = this.access;
+    if (file === null) return null;
+    const loaded = file.current;
+    if (this.provider?.loaded === loaded) return this.provider;
+    const { config, clientSecret } = loaded;
+    const attempts = file.createSigner(LOGIN_ATTEMPT);
+    const sessions = file.createSigner(SESSION);
+    if (config.openId === null || clientSecret === null || attempts === null || sessions === null) return null;
+    const client = new OpenIdClient(config.openId, clientSecret, this.callbackUrl);
+    this.provider = { loaded, client, attempts, sessions };
+    return this.provider;
+  }
+}
+
+function createRandomText(): string {
+  return randomBytes(32).toString('base64url');
+}
+
+/** Describes an error of `openid-client`, with OAuth's error code or the cause, which its message leaves out. */
+function describeProviderError(error: unknown): string {
+  const { error: code, cause } = error as { error?: unknown; cause?: unknown };
+  // Anyone can put a code into the address of the callback, so only a plain word is repeated.
+  if (typeof code === 'string') return `the provider responded with ${/^\w{1,40}$/.test(code) ? code : 'an error'}`;
+  return cause instanceof Error ? `${describeError(error)}: ${cause.message}` : describeError(error);
+}

@@ -1,0 +1,133 @@
+import { hasRole, type LoginMethod, type Role, ROLES } from '@tocsin/api/access';
+import type { Matcher } from '@tocsin/labels/matchers/matcher';
+import type { Identity, SilenceLimits } from './identity';
+
+/** The content of `--access.file`. */
+export interface AccessConfig {
+  /** Null if no proxy's headers count. */
+  readonly proxy: ProxyConfig | null;
+  /** Null if Tocsin doesn't sign people in itself. */
+  readonly openId: OpenIdConfig | null;
+  /** By the SHA-256 hash of the token, in lowercase hexadecimal. Several tokens may have one name. */
+  readonly tokenNamesByHash: ReadonlyMap<string, string>;
+  /** The roles of requests without a login. */
+  readonly anonymous: readonly Role[];
+  readonly rules: readonly RoleRule[];
+  readonly silenceLimits: SilenceLimits | null;
+}
+
+export interface ProxyConfig {
+  /** The proxy's addresses and networks, as written. */
+  readonly from: readonly string[];
+  /** In lowercase. */
+  readonly userHeader: string;
+  /** In lowercase. Null if the proxy sends no groups. */
+  readonly groupsHeader: string | null;
+}
+
+export interface OpenIdConfig {
+  readonly issuer: string;
+  readonly clientId: string;
+  /** Relative to the access file. */
+  readonly clientSecretFile: string;
+  readonly userClaim: string;
+  readonly groupsClaim: string;
+  /** Null for the default, which depends on what the provider supports. */
+  readonly scopes: readonly string[] | null;
+}
+
+/** An entry of `roles`. */
+export interface RoleRule {
+  readonly subject: 'user' | 'group' | 'token' | 'basic_auth';
+  /** In the name of a `user`, `*` stands for any text. */
+  readonly name: string;
+  readonly role: Role;
+  /** Null if the role applies to all alerts. */
+  readonly only: readonly Matcher[] | null;
+}
+
+/** Who a client has proved to be. */
+export interface Login {
+  readonly name: string;
+  readonly via: Exclude<LoginMethod, 'link'>;
+  /** Empty for programs. */
+  readonly groups: readonly string[];
+}
+
+export const NO_LOGIN: Login = { name: '', via: 'anonymous', groups: [] };
+
+/** Long enough for any email address. Source: RFC 5321. */
+const MAX_LOGIN_LENGTH = 254;
+
+/** Returns whether a name from a proxy or provider is safe to show. A line break could forge a line of a notification. */
+export function isValidLogin(name: string): boolean {
+  return name !== '' && name.length <= MAX_LOGIN_LENGTH && !/[\p{Cc}\u2028\u2029]/u.test(name);
+}
+
+/**
+ * Returns the form in which logins are compared. Case doesn't matter in an email address, but it does in other logins,
+ * which may be opaque IDs. Only ASCII letters are converted, because the Kelvin sign would otherwise become a `k`.
+ */
+export function toComparableLogin(name: string): string {
+  return name.includes('@') ? name.replace(/[A-Z]/g, (letter) => letter.toLowerCase()) : name;
+}
+
+/** Returns the groups that have a role. */
+export function listNamedGroups({ rules }: Pick<AccessConfig, 'rules'>): Set<string> {
+  return new Set(rules.filter(({ subject }) => subject === 'group').map(({ name }) => name));
+}
+
+/** Adds up what all entries of `roles` that match a login grant. `findPerson` looks a login up in the on-call file. */
+export function buildIdentity(
+  config: AccessConfig,
+  login: Login,
+  findPerson: (login: string) => string | null,
+): Identity {
+  const { name, via } = login;
+  const grants =
+    via === 'anonymous'
+      ? config.anonymous.map((role) => ({ role, only: null }))
+      : config.rules.filter((rule) => appliesTo(rule, login));
+  const roles = ROLES.filter((role) => grants.some((grant) => grant.role === role));
+  const responding = grants.filter(({ role }) => hasRole([role], 'responder'));
+  const limited = responding.flatMap(({ only }) => (only === null ? [] : [only]));
+  return {
+    login: name,
+    via,
+    person: isPerson(login) ? (findPerson(name) ?? name) : null,
+    roles,
+    only: limited.length > 0 && limited.length === responding.length ? limited : null,
+    silenceLimits: roles.includes('admin') ? null : config.silenceLimits,
+  };
+}
+
+function isPerson({ via }: Login): boolean {
+  return via === 'openid' || via === 'proxy';
+}
+
+function appliesTo({ subject, name }: RoleRule, login: Login): boolean {
+  switch (subject) {
+    case 'user':
+      return isPerson(login) && matchesPattern(toComparableLogin(name), toComparableLogin(login.name));
+    case 'group':
+      return login.groups.includes(name);
+    case 'token':
+    case 'basic_auth':
+      return login.via === subject && login.name === name;
+  }
+}
+
+/** Returns whether a pattern, in which `*` stands for any text, matches the whole name. */
+function matchesPattern(pattern: string, name: string): boolean {
+  const [first = '', ...middle] = pattern.split('*');
+  const last = middle.pop();
+  if (last === undefined) return pattern === name;
+  if (!name.startsWith(first)) return false;
+  let end = first.length;
+  for (const part of middle) {
+    const at = name.indexOf(part, end);
+    if (at === -1) return false;
+    end = at + part.length;
+  }
+  return name.slice(end).endsWith(last);
+}

@@ -1,0 +1,201 @@
+import { createHash } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
+import { isIPv4 } from 'node:net';
+import { setNewest } from '@tocsin/common/collections';
+import { AppError } from '@tocsin/common/errors/app-error';
+import type { Log } from '@tocsin/common/log/log';
+import type { Clock } from '@tocsin/common/time/clock';
+import { getClientAddress } from '../server/rejected-request';
+import { buildIdentity, isValidLogin, type Login, NO_LOGIN, type ProxyConfig } from './access-config';
+import { type AccessFileUse, loadAccessConfig, type LoadedAccessConfig } from './access-config.loader';
+import type { Identity } from './identity';
+import { RejectedLoginLog } from './rejected-logins';
+import { SESSION, type Session, SESSION_COOKIE } from './session';
+import { type CookieKind, CookieSigner, type Dated, readCookies } from './signed-cookie';
+
+/** The result of checking the credentials of a request. */
+export interface Authentication {
+  /** Has no roles if the credentials are wrong. */
+  readonly identity: Identity;
+  /** Why credentials in the request don't count. Null if they do, or if there are none. */
+  readonly problem: string | null;
+}
+
+/** The result of checking an `Authorization` header against the users of `--web.config.file`. */
+export type PasswordResult = { readonly user: string } | 'wrong' | 'not checked';
+
+/** The most sessions that a notifier remembers as signed out. */
+const MAX_ENDED_SESSIONS = 10_000;
+
+/** The `--access.file` that is in effect. It decides who sent a request, and which roles they have. */
+export class AccessFile {
+  readonly rejectedLogins: RejectedLoginLog;
+  /** Returns the name in the on-call file of the person with this login, or null. The notifier sets it. */
+  findPerson: (login: string) => string | null = () => null;
+
+  private loaded: LoadedAccessConfig;
+  private sessions: CookieSigner<Session> | null;
+  private readonly endedSessions = new Map<string, true>();
+  private readonly listeners = new Set<() => void>();
+  /** Count the reads of the file, so that a slow reload of one server can't undo a later one of the other. */
+  private lastRead = 0;
+  private lastApplied = 0;
+
+  /** Throws with all errors and their positions if the file is invalid. */
+  constructor(
+    private readonly file: string,
+    private readonly use: AccessFileUse,
+    readonly clock: Clock,
+    private readonly log: Log,
+  ) {
+    this.rejectedLogins = new RejectedLoginLog(clock, log);
+    this.loaded = this.read();
+    this.sessions = this.createSigner(SESSION);
+  }
+
+  get current(): LoadedAccessConfig {
+    return this.loaded;
+  }
+
+  /** The host of the OpenID provider, or null if this process signs no one in. */
+  get provider(): string | null {
+    const { openId } = this.loaded.config;
+    return openId !== null && this.use.signsIn ? new URL(openId.issuer).host : null;
+  }
+
+  /** Reads the file again, and returns a function that puts it into effect. Throws if the file is invalid. */
+  prepareReload(): () => void {
+    const loaded = this.read();
+    const read = ++this.lastRead;
+    return () => {
+      if (read < this.lastApplied) return;
+      this.lastApplied = read;
+      this.loaded = loaded;
+      this.sessions = this.createSigner(SESSION);
+      this.notifyListeners();
+    };
+  }
+
+  /** Calls `listener` whenever someone may have lost a right. Returns a function that stops that. */
+  onChange(listener: () => void): () => void {
+    this.listeners.add(listener);
+    return () => void this.listeners.delete(listener);
+  }
+
+  /** Returns a signer whose key is derived from the client secret, or null if there is none. */
+  createSigner<Content extends Dated>(kind: CookieKind<Content>): CookieSigner<Content> | null {
+    const { config, clientSecret } = this.loaded;
+    if (config.openId === null || clientSecret === null) return null;
+    return new CookieSigner(kind, clientSecret, JSON.stringify([config.openId.issuer, config.openId.clientId]));
+  }
+
+  /** Stops accepting the session of a request. Other notifiers don't learn of it. */
+  endSession(request: IncomingMessage): void {
+    const session = this.findSession(request);
+    if (session === null) return;
+    setNewest(this.endedSessions, MAX_ENDED_SESSIONS, session.id, true);
+    this.notifyListeners();
+  }
+
+  /** Returns whether a request has an `Authorization` header that may hold a password of `--web.config.file`. */
+  mayHavePassword({ headers: { authorization = '' } }: IncomingMessage): boolean {
+    return /^(?:basic|bearer)\b/i.test(authorization) && this.findToken(authorization) === undefined;
+  }
+
+  /** Checks the credentials of a request. A program's come first, then a proxy's headers, then the session. */
+  authenticate(request: IncomingMessage, password: PasswordResult): Authentication {
+    const { config } = this.loaded;
+    const login = this.findProgram(request, password) ?? this.findProxyUser(request) ?? this.findSessionUser(request);
+    // Wrong credentials don't get the roles of `anonymous`, so that a typo in a token is noticed.
+    if (typeof login === 'string') return { identity: NOBODY, problem: login };
+    const identity = buildIdentity(config, login ?? NO_LOGIN, this.findPerson);
+    return { identity, problem: login === null ? this.describeIgnoredCredentials(request) : null };
+  }
+
+  /** Returns the login, or why it is rejected. Null if the request has no such credentials. */
+  private findProgram(request: IncomingMessage, password: PasswordResult): Login | string | null {
+    const { authorization } = request.headers;
+    if (authorization === undefined) return null;
+    if (readHeaders(request, 'authorization').length > 1) return 'the request has two Authorization headers';
+    if (typeof password === 'object') return { name: password.user, via: 'basic_auth', groups: [] };
+    const name = this.findToken(authorization);
+    if (name !== undefined) return { name, via: 'token', groups: [] };
+    if (/^bearer\b/i.test(authorization)) return 'the token is unknown';
+    // Without users, a password is meant for a proxy, which has passed the header on.
+    return password === 'wrong' ? 'the user name or password is wrong' : null;
+  }
+
+  /** The time of the lookup depends on the hash, from which an attacker learns nothing about a token. */
+  private findToken(authorization: string): string | undefined {
+    const token = /^bearer +(\S+)$/i.exec(authorization)?.[1];
+    if (token === undefined) return undefined;
+    return this.loaded.config.tokenNamesByHash.get(createHash('sha256').update(token, 'latin1').digest('hex'));
+  }
+
+  private findProxyUser(request: IncomingMessage): Login | string | null {
+    const { config, proxies } = this.loaded;
+    if (config.proxy === null || request.headers[config.proxy.userHeader] === undefined) return null;
+    const address = getClientAddress(request);
+    return proxies.check(address, isIPv4(address) ? 'ipv4' : 'ipv6') ? readProxyHeaders(request, config.proxy) : null;
+  }
+
+  private findSessionUser(request: IncomingMessage): Login | null {
+    const session = this.findSession(request);
+    return session && { name: session.login, via: 'openid', groups: session.groups };
+  }
+
+  private findSession({ headers: { cookie } }: IncomingMessage): Session | null {
+    if (cookie === undefined) return null;
+    for (const value of readCookies(cookie, SESSION_COOKIE)) {
+      const session = this.sessions?.verify(value, this.clock.nowMs());
+      if (session && !this.endedSessions.has(session.id)) return session;
+    }
+    return null;
+  }
+
+  private describeIgnoredCredentials({ headers }: IncomingMessage): string | null {
+    const { proxy } = this.loaded.config;
+    if (proxy !== null && headers[proxy.userHeader]) return 'the user header comes from outside of proxy.from';
+    if (headers.authorization !== undefined) return 'the Authorization header is neither a token nor a known password';
+    return headers.cookie?.includes(`${SESSION_COOKIE}=`) ? 'the session has ended or is invalid' : null;
+  }
+
+  private notifyListeners(): void {
+    for (const listener of this.listeners) listener();
+  }
+
+  private read(): LoadedAccessConfig {
+    const loaded = loadAccessConfig(this.file, this.use);
+    if (!loaded.ok) throw new AppError('access-file.invalid', loaded.error);
+    for (const { line, column, message } of loaded.warnings) {
+      this.log.warn('Configuration has warnings', { file: this.file, line, column, finding: message });
+    }
+    return loaded;
+  }
+}
+
+/** The identity of a request whose credentials are wrong, or weren't looked at. */
+export const NOBODY: Identity = {
+  login: '',
+  via: 'anonymous',
+  person: null,
+  roles: [],
+  only: null,
+  silenceLimits: null,
+};
+
+function readProxyHeaders(request: IncomingMessage, { userHeader, groupsHeader }: ProxyConfig): Login | string | null {
+  const [name = '', ...others] = readHeaders(request, userHeader);
+  // A proxy that appends to the client's header instead of replacing it may also join the two with a comma.
+  if (others.length > 0 || name.includes(',')) return 'the request has two user headers';
+  if (name === '') return null;
+  if (!isValidLogin(name)) return 'the user header is too long or has control characters';
+  const lists = groupsHeader === null ? [] : readHeaders(request, groupsHeader);
+  return { name, via: 'proxy', groups: lists.flatMap((list) => list.split(',')).map((group) => group.trim()) };
+}
+
+/** Returns each value of a header, decoded as UTF-8. Node's `headers` would join or drop repeated ones. */
+function readHeaders({ rawHeaders }: IncomingMessage, name: string): string[] {
+  const values = rawHeaders.filter((_, at) => at % 2 === 1 && rawHeaders[at - 1]?.toLowerCase() === name);
+  return values.map((value) => Buffer.from(value, 'latin1').toString());
+}

@@ -1,0 +1,19 @@
+import { fields, listOf, text, time } from '@tocsin/common/shape';
+import type { CookieKind, Dated } from './signed-cookie';
+
+export const SESSION_COOKIE = 'tocsin_session';
+
+/** A person who has signed in with OpenID Connect. */
+export interface Session extends Dated {
+  /** Random, so that signing out ends only this session. */
+  readonly id: string;
+  readonly login: string;
+  /** Only the groups that the access file named at the time, because browsers drop cookies above 4 KiB. */
+  readonly groups: readonly string[];
+}
+
+export const SESSION: CookieKind<Session> = {
+  purpose: 'session',
+  lifetimeMs: 12 * 3_600_000,
+  shape: fields<Session>({ id: text, login: text, groups: listOf(text), atMs: time }),
+};

@@ -1,0 +1,158 @@
+import type { AuditEntries } from '@tocsin/api/access';
+import type { FiringGroups } from '@tocsin/api/acknowledgements';
+import type { FailedNotifications } from '@tocsin/api/receivers';
+import type { SavedSilence, Silence } from '@tocsin/api/silences';
+import { afterEach, describe, expect, it } from 'vitest';
+import { Started } from '../../support/started';
+import { waitFor } from '../../support/wait-for';
+import { aSilence, bearer, call, type Headers, Installation, tokens } from './installation';
+
+const API = '/api/tocsin/v1';
+const DAY_MS = 86_400_000;
+
+const ACCESS = `
+proxy: { from: [127.0.0.1], user_header: X-User }
+${tokens('root', 'ci')}roles:
+  - { token: root, role: admin }
+  - { token: ci, role: responder }
+  - { user: '*@example.com', role: responder, only: ['team="web"'] }
+silences: { max_duration: 7d, comment_pattern: 'OPS-\\d+' }
+`;
+
+const config = `
+global: { smtp_smarthost: '127.0.0.1:1', smtp_from: tocsin@example.com }
+route: { receiver: team, group_by: [alertname], group_wait: 1ms }
+receivers: [{ name: team, webhook_configs: [{ url: 'http://127.0.0.1:1/', delivery: { retry_for: 1ms } }] }]
+`;
+const onCall = 'people: { alice: { contacts: [{ email: "Alice <Alice@example.com>" }] } }';
+
+const alice = { 'x-user': 'alice@example.com' };
+const root = bearer('root');
+
+const started = new Started();
+afterEach(() => started.stopAll());
+
+async function start() {
+  const setup = { config, onCall, adminApi: { async *readEvaluatorState() {} } };
+  const tocsin = await started.add(Installation.start(ACCESS, setup));
+  const get = async <Value>(path: string) => (await tocsin.call('GET', path, root)).json<Value>();
+  const post = (headers: Headers, body: object) => tocsin.call('POST', '/api/v2/silences', headers, body);
+  const silence = async (headers: Headers, body: object) => (await post(headers, body)).json<SavedSilence>().silenceID;
+  const listAudit = async (query = '') => (await get<AuditEntries>(`${API}/audit${query}`)).entries;
+  /** Fires one alert of the team `web` and one of `db`, in one group. */
+  const fire = async () => {
+    const alerts = ['web', 'db'].map((team) => ({ labels: { alertname: 'Down', team } }));
+    await tocsin.call('POST', '/api/v2/alerts', root, alerts);
+    const [group] = (await get<FiringGroups>(`${API}/groups`)).groups;
+    return { path: `${API}/groups/${group?.id}/acknowledgement`, alerts: group?.alerts };
+  };
+  return { tocsin, setup, get, post, silence, listAudit, fire };
+}
+
+describe('a silence', () => {
+  it('gets the name of a person, and keeps the author that a program sends', async () => {
+    const { get, silence } = await start();
+    const authors = [];
+    for (const headers of [alice, { 'x-user': 'bob@example.com' }, bearer('ci')]) {
+      const { createdBy, login } = await get<Silence>(
+        `/api/v2/silence/${await silence(headers, aSilence({ team: 'web' }))}`,
+      );
+      authors.push(`${createdBy} by ${login}`);
+    }
+    expect(authors).toEqual(['alice by alice@example.com', 'bob@example.com by bob@example.com', 'script by ci']);
+  });
+
+  it("of another team can't be created, replaced, or expired, and limits spare only admins", async () => {
+    const { tocsin, post, silence, listAudit } = await start();
+    const id = await silence(root, aSilence({ team: 'db' }, { comment: 'no ticket' }));
+    const replies = [
+      await post(alice, aSilence({ team: 'db' })),
+      await post(alice, aSilence({ team: 'web' }, { id })),
+      await tocsin.call('DELETE', `/api/v2/silence/${id}`, alice),
+      await post(bearer('ci'), aSilence({ team: 'db' }, { comment: 'no ticket' })),
+    ];
+    expect(replies.map((reply) => `${reply.status} ${reply.json<string>()}`)).toEqual([
+      '400 You may silence only team="web": add this matcher.',
+      '400 You may change only silences with team="web".',
+      '403 You may change only silences with team="web".',
+      '400 The comment must contain a match of OPS-\\d+.',
+    ]);
+    expect(await listAudit()).toHaveLength(1);
+  });
+});
+
+describe('an acknowledgement', () => {
+  it("covers only the alerts of the person's team, under the person's name", async () => {
+    const { tocsin, get, fire } = await start();
+    const { path, alerts } = await fire();
+    const listAcknowledged = async () =>
+      (await get<FiringGroups>(`${API}/groups`)).groups[0]?.acknowledgements?.map(
+        ({ by, alerts }) => `${by}: ${alerts}`,
+      );
+
+    await tocsin.call('POST', path, alice, { by: 'bob', alerts });
+    expect(await listAcknowledged()).toEqual(['alice: 1']);
+    await tocsin.call('POST', path, bearer('ci'), { by: 'bob', alerts });
+    await tocsin.call('DELETE', path, alice);
+    expect(await listAcknowledged()).toEqual(['bob (user ci): 1']);
+    const { status, text } = await tocsin.call('DELETE', path, alice);
+    expect([status, text]).toEqual([403, 'You may act only on alerts with team="web".\n']);
+  });
+});
+
+describe('the audit log', () => {
+  it('has one entry and one log line for each change, newest first, even after a restart', async () => {
+    const { tocsin, setup, get, silence, listAudit, fire } = await start();
+    const { path, alerts } = await fire();
+    const findFailed = () =>
+      waitFor(
+        'a failed notification',
+        async () => (await get<FailedNotifications>(`${API}/dead-letters`)).deadLetters[0],
+      );
+    await tocsin.call('POST', `${API}/dead-letters/${encodeURIComponent((await findFailed()).id)}/replay`, alice);
+    await tocsin.call('DELETE', `${API}/dead-letters/${encodeURIComponent((await findFailed()).id)}`, alice);
+    await tocsin.call('POST', path, alice, { alerts });
+    await tocsin.call('DELETE', path, alice);
+    const id = await silence(alice, aSilence({ team: 'web' }, { comment: 'OPS-1\nforged line' }));
+    const newId = await silence(bearer('ci'), aSilence({ team: 'db' }, { id }));
+    // The second request changes nothing.
+    for (const _ of [1, 2]) await tocsin.call('DELETE', `/api/v2/silence/${newId}`, bearer('ci'));
+    for (const route of [`${API}/receivers/team/test`, `${API}/links/revoke`, '/-/snapshot', '/-/reload']) {
+      await tocsin.call('POST', route, root);
+    }
+    await call('PUT', `${tocsin.pushUrl}/metrics/job/a`, { headers: root });
+    await call('PUT', `${tocsin.pushUrl}/api/v1/admin/wipe`, { headers: root });
+    await tocsin.halt();
+    await tocsin.open(ACCESS, setup);
+
+    const entries = (await listAudit()).toReversed();
+    expect(entries.map(({ login, via, action }) => `${login} ${via} ${action}`)).toEqual([
+      ...['retry', 'dismiss', 'acknowledge', 'unacknowledge', 'silence.create'].map(
+        (one) => `alice@example.com proxy ${one}`,
+      ),
+      ...['silence.update', 'silence.expire'].map((one) => `ci token ${one}`),
+      ...['test', 'links.revoke', 'backup', 'reload', 'wipe'].map((one) => `root token ${one}`),
+    ]);
+    expect(tocsin.lines.filter((line) => line.startsWith('Audit '))).toHaveLength(entries.length);
+    expect(entries[4]).toMatchObject({
+      id,
+      summary: expect.stringMatching(/^silenced {team="web"} until \S+: OPS-1 forged line$/),
+    });
+    expect(entries.find(({ action }) => action === 'reload')).not.toHaveProperty('id');
+  });
+
+  it('filters by login and time, and forgets entries after its retention', async () => {
+    const { tocsin, get, listAudit } = await start();
+    await tocsin.call('POST', '/-/reload', root);
+    tocsin.clock.move(399 * DAY_MS);
+    const from = new Date(tocsin.clock.nowMs()).toISOString();
+    await tocsin.call('POST', '/-/reload', root);
+    const count = async (query: string) => (await listAudit(query)).length;
+    expect(await Promise.all(['?login=&from=', '?login=root', '?login=ci', `?from=${from}`].map(count))).toEqual([
+      2, 2, 0, 1,
+    ]);
+    expect(await get<AuditEntries>(`${API}/audit?limit=1`)).toMatchObject({ entries: [{}], hasMore: true });
+    tocsin.clock.move(2 * DAY_MS);
+    expect(await count('')).toBe(1);
+  });
+});
