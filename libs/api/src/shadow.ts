@@ -6,6 +6,8 @@ export interface ShadowReport {
   readonly since: string;
   /** When the shadow last read Alertmanager, RFC 3339. */
   readonly checkedAt: string;
+  /** Whether any replica responded to the last poll. If not, the shadow's alerts and silences may be out of date. */
+  readonly isReachable: boolean;
   /** How many times an alert started firing, including the alerts that were firing at the start. */
   readonly alerts: number;
   /** The total length of all gaps, including those that are no longer listed. */

@@ -16,7 +16,7 @@ import type { NotifierConfig } from './notifier-config';
 
 /** The flags that name the configuration files and control how they are parsed. */
 export abstract class ConfigFileOptions {
-  /** Source: `--config.file`. */
+  /** Empty in a shadow that uses Alertmanager's configuration. Source: `--config.file`. */
   abstract readonly configFile: string;
   /** The file with Tocsin's own settings. Null if they are in `configFile`. */
   abstract readonly extensionsFile: string | null;
@@ -106,7 +106,7 @@ async function loadInitialConfig(source: ConfigSource, options: ConfigFileOption
   const { config } = loaded;
   const integrations = await source.buildIntegrations(config);
   log.info('Completed loading of configuration file', {
-    ...(options.configSource === undefined && { file: options.configFile }),
+    file: options.configFile,
     receivers: config.receivers.length,
     routes: config.routes.byId.size,
   });

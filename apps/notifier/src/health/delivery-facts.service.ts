@@ -28,7 +28,9 @@ export class DeliveryFactsService {
       this.findLastDelivery(),
     ]);
     const { deliveredAtMs } = this;
-    return { failed, retrying, deliveredAt: deliveredAtMs === null ? null : formatRfc3339Millis(deliveredAtMs) };
+    const deliveredAt = deliveredAtMs === null ? null : formatRfc3339Millis(deliveredAtMs);
+    const isShadow = this.active.integrations.all().some((integration) => integration.isShadow);
+    return { failed, retrying, deliveredAt, isShadow };
   }
 
   private async listRetrying(): Promise<DeliveryFacts['retrying']> {

@@ -66,11 +66,14 @@ export interface DeliveryFacts {
   readonly retrying: readonly { readonly integration: string; readonly error: string }[];
   /** RFC 3339. Null if the history has no delivered notification. */
   readonly deliveredAt: string | null;
+  /** Whether this notifier is a shadow, whose deliveries aren't real. Default: false. */
+  readonly isShadow?: boolean;
 }
 
 /** Checks that notifications arrive. `facts` is null if the state can't be read. */
 export function checkNotifications(facts: DeliveryFacts | null): CheckResult {
   if (facts === null) return toPendingResult('notifications', 'Unknown', ["The state can't be read"]);
+  if (facts.isShadow) return toResult('notifications', 'Nothing is sent', ['This is a shadow']);
   const { failed, retrying, deliveredAt } = facts;
   const findings: Finding[] = [];
   if (failed > 0) {

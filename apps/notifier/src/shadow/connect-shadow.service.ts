@@ -17,6 +17,7 @@ export interface ShadowSettings {
 /** The options that turn a notifier into a shadow. */
 export interface ShadowOverrides {
   readonly shadow: FollowedAlertmanager;
+  readonly configFile: string;
   readonly configSource: ShadowConfigService;
   readonly readOnlyBecause: string;
   readonly isShadow: true;
@@ -42,6 +43,7 @@ export async function connectShadow(
     const config = new ShadowConfigService(reportedText, file, files);
     return {
       shadow: { client, config, intervalMs, takeFirstPoll: () => polls.pop() ?? null },
+      configFile: hasConfigFile ? files.configFile : '',
       configSource: config,
       readOnlyBecause: `this is a shadow: make changes at ${client.replicas[0]?.url}`,
       isShadow: true,

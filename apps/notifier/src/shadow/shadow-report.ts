@@ -25,6 +25,7 @@ export function buildReport(
     alertmanagers: status.urls,
     since: formatRfc3339Millis(totals.sinceMs),
     checkedAt: formatRfc3339Millis(totals.checkedAtMs),
+    isReachable: status.isReachable,
     alerts: totals.alerts,
     notComparedSeconds: Math.round(totals.notComparedMs / 1_000),
     gaps: totals.gaps,

@@ -1,5 +1,6 @@
 import { hasRole, type Me } from '@tocsin/api/access';
 import { useApi } from '../api/request.client';
+import { IS_SHADOW } from '../shadow/shadow.client';
 
 /** What the user may do. The notifier enforces it; the web UI only leaves out what would be rejected. */
 export interface Access {
@@ -21,6 +22,7 @@ const REFRESH_MS = 60_000;
 /** Returns what the user may do, which is nothing until the notifier has responded. */
 export function useAccess(): Access {
   const { data: me = null } = useApi<Me>(ME_PATH, { staleTime: REFRESH_MS, refetchInterval: REFRESH_MS });
-  const roles = me?.roles ?? [];
+  // A shadow rejects every change, whoever makes it.
+  const roles = IS_SHADOW ? [] : (me?.roles ?? []);
   return { me, person: me?.person ?? null, mayRespond: hasRole(roles, 'responder'), isAdmin: hasRole(roles, 'admin') };
 }

@@ -12,7 +12,11 @@ export function ShadowBanner() {
       <EyeIcon />
       <span>
         <strong>Shadow mode: nothing is sent.</strong>{' '}
-        <span className={classes.advice}>Tocsin is following your Alertmanager. Create silences there.</span>
+        {report?.isReachable === false ? (
+          'Alertmanager is unreachable, so alerts may be out of date.'
+        ) : (
+          <span className={classes.advice}>Tocsin is following your Alertmanager. Create silences there.</span>
+        )}
       </span>
       <a href="#/comparison">
         {count === undefined ? 'Comparison' : `${count.toLocaleString('en')} ${plural(count, 'difference')}`}

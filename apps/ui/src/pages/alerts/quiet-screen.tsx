@@ -16,6 +16,7 @@ import { SendersCard } from '../../health/senders-card';
 import { useHealth } from '../../health/use-health';
 import { getLabel } from '../../live/alert-properties';
 import { useLive } from '../../live/use-live';
+import { IS_SHADOW, useShadowReport } from '../../shadow/shadow.client';
 import { TimeFromNow } from '../../time/times';
 import { QuietPanel } from './quiet-panel';
 import classes from './quiet-screen.module.css';
@@ -60,6 +61,7 @@ export default function QuietScreen({ heartbeats }: { heartbeats: readonly Alert
       </Screen>
     );
   }
+  if (IS_SHADOW) return <QuietShadow state={state} />;
   if (health === undefined) return <Loading />;
   const { status, checks, problems, senders } = health;
   const { icon, title, text } = VERDICTS[status];
@@ -87,6 +89,24 @@ export default function QuietScreen({ heartbeats }: { heartbeats: readonly Alert
       )}
       <SendersCard senders={senders} />
       {ended.length > 0 && <RecentlyEnded rows={ended.slice(0, MAX_RECENT)} />}
+    </Screen>
+  );
+}
+
+/** A shadow can't prove that monitoring works. It only knows what Alertmanager listed last. */
+function QuietShadow({ state }: { state: ReactNode }) {
+  const { data: report } = useShadowReport();
+  if (report === undefined) return <Loading />;
+  const { isReachable, checkedAt } = report;
+  const status = isReachable ? 'ok' : 'warning';
+  const title = isReachable ? 'No alerts are firing' : 'Alert status unknown';
+  return (
+    <Screen title="Alerts" state={state}>
+      <Card>
+        <Verdict status={status} icon={VERDICTS[status].icon} title={title}>
+          Alertmanager last responded <TimeFromNow ms={Date.parse(checkedAt)} /> ago.
+        </Verdict>
+      </Card>
     </Screen>
   );
 }
