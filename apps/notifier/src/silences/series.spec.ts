@@ -7,6 +7,8 @@ import { NO_TIMELINE } from '../timeline/timeline-event';
 import type { SilenceDraft } from './change-silence';
 import { SeriesService } from './series.service';
 import { getSilenceState, type Silence } from './silence';
+import { describeSavedSilence } from './silence-audit';
+import { checkSilencePermission } from './silence-permission';
 import { SILENCES, type SilenceStore } from './silence-store';
 import type { SilencesOptions, SilencesService } from './silences.service';
 import { aMatcher, aSilence } from './testing/a-silence';
@@ -167,5 +169,23 @@ describe('a recurring silence', () => {
     const message = expect.stringMatching(`annotation ${name}: .*such as`);
     expect(await post({ annotations: { ...DAILY, ...annotations } })).toEqual({ kind: 'refused', message });
     expect(store.size).toBe(0);
+  });
+});
+
+describe('access control for a recurring silence', () => {
+  const rights = { only: null, silenceLimits: { maxDurationMs: 3_600_000, commentPattern: null, requireOneOf: [] } };
+  const series = aSilence({ annotations: DAILY, ...between('01 02:00', '01 04:00') });
+  const plain = { ...series, annotations: {} };
+
+  it.each([
+    ['a new series', series, null, false],
+    ['an edit of a series without annotations', plain, series, false],
+    ['a single silence', plain, null, true],
+  ])('decides whether %s may exceed the maximum duration in the past', (_, silence, edited, isAllowed) => {
+    expect(checkSilencePermission(rights, silence, edited, at('01 03:30')) === null).toBe(isAllowed);
+  });
+
+  it('names the schedule in the audit log', () => {
+    expect(describeSavedSilence(series, '').summary).toContain('repeating "0 2 * * *" in UTC');
   });
 });

@@ -1,3 +1,4 @@
+import { hasSchedule } from '@tocsin/api/silences';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Identity, SilenceLimits } from '@tocsin/http/access/identity';
 import { formatOnly } from '@tocsin/http/access/permission';
@@ -6,7 +7,8 @@ import type { Matcher } from '@tocsin/labels/matchers/matcher';
 import type { Silence, SilenceMatcher } from './silence';
 
 type Rights = Pick<Identity, 'only' | 'silenceLimits'>;
-type CheckedSilence = Pick<Silence, 'matcherSets' | 'startsAtMs' | 'endsAtMs' | 'comment'>;
+type CheckedSilence = Pick<Silence, 'matcherSets' | 'startsAtMs' | 'endsAtMs' | 'comment'> & Annotated;
+type Annotated = Partial<Pick<Silence, 'annotations'>>;
 
 /**
  * Returns why someone may not save a silence, or null if they may. `edited` is the silence that it updates or replaces.
@@ -17,13 +19,15 @@ type CheckedSilence = Pick<Silence, 'matcherSets' | 'startsAtMs' | 'endsAtMs' | 
 export function checkSilencePermission(
   rights: Rights,
   silence: CheckedSilence,
-  edited: Pick<Silence, 'matcherSets'> | null,
+  edited: (Pick<Silence, 'matcherSets'> & Annotated) | null,
   nowMs: number,
 ): string | null {
   const { only, silenceLimits } = rights;
   if (edited !== null && !isWithinOnly(rights, edited)) return describeForeignSilence(rights);
   if (!isWithinOnly(rights, silence)) return `You may silence only ${formatOnly(only)}: ${describeFix(only ?? [])}.`;
-  return silenceLimits && checkLimits(silenceLimits, silence, nowMs);
+  // Later occurrences of a series have the whole length that was posted, even the part of it that is in the past.
+  const isRecurring = hasSchedule(silence) || (edited !== null && hasSchedule(edited));
+  return silenceLimits && checkLimits(silenceLimits, silence, isRecurring ? silence.startsAtMs : nowMs);
 }
 
 /** Returns whether a silence can match only alerts that `only` covers. */
@@ -50,9 +54,10 @@ function describeFix(only: NonNullable<Rights['only']>): string {
   return only.flat().length > 1 ? 'add these matchers' : 'add this matcher';
 }
 
-function checkLimits(limits: SilenceLimits, silence: CheckedSilence, nowMs: number): string | null {
+/** Checks the limits for silences. The duration counts from the start, or from `fromMs` if that is later. */
+function checkLimits(limits: SilenceLimits, silence: CheckedSilence, fromMs: number): string | null {
   const { maxDurationMs, commentPattern, requireOneOf } = limits;
-  const remainingMs = silence.endsAtMs - Math.max(silence.startsAtMs, nowMs);
+  const remainingMs = silence.endsAtMs - Math.max(silence.startsAtMs, fromMs);
   if (maxDurationMs !== null && remainingMs > maxDurationMs) {
     return `A silence may last at most ${formatPrometheusDuration(maxDurationMs)}: choose an earlier end.`;
   }
