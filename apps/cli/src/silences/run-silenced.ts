@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
+import { dirname } from 'node:path';
 import { isatty } from 'node:tty';
 import { hasSchedule } from '@tocsin/api/silences';
 import { describeFileError } from '@tocsin/common/errors/input-errors';
@@ -53,7 +54,7 @@ export const runSilenced: RunCommand = async (flags, args, console) => {
 
 /** Runs a program with this process's input, output, and signals. Returns its exit code as a shell would. */
 async function runProgram(program: string, args: readonly string[], console: Console): Promise<number> {
-  const child = spawn(program, args, { stdio: 'inherit' });
+  const child = spawn(program, args, { stdio: 'inherit', env: getUserEnvironment() });
   const forward = (signal: NodeJS.Signals): void => {
     // A terminal sends these to the program, too, and tools such as Terraform abort without cleanup at a second one.
     const isFromKeyboard = (signal === 'SIGINT' || signal === 'SIGQUIT') && isatty(0);
@@ -71,4 +72,10 @@ async function runProgram(program: string, args: readonly string[], console: Con
   });
   for (const signal of FORWARDED_SIGNALS) process.off(signal, forward);
   return code;
+}
+
+/** Returns the environment without the launcher's code cache, which a Node.js program would fill with its own code. */
+function getUserEnvironment(): NodeJS.ProcessEnv {
+  const { NODE_COMPILE_CACHE: cache, NODE_COMPILE_CACHE_PORTABLE: _, ...others } = process.env;
+  return cache === `${dirname(process.argv[1] ?? '')}/cache` ? others : process.env;
 }
