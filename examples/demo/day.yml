@@ -165,5 +165,7 @@ actions:
       hours: 7,
       note: 'The warehouse is being moved, https://tickets.example.org/OPS-1423',
     }
+  - { at: 45, by: erin, alertname: SearchIndexStale, hours: 1, repeat: '0 1 * * *', note: Nightly search reindex }
+  - { at: 45, by: bob, alertname: ReplicationPaused, hours: 2, repeat: '0 2 * * thu', note: Database patching }
   - { at: 45, by: carol, alertname: KubeQuotaAlmostFull, hours: 72, note: A larger quota is ordered }
   - { at: 8, by: bob, alertname: KubeNodeNotReady, note: Its disk is full; cleaning up images }

@@ -106,6 +106,7 @@ describe('tocsin demo', () => {
     await page.getByRole('button', { name: 'Undo' }).waitFor();
     await page.getByRole('link', { name: 'Silences' }).click();
     await page.getByRole('button', { name: 'Undo' }).waitFor({ state: 'detached', timeout: 15_000 });
+    await page.getByRole('link', { name: 'A larger quota is ordered' }).click();
     expect((await page.getByRole('button', { name: 'Expire' }).first().boundingBox())!.height).toBeGreaterThanOrEqual(
       44,
     );

@@ -229,20 +229,21 @@ describe('the silences page', () => {
     await openForm();
     await page.getByText('Silences 1 firing alert').waitFor();
     await button('Create silence').click();
-    await page.getByText('Creator is required.').waitFor();
+    await page.getByText('Not saved. Creator is required.').waitFor();
     await page.getByLabel('Creator').fill('jane');
     await page.getByLabel('Comment').fill('Known, see https://tickets.example.org/1');
     await saveScreenshot(page, 'silence-form');
     await button('Create silence').click();
-    await page.getByRole('link', { name: '1 alert', exact: true }).click();
+    await page.getByRole('link', { name: 'Silencing 1 alert' }).last().click();
     await page.getByText('· 1 silenced').waitFor();
     expect(await count()).toBe('0');
     await page.getByText(/^silenced until /).waitFor();
 
     const [{ id }] = (await get('v2/silences?filter=node%3D5')) as [{ id: string }];
     await waitFor('a flush with the silenced alert', async () => id in (await get('tocsin/v1/silence-matches')));
-    await page.goto(`${notifier.url}/#/silences`);
+    await page.goto(`${notifier.url}/#/silences/${id}`);
     await page.getByText(/expires in 1h 59m|expires in 2h/).waitFor();
+    await button('Select several to extend or expire').click();
     await page.getByRole('checkbox').first().click();
     await button('Extend 1h').click();
     await page.getByText('1 silence updated.').waitFor();
@@ -251,7 +252,7 @@ describe('the silences page', () => {
     await button('Expire …').click();
     await button('Expire 1 silence').click();
     await page.getByText('No active silences').waitFor();
-    await page.getByText('Expired').click();
+    await button('Show all').click();
     await page
       .getByText(/^last matched \d+s ago$/)
       .first()

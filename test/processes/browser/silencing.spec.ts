@@ -145,7 +145,7 @@ describe('a silence', () => {
     await page.getByText(/^expired \d+s ago$/).waitFor();
   });
 
-  it('of the filter has its matchers, and is expired in its row', async () => {
+  it('of the filter has its matchers, and is expired in its panel', async () => {
     await open(`#/alerts?filter=${encodeURIComponent('{team="db",severity="critical"}')}`);
     await rememberAuthor();
     await button('Silence the alerts that match the filter').click();
@@ -154,11 +154,12 @@ describe('a silence', () => {
     expect((await silences('active')).map(matchersOf)).toEqual(['severity=critical team=db']);
     await page.goto(`${notifier.url}/#/silences`);
     await page.route('**/api/v2/silence/*', (route) => route.abort(), { times: 1 });
-    await button(/^Expire .*=/).click();
+    await page.getByRole('list', { name: 'Active and scheduled silences' }).getByRole('link').first().click();
+    await button('Expire').click();
     await button('Expire now').click();
     await page.getByText(/^Not expired: /).waitFor();
     expect(opened.errors.splice(0)).toEqual([expect.stringContaining('ERR_FAILED')]);
-    await button(/^Expire .*=/).click();
+    await button('Expire').click();
     await button('Expire now').click();
     await page.getByText('No active silences').waitFor();
     expect(await silences('active')).toEqual([]);
@@ -195,14 +196,51 @@ describe('the silence form', () => {
   });
 });
 
+describe('a recurring silence', () => {
+  it('is created, skipped, and stopped on a phone', async () => {
+    const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, timezoneId: 'Europe/Berlin' };
+    await open(`#/silences/new?filter=${encodeURIComponent('{job="backup"}')}&author=jane&comment=Patches`, phone);
+    // The series must not be under way, so it runs on a day that is neither today nor yesterday.
+    const inThreeDays = new Date(Date.now() + 3 * 86_400_000);
+    const weekday = inThreeDays.toLocaleDateString('en', { weekday: 'long', timeZone: 'Europe/Berlin' });
+    await page.getByText('Weekly', { exact: true }).tap();
+    await button('Tuesday').tap();
+    await button(weekday).tap();
+    await page.getByLabel('From', { exact: true }).fill('03:30');
+    const nextTimes = page.getByRole('list', { name: 'Next times' }).locator('b');
+    await expect.poll(() => nextTimes.count()).toBe(3);
+    const [first, second] = await nextTimes.allTextContents();
+    expect(first).toMatch(new RegExp(`^${weekday.slice(0, 3)}, .*03:30 to 04:00$`));
+    expect(await accessibilityViolations(page)).toEqual([]);
+    expect(await horizontalOverflow(page)).toBeLessThanOrEqual(0);
+    await saveScreenshot(page, 'recurring silence form, phone');
+
+    await button('Create recurring silence').tap();
+    await button('Skip next').tap();
+    await expect.poll(() => nextTimes.first().textContent()).toBe(second);
+    const annotations = { tocsin_repeat: `30 3 * * ${weekday.slice(0, 3).toLowerCase()}` };
+    expect(await silences('pending')).toMatchObject([{ annotations }]);
+    expect(await accessibilityViolations(page)).toEqual([]);
+
+    await button('Silences').tap();
+    await page.getByRole('listitem').getByText(`every ${weekday} 03:30 Europe/Berlin`).waitFor();
+    await page.getByRole('link', { name: 'Patches' }).tap();
+    await button('Stop repeating').tap();
+    await button('Stop the series').tap();
+    await page.getByRole('link', { name: 'Recreate', exact: true }).waitFor();
+    expect(await silences('pending')).toEqual([]);
+  });
+});
+
 describe('in Safari, where pressing a button takes the focus away', () => {
-  it('a silence is expired in its row', async () => {
+  it('a silence is expired in its panel', async () => {
     await silenceHighLoad('one');
     await open('#/silences');
     await page.evaluate(
       `addEventListener('mousedown', (event) => event.defaultPrevented || document.activeElement.blur())`,
     );
-    await button(/^Expire .*=/).click();
+    await page.getByRole('link', { name: 'one', exact: true }).first().click();
+    await button('Expire').click();
     await button('Expire now').click();
     await page.getByText('No active silences').waitFor();
   });

@@ -32,6 +32,8 @@ export interface Action {
   readonly alertname: string;
   readonly note: string;
   readonly hours?: number;
+  /** Makes the silence recurring, on this cron schedule in UTC. */
+  readonly repeat?: string;
 }
 
 export const MINUTE_MS = 60_000;

@@ -7,7 +7,9 @@ import { join } from 'node:path';
 import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import type { Receivers } from '@tocsin/api/receivers';
 import type { Rules } from '@tocsin/api/rules';
+import { REPEAT } from '@tocsin/api/silences';
 import { type Clock, machineClock, sleep, type Timer } from '@tocsin/common/time/clock';
+import { CronSchedule } from '@tocsin/common/time/cron-schedule';
 import type { RunningEvaluator } from '@tocsin/evaluator/main';
 import type { RunningMetrics } from '@tocsin/metrics/main';
 import { parse } from 'yaml';
@@ -121,16 +123,17 @@ async function isBusy(url: string, evaluator: RunningEvaluator, nowMs: number): 
   return receivers.some(({ integrations }) => integrations.some(({ waiting }) => waiting > 0));
 }
 
-async function act(url: string, { by, alertname, note, hours }: Action, nowMs: number): Promise<void> {
+async function act(url: string, { by, alertname, note, hours, repeat }: Action, nowMs: number): Promise<void> {
   if (hours === undefined) {
     const { groups } = await call<FiringGroups>(`${url}/api/tocsin/v1/groups?filter=alertname=${alertname}`);
     for (const { id } of groups) await call(`${url}/api/tocsin/v1/groups/${id}/acknowledgement`, { by, note });
     return;
   }
   const matchers = [{ name: 'alertname', value: alertname, isRegex: false }];
-  const startsAt = new Date(nowMs);
-  const endsAt = new Date(nowMs + hours * 60 * MINUTE_MS);
-  await call(`${url}/api/v2/silences`, { matchers, startsAt, endsAt, createdBy: by, comment: note });
+  const startMs = repeat === undefined ? nowMs : (new CronSchedule(repeat, 'UTC').findNextMs(nowMs) ?? nowMs);
+  const times = { startsAt: new Date(startMs), endsAt: new Date(startMs + hours * 60 * MINUTE_MS) };
+  const annotations = repeat === undefined ? {} : { [REPEAT]: repeat };
+  await call(`${url}/api/v2/silences`, { matchers, ...times, createdBy: by, comment: note, annotations });
 }
 
 async function call<Body>(url: string, body?: object): Promise<Body> {

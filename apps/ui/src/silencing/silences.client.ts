@@ -50,9 +50,18 @@ export async function expireSilence({ id }: Pick<Silence, 'id'>): Promise<void> 
 
 /** Moves the end of a silence later by `byMs`. */
 export async function extendSilence(silence: Silence, byMs: number): Promise<void> {
-  const { id, matchers, startsAt, endsAt, createdBy, comment, annotations } = silence;
-  const end = new Date(Date.parse(endsAt) + byMs).toISOString();
-  await saveSilence({ id, matchers, startsAt, endsAt: end, createdBy, comment, ...(annotations && { annotations }) });
+  await saveTimes(silence, Date.parse(silence.startsAt), Date.parse(silence.endsAt) + byMs);
+}
+
+/** Moves a pending silence to another start, and keeps its length. */
+export async function moveSilence(silence: Silence, startMs: number): Promise<void> {
+  await saveTimes(silence, startMs, startMs + Date.parse(silence.endsAt) - Date.parse(silence.startsAt));
+}
+
+async function saveTimes(silence: Silence, startMs: number, endMs: number): Promise<void> {
+  const { id, matchers, createdBy, comment, annotations } = silence;
+  const times = { startsAt: new Date(startMs).toISOString(), endsAt: new Date(endMs).toISOString() };
+  await saveSilence({ id, matchers, ...times, createdBy, comment, ...(annotations && { annotations }) });
 }
 
 export interface UpdateResult {

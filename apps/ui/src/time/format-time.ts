@@ -1,6 +1,11 @@
 /** The time zone in which the web UI shows times: the browser's own, or UTC. */
 export type Zone = 'browser' | 'utc';
 
+/** Returns the IANA name of a time zone setting, such as `Europe/Berlin`. */
+export function getTimeZoneName(zone: Zone): string {
+  return zone === 'utc' ? 'UTC' : new Intl.DateTimeFormat().resolvedOptions().timeZone;
+}
+
 const formats = new Map<string, Intl.DateTimeFormat>();
 
 /** How much of the date precedes the time. */

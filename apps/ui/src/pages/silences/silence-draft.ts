@@ -1,4 +1,15 @@
-import { isUntilResolved, type PostableSilence, type Silence, UNTIL_RESOLVED } from '@tocsin/api/silences';
+import {
+  hasSchedule,
+  isUntilResolved,
+  omitSchedule,
+  type PostableSilence,
+  REPEAT,
+  REPEAT_LOCATION,
+  REPEAT_UNTIL,
+  type Silence,
+  SOURCE,
+  UNTIL_RESOLVED,
+} from '@tocsin/api/silences';
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Labels } from '@tocsin/labels/label-set';
 import { matcherFromApi, matcherToApi, type PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
@@ -12,6 +23,7 @@ import {
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { param, type Params, timeParam } from '../../browser/address';
 import { buildAlternativesRegex, parseAlternatives } from '../../filter/facets';
+import { getLengthMs, parseRepeat, type Repeat, toScheduleAnnotations } from './repeat';
 
 /** The operators that the form offers. `one of` and `none of` stand for regexes of literal alternatives, like `a|b`. */
 export const conditions = {
@@ -100,12 +112,21 @@ export interface Draft {
   readonly end: { readonly kind: 'after'; readonly text: string } | { readonly kind: 'at'; readonly ms: number };
   readonly createdBy: string;
   readonly comment: string;
+  /** The annotations other than those of the schedule. */
   readonly annotations?: Labels;
+  /** The schedule, which replaces `startsAt` and `end`. Absent if the silence doesn't repeat. */
+  readonly repeat?: Repeat | undefined;
+  /** The saved schedule and next start of the series being edited. Absent for any other silence. */
+  readonly pending?: { readonly repeat: Repeat; readonly startMs: number } | undefined;
   /** When the silence being edited was last changed, in RFC 3339. Absent for a new silence. */
   readonly updatedAt?: string;
 }
 
 const DEFAULT_DURATION = '2h';
+const DEFAULT_DURATION_MS = 7_200_000;
+
+/** The URL parameters that hold a schedule, by the name of their annotation. */
+const SCHEDULE_PARAMS = { [REPEAT]: 'repeat', [REPEAT_LOCATION]: 'location', [REPEAT_UNTIL]: 'repeat_until' };
 
 /** The unsaved content of the silence form, as it is kept in the browser's local storage. */
 export interface StoredDraft {
@@ -135,7 +156,10 @@ export function findConcurrentChange(
   return current === undefined || current.updatedAt === updatedAt ? null : current;
 }
 
-/** Prefills the silence form from the URL's `filter`, `start`, `duration` or `end`, `until`, `comment` and `author`. */
+/**
+ * Prefills the silence form from the URL's `filter`, `start`, `duration` or `end`, `until`, `comment`, `author`, and
+ * `SCHEDULE_PARAMS`.
+ */
 export function createSilenceFormFromUrl(params: Params, author: string): Draft {
   const filters = params.filter(([name]) => name === 'filter').map(([, value]) => parseMatchers(value, 'fallback'));
   const matchers = filters.flatMap((parsed) => (parsed.ok ? parsed.matchers : []));
@@ -151,22 +175,43 @@ export function createSilenceFormFromUrl(params: Params, author: string): Draft 
     createdBy: param(params, 'author') || author,
     comment: param(params, 'comment'),
     ...(param(params, 'until') === 'resolved' && { annotations: UNTIL_RESOLVED }),
+    ...(param(params, 'repeat') !== '' && { repeat: readRepeatParams(params) }),
   };
+}
+
+function readRepeatParams(params: Params): Repeat {
+  const pairs = Object.entries(SCHEDULE_PARAMS).map(([annotation, name]) => [annotation, param(params, name)] as const);
+  const duration = parsePrometheusDuration(param(params, 'duration'));
+  const annotations = Object.fromEntries(pairs.filter(([, value]) => value !== ''));
+  return parseRepeat(annotations, duration.ok ? duration.ms : DEFAULT_DURATION_MS);
+}
+
+function toRepeatParams(repeat: Repeat): Params {
+  const annotations = toScheduleAnnotations(repeat);
+  return [
+    ...Object.entries(SCHEDULE_PARAMS).map(([annotation, name]) => [name, annotations[annotation] ?? ''] as const),
+    ['duration', formatPrometheusDuration(getLengthMs(repeat) ?? DEFAULT_DURATION_MS)],
+  ];
 }
 
 /**
  * Prefills the silence form to edit a silence or, with `isNew`, to copy it with the same duration starting now. A copy
- * doesn't keep the "until resolved" option, because the alerts that the original silenced have already resolved.
+ * doesn't keep the "until resolved" option, because the alerts that the original silenced have already resolved. It
+ * doesn't keep the mark of `tocsin silence apply` either, or that command would expire it.
  */
 export function draftFromSilence(silence: Silence, isNew: boolean, author: string): Draft {
   const startsAt = Date.parse(silence.startsAt);
   const endsAt = Date.parse(silence.endsAt);
   const rows = silence.matchers.map((matcher) => rowFromMatcher(matcherFromApi(matcher)));
   const { comment, annotations } = silence;
+  const { [SOURCE]: _, ...copied } = withoutUntilResolved(annotations);
+  // A series that was stopped has a length of zero.
+  const repeat = hasSchedule(silence) ? parseRepeat(annotations ?? {}, endsAt - startsAt || DEFAULT_DURATION_MS) : null;
   const shared = {
     rows,
     comment,
-    ...(annotations && { annotations: isNew ? withoutUntilResolved(annotations) : annotations }),
+    ...(annotations && { annotations: omitSchedule(isNew ? copied : annotations) }),
+    ...(repeat && { repeat }),
   };
   if (isNew) {
     const minutes = Math.max(1, Math.round((endsAt - startsAt) / 60_000));
@@ -174,7 +219,8 @@ export function draftFromSilence(silence: Silence, isNew: boolean, author: strin
     return { ...shared, id: null, startsAt: null, end, createdBy: author };
   }
   const { id, createdBy, updatedAt } = silence;
-  return { ...shared, id, startsAt, end: { kind: 'at', ms: endsAt }, createdBy, updatedAt };
+  const pending = repeat && startsAt < endsAt ? { repeat, startMs: startsAt } : undefined;
+  return { ...shared, id, startsAt, end: { kind: 'at', ms: endsAt }, createdBy, updatedAt, pending };
 }
 
 /** Removes the annotation that makes a silence expire when its alerts resolve. */
@@ -205,9 +251,11 @@ export function toPostableSilence(draft: Draft, nowMs: number): PostableSilence 
 
 /** Returns the URL parameters for a link that opens the silence form with this content. See `createSilenceFormFromUrl`. */
 export function toLinkParams(draft: Draft): Params {
-  const { rows, startsAt, end, comment } = draft;
+  const { rows, startsAt, end, comment, repeat } = draft;
+  const filter = formatMatchers(rows.map(matcherFromRow));
+  if (repeat) return [['filter', filter], ...toRepeatParams(repeat), ['comment', comment]];
   return [
-    ['filter', formatMatchers(rows.map(matcherFromRow))],
+    ['filter', filter],
     ['start', startsAt === null ? '' : new Date(startsAt).toISOString()],
     end.kind === 'at' ? ['end', new Date(end.ms).toISOString()] : ['duration', end.text],
     ['until', isUntilResolved(draft) ? 'resolved' : ''],

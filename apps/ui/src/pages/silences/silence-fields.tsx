@@ -148,7 +148,7 @@ export function DurationInput({ draft, nowMs, error, onChange }: DurationInputPr
           <Button
             key={text}
             size="compact-sm"
-            variant={isChosen(text) ? 'filled' : 'default'}
+            variant="default"
             aria-pressed={isChosen(text)}
             onClick={() => choose(text)}
           >
@@ -157,7 +157,7 @@ export function DurationInput({ draft, nowMs, error, onChange }: DurationInputPr
         ))}
         <Button
           size="compact-sm"
-          variant={isOpenEnded ? 'filled' : 'default'}
+          variant="default"
           aria-pressed={isOpenEnded}
           onClick={() =>
             onChange({

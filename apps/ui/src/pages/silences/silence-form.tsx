@@ -1,19 +1,24 @@
 import { Button, Textarea, TextInput } from '@mantine/core';
 import { isUntilResolved } from '@tocsin/api/silences';
-import { type FormEvent, useDeferredValue, useMemo, useState } from 'react';
+import { formatMatchers } from '@tocsin/labels/matchers/matcher';
+import { type FormEvent, type ReactNode, useDeferredValue, useMemo, useState } from 'react';
 import { formatAddress } from '../../browser/address';
 import { readStored, rememberUserName, writeStored } from '../../browser/local-storage.client';
 import { navigate } from '../../browser/use-address';
+import { Card } from '../../components/card';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { useSending } from '../../components/dialog';
-import { LabelList } from '../../components/label-list';
 import { usePageTitle } from '../../components/page-layout';
-import { plural } from '../../components/texts';
+import { Screen } from '../../components/screen';
+import { Note } from '../../components/tones';
 import { loadRegexEngine } from '../../filter/regex-engine.client';
 import { useLive } from '../../live/use-live';
 import { saveSilence } from '../../silencing/silences.client';
 import { ClockTime, useNow } from '../../time/times';
-import { type Preview, previewSilence, listSilenceWarnings } from './preview';
+import { planSeries, toPostableSeries } from './plan-series';
+import { previewSilence, listSilenceWarnings } from './preview';
+import { PreviewPanel } from './preview-panel';
+import { RepeatChoice, RepeatFields } from './repeat-fields';
 import {
   findConcurrentChange,
   checkRows,
@@ -52,11 +57,14 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
     () => (isLoaded && matchers ? previewSilence(matchers, alerts, groups) : null),
     [isLoaded, matchers, alerts, groups],
   );
+  const { id: editedId, repeat, pending } = draft;
+  const series = useMemo(
+    () => (repeat ? planSeries(repeat, { id: editedId, pending }, nowMs) : null),
+    [repeat, editedId, pending, nowMs],
+  );
   const endMs = getDraftEndMs(draft, nowMs);
-  const warnings =
-    preview && matchers
-      ? listSilenceWarnings(preview, matchers, alerts, endMs && endMs - (draft.startsAt ?? nowMs))
-      : [];
+  const durationMs = repeat || endMs === null ? null : endMs - (draft.startsAt ?? nowMs);
+  const warnings = preview && matchers ? listSilenceWarnings(preview, matchers, alerts, durationMs) : [];
 
   const change = (changes: Partial<Draft>): void => {
     const next = { ...draft, ...changes };
@@ -68,19 +76,22 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
     setInitial(from);
     setDraft(from);
   };
-  const title = draft.id === null ? 'New silence' : 'Edit silence';
+  const title = draft.id === null ? 'New silence' : pending ? 'Edit recurring silence' : 'Edit silence';
   usePageTitle(title);
 
   const errors = {
     createdBy: draft.createdBy.trim() === '' ? 'Creator is required.' : null,
     end: endMs === null ? 'Expected a duration such as 2h or 1d.' : endMs <= nowMs ? 'End is in the past.' : null,
   };
+  const timeError = series === null ? errors.end : series.ok ? null : series.error;
+  // The button stays in sight while a field with an error may not, so the first problem is repeated beside it.
+  const problem = checked.ok ? (timeError ?? errors.createdBy) : 'A matcher is incomplete or invalid.';
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     setSubmitted(true);
-    if (!checked.ok || Object.values(errors).some((text) => text !== null)) return;
+    if (problem !== null) return;
     const save = async (): Promise<void> => {
-      const id = await saveSilence(toPostableSilence(draft, nowMs));
+      const id = await saveSilence(series?.ok ? toPostableSeries(draft, series) : toPostableSilence(draft, nowMs));
       // Remember the name only for a new silence, because someone else may have created the one being edited.
       if (draft.id === null) rememberUserName(draft.createdBy.trim());
       writeStored(key, null);
@@ -90,130 +101,122 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
     await send(save, (reason, isToast) => (isToast ? `Silence not saved: ${reason}` : reason));
   };
 
+  const panel = (
+    <PreviewPanel
+      filter={matchers && formatMatchers(matchers)}
+      preview={preview}
+      warnings={warnings}
+      isUntilResolved={isUntilResolved(draft)}
+      series={series}
+      nowMs={nowMs}
+    />
+  );
+  const link = new URL(formatAddress(['silences', 'new'], toLinkParams(draft)), location.href).href;
+  const copyButton = (
+    <CopyTextButton size="sm" variant="subtle" text={link}>
+      Copy link to this form
+    </CopyTextButton>
+  );
+  const createText = repeat ? 'Create recurring silence' : 'Create silence';
+  // An active silence would end if it became the first occurrence of a series.
+  const mayRepeat = initial.id === null || initial.repeat !== undefined || (initial.startsAt ?? 0) > nowMs;
   return (
-    // The browser's own validation rejects incomplete times.
-    <form className={classes.form} onSubmit={(event) => void submit(event)}>
-      <div className={classes.fields}>
-        <h1>{title}</h1>
-        {restored !== null && draft !== initial && (
-          <p className="dimmed">
-            Your unsaved changes were restored.{' '}
-            <Button size="compact-xs" variant="default" onClick={() => startOver(initial)}>
-              Discard
-            </Button>
-          </p>
-        )}
-        <MatcherFields
-          rows={draft.rows}
-          errors={isSubmitted && !checked.ok ? checked.errors : []}
-          onChange={(rows) => change({ rows })}
-        />
-        <DurationInput draft={draft} nowMs={nowMs} error={errors.end} onChange={change} />
-        <TextInput
-          label="Creator"
-          value={draft.createdBy}
-          error={isSubmitted && errors.createdBy}
-          autoComplete="username"
-          onChange={(event) => change({ createdBy: event.currentTarget.value })}
-        />
-        <Textarea
-          label="Comment (optional)"
-          placeholder="Disk is being replaced, https://tickets.example.org/OPS-123"
-          minRows={2}
-          autosize
-          value={draft.comment}
-          onChange={(event) => change({ comment: event.currentTarget.value })}
-        />
-        {failure !== '' && (
-          <p className={classes.error} role="alert">
-            <strong>Not saved:</strong> {failure.replace(/[.!]?$/, '.')} Your input is kept.
-          </p>
-        )}
-        {changed !== null && (
-          <p className="dimmed" role="alert">
-            {changed.changedBy ?? 'Someone'} changed this silence at <ClockTime ms={Date.parse(changed.updatedAt)} />.{' '}
-            <Button size="compact-xs" variant="default" onClick={() => startOver(createDraft())}>
-              Load their version
-            </Button>
-          </p>
-        )}
-        <div className={classes.buttons}>
-          <Button type="submit" loading={isSending}>
-            {draft.id === null ? 'Create silence' : changed === null ? 'Save' : 'Overwrite their version'}
+    <Screen title={title} actions={copyButton} panel={panel}>
+      {restored !== null && draft !== initial && (
+        <Note tone="plain">
+          Your unsaved changes were restored.{' '}
+          <Button size="compact-xs" variant="default" onClick={() => startOver(initial)}>
+            Discard
           </Button>
-          <CopyTextButton
-            size="sm"
-            variant="subtle"
-            text={new URL(formatAddress(['silences', 'new'], toLinkParams(draft)), location.href).href}
-          >
-            Copy link to this form
-          </CopyTextButton>
-        </div>
-      </div>
-      <section className={classes.preview} aria-label="Affected alerts">
-        <AffectedAlerts preview={preview} warnings={warnings} isUntilResolved={isUntilResolved(draft)} />
-      </section>
-    </form>
+        </Note>
+      )}
+      <Card>
+        {/* The browser's own validation rejects incomplete times. */}
+        <form onSubmit={(event) => void submit(event)}>
+          <FormSection title="What" hint="An alert must match all matchers.">
+            <MatcherFields
+              rows={draft.rows}
+              errors={isSubmitted && !checked.ok ? checked.errors : []}
+              onChange={(rows) => change({ rows })}
+            />
+          </FormSection>
+          <FormSection title="When" hint={mayRepeat ? 'Once, or on a schedule.' : ''}>
+            {mayRepeat && (
+              <RepeatChoice
+                repeat={repeat}
+                offersNever={draft.pending === undefined}
+                onChange={(next) => change({ repeat: next })}
+              />
+            )}
+            {repeat ? (
+              <RepeatFields repeat={repeat} onChange={(changes) => change({ repeat: { ...repeat, ...changes } })} />
+            ) : (
+              <DurationInput draft={draft} nowMs={nowMs} error={errors.end} onChange={change} />
+            )}
+            {series?.ok === false && (
+              <p className={classes.error} role="alert">
+                {series.error}
+              </p>
+            )}
+          </FormSection>
+          <FormSection title="Why" hint="Shown on every alert that it silences.">
+            <Textarea
+              label="Comment (optional)"
+              placeholder="Disk is being replaced, https://tickets.example.org/OPS-123"
+              autosize
+              value={draft.comment}
+              onChange={(event) => change({ comment: event.currentTarget.value })}
+            />
+            <TextInput
+              label="Creator"
+              value={draft.createdBy}
+              error={isSubmitted && errors.createdBy}
+              autoComplete="username"
+              onChange={(event) => change({ createdBy: event.currentTarget.value })}
+            />
+          </FormSection>
+          <div className={classes.submit}>
+            {isSubmitted && problem !== null && <p className={classes.error}>Not saved. {problem}</p>}
+            {failure !== '' && (
+              <p className={classes.error} role="alert">
+                <strong>Not saved:</strong> {failure.replace(/[.!]?$/, '.')} Your input is kept.
+              </p>
+            )}
+            {changed !== null && (
+              <p className="dimmed" role="alert">
+                {changed.changedBy ?? 'Someone'} changed this silence at{' '}
+                <ClockTime ms={Date.parse(changed.updatedAt)} />.{' '}
+                <Button size="compact-xs" variant="default" onClick={() => startOver(createDraft())}>
+                  Load their version
+                </Button>
+              </p>
+            )}
+            <Button
+              variant="default"
+              component="a"
+              href={formatAddress(['silences'])}
+              onClick={() => writeStored(key, null)}
+            >
+              Cancel
+            </Button>
+            <Button type="submit" loading={isSending}>
+              {draft.id === null ? createText : changed === null ? 'Save' : 'Overwrite their version'}
+            </Button>
+          </div>
+        </form>
+      </Card>
+    </Screen>
   );
 }
 
-const MAX_ALERTS = 8;
-
-interface AffectedAlertsProps {
-  /** Null while the matchers are incomplete. */
-  readonly preview: Preview | null;
-  readonly warnings: readonly string[];
-  readonly isUntilResolved: boolean;
-}
-
-function AffectedAlerts({ preview, warnings, isUntilResolved }: AffectedAlertsProps) {
-  if (preview === null) {
-    return (
-      <>
-        <h2>Affected alerts</h2>
-        <p className="dimmed">Enter matchers to see which alerts they affect.</p>
-      </>
-    );
-  }
-  const { alerts, silencedReceivers, affectedReceivers } = preview;
+function FormSection({ title, hint, children }: { title: string; hint: string; children: ReactNode }) {
   return (
-    <>
-      <h2 aria-live="polite">
-        {alerts.length === 0
-          ? 'No firing alerts affected'
-          : `Silences ${alerts.length} firing ${plural(alerts.length, 'alert')}`}
-      </h2>
-      {warnings.map((warning) => (
-        <p key={warning} className={classes.warning}>
-          {warning}
-        </p>
-      ))}
-      {alerts.length === 0 &&
-        (isUntilResolved ? (
-          <p className={classes.warning}>No firing alert matches, so this silence would expire immediately.</p>
-        ) : (
-          <p className="dimmed">New alerts that match will be silenced.</p>
-        ))}
-      {silencedReceivers.length > 0 && (
-        <p>
-          <strong>{silencedReceivers.join(', ')}</strong> {silencedReceivers.length === 1 ? 'gets' : 'get'} no
-          notifications for any currently firing alert.
-        </p>
-      )}
-      {affectedReceivers.length > 0 && (
-        <p className="dimmed">
-          {affectedReceivers.join(', ')} still {affectedReceivers.length === 1 ? 'gets' : 'get'} notifications for other
-          alerts.
-        </p>
-      )}
-      <ul>
-        {alerts.slice(0, MAX_ALERTS).map(({ fingerprint, labels }) => (
-          <li key={fingerprint}>
-            <strong>{labels['alertname']}</strong> <LabelList labels={labels} without={['alertname']} />
-          </li>
-        ))}
-      </ul>
-      {alerts.length > MAX_ALERTS && <p className="dimmed">and {alerts.length - MAX_ALERTS} more</p>}
-    </>
+    <section className={classes.section}>
+      <div className={classes.heading}>
+        <h2>{title}</h2>
+        <small>{hint}</small>
+      </div>
+      <div className={classes.fields}>{children}</div>
+    </section>
   );
 }

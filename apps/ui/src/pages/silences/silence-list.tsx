@@ -1,204 +1,184 @@
-import { Button } from '@mantine/core';
-import { useQueryClient } from '@tanstack/react-query';
-import type { Silence } from '@tocsin/api/silences';
+import { Button, TextInput } from '@mantine/core';
+import { getSeriesKey, type Silence } from '@tocsin/api/silences';
 import { useDeferredValue, useMemo, useState } from 'react';
-import { choiceParam, formatAddress, param } from '../../browser/address';
-import { changeParams, useAddress } from '../../browser/use-address';
-import { ListPage, LongList, SearchInput, StateTabs } from '../../components/list-page';
-import { EmptyState, Loading } from '../../components/states';
-import { plural } from '../../components/texts';
-import { expireSilence, extendSilence, type UpdateResult, updateSilences } from '../../silencing/silences.client';
+import { formatAddress, param } from '../../browser/address';
+import { useSettings } from '../../browser/local-storage.client';
+import { changeParams, navigate, useAddress } from '../../browser/use-address';
+import { Card, HeadingRow, LimitedRows, Row, Rows } from '../../components/card';
+import { PlusIcon } from '../../components/icons';
+import { Screen } from '../../components/screen';
+import { Loading } from '../../components/states';
+import { useLive } from '../../live/use-live';
+import { formatDateTimeInput, getTimeZoneName, parseDateTimeInput } from '../../time/format-time';
 import { useNow } from '../../time/times';
-import { filterSilences, getSilenceState, type SilenceState, sortSilences } from './filter-silences';
-import { formatSilenceMatchers } from './silence-draft';
+import { BulkActions } from './bulk-actions';
+import { filterSilences, type SilenceState, sortSilences } from './filter-silences';
+import { findHeads, keepOnePerSeries } from './occurrences';
 import classes from './silence-list.module.css';
-import { SilenceRow } from './silence-row';
+import { SilencePanel } from './silence-panel';
+import { ExpiredSilenceRow, type Matches, SilenceRow, WEEK_MS } from './silence-row';
 import { useSilence, useSilences } from './use-silences';
 
-const states = { active: 'Active', pending: 'Pending', expired: 'Expired' } satisfies Record<SilenceState, string>;
-const ROW_PX = 66;
+const COLUMNS = 'minmax(0, 1.5fr) minmax(0, 1fr) minmax(0, 14.5rem)';
+const MAX_ROWS = 50;
+const MAX_RECENT_ROWS = 3;
 
-/** Lists the silences. `openId` is the ID of the expanded silence, or '' if none is expanded. */
+/** Lists the silences. `openId` is the ID of the silence whose panel is open, or '' if there is none. */
 export function SilenceList({ openId }: { openId: string }) {
   const { params } = useAddress();
+  const { zone } = useSettings();
   const nowMs = useNow(10_000);
-  const { silence: opened, error: openError } = useSilence(openId);
-  const [selectedIds, setSelectedIds] = useState<ReadonlySet<string>>(new Set());
-  const state = choiceParam(params, 'state', states) ?? (opened ? getSilenceState(opened, nowMs) : 'active');
   const text = useDeferredValue(param(params, 'text'));
+  const showsAllExpired = param(params, 'state') === 'expired';
+  const { silence: opened, error: openError } = useSilence(openId);
+  const { silences, isLoading, alertCounts, lastMatches } = useSilences({ withOld: showsAllExpired });
+  /** Null unless the user is selecting several silences. */
+  const [selectedIds, setSelectedIds] = useState<ReadonlySet<string> | null>(null);
 
-  const { silences, hasOld, isLoaded, isLoading, alertCounts, lastMatches } = useSilences({
-    withOld: state === 'expired',
+  const { active, scheduled, expired, heads } = useMemo(() => {
+    const list = (state: SilenceState) => sortSilences(filterSilences(silences, state, text, nowMs), state);
+    const active = list('active');
+    const scheduled = keepOnePerSeries(list('pending'), active);
+    const expired = showsAllExpired ? list('expired') : keepOnePerSeries(list('expired'), [...active, ...scheduled]);
+    return { active, scheduled, expired, heads: findHeads(silences, nowMs) };
+  }, [silences, text, nowMs, showsAllExpired]);
+  const current = [...active, ...scheduled];
+  const todayMs = parseDateTimeInput(`${formatDateTimeInput(nowMs, zone).slice(0, 10)}T00:00`, zone) ?? nowMs;
+
+  const findHead = ({ id }: Silence) => heads.get(getSeriesKey(id));
+  const getMatches = ({ id }: Silence): Matches => ({
+    alertCount: alertCounts.get(id) ?? 0,
+    lastMatch: lastMatches && lastMatches[id],
   });
-  const shown = useMemo(
-    () => sortSilences(filterSilences(silences, state, text, nowMs), state),
-    [silences, state, text, nowMs],
+  const toRowProps = (silence: Silence) => ({
+    ...getMatches(silence),
+    silence,
+    isOpen: silence.id === openId || findHead(silence)?.id === openId,
+    href: formatAddress(['silences', silence.id], params),
+  });
+  const renderRow = (silence: Silence, isActive: boolean) => {
+    const { id } = silence;
+    const selection = selectedIds && {
+      isChecked: selectedIds.has(id),
+      toggle: () => setSelectedIds(toggled(selectedIds, id)),
+    };
+    const props = { ...toRowProps(silence), head: findHead(silence), isActive, todayMs, selection };
+    return <SilenceRow key={id} {...props} />;
+  };
+
+  const panel = opened && (
+    <SilencePanel
+      key={openId}
+      silence={opened}
+      head={findHead(opened)}
+      nowMs={nowMs}
+      onClose={() => navigate(['silences'], params)}
+      {...getMatches(opened)}
+    />
   );
-
-  // Scroll only to the silence in the initial URL, and not to those that the user expands later.
-  const [linkedId] = useState(openId);
-  const linkedIndex = shown.findIndex(({ id }) => id === linkedId);
-
-  const getCount = (of: SilenceState): number | null =>
-    (of === 'expired' ? !hasOld : !isLoaded) ? null : filterSilences(silences, of, text, nowMs).length;
-  const toggle = (id: string): void => setSelectedIds((before) => toggled(before, id));
-
-  const toolbar = (
-    <>
-      <StateTabs
-        states={states}
-        value={state}
-        getCount={getCount}
-        onChange={(value) => changeParams({ state: value })}
-      />
-      <SearchInput
-        label="Search silences"
-        placeholder="Search matchers, author, comment"
-        value={param(params, 'text')}
-        onChange={(value) => changeParams({ text: value })}
-      />
-      <Button size="xs" component="a" href={formatAddress(['silences', 'new'])}>
-        New silence
-      </Button>
-    </>
+  const selectLink = current.length > 0 && selectedIds === null && (
+    <button type="button" className="link" onClick={() => setSelectedIds(new Set())}>
+      Select several to extend or expire
+    </button>
   );
   return (
-    <ListPage title="Silences" toolbar={toolbar}>
+    <Screen title="Silences" state={<SilencedCount />} actions={<Actions text={param(params, 'text')} />} panel={panel}>
       {opened === undefined && openError !== null && (
         <p role="alert">
           Could not load silence {openId}: {openError.message}
         </p>
       )}
-      <BulkActions
-        selected={shown.filter(({ id }) => selectedIds.has(id))}
-        state={state}
-        all={shown}
-        onSelect={(selected) => setSelectedIds(new Set(selected.map(({ id }) => id)))}
-      />
-      {shown.length === 0 ? (
-        isLoading ? (
-          <Loading />
-        ) : (
-          <EmptyState title={text === '' ? `No ${state} silences` : 'No silences match'}>
-            {text === '' && state === 'active'
-              ? 'To create a silence, select “New silence” or silence an alert.'
-              : undefined}
-          </EmptyState>
-        )
-      ) : (
-        <LongList items={shown} getKey={({ id }) => id} rowPx={ROW_PX} linkedIndex={linkedIndex}>
-          {(silence) => (
-            <SilenceRow
-              silence={silence}
-              state={state}
-              alertCount={alertCounts.get(silence.id) ?? 0}
-              lastMatch={lastMatches && lastMatches[silence.id]}
-              isOpen={silence.id === openId}
-              href={formatAddress(silence.id === openId ? ['silences'] : ['silences', silence.id], params)}
-              isSelected={selectedIds.has(silence.id)}
-              onToggle={toggle}
-            />
+      <Card footer={selectLink || undefined}>
+        {selectedIds !== null && (
+          <BulkActions
+            selected={current.filter(({ id }) => selectedIds.has(id))}
+            all={current}
+            onSelect={(selected) => setSelectedIds(new Set(selected.map(({ id }) => id)))}
+            onClose={() => setSelectedIds(null)}
+          />
+        )}
+        <Rows columns={COLUMNS} label="Active and scheduled silences">
+          <HeadingRow title="Active" count={active.length}>
+            <WeekDays todayMs={todayMs} timeZone={getTimeZoneName(zone)} />
+            <span />
+          </HeadingRow>
+          <LimitedRows entries={active} limit={MAX_ROWS}>
+            {(silence) => renderRow(silence, true)}
+          </LimitedRows>
+          {active.length === 0 && (
+            <EmptyRow isLoading={isLoading} text={text === '' ? 'No active silences' : 'No active silences match'} />
           )}
-        </LongList>
-      )}
-    </ListPage>
+          {scheduled.length > 0 && <HeadingRow title="Scheduled" count={scheduled.length} />}
+          <LimitedRows entries={scheduled} limit={MAX_ROWS}>
+            {(silence) => renderRow(silence, false)}
+          </LimitedRows>
+        </Rows>
+      </Card>
+      <Card
+        title={showsAllExpired ? 'Expired' : 'Recently expired'}
+        action={
+          <button
+            type="button"
+            className="link"
+            onClick={() => changeParams({ state: showsAllExpired ? '' : 'expired' })}
+          >
+            {showsAllExpired ? 'Show only recent' : 'Show all'}
+          </button>
+        }
+      >
+        <Rows>
+          <LimitedRows entries={expired} limit={showsAllExpired ? MAX_ROWS : MAX_RECENT_ROWS}>
+            {(silence) => (
+              <ExpiredSilenceRow key={silence.id} {...toRowProps(silence)} isOpen={silence.id === openId} />
+            )}
+          </LimitedRows>
+          {expired.length === 0 && (
+            <EmptyRow isLoading={isLoading} text={showsAllExpired ? 'None' : 'None in the last hour'} />
+          )}
+        </Rows>
+      </Card>
+    </Screen>
   );
 }
 
-const HOUR_MS = 3_600_000;
-const extensions = [
-  ['1h', HOUR_MS],
-  ['4h', 4 * HOUR_MS],
-  ['1d', 24 * HOUR_MS],
-] as const;
-
-interface BulkActionsProps {
-  readonly selected: readonly Silence[];
-  readonly all: readonly Silence[];
-  /** The state that all listed silences are in. */
-  readonly state: SilenceState;
-  readonly onSelect: (silences: readonly Silence[]) => void;
+function SilencedCount() {
+  const { alerts, isLoaded } = useLive();
+  const count = alerts.filter(({ silencedBy = [] }) => silencedBy.length > 0).length;
+  if (!isLoaded) return null;
+  return count === 1 ? '1 alert is silenced right now.' : `${count || 'No'} alerts are silenced right now.`;
 }
 
-/** Extends or expires the selected silences, and shows the result. */
-function BulkActions({ selected, all, state, onSelect }: BulkActionsProps) {
-  const [isConfirming, setConfirming] = useState(false);
-  const [isBusy, setBusy] = useState(false);
-  const [result, setResult] = useState<UpdateResult | null>(null);
-  const queryClient = useQueryClient();
-  const update = async (action: (silence: Silence) => Promise<void>): Promise<void> => {
-    setBusy(true);
-    setConfirming(false);
-    const next = await updateSilences(selected, action);
-    setBusy(false);
-    setResult(next);
-    // Silences that could not be updated stay selected for another attempt.
-    onSelect(next.failures.map(({ silence }) => silence));
-    await queryClient.invalidateQueries({ queryKey: ['silences'] });
-  };
-  if (selected.length === 0 && result === null) return null;
+function Actions({ text }: { text: string }) {
   return (
-    <div className={classes.bulkActions} role="region" aria-label="Selected silences">
-      {result !== null && (
-        <p role="status">
-          {countText(result.updated)} updated.
-          {result.failures.map(({ silence, message }) => (
-            <span key={silence.id} className={classes.failure}>
-              {formatSilenceMatchers(silence)}: {message}
-            </span>
-          ))}
-        </p>
-      )}
-      {selected.length > 0 && (
-        <>
-          <strong>{selected.length} selected</strong>
-          {selected.length < all.length && (
-            <Button size="compact-xs" variant="subtle" onClick={() => onSelect(all)}>
-              Select all {all.length}
-            </Button>
-          )}
-          {state !== 'expired' &&
-            extensions.map(([text, ms]) => (
-              <Button
-                key={text}
-                size="compact-xs"
-                variant="default"
-                disabled={isBusy}
-                onClick={() => void update((silence) => extendSilence(silence, ms))}
-              >
-                Extend {text}
-              </Button>
-            ))}
-          {state !== 'expired' && !isConfirming && (
-            <Button size="compact-xs" variant="default" disabled={isBusy} onClick={() => setConfirming(true)}>
-              Expire …
-            </Button>
-          )}
-          {isConfirming && (
-            <Button size="compact-xs" color="red" autoFocus onClick={() => void update(expireSilence)}>
-              Expire {countText(selected.length)}
-            </Button>
-          )}
-        </>
-      )}
-      <Button
-        size="compact-xs"
-        variant="subtle"
-        color="gray"
-        onClick={() => {
-          onSelect([]);
-          setResult(null);
-          setConfirming(false);
-        }}
-      >
-        Close
+    <>
+      <TextInput
+        className={classes.search ?? ''}
+        aria-label="Search silences"
+        placeholder="Label, comment, or author"
+        value={text}
+        onChange={(event) => changeParams({ text: event.currentTarget.value })}
+      />
+      <Button component="a" href={formatAddress(['silences', 'new'])} leftSection={<PlusIcon />}>
+        New silence
       </Button>
+    </>
+  );
+}
+
+function EmptyRow({ isLoading, text }: { isLoading: boolean; text: string }) {
+  return <Row>{isLoading ? <Loading /> : <span className="dimmed">{text}</span>}</Row>;
+}
+
+function WeekDays({ todayMs, timeZone }: { todayMs: number; timeZone: string }) {
+  // Noon is on the right day even if the clocks change during the week.
+  const noons = Array.from({ length: 7 }, (_, day) => new Date(todayMs + ((day + 0.5) * WEEK_MS) / 7));
+  return (
+    <div className={classes.weekDays} aria-hidden>
+      {noons.map((noon, day) => (
+        <span key={day}>{noon.toLocaleDateString('en', { timeZone, weekday: 'short' })}</span>
+      ))}
     </div>
   );
-}
-
-function countText(count: number): string {
-  return `${count} ${plural(count, 'silence')}`;
 }
 
 /** Returns a copy of the set with the value removed if it was present, or added if it was not. */

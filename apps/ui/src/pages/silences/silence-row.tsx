@@ -1,170 +1,172 @@
 import { Button, Checkbox } from '@mantine/core';
-import { useQueryClient } from '@tanstack/react-query';
 import { describeAuthor, isUntilResolved, type Silence } from '@tocsin/api/silences';
 import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
-import { memo, useState } from 'react';
-import { getErrorMessage } from '../../api/request.client';
+import { useMemo } from 'react';
 import { formatAddress } from '../../browser/address';
-import { CopyTextButton } from '../../components/copy-text-button';
-import { LinkedText } from '../../components/links';
-import { Fact } from '../../components/page-layout';
+import { Cell, Item, Row } from '../../components/card';
+import { RepeatIcon, SuppressedIcon } from '../../components/icons';
 import { plural } from '../../components/texts';
+import { Mark } from '../../components/tones';
 import { formatFilterAddress } from '../../filter/filter-params';
-import { expireSilence } from '../../silencing/silences.client';
-import { ClockTime, TimeFromNow, useNow } from '../../time/times';
-import type { SilenceState } from './filter-silences';
+import { ClockTime, TimeFromNow } from '../../time/times';
+import { getPeriod, type Period, readOccurrences } from './occurrences';
+import { describeSchedule } from './repeat';
 import { formatSilenceMatchers } from './silence-draft';
 import classes from './silence-list.module.css';
 
-interface Props {
-  readonly silence: Silence;
-  readonly state: SilenceState;
-  /** Number of currently silenced alerts. */
+export const WEEK_MS = 7 * 86_400_000;
+
+/** Occurrences that are closer together than this would overlap in the week's bar. */
+const SPAN_GAP_MS = 2 * 3_600_000;
+
+/** What a silence has matched. */
+export interface Matches {
+  /** The number of alerts that it is silencing now. */
   readonly alertCount: number;
-  /** When the silence last matched an alert, in RFC 3339. Undefined if it never did, and null while loading. */
+  /** When it last matched an alert, in RFC 3339. Undefined if it never did, and null while loading. */
   readonly lastMatch: string | undefined | null;
-  readonly isOpen: boolean;
-  /** The link that expands or collapses the details. */
-  readonly href: string;
-  readonly isSelected: boolean;
-  readonly onToggle: (id: string) => void;
 }
 
-export const SilenceRow = memo(function SilenceRow(props: Props) {
-  const { silence, state, alertCount, lastMatch, isOpen, href, isSelected, onToggle } = props;
-  const { id, matchers, comment } = silence;
-  const action = state === 'expired' ? 'Recreate' : 'Edit';
+interface RowProps extends Matches {
+  readonly silence: Silence;
+  readonly isOpen: boolean;
+  /** The link that opens the silence's panel. */
+  readonly href: string;
+}
+
+interface SilenceRowProps extends RowProps {
+  readonly isActive: boolean;
+  /** The pending occurrence of the silence's series, which may be the silence itself. Undefined if it doesn't repeat. */
+  readonly head: Silence | undefined;
+  /** The start of today, where the week's bar begins. */
+  readonly todayMs: number;
+  /** Turns the row into a checkbox. Null unless the user is selecting several silences. */
+  readonly selection: { readonly isChecked: boolean; readonly toggle: () => void } | null;
+}
+
+/** Renders an active or pending silence, or a whole series. */
+export function SilenceRow({ silence, isActive, head, todayMs, isOpen, href, selection, ...matches }: SilenceRowProps) {
+  const period = getPeriod(silence);
+  const coming = useMemo(
+    () => (head && readOccurrences(head)?.sample(todayMs + WEEK_MS, SPAN_GAP_MS)) ?? [],
+    [head, todayMs],
+  );
+  const lead = selection ? (
+    <Checkbox
+      aria-label={`Select ${formatSilenceMatchers(silence)}`}
+      checked={selection.isChecked}
+      onChange={selection.toggle}
+    />
+  ) : (
+    <Mark tone={isActive ? 'silenced' : 'plain'}>{head ? <RepeatIcon /> : <SuppressedIcon />}</Mark>
+  );
   return (
-    <article className={classes.row} aria-current={isOpen || undefined}>
-      <Checkbox
-        size="xs"
-        aria-label={`Select ${formatSilenceMatchers(silence)}`}
-        checked={isSelected}
-        onChange={() => onToggle(id)}
+    <Row isSelected={isOpen}>
+      <Item
+        lead={lead}
+        title={getTitle(silence)}
+        note={describeAuthor(silence)}
+        detail={<MatcherChips silence={silence} />}
+        {...(selection === null && { href })}
       />
-      <div className={classes.text}>
-        <a className={classes.matchers} href={href} aria-expanded={isOpen}>
-          {matchers.map((matcher, at) => (
-            <code key={at}>{formatMatcher(matcherFromApi(matcher))}</code>
+      <WeekBar periods={[period, ...coming]} todayMs={todayMs} />
+      <Cell
+        isBelow
+        detail={
+          isActive ? (
+            <MatchSummary id={silence.id} {...matches} />
+          ) : (
+            <>
+              {head ? 'Next' : 'Starts'} in <TimeFromNow ms={period.startMs} />
+            </>
+          )
+        }
+      >
+        {head && <div>{describeSchedule(head.annotations)}</div>}
+        {isActive &&
+          (isUntilResolved(silence) ? (
+            'Ends when resolved'
+          ) : (
+            <>
+              Ends <ClockTime ms={period.endMs} />
+            </>
           ))}
-        </a>
-        <p>
-          <span className={classes.author}>{describeAuthor(silence) || '(no author)'}</span>{' '}
-          <LinkedText>{comment}</LinkedText>
-        </p>
-        {isOpen && <SilenceDetails silence={silence} lastMatch={lastMatch} />}
-      </div>
-      <div className={classes.status}>
-        <Expiry silence={silence} state={state} />
-        {state === 'active' && alertCount > 0 ? (
-          <a href={formatFilterAddress('alerts', { '@silenced_by': id })}>
-            {alertCount} {plural(alertCount, 'alert')}
-          </a>
-        ) : (
-          state !== 'pending' && <LastMatch at={lastMatch} />
+        {!isActive && !head && (
+          <>
+            <ClockTime ms={period.startMs} /> to <ClockTime ms={period.endMs} />
+          </>
         )}
-      </div>
+      </Cell>
+    </Row>
+  );
+}
+
+export function ExpiredSilenceRow({ silence, isOpen, href, lastMatch }: RowProps) {
+  const detail = (
+    <>
+      {describeAuthor(silence) || '(no author)'} · ended <TimeFromNow ms={Date.parse(silence.endsAt)} /> ago
+      {lastMatch !== null && (
+        <>
+          {' '}
+          · <LastMatch at={lastMatch} />
+        </>
+      )}
+    </>
+  );
+  return (
+    <Row isSelected={isOpen}>
+      <Item
+        title={silence.comment.trim() === '' ? formatSilenceMatchers(silence) : getTitle(silence)}
+        detail={detail}
+        href={href}
+      />
       <Button
-        size="compact-xs"
+        size="xs"
         variant="default"
         component="a"
-        aria-label={`${action} ${formatSilenceMatchers(silence)}`}
-        href={formatAddress(['silences', id, action.toLowerCase()])}
+        aria-label={`Recreate ${formatSilenceMatchers(silence)}`}
+        href={formatAddress(['silences', silence.id, 'recreate'])}
       >
-        {action}
+        Recreate
       </Button>
-      {state !== 'expired' && <ExpireButton silence={silence} />}
-    </article>
+    </Row>
   );
-});
+}
 
-/** Renders the Expire button. It needs a second click to confirm, because expiring can notify people right away. */
-function ExpireButton({ silence }: { silence: Silence }) {
-  const [step, setStep] = useState<'offered' | 'confirming' | 'sending'>('offered');
-  const [error, setError] = useState('');
-  const queryClient = useQueryClient();
-  const expire = async (): Promise<void> => {
-    setStep('sending');
-    setError('');
-    try {
-      await expireSilence(silence);
-      await queryClient.invalidateQueries({ queryKey: ['silences'] });
-    } catch (failure) {
-      setError(getErrorMessage(failure));
-      setStep('offered');
-    }
-  };
-  if (step === 'offered') {
-    return (
-      <>
-        <Button
-          size="compact-xs"
-          variant="default"
-          aria-label={`Expire ${formatSilenceMatchers(silence)}`}
-          onClick={() => setStep('confirming')}
-        >
-          Expire
-        </Button>
-        {error !== '' && (
-          <p className={classes.rowError} role="alert">
-            Not expired: {error}
-          </p>
-        )}
-      </>
-    );
-  }
+const MAX_TITLE_LENGTH = 100;
+
+/** Returns the first line of a silence's comment, shortened if necessary. */
+export function getTitle({ comment }: Silence): string {
+  const [line = ''] = comment.trim().split('\n', 1);
+  return line.length > MAX_TITLE_LENGTH ? `${line.slice(0, MAX_TITLE_LENGTH)}…` : line || 'No comment';
+}
+
+export function MatcherChips({ silence }: { silence: Silence }) {
   return (
-    <Button
-      size="compact-xs"
-      color="red"
-      autoFocus
-      disabled={step === 'sending'}
-      // Safari blurs a button when it is pressed. `onBlur` would then remove this button before its click fires.
-      onMouseDown={(event) => event.preventDefault()}
-      onBlur={() => setStep((current) => (current === 'confirming' ? 'offered' : current))}
-      onClick={() => void expire()}
-    >
-      Expire now
-    </Button>
+    <span className={classes.matchers}>
+      {silence.matchers.map((matcher, at) => (
+        <code key={at} className="chip">
+          {formatMatcher(matcherFromApi(matcher))}
+        </code>
+      ))}
+    </span>
   );
 }
 
-function Expiry({ silence, state }: Pick<Props, 'silence' | 'state'>) {
-  const { startsAt, endsAt, updatedAt, changedBy } = silence;
-  const isExpiredByHand = changedBy !== undefined && updatedAt === endsAt;
-  const startMs = Date.parse(startsAt);
-  const endMs = Date.parse(endsAt);
-  const nowMs = useNow(30_000);
-  switch (state) {
-    case 'active':
-      if (isUntilResolved(silence)) return <span>expires when resolved</span>;
-      return (
-        <>
-          <span>
-            expires in <TimeFromNow ms={endMs} />
-          </span>
-          <progress className={classes.elapsed} value={nowMs - startMs} max={endMs - startMs} aria-hidden />
-        </>
-      );
-    case 'pending':
-      return (
-        <span>
-          starts at <ClockTime ms={startMs} />
-        </span>
-      );
-    case 'expired':
-      return (
-        <span>
-          expired <TimeFromNow ms={endMs} /> ago{isExpiredByHand && ` by ${changedBy}`}
-        </span>
-      );
-  }
+/** Renders a link to the alerts that a silence is silencing or, if there are none, when it last matched one. */
+export function MatchSummary({ id, alertCount, lastMatch }: Matches & { id: string }) {
+  if (alertCount === 0) return <LastMatch at={lastMatch} />;
+  return (
+    <a href={formatFilterAddress('alerts', { '@silenced_by': id })}>
+      Silencing {alertCount} {plural(alertCount, 'alert')}
+    </a>
+  );
 }
 
-function LastMatch({ at }: { at: Props['lastMatch'] }) {
+function LastMatch({ at }: { at: Matches['lastMatch'] }) {
   if (at === null) return null;
-  if (at === undefined) return <span>never matched</span>;
+  if (at === undefined) return <span>no alerts matched</span>;
   return (
     <span>
       last matched <TimeFromNow ms={Date.parse(at)} /> ago
@@ -172,36 +174,14 @@ function LastMatch({ at }: { at: Props['lastMatch'] }) {
   );
 }
 
-interface SilenceDetailsProps {
-  readonly silence: Silence;
-  /** When the silence last matched an alert, in RFC 3339. Undefined if it never did, and null while loading. */
-  readonly lastMatch: string | undefined | null;
-}
-
-/** Renders the details of an expanded silence. */
-function SilenceDetails({ silence, lastMatch }: SilenceDetailsProps) {
-  const { id, startsAt, endsAt, updatedAt, changedBy } = silence;
+function WeekBar({ periods, todayMs }: { periods: readonly Period[]; todayMs: number }) {
+  const toPercent = (ms: number): number => 100 * Math.min(1, Math.max(0, (ms - todayMs) / WEEK_MS));
+  const shown = periods.filter(({ startMs }) => startMs < todayMs + WEEK_MS);
   return (
-    <div className={classes.details}>
-      <dl>
-        <Fact name="Starts">
-          <ClockTime ms={Date.parse(startsAt)} />
-        </Fact>
-        <Fact name={isUntilResolved(silence) ? 'Expires when resolved, no later than' : 'Expires'}>
-          <ClockTime ms={Date.parse(endsAt)} />
-        </Fact>
-        <Fact name="Alerts">
-          <LastMatch at={lastMatch} />
-        </Fact>
-        <Fact name="Updated">
-          <ClockTime ms={Date.parse(updatedAt)} />
-          {changedBy !== undefined && ` by ${changedBy}`}
-        </Fact>
-        <Fact name="ID">
-          <code>{id}</code>
-        </Fact>
-      </dl>
-      <CopyTextButton text={new URL(formatAddress(['silences', id]), location.href).href}>Copy link</CopyTextButton>
+    <div className={classes.week} aria-hidden>
+      {shown.map(({ startMs, endMs }, at) => (
+        <i key={at} style={{ left: `${toPercent(startMs)}%`, width: `${toPercent(endMs) - toPercent(startMs)}%` }} />
+      ))}
     </div>
   );
 }

@@ -5,10 +5,6 @@ import { useLive } from '../../live/use-live';
 
 export interface Silences {
   readonly silences: readonly Silence[];
-  /** Whether `silences` includes those that expired more than an hour ago. */
-  readonly hasOld: boolean;
-  /** Whether the recent silences have arrived from the event stream. */
-  readonly isLoaded: boolean;
   readonly isLoading: boolean;
   /** The number of currently silenced alerts by silence ID. Silences that match none have no entry. */
   readonly alertCounts: ReadonlyMap<string, number>;
@@ -38,7 +34,7 @@ export function useSilences({ withOld }: { withOld: boolean }): Silences {
     for (const { silencedBy = [] } of alerts) for (const id of silencedBy) counts.set(id, (counts.get(id) ?? 0) + 1);
     return counts;
   }, [alerts]);
-  return { silences, hasOld: old !== undefined, isLoaded, isLoading: isLoading || !isLoaded, alertCounts, lastMatches };
+  return { silences, isLoading: isLoading || !isLoaded, alertCounts, lastMatches };
 }
 
 /** Returns one silence, fetching it if it expired too long ago to be in the event stream. Pass '' to fetch nothing. */

@@ -1,0 +1,92 @@
+import { Button } from '@mantine/core';
+import { useQueryClient } from '@tanstack/react-query';
+import type { Silence } from '@tocsin/api/silences';
+import { useState } from 'react';
+import { plural } from '../../components/texts';
+import { expireSilence, extendSilence, type UpdateResult, updateSilences } from '../../silencing/silences.client';
+import { formatSilenceMatchers } from './silence-draft';
+import classes from './silence-list.module.css';
+
+const HOUR_MS = 3_600_000;
+const extensions = [
+  ['1h', HOUR_MS],
+  ['4h', 4 * HOUR_MS],
+  ['1d', 24 * HOUR_MS],
+] as const;
+
+interface BulkActionsProps {
+  readonly selected: readonly Silence[];
+  readonly all: readonly Silence[];
+  readonly onSelect: (silences: readonly Silence[]) => void;
+  readonly onClose: () => void;
+}
+
+/** Extends or expires the selected silences, and shows the result. */
+export function BulkActions({ selected, all, onSelect, onClose }: BulkActionsProps) {
+  const [isConfirming, setConfirming] = useState(false);
+  const [isBusy, setBusy] = useState(false);
+  const [result, setResult] = useState<UpdateResult | null>(null);
+  const queryClient = useQueryClient();
+  const update = async (action: (silence: Silence) => Promise<void>): Promise<void> => {
+    setBusy(true);
+    setConfirming(false);
+    const next = await updateSilences(selected, action);
+    setBusy(false);
+    setResult(next);
+    // Silences that could not be updated stay selected for another attempt.
+    onSelect(next.failures.map(({ silence }) => silence));
+    await queryClient.invalidateQueries({ queryKey: ['silences'] });
+  };
+  return (
+    <div className={classes.bulkActions} role="region" aria-label="Selected silences">
+      {result !== null && (
+        <p role="status">
+          {countText(result.updated)} updated.
+          {result.failures.map(({ silence, message }) => (
+            <span key={silence.id} className={classes.failure}>
+              {formatSilenceMatchers(silence)}: {message}
+            </span>
+          ))}
+        </p>
+      )}
+      <strong>{selected.length} selected</strong>
+      {selected.length < all.length && (
+        <Button size="compact-xs" variant="subtle" onClick={() => onSelect(all)}>
+          Select all {all.length}
+        </Button>
+      )}
+      {selected.length > 0 && (
+        <>
+          {extensions.map(([text, ms]) => (
+            <Button
+              key={text}
+              size="compact-xs"
+              variant="default"
+              disabled={isBusy}
+              onClick={() => void update((silence) => extendSilence(silence, ms))}
+            >
+              Extend {text}
+            </Button>
+          ))}
+          {!isConfirming && (
+            <Button size="compact-xs" variant="default" disabled={isBusy} onClick={() => setConfirming(true)}>
+              Expire …
+            </Button>
+          )}
+          {isConfirming && (
+            <Button size="compact-xs" color="red" autoFocus onClick={() => void update(expireSilence)}>
+              Expire {countText(selected.length)}
+            </Button>
+          )}
+        </>
+      )}
+      <Button size="compact-xs" variant="subtle" color="gray" onClick={onClose}>
+        Close
+      </Button>
+    </div>
+  );
+}
+
+function countText(count: number): string {
+  return `${count} ${plural(count, 'silence')}`;
+}

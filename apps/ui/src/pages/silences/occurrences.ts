@@ -1,0 +1,82 @@
+import { getSeriesKey, hasSchedule, type Silence } from '@tocsin/api/silences';
+import { parseRecurrence, type Recurrence } from '@tocsin/common/time/recurrence';
+import { getSilenceState } from './filter-silences';
+
+/** A span of time, in epoch ms. */
+export interface Period {
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+export function getPeriod({ startsAt, endsAt }: Pick<Silence, 'startsAt' | 'endsAt'>): Period {
+  return { startMs: Date.parse(startsAt), endMs: Date.parse(endsAt) };
+}
+
+/** The times of a recurring silence, beginning with one of its occurrences. */
+export class Occurrences {
+  constructor(
+    private readonly first: Period,
+    private readonly recurrence: Recurrence,
+  ) {}
+
+  /** Returns the first `count` occurrences, or fewer if the series ends. */
+  list(count: number): Period[] {
+    return [this.first, ...this.recurrence.listStarts(this.first.startMs, count - 1).map((ms) => this.toPeriod(ms))];
+  }
+
+  /** Returns the occurrences that begin before `untilMs`, except those within `gapMs` of the previous one returned. */
+  sample(untilMs: number, gapMs: number): Period[] {
+    const periods: Period[] = [];
+    let startMs: number | null = this.first.startMs;
+    while (startMs !== null && startMs < untilMs) {
+      periods.push(this.toPeriod(startMs));
+      startMs = this.recurrence.findStartMs(startMs + gapMs - 1);
+    }
+    return periods;
+  }
+
+  /** Returns the last `count` scheduled times that began before `nowMs`, latest first. */
+  listPast(count: number, nowMs: number): Period[] {
+    const beforeMs = Math.min(nowMs, this.first.startMs);
+    return this.recurrence.listPastStarts(beforeMs, count).map((ms) => this.toPeriod(ms));
+  }
+
+  private toPeriod(startMs: number): Period {
+    return { startMs, endMs: startMs + this.first.endMs - this.first.startMs };
+  }
+}
+
+/** Returns the occurrences from a pending silence on. Null if it has no valid schedule. */
+export function readOccurrences(silence: Silence): Occurrences | null {
+  const parsed = hasSchedule(silence) ? parseRecurrence(silence.annotations ?? {}) : null;
+  return parsed?.ok ? new Occurrences(getPeriod(silence), parsed.recurrence) : null;
+}
+
+/** Returns the pending occurrence of each series, by the series' key. */
+export function findHeads(silences: Iterable<Silence>, nowMs: number): ReadonlyMap<string, Silence> {
+  const heads = [...silences].filter((one) => hasSchedule(one) && getSilenceState(one, nowMs) === 'pending');
+  return new Map(heads.map((head) => [getSeriesKey(head.id), head]));
+}
+
+/** Keeps only the first silence of each series that isn't among the series of `shown`, so that a series is one row. */
+export function keepOnePerSeries(silences: readonly Silence[], shown: readonly Silence[]): Silence[] {
+  const keys = new Set(shown.map(({ id }) => getSeriesKey(id)));
+  return silences.filter(({ id }) => {
+    const isFirst = !keys.has(getSeriesKey(id));
+    keys.add(getSeriesKey(id));
+    return isFirst;
+  });
+}
+
+/** Formats a period in an IANA time zone, such as `Thu, Jan 28, 02:00 to 04:00`. */
+export function formatPeriod({ startMs, endMs }: Period, timeZone: string): string {
+  const day = new Intl.DateTimeFormat('en', { timeZone, weekday: 'short', month: 'short', day: 'numeric' });
+  const clock = new Intl.DateTimeFormat('en', { timeZone, hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
+  const endDay = endMs - startMs < 86_400_000 ? '' : `${day.format(endMs)}, `;
+  return `${day.format(startMs)}, ${clock.format(startMs)} to ${endDay}${clock.format(endMs)}`;
+}
+
+/** Returns the calendar day of a time in an IANA time zone, as the number of days since 1970. */
+export function toDayNumber(ms: number, timeZone: string): number {
+  return Date.parse(new Date(ms).toLocaleDateString('sv', { timeZone })) / 86_400_000;
+}
