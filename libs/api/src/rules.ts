@@ -71,6 +71,19 @@ export interface AlertingRule extends EvaluatedRule {
    * data. Not in Prometheus's API.
    */
   readonly inDoubt?: { readonly alerts: number; readonly reason: string };
+  /** Sums up the alerts that `exclude_alerts` leaves out. Absent if there are none. Not in Prometheus's API. */
+  readonly active?: ActiveAlertsSummary;
+}
+
+/** The pending and firing alerts of a rule, in a few numbers. */
+export interface ActiveAlertsSummary {
+  readonly firing: number;
+  readonly pending: number;
+  /** The earliest `activeAt`. */
+  readonly since: string;
+  /** In Prometheus's format, such as `1e+00`. */
+  readonly lowestValue: string;
+  readonly highestValue: string;
 }
 
 export interface RecordingRule extends EvaluatedRule {

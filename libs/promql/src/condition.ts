@@ -1,6 +1,6 @@
 import type { InstantQueryData } from '@tocsin/api/queries';
 import type { Labels } from '@tocsin/api/labels';
-import type { Expression } from './ast';
+import type { ComparisonOperator, Expression } from './ast';
 import { isComparison } from './expressions';
 import { ALL_FEATURES } from './features';
 import { parseExpression } from './parse-expression';
@@ -15,19 +15,38 @@ export interface Condition {
 
 /** Splits an alerting expression for graphing: `a > 5 and b` yields `a` with the threshold 5. */
 export function parseCondition(expr: string): Condition {
-  const parsed = parseExpression(expr, ALL_FEATURES);
-  const thresholds: number[] = [];
-  let node = parsed.ok ? parsed.expression : null;
-  for (let next = node; next !== null; next = unwrapCondition(next, thresholds)) node = next;
-  if (node === null || thresholds.length === 0) return { measured: expr, thresholds: [] };
-  return { measured: expr.slice(node.start, node.end), thresholds };
+  const { measured, comparisons } = splitCondition(expr);
+  return { measured, thresholds: comparisons.map(({ threshold }) => threshold) };
 }
 
+/** A comparison with a constant, written as if the constant were on the right. */
+export interface Comparison {
+  readonly operator: ComparisonOperator;
+  readonly threshold: number;
+}
+
+/** Returns the comparison of an alerting expression, such as `> 5` for `5 < a`. Null unless it has exactly one. */
+export function findComparison(expr: string): Comparison | null {
+  const [comparison = null, ...others] = splitCondition(expr).comparisons;
+  return others.length === 0 ? comparison : null;
+}
+
+function splitCondition(expr: string): { measured: string; comparisons: Comparison[] } {
+  const parsed = parseExpression(expr, ALL_FEATURES);
+  const comparisons: Comparison[] = [];
+  let node = parsed.ok ? parsed.expression : null;
+  for (let next = node; next !== null; next = unwrapCondition(next, comparisons)) node = next;
+  if (node === null || comparisons.length === 0) return { measured: expr, comparisons };
+  return { measured: expr.slice(node.start, node.end), comparisons };
+}
+
+const MIRRORED = { '>': '<', '>=': '<=', '<': '>', '<=': '>=', '==': '==', '!=': '!=' } as const;
+
 /**
- * Strips one layer from an alerting expression, such as `(a)`, `a and b`, or `a > 5`, and returns `a`. Appends the
- * constant of a comparison to `thresholds`. Returns null if there is nothing left to strip.
+ * Strips one layer from an alerting expression, such as `(a)`, `a and b`, or `a > 5`, and returns `a`. Appends a
+ * comparison with a constant to `comparisons`. Returns null if there is nothing left to strip.
  */
-function unwrapCondition(node: Expression, thresholds: number[]): Expression | null {
+function unwrapCondition(node: Expression, comparisons: Comparison[]): Expression | null {
   if (node.kind === 'parentheses') return node.inner;
   if (node.kind !== 'binary') return null;
   if (node.operator === 'and' || node.operator === 'unless') return node.left;
@@ -36,7 +55,7 @@ function unwrapCondition(node: Expression, thresholds: number[]): Expression | n
   const right = evaluateConstant(node.right);
   const threshold = left ?? right;
   if (threshold === null || (left !== null && right !== null)) return null;
-  thresholds.push(threshold);
+  comparisons.push({ operator: left === null ? node.operator : MIRRORED[node.operator], threshold });
   return left === null ? node.left : node.right;
 }
 

@@ -71,7 +71,7 @@ describe('tocsin demo', () => {
       [`alerts?alert=${fingerprint}`]: /^Value \d/,
       history: 'still firing',
       'on-call': 'alice was paged',
-      receivers: 'The bars show',
+      receivers: 'alice cannot be paged',
     };
     for (const [address, text] of Object.entries(lastToArrive)) {
       await page.goto('about:blank');
@@ -93,7 +93,21 @@ describe('tocsin demo', () => {
 
   it('names schedules and people in the steps of a policy', async () => {
     const { page } = await openPage(browser, `${url}/#/receivers`);
-    await page.getByText('escalates to schedule platform, after 15m carol').waitFor();
+    await page.getByRole('button', { name: 'platform-oncall' }).click();
+    const steps = page.getByRole('region', { name: 'Receiver', exact: true }).locator('ol > li');
+    await expect
+      .poll(() => steps.allTextContents())
+      .toEqual([expect.stringMatching(/^0m\w+, on call for platform/), expect.stringMatching(/^15m\s*carol/)]);
+    await page.context().close();
+  });
+
+  it('lists critical rules first, with their threshold, their value, and when they fired', async () => {
+    const { page } = await openPage(browser, `${url}/#/rules`);
+    const rules = page.getByRole('list', { name: 'Rules' }).getByRole('listitem');
+    await rules.getByText('24h ago').waitFor();
+    expect(await rules.nth(1).innerText()).toMatch(/(Above|Below) [\d.]+[^]*\d critical$/);
+    expect(await rules.locator('[data-current=false]').count()).toBeGreaterThan(0);
+    await checkLayout(page, 'rules');
     await page.context().close();
   });
 

@@ -123,7 +123,7 @@ describe('an alert about a failing rule', () => {
     await page.getByRole('link', { name: 'Open rule' }).waitFor();
     await checkLayout(page, 'failing rule');
     await page.getByRole('link', { name: 'Open rule' }).click();
-    await page.getByRole('button', { name: /ReplicationLagHigh/, expanded: true }).waitFor();
+    await page.getByRole('region', { name: 'Rule' }).getByRole('heading', { name: 'ReplicationLagHigh' }).waitFor();
   });
 });
 

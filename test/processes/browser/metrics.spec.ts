@@ -41,6 +41,7 @@ afterEach(async () => {
 });
 
 const editor = () => page.getByLabel('PromQL expression');
+const results = () => page.getByRole('list', { name: 'Result' }).getByRole('listitem');
 const entry = (name: string) => page.getByRole('button', { name });
 
 describe('the query page', () => {
@@ -60,8 +61,8 @@ describe('the query page', () => {
     await saveScreenshot(page, 'query');
 
     await page.getByText('Table').click();
-    await expect.poll(() => page.getByRole('listitem').allInnerTexts()).toHaveLength(2);
-    const rows = (await page.getByRole('listitem').allInnerTexts()).sort();
+    await expect.poll(() => results().allInnerTexts()).toHaveLength(2);
+    const rows = (await results().allInnerTexts()).sort();
     expect(rows).toEqual([expect.stringMatching(/mails\s+7$/), expect.stringMatching(/orders\s+120$/)]);
   });
 
@@ -77,7 +78,7 @@ describe('the query page', () => {
     const group = `${tocsin.evaluatorUrl}/metrics/job/once`;
     await fetch(group, { method: 'POST', body: 'gone_ratio 1\n' });
     await page.goto(`${tocsin.url}/#/query?view=table&expr=gone_ratio`);
-    await page.getByRole('listitem').waitFor();
+    await results().waitFor();
     // The web UI searches for the last value in steps of one second.
     await page.waitForTimeout(1_000);
     await fetch(group, { method: 'DELETE' });

@@ -299,13 +299,14 @@ describe('the receivers page', () => {
     const rejected = anAlert({ alertname: 'Rejected' }, { startsAtMs: Date.now() });
     await post('alerts', [rejected]);
     await page.goto(`${notifier.url}/#/receivers`);
-    await page.getByRole('heading', { name: 'Failed notifications' }).waitFor();
+    await page.getByText('rejecting was not notified').waitFor();
     await rejectingSink.behave({ kind: 'accept' });
     await button('Retry').click();
-    await page.getByRole('heading', { name: 'Failed notifications' }).waitFor({ state: 'detached' });
+    await page.getByText('rejecting was not notified').waitFor({ state: 'detached' });
     await waitFor('the notification', () => rejectingSink.accepted.length > 0);
-    await button('Send test').last().click();
-    await page.getByText(/^Delivered \(rejecting\/webhook\/0/).waitFor();
+    await page.getByRole('button', { name: 'rejecting', exact: true }).click();
+    await button('Send test').click();
+    await page.getByText(/^Delivered \(Webhook, /).waitFor();
     await page.getByText('Response: 200').waitFor();
     await post('alerts', toResolved([rejected]));
   });
@@ -315,7 +316,7 @@ describe('the receivers page', () => {
     const json = { deadLetters: [{ ...failed, givenUpAt: new Date().toISOString() }], next: null };
     await page.route('**/dead-letters?*', (route) => route.fulfill({ json }));
     await page.goto(`${notifier.url}/#/receivers`);
-    await page.getByText(/^Failed at .+ before an attempt could finish: maintenance$/).waitFor();
+    await page.getByText(/^Webhook failed at .+ before an attempt could finish: maintenance$/).waitFor();
   });
 });
 
@@ -354,7 +355,10 @@ describe('the explain page', () => {
     await page.getByText(/^Resolved at /).waitFor();
     await page.goto(`${notifier.url}/#/explain?filter=DiskFull`);
     await page.getByRole('link', { name: /^DiskFull.*node\s*2/ }).click();
-    await page.getByRole('heading', { name: /^DiskFull.*node\s*2/ }).waitFor();
+    await page
+      .getByRole('region', { name: 'DiskFull' })
+      .getByText(/^node\s*2$/)
+      .waitFor();
     await page.getByText(/^Firing since /).waitFor();
   });
 });

@@ -9,7 +9,7 @@ import { WebhookSink } from '../../support/webhook-sink';
 import { openPage, startBrowser, type WatchedPage } from './browser';
 import { accessibilityViolations, horizontalOverflow, saveScreenshot, SCREENS } from './page-checks';
 
-const TEAMS = 80;
+const TEAMS = 500;
 
 const started = new Started();
 let notifier: Tocsin;
@@ -66,28 +66,39 @@ afterEach(async () => {
 });
 
 const tested = '#/routing?filter=%7Balertname%3D%22DiskFull%22,severity%3D%22critical%22,team%3D%22team-40%22%7D';
-const tree = () => page.getByRole('listitem').filter({ hasText: 'Default route' }).first();
+const routes = () => page.getByRole('region', { name: 'Routes' });
 
-describe('the routing page with hundreds of routes', () => {
-  it('shows the path of an alert, and the matcher that failed in the other routes', async () => {
+describe('the routing page with 2,000 routes', () => {
+  it('shows the path of an alert, and folds the other routes', async () => {
     await page.goto(`${notifier.url}/${tested}`);
-    await page.getByText('40 routes do not match').waitFor();
-    expect(await page.getByText('Default route').count()).toBe(1);
+    await page.getByRole('heading', { name: '2 receivers' }).waitFor();
     const reached = await page.locator('[data-notifies]').allTextContents();
-    expect(reached).toEqual([expect.stringContaining('→ pager'), expect.stringContaining('→ team-40')]);
-    expect(await tree().getByText('team="team-3"', { exact: true }).isVisible()).toBe(false);
-    await page.getByText('40 routes do not match').click();
-    await page.locator('code[data-matches=false]').filter({ hasText: 'team="team-3"' }).first().waitFor();
+    expect(reached).toEqual([expect.stringContaining('pager'), expect.stringContaining('team-40')]);
+    expect(await routes().getByRole('listitem').count()).toBeLessThan(60);
+    await routes()
+      .getByRole('button', { name: /routes do not match$/ })
+      .first()
+      .click();
+    await routes().getByText('team="team-3"', { exact: true }).waitFor();
   });
 
-  it('collapses the routes below the teams without an alert', async () => {
+  it('marks a near miss, and tests the label that would match', async () => {
+    await page.goto(`${notifier.url}/${tested.replace('critical', 'Critical')}`);
+    const pager = routes().locator('[data-route=near]').filter({ hasText: 'pager' });
+    expect(await pager.locator('mark').textContent()).toBe('C');
+    await page.getByText('pager would be notified').waitFor();
+    await page.getByRole('link', { name: 'Test with "critical"' }).first().click();
+    await page.locator('[data-notifies]').filter({ hasText: 'pager' }).waitFor();
+  });
+
+  it('draws few routes at first, and finds any route by its receiver', async () => {
     await page.goto(`${notifier.url}/#/routing`);
-    const team = page.getByText('team="team-7"', { exact: true });
-    await team.waitFor();
-    const below = tree().getByText('severity=~"warning|critical"').nth(7);
-    expect(await below.isVisible()).toBe(false);
-    await team.click();
-    await below.waitFor();
+    const team = routes().getByRole('listitem').filter({ hasText: 'team="team-7"' }).last();
+    await team.getByRole('button', { name: '3 child routes' }).click();
+    await routes().getByText('severity=~"warning|critical"').waitFor();
+    expect(await routes().getByRole('listitem').count()).toBeLessThan(60);
+    await page.getByLabel('Search routes').fill('team-499');
+    await routes().getByText('team="team-499"').waitFor();
   });
 });
 
@@ -99,7 +110,8 @@ describe('the number of alerts of a route', () => {
       anAlert({ alertname: 'SlowStart', severity: 'info', team: 'team-2', namespace: 'kube-system' }),
     ]);
     await page.goto(`${notifier.url}/#/routing`);
-    await page.getByText('team="team-2"', { exact: true }).click();
+    const team = routes().getByRole('listitem').filter({ hasText: 'team="team-2"' }).last();
+    await team.getByRole('button', { name: '3 child routes, 2 alerts' }).click();
     const link = page.getByRole('link', { name: '1 alert', exact: true });
     await expect.poll(() => link.count()).toBe(2);
     await saveScreenshot(page, 'routes with alerts');
@@ -113,15 +125,32 @@ describe('the number of alerts of a route', () => {
 describe('the receivers page', () => {
   it('shows the notifications of the last 24 hours, and why fallback messages were sent', async () => {
     await page.goto(`${notifier.url}/#/receivers`);
-    const row = (name: string) =>
-      page.getByRole('listitem').filter({ has: page.getByRole('heading', { name, exact: true }) });
-    await row('team-1').getByText('2 fallback messages, because a template failed').waitFor();
-    await row('pager').getByText('1 failed', { exact: true }).waitFor();
-    await row('team-1').getByRole('link', { name: '2 sent' }).click();
+    const problems = page.getByRole('list', { name: 'Problems' });
+    await problems.getByText('2 fallback messages, because a template failed').waitFor();
+    await problems.getByText('pager was not notified').waitFor();
+    const first = page.getByRole('list', { name: 'Receivers' }).getByRole('listitem').nth(1);
+    expect(await first.innerText()).toMatch(/^pager[^]*Failing/);
+    await first.getByRole('img', { name: '1 failed' }).waitFor();
+    await page.getByRole('button', { name: 'team-1', exact: true }).click();
+    const panel = page.getByRole('region', { name: 'Receiver', exact: true });
+    await panel.getByText('2 sent in the last 24 hours').waitFor();
+    await panel.getByRole('link', { name: 'History' }).click();
     await page
       .getByRole('listitem')
       .filter({ hasText: /HighLoad.*team-1/ })
       .waitFor();
+  });
+});
+
+describe('the panel of a row on a phone', () => {
+  it("covers the list until the browser's Back button is pressed", async () => {
+    await page.setViewportSize({ width: 390, height: 844 });
+    await page.goto(`${notifier.url}/#/receivers`);
+    await page.getByRole('button', { name: 'team-1', exact: true }).click();
+    await page.getByRole('heading', { name: 'team-1', level: 1 }).waitFor();
+    expect(await page.getByRole('list', { name: 'Receivers' }).count()).toBe(0);
+    await page.goBack();
+    await page.getByRole('list', { name: 'Receivers' }).waitFor();
   });
 });
 
@@ -130,7 +159,7 @@ describe('both pages', () => {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize(viewport);
     const shown = {
-      '#/routing': 'Default route',
+      '#/routing': 'All alerts',
       [tested]: 'do not match',
       '#/receivers': 'because a template failed',
     };

@@ -126,7 +126,26 @@ function toAlertingView(
     type: 'alerting',
     id: rule.id,
     ...toNoDataView(alerts),
+    ...(listed === null && summarizeAlerts(alerts)),
   };
+}
+
+function summarizeAlerts(alerts: RuleAlerts): Pick<api.AlertingRule, 'active'> {
+  const counts = { firing: 0, pending: 0 };
+  let sinceMs = Infinity;
+  let lowest = Infinity;
+  let highest = -Infinity;
+  for (const { state, value } of alerts.values()) {
+    if (state.phase === 'resolved') continue;
+    counts[state.phase]++;
+    sinceMs = Math.min(sinceMs, state.activeAtMs);
+    // Unlike `Math.min` and `Math.max`, these comparisons skip NaN.
+    if (value < lowest) lowest = value;
+    if (value > highest) highest = value;
+  }
+  if (sinceMs === Infinity) return {};
+  const values = { lowestValue: formatFloat(lowest, 'e', -1), highestValue: formatFloat(highest, 'e', -1) };
+  return { active: { ...counts, since: formatRfc3339Nano(sinceMs), ...values } };
 }
 
 function toNoDataView(alerts: RuleAlerts): Pick<api.AlertingRule, 'inDoubt'> {

@@ -11,6 +11,7 @@ import type { TimelineEvent } from './timeline-event';
 import {
   type FoundEvent,
   HOUR_MS,
+  countEscalationsByHour,
   countNotificationsByHour,
   startOfHour,
   type TimelineCursor,
@@ -110,7 +111,11 @@ export class TimelineQueriesService {
     const fromMs = startOfHour(nowMs) - 23 * HOUR_MS;
     return this.summaries.run(async () => {
       const { events, oldestMs } = await this.scan(['delivered', 'dead-letter'], fromMs);
-      return { from: formatRfc3339Millis(oldestMs ?? fromMs), integrations: countNotificationsByHour(events) };
+      return {
+        from: formatRfc3339Millis(oldestMs ?? fromMs),
+        integrations: countNotificationsByHour(events),
+        escalations: countEscalationsByHour(events),
+      };
     });
   }
 

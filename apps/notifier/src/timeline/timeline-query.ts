@@ -1,4 +1,5 @@
 import {
+  type EscalationHistory,
   extractError,
   type IntegrationHistory,
   isFailedNotification,
@@ -13,6 +14,7 @@ import { decodeEvent } from './timeline-store';
 export interface TimelineFilter {
   readonly fingerprint: string | null;
   readonly group: string | null;
+  /** Also matches what the receiver's escalation policy sent to others. */
   readonly receiver: string | null;
   readonly integration: string | null;
   /** The event must be of one of these kinds. */
@@ -69,7 +71,9 @@ export class TimelineSearch {
     this.kinds = kinds && kinds.map((kind) => `"kind":${JSON.stringify(kind)}`);
     this.needles = [
       ...(fingerprint === null ? [] : [JSON.stringify(fingerprint)]),
-      ...Object.entries({ group, receiver, integration }).flatMap(([name, value]) =>
+      // The value can be that of `receiver` or of `groupReceiver`.
+      ...(receiver === null ? [] : [`:${JSON.stringify(receiver)}`]),
+      ...Object.entries({ group, integration }).flatMap(([name, value]) =>
         value === null ? [] : [`"${name}":${JSON.stringify(value)}`],
       ),
     ];
@@ -104,7 +108,7 @@ export class TimelineSearch {
       (toMs === null || event.atMs <= toMs) &&
       (kinds === null || kinds.includes(event.kind)) &&
       (group === null || event.group === group) &&
-      (receiver === null || event.receiver === receiver) &&
+      (receiver === null || event.receiver === receiver || event.detail?.['groupReceiver'] === receiver) &&
       (integration === null || event.integration === integration) &&
       (fingerprint === null || (event.fingerprints?.includes(fingerprint) ?? false)) &&
       (this.alerts === null || (event.fingerprints?.some((each) => this.alerts?.has(each)) ?? false))
@@ -121,31 +125,38 @@ export function startOfHour(ms: number): number {
 
 /** Counts delivered and failed notifications by integration and hour. `events` must be ordered newest first. */
 export function countNotificationsByHour(events: readonly TimelineEvent[]): IntegrationHistory[] {
-  const outcomes = events.filter((one) => one.kind === 'delivered' || isFailedNotification(one));
-  return Array.from(
-    Map.groupBy(outcomes, ({ integration }) => integration ?? ''),
-    ([integration, withTests]) => {
-      const latest = withTests.reduce((a, b) => (b.atMs > a.atMs ? b : a));
-      const own = withTests.filter((one) => !isTestNotification(one));
-      const byHour = [...Map.groupBy(own, ({ atMs }) => startOfHour(atMs))].sort(([a], [b]) => a - b);
-      const hours = byHour.map(([fromMs, all]) => {
-        const sent = all.filter(({ kind }) => kind === 'delivered');
-        const retried = sent.filter(({ detail }) => Number(detail?.['attempts']) > 1).length;
-        return { from: formatRfc3339Millis(fromMs), sent: sent.length, retried, failed: all.length - sent.length };
-      });
-      const degraded = own.filter(({ detail }) => detail?.['degraded'] !== undefined);
-      const last = degraded[0] && {
-        at: formatRfc3339Millis(degraded[0].atMs),
-        error: String(degraded[0].detail?.['degraded']),
-      };
-      return {
-        integration,
-        hours,
-        last: toOutcome(latest),
-        fallback: last ? { sent: degraded.length, ...last } : null,
-      };
-    },
-  );
+  const outcomesByIntegration = Map.groupBy(events.filter(isOutcome), ({ integration }) => integration ?? '');
+  return Array.from(outcomesByIntegration, ([integration, own]) => {
+    const degraded = own.filter((one) => one.detail?.['degraded'] !== undefined && !isTestNotification(one));
+    const last = degraded[0] && {
+      at: formatRfc3339Millis(degraded[0].atMs),
+      error: String(degraded[0].detail?.['degraded']),
+    };
+    return { integration, ...summarizeOutcomes(own), fallback: last ? { sent: degraded.length, ...last } : null };
+  });
+}
+
+/** Counts the notifications that escalation policies sent, by the receiver that has the policy and by hour. */
+export function countEscalationsByHour(events: readonly TimelineEvent[]): EscalationHistory[] {
+  const escalated = events.filter((one) => isOutcome(one) && one.detail?.['groupReceiver'] !== undefined);
+  const outcomesByReceiver = Map.groupBy(escalated, ({ detail }) => String(detail?.['groupReceiver']));
+  return Array.from(outcomesByReceiver, ([receiver, own]) => ({ receiver, ...summarizeOutcomes(own) }));
+}
+
+function isOutcome(event: TimelineEvent): boolean {
+  return event.kind === 'delivered' || isFailedNotification(event);
+}
+
+/** Sums up at least one event of a delivered or failed notification. */
+function summarizeOutcomes(events: readonly TimelineEvent[]): Pick<IntegrationHistory, 'hours' | 'last'> {
+  const counted = events.filter((one) => !isTestNotification(one));
+  const byHour = [...Map.groupBy(counted, ({ atMs }) => startOfHour(atMs))].sort(([a], [b]) => a - b);
+  const hours = byHour.map(([fromMs, all]) => {
+    const sent = all.filter(({ kind }) => kind === 'delivered');
+    const retried = sent.filter(({ detail }) => Number(detail?.['attempts']) > 1).length;
+    return { from: formatRfc3339Millis(fromMs), sent: sent.length, retried, failed: all.length - sent.length };
+  });
+  return { hours, last: toOutcome(events.reduce((a, b) => (b.atMs > a.atMs ? b : a))) };
 }
 
 function toOutcome({ atMs, kind, message }: TimelineEvent): IntegrationHistory['last'] {

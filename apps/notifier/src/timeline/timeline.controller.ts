@@ -39,7 +39,7 @@ const timelineQuery = z.strictObject({
     /^[\da-f]{16}$/.test(text) ? text : null,
   ).describe('Only about this alert.'),
   group: textParameter.describe('Only about the group with this ID.'),
-  receiver: textParameter.describe('Only about this receiver.'),
+  receiver: textParameter.describe('Only about this receiver, including the pages of its escalation policy.'),
   integration: textParameter.describe('Only about this integration: `receiver/kind/index`.'),
   filter: matchersParameter.describe('Only about alerts with these matchers, such as `{severity="critical"}`.'),
   kind: parameter(`one or several of ${Object.keys(KINDS).join(', ')}`, (text) => {

@@ -121,8 +121,15 @@ export function Item({ lead, title, note, detail, href, onSelect, isExpanded }: 
     <div className={classes.item}>
       {lead}
       <div>
-        {name}
-        {note ? <span className="small-print"> ·&nbsp;{note}</span> : null}
+        <div className={classes.title}>
+          {name}
+          {note ? (
+            <span className={classes.note}>
+              <span> · </span>
+              {note}
+            </span>
+          ) : null}
+        </div>
         {detail ? <small>{detail}</small> : null}
       </div>
     </div>
@@ -147,7 +154,7 @@ export function Cell({ detail, isBelow = false, children }: CellProps) {
   );
 }
 
-interface ProblemRowProps extends Pick<ItemProps, 'href' | 'onSelect'> {
+interface ProblemRowProps extends Pick<ItemProps, 'note' | 'href' | 'onSelect'> {
   readonly tone: 'critical' | 'warning';
   /** The consequence, such as "alice cannot be paged". */
   readonly title: ReactNode;

@@ -4,7 +4,6 @@ import { type ReactNode, useEffect, useState } from 'react';
 import { RequestError } from '../api/request.client';
 import { live } from '../live/use-live';
 import { ClockTime, TimeFromNow, useNow } from '../time/times';
-import { PageTitle } from './page-layout';
 import classes from './page-layout.module.css';
 
 /** Returns whether the component has been mounted for at least `ms`. */
@@ -36,21 +35,6 @@ export function EmptyState({ title, children }: { title: string; children?: Reac
       <h2>{title}</h2>
       {children !== undefined && <div>{children}</div>}
     </div>
-  );
-}
-
-/**
- * Tells the user to set `--evaluator.url`. `purpose` completes the sentence, as in `show rules`. Pass the screen's
- * `title` if this message is all that the screen shows.
- */
-export function NoEvaluator({ title, purpose }: { title?: string; purpose: string }) {
-  return (
-    <>
-      {title !== undefined && <PageTitle>{title}</PageTitle>}
-      <EmptyState title="No evaluator configured">
-        Set <code>--evaluator.url</code> on the notifier to {purpose}.
-      </EmptyState>
-    </>
   );
 }
 

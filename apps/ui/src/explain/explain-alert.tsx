@@ -13,7 +13,6 @@ import { plural } from '../components/texts';
 import { formatFilterAddress } from '../filter/filter-params';
 import { ClockTime } from '../time/times';
 import classes from './explain-alert.module.css';
-import { RouteTree } from './route-tree';
 
 const REFRESH_MS = 5_000;
 
@@ -48,21 +47,14 @@ export function useCurrentExplanation(alert: Alert | undefined): void {
   }, [queries, alert]);
 }
 
-/** Explains why each receiver was or wasn't notified, followed by the matching routes. */
-export function ExplanationWithRoute({ explanation }: { explanation: Explanation }) {
-  return (
-    <div className={classes.explanation}>
-      <DeliveryExplanations explanation={explanation} />
-      <section className={classes.receiver}>
-        <h4>Routing</h4>
-        <RouteTree root={explanation.route} isCollapsed />
-      </section>
-    </div>
-  );
+interface DeliveryExplanationsProps {
+  readonly explanation: Explanation;
+  /** The level of the receivers' headings. Defaults to 4. */
+  readonly headingLevel?: number;
 }
 
 /** Explains whether the alert is firing, and why each integration was or wasn't notified. */
-export function DeliveryExplanations({ explanation }: { explanation: Explanation }) {
+export function DeliveryExplanations({ explanation, headingLevel = 4 }: DeliveryExplanationsProps) {
   const isElsewhere = useAddress().path[0] !== 'explain';
   return (
     <div className={classes.explanation}>
@@ -70,7 +62,7 @@ export function DeliveryExplanations({ explanation }: { explanation: Explanation
         <Sentence {...explanation.summary} />
       </p>
       {listGroups(explanation).map((group) => (
-        <Receiver key={group.id} explanation={explanation} group={group} />
+        <Receiver key={group.id} explanation={explanation} group={group} headingLevel={headingLevel} />
       ))}
       {explanation.notes.map((note) => (
         <p key={note.sentence} className="dimmed">
@@ -94,13 +86,13 @@ function listGroups({ groups, answers }: Explanation): ShownGroup[] {
   );
 }
 
-function Receiver({ explanation, group }: { explanation: Explanation; group: ShownGroup }) {
+function Receiver({ explanation, group, headingLevel }: DeliveryExplanationsProps & { group: ShownGroup }) {
   const { id, receiver, labels, alerts } = group;
   const others = explanation.alert === null ? alerts : alerts - 1;
   const answers = explanation.answers.filter((answer) => answer.group === id);
   return (
     <section className={classes.receiver}>
-      <h4>
+      <h4 aria-level={headingLevel}>
         {receiver}
         <span className={classes.group}>
           <LabelList labels={labels} />

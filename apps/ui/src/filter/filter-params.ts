@@ -42,7 +42,7 @@ export function withFilterParams(params: Params, terms: readonly FilterTerm[]): 
 
 /** Returns the URL hash of a screen, filtered by these labels or `@` fields. */
 export function formatFilterAddress(
-  page: 'alerts' | 'explain' | 'history',
+  page: 'alerts' | 'explain' | 'history' | 'routing',
   values: Readonly<Record<string, string>>,
 ): string {
   const terms = Object.entries(values).map(([name, value]) => createEqualityTerm(name, value));

@@ -1,7 +1,6 @@
-import type { Integration } from '@tocsin/api/receivers';
 import type { NotificationHour } from '@tocsin/api/timeline';
 import { describe, expect, it } from 'vitest';
-import { clearExpiredPause, describeCounts, buildHourBars, getIntegrationHealth } from './notification-history';
+import { clearExpiredPause, describeCounts, buildHourBars, sumByHour } from './notification-history';
 
 const hour = (from: string, sent: number, retried = 0, failed = 0): NotificationHour => ({
   from: `2026-01-0${from}:00:00.000Z`,
@@ -46,26 +45,10 @@ describe('describeCounts', () => {
   ])('is "%s"', (text, hours) => expect(describeCounts(hours)).toBe(text));
 });
 
-const integration: Integration = {
-  integration: 'ops/webhook/0',
-  kind: 'webhook',
-  sendResolved: true,
-  waiting: 0,
-  inFlight: 0,
-  circuit: 'closed',
-  pausedUntil: null,
-  lastAttempt: null,
-};
-const at = '2026-01-01T00:00:00Z';
-
-describe('getIntegrationHealth', () => {
-  it.each([
-    ['idle', 'before the first attempt', {}],
-    ['good', 'after a delivered notification', { lastAttempt: { at, outcome: 'delivered' } }],
-    ['failing', 'after a failed attempt', { lastAttempt: { at, outcome: 'failed', error: 'no' } }],
-    ['paused', 'while rate limited', { pausedUntil: at, lastAttempt: { at, outcome: 'failed', error: '429' } }],
-  ] as const)('is "%s" %s', (health, _, changes) => {
-    expect(getIntegrationHealth({ ...integration, ...changes })).toBe(health);
+describe('sumByHour', () => {
+  it('adds up the entries for the same hour', () => {
+    const hours = [hour('1T01', 1, 1), hour('1T02', 5), hour('1T01', 2, 0, 3)];
+    expect(sumByHour(hours)).toEqual([hour('1T01', 3, 1, 3), hour('1T02', 5)]);
   });
 });
 

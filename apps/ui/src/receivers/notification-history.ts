@@ -52,6 +52,16 @@ function stackBarParts({ sent, retried, failed }: NotificationHour, highest: num
   });
 }
 
+/** Adds up the entries for the same hour, such as those of several integrations. */
+export function sumByHour(hours: readonly NotificationHour[]): NotificationHour[] {
+  const sumsByHour = new Map<string, NotificationHour>();
+  for (const { from, sent, retried, failed } of hours) {
+    const sum = sumsByHour.get(from) ?? { sent: 0, retried: 0, failed: 0 };
+    sumsByHour.set(from, { from, sent: sum.sent + sent, retried: sum.retried + retried, failed: sum.failed + failed });
+  }
+  return [...sumsByHour.values()];
+}
+
 /** Sums up the hours as `12 sent (3 retried), 1 failed`. */
 export function describeCounts(hours: readonly NotificationHour[]): string {
   const sum = (count: 'sent' | 'retried' | 'failed') => hours.reduce((total, hour) => total + hour[count], 0);
@@ -70,13 +80,4 @@ export function describeFallback({ sent }: NonNullable<IntegrationHistory['fallb
 /** Clears `pausedUntil`, the end of a rate limit, if it has passed. The API reports it until the next attempt. */
 export function clearExpiredPause(integration: Integration, nowMs: number): Integration {
   return Date.parse(integration.pausedUntil ?? '') > nowMs ? integration : { ...integration, pausedUntil: null };
-}
-
-/** An integration is `failing` if its last attempt failed, `paused` if rate limited, and `idle` before any attempt. */
-type Health = 'failing' | 'paused' | 'good' | 'idle';
-
-export function getIntegrationHealth({ pausedUntil, lastAttempt }: Integration): Health {
-  if (pausedUntil !== null) return 'paused';
-  if (lastAttempt === null) return 'idle';
-  return lastAttempt.outcome === 'failed' ? 'failing' : 'good';
 }

@@ -19,7 +19,9 @@ describe('addHistory', () => {
     ['a later delivery by another notifier', failed, deliveredAt('04:00'), deliveredAt('04:00')],
     ['a failure that is still being retried', failed, deliveredAt('02:00'), failed],
   ])('reports %s', (_, own, last, expected) => {
-    const [receiver] = addHistory([aReceiver(own)], [{ integration: 'alice/ntfy/0', hours: [], fallback: null, last }]);
+    const [receiver] = addHistory([aReceiver(own)], {
+      integrations: [{ integration: 'alice/ntfy/0', hours: [], fallback: null, last }],
+    });
     expect(receiver?.integrations[0]?.lastAttempt).toEqual(expected);
   });
 });

@@ -1,9 +1,16 @@
 import type { EscalationStep, Integration, Receiver } from '@tocsin/api/receivers';
-import { type IntegrationHistory, toIntegrationName } from '@tocsin/api/timeline';
+import {
+  type EscalationHistory,
+  type IntegrationHistory,
+  type NotificationHistory,
+  toIntegrationName,
+} from '@tocsin/api/timeline';
 
 /** A receiver with what is known about its deliveries. */
 export interface ReceiverStatus extends Receiver {
   readonly integrations: readonly IntegrationStatus[];
+  /** What its escalation policy sent in the last 24 hours. Undefined if nothing. */
+  readonly pages: EscalationHistory | undefined;
 }
 
 /** An integration whose `lastAttempt` also covers the other notifiers, and the time before a restart. */
@@ -13,10 +20,15 @@ export interface IntegrationStatus extends Integration {
 }
 
 /** Joins receivers with their history. Each integration's last attempt is the later of the two that are reported. */
-export function addHistory(receivers: readonly Receiver[], history: readonly IntegrationHistory[]): ReceiverStatus[] {
-  const historyByKey = new Map(history.map((one) => [one.integration, one]));
+export function addHistory(
+  receivers: readonly Receiver[],
+  history: Partial<NotificationHistory> = {},
+): ReceiverStatus[] {
+  const historyByKey = new Map(history.integrations?.map((one) => [one.integration, one]));
+  const pagesByReceiver = new Map(history.escalations?.map((one) => [one.receiver, one]));
   return receivers.map((receiver) => ({
     ...receiver,
+    pages: pagesByReceiver.get(receiver.name),
     integrations: receiver.integrations.map((integration) => {
       const own = historyByKey.get(integration.integration);
       return { ...integration, history: own, lastAttempt: findLatest([integration.lastAttempt, own?.last ?? null]) };

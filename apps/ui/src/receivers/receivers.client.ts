@@ -21,7 +21,7 @@ export function useReceiverStatuses(refreshMs: number) {
   });
   const { data } = query;
   const receivers = useMemo(
-    () => (data && isFetched ? addHistory(data.receivers, history?.integrations ?? []) : undefined),
+    () => (data && isFetched ? addHistory(data.receivers, history) : undefined),
     [data, history, isFetched],
   );
   return { query, receivers, history, isSettled: isFetched && query.isFetched };

@@ -157,6 +157,7 @@ export class DeliveryReportService {
         sequence,
         groupLabels: group.groupLabels,
         ...(loudness === 'call' && { calledAtMs }),
+        ...(group.receiver !== integration.receiver && { groupReceiver: group.receiver }),
         ...detail,
       },
     });

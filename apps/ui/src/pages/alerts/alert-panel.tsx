@@ -191,7 +191,7 @@ function Routing({ alert }: { alert: Alert }) {
   const { data } = useExplanation(alert.labels);
   return (
     <CollapsedSection title="Routing" summary={data?.groups.map(({ receiver }) => receiver).join(', ')}>
-      {data && <RouteTree root={data.route} isCollapsed />}
+      {data && <RouteTree root={data.route} />}
     </CollapsedSection>
   );
 }

@@ -2,10 +2,12 @@ import type { Explanation } from '@tocsin/api/explanation';
 import type { Labels } from '@tocsin/labels/label-set';
 import { useMemo } from 'react';
 import { navigate, useAddress } from '../../browser/use-address';
+import { Card, Cell, Item, LimitedRows, Row, Rows } from '../../components/card';
 import { LabelList } from '../../components/label-list';
-import { DocumentPage, PageSection } from '../../components/page-layout';
+import { RowTexts, withName } from '../../components/row-text';
+import { Panel, Screen } from '../../components/screen';
 import { NotLoaded } from '../../components/states';
-import { ExplanationWithRoute, useExplanation } from '../../explain/explain-alert';
+import { DeliveryExplanations, useExplanation } from '../../explain/explain-alert';
 import { FilterBar } from '../../filter/filter-bar';
 import { formatFilterAddress, parseFilterParams, withFilterParams } from '../../filter/filter-params';
 import {
@@ -16,12 +18,17 @@ import {
   toExplainLabels,
   type FilterTerm,
 } from '../../filter/term';
-import { AlertChoices } from '../../history/alert-choices';
 import { getLabel } from '../../live/alert-properties';
 import { useShownState } from '../../live/use-live';
+import { buildRouteNodes } from '../../routing/route-nodes';
+import { RoutePicture } from '../../routing/route-picture';
+import { useRoutes } from '../../routing/routes.client';
 import { useNow } from '../../time/times';
+import classes from './explain-page.module.css';
 
+/** The number of alerts that a list shows at first, and at most. */
 const MAX_CHOICES = 20;
+const MAX_LISTED = 100;
 
 /** Renders `#/explain?filter={…}`, which explains why an alert did or didn't notify anyone. Notifications link here. */
 export default function ExplainPage() {
@@ -32,17 +39,20 @@ export default function ExplainPage() {
   const { data } = query;
   const hasLabels = Object.keys(labels).length > 0;
   return (
-    <DocumentPage
+    <Screen
       title="Why was I (not) notified?"
-      intro="Choose an alert or enter its labels. It doesn't have to be firing."
+      state="Choose an alert or enter its labels. It doesn't have to be firing."
+      panel={hasLabels && data?.matching.length === 0 && <RoutePanel explanation={data} />}
     >
-      <FilterBar
-        terms={terms}
-        onChange={(next) => navigate(['explain'], withFilterParams(params, next), { replace: true })}
-        label="Labels of the alert"
-        placeholder={'alertname="DiskFull", node="db-3"'}
-        errors={errors}
-      />
+      <Card isPadded>
+        <FilterBar
+          terms={terms}
+          onChange={(next) => navigate(['explain'], withFilterParams(params, next), { replace: true })}
+          label="Labels of the alert"
+          placeholder={'alertname="DiskFull", node="db-3"'}
+          errors={errors}
+        />
+      </Card>
       {terms.length === 0 &&
         OFFERS.map(([title, name, value]) => (
           <FoundAlerts key={title} title={title} terms={[createEqualityTerm(name, value)]} limit={5} />
@@ -50,9 +60,9 @@ export default function ExplainPage() {
       {hasLabels && data === undefined && <NotLoaded query={query} />}
       {hasLabels && data !== undefined && <Explained explanation={data} />}
       {isSearch(terms) && (data ? !data.alert && !data.matching.length : !hasLabels) && (
-        <FoundAlerts title="Firing alerts found by this search:" terms={terms} />
+        <FoundAlerts title="Firing alerts found by this search" terms={terms} />
       )}
-    </DocumentPage>
+    </Screen>
   );
 }
 
@@ -61,9 +71,34 @@ function Explained({ explanation }: { explanation: Explanation }) {
   const { labels, matching } = explanation;
   if (matching.length > 0) return <Choices title="Several alerts have these labels. Choose one:" alerts={matching} />;
   return (
-    <PageSection title={getLabel(labels, 'alertname')} note={<LabelList labels={labels} without={['alertname']} />}>
-      <ExplanationWithRoute explanation={explanation} />
-    </PageSection>
+    <Card title={getLabel(labels, 'alertname') || 'Alert without a name'} isPadded>
+      <div className={classes.labels}>
+        <LabelList labels={labels} without={['alertname']} />
+      </div>
+      <DeliveryExplanations explanation={explanation} headingLevel={3} />
+    </Card>
+  );
+}
+
+/** Renders the alert's path through the routing tree. */
+function RoutePanel({ explanation: { route: result, labels } }: { explanation: Explanation }) {
+  const query = useRoutes();
+  const route = query.data?.route;
+  const root = useMemo(
+    () => route && buildRouteNodes(route, { result, alertsByRouteId: new Map(), text: '' }),
+    [route, result],
+  );
+  const link = (
+    <a className="link" href={formatFilterAddress('routing', labels)}>
+      Open in Routing
+    </a>
+  );
+  return (
+    <Panel title="Routing" action={link}>
+      <div className={classes.picture}>
+        {root === undefined ? <NotLoaded query={query} /> : <RoutePicture root={root} isFolded isFocused />}
+      </div>
+    </Panel>
   );
 }
 
@@ -84,12 +119,33 @@ function FoundAlerts({ title, terms, limit }: { title: string; terms: readonly F
   return found.length > 0 && <Choices title={title} alerts={[...new Set([...firsts, ...found])]} limit={limit} />;
 }
 
-function Choices(props: { title: string; alerts: readonly { labels: Labels }[]; limit?: number | undefined }) {
-  const { title, alerts, limit = MAX_CHOICES } = props;
-  const getAddress = ({ labels }: { labels: Labels }): string => formatFilterAddress('explain', labels);
+interface ChoicesProps {
+  readonly title: string;
+  readonly alerts: readonly { readonly labels: Labels; readonly state?: string }[];
+  readonly limit?: number | undefined;
+}
+
+/** Renders a link for each alert, showing only the labels that differ between them. */
+function Choices({ title, alerts, limit = MAX_CHOICES }: ChoicesProps) {
+  const listed = alerts.slice(0, MAX_LISTED);
+  const texts = new RowTexts(listed);
+  const hidden = alerts.length - listed.length;
   return (
-    <PageSection title={title}>
-      <AlertChoices alerts={alerts.slice(0, limit)} total={alerts.length} getAddress={getAddress} />
-    </PageSection>
+    <Card title={title} footer={hidden > 0 ? `Add labels to see the other ${hidden}.` : undefined}>
+      <Rows isTight>
+        <LimitedRows entries={listed} limit={limit}>
+          {(alert) => {
+            const { name, places, affected } = withName(texts.describeAlert(alert));
+            const address = formatFilterAddress('explain', alert.labels);
+            return (
+              <Row key={address} severity={getLabel(alert.labels, 'severity')}>
+                <Item title={[name, ...places, ...affected].join(' · ')} href={address} />
+                <Cell>{alert.state}</Cell>
+              </Row>
+            );
+          }}
+        </LimitedRows>
+      </Rows>
+    </Card>
   );
 }

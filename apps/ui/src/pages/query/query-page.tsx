@@ -5,22 +5,23 @@ import { describeLastPush, findLatePush } from '@tocsin/api/pushes';
 import type { InstantQueryData, SampleText } from '@tocsin/api/queries';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { type ReactNode, useMemo } from 'react';
-import { formatAddress, param, withParams } from '../../browser/address';
+import { param, withParams } from '../../browser/address';
 import { navigate, useAddress } from '../../browser/use-address';
+import { Card, Cell, LimitedRows, Row, Rows } from '../../components/card';
 import { SeriesLabels } from '../../components/label-list';
-import { ListPage, LongList } from '../../components/list-page';
-import { EmptyState, NoEvaluator, NotLoaded, StaleDataWarning } from '../../components/states';
+import { NoEvaluator } from '../../components/no-evaluator';
+import { Screen } from '../../components/screen';
+import { EmptyState, NotLoaded, StaleDataWarning } from '../../components/states';
 import { DEFAULT_RANGE, parseRangeMs, RANGES, createTimeRange } from '../../graph/chart-data';
 import { LazyGraph } from '../../graph/lazy-graph';
 import { type MetricsResult, queryAt, queryRange, useLastPushes } from '../../graph/metrics.client';
 import { ClockTime, currentMs, useNow } from '../../time/times';
 import { ExpressionEditor } from './expression-editor';
+import { QueryPanel, rememberQuery } from './query-panel';
 import classes from './query.module.css';
 import { explainEmptyResult } from './why-empty.client';
 
 const REFRESH_MS = 15_000;
-
-const EXAMPLES = ['up', 'ALERTS{alertstate="firing"}', 'topk(10, scrape_duration_seconds)'];
 
 /** Renders `#/query?expr=…`: the result of a PromQL expression as a graph or table. */
 export default function QueryPage() {
@@ -30,12 +31,12 @@ export default function QueryPage() {
   const isTable = param(params, 'view') === 'table';
   const change = (changes: Record<string, string>): void => navigate(['query'], withParams(params, changes));
   const run = (text: string): void => {
+    if (text.trim() !== '') rememberQuery(text);
     if (text === expr) void queries.invalidateQueries({ queryKey: ['metrics'] });
     else change({ expr: text });
   };
-  const toolbar = (
-    <>
-      <ExpressionEditor expr={expr} onRun={run} />
+  const controls = (
+    <div className={classes.controls}>
       <SegmentedControl
         size="xs"
         aria-label="View"
@@ -47,25 +48,20 @@ export default function QueryPage() {
         ]}
       />
       <TimeControls />
-    </>
+    </div>
   );
   return (
-    <ListPage title="Query" toolbar={toolbar}>
-      {expr === '' ? <Examples /> : isTable ? <TableView expr={expr} /> : <GraphView expr={expr} />}
-    </ListPage>
-  );
-}
-
-function Examples() {
-  return (
-    <EmptyState title="Enter an expression">
-      For example{' '}
-      {EXAMPLES.map((expr) => (
-        <a key={expr} className={classes.example} href={formatAddress(['query'], [['expr', expr]])}>
-          {expr}
-        </a>
-      ))}
-    </EmptyState>
+    <Screen title="Query" state="Run PromQL on the metrics that your rules see." panel={<QueryPanel current={expr} />}>
+      <Card isPadded>
+        <ExpressionEditor expr={expr} onRun={run} />
+      </Card>
+      {expr !== '' && (
+        <Card>
+          {controls}
+          {isTable ? <TableView expr={expr} /> : <GraphView expr={expr} />}
+        </Card>
+      )}
+    </Screen>
   );
 }
 
@@ -239,34 +235,36 @@ function LatePushes({ data }: { data: InstantQueryData }) {
   );
 }
 
-interface Row {
+interface ResultRow {
   readonly labels: Labels;
   /** One sample for an instant vector, or all samples of a range vector. */
   readonly samples: readonly SampleText[];
 }
 
-const ROW_PX = 32;
-
 /** Renders the result of an instant query. */
-export function ResultTable({ data }: { data: InstantQueryData }) {
+function ResultTable({ data }: { data: InstantQueryData }) {
   const rows = toRows(data).map((row, at) => ({ ...row, key: String(at) }));
   return (
-    <LongList items={rows} getKey={({ key }) => key} rowPx={ROW_PX}>
-      {({ labels, samples }) => (
-        <div className={classes.row}>
-          <SeriesLabels labels={labels} />
-          <span className={classes.values}>
-            {samples.map(([time, value]) => (
-              <span key={time}>{samples.length === 1 ? value : `${value} @${time}`}</span>
-            ))}
-          </span>
-        </div>
-      )}
-    </LongList>
+    <Rows label="Result" isTight>
+      <LimitedRows entries={rows} limit={100}>
+        {({ key, labels, samples }) => (
+          <Row key={key}>
+            <Cell>
+              <SeriesLabels labels={labels} />
+            </Cell>
+            <span className={classes.values}>
+              {samples.map(([time, value]) => (
+                <span key={time}>{samples.length === 1 ? value : `${value} @${time}`}</span>
+              ))}
+            </span>
+          </Row>
+        )}
+      </LimitedRows>
+    </Rows>
   );
 }
 
-function toRows(data: InstantQueryData): Row[] {
+function toRows(data: InstantQueryData): ResultRow[] {
   switch (data.resultType) {
     case 'vector':
       return data.result.map(({ metric, value }) => ({ labels: metric, samples: value ? [value] : [] }));

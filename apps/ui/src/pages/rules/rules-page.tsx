@@ -1,68 +1,139 @@
-import { NativeSelect } from '@mantine/core';
+import { Button, NativeSelect, SegmentedControl } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useDeferredValue, useMemo } from 'react';
-import { choiceParam, param } from '../../browser/address';
+import { choiceParam, formatAddress, param } from '../../browser/address';
 import { changeParams, useAddress } from '../../browser/use-address';
-import { ListPage, LongList, SearchInput, StateTabs } from '../../components/list-page';
-import { EmptyState, NoEvaluator, NotLoaded, StaleDataWarning } from '../../components/states';
-import { RuleRow } from './rule-row';
-import { filterRules, sortings, statusFilters } from './rules';
+import { Card, LimitedRows, ProblemRow, Rows } from '../../components/card';
+import { SearchField, useSelection } from '../../components/list-controls';
+import { NoEvaluator } from '../../components/no-evaluator';
+import { Screen } from '../../components/screen';
+import { EmptyState, NotLoaded, StaleDataWarning } from '../../components/states';
+import { plural } from '../../components/texts';
+import { TimeFromNow } from '../../time/times';
+import { useFiringHistory } from './firing-history.client';
+import { RuleList } from './rule-list';
+import { RulePanel } from './rule-panel';
+import { filterRules, type RuleEntry, sortings, statusFilters } from './rules';
 import { rulesQuery, rulesRefreshMs } from './rules.client';
 
-const ROW_PX = 56;
+/** With more firing alerts than this, reading a day of `ALERTS` would burden the datasource. */
+const MAX_ALERTS_FOR_HISTORY = 1_000;
 
-/** Renders `#/rules`: the rules of the evaluator that the notifier is connected to. */
+/** Renders `#/rules`: the rules of the evaluator that the notifier is connected to, with the broken ones first. */
 export default function RulesPage() {
-  const { params } = useAddress();
   const query = useQuery(rulesQuery);
   const { data } = query;
+  const { params } = useAddress();
   const filter = choiceParam(params, 'state', statusFilters) ?? 'all';
   const sorting = choiceParam(params, 'sort', sortings) ?? 'urgent';
   const text = useDeferredValue(param(params, 'text'));
-  const openKey = param(params, 'rule');
   const entries = useMemo(() => filterRules(data ?? [], filter, text, sorting), [data, filter, text, sorting]);
+  const selection = useSelection('rule', data ?? [], ({ key }) => key, entries[0]);
+  const history = useFiringHistory(data !== undefined && data !== null && countFiring(data) <= MAX_ALERTS_FOR_HISTORY);
 
   if (data === undefined) return <NotLoaded query={query} />;
   if (data === null) return <NoEvaluator title="Rules" purpose="show rules" />;
-  const toolbar = (
+  const controls = (
     <>
-      <StateTabs
-        states={statusFilters}
-        value={filter}
-        getCount={(status) => filterRules(data, status, text, 'file').length}
-        onChange={(state) => changeParams({ state: state === 'all' ? '' : state })}
-      />
-      <SearchInput
+      <SearchField
         label="Search rules"
-        placeholder="Search name, group, file, expression"
+        placeholder="Name or expression"
         value={param(params, 'text')}
         onChange={(value) => changeParams({ text: value })}
       />
-      <NativeSelect
-        size="xs"
-        aria-label="Sort"
-        value={sorting}
-        onChange={(event) => changeParams({ sort: event.currentTarget.value })}
-        data={Object.entries(sortings).map(([value, label]) => ({ value, label }))}
+      <SegmentedControl
+        aria-label="State"
+        data={Object.entries(statusFilters).map(([value, label]) => ({ value, label }))}
+        value={filter}
+        onChange={(state) => changeParams({ state: state === 'all' ? '' : state })}
       />
-      <StaleDataWarning query={query} everyMs={rulesRefreshMs(data.length)} />
     </>
   );
+  const sort = (
+    <NativeSelect
+      size="xs"
+      ml="auto"
+      aria-label="Sort"
+      value={sorting}
+      onChange={(event) => changeParams({ sort: event.currentTarget.value })}
+      data={Object.entries(sortings).map(([value, label]) => ({ value, label }))}
+    />
+  );
+  const failing = entries.filter(({ status }) => status === 'failing');
+  const listed = sorting === 'urgent' ? entries.slice(failing.length) : entries;
+  const { selected, onBack } = selection;
   return (
-    <ListPage title="Rules" toolbar={toolbar}>
-      {entries.length === 0 ? (
-        <EmptyState title={data.length === 0 ? 'No rules loaded' : 'No rules match'} />
-      ) : (
-        <LongList items={entries} getKey={({ key }) => key} rowPx={ROW_PX}>
-          {(entry) => (
-            <RuleRow
-              entry={entry}
-              isOpen={entry.key === openKey}
-              onToggle={() => changeParams({ rule: entry.key === openKey ? '' : entry.key })}
-            />
-          )}
-        </LongList>
+    <Screen
+      title="Rules"
+      state={<Totals entries={data} />}
+      actions={data.length > 0 && controls}
+      panel={selected && <RulePanel key={selected.key} entry={selected} history={history} onBack={onBack} />}
+    >
+      <StaleDataWarning query={query} everyMs={rulesRefreshMs(data.length)} />
+      {failing.length > 0 && <FailingRules entries={failing} onSelect={selection.select} />}
+      {listed.length > 0 && (
+        <Card footer={sort}>
+          <RuleList entries={listed} sorting={sorting} history={history} selection={selection} />
+        </Card>
       )}
-    </ListPage>
+      {entries.length === 0 && (
+        <Card>
+          <EmptyState title={data.length === 0 ? 'No rules loaded' : 'No rules match'} />
+        </Card>
+      )}
+    </Screen>
+  );
+}
+
+function countFiring(entries: readonly RuleEntry[]): number {
+  return entries.reduce((sum, { rule }) => sum + (rule.type === 'alerting' ? (rule.active?.firing ?? 0) : 0), 0);
+}
+
+function Totals({ entries }: { entries: readonly RuleEntry[] }) {
+  const groups = new Set(entries.map(({ group }) => group));
+  const evaluatedMs = Math.max(0, ...Array.from(groups, ({ lastEvaluation }) => Date.parse(lastEvaluation)));
+  return (
+    <>
+      {entries.length.toLocaleString('en')} {plural(entries.length, 'rule')}
+      {evaluatedMs > 0 && (
+        <>
+          , evaluated <TimeFromNow ms={evaluatedMs} /> ago
+        </>
+      )}
+    </>
+  );
+}
+
+function FailingRules({ entries, onSelect }: { entries: readonly RuleEntry[]; onSelect: (entry: RuleEntry) => void }) {
+  return (
+    <Card>
+      <Rows label="Problems">
+        <LimitedRows entries={entries} limit={4}>
+          {(entry) => {
+            const { type, name, query, lastError } = entry.rule;
+            return (
+              <ProblemRow
+                key={entry.key}
+                tone="critical"
+                title={`${name} ${type === 'alerting' ? 'cannot fire or resolve' : 'is not recorded'}`}
+                note={entry.group.name}
+                detail={`Its evaluation fails: ${lastError}`}
+                onSelect={() => onSelect(entry)}
+              >
+                <Button
+                  className="for-desktop"
+                  component="a"
+                  size="xs"
+                  variant="default"
+                  href={formatAddress(['query'], [['expr', query]])}
+                >
+                  Open query
+                </Button>
+              </ProblemRow>
+            );
+          }}
+        </LimitedRows>
+      </Rows>
+    </Card>
   );
 }

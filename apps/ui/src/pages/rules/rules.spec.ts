@@ -55,6 +55,14 @@ describe('filterRules', () => {
     expect(names('all', '', 'file')).toEqual(['Inactive', 'Slow', 'Failing', 'Firing', 'Pending']);
   });
 
+  it('sorts firing rules by severity', () => {
+    const firing = ['info', 'critical', 'warning'].map((name) =>
+      rule(name, { state: 'firing', labels: { severity: name } }),
+    );
+    const sorted = filterRules(listRuleEntries([group('a', firing)]), 'all', '', 'urgent');
+    expect(sorted.map((entry) => entry.rule.name)).toEqual(['critical', 'warning', 'info']);
+  });
+
   it('filters by state, and by text ignoring case', () => {
     expect(names('firing', '', 'file')).toEqual(['Firing']);
     expect(names('all', 'B.YML', 'file')).toEqual(['Firing', 'Pending']);

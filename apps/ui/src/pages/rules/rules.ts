@@ -1,7 +1,7 @@
 import type { Labels } from '@tocsin/api/labels';
 import type { Rule, RuleGroup } from '@tocsin/api/rules';
 import { formatAddress } from '../../browser/address';
-import { getLabel } from '../../live/alert-properties';
+import { getLabel, getSeverity } from '../../live/alert-properties';
 
 /** A rule in the list. */
 export interface RuleEntry {
@@ -16,17 +16,19 @@ export type RuleStatus = 'failing' | 'firing' | 'pending' | 'ok' | 'unknown';
 
 export const statusFilters = {
   all: 'All',
-  failing: 'Failing',
   firing: 'Firing',
   pending: 'Pending',
+  failing: 'Failing',
 } as const;
 export type StatusFilter = keyof typeof statusFilters;
 
 /** The titles of the sort orders, keyed by the value of the URL parameter `sort`. */
-export const sortings = { urgent: 'State', slowest: 'Slowest first', file: 'File order' } as const;
+export const sortings = { urgent: 'By state', slowest: 'Slowest first', file: 'File order' } as const;
 export type Sorting = keyof typeof sortings;
 
 const statusRank: Readonly<Record<RuleStatus, number>> = { failing: 0, firing: 1, pending: 2, unknown: 3, ok: 4 };
+
+const severityRank = { critical: 0, warning: 1, info: 2, none: 3 } as const;
 
 export function listRuleEntries(groups: readonly RuleGroup[]): RuleEntry[] {
   return groups.flatMap((group) =>
@@ -78,6 +80,19 @@ export function getRuleStatus(rule: Rule): RuleStatus {
   return rule.health;
 }
 
+/** Returns the severity in a rule's labels, or `none` if there is no usual one. */
+export function getRuleSeverity({ labels }: Rule): keyof typeof severityRank {
+  const severity = getSeverity(labels);
+  return severity === 'critical' || severity === 'warning' || severity === 'info' ? severity : 'none';
+}
+
+/** Orders rules by state, and active ones by severity. Inactive rules stay together in their groups. */
+function compareUrgency(a: RuleEntry, b: RuleEntry): number {
+  if (a.status !== b.status) return statusRank[a.status] - statusRank[b.status];
+  if (a.status === 'ok' || a.status === 'unknown') return 0;
+  return severityRank[getRuleSeverity(a.rule)] - severityRank[getRuleSeverity(b.rule)];
+}
+
 /** Filters and sorts rules. It searches for `text` in each rule's name, group, file, and expression. */
 export function filterRules(
   entries: readonly RuleEntry[],
@@ -92,7 +107,7 @@ export function filterRules(
   });
   // Sorting is stable: equal entries stay in file order.
   if (sorting === 'slowest') found.sort((a, b) => b.rule.evaluationTime - a.rule.evaluationTime);
-  if (sorting === 'urgent') found.sort((a, b) => statusRank[a.status] - statusRank[b.status]);
+  if (sorting === 'urgent') found.sort(compareUrgency);
   return found;
 }
 

@@ -1,25 +1,27 @@
-import { useQuery } from '@tanstack/react-query';
-import { isLate, describeLastPush, type LatePush } from '@tocsin/api/pushes';
+import { SegmentedControl } from '@mantine/core';
+import { describeLastPush, isLate, type LatePush } from '@tocsin/api/pushes';
 import type { ActiveTarget, Targets } from '@tocsin/api/targets';
 import { formatLabelSet } from '@tocsin/labels/label-set';
+import { Fragment, useDeferredValue, useMemo } from 'react';
 import { useApi } from '../../api/request.client';
-import { choiceParam, formatAddress, param } from '../../browser/address';
-import { useSettings } from '../../browser/local-storage.client';
+import { choiceParam, param } from '../../browser/address';
 import { changeParams, useAddress } from '../../browser/use-address';
-import { LabelList } from '../../components/label-list';
-import { ExpandableRow, ListPage, LongList, SearchInput, StateTabs } from '../../components/list-page';
-import { EmptyState, NoEvaluator, NotLoaded, StaleDataWarning } from '../../components/states';
-import { findLastSeenMs, useLastPushes } from '../../graph/metrics.client';
-import { formatClockTime } from '../../time/format-time';
-import { ClockTime, currentMs, TimeFromNow, useNow } from '../../time/times';
+import { Card, Cell, HeadingRow, Item, LimitedRows, ProblemRow, Row, Rows } from '../../components/card';
+import { SearchField, type Selection, useSelection } from '../../components/list-controls';
+import { NoEvaluator } from '../../components/no-evaluator';
+import { Screen } from '../../components/screen';
+import { EmptyState, NotLoaded, StaleDataWarning } from '../../components/states';
+import { StatusText } from '../../components/tones';
+import { useLastPushes } from '../../graph/metrics.client';
+import { TimeFromNow, useNow } from '../../time/times';
 import { formatSeconds } from '../rules/rules';
-import { filterTargets, healthFilters } from './targets';
+import { TargetPanel, useDownText } from './target-panel';
+import { filterTargets, getTargetKey, getTargetName, groupByJob, healthFilters } from './targets';
 import classes from './targets.module.css';
 
 const REFRESH_MS = 5_000;
-const ROW_PX = 56;
 
-/** Renders `#/targets`: the scrape targets with their last result, and Pushgateway-style groups with overdue pushes. */
+/** Renders `#/targets`: the targets that are down and the pushes that are overdue, followed by the other targets. */
 export default function TargetsPage() {
   const { params } = useAddress();
   const query = useApi<{ data: Targets } | null>('tocsin/v1/metrics/targets?state=active', {
@@ -27,149 +29,142 @@ export default function TargetsPage() {
   });
   const pushes = useLastPushes();
   const data = query.data && query.data.data.activeTargets;
+  const text = useDeferredValue(param(params, 'text'));
+  const filter = choiceParam(params, 'health', healthFilters) ?? 'all';
+  const targets = useMemo(() => filterTargets(data ?? [], filter, text), [data, filter, text]);
+  const selection = useSelection('target', data ?? [], getTargetKey, targets[0]);
   if (data === undefined) return <NotLoaded query={query} />;
   if (data === null) return <NoEvaluator title="Targets" purpose="show targets" />;
-  const text = param(params, 'text');
-  const filter = choiceParam(params, 'health', healthFilters) ?? 'all';
-  const targets = filterTargets(data, filter, text);
+
   const isListed = ({ labels }: LatePush): boolean =>
     filter === 'all' && formatLabelSet(labels).toLowerCase().includes(text.trim().toLowerCase());
-  const down = targets.filter((target) => target.health === 'down');
-  const rows = [...down, ...pushes.filter(isLate).filter(isListed), ...targets.slice(down.length)];
-  const openKey = param(params, 'target');
-  const toolbar = (
+  const down = targets.filter(({ health }) => health === 'down');
+  const problems = [...down, ...pushes.filter(isLate).filter(isListed)];
+  const others = targets.slice(down.length);
+  const up = data.filter(({ health }) => health === 'up').length;
+  const { selected, select, onBack } = selection;
+  const controls = (
     <>
-      <StateTabs
-        states={healthFilters}
-        value={filter}
-        getCount={(health) => filterTargets(data, health, text).length}
-        onChange={(health) => changeParams({ health: health === 'all' ? '' : health })}
-      />
-      <SearchInput
+      <SearchField
         label="Search targets"
-        placeholder="Search job, address, labels, error"
-        value={text}
+        placeholder="Job, URL, or label"
+        value={param(params, 'text')}
         onChange={(value) => changeParams({ text: value })}
       />
-      <StaleDataWarning query={query} />
+      <SegmentedControl
+        aria-label="State"
+        data={Object.entries(healthFilters).map(([value, label]) => ({ value, label }))}
+        value={filter}
+        onChange={(health) => changeParams({ health: health === 'all' ? '' : health })}
+      />
     </>
   );
   return (
-    <ListPage title="Targets" toolbar={toolbar}>
-      {rows.length === 0 ? (
-        <EmptyState title={data.length === 0 ? 'Nothing is scraped' : 'No targets match'}>
-          {data.length === 0 && (
-            <>
-              Add <code>scrape_configs</code> to the evaluator’s configuration file.
-            </>
-          )}
-        </EmptyState>
-      ) : (
-        <LongList items={rows} getKey={getKey} rowPx={ROW_PX}>
-          {(row) => {
-            const isOpen = getKey(row) === openKey;
-            const props = { isOpen, onToggle: () => changeParams({ target: isOpen ? '' : getKey(row) }) };
-            return 'lateAtMs' in row ? <LatePushRow push={row} {...props} /> : <TargetRow target={row} {...props} />;
-          }}
-        </LongList>
+    <Screen
+      title="Targets"
+      state={data.length > 0 && `${up.toLocaleString('en')} of ${data.length.toLocaleString('en')} up`}
+      actions={data.length > 0 && controls}
+      panel={selected && <TargetPanel key={getTargetKey(selected)} target={selected} onBack={onBack} />}
+    >
+      <StaleDataWarning query={query} />
+      {problems.length > 0 && (
+        <Card>
+          <Rows label="Problems">
+            <LimitedRows entries={problems} limit={5}>
+              {(problem) =>
+                'lateAtMs' in problem ? (
+                  <LatePushRow key={formatLabelSet(problem.labels)} push={problem} />
+                ) : (
+                  <DownRow key={getTargetKey(problem)} target={problem} onSelect={() => select(problem)} />
+                )
+              }
+            </LimitedRows>
+          </Rows>
+        </Card>
       )}
-    </ListPage>
+      {others.length > 0 && <Jobs targets={others} selection={selection} />}
+      {problems.length + others.length === 0 && (
+        <Card>
+          <EmptyState title={data.length === 0 ? 'Nothing is scraped' : 'No targets match'}>
+            {data.length === 0 && (
+              <>
+                Add <code>scrape_configs</code> to the evaluator’s configuration file.
+              </>
+            )}
+          </EmptyState>
+        </Card>
+      )}
+    </Screen>
   );
 }
 
-function getKey(row: ActiveTarget | LatePush): string {
-  return `${'lateAtMs' in row ? 'pushed' : `${row.scrapePool} ${row.scrapeUrl}`} ${JSON.stringify(row.labels)}`;
-}
-
-interface RowProps {
-  readonly isOpen: boolean;
-  readonly onToggle: () => void;
-}
-
-function LatePushRow({ push, ...props }: RowProps & { push: LatePush }) {
-  const { labels, lateAtMs } = push;
-  const status = describeLastPush(push, useNow(60_000));
+function DownRow({ target, onSelect }: { target: ActiveTarget; onSelect: () => void }) {
   return (
-    <ExpandableRow
-      title={labels['job'] ?? ''}
-      status={status}
-      level="warning"
-      note=""
-      summary={formatLabelSet(labels)}
-      aside=""
-      asideTitle=""
-      {...props}
-    >
-      <div className={classes.details}>
-        <p>
-          Last push: <ClockTime ms={lateAtMs} />. Rules and queries see its values until the group is deleted.
-        </p>
-        <LabelList labels={labels} />
-      </div>
-    </ExpandableRow>
+    <ProblemRow
+      tone="critical"
+      title={`${getTargetName(target)} is not monitored`}
+      note={target.scrapePool}
+      detail={`${useDownText(target)}: ${target.lastError}`}
+      onSelect={onSelect}
+    />
   );
 }
 
-/** Returns a status such as `down since 03:12`. The time comes from the `up` series, so it survives a restart. */
-function useStatus(target: ActiveTarget): string {
+function LatePushRow({ push }: { push: LatePush }) {
   const nowMs = useNow(60_000);
-  const { zone } = useSettings();
-  const { data: upMs } = useQuery({
-    queryKey: ['last up', target.labels, target.health],
-    queryFn: ({ signal }) => findLastSeenMs(`${upSeries(target)} == 1`, currentMs(), signal),
-    enabled: target.health === 'down',
-    gcTime: 0,
-  });
-  if (target.health !== 'down') return target.health === 'up' ? '' : 'not scraped yet';
-  if (upMs === undefined) return 'down';
-  return upMs === null ? 'down, never seen up' : `down since ${formatClockTime(upMs, nowMs, zone)}`;
-}
-
-function upSeries({ labels }: ActiveTarget): string {
-  return `up${formatLabelSet(labels)}`;
-}
-
-function TargetRow({ target, isOpen, onToggle }: RowProps & { target: ActiveTarget }) {
-  const { scrapePool, scrapeUrl, health, labels, lastError, lastScrapeDuration } = target;
   return (
-    <ExpandableRow
-      title={labels['instance'] ?? scrapeUrl}
-      status={useStatus(target)}
-      level={health === 'down' ? 'critical' : 'normal'}
-      note={scrapePool}
-      summary={lastError || scrapeUrl}
-      aside={health === 'unknown' ? '' : formatSeconds(lastScrapeDuration)}
-      asideTitle="Duration of the last scrape"
-      isOpen={isOpen}
-      onToggle={onToggle}
-    >
-      <TargetDetails target={target} />
-    </ExpandableRow>
+    <ProblemRow
+      tone="warning"
+      title={`${push.labels['job']} was ${describeLastPush(push, nowMs)}`}
+      detail={`Rules and queries see the old values of ${formatLabelSet(push.labels)} until the group is deleted.`}
+    />
   );
 }
 
-function TargetDetails({ target }: { target: ActiveTarget }) {
-  const { scrapeUrl, health, labels, discoveredLabels, lastError, lastScrape, scrapeInterval, scrapeTimeout } = target;
+function Jobs({ targets, selection }: { targets: readonly ActiveTarget[]; selection: Selection<ActiveTarget> }) {
+  const jobs = groupByJob(targets);
   return (
-    <div className={classes.details}>
-      {lastError !== '' && <p className="error">{lastError}</p>}
-      <p>{scrapeUrl}</p>
-      <p>
-        every {scrapeInterval}, timeout {scrapeTimeout}
-        {health !== 'unknown' && (
-          <>
-            {' '}
-            · last scrape <TimeFromNow ms={Date.parse(lastScrape)} /> ago
-          </>
+    <Card>
+      <Rows columns="minmax(0, 1fr) minmax(0, 1.3fr) 4.5rem 7.5rem" label="Targets" isTight>
+        <LimitedRows entries={jobs} limit={30}>
+          {([job, own]) => (
+            <Fragment key={job}>
+              <HeadingRow title={job} count={own.length}>
+                {job === jobs[0]?.[0] && (
+                  <>
+                    <span>URL</span>
+                    <span className={classes.number}>Duration</span>
+                    <span>Last scrape</span>
+                  </>
+                )}
+              </HeadingRow>
+              <LimitedRows entries={own} limit={jobs.length === 1 ? 50 : 8}>
+                {(target) => <TargetRow key={getTargetKey(target)} target={target} selection={selection} />}
+              </LimitedRows>
+            </Fragment>
+          )}
+        </LimitedRows>
+      </Rows>
+    </Card>
+  );
+}
+
+function TargetRow({ target, selection }: { target: ActiveTarget; selection: Selection<ActiveTarget> }) {
+  const { scrapeUrl, health, lastScrape, lastScrapeDuration } = target;
+  return (
+    <Row isSelected={target === selection.selected}>
+      <Item title={getTargetName(target)} onSelect={() => selection.select(target)} />
+      <small className="ellipsis">{scrapeUrl}</small>
+      <small className={classes.number}>{health === 'up' && formatSeconds(lastScrapeDuration)}</small>
+      <Cell>
+        {health === 'up' ? (
+          <StatusText tone="good">
+            <TimeFromNow ms={Date.parse(lastScrape)} /> ago
+          </StatusText>
+        ) : (
+          <span className="dimmed">Not scraped yet</span>
         )}
-      </p>
-      <h3>Labels</h3>
-      <LabelList labels={labels} />
-      <h3>Before relabeling</h3>
-      <LabelList labels={discoveredLabels} />
-      <p>
-        <a href={formatAddress(['query'], [['expr', upSeries(target)]])}>Show when it was up</a>
-      </p>
-    </div>
+      </Cell>
+    </Row>
   );
 }

@@ -1,6 +1,7 @@
 import type { ActiveTarget } from '@tocsin/api/targets';
+import { compareTexts } from '../../components/texts';
 
-export const healthFilters = { all: 'All', down: 'Down', unknown: 'Not scraped yet', up: 'Up' } as const;
+export const healthFilters = { all: 'All', down: 'Down', unknown: 'Not scraped', up: 'Up' } as const;
 export type HealthFilter = keyof typeof healthFilters;
 
 const rank: Readonly<Record<ActiveTarget['health'], number>> = { down: 0, unknown: 1, up: 2 };
@@ -13,9 +14,28 @@ export function filterTargets(targets: readonly ActiveTarget[], filter: HealthFi
     .sort(
       (a, b) =>
         rank[a.health] - rank[b.health] ||
-        a.scrapePool.localeCompare(b.scrapePool) ||
-        a.scrapeUrl.localeCompare(b.scrapeUrl, undefined, { numeric: true }),
+        compareTexts(a.scrapePool, b.scrapePool) ||
+        compareTexts(a.scrapeUrl, b.scrapeUrl),
     );
+}
+
+/** Returns each job's name with its targets, keeping their order. */
+export function groupByJob(targets: readonly ActiveTarget[]): [job: string, targets: ActiveTarget[]][] {
+  const targetsByJob = new Map<string, ActiveTarget[]>();
+  for (const target of targets) {
+    const own = targetsByJob.get(target.scrapePool) ?? [];
+    own.push(target);
+    targetsByJob.set(target.scrapePool, own);
+  }
+  return [...targetsByJob];
+}
+
+export function getTargetKey({ scrapePool, scrapeUrl, labels }: ActiveTarget): string {
+  return `${scrapePool} ${scrapeUrl} ${JSON.stringify(labels)}`;
+}
+
+export function getTargetName({ labels, scrapeUrl }: ActiveTarget): string {
+  return labels['instance'] ?? scrapeUrl;
 }
 
 function searchedText({ scrapePool, scrapeUrl, labels, lastError }: ActiveTarget): string {

@@ -1,6 +1,6 @@
 import type { Route } from '@tocsin/api/routes';
-import { listRouteIds } from '../../live/alert-properties';
-import type { Snapshot } from '../../live/snapshot';
+import { listRouteIds } from '../live/alert-properties';
+import type { Snapshot } from '../live/snapshot';
 
 /** Lists the settings in which a route differs from its parent. For the root route, it lists all of them. */
 export function listRouteSettings(route: Route, parent: Route | null): string[] {

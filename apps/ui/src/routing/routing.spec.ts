@@ -1,7 +1,7 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
 import type { Route } from '@tocsin/api/routes';
 import { describe, expect, it } from 'vitest';
-import { createAlertFilter, createEqualityTerm } from '../../filter/term';
+import { createAlertFilter, createEqualityTerm } from '../filter/term';
 import { countByRoute, listRouteSettings } from './routing';
 
 const root: Route = {

@@ -1,0 +1,62 @@
+import { TextInput } from '@mantine/core';
+import { useState } from 'react';
+import { param, withParams } from '../browser/address';
+import { changeParams, closeOverlay, openOverlay, useAddress } from '../browser/use-address';
+import { useIsWide } from '../browser/use-width';
+import classes from './screen.module.css';
+
+interface SearchFieldProps {
+  readonly label: string;
+  readonly placeholder: string;
+  readonly value: string;
+  readonly onChange: (text: string) => void;
+}
+
+/** Renders a search input for the `actions` of a `Screen`. */
+export function SearchField({ label, onChange, ...input }: SearchFieldProps) {
+  return (
+    <TextInput
+      className={classes.search ?? ''}
+      aria-label={label}
+      {...input}
+      onChange={(event) => onChange(event.currentTarget.value)}
+    />
+  );
+}
+
+/** The row whose panel is open. */
+export interface Selection<Entry> {
+  /** Undefined if no panel is open. */
+  readonly selected: Entry | undefined;
+  readonly select: (entry: Entry) => void;
+  /** For `back` of the `Panel`. */
+  readonly onBack: () => void;
+}
+
+/**
+ * Keeps the selected row in the URL parameter `name`. While the panel fits beside the list and the URL selects nothing,
+ * it shows `first`, and stays there if the list is reordered.
+ */
+export function useSelection<Entry>(
+  name: string,
+  entries: readonly Entry[],
+  getKey: (entry: Entry) => string,
+  first: Entry | undefined,
+): Selection<Entry> {
+  const { path, params } = useAddress();
+  const isWide = useIsWide();
+  const [defaultKey, setDefaultKey] = useState<string | null>(null);
+  const find = (key: string | null) => entries.find((entry) => getKey(entry) === key);
+  const byDefault = find(defaultKey) ?? first;
+  if (byDefault !== undefined && getKey(byDefault) !== defaultKey) setDefaultKey(getKey(byDefault));
+  const select = (entry: Entry): void => {
+    const changes = { [name]: getKey(entry) };
+    if (isWide) changeParams(changes);
+    else openOverlay(path, withParams(params, changes));
+  };
+  return {
+    selected: find(param(params, name)) ?? (isWide ? byDefault : undefined),
+    select,
+    onBack: () => closeOverlay(path, withParams(params, { [name]: '' })),
+  };
+}

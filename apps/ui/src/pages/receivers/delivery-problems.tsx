@@ -1,0 +1,179 @@
+import { Button } from '@mantine/core';
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import type { FailedNotification, FailedNotifications } from '@tocsin/api/receivers';
+import { toIntegrationName } from '@tocsin/api/timeline';
+import { type ReactElement, useMemo } from 'react';
+import { useAccess } from '../../access/use-access';
+import { requestChange } from '../../api/request.client';
+import { Card, LimitedRows, ProblemRow, Rows } from '../../components/card';
+import { plural } from '../../components/texts';
+import { useLive } from '../../live/use-live';
+import { describeFallback } from '../../receivers/notification-history';
+import { formatReceiverAddress } from '../../receivers/receiver-parts';
+import { formatIntegration, isUnreachable, type ReceiverStatus } from '../../receivers/receiver-status';
+import { ClockTime } from '../../time/times';
+
+const MAX_FAILED = 200;
+export const FAILED_PATH = `tocsin/v1/dead-letters?limit=${MAX_FAILED}`;
+
+interface Props {
+  /** Undefined if they couldn't be loaded. */
+  readonly failed: FailedNotifications | undefined;
+  readonly receiversByName: ReadonlyMap<string, ReceiverStatus>;
+}
+
+/** Lists what is broken, most urgent first, or renders nothing if everything is delivered. */
+export function DeliveryProblems({ failed, receiversByName }: Props) {
+  const { alerts, isLoaded } = useLive();
+  const firingGroups = useMemo(() => new Set(alerts.flatMap(({ groups }) => groups)), [alerts]);
+  const notifications = failed?.deadLetters ?? [];
+  const isOver = ({ group }: FailedNotification): boolean => isLoaded && !firingGroups.has(group);
+  const renderFailed = (one: FailedNotification) => (
+    <FailedRow
+      key={one.id}
+      notification={one}
+      receiver={receiversByName.get(toIntegrationName(one.integration).receiver)}
+      isOver={isOver(one)}
+    />
+  );
+  const listed = new Set(notifications.map(({ integration }) => integration));
+  const receivers = [...receiversByName.values()];
+  const rows = [
+    ...notifications.filter((one) => !isOver(one)).map(renderFailed),
+    ...receivers.flatMap((receiver) => renderFailing(receiver, listed)),
+    ...notifications.filter(isOver).map(renderFailed),
+    ...receivers.flatMap(renderFallbacks),
+  ];
+  if (rows.length === 0) return null;
+  return (
+    <Card footer={failed?.next ? `Only the first ${MAX_FAILED} failed notifications are listed.` : undefined}>
+      <Rows label="Problems">
+        <LimitedRows entries={rows} limit={4}>
+          {(row) => row}
+        </LimitedRows>
+      </Rows>
+    </Card>
+  );
+}
+
+/**
+ * Renders the failing integrations that are still being retried, and those of people. `listed` holds the keys of the
+ * integrations that already have a row.
+ */
+function renderFailing(receiver: ReceiverStatus, listed: ReadonlySet<string>): ReactElement[] {
+  const { name, isPerson, integrations } = receiver;
+  return integrations.flatMap(({ integration, lastAttempt, waiting }) => {
+    if (lastAttempt?.outcome !== 'failed' || listed.has(integration) || (!isPerson && waiting === 0)) return [];
+    const method = formatIntegration(integration);
+    const consequence = `${name} cannot be ${isPerson ? 'paged' : 'notified'}`;
+    const next = waiting > 0 ? `Tocsin is retrying ${waiting} ${plural(waiting, 'notification')}. ` : '';
+    return (
+      <ProblemRow
+        key={integration}
+        tone={isUnreachable(receiver) ? 'critical' : 'warning'}
+        title={isUnreachable(receiver) ? consequence : `${consequence} by ${method}`}
+        detail={
+          <>
+            {next}
+            {method} failed at <ClockTime ms={Date.parse(lastAttempt.at)} />: {lastAttempt.error}
+          </>
+        }
+        href={formatReceiverAddress(name)}
+      />
+    );
+  });
+}
+
+/** Says that Tocsin sent built-in fallback messages because the user's template failed, and shows the error. */
+function renderFallbacks({ name, integrations }: ReceiverStatus): ReactElement[] {
+  return integrations.flatMap(({ integration, history }) => {
+    if (!history?.fallback) return [];
+    const { at, error } = history.fallback;
+    return (
+      <ProblemRow
+        key={`fallback ${integration}`}
+        tone="warning"
+        title={`${name} did not get your message`}
+        detail={
+          <>
+            {describeFallback(history.fallback)}, last at <ClockTime ms={Date.parse(at)} />: {error}
+          </>
+        }
+        href={formatReceiverAddress(name)}
+      />
+    );
+  });
+}
+
+interface FailedRowProps {
+  readonly notification: FailedNotification;
+  /** The receiver or person whose integration failed. Undefined if there is none. */
+  readonly receiver: ReceiverStatus | undefined;
+  /** Whether the notification's group has no firing alerts, so that there is nothing to retry. */
+  readonly isOver: boolean;
+}
+
+function FailedRow({ notification, receiver, isOver }: FailedRowProps) {
+  const { id, integration, groupLabels, attempts, error, givenUpAt } = notification;
+  const { mayRespond } = useAccess();
+  const queryClient = useQueryClient();
+  const path = `tocsin/v1/dead-letters/${encodeURIComponent(id)}`;
+  const mutation = useMutation({
+    // A retry notifies the receiver of the group's current alerts, not of those from when it failed.
+    mutationFn: (action: 'retry' | 'dismiss') =>
+      action === 'retry' ? requestChange(`${path}/replay`, 'POST') : requestChange(path, 'DELETE'),
+    onSuccess: () => queryClient.invalidateQueries({ queryKey: [FAILED_PATH] }),
+  });
+  const { isPending, mutate } = mutation;
+  // An escalation that paged no one is also listed. It has no integration, and made no attempts.
+  const { receiver: name } = toIntegrationName(integration);
+  const cannotBePaged = receiver?.isPerson === true && isUnreachable(receiver);
+  const how = attempts === 0 ? 'before an attempt could finish' : `after ${attempts} ${plural(attempts, 'attempt')}`;
+  const subject = Object.values(groupLabels).join(', ');
+  const what = [integration, ...Object.values(groupLabels)].join(', ');
+  const detail = (
+    <>
+      {name === '' ? 'Failed' : `${formatIntegration(integration)} failed`} at <ClockTime ms={Date.parse(givenUpAt)} />
+      {name === '' ? '' : ` ${how}`}: {error}
+      {mutation.error && (
+        <span className="error" role="alert">
+          <br />
+          {mutation.error.message}
+        </span>
+      )}
+    </>
+  );
+  let title = name === '' ? 'No one was paged' : `${name} was not notified`;
+  if (cannotBePaged) title = `${name} cannot be paged`;
+  return (
+    <ProblemRow
+      tone={isOver && !cannotBePaged ? 'warning' : 'critical'}
+      title={title}
+      note={[subject, isOver ? 'no longer firing' : ''].filter((part) => part !== '').join(' · ')}
+      detail={detail}
+    >
+      {mayRespond && !isOver && (
+        <Button
+          size="xs"
+          variant="default"
+          aria-label={`Retry ${what}`}
+          loading={isPending}
+          onClick={() => mutate('retry')}
+        >
+          Retry
+        </Button>
+      )}
+      {mayRespond && (
+        <Button
+          size="xs"
+          variant="default"
+          aria-label={`Dismiss ${what}`}
+          disabled={isPending}
+          onClick={() => mutate('dismiss')}
+        >
+          Dismiss
+        </Button>
+      )}
+    </ProblemRow>
+  );
+}

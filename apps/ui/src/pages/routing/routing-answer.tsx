@@ -1,0 +1,213 @@
+import { Button } from '@mantine/core';
+import type { Explanation, RouteNearMiss } from '@tocsin/api/explanation';
+import type { Labels } from '@tocsin/api/labels';
+import type { Receiver } from '@tocsin/api/receivers';
+import type { Route } from '@tocsin/api/routes';
+import { type ReactNode, useMemo } from 'react';
+import { formatAddress, formatAlertAddress, timeParam } from '../../browser/address';
+import { useAddress } from '../../browser/use-address';
+import { Cell, Item, LimitedRows, Row, Rows } from '../../components/card';
+import { Fact } from '../../components/page-layout';
+import { ButtonRow, Facts, Folded, Panel, PanelSection } from '../../components/screen';
+import { plural } from '../../components/texts';
+import { Mark, Note, StatusText } from '../../components/tones';
+import { DeliveryExplanations, useExplanation } from '../../explain/explain-alert';
+import { withFilterParams } from '../../filter/filter-params';
+import { createEqualityTerm } from '../../filter/term';
+import { getLabel } from '../../live/alert-properties';
+import { useShownState } from '../../live/use-live';
+import { formatReceiverAddress, ReceiverIcon } from '../../receivers/receiver-parts';
+import { describeFirstPaged, describeKinds, isPaging } from '../../receivers/receiver-status';
+import { listRouteNodes, type RouteNode } from '../../routing/route-nodes';
+import { ActualLabel } from '../../routing/route-picture';
+import { useReceiversByName } from '../../routing/routes.client';
+
+const MAX_NEAR_MISSES = 3;
+const MAX_OFFERED_ALERTS = 8;
+
+/** Returns a function that formats the URL hash that tests a set of labels, keeping the evaluation time. */
+function useTestAddress(): (labels: Labels) => string {
+  const { params } = useAddress();
+  return (labels) => {
+    const terms = Object.entries(labels).map(([name, value]) => createEqualityTerm(name, value));
+    return formatAddress(['routing'], withFilterParams(params, terms));
+  };
+}
+
+/** Renders the panel for when no labels are tested, which offers the newest firing alert of each name. */
+export function AlertsToTest() {
+  const { alerts, groups } = useShownState();
+  const formatTestAddress = useTestAddress();
+  const offered = useMemo(() => {
+    const oldestFirst = alerts.toSorted((a, b) => a.startsAt - b.startsAt);
+    const newestByName = new Map(oldestFirst.map((alert) => [getLabel(alert.labels, 'alertname'), alert]));
+    return [...newestByName.values()].sort((a, b) => b.startsAt - a.startsAt);
+  }, [alerts]);
+  return (
+    <Panel title="Where would an alert go?">
+      <p className="dimmed">Enter its labels to see its receivers, and the routes that it nearly matches.</p>
+      {offered.length > 0 && (
+        <PanelSection title="Test a firing alert">
+          <Rows>
+            <LimitedRows entries={offered} limit={MAX_OFFERED_ALERTS}>
+              {({ fingerprint, labels, groups: ids }) => (
+                <Row key={fingerprint}>
+                  <Item
+                    title={getLabel(labels, 'alertname') || fingerprint}
+                    note={getLabel(labels, 'severity')}
+                    detail={`Goes to ${[...new Set(ids.map((id) => groups.get(id)?.receiver))].join(', ')}`}
+                    href={formatTestAddress(labels)}
+                  />
+                </Row>
+              )}
+            </LimitedRows>
+          </Rows>
+        </PanelSection>
+      )}
+    </Panel>
+  );
+}
+
+/** Sums up the tested path: the routes that deliver, the near misses, and whether a near miss costs a page. */
+function useOutcome(root: RouteNode) {
+  const receiversByName = useReceiversByName();
+  const nodes = useMemo(() => listRouteNodes(root), [root]);
+  const delivering = nodes.filter(({ result }) => result?.notifies);
+  const nearMisses = nodes.flatMap(({ route, result }) => (result?.nearMiss ? [{ route, ...result.nearMiss }] : []));
+  const pages = ({ route }: { route: Route }): boolean => {
+    const receiver = receiversByName.get(route.receiver);
+    return receiver !== undefined && isPaging(receiver);
+  };
+  const names = [...new Set(delivering.map(({ route }) => route.receiver))];
+  const missed = nodes.filter(({ result }) => result?.nearMiss).flatMap(listRouteNodes);
+  const isPageMissed = missed.some(pages) && !delivering.some(pages);
+  return { receiversByName, delivering, nearMisses, names, isPageMissed };
+}
+
+/** Renders the answer in a sentence or two, for a window in which the panel is out of sight. */
+export function ShortAnswer({ root }: { root: RouteNode }) {
+  const { names, nearMisses, isPageMissed } = useOutcome(root);
+  const [nearMiss] = nearMisses;
+  return (
+    <Note tone={nearMiss === undefined ? 'accent' : 'warning'}>
+      Goes to <b>{names.join(' and ')}</b>. {isPageMissed && <b>No one is paged. </b>}
+      {nearMiss && `The route with ${nearMiss.matcher} is a near miss.`}
+    </Note>
+  );
+}
+
+/** Renders the panel that says who would be notified of the tested labels, who nearly would, and when. */
+export function RoutingAnswer({ explanation, root }: { explanation: Explanation; root: RouteNode }) {
+  const { receiversByName, delivering, nearMisses, names, isPageMissed } = useOutcome(root);
+  const title = `${names.length} ${plural(names.length, 'receiver')}${isPageMissed ? ', no one is paged' : ''}`;
+  return (
+    <Panel title={title} label="Test result">
+      <Rows>
+        <LimitedRows entries={delivering} limit={10}>
+          {({ route }) => <ReceiverRow key={route.id} route={route} receiver={receiversByName.get(route.receiver)} />}
+        </LimitedRows>
+      </Rows>
+      {nearMisses.length > 0 && (
+        <PanelSection title={nearMisses.length === 1 ? 'Near miss' : 'Near misses'}>
+          {nearMisses.slice(0, MAX_NEAR_MISSES).map(({ route, ...nearMiss }) => (
+            <NearMiss key={route.id} nearMiss={nearMiss} explanation={explanation} />
+          ))}
+        </PanelSection>
+      )}
+      <PanelSection title="Would anything hold it back?">
+        <Suppression explanation={explanation} />
+      </PanelSection>
+      <PanelSection title="Notifications">
+        <DeliveryExplanations explanation={explanation} headingLevel={3} />
+      </PanelSection>
+      {delivering.slice(0, 10).map(({ route }) => (
+        <Folded key={route.id} title="Settings" summary={`of the route to ${route.receiver}`}>
+          <Facts>
+            <Fact name="Group by">{route.groupBy.join(', ') || 'No labels'}</Fact>
+            <Fact name="Group wait">{route.groupWait}</Fact>
+            <Fact name="Group interval">{route.groupInterval}</Fact>
+            <Fact name="Repeat interval">{route.repeatInterval}</Fact>
+          </Facts>
+        </Folded>
+      ))}
+    </Panel>
+  );
+}
+
+function ReceiverRow({ route, receiver }: { route: Route; receiver: Receiver | undefined }) {
+  const paged = receiver && describeFirstPaged(receiver);
+  const destinations = receiver?.integrations.flatMap(({ destination }) => destination ?? []) ?? [];
+  const parts = [paged && `Pages ${paged}`, receiver && describeKinds(receiver), ...destinations].filter(Boolean);
+  const isSilent = receiver !== undefined && parts.length === 0;
+  return (
+    <Row>
+      <Item
+        lead={
+          <Mark tone={isSilent ? 'plain' : 'accent'}>
+            <ReceiverIcon receiver={receiver} />
+          </Mark>
+        }
+        title={route.receiver}
+        detail={isSilent ? 'Notifies no one' : parts.join(', ')}
+        href={formatReceiverAddress(route.receiver)}
+      />
+      {!isSilent && <Cell detail={`then every ${route.repeatInterval}`}>after {route.groupWait}</Cell>}
+    </Row>
+  );
+}
+
+/** Says what a route needs and, if one label is enough to match it, who else would then be notified. */
+function NearMiss({ nearMiss, explanation }: { nearMiss: RouteNearMiss; explanation: Explanation }) {
+  const formatTestAddress = useTestAddress();
+  const receiversByName = useReceiversByName();
+  const { matcher, actual, expected, reason } = nearMiss;
+  const { [actual.name]: _, ...others } = explanation.labels;
+  const corrected = expected === null ? {} : { ...others, [expected.name]: expected.value };
+  // Ask the notifier, because a child of the missed route may deliver instead of the route itself.
+  const { data } = useExplanation(corrected, { atMs: timeParam(useAddress().params, 'at') });
+  const notified = new Set(explanation.groups.map(({ receiver }) => receiver));
+  const name = data?.groups.find(({ receiver }) => !notified.has(receiver))?.receiver;
+  const receiver = receiversByName.get(name ?? '');
+  const paged = receiver ? describeFirstPaged(receiver) : '';
+  const consequence = <b>{`${name} would ${paged === '' ? 'be notified' : `page ${paged}`}`}</b>;
+  return (
+    <Note tone="warning">
+      {name === undefined ? 'A' : <>{consequence}, but its</>} route needs <code>{matcher}</code>. You have{' '}
+      <ActualLabel nearMiss={nearMiss} />: {reason}.
+      {expected !== null && (
+        <ButtonRow>
+          <Button component="a" size="xs" variant="default" href={formatTestAddress(corrected)}>
+            Test with "{expected.name === actual.name ? expected.value : expected.name}"
+          </Button>
+        </ButtonRow>
+      )}
+    </Note>
+  );
+}
+
+function Suppression({ explanation: { silencedBy, inhibitedBy, groups } }: { explanation: Explanation }) {
+  const [silence] = silencedBy;
+  const muted = groups.flatMap(({ receiver, mutedByTime }) => {
+    if (mutedByTime === null) return [];
+    const how = mutedByTime.kind === 'mute_time_interval' ? 'during' : 'outside';
+    return [`${receiver} is muted ${how} ${mutedByTime.intervals.join(', ')}`];
+  });
+  const renderState = (cause: ReactNode, otherwise: string) => (
+    <StatusText tone={cause ? 'silenced' : 'good'}>{cause || otherwise}</StatusText>
+  );
+  const silenced = silence && (
+    <a href={formatAddress(['silences', silence.id])}>Silenced by {silence.createdBy || '(no author)'}</a>
+  );
+  const inhibited = inhibitedBy && (
+    <a href={formatAlertAddress(inhibitedBy.fingerprint)}>
+      Inhibited by {getLabel(inhibitedBy.labels, 'alertname') || 'another alert'}
+    </a>
+  );
+  return (
+    <Facts>
+      <Fact name="Silences">{renderState(silenced, 'No silence matches')}</Fact>
+      <Fact name="Inhibition">{renderState(inhibited, 'No alert inhibits it')}</Fact>
+      <Fact name="Time intervals">{renderState(muted.join('; '), 'None mutes it')}</Fact>
+    </Facts>
+  );
+}

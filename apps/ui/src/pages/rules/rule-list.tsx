@@ -1,0 +1,217 @@
+import type { AlertingRule } from '@tocsin/api/rules';
+import { Fragment, useState } from 'react';
+import { Cell, HeadingRow, Item, LimitedRows, Row, Rows } from '../../components/card';
+import { ChevronIcon, NoDataIcon } from '../../components/icons';
+import type { Selection } from '../../components/list-controls';
+import { plural } from '../../components/texts';
+import { Badge, StatusText } from '../../components/tones';
+import type { Period } from '../../graph/chart-data';
+import { formatShortDuration } from '../../time/format-time';
+import { TimeFromNow, useNow } from '../../time/times';
+import { HISTORY_MS } from './firing-history.client';
+import {
+  describeNoData,
+  describeThreshold,
+  type FiringHistory,
+  formatWorstValue,
+  listFiringPeriods,
+} from './rule-summary';
+import { formatSeconds, getRuleSeverity, type RuleEntry, type Sorting, sortings } from './rules';
+import classes from './rules.module.css';
+
+/** With more inactive rules than this, they fold into their groups. */
+const MAX_UNFOLDED = 10;
+
+interface ListContext {
+  /** Null if it isn't available. */
+  readonly history: FiringHistory | null;
+  readonly selection: Selection<RuleEntry>;
+  readonly sorting: Sorting;
+}
+
+/** Lists rules under a heading for each state or, in any other order, under a single one. */
+export function RuleList({ entries, ...context }: ListContext & { entries: readonly RuleEntry[] }) {
+  const { history, sorting } = context;
+  const withStatus = (...statuses: string[]) => entries.filter(({ status }) => statuses.includes(status));
+  const byState = [
+    { title: 'Firing', entries: withStatus('firing') },
+    { title: 'Pending', entries: withStatus('pending') },
+    { title: 'Inactive', entries: withStatus('ok', 'unknown'), isFoldable: true },
+  ];
+  const sections = sorting === 'urgent' ? byState : [{ title: sortings[sorting], entries, isFoldable: false }];
+  const columns = history === null ? 'minmax(0, 1fr) 0 5rem 7rem' : 'minmax(0, 1.3fr) minmax(0, 1fr) 5rem 7rem';
+  return (
+    <Rows columns={columns} label="Rules">
+      {sections
+        .filter((section) => section.entries.length > 0)
+        .map(({ title, entries: own, isFoldable }, index) => (
+          <Fragment key={title}>
+            <HeadingRow title={title} count={own.length}>
+              {index === 0 && (
+                <>
+                  <div className="axis">
+                    {history && ['24h ago', '12h', 'now'].map((text) => <span key={text}>{text}</span>)}
+                  </div>
+                  <span className={classes.value}>{sorting === 'slowest' ? 'Duration' : 'Value'}</span>
+                  <span>Alerts</span>
+                </>
+              )}
+            </HeadingRow>
+            {isFoldable && own.length > MAX_UNFOLDED ? (
+              <Groups entries={own} {...context} />
+            ) : (
+              <RuleRows entries={own} {...context} />
+            )}
+          </Fragment>
+        ))}
+    </Rows>
+  );
+}
+
+function RuleRows({ entries, ...context }: ListContext & { entries: readonly RuleEntry[] }) {
+  return (
+    <LimitedRows entries={entries} limit={20}>
+      {(entry) => <RuleRow key={entry.key} entry={entry} {...context} />}
+    </LimitedRows>
+  );
+}
+
+/** Renders a row for each rule group, which expands to its rules. */
+function Groups({ entries, ...context }: ListContext & { entries: readonly RuleEntry[] }) {
+  const entriesByGroupId = new Map<string, RuleEntry[]>();
+  for (const entry of entries) {
+    const own = entriesByGroupId.get(entry.group.id) ?? [];
+    own.push(entry);
+    entriesByGroupId.set(entry.group.id, own);
+  }
+  return (
+    <LimitedRows entries={[...entriesByGroupId]} limit={30}>
+      {([id, own]) => <Group key={id} entries={own} isOnly={entriesByGroupId.size === 1} {...context} />}
+    </LimitedRows>
+  );
+}
+
+function Group({ entries, isOnly, ...context }: ListContext & { entries: readonly RuleEntry[]; isOnly: boolean }) {
+  const { history } = context;
+  const [isOpen, setOpen] = useState(isOnly);
+  const periods = history === null ? [] : entries.flatMap(({ rule }) => listFiringPeriods(history, rule));
+  return (
+    <>
+      <Row>
+        <Item
+          lead={<ChevronIcon />}
+          title={entries[0]?.group.name}
+          note={`${entries.length} ${plural(entries.length, 'rule')}`}
+          isExpanded={isOpen}
+          onSelect={() => setOpen(!isOpen)}
+        />
+        {history === null ? <span /> : <FiringBar periods={periods} sinceMs={null} />}
+        <span />
+        <Cell>{history !== null && <LastFired periods={periods} />}</Cell>
+      </Row>
+      {isOpen && <RuleRows entries={entries} {...context} />}
+    </>
+  );
+}
+
+function RuleRow({ entry, history, selection, sorting }: ListContext & { entry: RuleEntry }) {
+  const { rule, group, status } = entry;
+  const isActive = status === 'firing' || status === 'pending';
+  const periods = history === null ? null : listFiringPeriods(history, rule);
+  const severity = getRuleSeverity(rule);
+  const bar = periods !== null && rule.type === 'alerting' && (
+    <FiringBar periods={periods} sinceMs={getFiringSinceMs(rule)} severity={severity} />
+  );
+  return (
+    <Row isSelected={entry.key === selection.selected?.key} severity={status === 'firing' ? severity : undefined}>
+      <Item
+        title={rule.name}
+        note={group.name}
+        detail={describeThreshold(rule) ?? <code className={classes.expression}>{rule.query}</code>}
+        onSelect={() => selection.select(entry)}
+      />
+      <Cell isBelow={isActive && bar !== false}>{bar}</Cell>
+      <div className={classes.value}>
+        {sorting === 'slowest' ? formatSeconds(rule.evaluationTime) : rule.type === 'alerting' && <Value rule={rule} />}
+      </div>
+      <Cell>
+        <RuleState entry={entry} periods={periods} />
+      </Cell>
+    </Row>
+  );
+}
+
+function Value({ rule }: { rule: AlertingRule }) {
+  if (rule.inDoubt === undefined) return <b>{formatWorstValue(rule)}</b>;
+  return (
+    <span title={describeNoData(rule)}>
+      <StatusText tone="warning" icon={<NoDataIcon />}>
+        no data
+      </StatusText>
+    </span>
+  );
+}
+
+/** Renders a rule's state in a few words. `periods` is when it was firing, or null if that is unknown. */
+export function RuleState({
+  entry: { rule, status },
+  periods,
+}: {
+  entry: RuleEntry;
+  periods: readonly Period[] | null;
+}) {
+  const nowMs = useNow(10_000);
+  if (status === 'failing') return <StatusText tone="critical">Failing</StatusText>;
+  if (status === 'unknown') return <span className="dimmed">Not evaluated yet</span>;
+  if (rule.type === 'recording') return <span className="dimmed">Recording</span>;
+  if (status === 'firing') {
+    const severity = getRuleSeverity(rule);
+    return (
+      <Badge tone={severity === 'none' ? 'plain' : severity}>
+        {rule.active?.firing.toLocaleString('en')} {severity === 'none' ? 'firing' : severity}
+      </Badge>
+    );
+  }
+  if (status === 'ok')
+    return periods === null ? <span className="dimmed">Inactive</span> : <LastFired periods={periods} />;
+  const waitMs = rule.active === undefined ? 0 : Date.parse(rule.active.since) + rule.duration * 1_000 - nowMs;
+  return <span className="dimmed">{waitMs > 0 ? `Fires in ${formatShortDuration(waitMs)}` : 'Pending'}</span>;
+}
+
+function LastFired({ periods }: { periods: readonly Period[] }) {
+  if (periods.length === 0) return <span className="dimmed">Quiet</span>;
+  return (
+    <span className="dimmed">
+      Fired <TimeFromNow ms={periods.reduce((latestMs, { endMs }) => Math.max(latestMs, endMs), 0)} isShort /> ago
+    </span>
+  );
+}
+
+interface FiringBarProps {
+  readonly periods: readonly Period[];
+  /** Since when the rule has been firing, in epoch ms, or null if it isn't. Earlier periods are pale. */
+  readonly sinceMs: number | null;
+  readonly severity?: string;
+}
+
+function getFiringSinceMs({ state, active, duration }: AlertingRule): number | null {
+  return state === 'firing' && active !== undefined ? Date.parse(active.since) + duration * 1_000 : null;
+}
+
+/** Draws the periods of the last 24 hours in which a rule was firing. */
+function FiringBar({ periods, sinceMs, severity }: FiringBarProps) {
+  const nowMs = useNow(60_000);
+  const toPercent = (ms: number): number => Math.min(100, Math.max(0, (100 * (nowMs - ms)) / HISTORY_MS));
+  const toStyle = ({ startMs, endMs }: Period) => ({
+    right: `${toPercent(endMs)}%`,
+    width: `${toPercent(startMs) - toPercent(endMs)}%`,
+  });
+  return (
+    <div className={classes.firing} data-severity={severity} aria-hidden>
+      {periods.map((period, index) => (
+        <i key={index} data-current={false} style={toStyle(period)} />
+      ))}
+      {sinceMs !== null && <i style={toStyle({ startMs: sinceMs, endMs: nowMs })} />}
+    </div>
+  );
+}

@@ -1,0 +1,161 @@
+import { Button } from '@mantine/core';
+import type { Labels } from '@tocsin/api/labels';
+import type { AlertingRule } from '@tocsin/api/rules';
+import { Fragment } from 'react';
+import { formatAddress } from '../../browser/address';
+import { BellIcon, BookIcon, GraphIcon, NoDataIcon } from '../../components/icons';
+import { extractExpression, toSafeUrl } from '../../components/links';
+import { Fact } from '../../components/page-layout';
+import { ButtonRow, Facts, Folded, Panel, PanelSection } from '../../components/screen';
+import { Note } from '../../components/tones';
+import { formatFilterAddress } from '../../filter/filter-params';
+import { LazyConditionGraph } from '../../graph/lazy-condition-graph';
+import { getLabel } from '../../live/alert-properties';
+import { useShownState } from '../../live/use-live';
+import { formatReceiverAddress } from '../../receivers/receiver-parts';
+import { formatShortDuration } from '../../time/format-time';
+import { ClockTime, TimeFromNow } from '../../time/times';
+import { Evaluations } from './rule-evaluations';
+import { RuleState } from './rule-list';
+import { describeNoData, type FiringHistory, listFiringPeriods } from './rule-summary';
+import { formatSeconds, type RuleEntry } from './rules';
+import classes from './rules.module.css';
+
+interface Props {
+  readonly entry: RuleEntry;
+  readonly history: FiringHistory | null;
+  readonly onBack: () => void;
+}
+
+/** Renders a rule's state, graph, expression, settings, and recent evaluations. */
+export function RulePanel({ entry, history, onBack }: Props) {
+  const { rule, group, status } = entry;
+  const alerting = rule.type === 'alerting' ? rule : null;
+  const { alerts: all, groups } = useShownState();
+  const alerts = all.filter(
+    ({ labels, generatorURL = '' }) =>
+      getLabel(labels, 'alertname') === rule.name && extractExpression(generatorURL) === rule.query,
+  );
+  const startMs = alerts.reduce((earliestMs, { startsAt }) => Math.min(earliestMs, startsAt), Infinity);
+  const firing = alerts.length === 0 ? [] : [{ startMs, endMs: null }];
+  const receivers = new Set(alerts.flatMap((alert) => alert.groups.flatMap((id) => groups.get(id)?.receiver ?? [])));
+  const noData = describeNoData(rule);
+  return (
+    <Panel title={rule.name} label="Rule" back={{ to: 'Rules', onBack }}>
+      <p className="dimmed">
+        {group.name} · {group.file}
+      </p>
+      <div className={classes.state}>
+        <RuleState entry={entry} periods={history && listFiringPeriods(history, rule)} />
+        {alerts.length > 0 && (
+          <span>
+            Firing since <ClockTime ms={startMs} />
+          </span>
+        )}
+      </div>
+      {rule.lastError && <Note tone="critical">{rule.lastError}</Note>}
+      {noData !== '' && (
+        <Note tone="warning" icon={<NoDataIcon />}>
+          {noData}
+        </Note>
+      )}
+      <ButtonRow>
+        {alerting === null ? (
+          <Button
+            component="a"
+            variant="default"
+            leftSection={<GraphIcon />}
+            href={formatAddress(['query'], [['expr', rule.query]])}
+          >
+            Show graph
+          </Button>
+        ) : (
+          <AlertLinks rule={alerting} />
+        )}
+      </ButtonRow>
+      {alerting !== null && status !== 'failing' && (
+        <LazyConditionGraph expr={rule.query} alert={null} firing={firing} />
+      )}
+      <PanelSection title="Expression">
+        <pre className="code-block">{rule.query}</pre>
+      </PanelSection>
+      <PanelSection title="Details">
+        <Facts>
+          {alerting !== null && <Fact name="Fires after">{formatShortDuration(alerting.duration * 1_000)}</Fact>}
+          {alerting !== null && alerting.keepFiringFor > 0 && (
+            <Fact name="Keeps firing for">{formatShortDuration(alerting.keepFiringFor * 1_000)}</Fact>
+          )}
+          <Fact name="Evaluated">
+            Every {formatShortDuration(group.interval * 1_000)}
+            {status !== 'unknown' && (
+              <>
+                , last <TimeFromNow ms={Date.parse(rule.lastEvaluation)} /> ago in {formatSeconds(rule.evaluationTime)}
+              </>
+            )}
+          </Fact>
+          {receivers.size > 0 && (
+            <Fact name="Goes to">
+              {[...receivers].map((name, index) => (
+                <Fragment key={name}>
+                  {index > 0 && ', '}
+                  <a href={formatReceiverAddress(name)}>{name}</a>
+                </Fragment>
+              ))}
+            </Fact>
+          )}
+        </Facts>
+      </PanelSection>
+      <PanelSection title="Recent evaluations">
+        <Evaluations groupId={group.id} ruleId={rule.id} />
+      </PanelSection>
+      <FoldedLabels title="Labels" labels={rule.labels} />
+      <FoldedLabels title="Annotations" labels={alerting?.annotations ?? {}} />
+    </Panel>
+  );
+}
+
+function AlertLinks({ rule: { name, state, annotations } }: { rule: AlertingRule }) {
+  const isFiring = state === 'firing';
+  const runbook = getLabel(annotations, 'runbook_url');
+  const runbookUrl = runbook.includes('{{') ? null : toSafeUrl(runbook);
+  return (
+    <>
+      <Button
+        component="a"
+        variant="default"
+        leftSection={<BellIcon />}
+        href={formatFilterAddress(isFiring ? 'alerts' : 'explain', { alertname: name })}
+      >
+        {isFiring ? 'Show alerts' : 'Why is it not firing?'}
+      </Button>
+      {runbookUrl !== null && (
+        <Button
+          component="a"
+          variant="default"
+          leftSection={<BookIcon />}
+          href={runbookUrl}
+          target="_blank"
+          rel="noreferrer"
+        >
+          Runbook
+        </Button>
+      )}
+    </>
+  );
+}
+
+function FoldedLabels({ title, labels }: { title: string; labels: Labels }) {
+  const names = Object.keys(labels);
+  if (names.length === 0) return null;
+  return (
+    <Folded title={title} summary={names.join(', ')}>
+      <Facts>
+        {names.map((name) => (
+          <Fact key={name} name={name}>
+            {labels[name]}
+          </Fact>
+        ))}
+      </Facts>
+    </Folded>
+  );
+}

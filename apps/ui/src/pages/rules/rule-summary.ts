@@ -1,0 +1,73 @@
+import type { MatrixSeries } from '@tocsin/api/queries';
+import type { AlertingRule, Rule } from '@tocsin/api/rules';
+import { findComparison } from '@tocsin/promql/condition';
+import { plural } from '../../components/texts';
+import { formatShortNumber, type Period } from '../../graph/chart-data';
+import { getLabel } from '../../live/alert-properties';
+import { formatShortDuration } from '../../time/format-time';
+
+const COMPARISON_WORDS = {
+  '>': 'Above',
+  '>=': 'At least',
+  '<': 'Below',
+  '<=': 'At most',
+  '==': 'Equal to',
+  '!=': 'Not',
+} as const;
+
+/** Says when a rule fires, such as `Above 300 for 2m`. Null if its expression has no single threshold. */
+export function describeThreshold(rule: Rule): string | null {
+  if (rule.type !== 'alerting') return null;
+  const comparison = findComparison(rule.query);
+  if (comparison === null) return null;
+  const text = `${COMPARISON_WORDS[comparison.operator]} ${formatShortNumber(comparison.threshold)}`;
+  return rule.duration > 0 ? `${text} for ${formatShortDuration(rule.duration * 1_000)}` : text;
+}
+
+/** Formats the value of the alert that is furthest past the threshold. Null without a threshold or without alerts. */
+export function formatWorstValue({ query, active }: AlertingRule): string | null {
+  const comparison = findComparison(query);
+  if (comparison === null || active === undefined) return null;
+  const value = Number(comparison.operator.startsWith('<') ? active.lowestValue : active.highestValue);
+  return Number.isFinite(value) ? formatShortNumber(value) : null;
+}
+
+/** Says how many of the rule's alerts have no data and why, or returns '' if there are none. */
+export function describeNoData(rule: Rule): string {
+  if (rule.type !== 'alerting' || rule.inDoubt === undefined) return '';
+  const { alerts, reason } = rule.inDoubt;
+  return `No data for ${alerts} ${plural(alerts, 'alert')}${alerts > 1 ? ', for example' : ''}: ${reason}`;
+}
+
+/** The periods in which alerts of one name and severity were firing, oldest first. */
+export interface FiringPeriods {
+  readonly severity: string;
+  readonly periods: readonly Period[];
+}
+
+/** The firing periods of the last 24 hours, by alert name. */
+export type FiringHistory = ReadonlyMap<string, readonly FiringPeriods[]>;
+
+/** Converts series with the labels `alertname` and `severity`, in which each sample covers the `stepMs` before it. */
+export function toFiringHistory(series: readonly MatrixSeries[], stepMs: number): FiringHistory {
+  const history = new Map<string, FiringPeriods[]>();
+  for (const { metric, values = [] } of series) {
+    const periods: Period[] = [];
+    for (const [seconds] of values) {
+      const endMs = Math.round(seconds * 1_000);
+      const continued = periods.at(-1)?.endMs === endMs - stepMs ? periods.pop() : undefined;
+      periods.push({ startMs: continued?.startMs ?? endMs - stepMs, endMs });
+    }
+    const name = getLabel(metric, 'alertname');
+    history.set(name, [...(history.get(name) ?? []), { severity: getLabel(metric, 'severity'), periods }]);
+  }
+  return history;
+}
+
+/** Returns when a rule was firing. Rules often share a name, so a fixed `severity` label must match, too. */
+export function listFiringPeriods(history: FiringHistory, { type, name, labels }: Rule): Period[] {
+  const severity = getLabel(labels, 'severity');
+  const isFixed = severity !== '' && !severity.includes('{{');
+  const candidates = type === 'alerting' ? (history.get(name) ?? []) : [];
+  return candidates.filter((one) => !isFixed || one.severity === severity).flatMap(({ periods }) => periods);
+}

@@ -1,0 +1,104 @@
+import { Button } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
+import type { Labels } from '@tocsin/api/labels';
+import type { ActiveTarget } from '@tocsin/api/targets';
+import { formatLabelSet } from '@tocsin/labels/label-set';
+import { formatAddress } from '../../browser/address';
+import { useSettings } from '../../browser/local-storage.client';
+import { BellIcon, GraphIcon } from '../../components/icons';
+import { Fact } from '../../components/page-layout';
+import { ButtonRow, Facts, Folded, Panel, PanelSection } from '../../components/screen';
+import { Note } from '../../components/tones';
+import { formatFilterAddress } from '../../filter/filter-params';
+import { findLastSeenMs } from '../../graph/metrics.client';
+import { formatClockTime } from '../../time/format-time';
+import { currentMs, TimeFromNow, useNow } from '../../time/times';
+import { formatSeconds } from '../rules/rules';
+import { getTargetName } from './targets';
+
+function formatUpSeries({ labels }: ActiveTarget): string {
+  return `up${formatLabelSet(labels)}`;
+}
+
+/** Returns a text such as `Down since 03:12`. The time comes from the `up` series, so it survives a restart. */
+export function useDownText(target: ActiveTarget): string {
+  const nowMs = useNow(60_000);
+  const { zone } = useSettings();
+  const { data: upMs } = useQuery({
+    queryKey: ['last up', target.labels, target.health],
+    queryFn: ({ signal }) => findLastSeenMs(`${formatUpSeries(target)} == 1`, currentMs(), signal),
+    enabled: target.health === 'down',
+    gcTime: 0,
+  });
+  if (upMs === undefined) return 'Down';
+  return upMs === null ? 'Down, and never seen up' : `Down since ${formatClockTime(upMs, nowMs, zone)}`;
+}
+
+/** Renders a target's last scrape, and its labels before and after relabeling. */
+export function TargetPanel({ target, onBack }: { target: ActiveTarget; onBack: () => void }) {
+  const { scrapePool, scrapeUrl, health, labels, discoveredLabels, lastError, lastScrape } = target;
+  const downText = useDownText(target);
+  const name = getTargetName(target);
+  return (
+    <Panel title={name} label="Target" back={{ to: 'Targets', onBack }}>
+      <p className="dimmed">{scrapePool}</p>
+      {health === 'down' && (
+        <Note tone="critical">
+          <b>{downText}:</b> {lastError}
+        </Note>
+      )}
+      <ButtonRow>
+        <Button
+          component="a"
+          variant="default"
+          leftSection={<GraphIcon />}
+          href={formatAddress(['query'], [['expr', formatUpSeries(target)]])}
+        >
+          Show when it was up
+        </Button>
+        <Button
+          component="a"
+          variant="default"
+          leftSection={<BellIcon />}
+          href={formatFilterAddress('alerts', { instance: name })}
+        >
+          Show alerts
+        </Button>
+      </ButtonRow>
+      <PanelSection title="Scrape">
+        <Facts>
+          <Fact name="URL">{scrapeUrl}</Fact>
+          <Fact name="Interval">{target.scrapeInterval}</Fact>
+          <Fact name="Timeout">{target.scrapeTimeout}</Fact>
+          <Fact name="Last scrape">
+            {health === 'unknown' ? (
+              'None yet'
+            ) : (
+              <>
+                <TimeFromNow ms={Date.parse(lastScrape)} /> ago, took {formatSeconds(target.lastScrapeDuration)}
+              </>
+            )}
+          </Fact>
+        </Facts>
+      </PanelSection>
+      <PanelSection title="Labels">
+        <LabelChips labels={labels} />
+      </PanelSection>
+      <Folded title="Before relabeling" summary={`${Object.keys(discoveredLabels).length} labels`}>
+        <LabelChips labels={discoveredLabels} />
+      </Folded>
+    </Panel>
+  );
+}
+
+function LabelChips({ labels }: { labels: Labels }) {
+  return (
+    <div className="chips">
+      {Object.entries(labels).map(([name, value]) => (
+        <code key={name} className="chip">
+          {name}={JSON.stringify(value)}
+        </code>
+      ))}
+    </div>
+  );
+}
