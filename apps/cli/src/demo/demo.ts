@@ -95,6 +95,7 @@ export async function openDemo(example: (name: string) => string, { out }: Conso
         for (const action of day.actions) if (action.at === ago) await act(url, action, clock.nowMs());
         await moveTo(toEpochMs(ago));
       }
+      await addOverride(url, startMs);
     },
   };
 }
@@ -134,6 +135,20 @@ async function act(url: string, { by, alertname, note, hours, repeat }: Action, 
   const times = { startsAt: new Date(startMs), endsAt: new Date(startMs + hours * 60 * MINUTE_MS) };
   const annotations = repeat === undefined ? {} : { [REPEAT]: repeat };
   await call(`${url}/api/v2/silences`, { matchers, ...times, createdBy: by, comment: note, annotations });
+}
+
+/** Has carol cover two of erin's days, so that the calendar shows a live override. */
+async function addOverride(url: string, nowMs: number): Promise<void> {
+  const from = new Date(nowMs + 2 * DAY_MINUTES * MINUTE_MS);
+  from.setHours(9, 0, 0, 0);
+  const people = { person: 'carol', insteadOf: 'erin', by: 'carol' };
+  await call(`${url}/api/tocsin/v1/overrides`, {
+    schedule: 'search',
+    ...people,
+    from,
+    until: '2d',
+    note: 'conference',
+  });
 }
 
 async function call<Body>(url: string, body?: object): Promise<Body> {

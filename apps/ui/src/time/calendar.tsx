@@ -14,6 +14,10 @@ export interface CalendarSpan {
   readonly kind: 'plain' | 'mine' | 'gap' | 'muted';
   /** The person's color, from `getPersonColor`. */
   readonly color?: number;
+  /** Gives the bar a dashed outline. */
+  readonly isOverride?: boolean;
+  /** A shortcut for a pointer. The screen must also offer the action as a button, because bars can be tiny. */
+  readonly onSelect?: () => void;
 }
 
 export interface CalendarRow {
@@ -133,7 +137,8 @@ interface BarsProps extends BoundsProps {
   readonly children?: ReactNode;
 }
 
-function Bars({ bounds, spans, label, children }: BarsProps) {
+/** Renders spans as bars in one line. `bounds` may also be just a start and an end. */
+export function Bars({ bounds, spans, label, children }: BarsProps) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
   const toPercent = (ms: number): number => (100 * getDayPosition(bounds, ms)) / (bounds.length - 1);
@@ -143,11 +148,21 @@ function Bars({ bounds, spans, label, children }: BarsProps) {
     <div className={classes.bars}>
       {children}
       <ul aria-label={label}>
-        {shown.map(({ fromMs, toMs, text, kind, color }) => {
+        {shown.map(({ fromMs, toMs, text, kind, color, isOverride, onSelect }) => {
           const style = { left: `${toPercent(fromMs)}%`, right: `${100 - toPercent(toMs)}%` };
-          const title = `${text} ${formatTime(fromMs)} – ${formatTime(toMs)}`.trim();
+          const title = `${text} ${formatTime(fromMs)} – ${formatTime(toMs)}${isOverride ? ' (override)' : ''}`.trim();
           return (
-            <li key={fromMs} className={classes.bar} data-kind={kind} data-person={color} style={style} title={title}>
+            <li
+              key={fromMs}
+              className={classes.bar}
+              data-kind={kind}
+              data-person={color}
+              data-override={isOverride || undefined}
+              data-selectable={onSelect && true}
+              style={style}
+              title={title}
+              onClick={onSelect}
+            >
               <span>{text}</span>
             </li>
           );
@@ -158,10 +173,10 @@ function Bars({ bounds, spans, label, children }: BarsProps) {
 }
 
 /** Renders an entry of a calendar's legend. */
-export function CalendarKey({ kind, color, text }: Pick<CalendarSpan, 'kind' | 'color' | 'text'>) {
+export function CalendarKey({ kind, color, text, isOverride }: Omit<CalendarSpan, 'fromMs' | 'toMs'>) {
   return (
     <span className={classes.key}>
-      <i className={classes.bar} data-kind={kind} data-person={color} />
+      <i className={classes.bar} data-kind={kind} data-person={color} data-override={isOverride} />
       {text}
     </span>
   );

@@ -2,8 +2,8 @@ import { ActionIcon, Button } from '@mantine/core';
 import { keepPreviousData } from '@tanstack/react-query';
 import type { People, Schedules } from '@tocsin/api/receivers';
 import { useState } from 'react';
-import { useApi } from '../../api/request.client';
-import { useUserName } from '../../browser/local-storage.client';
+import { ME_PATH } from '../../access/use-access';
+import { apiUrl, useApi } from '../../api/request.client';
 import { useIsWide } from '../../browser/use-width';
 import { Card } from '../../components/card';
 import { BackIcon, ChevronIcon } from '../../components/icons';
@@ -18,6 +18,8 @@ import { useNow } from '../../time/times';
 import { ActiveEscalations, useEscalations } from './active-escalations';
 import { Contacts } from './contacts';
 import { isShiftOf, listShifts, type Shift } from './on-call';
+import { useOverrides, useOwnName } from './overrides.client';
+import { ShiftActions } from './shift-actions';
 import { ShiftCalendar } from './shift-calendar';
 import { OnCallNow, UpcomingShifts } from './shift-lists';
 
@@ -37,10 +39,11 @@ export default function OnCallPage() {
   });
   const { receivers = [], isSettled } = useReceiverStatuses(REFRESH_MS);
   const nowMs = useNow(60_000);
-  const me = useUserName();
+  const me = useOwnName();
   const isWide = useIsWide();
   // Wait for all parts, or the late ones would move the others when they appear.
-  const loaded = [useEscalations().isFetched, useApi<People>(PEOPLE_PATH).isFetched, isSettled];
+  const parts = [useEscalations(), useApi<People>(PEOPLE_PATH), useOverrides(), useApi(ME_PATH)];
+  const loaded = [...parts.map(({ isFetched }) => isFetched), isSettled];
   const isWaiting = useLive().connection.phase === 'loading' || loaded.includes(false);
   if (isWaiting || query.data === undefined) return <NotLoaded query={query} />;
 
@@ -61,9 +64,9 @@ export default function OnCallPage() {
   }
   const unreachable = new Set(people.filter(isUnreachable).map(({ name }) => name));
   const now = <OnCallNow schedules={schedules} unreachable={unreachable} />;
-  const hasShifts = schedules.flat().some((shift) => isShiftOf(me, shift));
+  const ownName = schedules.flat().find((shift) => isShiftOf(me, shift))?.person ?? null;
   const panel = (
-    <Panel title={hasShifts ? 'Your shifts' : 'Shifts'}>
+    <Panel title={ownName === null ? 'Shifts' : 'Your shifts'} action={<CalendarLink person={ownName} />}>
       <UpcomingShifts schedules={schedules} receivers={receivers}>
         {isWide && now}
       </UpcomingShifts>
@@ -71,13 +74,29 @@ export default function OnCallPage() {
   );
   const actions = <WeekButtons offsetWeeks={offsetWeeks} onChange={setOffsetWeeks} />;
   return (
-    <Screen title="On call" state={describeCoverage(schedules)} actions={actions} panel={panel}>
-      <StaleDataWarning query={query} />
-      {!isWide && <Card isPadded>{now}</Card>}
-      <ShiftCalendar schedules={schedules} offsetWeeks={offsetWeeks} />
-      <ActiveEscalations />
-      <Contacts people={people} schedules={schedules} />
-    </Screen>
+    <ShiftActions schedules={schedules}>
+      <Screen title="On call" state={describeCoverage(schedules)} actions={actions} panel={panel}>
+        <StaleDataWarning query={query} />
+        {!isWide && <Card isPadded>{now}</Card>}
+        <ShiftCalendar schedules={schedules} offsetWeeks={offsetWeeks} />
+        <ActiveEscalations />
+        <Contacts people={people} schedules={schedules} />
+      </Screen>
+    </ShiftActions>
+  );
+}
+
+/** Renders the link to a person's shifts as iCalendar, or to everyone's if `person` is null. */
+function CalendarLink({ person }: { person: string | null }) {
+  const query = person === null ? '' : `?${new URLSearchParams({ person })}`;
+  return (
+    <a
+      className="link"
+      href={apiUrl(`tocsin/v1/calendar.ics${query}`).href}
+      title="To subscribe, copy this link into your calendar."
+    >
+      Add to calendar
+    </a>
   );
 }
 

@@ -13,22 +13,25 @@ export interface Shift {
   readonly fromMs: number;
   /** Infinity if the shift doesn't end within the weeks that were loaded. */
   readonly toMs: number;
+  /** Whether a live override put the person on call. */
+  readonly isOverride: boolean;
 }
 
 /** Returns the current and future shifts of a schedule, dropping any that have ended since it was fetched. */
 export function listShifts({ name: schedule, shifts, currentSince }: Schedule, nowMs: number): Shift[] {
-  const currentSinceMs = currentSince === undefined ? -Infinity : Date.parse(currentSince);
+  // `nowMs` lags by up to a minute, and a shift that was just taken over would look as if it hadn't begun.
+  const currentSinceMs = currentSince === undefined ? -Infinity : Math.min(Date.parse(currentSince), nowMs);
   return shifts
-    .map(({ person, from, until }, at) => {
+    .map(({ person, from, until, override }, at) => {
       const fromMs = at === 0 ? currentSinceMs : Date.parse(from);
       const toMs = until === null ? Infinity : Date.parse(until);
-      return { schedule, person, fromMs, toMs };
+      return { schedule, person, fromMs, toMs, isOverride: override !== undefined };
     })
     .filter(({ toMs }) => toMs > nowMs);
 }
 
 /** Formats the period of a shift as `now – Wed 09:00` or `Mon 28 Dec 09:00 – Mon 4 Jan 09:00`. */
-export function formatShiftPeriod({ fromMs, toMs }: Shift, nowMs: number, zone: Zone): string {
+export function formatShiftPeriod({ fromMs, toMs }: Pick<Shift, 'fromMs' | 'toMs'>, nowMs: number, zone: Zone): string {
   const from = fromMs <= nowMs ? 'now' : formatDayAndTime(fromMs, nowMs, zone);
   return toMs === Infinity ? `from ${from} on` : `${from} – ${formatDayAndTime(toMs, nowMs, zone)}`;
 }
@@ -38,7 +41,7 @@ export function isShiftOf(name: string, { person }: Shift): boolean {
   return person?.toLowerCase() === name.toLowerCase();
 }
 
-/** Says when the current shift ends, such as `until Wed 09:00, then bob`. `next` is the shift that follows it. */
+/** Says when the current shift ends, such as `until Wed 09:00, then bob`. `next` is the next person's shift. */
 export function describeHandoff(next: Shift | undefined, nowMs: number, zone: Zone): string {
   if (next === undefined) return 'for five weeks or more';
   return `until ${formatDayAndTime(next.fromMs, nowMs, zone)}, then ${next.person ?? 'no one'}`;

@@ -1,14 +1,17 @@
 import { NativeSelect, SegmentedControl } from '@mantine/core';
 import { useState } from 'react';
-import { useSettings, useUserName } from '../../browser/local-storage.client';
+import { useSettings } from '../../browser/local-storage.client';
 import { useIsPhone } from '../../browser/use-width';
 import { Card } from '../../components/card';
 import { getPersonColor, usePeople } from '../../components/person';
 import { Calendar, CalendarKey, type CalendarRow, type CalendarSpan, WeekCalendar } from '../../time/calendar';
 import { midnights } from '../../time/days';
 import { useNow } from '../../time/times';
-import { isShiftOf, type Shift } from './on-call';
+import type { Shift } from './on-call';
 import classes from './on-call.module.css';
+import { useOwnName } from './overrides.client';
+import { useSelectShift } from './shift-actions';
+import { toShiftSpan } from './shift-spans';
 
 const DAYS = 28;
 /** The most characters of schedule names that fit side by side on a phone. */
@@ -25,16 +28,14 @@ interface Props {
 export function ShiftCalendar({ schedules, offsetWeeks }: Props) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
-  const me = useUserName();
+  const me = useOwnName();
+  const select = useSelectShift();
   const people = usePeople();
   const isPhone = useIsPhone();
   const startMs = midnights(nowMs, zone, 7 * offsetWeeks).at(-1) ?? nowMs;
   const toSpan = (shift: Shift): CalendarSpan => {
-    const { person, fromMs, toMs } = shift;
-    if (person === null) return { fromMs, toMs, text: 'No one', kind: 'gap' };
-    const color = getPersonColor(people, person);
-    if (isShiftOf(me, shift)) return { fromMs, toMs, color, text: `${person} (you)`, kind: 'mine' };
-    return { fromMs, toMs, color, text: person, kind: 'plain' };
+    const span = toShiftSpan(shift, me, people);
+    return select === null ? span : { ...span, onSelect: () => select(shift) };
   };
   const rows = schedules.map((shifts) => ({
     name: shifts[0]?.schedule ?? '',
@@ -44,6 +45,7 @@ export function ShiftCalendar({ schedules, offsetWeeks }: Props) {
   const legend = (
     <>
       {rows.some(hasOwnShift) && <CalendarKey kind="mine" color={getPersonColor(people, me)} text="You" />}
+      {schedules.flat().some(({ isOverride }) => isOverride) && <CalendarKey kind="plain" isOverride text="Override" />}
       <CalendarKey kind="gap" text="No one on call" />
       <span className={classes.zone}>
         Times in {zone === 'utc' ? 'UTC' : new Intl.DateTimeFormat().resolvedOptions().timeZone}

@@ -1,6 +1,6 @@
 import type { Receiver } from '@tocsin/api/receivers';
 import type { ReactNode } from 'react';
-import { useSettings, useUserName } from '../../browser/local-storage.client';
+import { useSettings } from '../../browser/local-storage.client';
 import { Item, LimitedRows, Row, Rows } from '../../components/card';
 import { WarningIcon } from '../../components/icons';
 import { Avatar } from '../../components/person';
@@ -11,6 +11,9 @@ import { formatShortDuration } from '../../time/format-time';
 import { useNow } from '../../time/times';
 import { describeHandoff, formatShiftPeriod, isShiftOf, type Shift } from './on-call';
 import classes from './on-call.module.css';
+import { OverrideList } from './override-list';
+import { useOwnName } from './overrides.client';
+import { ShiftButton } from './shift-actions';
 
 /** The number of gaps or shifts to list at first. An office-hours schedule has a gap every night. */
 const MAX_LISTED = 3;
@@ -28,10 +31,11 @@ const gapMark = (
 export function OnCallNow({ schedules, unreachable }: { schedules: Schedules; unreachable: ReadonlySet<string> }) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
-  const me = useUserName();
-  const current = schedules.flatMap(([shift, next]) =>
-    shift === undefined ? [] : [{ shift, handoff: describeHandoff(next, nowMs, zone) }],
-  );
+  const me = useOwnName();
+  const current = schedules.flatMap(([shift, ...later]) => {
+    const next = later.find(({ person }) => person !== shift?.person);
+    return shift === undefined ? [] : [{ shift, handoff: describeHandoff(next, nowMs, zone) }];
+  });
   const mine = current.filter(({ shift }) => isShiftOf(me, shift));
   const others = current.filter(({ shift }) => !isShiftOf(me, shift));
   const renderWarning = ({ person }: Shift) =>
@@ -41,6 +45,7 @@ export function OnCallNow({ schedules, unreachable }: { schedules: Schedules; un
       {mine.map(({ shift, handoff }) => (
         <div key={shift.schedule} className={classes.duty}>
           <b>You are on call for {shift.schedule}</b>
+          <ShiftButton shift={shift} />
           <small>{handoff.replace(/^./, (first) => first.toUpperCase())}</small>
           {renderWarning(shift)}
           {Number.isFinite(shift.toMs - shift.fromMs) && (
@@ -66,6 +71,7 @@ export function OnCallNow({ schedules, unreachable }: { schedules: Schedules; un
                   }
                   detail={`${shift.schedule} · ${handoff}`}
                 />
+                <ShiftButton shift={shift} />
               </Row>
             ))}
           </Rows>
@@ -82,11 +88,11 @@ interface UpcomingShiftsProps {
   readonly children: ReactNode;
 }
 
-/** Renders the user's next shifts and the gaps, followed by all shifts and the escalation policies. */
+/** Renders the user's next shifts, the gaps, and the overrides, followed by all shifts and the escalation policies. */
 export function UpcomingShifts({ schedules, receivers, children }: UpcomingShiftsProps) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
-  const me = useUserName();
+  const me = useOwnName();
   const all = schedules.flat().sort((a, b) => Math.max(a.fromMs, nowMs) - Math.max(b.fromMs, nowMs));
   const mine = all.filter((shift) => isShiftOf(me, shift) && shift.fromMs > nowMs);
   const gaps = all.filter(({ person }) => person === null);
@@ -116,6 +122,7 @@ export function UpcomingShifts({ schedules, receivers, children }: UpcomingShift
           </ShiftRows>
         </PanelSection>
       )}
+      <OverrideList />
       <Folded title="All shifts" summary={all.length}>
         <ShiftRows shifts={all} limit={20}>
           {(shift) => (
@@ -154,7 +161,7 @@ export function UpcomingShifts({ schedules, receivers, children }: UpcomingShift
 interface ShiftRowsProps {
   readonly shifts: readonly Shift[];
   readonly limit: number;
-  /** Renders the cells of a shift's row. */
+  /** Renders the first cell of a shift's row. */
   readonly children: (shift: Shift) => ReactNode;
 }
 
@@ -162,7 +169,12 @@ function ShiftRows({ shifts, limit, children }: ShiftRowsProps) {
   return (
     <Rows>
       <LimitedRows entries={shifts} limit={limit}>
-        {(shift) => <Row key={`${shift.schedule} ${shift.fromMs}`}>{children(shift)}</Row>}
+        {(shift) => (
+          <Row key={`${shift.schedule} ${shift.fromMs}`}>
+            {children(shift)}
+            <ShiftButton shift={shift} />
+          </Row>
+        )}
       </LimitedRows>
     </Rows>
   );

@@ -1,0 +1,47 @@
+import { Button } from '@mantine/core';
+import { createContext, type ReactNode, use, useState } from 'react';
+import { useAccess } from '../../access/use-access';
+import { isShiftOf, type Shift } from './on-call';
+import { useOwnName } from './overrides.client';
+import { SwapDialog } from './swap-dialog';
+import { TakeOverDialog } from './take-over-dialog';
+
+const SelectShift = createContext<((shift: Shift) => void) | null>(null);
+
+/** Returns the function that opens the dialog for a shift, or null if the user may not change shifts. */
+export function useSelectShift(): ((shift: Shift) => void) | null {
+  return use(SelectShift);
+}
+
+interface Props {
+  /** The shifts of each schedule. */
+  readonly schedules: readonly (readonly Shift[])[];
+  readonly children: ReactNode;
+}
+
+/** Lets its children open the swap dialog for one of the user's shifts, and the take-over dialog for any other. */
+export function ShiftActions({ schedules, children }: Props) {
+  const { mayRespond } = useAccess();
+  const me = useOwnName();
+  const [shift, setShift] = useState<Shift | null>(null);
+  const shifts = schedules.find(([first]) => first?.schedule === shift?.schedule) ?? [];
+  const ShiftDialog = shift !== null && isShiftOf(me, shift) ? SwapDialog : TakeOverDialog;
+  return (
+    <SelectShift value={mayRespond ? setShift : null}>
+      {children}
+      {shift !== null && <ShiftDialog shift={shift} shifts={shifts} onClose={() => setShift(null)} />}
+    </SelectShift>
+  );
+}
+
+/** Renders the button that swaps or takes over a shift, or nothing if the user may not change shifts. */
+export function ShiftButton({ shift }: { shift: Shift }) {
+  const select = useSelectShift();
+  const me = useOwnName();
+  if (select === null) return null;
+  return (
+    <Button size="xs" variant="default" onClick={() => select(shift)}>
+      {isShiftOf(me, shift) ? 'Swap' : 'Take over'}
+    </Button>
+  );
+}

@@ -1,0 +1,79 @@
+import { NativeSelect, SegmentedControl } from '@mantine/core';
+import { useState } from 'react';
+import { useSettings } from '../../browser/local-storage.client';
+import { usePeople } from '../../components/person';
+import { formatDayAndTime } from '../../time/days';
+import { formatDateTimeInput, parseDateTimeInput } from '../../time/format-time';
+import { OverrideDialog, type ShiftDialogProps, TimeField } from './override-dialog';
+import classes from './override-dialog.module.css';
+import { type EndChoice, listEndChoices, toRequestPeriod } from './overrides';
+import { useOwnName } from './overrides.client';
+
+/** Renders the dialog that takes over someone's shift or fills a gap. It opens with the rest of the shift chosen. */
+export function TakeOverDialog(props: ShiftDialogProps) {
+  const { shift } = props;
+  const { zone } = useSettings();
+  const [nowMs] = useState(Date.now);
+  const me = useOwnName();
+  const people = usePeople();
+  const ownPerson = people.find((name) => name.toLowerCase() === me.toLowerCase());
+  const [chosenPerson, setChosenPerson] = useState('');
+  const person = ownPerson ?? chosenPerson;
+
+  const startMs = Math.max(shift.fromMs, nowMs);
+  const ends = listEndChoices(shift, startMs, zone);
+  const usual = ends.at(-1);
+  const [choice, setChoice] = useState<string>(usual?.choice ?? 'other');
+  const [otherFrom, setOtherFrom] = useState(formatDateTimeInput(startMs, zone));
+  const [otherUntil, setOtherUntil] = useState(formatDateTimeInput(usual?.endMs ?? startMs, zone));
+  const chosenEnd = ends.find((end) => end.choice === choice);
+  const fromMs = chosenEnd === undefined ? parseDateTimeInput(otherFrom, zone) : shift.fromMs;
+  const toMs = chosenEnd?.endMs ?? parseDateTimeInput(otherUntil, zone);
+  const planned = person === '' || fromMs === null || toMs === null ? null : { person, fromMs, toMs };
+
+  const formatTime = (ms: number): string => formatDayAndTime(ms, nowMs, zone);
+  const formatChoice = (end: { choice: EndChoice; endMs: number }): string =>
+    ({ soon: startMs === nowMs ? 'In 2h' : 'After 2h', morning: formatTime(end.endMs), shift: 'Shift ends' })[
+      end.choice
+    ];
+  const choices = ends.map((end) => ({ value: end.choice, label: formatChoice(end) }));
+  const start = fromMs === null || fromMs <= nowMs ? 'now' : formatTime(fromMs);
+  const what = shift.person === null ? 'This fills a gap' : `This replaces ${shift.person}`;
+  return (
+    <OverrideDialog
+      {...props}
+      title={`Take over ${shift.schedule}`}
+      draft={planned && { schedule: shift.schedule, person, ...toRequestPeriod(planned) }}
+      planned={planned !== null && planned.toMs > Math.max(planned.fromMs, nowMs) ? [planned] : []}
+      submitText={toMs === null ? 'Take over' : `Take over until ${formatTime(toMs)}`}
+    >
+      <p className={classes.intro}>
+        {what}, starting {start}.
+      </p>
+      {ownPerson === undefined && (
+        <NativeSelect
+          label={me === '' ? 'Your name' : 'Who takes over'}
+          data={[{ value: '', label: 'Select a person' }, ...people.filter((name) => name !== shift.person)]}
+          value={chosenPerson}
+          onChange={(event) => setChosenPerson(event.currentTarget.value)}
+        />
+      )}
+      <div className={classes.field}>
+        <b>Until</b>
+        <SegmentedControl
+          fullWidth
+          aria-label="Until"
+          data={[...choices, { value: 'other', label: 'Other' }]}
+          value={choice}
+          onChange={setChoice}
+        />
+      </div>
+      {chosenEnd === undefined && (
+        <>
+          <TimeField label="Start" value={otherFrom} onChange={setOtherFrom} />
+          <TimeField label="End" value={otherUntil} onChange={setOtherUntil} />
+        </>
+      )}
+    </OverrideDialog>
+  );
+}
