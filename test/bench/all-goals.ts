@@ -6,6 +6,7 @@ import { type BenchOptions } from './options';
 import { read } from './read';
 import { type CaseResult, formatTable } from './report';
 import { rules } from './rules';
+import { schedules } from './schedules';
 import { silences } from './silences';
 import { targets } from './target';
 
@@ -27,6 +28,7 @@ const PARTS: readonly Part[] = [
   { name: 'inhibition', run: inhibition },
   { name: 'silences', run: silences },
   { name: 'read', run: read },
+  { name: 'schedules', run: schedules },
   IDLE,
   withRedis(IDLE),
   { name: 'rules', run: rules, options: { alerts: [0, 1, 10_000] } },

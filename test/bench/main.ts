@@ -17,6 +17,7 @@ import { formatGoals, formatTable, toJson } from './report';
 import { history, remoteWrite } from './remote-write';
 import { restart } from './restart';
 import { rules } from './rules';
+import { schedules } from './schedules';
 import { scrape } from './scrape';
 import { silences } from './silences';
 import { runSizing } from './sizing';
@@ -29,6 +30,7 @@ const RUNS: Record<Exclude<Bench, 'sizing'>, BenchRun> = {
   read,
   inhibition,
   silences,
+  schedules,
   restart,
   idle,
   commands,

@@ -7,6 +7,7 @@ const BENCHES = [
   'read',
   'inhibition',
   'silences',
+  'schedules',
   'restart',
   'idle',
   'commands',
@@ -82,6 +83,7 @@ Other benchmarks: npm run bench -- BENCH [options]
   read      GET /api/v2/alerts
   inhibition  one flush of all groups: 20 000 targets, one rule with 1 000 sources
   silences  creates 5 000 silences with regular expressions, then sends alerts until all groups are notified
+  schedules GET /api/tocsin/v1/schedules with 1 000 live overrides; no peer
   restart   kill -9 and start again: time until ready, kept alerts and silences, repeated notifications
   idle      CPU time of a minute without work
   commands  tocsin --version and check config, with 1 and 400 receivers; the peer is amtool

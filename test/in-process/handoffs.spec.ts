@@ -85,7 +85,22 @@ describe('the handoff message', () => {
     await notifier.pass(10_000);
     expect(await shifts.waitForMessages(1)).toHaveLength(1);
     const { events } = (await notifier.request('GET', '/api/tocsin/v1/timeline?receiver=bob')) as TimelinePage;
-    expect(events.at(-1)?.message).toMatch(/^handoff message to bob by webhook failed: .*503/);
+    expect(events.at(-1)?.message).toMatch(/^notification to bob by webhook failed \(handoff message\): .*503/);
+  });
+
+  it('leaves a contact that rejects it marked as failing after a restart', async () => {
+    const shifts = await ShiftRun.start(started, rotate('alice'));
+    const { notifier, sink } = shifts;
+    await sink.behave({ kind: 'status', status: 404 });
+    await shifts.reload(rotate('bob'));
+    await waitFor('the failure', async () =>
+      JSON.stringify(await notifier.request('GET', '/api/tocsin/v1/receivers')).includes('404'),
+    );
+    await notifier.halt();
+    await notifier.start();
+    expect(await notifier.request('GET', '/api/tocsin/v1/timeline/notifications')).toMatchObject({
+      integrations: [{ integration: 'bob/webhook/0', last: { outcome: 'failed' } }],
+    });
   });
 });
 

@@ -3,6 +3,7 @@ import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { describeError } from '@tocsin/common/log/log';
 import type { Zone } from '@tocsin/go/time/zone';
 import { localToEpochMs } from '@tocsin/notifier/on-call/schedule';
+import { getZone, toLocalMs } from '@tocsin/notifier/time-intervals/time-interval';
 import type { EventInstance, ParameterValue, VEvent } from 'node-ical';
 import { UsageError } from '../command-line/command';
 import { describeInput, readInput, STANDARD_INPUT } from '../command-line/read-input';
@@ -69,16 +70,30 @@ function isCanceled({ status }: VEvent): boolean {
   return status?.toUpperCase() === 'CANCELLED';
 }
 
-function toCalendarEvent({ event, summary, start, end, isFullDay }: EventInstance, zone: Zone): CalendarEvent {
-  const isFloating = isFullDay || event.start.tz === undefined;
-  const toMinuteMs = (date: Date): number => {
-    // node-ical reads a time without a zone in the zone of this machine.
-    const localMs = date.getTime() - date.getTimezoneOffset() * MINUTE_MS;
-    const atMs = isFloating ? localToEpochMs(localMs, zone) : date.getTime();
-    return Math.round(atMs / MINUTE_MS) * MINUTE_MS;
-  };
+function toCalendarEvent(instance: EventInstance, zone: Zone): CalendarEvent {
+  const { event, summary } = instance;
   const attendees = [event.attendee ?? []].flat().map((one) => readValue(one).replace(/^mailto:/i, ''));
-  return { summary: readValue(summary), attendees, startMs: toMinuteMs(start), endMs: toMinuteMs(end) };
+  const [startMs, endMs] = readPeriod(instance, zone);
+  return { summary: readValue(summary), attendees, startMs: roundToMinute(startMs), endMs: roundToMinute(endMs) };
+}
+
+/** Returns the start and end of an occurrence in epoch ms. `defaultZone` applies to times without a time zone. */
+function readPeriod(instance: EventInstance, defaultZone: Zone): readonly [number, number] {
+  const { event, start, end, isFullDay, isRecurring, isOverride } = instance;
+  const ownZone = isFullDay || event.start.tz === undefined ? null : getZone(event.start.tz);
+  const zone = ownZone ?? defaultZone;
+  // node-ical reads a time without a zone in the zone of this machine.
+  const readLocalMs = (date: Date): number =>
+    ownZone === null ? date.getTime() - date.getTimezoneOffset() * MINUTE_MS : toLocalMs(date.getTime(), ownZone);
+  const readMs = (date: Date): number => (ownZone === null ? localToEpochMs(readLocalMs(date), zone) : date.getTime());
+  if (!isRecurring || isOverride || event.end === undefined) return [readMs(start), readMs(end)];
+  // A recurring shift ends at the same local time when clocks change, but node-ical keeps its exact length.
+  const localLengthMs = readLocalMs(event.end) - readLocalMs(event.start);
+  return [readMs(start), localToEpochMs(readLocalMs(start) + localLengthMs, zone)];
+}
+
+function roundToMinute(atMs: number): number {
+  return Math.round(atMs / MINUTE_MS) * MINUTE_MS;
 }
 
 function readValue(value: ParameterValue<string, unknown>): string {

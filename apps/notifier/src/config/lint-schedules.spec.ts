@@ -8,15 +8,20 @@ import { lintSchedules } from './lint-schedules';
 const NOW_MS = Date.parse('2026-12-22T12:00:00Z');
 
 /** The warnings about a schedule with these rotations. */
-function lint(rotations: string, overrides = '', schedule = 'db'): string[] {
+function lint(
+  rotations: string,
+  overrides = '',
+  schedule = 'db',
+  steps = `{notify: [schedule: ${schedule}, schedule: web]}`,
+): string[] {
   const text = `
 route: {receiver: a}
-receivers: [{name: a}, {name: bob}]
+receivers: [{name: a}, {name: bob}, {name: carol}]
 time_intervals:
 - {name: workdays, time_intervals: [{weekdays: ['monday:friday'], location: UTC}]}
 - {name: first, time_intervals: [{days_of_month: ['1'], location: UTC}]}
 schedules: {db: {rotations: [${rotations}], overrides: [${overrides}]}, web: {rotations: [{people: [bob]}]}}
-escalation_policies: {a: {steps: [{notify: [schedule: ${schedule}, schedule: web]}]}}
+escalation_policies: {a: {steps: [${steps}]}}
 `;
   const checked = runToCompletion(checkConfig(text, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings.map(({ message }) => message).join());
@@ -55,5 +60,36 @@ describe('lintSchedules', () => {
 
   it('finds a schedule that no one uses', () => {
     expect(lint('{people: [bob]}', '', 'web')).toEqual(['no escalation policy uses schedule "db"']);
+  });
+});
+
+describe('lintSchedules, about overrides', () => {
+  const override = (person: string, start: number, end: number): string =>
+    `{person: ${person}, start: 2026-12-${start}, end: 2026-12-${end}}`;
+
+  it.each([
+    ['completely', [override('a', 23, 28), override('bob', 24, 25)], '24 00:00 to 2026-12-25'],
+    ['in part', [override('a', 23, 25), override('bob', 24, 28)], '24 00:00 to 2026-12-25'],
+    ['as a short exception', [override('a', 24, 25), override('bob', 23, 28)], null],
+    ['in the past', [override('a', 10, 20), override('bob', 12, 13)], null],
+  ])('considers an override that hides another %s', (_, overrides, period) => {
+    const warning = `the override for a hides the one for bob from 2026-12-${period}`;
+    expect(lint('{people: [bob]}', overrides.join())).toEqual(period ? [expect.stringContaining(warning)] : []);
+  });
+});
+
+describe('lintSchedules, about backups', () => {
+  const warning =
+    'from 2026-12-28 09:00 until 2027-01-04 09:00: bob is then in steps 1 and 2 of a, so there is no backup';
+
+  it.each([
+    ['schedule: web', [warning]],
+    ['person: bob', [warning]],
+    ['person: bob, person: carol', []],
+    ['schedule: db', []],
+  ])('considers a second step with %s', (second, expected) => {
+    const steps = `{notify: [schedule: db]}, {after: 5m, notify: [${second}]}`;
+    const warnings = lint('{people: [a, bob], start: 2026-12-21 09:00}', '', 'db', steps);
+    expect(warnings.filter((text) => text.includes('steps'))).toEqual(expected);
   });
 });

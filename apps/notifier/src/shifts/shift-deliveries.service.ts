@@ -67,9 +67,10 @@ export class ShiftDeliveriesService {
     const outcome = await this.attempt(delivery);
     if (outcome === null || this.isStopped) return;
     this.deliverer.reportAttempt(delivery.key, outcome);
-    this.record(delivery, outcome);
-    const delayMs = RETRY_DELAYS_MS[failures];
-    if (outcome.kind !== 'retryable' || outcome.mayBeDelivered || delayMs === undefined) return;
+    const isRetryable = outcome.kind === 'retryable' && !outcome.mayBeDelivered;
+    const delayMs = isRetryable ? RETRY_DELAYS_MS[failures] : undefined;
+    this.record(delivery, outcome, failures + 1, delayMs === undefined);
+    if (delayMs === undefined) return;
     const timer = this.clock.setTimer(delayMs, () => {
       this.retries.delete(timer);
       void this.deliver(delivery, failures + 1);
@@ -90,22 +91,28 @@ export class ShiftDeliveriesService {
     }
   }
 
-  private record({ kind, person, key }: ShiftDelivery, outcome: DeliveryOutcome): void {
-    const error = outcome.kind === 'delivered' ? null : outcome.message;
-    if (error !== null) {
-      this.log.warn('Message about a shift failed; pages to this contact may fail too', {
-        integration: key,
-        err: error,
-      });
+  private record(
+    { kind, person, key }: ShiftDelivery,
+    outcome: DeliveryOutcome,
+    attempts: number,
+    isLast: boolean,
+  ): void {
+    const event = { atMs: this.clock.nowMs(), receiver: person, integration: key };
+    const name = MESSAGE_NAMES[kind];
+    const contact = describeIntegration(key);
+    const detail = { shiftMessage: kind, attempts };
+    if (outcome.kind === 'delivered') {
+      this.timeline.record({ ...event, kind: 'delivered', message: `${name} to ${contact} delivered`, detail });
+      return;
     }
-    const result = error === null ? 'delivered' : `failed: ${error}`;
+    const error = outcome.message;
+    this.log.warn('Message about a shift failed; pages to this contact may fail too', { integration: key, err: error });
+    // The web UI of every notifier shows the contact as failing after a `dead-letter` event that has a reason.
     this.timeline.record({
-      atMs: this.clock.nowMs(),
-      kind: error === null ? 'delivered' : 'attempt',
-      receiver: person,
-      integration: key,
-      message: `${MESSAGE_NAMES[kind]} to ${describeIntegration(key)} ${result}`,
-      detail: error === null ? { shiftMessage: kind } : { shiftMessage: kind, error },
+      ...event,
+      kind: isLast ? 'dead-letter' : 'attempt',
+      message: `notification to ${contact} failed (${name}): ${error}`,
+      detail: { ...detail, reason: name, error },
     });
   }
 }

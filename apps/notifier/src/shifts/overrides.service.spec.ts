@@ -1,0 +1,29 @@
+import { nullLog } from '@tocsin/common/log/log';
+import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
+import { describe, expect, it } from 'vitest';
+import { OVERRIDES } from '../on-call/live-override';
+import { aSchedule } from '../on-call/testing/a-schedule';
+import { anOverride } from '../on-call/testing/an-override';
+import type { ActiveConfig } from '../pipeline/active-config';
+import { DiskRowStore } from '../shared-rows/disk-row.store';
+import { aNotifierConfig } from '../testing/a-config';
+import { NO_TIMELINE } from '../timeline/timeline-event';
+import { OverridesService } from './overrides.service';
+import type { ShiftMessagesService } from './shift-messages.service';
+
+describe('OverridesService', () => {
+  it('rejects an override while 10,000 are stored, until ended ones are deleted', async () => {
+    const rows = Array.from({ length: 10_000 }, (_, at) => ({ ...anOverride({ id: `${at}`, endMs: at }), version: 1 }));
+    const store = new DiskRowStore(OVERRIDES, new MemoryStore(), rows);
+    const active = { config: aNotifierConfig({ people: ['alice', 'carol'], schedules: [aSchedule('db')] }) };
+    const messages = { sendGivenShifts: () => undefined } as unknown as ShiftMessagesService;
+    const clock = new FakeClock(20_000);
+    const service = new OverridesService(store, active as ActiveConfig, messages, NO_TIMELINE, clock, nullLog);
+    const request = { ...anOverride(), from: null, until: { kind: 'after', ms: 1_000 }, inReturn: null } as const;
+    expect(await service.add(request)).toEqual({ error: expect.stringContaining('already 10000 overrides') });
+    await service.deleteEnded(1);
+    expect(await service.add(request)).toMatchObject({ changes: [{ person: 'carol' }] });
+    expect(store.size).toBe(10_000);
+  });
+});
