@@ -8,6 +8,7 @@ import { AcknowledgeIcon } from '../components/icons';
 import { type RowText, RowTexts, withName } from '../components/row-text';
 import { EmptyState, NotLoaded } from '../components/states';
 import { commonLabels, getSeverity } from '../live/alert-properties';
+import { IS_SHADOW } from '../shadow/shadow.client';
 import { formatShortDuration } from '../time/format-time';
 import { ClockTime, TimeFromNow } from '../time/times';
 import { AlertChoices } from './alert-choices';
@@ -100,6 +101,7 @@ function receiverText({ name, sent, calls, problem }: HistoryRow['receivers'][nu
   const Name = calls > 0 ? 'b' : 'span';
   return (
     <span key={name} title={problem?.message}>
+      {index === 0 && IS_SHADOW && 'would have notified '}
       {index > 0 && (sent === 0 ? ' · ' : ', ')}
       {sent === 0 ? <b className="error">{name} not notified</b> : <Name>{name}</Name>}
       {(calls > 0 ? calls > 1 : sent > 5) && ` (${calls || sent}×)`}

@@ -1,5 +1,6 @@
 import type { Integration } from '@tocsin/api/receivers';
 import type { IntegrationHistory, NotificationHour } from '@tocsin/api/timeline';
+import { IS_SHADOW } from '../shadow/shadow.client';
 
 const HOUR_MS = 3_600_000;
 export const CHART_HOURS = 24;
@@ -68,6 +69,7 @@ export function describeCounts(hours: readonly NotificationHour[]): string {
   const sent = sum('sent');
   const retried = sum('retried');
   const failed = sum('failed');
+  if (IS_SHADOW) return `would have sent ${sent}`;
   const sentText = retried === 0 ? `${sent} sent` : `${sent} sent (${retried} retried)`;
   return failed === 0 ? sentText : sent === 0 ? `${failed} failed` : `${sentText}, ${failed} failed`;
 }

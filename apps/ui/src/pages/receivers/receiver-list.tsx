@@ -23,6 +23,7 @@ import {
   listStepTargets,
   type ReceiverStatus,
 } from '../../receivers/receiver-status';
+import { IS_SHADOW } from '../../shadow/shadow.client';
 import { formatClockTime } from '../../time/format-time';
 import { TimeFromNow, useNow } from '../../time/times';
 import type { ReceiverSection } from './receiver-sections';
@@ -45,7 +46,7 @@ export function ReceiverList({ sections, receiversByName, selection }: Props) {
           <HeadingRow title={title}>
             <span>{column}</span>
             <span>Last 24 hours</span>
-            <span>Last delivery</span>
+            <span>{IS_SHADOW ? 'Would have sent' : 'Last delivery'}</span>
           </HeadingRow>
           <LimitedRows entries={receivers} limit={25}>
             {(receiver) => (

@@ -26,6 +26,7 @@ import {
   type ReceiverStatus,
 } from '../../receivers/receiver-status';
 import { HISTORY_PATH } from '../../receivers/receivers.client';
+import { IS_SHADOW } from '../../shadow/shadow.client';
 import { ClockTime, TimeFromNow, useNow } from '../../time/times';
 import { useTimeline } from '../../timeline/use-timeline';
 import classes from './receivers.module.css';
@@ -191,7 +192,7 @@ function RecentNotifications({ name }: { name: string }) {
     </a>
   );
   return (
-    <PanelSection title="Recent notifications" action={link}>
+    <PanelSection title={IS_SHADOW ? 'Would have sent' : 'Recent notifications'} action={link}>
       {events === undefined && <NotLoaded query={query} />}
       {events?.length === 0 && <p className="small-print">The history has none.</p>}
       <Rows>

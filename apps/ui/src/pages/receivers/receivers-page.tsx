@@ -10,6 +10,7 @@ import { Screen } from '../../components/screen';
 import { EmptyState, NotLoaded, StaleDataWarning } from '../../components/states';
 import { plural } from '../../components/texts';
 import { useReceiverStatuses } from '../../receivers/receivers.client';
+import { IS_SHADOW } from '../../shadow/shadow.client';
 import { ClockTime } from '../../time/times';
 import { DeliveryProblems, FAILED_PATH } from './delivery-problems';
 import { ReceiverList } from './receiver-list';
@@ -65,8 +66,10 @@ function Totals({ history }: { history: NotificationHistory }) {
   const notifications = `${total.toLocaleString('en')} ${plural(total, 'notification')}`;
   return (
     <>
-      {failed === 0 ? `${notifications} delivered` : `${failed} of ${notifications} failed`} since{' '}
-      <ClockTime ms={Date.parse(history.from)} />
+      {failed === 0
+        ? `${notifications} ${IS_SHADOW ? 'would have been sent' : 'delivered'}`
+        : `${failed} of ${notifications} failed`}{' '}
+      since <ClockTime ms={Date.parse(history.from)} />
     </>
   );
 }
