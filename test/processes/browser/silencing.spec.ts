@@ -204,8 +204,8 @@ describe('a recurring silence', () => {
     const inThreeDays = new Date(Date.now() + 3 * 86_400_000);
     const weekday = inThreeDays.toLocaleDateString('en', { weekday: 'long', timeZone: 'Europe/Berlin' });
     await page.getByText('Weekly', { exact: true }).tap();
-    await button('Tuesday').tap();
-    await button(weekday).tap();
+    await button('Tue').tap();
+    await button(weekday.slice(0, 3)).tap();
     await page.getByLabel('From', { exact: true }).fill('03:30');
     const nextTimes = page.getByRole('list', { name: 'Next times' }).locator('b');
     await expect.poll(() => nextTimes.count()).toBe(3);

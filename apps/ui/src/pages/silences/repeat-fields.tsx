@@ -100,7 +100,6 @@ function WeekdayButtons({ repeat: { weekdays }, onChange }: FieldsProps) {
           <Button
             key={weekday}
             variant="default"
-            aria-label={WEEKDAYS[weekday]}
             aria-pressed={weekdays.includes(weekday)}
             onClick={() => toggle(weekday)}
           >
