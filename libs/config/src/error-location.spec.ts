@@ -5,6 +5,8 @@ describe('findErrorLocation', () => {
   it.each([
     ['a.yml:3:7: no receiver\nb.yml:1:1: other', { file: 'a.yml', line: 3, message: 'no receiver' }],
     ['no position\n/etc/b.yml:12:1: bad: value', { file: '/etc/b.yml', line: 12, message: 'bad: value' }],
+    ['rules.yml: 4:9: bad: 1:14: parse error', { file: 'rules.yml', line: 4, message: 'bad: 1:14: parse error' }],
+    ['rules.yml: bad: 1:14: parse error', null],
     ['cannot connect to 127.0.0.1:6379: refused', null],
   ])('reads %j', (errors, expected) => {
     expect(findErrorLocation(errors)).toEqual(expected);

@@ -4,11 +4,15 @@ import type { ErrorLocation, ReloadStatus } from '@tocsin/api/reloads';
 /** Errors in rule files have a space after the file, as in Prometheus. */
 const POSITION = /: ?(\d{1,9}):\d{1,9}: /;
 
-/** Finds the first line of the form `FILE:LINE:COL: message`, as `formatFinding` writes it. Null if there is none. */
+/**
+ * Finds the first line of the form `FILE:LINE:COL: message`, or `FILE: LINE:COL: message` as in errors about rule
+ * files. Returns null if there is none.
+ */
 export function findErrorLocation(errors: string): Omit<ErrorLocation, 'excerpt'> | null {
   for (const error of errors.split('\n')) {
     const match = POSITION.exec(error);
-    if (match === null) continue;
+    // A position after other text is one in an expression or a template.
+    if (match === null || error.slice(0, match.index).includes(': ')) continue;
     const message = error.slice(match.index + match[0].length);
     return { file: error.slice(0, match.index), line: Number(match[1]), message };
   }

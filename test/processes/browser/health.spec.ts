@@ -145,7 +145,8 @@ describe('the health checks in the web UI', () => {
 
   it('find no problem at any time after the quick start', async () => {
     const directory = new TempDirectory();
-    const args = ['quickstart', '--web.listen-address=127.0.0.1:0', '--evaluator.web.listen-address=127.0.0.1:0'];
+    const addresses = ['--web.listen-address=127.0.0.1:0', '--evaluator.web.listen-address=127.0.0.1:0'];
+    const args = ['quickstart', '--log.level=info', ...addresses];
     const options = { command: PROGRAM, args, env: { REDIS_URL: '' }, cwd: directory.path, listeners: 2 };
     const quickStart = await RunningProcess.start({ ...options, startLimitMs: 30_000 });
     try {

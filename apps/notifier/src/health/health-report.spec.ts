@@ -27,6 +27,7 @@ const HEALTHY: HealthFacts = {
   files: [],
   senders: [],
   listeningSinceMs: 0,
+  isShadow: false,
   deliveries: DELIVERIES,
   redisUnavailableSinceMs: null,
   writeProblem: null,
@@ -57,6 +58,7 @@ describe('HealthReporter', () => {
       'warning',
       ['Notifications to db/slack/0 are delayed'],
     ],
+    [{ deliveries: null, isShadow: true }, 'ok', []],
     [{ redisUnavailableSinceMs: NOW_MS }, 'warning', ['Redis is unavailable']],
     [{ writeProblem: 'the disk is full: /data' }, 'warning', ["The state can't be saved"]],
   ])('judges situation %#', (changes, status, titles) => {

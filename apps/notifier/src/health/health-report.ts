@@ -22,6 +22,8 @@ export interface HealthFacts {
   readonly senders: readonly SenderRecord[];
   /** Since when this notifier has been able to hear of every sender. */
   readonly listeningSinceMs: number;
+  /** A shadow sends nothing, so it can't check that notifications arrive. */
+  readonly isShadow: boolean;
   readonly deliveries: DeliveryFacts | null;
   readonly redisUnavailableSinceMs: number | null;
   readonly writeProblem: string | null;
@@ -48,7 +50,7 @@ export class HealthReporter {
       ...checkEvaluator(evaluator),
       ...checkSenders(senders),
       checkConfiguration(members),
-      checkNotifications(facts.deliveries),
+      ...(facts.isShadow ? [] : [checkNotifications(facts.deliveries)]),
       ...checkStorage(redisUnavailableSince, facts.writeProblem),
     ];
     for (const { name, status } of results) this.checkHistories.record(name, status, nowMs);

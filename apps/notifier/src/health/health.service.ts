@@ -4,6 +4,7 @@ import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Clock, resultWithin } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { DeliveryFactsService } from './delivery-facts.service';
+import type { EvaluatorFacts } from './evaluator-checks';
 import { EvaluatorFactsService } from './evaluator-facts.service';
 import { HealthReporter } from './health-report';
 import { InstallationFactsService } from './installation-facts.service';
@@ -13,6 +14,11 @@ const BACKGROUND_INTERVAL_MS = 60_000;
 
 /** How long the checks wait for a Redis that hangs. */
 const STATE_TIMEOUT_MS = 3_000;
+
+/** How long the checks wait for the evaluators. Requests to one in the same process have no timeout of their own. */
+const EVALUATORS_TIMEOUT_MS = 10_000;
+
+const TIMED_OUT: EvaluatorFacts = { kind: 'no response', reason: 'the request timed out' };
 
 /** Runs the health checks for the web UI, its banners, and `tocsin status`. */
 @Injectable()
@@ -53,10 +59,12 @@ export class HealthService {
   private async runChecks(): Promise<Health> {
     const readingDeliveries = this.deliveries.read().catch(() => null);
     const installation = await this.installation.read();
+    const hasLiveEvaluator = installation.members.some(({ role }) => role === 'evaluator');
     const [evaluator, deliveries] = await Promise.all([
-      this.evaluator.read(installation.members.some(({ role }) => role === 'evaluator')),
+      resultWithin(this.clock, EVALUATORS_TIMEOUT_MS, this.evaluator.read(hasLiveEvaluator)),
       resultWithin(this.clock, STATE_TIMEOUT_MS, readingDeliveries),
     ]);
-    return this.reporter.report({ ...installation, evaluator, deliveries }, this.clock.nowMs());
+    const facts = { ...installation, evaluator: evaluator ?? TIMED_OUT, deliveries };
+    return this.reporter.report(facts, this.clock.nowMs());
   }
 }

@@ -7,6 +7,7 @@ import { unavailableSinceMs } from '../cluster/state-status';
 import { ConfigFileOptions } from '../config/config.module';
 import { ActiveConfig } from '../pipeline/active-config';
 import { SendersService } from '../senders/senders.service';
+import { ShadowOptions } from '../shadow/shadow-options';
 import { listNotifierFiles } from './config-files';
 import type { HealthFacts } from './health-report';
 
@@ -15,6 +16,7 @@ import type { HealthFacts } from './health-report';
 export class InstallationFactsService {
   constructor(
     private readonly options: ConfigFileOptions,
+    private readonly shadowOptions: ShadowOptions,
     private readonly active: ActiveConfig,
     private readonly lastReload: LastReload,
     private readonly connection: StateConnection,
@@ -31,6 +33,7 @@ export class InstallationFactsService {
     return {
       members: [...notifiers, ...evaluators.map((one) => toMember(one, 'evaluator'))],
       files: listNotifierFiles(this.options, this.active.config, this.lastReload.status),
+      isShadow: this.shadowOptions.shadow !== undefined,
       senders: this.senders.list(),
       listeningSinceMs: Math.max(this.lifecycle.startedAtMs, state?.sinceMs ?? 0),
       redisUnavailableSinceMs: unavailableSinceMs(state),

@@ -53,8 +53,8 @@ export function checkConfiguration(members: readonly Member[]): CheckResult {
   return toResult('configuration', 'Reload failed', ['At ', { time: latest.failure.at }], [finding]);
 }
 
-function describeReloadError({ error, location }: FailedReload): string {
-  if (location === undefined) return `The error was: ${error.split('\n')[0]}.`;
+function describeReloadError({ location }: FailedReload): string {
+  if (location === undefined) return 'Your changes were rejected.';
   return `${location.file.split('/').at(-1)} has an error in line ${location.line}.`;
 }
 

@@ -5,7 +5,7 @@ import { HealthSentence } from './health-text';
 import { CHECKS, TONES } from './health-view';
 import classes from './health.module.css';
 
-export const CHECK_ICONS: Readonly<Record<CheckName, ComponentType>> = {
+const CHECK_ICONS: Readonly<Record<CheckName, ComponentType>> = {
   targets: TargetIcon,
   rules: PulseIcon,
   senders: ServerIcon,

@@ -14,9 +14,15 @@ export function ProblemRows({ problems }: { problems: readonly HealthProblem[] }
   return (
     <Rows label="Problems">
       {problems.map(({ check, status, title, detail, sender }) => (
-        <ProblemRow key={title} tone={status} title={title} detail={<HealthSentence text={detail} />}>
+        <ProblemRow
+          key={title}
+          tone={status}
+          title={title}
+          href={CHECKS[check].href}
+          detail={<HealthSentence text={detail} />}
+        >
           {sender !== undefined && <ForgetButton sender={sender} />}
-          <Button variant="default" size="xs" component="a" href={CHECKS[check].href}>
+          <Button className="for-desktop" variant="default" size="xs" component="a" href={CHECKS[check].href}>
             {CHECKS[check].linkText}
           </Button>
         </ProblemRow>
