@@ -9,6 +9,7 @@ interface ConfigPaths {
   readonly configFile: string;
   readonly onCallFile: string | null;
   readonly extensionsFile: string | null;
+  readonly accessFile: string | null;
 }
 
 /** Lists the files from which the notifier loaded its running configuration. */
@@ -22,6 +23,7 @@ export function listNotifierFiles(paths: ConfigPaths, config: NotifierConfig, re
       `${formatCount(people.length, 'person', 'people')}, ${formatCount(schedules.length, 'schedule')}`,
     ],
     [paths.extensionsFile, "Tocsin's own settings"],
+    [paths.accessFile, 'Logins and roles'],
     ...templateFiles.map(({ path }) => [path, 'Templates'] as const),
   ];
   return summaries.flatMap(([path, summary]) => (path ? [toConfigFile(path, summary, reload)] : []));

@@ -26,7 +26,7 @@ export function checkEvaluator(facts: EvaluatorFacts): CheckResult[] {
     }
     case 'no response': {
       const detail = [`Targets and rules can't be checked: ${facts.reason}.`];
-      const finding: Finding = { status: 'warning', title: 'The evaluator did not report its health', detail };
+      const finding: Finding = { status: 'critical', title: 'The evaluator did not report its health', detail };
       return [toResult('rules', 'Unknown', ['No report from the evaluator'], [finding])];
     }
     case 'running':

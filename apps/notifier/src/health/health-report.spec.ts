@@ -51,7 +51,11 @@ describe('HealthReporter', () => {
     ],
     [{ evaluator: reported({}, { withoutData: 7 }) }, 'warning', ['7 rules have no data']],
     [{ evaluator: { kind: 'unavailable', since: TIME } }, 'critical', ['The evaluator is unavailable']],
-    [{ evaluator: { kind: 'no response', reason: 'refused' } }, 'warning', ['The evaluator did not report its health']],
+    [
+      { evaluator: { kind: 'no response', reason: 'refused' } },
+      'critical',
+      ['The evaluator did not report its health'],
+    ],
     [{ deliveries: { ...DELIVERIES, failed: 2 } }, 'warning', ['2 notifications failed']],
     [
       { deliveries: { ...DELIVERIES, retrying: [{ integration: 'db/slack/0', error: '503' }] } },

@@ -26,6 +26,7 @@ export class HealthService {
   private readonly reporter = new HealthReporter();
   private readonly background: PeriodicTask;
   private running: Promise<Health> | null = null;
+  private latest: Health | null = null;
 
   constructor(
     private readonly installation: InstallationFactsService,
@@ -48,6 +49,11 @@ export class HealthService {
     void this.background.stop();
   }
 
+  /** The problems that the last run found, which is at most about a minute ago. Empty before the first run. */
+  get knownProblems(): Health['problems'] {
+    return this.latest?.problems ?? [];
+  }
+
   /** Runs all checks. Concurrent callers share one run. */
   check(): Promise<Health> {
     this.running ??= this.runChecks().finally(() => {
@@ -65,6 +71,7 @@ export class HealthService {
       resultWithin(this.clock, STATE_TIMEOUT_MS, readingDeliveries),
     ]);
     const facts = { ...installation, evaluator: evaluator ?? TIMED_OUT, deliveries };
-    return this.reporter.report(facts, this.clock.nowMs());
+    this.latest = this.reporter.report(facts, this.clock.nowMs());
+    return this.latest;
   }
 }

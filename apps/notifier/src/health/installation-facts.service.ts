@@ -7,6 +7,7 @@ import { unavailableSinceMs } from '../cluster/state-status';
 import { ConfigFileOptions } from '../config/config.module';
 import { ActiveConfig } from '../pipeline/active-config';
 import { SendersService } from '../senders/senders.service';
+import { AccessOptions } from '../server-urls/server-urls.module';
 import { ShadowOptions } from '../shadow/shadow-options';
 import { listNotifierFiles } from './config-files';
 import type { HealthFacts } from './health-report';
@@ -16,6 +17,7 @@ import type { HealthFacts } from './health-report';
 export class InstallationFactsService {
   constructor(
     private readonly options: ConfigFileOptions,
+    private readonly accessOptions: AccessOptions,
     private readonly shadowOptions: ShadowOptions,
     private readonly active: ActiveConfig,
     private readonly lastReload: LastReload,
@@ -30,9 +32,11 @@ export class InstallationFactsService {
     const registry = this.connection.instances();
     const notifiers = registry?.live().map((one) => toMember(one, 'notifier', one.name === registry.self.name)) ?? [];
     const state = this.connection.status();
+    const { configFile, onCallFile, extensionsFile } = this.options;
+    const paths = { configFile, onCallFile, extensionsFile, accessFile: this.accessOptions.accessFile ?? null };
     return {
       members: [...notifiers, ...evaluators.map((one) => toMember(one, 'evaluator'))],
-      files: listNotifierFiles(this.options, this.active.config, this.lastReload.status),
+      files: listNotifierFiles(paths, this.active.config, this.lastReload.status),
       isShadow: this.shadowOptions.shadow !== undefined,
       senders: this.senders.list(),
       listeningSinceMs: Math.max(this.lifecycle.startedAtMs, state?.sinceMs ?? 0),

@@ -65,19 +65,26 @@ export class LiveChecksService {
   /** Runs the checks if they were paused, and waits briefly, so that a new client gets banners with its first data. */
   async refresh(): Promise<void> {
     if (!hasPassed(IDLE_MS, this.readAtMs, this.clock.nowMs())) return;
-    this.latest = NO_LIVE_CHECKS;
+    this.latest = { ...NO_LIVE_CHECKS, problems: this.health.knownProblems };
     await resultWithin(this.clock, MAX_WAIT_MS, this.load());
   }
 
+  /** Reports each finding as soon as it is known, so that a slow evaluator doesn't hold up the escalations. */
   private async load(): Promise<void> {
-    const [{ problems }, nextPageMsByGroup] = await Promise.all([
-      this.health.check(),
-      // If the records can't be loaded, the last known escalations stay. A banner reports that Redis is unavailable.
-      this.loadExhaustedEscalations().catch(() => this.latest.nextPageMsByGroup),
+    await Promise.all([
+      this.health.check().then(({ problems }) => this.update({ problems })),
+      this.loadExhaustedEscalations().then(
+        (nextPageMsByGroup) => this.update({ nextPageMsByGroup }),
+        // If the records can't be loaded, the last known escalations stay. A banner reports that Redis is unavailable.
+        () => undefined,
+      ),
     ]);
-    const loaded = { problems, nextPageMsByGroup };
-    if (isDeepStrictEqual(loaded, this.latest)) return;
-    this.latest = loaded;
+  }
+
+  private update(changes: Partial<LiveChecks>): void {
+    const updated = { ...this.latest, ...changes };
+    if (isDeepStrictEqual(updated, this.latest)) return;
+    this.latest = updated;
     this.onChange();
   }
 
