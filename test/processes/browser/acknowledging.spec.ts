@@ -300,7 +300,7 @@ describe('acknowledged alerts', () => {
     await panel()
       .getByRole('img', { name: /^Acknowledged: acknowledged .+ to/ })
       .waitFor();
-    await panel().getByRole('listitem').filter({ hasText: 'acknowledged by jane' }).first().waitFor();
+    await panel().getByRole('listitem').filter({ hasText: 'jane acknowledged' }).first().waitFor();
     await page.goto(`${notifier.url}/#/history`);
     await page
       .getByRole('listitem')

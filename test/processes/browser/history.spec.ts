@@ -1,3 +1,4 @@
+import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { postAlerts } from '../../support/alertmanager-api';
@@ -93,7 +94,10 @@ describe('the history', () => {
     const night = (await openPage(browser, `${notifier.url}/#/alerts`, options)).page;
     await night.getByRole('link', { name: 'History' }).click();
     await night.getByRole('button', { name: 'Last night' }).click();
-    await night.getByText(/18:00 – 08:00/).waitFor();
+    await night
+      .getByText(/18:00 – 08:00/)
+      .filter({ visible: true })
+      .waitFor();
     await night
       .getByRole('region', { name: 'Pages by person' })
       .filter({ hasText: /bob.*1 page/ })
@@ -128,10 +132,38 @@ describe('the history', () => {
     await forgetAlerts();
     await page.goto(`${notifier.url}/#/history`);
     await page.getByRole('link', { name: 'DiskFull' }).click();
+    await panel().getByRole('listitem').filter({ hasText: 'team notified of the end' }).waitFor();
+    const story = await panel().getByRole('listitem').allInnerTexts();
+    expect(story.map((text) => text.replace(/^\d\d:\d\d\s+/, '')).filter((text) => !/\d/.test(text))).toEqual([
+      'Started firing',
+      'team notified',
+      'Resolved',
+      'team notified of the end',
+    ]);
     await panel()
-      .getByRole('listitem')
-      .filter({ hasText: /team.*resolved/ })
-      .waitFor();
+      .getByRole('button', { name: /^All \d+ events/ })
+      .click();
+    await panel().getByText('notification due: first notification').waitFor();
+  });
+
+  it.each([390, 1360])('keeps an alert in the history, at a width of %i', async (width) => {
+    await page.setViewportSize({ width, height: 844 });
+    await page.goto(`${notifier.url}/#/history?people=true`);
+    await page.getByRole('link', { name: 'HighLoad' }).click();
+    await panel().getByRole('heading', { name: 'HighLoad' }).waitFor();
+    expect(page.url()).toMatch(/#\/history\?people=true&alert=/);
+    await checkLayout(page, `history with an alert, ${width}`);
+    await page.setViewportSize({ width, height: 844 });
+    await panel()
+      .getByRole('button', { name: width === 390 ? 'History' : 'Close' })
+      .click();
+    await entry(/HighLoad/).waitFor();
+    expect(page.url()).toMatch(/#\/history\?people=true$/);
+  });
+
+  it('opens the short dialog for the link Silence of a notification', async () => {
+    await page.goto(`${notifier.url}/#/alerts?alert=${fingerprint(load.labels)}&silence=1`);
+    await page.getByRole('dialog', { name: 'Silence 1 alert' }).getByRole('button', { name: '1 h' }).waitFor();
   });
 
   it('shows the past alerts of a group to which a notification links', async () => {

@@ -3,6 +3,7 @@ import type { DeliveryExplanation } from './delivery-explanation';
 import type { Explanation } from './explain-alert';
 import { explainDelivery, explainMissingIntegrations } from './explain-delivery';
 import { explainPastDeliveries } from './past/explain-past-deliveries';
+import { toWouldHave } from './would-have';
 
 /** The explanation for one integration, or for a receiver that has none. */
 export interface Delivery extends DeliveryExplanation {
@@ -18,7 +19,9 @@ export interface Delivery extends DeliveryExplanation {
 /** Explains the notifications about an alert, for each of its groups and their integrations in order. */
 export function listDeliveries(explanation: Explanation): Delivery[] {
   if (explanation.earlier !== null && explanation.alert !== null) {
-    return explainPastDeliveries(explanation, explanation.alert, explanation.earlier);
+    const deliveries = explainPastDeliveries(explanation, explanation.alert, explanation.earlier);
+    const isShadow = explanation.groups.some(({ integrations }) => integrations.some((one) => one.isShadow));
+    return isShadow ? deliveries.map((one) => ({ ...one, sentence: toWouldHave(one.sentence) })) : deliveries;
   }
   return explanation.groups.flatMap((trace): Delivery[] => {
     const { id: groupId, route } = trace.group;

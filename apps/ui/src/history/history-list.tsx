@@ -22,6 +22,10 @@ interface Props {
   readonly matchers?: readonly Matcher[];
   /** Whether to omit alerts that are still firing. */
   readonly isOverOnly?: boolean;
+  /** The fingerprint of the alert whose panel is open. */
+  readonly openAlert?: string;
+  /** Returns the link to an alert. By default, it opens on **Alerts**. */
+  readonly getAddress?: (fingerprint: string) => string;
 }
 
 /** Polls the alert history for a query, up to 300 rows. */
@@ -42,7 +46,7 @@ export function HistoryList(props: Props) {
   return (
     <ol className={classes.rows}>
       {rows.map((row, at) => (
-        <Row key={row.alerts[0]!.fingerprint} row={row} text={withName(texts[at]!)} />
+        <Row key={row.alerts[0]!.fingerprint} row={row} text={withName(texts[at]!)} {...props} />
       ))}
       {more > 0 && <li className={classes.note}>and {more} more. Filter to see them.</li>}
     </ol>
@@ -59,7 +63,7 @@ function describeRows(rows: readonly HistoryRow[]): RowText[] {
 }
 
 /** Renders a row that links to its alert or, if it stands for several alerts, expands to list them. */
-function Row({ row, text }: { row: HistoryRow; text: RowText }) {
+function Row({ row, text, openAlert, getAddress = formatAlertAddress }: Props & { row: HistoryRow; text: RowText }) {
   const { alerts, total, summary, times, startsAtMs, endsAtMs, state, outcome, receivers } = row;
   const { fingerprint, labels } = alerts[0]!;
   const place = text.places.join(' · ');
@@ -73,8 +77,13 @@ function Row({ row, text }: { row: HistoryRow; text: RowText }) {
   const Head = total === 1 ? 'a' : 'button';
   const action = { onClick: () => setOpen(!isOpen), 'aria-expanded': isOpen };
   return (
-    <li data-severity={getSeverity(labels)} data-state={state}>
-      <Head className={classes.row} {...(total === 1 ? { href: formatAlertAddress(fingerprint) } : action)}>
+    <li
+      data-severity={getSeverity(labels)}
+      data-state={state}
+      data-past={endsAtMs !== null || undefined}
+      aria-current={alerts.some((alert) => alert.fingerprint === openAlert) || undefined}
+    >
+      <Head className={classes.row} {...(total === 1 ? { href: getAddress(fingerprint) } : action)}>
         <ClockTime ms={startsAtMs} />
         <span className={classes.name}>
           <b>{text.name}</b> {(place || affected) && <span>· {place || affected}</span>}
@@ -90,9 +99,7 @@ function Row({ row, text }: { row: HistoryRow; text: RowText }) {
         </span>
         <span className={classes.duration}>{times > 1 ? `${times} times` : duration}</span>
       </Head>
-      {isOpen && (
-        <AlertChoices alerts={alerts} total={total} getAddress={(alert) => formatAlertAddress(alert.fingerprint)} />
-      )}
+      {isOpen && <AlertChoices alerts={alerts} total={total} getAddress={(alert) => getAddress(alert.fingerprint)} />}
     </li>
   );
 }

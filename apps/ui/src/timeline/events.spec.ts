@@ -1,6 +1,6 @@
 import type { EndedAlert, TimelinePage } from '@tocsin/api/timeline';
 import { describe, expect, it } from 'vitest';
-import { foldRepeated, sortByEventTime, mergeNewerEvents } from './events';
+import { foldRepeated, localizeMessage, sortByEventTime, mergeNewerEvents } from './events';
 
 /** `ids`: of the events, newest first. */
 function page(ids: readonly number[], next: string | null, latest: string): TimelinePage {
@@ -80,4 +80,13 @@ describe('foldRepeated', () => {
     ['ababc', 'a5×2 since 3, b4×2 since 2, c1×1 since 1'],
     ['abcda', 'a5×1 since 5, b4×1 since 4, c3×1 since 3, d2×1 since 2, a1×1 since 1'],
   ])('folds "%s"', (messages, folded) => expect(fold(messages)).toBe(folded));
+});
+
+describe('localizeMessage', () => {
+  it('converts the times of an escalation, even across midnight', () => {
+    const event = { at: '2026-01-05T23:55:00.000Z', message: 'alice was paged at 23:55. Next: bob at 00:05 (UTC)' };
+    expect(localizeMessage(event, (ms) => new Date(ms).toISOString().slice(8, 16))).toBe(
+      'alice was paged at 05T23:55. Next: bob at 06T00:05',
+    );
+  });
 });

@@ -22,6 +22,21 @@ export function sortByEventTime(events: TimelinePage['events']): TimelinePage['e
   return dated.sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
 }
 
+const DAY_MS = 86_400_000;
+
+/**
+ * Returns an event's message with its times of day in the user's time zone. The notifier writes those of an escalation
+ * in UTC, and ends such a message with `(UTC)`. Each is taken to be within twelve hours of the event.
+ */
+export function localizeMessage(event: { at: string; message: string }, formatTime: (ms: number) => string): string {
+  const { at, message } = event;
+  if (!message.endsWith(' (UTC)')) return message;
+  return message.slice(0, -' (UTC)'.length).replace(/(?<= at )\d\d:\d\d/g, (time) => {
+    const sameDayMs = Date.parse(`${at.slice(0, 10)}T${time}Z`);
+    return formatTime(sameDayMs + DAY_MS * Math.round((Date.parse(at) - sameDayMs) / DAY_MS));
+  });
+}
+
 /** Consecutive events with the same message. */
 interface FoldedEvent<Event> {
   readonly latest: Event;

@@ -1,13 +1,16 @@
 import { Button } from '@mantine/core';
+import { useSettings } from '../browser/local-storage.client';
 import { LinkedText } from '../components/links';
 import { NotLoaded } from '../components/states';
+import { formatClockTime } from '../time/format-time';
 import { ClockTime } from '../time/times';
-import { foldRepeated, sortByEventTime } from './events';
+import { foldRepeated, localizeMessage, sortByEventTime } from './events';
 import classes from './timeline.module.css';
 import { type TimelineQuery, useTimeline } from './use-timeline';
 
 /** Lists the timeline events that match a query, newest first, with a button to load older ones. */
 export function Timeline({ query, limit }: { query: TimelineQuery; limit?: number }) {
+  const { zone } = useSettings();
   const found = useTimeline(query, limit);
   const { data, hasNextPage, fetchNextPage, isFetchingNextPage } = found;
   if (data === undefined) return <NotLoaded query={found} />;
@@ -20,7 +23,7 @@ export function Timeline({ query, limit }: { query: TimelineQuery; limit?: numbe
           <li key={id} data-kind={kind}>
             <ClockTime ms={Date.parse(at)} seconds />
             <span>
-              <LinkedText>{message}</LinkedText>
+              <LinkedText>{localizeMessage({ at, message }, (ms) => formatClockTime(ms, ms, zone))}</LinkedText>
               {count > 1 && (
                 <span className="dimmed">
                   {' '}

@@ -1,8 +1,10 @@
 import { ActionIcon, Button, Menu } from '@mantine/core';
+import { useMediaQuery } from '@mantine/hooks';
 import type { Alert } from '@tocsin/api/live-events';
 import type { EndedAlert } from '@tocsin/api/timeline';
-import { type ReactNode, useEffect, useRef, useState } from 'react';
-import { formatAlertAddress, formatAddress } from '../../browser/address';
+import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
+import { formatAlertAddress, formatAddress, param } from '../../browser/address';
+import { changeParams, useAddress } from '../../browser/use-address';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { ChevronIcon, CloseIcon, DotsIcon } from '../../components/icons';
 import { LabelList } from '../../components/label-list';
@@ -17,12 +19,14 @@ import { getLabel } from '../../live/alert-properties';
 import { proposeSilenceForAlert, type SilenceProposal } from '../../silencing/silence-proposal';
 import { formatShortDuration } from '../../time/format-time';
 import { ClockTime } from '../../time/times';
-import { Timeline } from '../../timeline/timeline';
+import type { StoryEntry } from '../../timeline/story';
 import { AlertChart } from './alert-chart-view';
 import { AlertDetails } from './alert-details';
 import classes from './alert-panel.module.css';
 import { type FiringPeriod, listSilencesDuring } from './firing-periods';
 import { useAlertEnd, useAlertingRule, useEndedAlert, useFiringPeriods } from './use-alert-history';
+
+const AlertStory = lazy(() => import('../../timeline/alert-story'));
 
 const NOTIFICATIONS = 'notifications';
 
@@ -30,6 +34,8 @@ interface Props {
   readonly fingerprint: string;
   /** Undefined if the alert is not firing. */
   readonly alert: Alert | undefined;
+  /** The screen that the panel belongs to. Defaults to `Alerts`. */
+  readonly from?: string;
   readonly onClose: () => void;
   readonly onSilence: (request: SilenceProposal) => void;
   /** `isAlt` is true if the user held the Alt key. */
@@ -39,7 +45,11 @@ interface Props {
 }
 
 /** Renders the details of one alert in a panel beside the list. */
-export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilence, showNotifications }: Props) {
+export function AlertPanel(props: Props) {
+  const { fingerprint, alert, from = 'Alerts', onClose, onPressLabel, onSilence, showNotifications } = props;
+  const coversScreen = useMediaQuery('(max-width: 55em)', false, { getInitialValueInEffect: false });
+  // The story of an alert that was already over comes first. It doesn't move if the alert ends while the panel is open.
+  const [wasOver] = useState(alert === undefined);
   // An alert that resolves while the panel is open stays visible.
   const [lastKnown, setLastKnown] = useState(alert);
   if (alert !== undefined && alert !== lastKnown) setLastKnown(alert);
@@ -58,14 +68,33 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
   useEffect(() => {
     if (showNotifications) scrollToNotifications('instant');
   }, [showNotifications, isComplete]);
+  // The link **Silence** in a notification opens the dialog on top of the panel.
+  const asksToSilence = param(useAddress().params, 'silence') !== '';
+  useEffect(() => {
+    if (!asksToSilence || shown === undefined) return;
+    changeParams({ silence: '' });
+    onSilence(proposeSilenceForAlert(shown.labels));
+  }, [asksToSilence, shown === undefined]);
+  const timeline = (
+    <CollapsedSection title="Timeline" summary="what happened and when" isInitiallyOpen={wasOver}>
+      <Story fingerprint={fingerprint} alert={alert} />
+      {shown !== undefined && <AlertChart alert={shown} isResolved={isResolved} />}
+    </CollapsedSection>
+  );
   const source = toSafeUrl(shown?.generatorURL ?? '');
   const text = shown && new RowTexts([shown]).describeAlert(shown);
 
   return (
-    <aside ref={panel} className={classes.panel} aria-label="Alert" tabIndex={-1}>
+    <aside
+      ref={panel}
+      className={classes.panel}
+      aria-label="Alert"
+      tabIndex={-1}
+      data-own-screen={coversScreen || undefined}
+    >
       <div className={classes.head}>
         <Button className={classes.back ?? ''} variant="subtle" leftSection={<ChevronIcon />} onClick={onClose}>
-          Alerts
+          {from}
         </Button>
         <h2>{title}</h2>
         <Menu position="bottom-end">
@@ -107,13 +136,11 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
             </AlertDetails>
           </>
         )}
+        {isComplete && wasOver && timeline}
         {shown && isComplete && (
           <>
             {!isResolved && <PagedPeople alert={shown} />}
-            <section className={classes.notifications} id={NOTIFICATIONS}>
-              <h3>Notifications</h3>
-              <Notifications alert={shown} isResolved={isResolved} />
-            </section>
+            <Notifications alert={shown} isResolved={isResolved} />
             <CollapsedSection title="Labels" summary={Object.keys(shown.labels).join(', ')}>
               <LabelList labels={shown.labels} onPress={onPressLabel} />
             </CollapsedSection>
@@ -121,12 +148,7 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
             <PreviouslyFiring alert={shown} isResolved={isResolved} />
           </>
         )}
-        {isComplete && (
-          <CollapsedSection title="Timeline" summary="what happened and when">
-            {shown !== undefined && <AlertChart alert={shown} isResolved={isResolved} />}
-            <Timeline query={{ fingerprint }} />
-          </CollapsedSection>
-        )}
+        {isComplete && !wasOver && timeline}
       </div>
     </aside>
   );
@@ -141,11 +163,18 @@ function toAlert({ fingerprint, labels, annotations, startsAtMs, generatorURL }:
   return generatorURL === undefined ? alert : { ...alert, generatorURL };
 }
 
+interface SectionProps {
+  readonly title: string;
+  readonly summary: ReactNode;
+  readonly isInitiallyOpen?: boolean;
+  readonly children: ReactNode;
+}
+
 /** Renders a collapsed section with `summary` beside its title. The content is mounted only while it is open. */
-function CollapsedSection({ title, summary, children }: { title: string; summary: ReactNode; children: ReactNode }) {
-  const [isOpen, setOpen] = useState(false);
+function CollapsedSection({ title, summary, isInitiallyOpen = false, children }: SectionProps) {
+  const [isOpen, setOpen] = useState(isInitiallyOpen);
   return (
-    <details className={classes.folded} onToggle={(event) => setOpen(event.currentTarget.open)}>
+    <details className={classes.folded} open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
         <h3>{title}</h3>
         <span className="small-print ellipsis">{summary}</span>
@@ -176,15 +205,31 @@ function PagedPeople({ alert }: { alert: Alert }) {
   );
 }
 
-/**
- * Shows who was notified and why. For a resolved alert that the notifier has dropped, it shows the timeline instead.
- */
-function Notifications({ alert: { fingerprint, labels }, isResolved }: { alert: Alert; isResolved: boolean }) {
-  const query = useExplanation(labels);
+/** Tells what happened to the alert and, if it is firing, who is paged next. */
+function Story({ fingerprint, alert }: Pick<Props, 'fingerprint' | 'alert'>) {
+  const { groups = [] } = useExplanation(alert?.labels ?? {}).data ?? {};
+  const next = groups.flatMap(({ calls = [] }) => calls.filter(({ state }) => state === 'next'));
+  const upcoming = next.map(({ name, at }): StoryEntry => {
+    return { atMs: Date.parse(at), kind: 'waiting', subject: name, action: 'is paged unless someone acknowledges' };
+  });
+  return (
+    <Suspense fallback={<Loading />}>
+      <AlertStory fingerprint={fingerprint} upcoming={upcoming.sort((a, b) => a.atMs - b.atMs)} />
+    </Suspense>
+  );
+}
+
+/** Shows who was notified and why. Once the notifier has dropped a resolved alert, only its timeline can tell. */
+function Notifications({ alert, isResolved }: { alert: Alert; isResolved: boolean }) {
+  const query = useExplanation(alert.labels);
   const { data, error } = query;
-  if (isResolved && (data ? !data.alert : error))
-    return <Timeline query={{ kind: 'delivered,dead-letter', fingerprint }} />;
-  return data === undefined ? <NotLoaded query={query} /> : <DeliveryExplanations explanation={data} />;
+  if (isResolved && (data ? !data.alert : error)) return null;
+  return (
+    <section className={classes.notifications} id={NOTIFICATIONS}>
+      <h3>Notifications</h3>
+      {data === undefined ? <NotLoaded query={query} /> : <DeliveryExplanations explanation={data} />}
+    </section>
+  );
 }
 
 function Routing({ alert }: { alert: Alert }) {

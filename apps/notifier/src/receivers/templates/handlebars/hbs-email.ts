@@ -39,9 +39,9 @@ const DETAILED = cell(
     `margin:8px 0 0;white-space:pre-line;overflow-wrap:anywhere">${WAS}{{description}}</div>{{/if}}` +
     `<div style="${FONT};font-size:13px;line-height:1.9;margin:8px 0 0">` +
     `{{#if (httpUrl annotations.runbook_url)}}<a href="{{httpUrl annotations.runbook_url}}" ${LINK}>Runbook</a> {{/if}}` +
-    `{{#if links.source}}<a href="{{httpUrl links.source}}" ${LINK}>Source</a> {{/if}}` +
-    `{{#if (eq status "firing")}}<a href="{{links.silence}}" ${LINK}>Silence</a> {{/if}}` +
-    `<a href="{{links.alert}}" ${LINK}>Details</a></div>` +
+    `<a href="{{links.alert}}" ${LINK}>Details</a>` +
+    `{{#if (eq status "firing")}} <a href="{{links.silence}}" ${LINK}>Silence</a>{{/if}}` +
+    `{{#if links.source}} <a href="{{httpUrl links.source}}" ${LINK}>Source</a>{{/if}}</div>` +
     `<div class="quiet" style="${FONT};font-size:12px;line-height:1.6;color:#6b7280;margin:8px 0 0;` +
     'overflow-wrap:anywhere">{{#each (pairs labels)}}{{#unless @first}} &middot; {{/unless}}{{name}}={{value}}{{/each}}</div>',
 );

@@ -50,13 +50,14 @@ function detailedAlert(markup: Markup): string {
   const description = (length: number): string => value(markup, `truncate description ${length}`);
   const source = markup.escape === 'slackText' ? '{{slackText (httpUrl links.source)}}' : '{{httpUrl links.source}}';
   const runbook = source.replace('links.source', 'annotations.runbook_url');
+  // The most useful link comes first, because a preview on a phone shows only the start.
   const links = [
+    `{{#if (httpUrl annotations.runbook_url)}}${link('Runbook', runbook)} {{/if}}`,
     link('Details', '{{links.alert}}'),
     `{{#if (eq status "firing")}} ${link('Silence', '{{links.silence}}')}{{/if}}`,
     // Link to the source only if there is one alert. Query URLs are long, so several could exceed the chat's size
     // limit.
     `{{#if (and links.source (eq (count @root.alerts) 1))}} ${link('Source', source)}{{/if}}`,
-    `{{#if (httpUrl annotations.runbook_url)}} ${link('Runbook', runbook)}{{/if}}`,
   ].join('');
   return (
     `${bold(WAS + value(markup, `truncate title ${MAX_TITLE}`))} ${TIME}${newLine}` +

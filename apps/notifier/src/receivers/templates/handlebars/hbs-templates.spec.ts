@@ -63,7 +63,7 @@ describe('HbsTemplates', () => {
     ],
     [
       '{{#each alerts}}{{links.source}} {{links.silence}}{{/each}}',
-      'http://prometheus/graph http://tocsin.test/#/silences/new?filter=%7Balertname%3D%22DiskFull%22%2Cinstance%3D%22a%22%7D',
+      'http://prometheus/graph http://tocsin.test/#/alerts?alert=5ae90ff6f82ebe6b&silence=1',
     ],
     ['a <b> & "c"', 'a <b> & "c"'],
   ])('renders %s', (source, text) => expect(toText(source)).toBe(text));

@@ -1,0 +1,115 @@
+import { Fragment, type ReactNode, useState } from 'react';
+import { useSettings } from '../browser/local-storage.client';
+import { BellIcon, CheckIcon, ClockIcon, NoDataIcon, SendIcon, SuppressedIcon, WarningIcon } from '../components/icons';
+import { LinkedText } from '../components/links';
+import { Avatar } from '../components/person';
+import { NotLoaded } from '../components/states';
+import { plural } from '../components/texts';
+import { Mark, type Tone } from '../components/tones';
+import { formatDay } from '../time/days';
+import { formatClockTime, formatShortDuration, formatUtcTime } from '../time/format-time';
+import { useNow } from '../time/times';
+import classes from './alert-story.module.css';
+import { type Story, type StoryEntry, type StoryKind, tellStory } from './story';
+import { Timeline } from './timeline';
+import { useTimeline } from './use-timeline';
+
+/** Enough events for a night of repeated pages. Older ones are in the list of all events. */
+const MAX_EVENTS = 500;
+
+const MARKS: Readonly<Record<Exclude<StoryKind, 'person'>, readonly [Tone, ReactNode]>> = {
+  firing: ['plain', <BellIcon />],
+  sent: ['plain', <SendIcon />],
+  failed: ['warning', <WarningIcon />],
+  suppressed: ['silenced', <SuppressedIcon />],
+  waiting: ['plain', <ClockIcon />],
+  'no data': ['warning', <NoDataIcon />],
+  resolved: ['good', <CheckIcon />],
+};
+
+interface Props {
+  readonly fingerprint: string;
+  /** What happens next unless someone acts. */
+  readonly upcoming: readonly StoryEntry[];
+}
+
+/** Tells what happened the last time that an alert fired, oldest first, with a switch to the raw events. */
+export default function AlertStory({ fingerprint, upcoming }: Props) {
+  const { zone } = useSettings();
+  const [showsAll, setShowsAll] = useState(false);
+  const query = useTimeline({ fingerprint }, MAX_EVENTS);
+  const [page] = query.data?.pages ?? [];
+  if (page === undefined) return <NotLoaded query={query} />;
+  const count = page.events.length;
+  if (count === 0) return <p className="dimmed">No events</p>;
+  const story = tellStory(page.events, (ms) => formatClockTime(ms, ms, zone));
+  const allEvents = page.next === null ? `All ${count} ${plural(count, 'event')}` : 'All events';
+  return (
+    <div className={classes.story}>
+      <Figures story={story} />
+      {showsAll ? <Timeline query={{ fingerprint }} /> : <Entries past={story.entries} upcoming={upcoming} />}
+      <button type="button" className="link" onClick={() => setShowsAll(!showsAll)}>
+        {showsAll ? 'Back to the summary' : allEvents}
+      </button>
+    </div>
+  );
+}
+
+/** Renders the figures of an alert that paged someone. */
+function Figures({ story: { acknowledgedAfterMs, peoplePaged } }: { story: Story }) {
+  if (peoplePaged === 0) return null;
+  return (
+    <dl className={classes.figures}>
+      <div>
+        <dt>People paged</dt>
+        <dd>{peoplePaged}</dd>
+      </div>
+      <div>
+        <dt>Acknowledged after</dt>
+        <dd>{acknowledgedAfterMs === null ? '–' : formatShortDuration(acknowledgedAfterMs)}</dd>
+      </div>
+    </dl>
+  );
+}
+
+function Entries({ past, upcoming }: { past: readonly StoryEntry[]; upcoming: readonly StoryEntry[] }) {
+  const { zone } = useSettings();
+  const nowMs = useNow(60_000);
+  const entries = [...past, ...upcoming];
+  return (
+    <ol className={classes.entries}>
+      {entries.map((entry, index) => {
+        const day = formatDay(entry.atMs, zone);
+        const startsDay = day !== formatDay(entries[index - 1]?.atMs ?? nowMs, zone);
+        return (
+          <Fragment key={index}>
+            {startsDay && <li className={classes.day}>{day}</li>}
+            <Entry entry={entry} isUpcoming={index >= past.length} />
+          </Fragment>
+        );
+      })}
+    </ol>
+  );
+}
+
+function Entry({ entry, isUpcoming }: { entry: StoryEntry; isUpcoming: boolean }) {
+  const { atMs, kind, subject, action, detail, quote } = entry;
+  const { zone } = useSettings();
+  return (
+    <li className={classes.entry} data-upcoming={isUpcoming || undefined}>
+      <time dateTime={new Date(atMs).toISOString()} title={formatUtcTime(atMs)}>
+        {formatClockTime(atMs, atMs, zone)}
+      </time>
+      {kind === 'person' ? <Avatar name={subject} /> : <Mark tone={MARKS[kind][0]}>{MARKS[kind][1]}</Mark>}
+      <div>
+        <b>{subject}</b> {action}
+        {detail !== undefined && <small>{detail}</small>}
+        {quote !== undefined && (
+          <q>
+            <LinkedText>{quote}</LinkedText>
+          </q>
+        )}
+      </div>
+    </li>
+  );
+}

@@ -1,0 +1,217 @@
+// Retells an alert's timeline the way a person would: one entry for each thing that happened, without retries, repeats,
+// and internal steps.
+import {
+  type AcknowledgementDetail,
+  getEventTimeMs,
+  isFailedNotification,
+  type ReceivedDetail,
+  type SuppressionDetail,
+  type TimelineEvent,
+  toIntegrationName,
+} from '@tocsin/api/timeline';
+
+/** What an entry is about, which decides its icon. For `person`, the icon is the avatar of `subject`. */
+export type StoryKind = 'firing' | 'person' | 'sent' | 'failed' | 'suppressed' | 'waiting' | 'no data' | 'resolved';
+
+/** One line of a story, such as "**bob** acknowledged", and at most one more line. */
+export interface StoryEntry {
+  /** Epoch ms. */
+  readonly atMs: number;
+  readonly kind: StoryKind;
+  /** The bold start of the line. */
+  readonly subject: string;
+  /** The rest of the line. May be empty. */
+  readonly action: string;
+  readonly detail?: string;
+  /** What a person wrote. */
+  readonly quote?: string;
+}
+
+/** The last time that an alert fired. */
+export interface Story {
+  /** Oldest first. */
+  readonly entries: readonly StoryEntry[];
+  /** How long after it began to fire someone first acknowledged it. Null if no one did. */
+  readonly acknowledgedAfterMs: number | null;
+  /** The number of people who got a page. */
+  readonly peoplePaged: number;
+}
+
+/** Notifications that are this close together are told as one. */
+const TOGETHER_MS = 60_000;
+
+/** Tells the story of an alert's last firing period. `events` concern only that alert, and are newest first. */
+export function tellStory(events: readonly TimelineEvent[], formatTime: (ms: number) => string): Story {
+  const ordered = events.toReversed();
+  const start = ordered.findLastIndex(({ kind, detail }) => kind === 'received' && detail?.['change'] === 'started');
+  const teller = new StoryTeller(formatTime);
+  for (const event of ordered.slice(Math.max(start, 0))) teller.add(event);
+  return teller.finish();
+}
+
+type Draft = { -readonly [Key in keyof StoryEntry]: StoryEntry[Key] };
+
+/** A person's latest page, and the contact methods that have delivered it. */
+interface PageDraft {
+  readonly entry: Draft;
+  readonly methods: Set<string>;
+  repeats: number;
+}
+
+class StoryTeller {
+  private readonly entries: Draft[] = [];
+  private readonly pagesByPerson = new Map<string, PageDraft>();
+  /** The failures that no delivery has ended yet. */
+  private readonly failuresByIntegration = new Map<string, Draft>();
+  /** What each integration was last told: `firing` or `resolved`. */
+  private readonly toldByIntegration = new Map<string, string>();
+  /** The latest entry that lists receivers, and what they were told. */
+  private notified: { readonly entry: Draft; readonly status: string; readonly names: Set<string> } | null = null;
+  private suppression = '';
+  /** When the last step of the escalation policy ran, until someone is paged again. */
+  private lastStepAtMs: number | null = null;
+  private acknowledgedAtMs: number | null = null;
+
+  constructor(private readonly formatTime: (ms: number) => string) {}
+
+  add(event: TimelineEvent): void {
+    const atMs = getEventTimeMs(event);
+    if (event.kind === 'received') this.addChange(event.detail as unknown as ReceivedDetail, atMs);
+    else if (event.kind === 'verdict') this.addDecision(event, atMs);
+    else if (event.kind === 'delivered') this.addDelivery(event, atMs);
+    else if (event.kind === 'attempt' || isFailedNotification(event)) this.addFailure(event, atMs);
+    else if (event.kind === 'acknowledgement') this.addAcknowledgement(event, atMs);
+    else if (event.kind === 'rejected') this.push(atMs, 'failed', 'Rejected', { detail: toSentence(event.message) });
+  }
+
+  finish(): Story {
+    const entries = this.entries.toSorted((a, b) => a.atMs - b.atMs);
+    const startMs = entries.find(({ kind }) => kind === 'firing')?.atMs;
+    const { acknowledgedAtMs } = this;
+    const acknowledgedAfterMs = startMs === undefined || acknowledgedAtMs === null ? null : acknowledgedAtMs - startMs;
+    return { entries, acknowledgedAfterMs, peoplePaged: this.pagesByPerson.size };
+  }
+
+  private push(atMs: number, kind: StoryKind, subject: string, rest: Partial<StoryEntry> = {}): Draft {
+    const entry = { atMs, kind, subject, action: '', ...rest };
+    this.entries.push(entry);
+    return entry;
+  }
+
+  private addChange({ change, because, reason, alerts = [] }: ReceivedDetail, atMs: number): void {
+    const why = reason ?? alerts[0]?.reason;
+    const rest = why === undefined ? {} : { detail: toSentence(why) };
+    if (change === 'started') this.push(atMs, 'firing', 'Started firing');
+    else if (change === 'in-doubt') this.push(atMs, 'no data', 'No data', rest);
+    else if (change === 'data-back') this.push(atMs, 'waiting', 'Has data again');
+    else if (change === 'ended') this.push(atMs, 'waiting', 'Had already ended', { action: 'when it arrived' });
+    else if (change === 'resolved') {
+      const isCertain = because === undefined || because === 'sender' || because === 'no-result';
+      const subject = because === 'no-data' ? 'Timed out' : isCertain ? 'Resolved' : 'Ended';
+      // Each of the alert's groups records a timeout.
+      if (this.entries.some((entry) => entry.subject === subject)) return;
+      this.push(atMs, isCertain ? 'resolved' : 'no data', subject, rest);
+    }
+  }
+
+  private addDecision({ message, detail = {} }: TimelineEvent, atMs: number): void {
+    if (message.includes('no escalation steps are left')) this.lastStepAtMs ??= atMs;
+    const { suppressedBy } = detail as Partial<SuppressionDetail>;
+    if (suppressedBy === undefined) return;
+    const suppression = suppressedBy.length === 0 ? '' : message;
+    if (suppression === this.suppression) return;
+    this.suppression = suppression;
+    const [, by, comment] = /^silenced by [\da-f-]{36} \(([^:]*?)(?:: (.*))?\)$/s.exec(message) ?? [];
+    const [verb = '', ...words] = message.replace(/^muted: /, 'muted ').split(' ');
+    if (suppression === '') this.push(atMs, 'waiting', 'No longer suppressed');
+    else if (by === undefined) this.push(atMs, 'suppressed', capitalize(verb), { action: words.join(' ') });
+    else this.push(atMs, 'suppressed', 'Silenced', { action: `by ${by}`, ...(comment && { quote: comment }) });
+  }
+
+  private addDelivery(event: TimelineEvent, atMs: number): void {
+    const { integration = '', detail = {} } = event;
+    const failure = this.failuresByIntegration.get(integration);
+    if (failure !== undefined) failure.detail = `${failure.detail} Delivered at ${this.formatTime(atMs)}.`;
+    this.failuresByIntegration.delete(integration);
+    const { receiver, name } = toIntegrationName(integration);
+    const pagedAtMs = detail['calledAtMs'];
+    const status = (detail['resolved'] as readonly string[] | undefined)?.length ? 'resolved' : 'firing';
+    if (typeof pagedAtMs === 'number' && status === 'firing') return this.addPage(receiver, name, pagedAtMs, atMs);
+    const isRepeat = this.toldByIntegration.get(integration) === status;
+    if (isRepeat || this.pagesByPerson.has(receiver)) return;
+    this.toldByIntegration.set(integration, status);
+    const { notified } = this;
+    if (notified?.status === status && atMs - notified.entry.atMs < TOGETHER_MS) {
+      notified.entry.subject = [...notified.names.add(receiver)].join(', ');
+      return;
+    }
+    const verb = event.message.startsWith('would have') ? 'would have been notified' : 'notified';
+    const action = status === 'firing' ? verb : `${verb} of the end`;
+    this.notified = { entry: this.push(atMs, 'sent', receiver, { action }), status, names: new Set([receiver]) };
+  }
+
+  private addPage(person: string, integration: string, pagedAtMs: number, atMs: number): void {
+    const method = integration.replace(/^twilio/, 'phone call');
+    const { lastStepAtMs } = this;
+    if (lastStepAtMs !== null && pagedAtMs > lastStepAtMs + TOGETHER_MS && this.acknowledgedAtMs === null) {
+      const isTold = this.entries.some(({ subject }) => subject === UNANSWERED.subject);
+      if (!isTold && this.pagesByPerson.get(person)?.methods.has(method)) this.entries.push({ ...UNANSWERED, atMs });
+    }
+    const page = this.pagesByPerson.get(person);
+    if (page !== undefined && !page.methods.has(method)) {
+      page.methods.add(method);
+      const isLater = atMs - page.entry.atMs >= TOGETHER_MS;
+      const more = isLater ? `, then by ${method} at ${this.formatTime(atMs)}.` : ` and ${method}.`;
+      page.entry.detail = page.entry.detail?.replace(/\.$/, more) ?? '';
+      return;
+    }
+    // Only other pages have happened since the person's last repeated page, so count this one instead of listing it.
+    const since = page === undefined ? [] : this.entries.slice(this.entries.indexOf(page.entry));
+    if (page !== undefined && page.repeats > 0 && since.every(({ action }) => action.startsWith('was paged'))) {
+      if (method !== [...page.methods][0]) return;
+      page.entry.action = `was paged ${++page.repeats} more times`;
+      page.entry.detail = `The last time at ${this.formatTime(atMs)}.`;
+      return;
+    }
+    if (page !== undefined && atMs - page.entry.atMs < TOGETHER_MS) return;
+    const action = page === undefined ? 'was paged' : 'was paged again';
+    const entry = this.push(atMs, 'person', person, { action, detail: `By ${method}.` });
+    this.pagesByPerson.set(person, { entry, methods: new Set([method]), repeats: page === undefined ? 0 : 1 });
+  }
+
+  private addFailure({ integration = '', message, detail = {} }: TimelineEvent, atMs: number): void {
+    if (detail['interrupted'] === true || this.failuresByIntegration.has(integration)) return;
+    const { receiver, name } = toIntegrationName(integration);
+    const verb = detail['calledAtMs'] === undefined ? 'notified' : 'paged';
+    const error = message.replace(/^.*? failed(?: \([^)]*\))?: /s, '');
+    const rest = { action: `could not be ${verb} by ${name.replace(/^twilio/, 'phone')}`, detail: toSentence(error) };
+    this.failuresByIntegration.set(integration, this.push(atMs, 'failed', receiver, rest));
+  }
+
+  private addAcknowledgement(event: TimelineEvent, atMs: number): void {
+    const { action: change, by, note, to } = event.detail as unknown as AcknowledgementDetail & { to?: string };
+    const verb = change === 'acknowledged' ? 'acknowledged' : 'unacknowledged';
+    const action = to === undefined ? verb : `reassigned it to ${to}`;
+    const subject = by || 'Someone';
+    const last = this.entries.at(-1);
+    // One click acknowledges the alert in each of its groups.
+    if (last?.subject === subject && last.action === action && atMs - last.atMs < TOGETHER_MS) return;
+    if (action === 'acknowledged') this.acknowledgedAtMs ??= atMs;
+    this.push(atMs, 'person', subject, { action, ...(note !== '' && { quote: note }) });
+  }
+}
+
+const UNANSWERED = {
+  kind: 'waiting',
+  subject: 'Nobody acknowledged',
+  action: '',
+  detail: 'The escalation policy had run out.',
+} as const;
+
+function capitalize(text: string): string {
+  return text.slice(0, 1).toUpperCase() + text.slice(1);
+}
+
+function toSentence(clause: string): string {
+  return `${capitalize(clause).replace(/\.$/, '')}.`;
+}
