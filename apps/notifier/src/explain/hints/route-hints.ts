@@ -87,7 +87,7 @@ function listSkippedRoutes(
   if (winner === undefined) return [];
   const written = new Set(winner.matchers.map(formatMatcher));
   const which = written.size === 0 ? 'has no matchers' : `matches ${formatMatchers(winner.matchers)}`;
-  const why = `the earlier route to ${winner.receiver} ${which} and lacks continue: true`;
+  const why = `the earlier route to ${listReceivers(winner, labels).join(', ')} ${which} and lacks continue: true`;
   return children.flatMap(({ route, outcome }): Hint[] => {
     const receiver = outcome === 'skipped' && matchesLabels(route.matchers, labels) && findOtherReceiver(route);
     if (!receiver) return [];
@@ -99,7 +99,7 @@ function listSkippedRoutes(
 }
 
 /** The severities that are usually left to a default receiver on purpose. */
-const MINOR_SEVERITIES: ReadonlySet<string | undefined> = new Set(['warning', 'info', 'none']);
+const MINOR_SEVERITIES: ReadonlySet<string> = new Set(['warning', 'info', 'none']);
 
 /** Says what the children of a route ask for, if the alert stays at the route because none of them matched. */
 function explainUnmatchedChildren({ route }: RouteTrace, labels: Labels): Hint | null {
@@ -112,7 +112,10 @@ function explainUnmatchedChildren({ route }: RouteTrace, labels: Labels): Hint |
     getOrAdd(wantedByName, failed.name, () => new Set()).add(formatMatcher(failed));
   }
   const isMissing = (name: string): boolean => labelValue(labels, name) === undefined;
-  const names = [...wantedByName.keys()].filter((name) => !MINOR_SEVERITIES.has(labelValue(labels, name)));
+  // The receiver `platform-chat` is evidently meant for alerts with `team="platform"`.
+  const isIntended = (value: string | undefined): boolean =>
+    value !== undefined && (MINOR_SEVERITIES.has(value) || route.receiver.includes(value));
+  const names = [...wantedByName.keys()].filter((name) => !isIntended(labelValue(labels, name)));
   if (names.length === 0) return null;
   const reasons = names.slice(0, 2).map((name) => {
     const wanted = [...(wantedByName.get(name) ?? [])];

@@ -48,8 +48,8 @@ interface Props {
 export function AlertPanel(props: Props) {
   const { fingerprint, alert, from = 'Alerts', onClose, onPressLabel, onSilence, showNotifications } = props;
   const coversScreen = useMediaQuery('(max-width: 55em)', false, { getInitialValueInEffect: false });
-  // The story of an alert that was already over comes first. It doesn't move if the alert ends while the panel is open.
-  const [wasOver] = useState(alert === undefined);
+  // Whoever looks at the past wants the story first. It doesn't move if the alert ends while the panel is open.
+  const [isStoryFirst] = useState(alert === undefined || from === 'History');
   // An alert that resolves while the panel is open stays visible.
   const [lastKnown, setLastKnown] = useState(alert);
   if (alert !== undefined && alert !== lastKnown) setLastKnown(alert);
@@ -76,7 +76,7 @@ export function AlertPanel(props: Props) {
     onSilence(proposeSilenceForAlert(shown.labels));
   }, [asksToSilence, shown === undefined]);
   const timeline = (
-    <CollapsedSection title="Timeline" summary="what happened and when" isInitiallyOpen={wasOver}>
+    <CollapsedSection title="Timeline" summary="what happened and when" isInitiallyOpen={isStoryFirst}>
       <Story fingerprint={fingerprint} alert={alert} />
       {shown !== undefined && <AlertChart alert={shown} isResolved={isResolved} />}
     </CollapsedSection>
@@ -136,7 +136,7 @@ export function AlertPanel(props: Props) {
             </AlertDetails>
           </>
         )}
-        {isComplete && wasOver && timeline}
+        {isComplete && isStoryFirst && timeline}
         {shown && isComplete && (
           <>
             {!isResolved && <PagedPeople alert={shown} />}
@@ -148,7 +148,7 @@ export function AlertPanel(props: Props) {
             <PreviouslyFiring alert={shown} isResolved={isResolved} />
           </>
         )}
-        {isComplete && !wasOver && timeline}
+        {isComplete && !isStoryFirst && timeline}
       </div>
     </aside>
   );

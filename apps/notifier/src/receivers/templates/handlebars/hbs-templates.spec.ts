@@ -303,7 +303,7 @@ describe('HbsTemplates', () => {
       const text = toText(`{{ template "${name}" . }}`, { alerts: [alert('http://p/graph?q=sum(a) > 1')] });
       expect(text).toContain('[Source](http://p/graph?q=sum%28a%29%20%3E%201)');
       const silence = /\[Silence\]\(([^)]*)\)/.exec(text)?.[1];
-      expect(silence).toMatch(/filter=%7Balertname%3D%22A%22%2Cpath%3D%22%2F%28x%29%22%7D$/);
+      expect(silence).toMatch(/&silence=1$/);
     });
   });
 });
