@@ -48,6 +48,7 @@ const EXPECTED = {
   "dead man's switch": 'monitoring',
   SSO: 'access-control',
   RBAC: 'access-control',
+  'backtest a change': 'testing',
   'dry run': 'shadow-mode',
   'high availability': 'high-availability',
   troubleshooting: 'troubleshooting',

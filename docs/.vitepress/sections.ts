@@ -82,6 +82,7 @@ export const SECTIONS: readonly Section[] = [
       'reference/prometheus-yml': 'prometheus.yml',
       'reference/rules': 'Rule files',
       'reference/test-files': 'Test files',
+      'reference/backtest': 'Backtest',
       'reference/api': 'HTTP API',
       'reference/promql': 'PromQL',
       'reference/kubernetes': 'Kubernetes details',

@@ -1,3 +1,4 @@
+import { backtest } from './backtest';
 import { type BenchRun } from './bench-case';
 import { idle } from './idle';
 import { inhibition } from './inhibition';
@@ -29,6 +30,7 @@ const PARTS: readonly Part[] = [
   { name: 'silences', run: silences },
   { name: 'read', run: read },
   { name: 'schedules', run: schedules },
+  { name: 'backtest', run: backtest },
   IDLE,
   withRedis(IDLE),
   { name: 'rules', run: rules, options: { alerts: [0, 1, 10_000] } },

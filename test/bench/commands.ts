@@ -37,15 +37,19 @@ function measure(program: string, args: readonly string[]): Values {
   return { 'CPU s': percentile(seconds, 50) };
 }
 
-/** The shell prints its own CPU time in the first line, and that of its children in the second one: `0m0.14s 0m0.03s`. */
 function cpuSecondsOf(program: string, args: readonly string[]): number {
   const script = '"$@" > /dev/null && times';
-  const { stdout, stderr } = spawnSync('sh', ['-c', script, 'sh', program, ...args], { encoding: 'utf8' });
-  const [, children = ''] = stdout.split('\n');
+  const { stdout, stderr, status } = spawnSync('sh', ['-c', script, 'sh', program, ...args], { encoding: 'utf8' });
+  if (status !== 0) throw new Error(`${program} ${args.join(' ')}: ${stderr}`);
+  return readChildCpuSeconds(stdout);
+}
+
+/** Parses the output of the shell's `times`, whose second line has the CPU time of its children: `0m0.14s 0m0.03s`. */
+export function readChildCpuSeconds(output: string): number {
+  const [, children = ''] = output.split('\n');
   const times = [...children.matchAll(/(\d+)m([\d.]+)s/g)].map(
     ([, minutes, rest]) => 60 * Number(minutes) + Number(rest),
   );
-  if (times.length !== 2) throw new Error(`${program} ${args.join(' ')}: ${stderr}`);
   return times.reduce((sum, time) => sum + time, 0);
 }
 

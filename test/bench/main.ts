@@ -1,5 +1,6 @@
 import { type BenchRun } from './bench-case';
 import { allGoals } from './all-goals';
+import { backtest } from './backtest';
 import { commands } from './commands';
 import { runComparison } from './comparison/run-comparison';
 import { groups } from './groups';
@@ -34,6 +35,7 @@ const RUNS: Record<Exclude<Bench, 'sizing'>, BenchRun> = {
   restart,
   idle,
   commands,
+  backtest,
   templates,
   rules,
   page,

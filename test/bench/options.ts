@@ -11,6 +11,7 @@ const BENCHES = [
   'restart',
   'idle',
   'commands',
+  'backtest',
   'templates',
   'rules',
   'page',
@@ -87,6 +88,7 @@ Other benchmarks: npm run bench -- BENCH [options]
   restart   kill -9 and start again: time until ready, kept alerts and silences, repeated notifications
   idle      CPU time of a minute without work
   commands  tocsin --version and check config, with 1 and 400 receivers; the peer is amtool
+  backtest  tocsin backtest of a week with 10 000 alerts, 200 of which fire throughout; no peer
   page      the web page in headless Chromium with 20 000 alerts and 5 000 silences
   templates rendering a Slack message and a mail, in the process of the benchmark: no server, no peer
   promql    parsing, printing and evaluating expressions, in the process of the benchmark; the peer is Prometheus
@@ -104,7 +106,7 @@ Their options
   --peer-only       run the load only on the peer
   --redis           run Tocsin's notifier with its own Redis (its CPU time and memory count). Default: embedded state
   --no-aof          run that Redis without an append-only file
-  --alerts N,…      ingest: 10000,100000; read, inhibition, silences, page: 20000; restart: 10000;
+  --alerts N,…      ingest: 10000,100000; read, inhibition, silences, page: 20000; restart, backtest: 10000;
                     rules: 0,1,1000,10000,50000, series of a rule (0 and 1: of each of 10 000)
   --groups N,…      groups: 1000,10000
   --batch N,…       alerts per request. Default 64,256 for ingest (the others use 256)

@@ -4,6 +4,7 @@ import { freePort } from '@tocsin/common/testing/free-port';
 import { SMTPServer } from 'smtp-server';
 import { Alertmanager } from '../alertmanager';
 import { RunningProcess } from '../process';
+import { type PastAlert, RecordedNotifier } from '../recorded-notifier';
 import { startOwnRedis } from '../redis';
 import type { Started } from '../started';
 import { TempDirectory } from '../temp-directory';
@@ -61,7 +62,10 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
 
   const alertmanager = await started.add(Alertmanager.start('route: { receiver: db }\nreceivers: [{ name: db }]'));
 
+  const lastWeek = await started.add(RecordedNotifier.start(0, listFullDisks()));
+
   const standIns: StandIn[] = [
+    [/(?<=tocsin backtest .*--notifier\.url=)http:\/\/tocsin:9093/g, lastWeek.url],
     [/(?<=--alertmanager\.url=|Alertmanager at )http:\/\/alertmanager:9093/g, alertmanager.url],
     [/localhost:9100/g, `127.0.0.1:${web}`],
     [/https:\/\/(hooks\.slack\.com|hooks\.example\.com|hc-ping\.com)/g, `http://127.0.0.1:${web}`],
@@ -79,4 +83,21 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
     ['route:\n  receiver: me\n', 'route:\n  receiver: me\n  group_wait: 1s\n  group_interval: 3s\n'],
   ];
   return { standIns, emails };
+}
+
+/** Returns the week that the guide backtests. Only the disk of `db1` was really a problem. */
+function listFullDisks(): PastAlert[] {
+  const disks = [
+    { instance: 'dev1', daysAgo: 5, hour: 14 },
+    { instance: 'dev2', daysAgo: 4, hour: 1 },
+    { instance: 'db1', daysAgo: 3, hour: 3 },
+    { instance: 'web1', daysAgo: 2, hour: 11 },
+  ];
+  return disks.map(({ instance, daysAgo, hour }) => {
+    const startsAtMs = new Date(Date.now() - daysAgo * 86_400_000).setHours(hour, 2, 0, 0);
+    const acknowledgement = { atMs: startsAtMs + 240_000, by: 'bob', note: 'disk was full' };
+    const times = { startsAtMs, pagedAtMs: startsAtMs + 30_000, endsAtMs: startsAtMs + 1_200_000 };
+    const labels = { alertname: 'DiskFull', instance, severity: 'critical' };
+    return { labels, ...times, ...(instance === 'db1' && { acknowledgement }) };
+  });
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createProgressBar } from '../rules/rules-replay';
+import { createProgressBar } from './progress-bar';
 
 function drawn(isTTY: boolean): string[] {
   const written: string[] = [];

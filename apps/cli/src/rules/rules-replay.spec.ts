@@ -51,7 +51,7 @@ describe('tocsin rules replay', () => {
 
   it('shows the alerts, and the notifications after alert_relabel_configs', async () => {
     const { code, out, err } = await replay(notifierConfig, '--verbose');
-    expect({ code, err }).toEqual({ code: 0, err: '' });
+    expect({ code, err }).toEqual({ code: 0, err: expect.stringMatching(/^tocsin: hint: tocsin backtest .*\n$/) });
     const [alerts = '', notifications = ''] = out.split('\n\nFrom ');
     expect(alerts).toContain('firing  {alertname="Hidden", job="a", replica="r1"}');
     expect(alerts).toContain('firing  {alertname="Shown", job="a", replica="r1"}');

@@ -43,7 +43,8 @@ export function orderRules(rules: readonly Rule[]): RuleOrder {
   };
 }
 
-function mayRead({ reads }: Rule, writer: Rule): boolean {
+/** Returns whether a rule may read the series that `writer` produces. */
+export function mayRead({ reads }: Rule, writer: Rule): boolean {
   return reads === null || reads.some((selector) => selectsFrom(selector, writer));
 }
 

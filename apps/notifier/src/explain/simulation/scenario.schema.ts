@@ -6,7 +6,7 @@ import { parseMatcher } from '@tocsin/labels/matchers/parse-matchers';
 import * as z from 'zod';
 import type { SilenceMatcher, StoredSilence } from '../../silences/silence';
 import { labelSet, timestamp } from '../request-fields.schema';
-import type { ReceivedAlert, Scenario, SimulatedAcknowledgement } from './simulation';
+import type { ReceivedAlert, Scenario, SimulatedResponse } from './simulation';
 
 const DEFAULT_DURATION_MS = 3_600_000;
 const MAX_DURATION_MS = 31 * 24 * 3_600_000;
@@ -123,7 +123,7 @@ export function buildScenario(input: ScenarioInput, defaultStartMs: number): Bui
       version: 1,
     };
   });
-  const acknowledgements = input.acknowledgements.map((fields, index): SimulatedAcknowledgement => {
+  const acknowledgements = input.acknowledgements.map((fields, index): SimulatedResponse => {
     const atMs = resolve(fields.at, startMs);
     const untilMs = fields.until === undefined ? null : toEpochMs(fields.until, startMs);
     if (atMs < startMs || atMs > endMs) {
@@ -132,7 +132,7 @@ export function buildScenario(input: ScenarioInput, defaultStartMs: number): Bui
     if (untilMs !== null && untilMs <= atMs) {
       errors.push({ path: ['acknowledgements', index, 'until'], message: 'is not after at' });
     }
-    return { atMs, by: fields.by, note: fields.note, untilMs };
+    return { action: 'acknowledged', atMs, by: fields.by, note: fields.note, untilMs };
   });
   if (errors.length > 0) return { ok: false, errors };
   alerts.sort((a, b) => a.atMs - b.atMs);

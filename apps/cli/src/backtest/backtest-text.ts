@@ -1,0 +1,198 @@
+// Words the result of a backtest once, and lays it out for a terminal or for a comment on a pull request.
+import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { quote } from '@tocsin/go/text/quote';
+import type { Zone } from '@tocsin/go/time/zone';
+import type { AlertRow, ReceiverRow } from '@tocsin/notifier/backtest/comparison';
+import type { Sides } from '@tocsin/notifier/backtest/side';
+import { toLocalMs } from '@tocsin/notifier/time-intervals/time-interval';
+import { formatTable } from '../command-line/text-output';
+import type { BacktestView } from './backtest-view';
+
+/** How times are shown. */
+export interface TimeFormat {
+  readonly zone: Zone;
+  /** Whether the period ends at the time of the backtest. */
+  readonly endsNow: boolean;
+}
+
+/** Marks a name or other text that comes from an alert or a file. */
+type Literal = (text: string) => string;
+
+const NO_DIFFERENCE = 'The change makes no difference to the numbers of alerts, pages, and notifications.';
+const LOST = 'these alerts were acknowledged, would still fire, and would notify nobody';
+
+/** A comment on GitHub can have 65,536 characters, so the Markdown shows at most this many rows of each list. */
+const MAX_MARKDOWN_ROWS = 50;
+
+/** Formats a backtest for a terminal. */
+export function formatBacktest(view: BacktestView, format: TimeFormat): string {
+  const plain: Literal = (text) => text;
+  const tables = listTables(view, plain).map(([header = [], ...rows]) => {
+    return formatTable([header.map((title) => title.toUpperCase()), ...rows]);
+  });
+  const untested = view.notTested.map(({ alertname, reason }) => [`  ${alertname}`, reason]);
+  const lost = view.lost.flatMap((alert) => [
+    [`  ${formatTime(alert.startsAt, format)}`, `${formatAlert(alert)}  ${describeAcknowledgement(alert, plain)}`],
+    ['', alert.reason],
+  ]);
+  const blocks = [
+    toLines(listSummary(view, format)),
+    ...(tables.length > 0 ? tables : [toLines(describeNoDifference(view))]),
+    toLines(describeUpperBound(view)),
+    untested.length > 0 ? `NOT TESTED: the effect of these rules is unknown\n${formatTable(untested)}` : '',
+    lost.length > 0 ? `LOST: ${LOST}\n${formatTable(lost)}` : '',
+  ];
+  return blocks.filter((block) => block !== '').join('\n');
+}
+
+/** Formats a backtest as GitHub's Markdown, with the lost alerts first. */
+export function formatBacktestMarkdown(view: BacktestView, format: TimeFormat): string {
+  const tables = listTables(view, toCode).map(([header = [], ...rows]) => {
+    const toRow = (cells: readonly string[]) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
+    return toLines([toRow(header), toRow(header.map(() => '---')), ...shorten(rows.map(toRow))]);
+  });
+  const untested = view.notTested.map(({ alertname, reason }) => `- ${toCode(alertname)}: ${toCode(reason)}`);
+  const lost = view.lost.map((alert) => {
+    const what = `${formatTime(alert.startsAt, format)} ${toCode(formatAlert(alert))}`;
+    return `- ${what}, ${describeAcknowledgement(alert, toCode)}; ${toCode(alert.reason)}`;
+  });
+  const blocks = [
+    '### Tocsin backtest\n',
+    ...listSummary(view, format).map((line) => `${line}\n`),
+    lost.length > 0 ? `**Lost:** ${LOST}.\n\n${toLines(shorten(lost))}` : '',
+    ...(tables.length > 0 ? tables : [toLines(describeNoDifference(view))]),
+    toLines(describeUpperBound(view)),
+    untested.length > 0 ? `**Not tested:** the effect of these rules is unknown.\n\n${toLines(shorten(untested))}` : '',
+  ];
+  return blocks.filter((block) => block !== '').join('\n');
+}
+
+function listSummary(view: BacktestView, format: TimeFormat): string[] {
+  const gaps = view.gaps.map(({ from, to, reason }) => {
+    const what = reason === 'downtime' ? 'No notifier was running' : 'The timeline dropped events';
+    return `${what} from ${formatTime(from, format)} to ${formatTime(to, format)}, so alerts may be missing.`;
+  });
+  return [
+    `${describePeriod(view, format)}: ${count(view.fired, 'alert')}.${describeRules(view)}`,
+    ...describeCheck(view, format),
+    ...describeShortening(view, format),
+    ...gaps,
+  ];
+}
+
+function describePeriod({ from, to }: BacktestView, format: TimeFormat): string {
+  if (!format.endsNow) return `From ${formatTime(from, format)} to ${formatTime(to, format)}`;
+  const lengthMs = Date.parse(to) - Date.parse(from);
+  const days = lengthMs / 86_400_000;
+  if (Number.isInteger(days) && days > 1) return `Last ${days} days`;
+  const unitMs = lengthMs < 60_000 ? 1_000 : 60_000;
+  return `Last ${formatPrometheusDuration(Math.round(lengthMs / unitMs) * unitMs)}`;
+}
+
+function describeRules({ check, changedRules, replayedRules }: BacktestView): string {
+  const were = (number: number): string => (number === 1 ? 'was' : 'were');
+  const changed = changedRules.length;
+  if (check === null)
+    return ` ${count(replayedRules, 'rule')} ${were(replayedRules)} evaluated again, ${changed} changed.`;
+  return changed === 0 ? '' : ` ${count(changed, 'changed rule')} ${were(changed)} evaluated again.`;
+}
+
+function describeCheck({ check }: BacktestView, format: TimeFormat): string[] {
+  if (check === null) return [];
+  const { recorded, reproduced, reloads } = check;
+  const line = `The base reproduces ${reproduced} of ${count(recorded, 'recorded page')}.`;
+  if (reproduced === recorded) return [line];
+  const lastReload = reloads.at(-1);
+  const cause =
+    lastReload === undefined
+      ? 'Either --base differs from the configuration that was running, or some pages could not be delivered.'
+      : `The configuration was last reloaded on ${formatTime(lastReload, format)}; --base may not match the time before.`;
+  return [line, cause];
+}
+
+function describeShortening({ shortenedBy, from }: BacktestView, format: TimeFormat): string[] {
+  if (shortenedBy === null) return [];
+  const start = `only on ${formatTime(from, format)}. To go back further, raise`;
+  if (shortenedBy === 'timeline')
+    return [`The timeline begins ${start} --timeline.retention or --timeline.max-entries.`];
+  return [`The metrics begin ${start} --metrics.retention (in Prometheus, --storage.tsdb.retention.time).`];
+}
+
+function describeNoDifference({ lost, notTested }: BacktestView): string[] {
+  if (lost.length > 0) return [];
+  return [notTested.length > 0 ? 'What could be tested makes no difference.' : NO_DIFFERENCE];
+}
+
+function describeUpperBound({ check, alerts }: BacktestView): string[] {
+  if (check === null) return ['Without --notifier.url, no one acknowledges or silences, so pages are an upper bound.'];
+  const invented = alerts.reduce((sum, { neverFired }) => sum + neverFired, 0);
+  if (invented === 0) return [];
+  return [`No one responds to alerts that never really fired (${invented} here), so their pages are an upper bound.`];
+}
+
+/** Returns the tables that have rows that differ, each with its header as the first row. */
+function listTables({ receivers, alerts, check }: BacktestView, literal: Literal): string[][][] {
+  const receiverRows = receivers.filter((row) => [row.pages, row.atNight, row.notifications].some(differs));
+  const alertRows = alerts.filter((row) => differs(row.fired) || differs(row.pages) || row.noLongerFiring.total > 0);
+  const tables = [
+    [['Receiver', 'Pages', 'At night', 'Notifications'], ...receiverRows.map((row) => toReceiverCells(row, literal))],
+    [['Alert', 'Fired', 'Pages', ''], ...alertRows.map((row) => toAlertCells(row, check !== null, literal))],
+  ];
+  return tables.filter((rows) => rows.length > 1);
+}
+
+function toReceiverCells({ name, pages, atNight, notifications }: ReceiverRow, literal: Literal): string[] {
+  const isPaged = pages.before + pages.after > 0;
+  const pageCells = [pages, atNight].map((counts) => (isPaged ? formatChange(counts) : ''));
+  return [literal(name), ...pageCells, formatChange(notifications)];
+}
+
+function toAlertCells(row: AlertRow, hasTimeline: boolean, literal: Literal): string[] {
+  const { total, acknowledged } = row.noLongerFiring;
+  const gone = total === 1 ? 'the 1 that no longer fires' : `the ${total} that no longer fire`;
+  const note = hasTimeline && total > 0 ? `${acknowledged} of ${gone} had been acknowledged` : '';
+  return [literal(row.alertname || '(no alertname)'), formatChange(row.fired), formatChange(row.pages), note];
+}
+
+function formatAlert({ labels }: BacktestView['lost'][number]): string {
+  const { alertname = '', ...others } = labels;
+  const pairs = Object.entries(others).map(([name, value]) => `${name}=${quote(value)}`);
+  return [alertname, ...pairs].join(' ').trim();
+}
+
+function describeAcknowledgement({ acknowledgedBy, note }: BacktestView['lost'][number], literal: Literal): string {
+  return `acknowledged by ${literal(acknowledgedBy)}${note === '' ? '' : `: ${literal(`"${note}"`)}`}`;
+}
+
+function differs({ before, after }: Sides<number>): boolean {
+  return before !== after;
+}
+
+function formatChange({ before, after }: Sides<number>): string {
+  return before === after ? String(before) : `${before} → ${after}`;
+}
+
+/** Formats an RFC 3339 time such as `Tue 5 Jan 03:02`. */
+function formatTime(time: string, { zone }: TimeFormat): string {
+  // The parts look like those of `Tue, 05 Jan 2027 03:02:00 GMT`.
+  const [weekday = '', day, month, , clock = ''] = new Date(toLocalMs(Date.parse(time), zone)).toUTCString().split(' ');
+  return `${weekday.slice(0, 3)} ${Number(day)} ${month} ${clock.slice(0, 5)}`;
+}
+
+function count(number: number, noun: string): string {
+  return `${number} ${noun}${number === 1 ? '' : 's'}`;
+}
+
+function toLines(lines: readonly string[]): string {
+  return lines.map((line) => `${line}\n`).join('');
+}
+
+function shorten(rows: readonly string[]): readonly string[] {
+  const hidden = rows.length - MAX_MARKDOWN_ROWS;
+  return hidden > 0 ? [...rows.slice(0, MAX_MARKDOWN_ROWS), '', `The text output has ${hidden} more.`] : rows;
+}
+
+/** Wraps a text in a code span, so that a label can't add links or markup to a comment, or mention anyone. */
+function toCode(text: string): string {
+  return `\`${text.replaceAll('`', "'")}\``;
+}

@@ -1,0 +1,60 @@
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import type { BacktestResult } from '@tocsin/notifier/backtest/backtest.service';
+import type { AlertRow } from '@tocsin/notifier/backtest/comparison';
+import type { Period } from '@tocsin/notifier/backtest/firing';
+import type { Recording } from '@tocsin/notifier/backtest/recording';
+import type { ReplayedFirings } from './replay-firings';
+
+/** Everything that a backtest has found out. */
+export interface BacktestFindings {
+  readonly period: Period;
+  /** What begins later than `--from`, and so starts the period. Null if the period is the requested one. */
+  readonly shortenedBy: 'timeline' | 'metrics' | null;
+  /** Null without `--notifier.url`. */
+  readonly recording: Recording | null;
+  readonly replayed: ReplayedFirings;
+  readonly result: BacktestResult;
+}
+
+/** The result of `tocsin backtest`, as `--output=json` prints it. docs/reference/backtest.md explains the fields. */
+export type BacktestView = ReturnType<typeof toBacktestView>;
+
+const NONE = { before: 0, after: 0 };
+
+/** Builds the output of `tocsin backtest --output=json`. */
+export function toBacktestView({ period, shortenedBy, recording, replayed, result }: BacktestFindings) {
+  const changedRules = replayed.tested.filter(({ isChanged }) => isChanged).map(({ name }) => name);
+  const untestedNames = new Set(replayed.untested.map(({ name }) => name));
+  const tested = result.alerts.filter(({ alertname }) => !untestedNames.has(alertname));
+  const quiet = changedRules.filter((name) => !tested.some(({ alertname }) => alertname === name));
+  const gaps = recording?.gaps.filter(({ fromMs, toMs }) => fromMs <= period.toMs && toMs >= period.fromMs) ?? [];
+  const reloadsMs = recording?.changedAtMs.filter((atMs) => atMs >= period.fromMs) ?? [];
+  return {
+    ...formatPeriod(period),
+    shortenedBy,
+    fired: result.fired,
+    changedRules,
+    replayedRules: replayed.tested.length,
+    check: recording && {
+      recorded: result.recordedPages,
+      reproduced: result.reproducedPages,
+      reloads: reloadsMs.map((atMs) => formatRfc3339Millis(atMs)),
+    },
+    gaps: gaps.map((gap) => ({ ...formatPeriod(gap), reason: gap.reason })),
+    receivers: result.receivers,
+    alerts: [...tested, ...quiet.map(toQuietRow)],
+    notTested: replayed.untested.map(({ name, reason, hasFailed }) => ({ alertname: name, reason, failed: hasFailed })),
+    lost: result.lost.map(({ labels, startsAtMs, ...others }) => {
+      return { labels, startsAt: formatRfc3339Millis(startsAtMs), ...others };
+    }),
+  };
+}
+
+function formatPeriod({ fromMs, toMs }: Period): { from: string; to: string } {
+  return { from: formatRfc3339Millis(fromMs), to: formatRfc3339Millis(toMs) };
+}
+
+/** Returns the row of a changed rule that has data, and fires in neither version. */
+function toQuietRow(alertname: string): AlertRow {
+  return { alertname, fired: NONE, pages: NONE, noLongerFiring: { total: 0, acknowledged: 0 }, neverFired: 0 };
+}

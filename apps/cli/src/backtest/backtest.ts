@@ -1,0 +1,96 @@
+import { machineClock } from '@tocsin/common/time/clock';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { loadZone, type Zone } from '@tocsin/go/time/zone';
+import { BacktestService, WARM_UP_MS } from '@tocsin/notifier/backtest/backtest.service';
+import type { Period } from '@tocsin/notifier/backtest/firing';
+import { buildRecording, NO_HISTORY, type NotifierHistory } from '@tocsin/notifier/backtest/recording';
+import { combineFirings, mapSides, type Sides } from '@tocsin/notifier/backtest/side';
+import { type RunCommand, UsageError } from '../command-line/command';
+import type { FlagValues } from '../command-line/parse-flags';
+import { readPeriod } from '../command-line/period';
+import { createProgressBar } from '../command-line/progress-bar';
+import { formatOutput } from '../command-line/text-output';
+import { BUILD } from '../command-line/version';
+import { readDatasourceOptions } from '../options/datasource-options';
+import { formatBacktest, formatBacktestMarkdown } from './backtest-text';
+import { type BacktestFindings, toBacktestView } from './backtest-view';
+import { fetchHistory } from './fetch-history';
+import { loadSides, type SideFiles } from './load-sides';
+import { planReplay, replayFirings, type ReplayPlan } from './replay-firings';
+
+/** The exit code if the change loses an alert. */
+const LOST_EXIT_CODE = 3;
+
+/** What a backtest starts from. */
+interface BacktestRequest {
+  readonly requested: Period;
+  readonly zone: Zone;
+  readonly files: Sides<SideFiles>;
+  readonly plan: ReplayPlan;
+  /** Null without `--notifier.url`. */
+  readonly history: NotifierHistory | null;
+}
+
+/** Runs `tocsin backtest`, which shows who would have been paged with and without a change. */
+export const backtest: RunCommand = async (flags, ruleFiles, console) => {
+  const nowMs = machineClock.nowMs();
+  const { fromMs, toMs } = readPeriod(flags, nowMs);
+  if (fromMs >= nowMs) throw new UsageError('--from must be in the past');
+  const requested = { fromMs, toMs: Math.min(toMs, nowMs) };
+  const zone = readZone(flags);
+  const files = await loadSides(flags, ruleFiles);
+  const hasTimeline = flags.text('notifier.url') !== '';
+  const versions = mapSides(files, ({ rules }) => rules);
+  const plan = planReplay(versions, readDatasourceOptions(flags), hasTimeline);
+  const history = hasTimeline ? await fetchHistory(flags, fromMs - WARM_UP_MS) : null;
+
+  const progress = createProgressBar(process.stderr);
+  const request = { requested, zone, files, plan, history };
+  const findings = await runBacktest(request, (share) => progress.show(share, 1)).finally(progress.clear);
+
+  const view = toBacktestView(findings);
+  const format = flags.text('output') === 'markdown' ? formatBacktestMarkdown : formatBacktest;
+  console.out(formatOutput(flags, view, (shown) => format(shown, { zone, endsNow: requested.toMs === nowMs })));
+  if (view.notTested.some(({ failed }) => failed)) return 1;
+  return view.lost.length > 0 ? LOST_EXIT_CODE : 0;
+};
+
+async function runBacktest(request: BacktestRequest, onProgress: (share: number) => void): Promise<BacktestFindings> {
+  const { requested, zone, files, plan, history } = request;
+  const recording = buildRecording(history ?? NO_HISTORY);
+  // An empty timeline has nothing to say about any time.
+  const timelineFromMs = history === null ? -Infinity : (history.events[0]?.atMs ?? Infinity);
+  const recorded = shorten(requested, timelineFromMs, 'the timeline begins', '--timeline.retention');
+  const replayShare = plan.rules.length > 0 ? 0.5 : 0;
+  const replayed = await replayFirings(plan, recorded, recording, (share) => onProgress(share * replayShare));
+  const period = shorten(recorded, replayed.fromMs, 'the metrics begin', "the datasource's retention");
+
+  const names = new Set(replayed.tested.map(({ name }) => name));
+  const toSide = (side: keyof Sides<unknown>) => {
+    return { config: files[side].config, firings: combineFirings(recording, replayed.firings[side], names) };
+  };
+  const sides = { before: toSide('before'), after: toSide('after') };
+  const onSimulated = (share: number): void => onProgress(replayShare + share * (1 - replayShare));
+  const result = await new BacktestService({ period, zone, recording, sides, onProgress: onSimulated }, BUILD).run();
+
+  const shortenedBy = findShortening(requested, recorded, period);
+  return { period, shortenedBy, recording: history && recording, replayed, result };
+}
+
+/** Returns the part of a period from `startMs` on. Throws a `UsageError` if nothing is left. */
+function shorten({ fromMs, toMs }: Period, startMs: number, whatBegins: string, setting: string): Period {
+  if (startMs < toMs) return { fromMs: Math.max(fromMs, startMs), toMs };
+  const end = formatRfc3339Millis(toMs);
+  throw new UsageError(`${whatBegins} only after the period ends at ${end}; choose a later --to, or raise ${setting}`);
+}
+
+function findShortening(requested: Period, recorded: Period, period: Period): BacktestFindings['shortenedBy'] {
+  if (period.fromMs > recorded.fromMs) return 'metrics';
+  return recorded.fromMs > requested.fromMs ? 'timeline' : null;
+}
+
+function readZone(flags: FlagValues): Zone {
+  const loaded = loadZone(flags.text('location'));
+  if (!loaded.ok) throw new UsageError(`--location: ${loaded.error}; use a name such as Europe/Berlin`);
+  return loaded.zone;
+}

@@ -1,0 +1,81 @@
+import type { Labels } from '@tocsin/api/labels';
+import type { Schedule, Schedules } from '@tocsin/api/receivers';
+import type { Silence, SilenceMatcher } from '@tocsin/api/silences';
+import type { TimelineKind, TimelinePage } from '@tocsin/api/timeline';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import type { Matcher } from '@tocsin/labels/matchers/matcher';
+import type { CurrentAlert } from '@tocsin/notifier/backtest/recorded-firings';
+import type { PastSilence } from '@tocsin/notifier/backtest/recorded-silences';
+import type { NotifierHistory, OverriddenShift } from '@tocsin/notifier/backtest/recording';
+import type { TimelineEvent } from '@tocsin/notifier/timeline/timeline-event';
+import { callNotifier } from '../client/call-api';
+import type { FlagValues } from '../command-line/parse-flags';
+
+/** The fields that a backtest reads from an alert of `GET /api/v2/alerts`. */
+interface ListedAlert {
+  readonly fingerprint: string;
+  readonly labels: Labels;
+  readonly annotations: Labels;
+  readonly startsAt: string;
+  readonly generatorURL?: string;
+}
+
+/**
+ * These events are read from the whole timeline. An alert or a silence in the period may have begun weeks before it,
+ * and only the event about an alert's end has its labels.
+ */
+const INPUT_KINDS: readonly TimelineKind[] = ['received', 'acknowledgement', 'silence', 'system', 'config'];
+
+const PAGE_SIZE = 1_000;
+
+/** Reads the past from the notifier at `--notifier.url`, with the notifications and shifts since `fromMs`. */
+export async function fetchHistory(flags: FlagValues, fromMs: number): Promise<NotifierHistory> {
+  // The alerts come first, so that one that ends in the meantime is in the timeline.
+  const alerts = await callNotifier<ListedAlert[]>(flags, { method: 'GET', path: '/api/v2/alerts' });
+  const silences = await callNotifier<Silence[]>(flags, { method: 'GET', path: '/api/v2/silences' });
+  const from = formatRfc3339Millis(fromMs);
+  const path = `/api/tocsin/v1/schedules?${new URLSearchParams({ from, weeks: '1' }).toString()}`;
+  const { schedules } = await callNotifier<Schedules>(flags, { method: 'GET', path });
+  const inputs = await fetchEvents(flags, { kind: INPUT_KINDS.join(',') });
+  const deliveries = await fetchEvents(flags, { kind: 'delivered', from });
+  // The notifiers of a cluster store their events in batches, so the timeline is only roughly ordered by time.
+  const events = [...inputs, ...deliveries].sort((a, b) => a.atMs - b.atMs);
+  const overriddenShifts = schedules.flatMap(listOverriddenShifts);
+  return { events, alerts: alerts.map(toCurrentAlert), silences: silences.map(toPastSilence), overriddenShifts };
+}
+
+/** Returns the matching events in the order in which they were stored. */
+async function fetchEvents(flags: FlagValues, filter: Readonly<Record<string, string>>): Promise<TimelineEvent[]> {
+  const query = new URLSearchParams({ ...filter, limit: String(PAGE_SIZE) });
+  const events: TimelineEvent[] = [];
+  for (;;) {
+    const path = `/api/tocsin/v1/timeline?${query.toString()}`;
+    const page = await callNotifier<TimelinePage>(flags, { method: 'GET', path });
+    for (const { at, id: _, ...event } of page.events) events.push({ ...event, atMs: Date.parse(at) });
+    if (page.next === null) return events.reverse();
+    query.set('before', page.next);
+  }
+}
+
+function listOverriddenShifts({ name, shifts }: Schedule): OverriddenShift[] {
+  return shifts.flatMap(({ person, from, until, override }) => {
+    if (override === undefined || person === null) return [];
+    return [
+      { schedule: name, person, startMs: Date.parse(from), endMs: until === null ? Infinity : Date.parse(until) },
+    ];
+  });
+}
+
+function toCurrentAlert({ fingerprint, labels, annotations, startsAt, generatorURL = '' }: ListedAlert): CurrentAlert {
+  return { fingerprint, labels, annotations, generatorURL, startsAtMs: Date.parse(startsAt) };
+}
+
+function toPastSilence({ id, matchers, startsAt, endsAt, createdBy, comment }: Silence): PastSilence {
+  const set = matchers.map((matcher) => ({ name: matcher.name, op: toOperator(matcher), value: matcher.value }));
+  return { id, matcherSets: [set], startsAtMs: Date.parse(startsAt), endsAtMs: Date.parse(endsAt), createdBy, comment };
+}
+
+function toOperator({ isEqual, isRegex }: SilenceMatcher): Matcher['op'] {
+  if (isRegex) return isEqual ? '=~' : '!~';
+  return isEqual ? '=' : '!=';
+}

@@ -1,0 +1,70 @@
+import { isAbsolute, join, relative, sep } from 'node:path';
+import { formatFinding } from '@tocsin/config/yaml-document';
+import { loadEvaluatorFiles } from '@tocsin/evaluator/config/evaluator-files.loader';
+import type { RuleVersion } from '@tocsin/evaluator/replay/rule-changes';
+import type { ExpressionLanguage } from '@tocsin/evaluator/rules/check-rule-file';
+import { isRuleUrl } from '@tocsin/evaluator/rules/rule-texts.loader';
+import type { Sides } from '@tocsin/notifier/backtest/side';
+import { loadConfig } from '@tocsin/notifier/config/config.loader';
+import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
+import { HTTP_OPTIONS } from '../client/call-api';
+import { UsageError } from '../command-line/command';
+import type { FlagValues } from '../command-line/parse-flags';
+import { readConfigOptions } from '../options/local-config';
+
+/** The contents of the files on one side of a backtest. */
+export interface SideFiles {
+  readonly config: NotifierConfig;
+  readonly rules: RuleVersion;
+}
+
+type LoadedSide = { ok: true; files: SideFiles } | { ok: false; errors: readonly string[] };
+
+/** Loads the files as given and from `--base`. Throws a `UsageError` with the errors of both sides. */
+export async function loadSides(flags: FlagValues, ruleFiles: readonly string[]): Promise<Sides<SideFiles>> {
+  const base = flags.text('base');
+  if (base === '') throw new UsageError('--base is required: give the directory with the files before the change');
+  const before = await loadSide(flags, ruleFiles, (path) => locateInBase(path, base));
+  const after = await loadSide(flags, ruleFiles, (path) => path);
+  if (before.ok && after.ok) return { before: before.files, after: after.files };
+  const lines = Object.entries({ before, after }).flatMap(([side, loaded]) => {
+    return loaded.ok ? [] : loaded.errors.map((error) => `${side}: ${error}`);
+  });
+  throw new UsageError(`cannot load the files\n${lines.join('\n')}`);
+}
+
+function locateInBase(path: string, base: string): string {
+  if (isRuleUrl(path)) return path;
+  if (!isAbsolute(path)) return join(base, path);
+  const inside = relative(process.cwd(), path);
+  if (inside.split(sep)[0] !== '..') return join(base, inside);
+  throw new UsageError(`${path} is outside the current directory, so --base has no copy of it; use a relative path`);
+}
+
+async function loadSide(
+  flags: FlagValues,
+  ruleFiles: readonly string[],
+  locate: (path: string) => string,
+): Promise<LoadedSide> {
+  const locateFlag = (name: string): string | null => (flags.text(name) === '' ? null : locate(flags.text(name)));
+  const configFile = locate(flags.text('config.file'));
+  const notifier = await loadConfig(configFile, {
+    ...readConfigOptions(flags),
+    extensionsFile: locateFlag('extensions.file'),
+    onCallFile: locateFlag('oncall.file'),
+    matcherMode: 'fallback',
+    isForOtherMachine: true,
+  });
+  const evaluator = await loadEvaluatorFiles({
+    configFile: locateFlag('prometheus.config.file'),
+    ruleFiles: ruleFiles.map(locate),
+    ruleTemplates: flags.texts('rule.templates').map(locate),
+    addsGroupLabel: flags.isOn('rule.alertgroup-label'),
+    ruleLanguage: flags.choice<ExpressionLanguage>('rule.language'),
+    alertmanagers: [],
+    http: HTTP_OPTIONS,
+  });
+  if (notifier.ok && evaluator.ok) return { ok: true, files: { config: notifier.config, rules: evaluator.files } };
+  const configErrors = notifier.ok ? [] : notifier.findings.map((finding) => formatFinding(configFile, finding));
+  return { ok: false, errors: [...configErrors, ...(evaluator.ok ? [] : evaluator.errors)] };
+}

@@ -1,0 +1,108 @@
+// Replays the rules of a backtest, and turns their alerts into what a notifier would have received.
+import {
+  ReplayChangesService,
+  type ReplayChangesOptions,
+  type TestedRules,
+  type UntestedRules,
+} from '@tocsin/evaluator/replay/replay-changes.service';
+import { compareRuleVersions, type NamedAlertingRules, type RuleVersion } from '@tocsin/evaluator/replay/rule-changes';
+import { sentLabels } from '@tocsin/evaluator/sending/alerts-to-send';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import { type Firing, getAlertName, type Period } from '@tocsin/notifier/backtest/firing';
+import type { Recording } from '@tocsin/notifier/backtest/recording';
+import type { Sides } from '@tocsin/notifier/backtest/side';
+import { HTTP_OPTIONS } from '../client/call-api';
+import { UsageError } from '../command-line/command';
+
+/** Which rules a backtest replays, and against what. */
+export interface ReplayPlan {
+  readonly versions: Sides<RuleVersion>;
+  readonly rules: readonly NamedAlertingRules[];
+  /** The rules that can't be replayed, because they read the series of a changed recording rule. */
+  readonly untested: readonly UntestedRules[];
+  /** Null only if there are no `rules`. */
+  readonly datasource: ReplayChangesOptions['datasource'] | null;
+}
+
+/** The alerts of the replayed rules. */
+export interface ReplayedFirings {
+  /** When the metrics begin, in epoch ms, or the start of the period if they begin earlier. */
+  readonly fromMs: number;
+  readonly firings: Sides<readonly Firing[]>;
+  /** The rules that the firings come from. */
+  readonly tested: readonly NamedAlertingRules[];
+  readonly untested: readonly UntestedRules[];
+}
+
+const MAX_NAMES = 5;
+
+/**
+ * Selects the changed rules, or all rules if there is no timeline. Throws a `UsageError` if the backtest has no source
+ * for their alerts.
+ */
+export function planReplay(
+  versions: Sides<RuleVersion>,
+  datasource: ReplayPlan['datasource'],
+  hasTimeline: boolean,
+): ReplayPlan {
+  const { alerting, recording } = compareRuleVersions(versions.before, versions.after);
+  const changed = [...alerting, ...recording].filter(({ isChanged }) => isChanged).map(({ name }) => name);
+  if (datasource === null && changed.length > 0) {
+    const more = changed.length > MAX_NAMES ? ` and ${changed.length - MAX_NAMES} more` : '';
+    const names = `${changed.slice(0, MAX_NAMES).join(', ')}${more}`;
+    const subject = changed.length === 1 ? `the rule ${names} has` : `the rules ${names} have`;
+    throw new UsageError(`${subject} changed, and the backtest needs past metrics for that; add --datasource.url`);
+  }
+  if (!hasTimeline && (datasource === null || alerting.length === 0)) {
+    throw new UsageError('there are no alerts to test with; add --notifier.url, or rule files and --datasource.url');
+  }
+  const untested = alerting.flatMap(({ name, changedInput }): UntestedRules[] => {
+    if (changedInput === null) return [];
+    return [{ name, reason: `it depends on the recording rule ${changedInput}, which has changed`, hasFailed: false }];
+  });
+  const rules = alerting.filter(({ isChanged, changedInput }) => changedInput === null && (isChanged || !hasTimeline));
+  return { versions, rules, untested, datasource };
+}
+
+/** Evaluates the rules of a plan. `onProgress` gets the share that is done, from 0 to 1. */
+export async function replayFirings(
+  { versions, rules, untested, datasource }: ReplayPlan,
+  period: Period,
+  recording: Recording,
+  onProgress: (share: number) => void,
+): Promise<ReplayedFirings> {
+  if (datasource === null) return { fromMs: period.fromMs, firings: { before: [], after: [] }, tested: [], untested };
+  // An evaluator gives the time of an evaluation as the start of an alert.
+  const evaluatedAtMsByName = new Map(recording.firings.all.map((firing) => [getAlertName(firing), firing.startsAtMs]));
+  const options = { ...versions, ...period, rules, evaluatedAtMsByName, datasource, http: HTTP_OPTIONS, onProgress };
+  const service = new ReplayChangesService(options);
+  const replayed = await service.run().finally(() => service.close());
+  const listFirings = (side: keyof Sides<unknown>) =>
+    replayed.tested.flatMap((tested) => toFirings(tested, side, versions[side]));
+  return {
+    fromMs: replayed.fromMs,
+    firings: { before: listFirings('before'), after: listFirings('after') },
+    tested: replayed.tested.map((tested) => tested.rules),
+    untested: [...untested, ...replayed.untested],
+  };
+}
+
+function toFirings(tested: TestedRules, side: keyof Sides<unknown>, { config }: RuleVersion): Firing[] {
+  const { changedLabels } = tested.rules;
+  return tested[side].map(({ labels: ruleLabels, activeAtMs, firedAtMs, resolvedAtMs }) => {
+    const sent = sentLabels(ruleLabels, config.externalLabels, config.alertRelabelConfigs);
+    const labels = sent ?? ruleLabels;
+    return {
+      fingerprint: fingerprint(labels),
+      labels,
+      annotations: {},
+      generatorURL: '',
+      startsAtMs: firedAtMs,
+      receivedAtMs: firedAtMs,
+      endsAtMs: resolvedAtMs ?? Infinity,
+      isAbandoned: false,
+      noDataChanges: [],
+      replay: { changedLabels, isStartUnknown: activeAtMs < tested.firstEvaluationsEndMs, isDropped: sent === null },
+    };
+  });
+}

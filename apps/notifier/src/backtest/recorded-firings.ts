@@ -1,0 +1,94 @@
+// Rebuilds the periods in which alerts fired from the timeline's `received` events.
+import type { EndedAlert, ReceivedDetail } from '@tocsin/api/timeline';
+import { getOrAdd } from '@tocsin/common/collections';
+import type { TimelineEvent } from '../timeline/timeline-event';
+import type { Firing } from './firing';
+
+/** An alert that is firing now. */
+export type CurrentAlert = Pick<EndedAlert, 'fingerprint' | 'labels' | 'annotations' | 'startsAtMs' | 'generatorURL'>;
+
+/** A firing whose end has not been found yet. */
+interface OpenFiring {
+  /** The times of its `started` events. There are several if the alert timed out and returned between two flushes. */
+  readonly startedAtMs: number[];
+  readonly noDataChanges: Firing['noDataChanges'][number][];
+}
+
+type End = Pick<Firing, 'endsAtMs' | 'isAbandoned'>;
+
+/**
+ * An alert that is older than the timeline is simulated from at most this long before the timeline begins. That is
+ * enough for its first escalation to be over.
+ */
+const MAX_LEAD_MS = 24 * 3_600_000;
+
+/**
+ * Returns the firings in `events`, which are ordered oldest first.
+ *
+ * Only the event about an alert's end has its labels. So an alert without such an event is taken from `current`, and is
+ * left out if it isn't there either, which happens if the timeline has a gap.
+ */
+export function listRecordedFirings(events: readonly TimelineEvent[], current: readonly CurrentAlert[]): Firing[] {
+  const collector = new FiringCollector((events[0]?.atMs ?? -Infinity) - MAX_LEAD_MS);
+  for (const event of events) if (event.kind === 'received') collector.add(event);
+  for (const alert of current) collector.close(alert, { endsAtMs: Infinity, isAbandoned: false });
+  return collector.firings.sort((a, b) => a.receivedAtMs - b.receivedAtMs);
+}
+
+class FiringCollector {
+  readonly firings: Firing[] = [];
+  private readonly openByFingerprint = new Map<string, OpenFiring>();
+  private readonly lastEndMsByFingerprint = new Map<string, number>();
+
+  constructor(private readonly earliestMs: number) {}
+
+  add({ atMs, fingerprints = [], detail }: TimelineEvent): void {
+    const { change, reason = '', because, hasTimedOut, alerts = [] } = (detail ?? {}) as Partial<ReceivedDetail>;
+    if (change === 'started') {
+      for (const fingerprint of fingerprints) this.open(fingerprint).startedAtMs.push(atMs);
+    } else if (change === 'in-doubt' || change === 'data-back') {
+      const noDataChange = { atMs, reason: change === 'in-doubt' ? reason : null };
+      for (const fingerprint of fingerprints) this.open(fingerprint).noDataChanges.push(noDataChange);
+    } else if (change === 'resolved') {
+      const isAbandoned = because === 'resolve-timeout' || because === 'not-sent-again';
+      // A sender can resolve an alert with any end in the past, but that takes effect only when its message arrives.
+      const toEndMs = ({ endsAtMs }: EndedAlert) => (isAbandoned || hasTimedOut ? endsAtMs : atMs);
+      for (const alert of alerts) this.close(withPlausibleStart(alert), { endsAtMs: toEndMs(alert), isAbandoned });
+    }
+  }
+
+  close(alert: CurrentAlert, end: End): void {
+    const { fingerprint, labels, annotations, generatorURL = '' } = alert;
+    const { startedAtMs, noDataChanges } = this.open(fingerprint);
+    this.openByFingerprint.delete(fingerprint);
+    if (startedAtMs.length === 0) {
+      // The end of an alert can be recorded twice: when it times out, and when its sender resolves it after all.
+      const isRepeated = alert.startsAtMs <= (this.lastEndMsByFingerprint.get(fingerprint) ?? -Infinity);
+      if (isRepeated || alert.startsAtMs >= end.endsAtMs) return;
+      startedAtMs.push(Math.max(alert.startsAtMs, this.earliestMs));
+    }
+    this.lastEndMsByFingerprint.set(fingerprint, end.endsAtMs);
+
+    const common = { fingerprint, labels, annotations, generatorURL, replay: null };
+    // An alert that returned with a later start is a new firing. No event has the end of the earlier ones, so each of
+    // them lasts until the next one starts.
+    const ownIndex = startedAtMs.findIndex((atMs) => atMs >= alert.startsAtMs);
+    const arrivals = ownIndex === -1 ? startedAtMs : startedAtMs.slice(0, ownIndex + 1);
+    for (const [index, receivedAtMs] of arrivals.entries()) {
+      const nextMs = arrivals[index + 1];
+      const startsAtMs = Math.min(alert.startsAtMs, receivedAtMs);
+      const ownEnd = nextMs === undefined ? end : { endsAtMs: Math.min(nextMs, alert.startsAtMs), isAbandoned: true };
+      const ownChanges = noDataChanges.filter(({ atMs }) => atMs >= receivedAtMs && atMs < ownEnd.endsAtMs);
+      this.firings.push({ ...common, ...ownEnd, startsAtMs, receivedAtMs, noDataChanges: ownChanges });
+    }
+  }
+
+  private open(fingerprint: string): OpenFiring {
+    return getOrAdd(this.openByFingerprint, fingerprint, () => ({ startedAtMs: [], noDataChanges: [] }));
+  }
+}
+
+/** Marks the start as unknown if the sender gave only an end, which the notifier then also uses as the start. */
+function withPlausibleStart(alert: EndedAlert): EndedAlert {
+  return alert.startsAtMs < alert.endsAtMs ? alert : { ...alert, startsAtMs: Infinity };
+}

@@ -1,0 +1,305 @@
+import { mkdirSync } from 'node:fs';
+import type { FiringGroups } from '@tocsin/api/acknowledgements';
+import type { BacktestView } from '@tocsin/cli/backtest/backtest-view';
+import { tocsin } from '@tocsin/cli/testing/fake-server';
+import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { Started } from '../support/started';
+import { TempDirectory } from '../support/temp-directory';
+import { WebhookSink } from '../support/webhook-sink';
+import { ClockedNotifier } from './support/clocked-notifier';
+import { PastMetrics } from './support/past-metrics';
+
+/** Records one night with a whole notifier, and then backtests changes to its files. */
+
+const MINUTE_MS = 60_000;
+
+/** The night in UTC begins 20 minutes after the recording. */
+const START_MS = Date.UTC(2026, 0, 5, 21, 40);
+const at = (minute: number): number => START_MS + minute * MINUTE_MS;
+const iso = (minute: number): string => new Date(at(minute)).toISOString();
+
+const RULES = `
+groups:
+  - name: hosts
+    rules:
+      - { alert: HighCpu, expr: cpu > 90, labels: { team: web } }
+      - { alert: DiskFull, expr: disk_free < 10, labels: { team: db } }
+      - { record: job:errors, expr: sum(errors) }
+      - { record: all:errors, expr: sum(job:errors) }
+      - { alert: ManyErrors, expr: all:errors > 5 }
+`;
+
+const CONFIG = `
+route:
+  receiver: pager
+  group_by: [alertname, instance]
+  routes: [{ matchers: [team="gone"], receiver: blackhole }]
+receivers:
+  - { name: pager }
+  - { name: blackhole }
+  - { name: chat, webhook_configs: [{ url_file: /run/secrets/missing }] }
+`;
+
+/** When each rule's condition is true, in minutes. */
+const FIRINGS = [
+  { alertname: 'HighCpu', instance: 'web1', team: 'web', from: 2, to: 5 },
+  { alertname: 'HighCpu', instance: 'web2', team: 'web', from: 8, to: 14 },
+  { alertname: 'DiskFull', instance: 'db1', team: 'db', from: 22, to: 48 },
+];
+
+const started = new Started();
+let sink: WebhookSink;
+let notifier: ClockedNotifier;
+let metrics: PastMetrics;
+let onCall: string;
+
+beforeAll(async () => {
+  sink = await started.add(WebhookSink.start());
+  onCall = `
+people:
+  alice: { contacts: [{ webhook: '${sink.url}alice' }] }
+  bob: { contacts: [{ webhook: '${sink.url}bob' }] }
+escalation_policies:
+  pager:
+    steps: [{ notify: [person: alice] }, { after: 10m, notify: [person: bob] }]
+`;
+  const directory = await started.add(new TempDirectory());
+  const options = { onCallFile: directory.write('oncall.yml', onCall) };
+  notifier = await started.add(new ClockedNotifier(new FakeClock(START_MS), options));
+  await notifier.start(CONFIG);
+  await recordNight();
+  metrics = await started.add(PastMetrics.start({ fromMs: at(-180), toMs: at(60) }, measure));
+}, 180_000);
+afterAll(() => started.stopAll());
+afterEach(() => vi.restoreAllMocks());
+
+async function recordNight(): Promise<void> {
+  const post = ({ from, to: _, ...labels }: (typeof FIRINGS)[number], endsAtMs: number) =>
+    notifier.post([{ labels, startsAtMs: at(from), endsAtMs }]);
+  const actions = [
+    ...FIRINGS.map((firing) => ({ minute: firing.from, act: () => post(firing, at(600)) })),
+    ...FIRINGS.map((firing) => ({ minute: firing.to, act: () => post(firing, at(firing.to)) })),
+    { minute: 10, act: () => acknowledge('web2', 'alice', '') },
+    { minute: 15, act: () => notifier.silence({ alertname: 'Backup' }, 12 * MINUTE_MS) },
+    // A script sends this alert, which is still firing at the end.
+    { minute: 16, act: () => notifier.fire(['Backup'], { instance: 'nas' }, 600 * MINUTE_MS) },
+    { minute: 25, act: () => acknowledge('db1', 'bob', 'disk was full') },
+    { minute: 51, act: () => notifier.halt() },
+    { minute: 58, act: () => notifier.start() },
+  ];
+  for (const { minute, act } of actions.sort((a, b) => a.minute - b.minute)) {
+    await notifier.passTo(at(minute));
+    await act();
+  }
+}
+
+async function acknowledge(instance: string, by: string, note: string): Promise<void> {
+  const { groups } = (await notifier.request('GET', '/api/tocsin/v1/groups')) as FiringGroups;
+  const id = groups.find(({ labels }) => labels['instance'] === instance)?.id;
+  await notifier.request('POST', `/api/tocsin/v1/groups/${id}/acknowledgement`, { by, note });
+}
+
+function measure(atMs: number): [Record<string, string>, number][] {
+  return FIRINGS.map(({ alertname, instance, from, to }) => {
+    const isBad = atMs >= at(from) && atMs < at(to);
+    if (alertname === 'HighCpu') return [{ __name__: 'cpu', instance }, isBad ? 95 : 50];
+    return [{ __name__: 'disk_free', instance }, isBad ? 5 : 50];
+  });
+}
+
+/** Replacements in the files after the change. */
+type Change = Readonly<Record<string, string>>;
+
+/** Runs the command. Later flags replace earlier ones, and an empty URL means none. */
+async function backtest(change: Change, flags: Readonly<Record<string, string>> = {}) {
+  const directory = await started.add(new TempDirectory());
+  mkdirSync(directory.file('base'));
+  for (const [name, text] of Object.entries({ 'alertmanager.yml': CONFIG, 'oncall.yml': onCall, 'rules.yml': RULES })) {
+    directory.write(`base/${name}`, text);
+    const edited = Object.entries(change).reduce((result, [from, to]) => result.replace(from, to), text);
+    directory.write(name, edited);
+  }
+  vi.spyOn(process, 'cwd').mockReturnValue(directory.path);
+  const all = {
+    base: directory.file('base'),
+    'config.file': directory.file('alertmanager.yml'),
+    'oncall.file': directory.file('oncall.yml'),
+    'notifier.url': notifier.url,
+    'datasource.url': metrics.url,
+    from: iso(0),
+    to: iso(50),
+    location: 'UTC',
+    ...flags,
+  };
+  const args = Object.entries(all).map(([name, value]) => `--${name}=${value}`);
+  return tocsin('backtest', ...args, directory.file('rules.yml'));
+}
+
+async function backtestJson(change: Change, flags: Readonly<Record<string, string>> = {}) {
+  const { code, out, err } = await backtest(change, { ...flags, output: 'json' });
+  expect(err).toBe('');
+  const view = JSON.parse(out) as BacktestView;
+  const pages = Object.fromEntries(view.receivers.map(({ name, pages }) => [name, `${pages.before} → ${pages.after}`]));
+  return { code, view, pages };
+}
+
+describe('tocsin backtest', () => {
+  it('reproduces the recorded pages, finds no difference without a change, and sends nothing', async () => {
+    const sent = sink.arrivals.length;
+    expect(await backtest({})).toEqual({
+      code: 0,
+      err: '',
+      out: `From Mon 5 Jan 21:40 to Mon 5 Jan 22:30: 4 alerts.
+The base reproduces 5 of 5 recorded pages.
+
+The change makes no difference to the numbers of alerts, pages, and notifications.
+`,
+    });
+    expect(sink.arrivals).toHaveLength(sent);
+  });
+
+  const NOISY_AND_LOST = { 'cpu > 90,': 'cpu > 90, for: 10m,', 'team="gone"': 'team="db"' };
+
+  it('shows the rows that differ, and exits with 3 for a lost alert', async () => {
+    const { code, out } = await backtest(NOISY_AND_LOST);
+    expect(out).toBe(`From Mon 5 Jan 21:40 to Mon 5 Jan 22:30: 4 alerts. 1 changed rule was evaluated again.
+The base reproduces 5 of 5 recorded pages.
+
+RECEIVER  PAGES  AT NIGHT  NOTIFICATIONS
+alice     4 → 1  2 → 1     8 → 1
+
+ALERT     FIRED  PAGES
+HighCpu   2 → 0  2 → 0  1 of the 2 that no longer fire had been acknowledged
+DiskFull  1      1 → 0
+
+LOST: these alerts were acknowledged, would still fire, and would notify nobody
+  Mon 5 Jan 22:02  DiskFull instance="db1" team="db"  acknowledged by bob: "disk was full"
+                   now routed to "blackhole", which has no integrations
+`);
+    expect(code).toBe(3);
+  });
+
+  it('prints Markdown in which names and notes are code', async () => {
+    const { out } = await backtest(NOISY_AND_LOST, { output: 'markdown' });
+    expect(out).toContain(
+      '| Receiver | Pages | At night | Notifications |\n| --- | --- | --- | --- |\n| `alice` | 4 → 1 |',
+    );
+    expect(out).toContain('`DiskFull instance="db1" team="db"`, acknowledged by `bob`: `"disk was full"`');
+  });
+
+  it('counts the night in the given time zone', async () => {
+    const { view } = await backtestJson({}, { location: 'Europe/Berlin' });
+    expect(view.receivers[0]).toMatchObject({ name: 'alice', atNight: { before: 4, after: 4 } });
+  });
+
+  it('acknowledges an alert that fires later as long after its first page as it really was', async () => {
+    const later = { 'disk_free < 10,': 'disk_free < 10, for: 5m,' };
+    // The real acknowledgement came 2m30s after the page.
+    const inTime = await backtestJson({ ...later, 'after: 10m': 'after: 2m40s' });
+    const tooLate = await backtestJson({ ...later, 'after: 10m': 'after: 2m20s' });
+    const countPages = ({ view }: typeof inTime) =>
+      view.alerts.find((row) => row.alertname === 'DiskFull')?.pages.after;
+    expect([countPages(inTime), countPages(tooLate)]).toEqual([1, 2]);
+  });
+
+  it('says that the pages of alerts that never really fired are an upper bound', async () => {
+    const { out } = await backtest({ 'alert: DiskFull': 'alert: DiskAlmostFull' });
+    expect(out).toMatch(/DiskAlmostFull +0 → 1 +0 → 2\n/);
+    expect(out).toContain('never really fired (1 here), so their pages are an upper bound');
+  });
+
+  it.each<[string, Change, string]>([
+    ['a new label', { 'team: db': 'team: gone' }, 'now routed to "blackhole", which has no integrations'],
+    [
+      'an inhibition',
+      { 'receivers:': 'inhibit_rules: [{ source_matchers: [instance=nas], target_matchers: [team=db] }]\nreceivers:' },
+      'now inhibited by Backup',
+    ],
+    [
+      'a wait that outlasts it',
+      { 'team="gone"], receiver: blackhole': 'team="db"], receiver: chat, group_wait: 1h' },
+      'now routed to "chat", but it ends before its notification',
+    ],
+  ])('loses an alert through %s', async (_, change, reason) => {
+    const { code, view } = await backtestJson(change);
+    expect(view.lost).toMatchObject([
+      { labels: { team: 'db' }, startsAt: iso(22), acknowledgedBy: 'bob', reason: expect.stringContaining(reason) },
+    ]);
+    expect(code).toBe(3);
+  });
+
+  it('does not lose an alert whose recorded acknowledgement comes before its delayed first page', async () => {
+    const { code, view } = await backtestJson({ 'team="gone"], receiver: blackhole': 'team="db"], group_wait: 5m' });
+    expect(view.alerts).toContainEqual(
+      expect.objectContaining({ alertname: 'DiskFull', pages: { before: 1, after: 0 } }),
+    );
+    expect({ code, lost: view.lost }).toEqual({ code: 0, lost: [] });
+  });
+
+  it('replays all rules without a notifier', async () => {
+    const { pages, view } = await backtestJson({ 'cpu > 90': 'cpu > 99' }, { 'notifier.url': '' });
+    expect(pages).toEqual({ alice: '3 → 1', bob: '1 → 1' });
+    expect(view).toMatchObject({ check: null, changedRules: ['HighCpu'], replayedRules: 3 });
+  });
+
+  it('counts nothing from before the period, but knows the alerts that are open then', async () => {
+    const { pages, view } = await backtestJson({ 'disk_free < 10': 'disk_free < 9' }, { from: iso(30) });
+    expect({ pages, check: view.check }).toMatchObject({
+      pages: { bob: '1 → 1' },
+      check: { recorded: 1, reproduced: 1 },
+    });
+    expect(view.alerts).toContainEqual(
+      expect.objectContaining({ alertname: 'DiskFull', pages: { before: 0, after: 0 } }),
+    );
+  });
+
+  it.each<[string, Change, string, string, number]>([
+    ['whose series have no data', { 'cpu > 90': 'cpus > 90' }, 'HighCpu', 'no series for cpus', 0],
+    ['that reads a changed recording rule', { 'sum(errors)': 'max(errors)' }, 'ManyErrors', 'rule job:errors', 0],
+    ['whose query fails', { 'cpu > 90': 'cpu * on () cpu' }, 'HighCpu', 'it failed: .*duplicate series', 1],
+  ])('lists a rule %s as not tested, and keeps its recorded alerts', async (_, change, alertname, reason, exitCode) => {
+    const { code, view, pages } = await backtestJson(change);
+    expect(view.notTested).toMatchObject([{ alertname, reason: expect.stringMatching(reason) }]);
+    expect(view.alerts.map((row) => row.alertname)).not.toContain(alertname);
+    expect({ code, alice: pages['alice'] }).toEqual({ code: exitCode, alice: '4 → 4' });
+  });
+
+  it('shortens the period to the timeline, and names the downtime', async () => {
+    const { out } = await backtest({}, { from: iso(-600), to: iso(60) });
+    expect(out).toContain('From Mon 5 Jan 21:40 to');
+    expect(out).toContain(
+      'The timeline begins only on Mon 5 Jan 21:40. To go back further, raise --timeline.retention',
+    );
+    expect(out).toMatch(/No notifier was running from Mon 5 Jan 22:3[01] to Mon 5 Jan 22:38/);
+  });
+
+  it('shortens the period to the metrics', async () => {
+    const { out } = await backtest({}, { from: iso(-600), 'notifier.url': '' });
+    expect(out).toContain('The metrics begin only on Mon 5 Jan 18:40. To go back further, raise --metrics.retention');
+  });
+
+  it.each<[string, Change, Record<string, string>, RegExp]>([
+    [
+      'an invalid file',
+      { 'receiver: pager': 'receiver: pagers' },
+      {},
+      /\nafter: \S+alertmanager.yml:3:13: undefined rec/,
+    ],
+    ['an invalid rule', { 'cpu > 90': 'cpu >' }, {}, /\nafter: \S+rules.yml: 5:33: /],
+    ['missing files', {}, { base: '/nowhere' }, /\nbefore: \/nowhere\/alertmanager.yml:1:1: .*\nbefore: .*rules.yml/],
+    [
+      'a changed rule without metrics',
+      { 'cpu > 90': 'cpu > 9' },
+      { 'datasource.url': '' },
+      /HighCpu .*--datasource.url/,
+    ],
+    ['no source of alerts', {}, { 'datasource.url': '', 'notifier.url': '' }, /add --notifier.url/],
+    ['a start after the end', {}, { from: iso(51) }, /--from must be before --to/],
+    ['a period before the timeline', {}, { from: iso(-9), to: iso(-1) }, /the timeline begins only after/],
+    ['an unknown time zone', {}, { location: 'Mars/Olympus' }, /--location: unknown time zone Mars\/Olympus/],
+    ['a file without a copy in the base', {}, { 'oncall.file': '/etc/oncall.yml' }, /outside the current directory/],
+  ])('exits with 1 for %s', async (_, change, flags, message) => {
+    expect(await backtest(change, flags)).toEqual({ code: 1, out: '', err: expect.stringMatching(message) });
+  });
+});

@@ -1,0 +1,100 @@
+import { NO_BUILD } from '@tocsin/common/testing/no-build';
+import { isThorough, randomRuns, testSeeds } from '@tocsin/common/testing/random-runs';
+import { UTC } from '@tocsin/go/time/zone';
+import { BacktestService } from '@tocsin/notifier/backtest/backtest.service';
+import { listSidePages } from '@tocsin/notifier/backtest/comparison';
+import { buildRecording } from '@tocsin/notifier/backtest/recording';
+import { mapSides } from '@tocsin/notifier/backtest/side';
+import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
+import type { Receiver } from '@tocsin/notifier/receivers/receiver.schema';
+import { anIntegration } from '@tocsin/notifier/testing/a-config';
+import { describe, expect, it } from 'vitest';
+import { randomFrom } from '../../support/random';
+import { LIMIT_MS } from '../many-traces';
+import { NO_FAULTS } from '../world';
+import { MINUTE_MS, type Night, type NightEvent, OWN, PEOPLE, randomNight, ROUTES, SECOND_MS, START_MS } from './night';
+import { type PlayedNight, playNight } from './play-night';
+import { describeNight } from './story';
+
+/** A page, with its time in ms since the start of the night. */
+interface TimedPage {
+  readonly person: string;
+  readonly atMs: number;
+}
+
+const FAULTS: readonly NightEvent['kind'][] = ['contact', 'reload', 'edit', 'outage', 'jump', 'crash', 'trap'];
+
+/** Returns a random night in which everything works and the configuration stays as it is. */
+function calmNight(seed: number): Night {
+  const night = randomNight(seed);
+  const calm = night.events.filter(({ kind }) => !FAULTS.includes(kind));
+  const events = calm.map((event, index): NightEvent => {
+    // The order of two things in the same millisecond is undefined, so no event coincides with a flush or a resend.
+    const atMs = event.atMs + 7 * (index + 1);
+    // A request that names no alerts means other alerts under another configuration, which no recording can know.
+    return event.kind === 'acknowledges' ? { ...event, atMs, isUnnamed: false } : { ...event, atMs };
+  });
+  return { ...night, faults: NO_FAULTS, events };
+}
+
+/** Returns the same night with another policy, route, and `group_interval`. */
+function changeConfig(night: Night): Night {
+  const random = randomFrom(night.seed);
+  const edit: NightEvent = { atMs: 0, kind: 'edit', route: random.pick(ROUTES) };
+  const groupIntervalMs = random.pick([1, 5]) * MINUTE_MS;
+  return { ...night, groupIntervalMs, policies: night.policies.toReversed(), events: [edit, ...night.events] };
+}
+
+/** Returns the configuration with which the night ended. Its notifiers got their integrations separately. */
+function toFullConfig({ night, config }: PlayedNight): NotifierConfig {
+  const receivers = [OWN, ...PEOPLE].map((name) => {
+    const own = night.contacts.filter((key) => key.startsWith(`${name}/`));
+    const integrations = own.map((key) => ({ kind: key.split('/')[1], index: 0, config: anIntegration() }));
+    return { name, labels: {}, templateLanguage: 'go', integrations } as unknown as Receiver;
+  });
+  return { ...config, receivers };
+}
+
+/** Returns the pages that the contact methods got, each at the time of the first of them. */
+function listRealPages({ sent }: PlayedNight): TimedPage[] {
+  const loud = sent.filter(({ isPage, person }) => isPage && person !== OWN);
+  const byPage = Map.groupBy(loud, ({ person, sequence, firing }) => `${person} ${sequence} ${firing.join()}`);
+  return [...byPage.values()].flatMap((deliveries) => deliveries.slice(0, 1));
+}
+
+/** Expects the same people to be paged equally often, and within a second of the real times. */
+function expectSamePages(simulated: readonly TimedPage[], played: PlayedNight, side: string): void {
+  const sort = (pages: readonly TimedPage[]) =>
+    pages.toSorted((a, b) => a.person.localeCompare(b.person) || a.atMs - b.atMs);
+  const real = sort(listRealPages(played)).map(({ person, atMs }) => ({ person, atMs }));
+  const rounded = sort(simulated).map((page, index) => {
+    const realMs = real[index]?.atMs ?? Infinity;
+    return Math.abs(page.atMs - realMs) <= SECOND_MS ? { ...page, atMs: realMs } : page;
+  });
+  const story = [`the ${side} side of TOCSIN_SEED=${played.night.seed}`, ...describeNight(played)].join('\n');
+  expect.soft(rounded, story).toEqual(real);
+}
+
+describe('a backtest of a random night', () => {
+  it('reproduces its pages, and predicts those of another configuration', { timeout: LIMIT_MS }, async () => {
+    for (const seed of testSeeds(randomRuns(isThorough() ? 200 : 30))) {
+      const night = calmNight(seed);
+      const played = { before: await playNight(night), after: await playNight(changeConfig(night)) };
+      const recording = buildRecording(played.before.history);
+      const sides = mapSides(played, (one) => ({ config: toFullConfig(one), firings: recording.firings }));
+      const period = { fromMs: START_MS, toMs: START_MS + night.endMs };
+      const input = { period, zone: UTC, recording, sides, onProgress: () => {} };
+      const result = await new BacktestService(input, NO_BUILD).run();
+
+      const simulated = mapSides(result.sides, (side) => {
+        return listSidePages(side, period).map(({ receiver, atMs }) => ({ person: receiver, atMs: atMs - START_MS }));
+      });
+      expectSamePages(simulated.before, played.before, 'before');
+      expectSamePages(simulated.after, played.after, 'after');
+      expect([result.recordedPages, result.reproducedPages]).toEqual([
+        simulated.before.length,
+        simulated.before.length,
+      ]);
+    }
+  });
+});
