@@ -409,8 +409,8 @@ describe('the timeline of a night on call', () => {
   });
 
   it('pages for a new alert even if the person was just notified that everything had resolved', async () => {
-    const events = { '0s': 'db1 fires', '2m': 'db1 resolves', '8m10s': 'db2 fires' };
-    expect(await play(policy, events, '30m')).toEqual([
+    const events = { '0s': 'db1 fires', '2m': 'db1 resolves', '8m': 'db2 fires' };
+    expect(await play(policy, events, '29m')).toEqual([
       '0s db: first notification',
       '0s pages alice: first notification',
       '7m db, alice: all alerts resolved',
