@@ -47,11 +47,12 @@ function readStorage({ directory }: Shadow): string {
   return files.map(({ parentPath, name }) => readFileSync(`${parentPath}/${name}`, 'latin1')).join('\n');
 }
 
-/** Returns whether a route writes, judging by its method and by whether it takes more than a viewer to call it. */
+/** Returns whether a route writes: a viewer may not call it, and it is neither a read nor a preview. */
 function isChange({ method, path, controller, handlerName }: Route): boolean {
   if (method === 'GET' || method === 'HEAD' || path === '/-/reload') return false;
   const handler = Reflect.get(controller.prototype as object, handlerName) as object;
-  const { permission } = Reflect.getMetadata(FASTIFY_ROUTE_CONFIG_METADATA, handler) as RouteSettings;
+  const { permission, isReadOnly } = Reflect.getMetadata(FASTIFY_ROUTE_CONFIG_METADATA, handler) as RouteSettings;
+  if (isReadOnly) return false;
   return typeof permission === 'object' && permission.kind === 'role' && !permission.roles.includes('viewer');
 }
 

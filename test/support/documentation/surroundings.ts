@@ -66,7 +66,7 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
 
   const standIns: StandIn[] = [
     [/(?<=tocsin backtest .*--notifier\.url=)http:\/\/tocsin:9093/g, lastWeek.url],
-    [/(?<=--alertmanager\.url=|Alertmanager at )http:\/\/alertmanager:9093/g, alertmanager.url],
+    [/(?<=--alertmanager\.url=)http:\/\/alertmanager:9093/g, alertmanager.url],
     [/localhost:9100/g, `127.0.0.1:${web}`],
     [/https:\/\/(hooks\.slack\.com|hooks\.example\.com|hc-ping\.com)/g, `http://127.0.0.1:${web}`],
     ['  smtp_from: alerts@example.com\n', `  smtp_from: alerts@example.com\n  ntfy_api_url: http://127.0.0.1:${web}\n`],
