@@ -74,7 +74,14 @@ export async function openDemo(example: (name: string) => string, { out }: Conso
         if (response.kind !== 'done') return response;
         return { ...response, value: response.value.map((result) => result && { ...result, isPartial: false }) };
       };
-      return { ...metrics, queryAll };
+      // Real scrapes show the present, in which a target is down. Keep that out of the simulated day's health checks.
+      const summarizeTargets: RunningMetrics['summarizeTargets'] = async () => {
+        const targets = await metrics.summarizeTargets();
+        if (targets === null || clock.nowMs() >= startMs - MINUTE_MS) return targets;
+        const scrapedAt = new Date(clock.nowMs()).toISOString();
+        return { total: targets.total, up: targets.total, down: 0, longestDown: [], scrapedAt };
+      };
+      return { ...metrics, queryAll, summarizeTargets };
     },
 
     async play(url: string, evaluator: RunningEvaluator, stopping: AbortSignal): Promise<void> {

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type { Health } from '@tocsin/api/health';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
-import { Clock, resultWithin } from '@tocsin/common/time/clock';
+import { Clock, resultWithin, sleep } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { DeliveryFactsService } from './delivery-facts.service';
 import type { EvaluatorFacts } from './evaluator-checks';
@@ -11,6 +11,9 @@ import { InstallationFactsService } from './installation-facts.service';
 
 /** The checks also run while no one asks for them, so that their history has no gaps. */
 const BACKGROUND_INTERVAL_MS = 60_000;
+
+/** After a suspension or a clock jump, all timers are due together. This wait lets overdue evaluations go first. */
+const CATCH_UP_MS = 1_000;
 
 /** How long the checks wait for a Redis that hangs. */
 const STATE_TIMEOUT_MS = 3_000;
@@ -25,6 +28,7 @@ const TIMED_OUT: EvaluatorFacts = { kind: 'no response', reason: 'the request ti
 export class HealthService {
   private readonly reporter = new HealthReporter();
   private readonly background: PeriodicTask;
+  private readonly stopping = new AbortController();
   private running: Promise<Health> | null = null;
   private latest: Health | null = null;
 
@@ -34,7 +38,7 @@ export class HealthService {
     private readonly deliveries: DeliveryFactsService,
     private readonly clock: Clock,
   ) {
-    const round = async (): Promise<void> => void (await this.check());
+    const round = () => this.checkInBackground();
     this.background = new PeriodicTask({ clock, delayMs: () => BACKGROUND_INTERVAL_MS, round });
   }
 
@@ -46,6 +50,7 @@ export class HealthService {
   /** Doesn't wait for running checks, because the evaluator may hang. */
   @OnStop('intake', 'health checks')
   stop(): void {
+    this.stopping.abort();
     void this.background.stop();
   }
 
@@ -60,6 +65,13 @@ export class HealthService {
       this.running = null;
     });
     return this.running;
+  }
+
+  private async checkInBackground(): Promise<void> {
+    const startMs = this.clock.nowMs();
+    await sleep(this.clock, CATCH_UP_MS, this.stopping.signal);
+    const hasJumpedAgain = this.clock.nowMs() - startMs > 10 * CATCH_UP_MS;
+    if (!this.stopping.signal.aborted && !hasJumpedAgain) await this.check();
   }
 
   private async runChecks(): Promise<Health> {

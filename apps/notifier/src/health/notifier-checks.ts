@@ -40,7 +40,7 @@ export function checkConfiguration(members: readonly Member[]): CheckResult {
       .map(({ reload }) => reload.loadedAt)
       .sort()
       .at(-1);
-    return toResult('configuration', 'Loaded', loadedAt === undefined ? [] : ['In effect since ', { time: loadedAt }]);
+    return toResult('configuration', 'Loaded', loadedAt === undefined ? [] : ['Since ', { time: loadedAt }]);
   }
   const isCluster = new Set(members.map(({ name }) => name)).size > 1;
   const where = isCluster ? ` on ${formatNames(failed.map(({ role, hostname }) => `${role} ${hostname}`))}` : '';

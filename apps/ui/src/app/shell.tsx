@@ -14,7 +14,7 @@ import { navigate, useAddress } from '../browser/use-address';
 import { useKeys } from '../browser/use-keys';
 import { Toasts } from '../components/toast';
 import { useNamedTitle } from '../components/page-layout';
-import { EmptyState, LoadError, Loading } from '../components/states';
+import { EmptyState, LoadError, Loading, useIsAfter } from '../components/states';
 import { listActiveAlerts } from '../live/alert-properties';
 import { useLive } from '../live/use-live';
 import { type PageEntry, pages } from '../pages/pages';
@@ -26,6 +26,8 @@ import { KeyboardHelp, LiveButton } from './menus';
 import { Navigation } from './navigation';
 import classes from './shell.module.css';
 import { UserMenu } from './user-menu';
+
+const MAX_BANNER_WAIT_MS = 1_000;
 
 const lazyPages = new Map<PageEntry, LazyExoticComponent<ComponentType>>(pages.map((page) => [page, lazy(page.load)]));
 
@@ -70,15 +72,27 @@ export function Shell() {
       <Banners />
       <UndeliveredBanner />
       <FaviconBadge />
-      <main className={classes.content} id="content" tabIndex={-1}>
+      <Content>
         <ErrorBoundary key={name}>
           <Suspense fallback={<Loading />}>{Page ? <Page /> : <PageNotFound />}</Suspense>
         </ErrorBoundary>
-      </main>
+      </Content>
       <AcknowledgeDialogHost />
       <Toasts />
       {isHelpOpen && <KeyboardHelp close={() => setHelpOpen(false)} />}
     </div>
+  );
+}
+
+/** Renders the main area. It stays transparent until the banners are known, which would otherwise push it down. */
+function Content({ children }: { children: ReactNode }) {
+  const { isLoaded, connection } = useLive();
+  const hasWaited = useIsAfter(MAX_BANNER_WAIT_MS);
+  const isWaiting = !isLoaded && connection.phase !== 'disconnected' && !hasWaited;
+  return (
+    <main className={classes.content} style={{ opacity: isWaiting ? 0 : undefined }} id="content" tabIndex={-1}>
+      {children}
+    </main>
   );
 }
 

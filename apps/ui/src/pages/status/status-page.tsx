@@ -21,6 +21,7 @@ import { FailedReloads } from './failed-reloads';
 import { InstallationPanel } from './installation-panel';
 import { MembersCard } from './members-card';
 import { useRunningConfig } from './running-config.client';
+import classes from './status.module.css';
 
 const REFRESH_MS = 5_000;
 /** The alerts queue is shown as stuck if its oldest job is older than this. Jobs normally wait only milliseconds. */
@@ -105,7 +106,7 @@ function Warnings({ warnings, mainFile }: { warnings: readonly LintFinding[]; ma
             <ProblemRow
               key={`${path} ${message}`}
               tone="warning"
-              title={message}
+              title={<span className={classes.warning}>{message}</span>}
               detail={
                 <>
                   {getFileName(file)}, line {line}: <code>{path}</code>
