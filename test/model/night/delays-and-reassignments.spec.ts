@@ -1,0 +1,141 @@
+import { describe, expect, it } from 'vitest';
+import { NO_FAULTS } from '../world';
+import { type Behavior, MINUTE_MS, type Night, type NightEvent } from './night';
+import { playNight } from './play-night';
+import { listBrokenPromises } from './promises';
+import { clockTime } from './story';
+
+/**
+ * Plays a night on which `db1` fires at 21:00. Alice has ntfy, Telegram after a minute, and a phone after three. Returns
+ * what was delivered, such as `21:03:30 alice twilio`.
+ */
+async function play(steps: Record<number, string>, events: NightEvent[], others: Partial<Night> = {}) {
+  const listed = Object.entries(steps).map(([after, name]) => ({ afterMs: Number(after) * MINUTE_MS, names: [name] }));
+  const played = await playNight({
+    seed: 1,
+    endMs: 19 * MINUTE_MS,
+    groupIntervalMs: MINUTE_MS,
+    faults: NO_FAULTS,
+    contacts: ['alice/ntfy/0', 'alice/telegram/0', 'alice/twilio/0', 'bob/ntfy/0', 'carol/ntfy/0'],
+    delays: { 'alice/telegram/0': MINUTE_MS, 'alice/twilio/0': 3 * MINUTE_MS },
+    schedules: {},
+    policies: [{ steps: listed, repeat: 0 }],
+    events: [fires(0, 'db1'), ...events],
+    ...others,
+  });
+  expect(listBrokenPromises(played)).toEqual([]);
+  const delivered = played.sent.filter(({ was }) => was === 'works');
+  const lines = delivered.map(({ atMs, contact, isPage }) => {
+    const time = clockTime(Math.round(atMs / 10_000) * 10_000);
+    return `${time} ${contact.slice(0, -2).replace('/', ' ')}${isPage ? '' : ' update'}`;
+  });
+  return lines.sort();
+}
+
+const at = (minute: number) => ({ atMs: minute * MINUTE_MS });
+const fires = (minute: number, alert: string): NightEvent => ({ ...at(minute), kind: 'fires', alert });
+const behaves = (contact: string, is: Behavior): NightEvent => ({ ...at(0), kind: 'contact', contact, is });
+const reassigns = (minute: number, to: string): NightEvent => ({ ...at(minute), kind: 'reassigns', to, alerts: [] });
+
+function acknowledges(minute: number): NightEvent {
+  return { ...at(minute), kind: 'acknowledges', alerts: ['db1'], forMs: null };
+}
+
+describe('a delayed contact method', () => {
+  const steps = { 0: 'alice', 30: 'bob' };
+  const first = ['21:00:30 alice ntfy', '21:01:30 alice telegram'];
+
+  it('counts from the first page, and then gets every page', async () => {
+    expect(await play(steps, [fires(2, 'db2'), fires(6, 'db3')])).toEqual([
+      ...first,
+      ...['21:02:30 alice ntfy', '21:02:30 alice telegram', '21:03:30 alice twilio'],
+      ...['21:06:30 alice ntfy', '21:06:30 alice telegram', '21:06:30 alice twilio'],
+    ]);
+  });
+
+  it('is not used again for a page that follows within a minute', async () => {
+    const lines = await play({ 0: 'alice', 3.5: 'alice' }, []);
+    expect(lines.filter((line) => line.endsWith('twilio'))).toEqual(['21:03:30 alice twilio']);
+  });
+
+  it.each<[string, NightEvent, string[]]>([
+    ['acknowledged', acknowledges(2), ['21:02:00 alice ntfy update', '21:02:00 alice telegram update']],
+    [
+      'resolved',
+      { ...at(2), kind: 'resolves', alert: 'db1' },
+      ['21:02:30 alice ntfy update', '21:02:30 alice telegram update'],
+    ],
+    ['silenced', { ...at(2), kind: 'silence', alert: 'db1', forMs: 60 * MINUTE_MS }, []],
+  ])('is not used once the alert is %s, and gets updates only after a page', async (_, event, updates) => {
+    expect(await play(steps, [event])).toEqual([...first, ...updates]);
+  });
+
+  it('is not used after the end of the shift', async () => {
+    const shifts = [
+      { person: 'alice', fromMs: 0, toMs: 2 * MINUTE_MS },
+      { person: 'bob', fromMs: 2 * MINUTE_MS, toMs: 60 * MINUTE_MS },
+    ];
+    expect(await play({ 0: 'primary' }, [], { schedules: { primary: shifts } })).toEqual([
+      ...first,
+      '21:02:00 bob ntfy',
+    ]);
+  });
+
+  it.each<[Behavior, Behavior, string[]]>([
+    ['rejects', 'works', ['21:00:30 alice telegram', '21:03:30 alice twilio']],
+    ['rejects', 'rejects', ['21:00:30 alice twilio']],
+    ['hangs', 'works', ['21:01:00 alice telegram', '21:01:00 alice twilio']],
+  ])('is used early if ntfy %s and Telegram %s, and the next person sleeps', async (ntfy, telegram, expected) => {
+    expect(await play(steps, [behaves('alice/ntfy/0', ntfy), behaves('alice/telegram/0', telegram)])).toEqual(expected);
+  });
+
+  it('is used immediately if only email comes before it', async () => {
+    const contacts = ['alice/email/0', 'alice/twilio/0'];
+    const delays = { 'alice/twilio/0': 3 * MINUTE_MS };
+    expect(await play(steps, [], { contacts, delays })).toEqual(['21:00:30 alice email', '21:00:30 alice twilio']);
+  });
+});
+
+describe('rule 9: anyone to whom alerts are reassigned is paged immediately', () => {
+  const listPages = async (...night: Parameters<typeof play>): Promise<string[]> =>
+    (await play(...night)).filter((line) => !line.endsWith('update'));
+
+  it('uses their delayed contact methods, even if they are in no step', async () => {
+    expect(await listPages({ 0: 'bob' }, [reassigns(2, 'alice')])).toEqual([
+      '21:00:30 bob ntfy',
+      '21:02:00 alice ntfy',
+      '21:03:00 alice telegram',
+      '21:05:00 alice twilio',
+    ]);
+  });
+
+  it('does not delay a first step that is still to come', async () => {
+    expect(await listPages({ 3: 'bob' }, [reassigns(2, 'carol')])).toEqual([
+      '21:02:00 carol ntfy',
+      '21:03:30 bob ntfy',
+    ]);
+  });
+
+  it.each<[Behavior, string]>([
+    ['works', '21:08:00'],
+    ['rejects', '21:03:00'],
+    ['hangs', '21:04:00'],
+  ])('starts the steps again after an acknowledgement if their contact method %s', async (is, time) => {
+    const pages = await listPages({ 0: 'bob' }, [behaves('carol/ntfy/0', is), acknowledges(2), reassigns(3, 'carol')]);
+    expect(pages.filter((line) => line.includes('bob'))).toEqual(['21:00:30 bob ntfy', `${time} bob ntfy`]);
+  });
+
+  it('does not hold back a new alert', async () => {
+    const pages = await listPages({ 0: 'bob' }, [acknowledges(2), reassigns(3, 'carol'), fires(4, 'db2')]);
+    expect(pages).toEqual(['21:00:30 bob ntfy', '21:03:00 carol ntfy', expect.stringMatching(/^21:04:.. bob/)]);
+  });
+
+  it('gives them five minutes while the steps run for another alert', async () => {
+    const events = [fires(0, 'db2'), acknowledges(2), reassigns(3, 'carol')];
+    expect(await listPages({ 0: 'bob', 30: 'alice' }, events)).toEqual([
+      '21:00:30 bob ntfy',
+      '21:03:00 carol ntfy',
+      '21:08:00 bob ntfy',
+    ]);
+  });
+});

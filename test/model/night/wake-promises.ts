@@ -1,0 +1,130 @@
+import type { Sent } from './contacts';
+import type { Facts } from './facts';
+import { MINUTE_MS, type NightEvent, SECOND_MS } from './night';
+import type { Span } from './play-night';
+import { clockTime } from './story';
+
+/** How late a notifier may do anything, ms. */
+const SLACK_MS = 15 * SECOND_MS;
+/** How long until the delayed contact methods are used if no earlier one accepts a page. */
+const UNACCEPTED_MS = 30 * SECOND_MS;
+/** A page that is still being sent this much later is replaced if its alerts change, which looks like a new page. */
+const RETRIED_MS = 12 * MINUTE_MS;
+
+/** Checks that each page reaches the person's delayed contact methods after their `after`, or early if it has to. */
+export function checkDelayKept(facts: Facts, pages: readonly Sent[]): string[] {
+  const delays = Object.entries(facts.played.night.delays ?? {});
+  const immediate = pages.filter((page) => getDelayMs(facts, page.contact) === 0 && isNewPage(facts, pages, page));
+  return immediate.flatMap((page) => {
+    const { person, decidedMs: fromMs } = page;
+    const own = delays.filter(([contact]) => contact.startsWith(`${person}/`));
+    const early = { fromMs: fromMs - SLACK_MS, toMs: fromMs + UNACCEPTED_MS + SLACK_MS };
+    const isAccepted = pages.some(
+      (one) =>
+        one.person === person && one.was === 'works' && !one.contact.includes('/email/') && isIn(early, one.atMs),
+    );
+    return own.flatMap(([contact, afterMs]) => {
+      const span = { fromMs, toMs: facts.afterWork(fromMs, (isAccepted ? afterMs : UNACCEPTED_MS) + SLACK_MS) };
+      if (!isCalm(facts, span, ['acknowledges', 'reassigns']) || wasEverBroken(facts, contact, span.toMs)) return [];
+      const needed = page.firing.filter((alert) =>
+        facts.isAlways(span, (ms) => facts.isOpen(alert, ms, true) && isOnDuty(facts, person, ms)),
+      );
+      // A use in the minute before the page counts for that page, too.
+      const accepted = { fromMs: fromMs - MINUTE_MS - SLACK_MS, toMs: span.toMs };
+      const isUsed = pages.some(
+        (one) =>
+          one.contact === contact && isIn(accepted, one.atMs) && needed.some((alert) => one.firing.includes(alert)),
+      );
+      return isUsed || needed.length === 0 ? [] : [`${contact} after the page at ${clockTime(fromMs)}`];
+    });
+  });
+}
+
+/** Checks that a delayed contact method waits for its `after` while the person's other ones work. */
+export function checkNotEarly(facts: Facts, pages: readonly Sent[]): string[] {
+  return pages.flatMap(({ contact, person, decidedMs, firing, atMs }) => {
+    const afterMs = getDelayMs(facts, contact);
+    if (afterMs === 0 || hasClockJumped(facts, atMs)) return [];
+    const earlier = facts.contactsOf(person).filter((other) => getDelayMs(facts, other) === 0);
+    const startMs = facts.runStart(firing, decidedMs) - SLACK_MS;
+    if (earlier.every((other) => wasEverBroken(facts, other, atMs)) || facts.isDisturbed(startMs, atMs)) return [];
+    const inTime = { fromMs: startMs, toMs: decidedMs - afterMs + SLACK_MS };
+    const hasWaited = pages.some((one) => earlier.includes(one.contact) && isIn(inTime, one.decidedMs));
+    return hasWaited ? [] : [`${contact} at ${clockTime(decidedMs)}`];
+  });
+}
+
+/** Checks that the person to whom open alerts are reassigned is paged within a minute, if they can be reached. */
+export function checkAssignee(facts: Facts, pages: readonly Sent[]): string[] {
+  const { events } = facts.played;
+  return events.flatMap((event) => {
+    if (event.kind !== 'reassigns') return [];
+    const { to, atMs } = event;
+    const span = { fromMs: atMs + 1, toMs: facts.afterWork(atMs, MINUTE_MS + SLACK_MS) };
+    const isNeeded = event.alerts.some((alert) =>
+      facts.isAlways(span, (ms) => facts.isOpen(alert, ms, true) && facts.isReachable(to, ms)),
+    );
+    if (!isNeeded || !isCalm(facts, span, ['reassigns', 'resolves'])) return [];
+    const isRepeated = events.some(
+      (one) => one.kind === 'reassigns' && one.to === to && one.atMs < atMs && one.atMs >= atMs - MINUTE_MS,
+    );
+    const accepted = { fromMs: isRepeated ? atMs - MINUTE_MS : atMs - SECOND_MS, toMs: span.toMs };
+    const isPaged = pages.some((one) => one.person === to && one.isReceived && isIn(accepted, one.atMs));
+    return isPaged ? [] : [`${to} at ${clockTime(atMs)}`];
+  });
+}
+
+/** Returns whether a page lists an alert that was reassigned to its person, and has neither ended nor been taken since. */
+export function isForAssignee({ played: { events } }: Facts, { person, firing }: Sent, about: Span): boolean {
+  const isReplaced = (alert: string, sinceMs: number): boolean =>
+    events.some((event) => {
+      if (event.atMs <= sinceMs || event.atMs >= about.fromMs) return false;
+      if (event.kind === 'fires') return event.alert === alert && !event.isCutOff;
+      return (event.kind === 'acknowledges' || event.kind === 'reassigns') && event.alerts.includes(alert);
+    });
+  return events.some(
+    (event) =>
+      event.kind === 'reassigns' &&
+      event.to === person &&
+      event.atMs <= about.toMs &&
+      event.alerts.some((alert) => firing.includes(alert) && !isReplaced(alert, event.atMs)),
+  );
+}
+
+function getDelayMs({ played }: Facts, contact: string): number {
+  return played.night.delays?.[contact] ?? 0;
+}
+
+/** Returns whether this is surely the first attempt of a page, rather than a retry or a replacement. */
+function isNewPage(facts: Facts, pages: readonly Sent[], page: Sent): boolean {
+  const before = pages.slice(0, pages.indexOf(page)).findLast(({ contact }) => contact === page.contact);
+  const isSettled = before === undefined || before.was === 'works' || before.was === 'rejects';
+  if (!isSettled && before.atMs > page.decidedMs - RETRIED_MS) return false;
+  return !facts.isDisturbed(page.decidedMs - RETRIED_MS, page.atMs);
+}
+
+/** Returns whether a period ends within the night, and has no change of the clock or the files, nor one of `others`. */
+function isCalm(facts: Facts, span: Span, others: readonly NightEvent['kind'][]): boolean {
+  const { events, night } = facts.played;
+  const isChanged = events.some(({ kind, atMs }) => ['reload', 'edit', ...others].includes(kind) && isIn(span, atMs));
+  return !isChanged && span.toMs < night.endMs && !hasClockJumped(facts, span.toMs);
+}
+
+function hasClockJumped({ played }: Facts, ms: number): boolean {
+  return played.events.some(({ kind, atMs }) => kind === 'jump' && atMs <= ms);
+}
+
+function wasEverBroken({ played }: Facts, contact: string, ms: number): boolean {
+  return played.events.some(
+    (one) => one.kind === 'contact' && one.contact === contact && one.is !== 'works' && one.atMs <= ms,
+  );
+}
+
+function isOnDuty(facts: Facts, person: string, ms: number): boolean {
+  const names = facts.policyAt(ms)?.steps.flatMap((step) => step.names) ?? [];
+  return names.some((name) => facts.personOf(name, ms) === person);
+}
+
+function isIn({ fromMs, toMs }: Span, ms: number): boolean {
+  return fromMs <= ms && ms <= toMs;
+}
