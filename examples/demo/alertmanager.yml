@@ -2,7 +2,13 @@
 global:
   http_config: { proxy_url: DEMO_PROXY }
   slack_api_url: http://slack.example.org/hook
+  # The demo plays a whole day in seconds, so nothing may wait for the limits of ntfy and phones.
+  delivery: { rate_limit: off }
   ntfy_api_url: http://ntfy.example.org
+  twilio_api_url: http://twilio.example.org
+  twilio_account_sid: AC00000000000000000000000000000000
+  twilio_auth_token: demo
+  twilio_from: '+12025550100'
 
 route:
   receiver: platform-chat

@@ -2,7 +2,7 @@
 people:
   # She has a new phone, and ntfy no longer knows this topic.
   alice: { contacts: [{ ntfy: alice-old-phone }] }
-  bob: { contacts: [{ ntfy: bob }] }
+  bob: { contacts: [{ ntfy: bob }, { phone: '+12025550123', after: 3m }] }
   carol: { contacts: [{ ntfy: carol }] }
   dave: { contacts: [{ ntfy: dave }] }
   erin: { contacts: [{ ntfy: erin }] }

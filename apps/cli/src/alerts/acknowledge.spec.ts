@@ -139,3 +139,25 @@ describe('tocsin ack', () => {
     });
   });
 });
+
+describe('tocsin reassign', () => {
+  it('reassigns the alerts in the groups that have an escalation policy', async () => {
+    const chat = { ...db1, id: 'g3', receiver: 'chat' };
+    server.responses[QUERY] = { groups: [chat, { ...db1, hasEscalationPolicy: true }] };
+    server.responses['POST /api/tocsin/v1/groups/g1/reassignment'] = { to: 'dave' };
+    expect(await server.tocsin('reassign', 'DiskFull', '--to=dave', '--by=bob', '--note=storage')).toEqual({
+      code: 0,
+      out: 'reassigned 2 alerts to dave: {instance="db1"} (receiver db)\n',
+      err: '',
+    });
+    expect(changes()).toEqual([
+      'POST /api/tocsin/v1/groups/g1/reassignment {"by":"bob","to":"dave","note":"storage","alerts":["a","b"]}',
+    ]);
+  });
+
+  it('needs --all for groups with different labels', async () => {
+    server.responses[QUERY] = { groups: [db1, db2].map((group) => ({ ...group, hasEscalationPolicy: true })) };
+    expect((await server.tocsin('reassign', 'DiskFull')).err).toContain('add labels, or use --all');
+    expect(changes()).toEqual([]);
+  });
+});

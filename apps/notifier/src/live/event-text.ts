@@ -85,8 +85,9 @@ function groupJson(group: LiveGroup): string {
   const retries = retrying.length === 0 ? '' : `,"retrying":${JSON.stringify(retrying)}`;
   const people = unreached === '' ? '' : `,"unreached":${JSON.stringify(unreached)}`;
   const nextPage = nextPageAt === 0 ? '' : `,"nextPageAt":${nextPageAt}`;
+  const policy = group.hasEscalationPolicy ? ',"hasEscalationPolicy":true' : '';
   const text = `{"id":"${id}","route":"${route}","receiver":${JSON.stringify(receiver)},"labels":${encodeLabelsJson(labels)}`;
-  return `${text}${muted}${failures}${retries}${people}${nextPage}}`;
+  return `${text}${muted}${failures}${retries}${people}${nextPage}${policy}}`;
 }
 
 /** Serializes an alert as `api.Alert`. */

@@ -59,6 +59,7 @@ function createFeed(name: string, time: Clock = clock): LiveFeedService {
       return {
         alerts,
         groups,
+        escalationPolicies: new Map(),
         silences,
         suppression: suppressionNow,
         acknowledgements: new CurrentAcknowledgements({

@@ -24,6 +24,8 @@ import { LiveItems } from './live-items';
 export interface LiveSource {
   readonly alerts: AlertView;
   readonly groups: Pick<GroupIndex, 'groups' | 'listGroupsForAlert' | 'members'>;
+  /** By receiver name. */
+  readonly escalationPolicies: ReadonlyMap<string, unknown>;
   readonly silences: SilenceView;
   readonly suppression: Suppression;
   readonly acknowledgements: Pick<CurrentAcknowledgements, 'isEmpty' | 'findForAlert'>;
@@ -124,13 +126,18 @@ export class LiveSnapshot {
   }
 }
 
-function* currentGroups({ groups, suppression, failures, checks }: LiveSource): Generator<[string, LiveGroup]> {
+function* currentGroups(source: LiveSource): Generator<[string, LiveGroup]> {
+  const { groups, escalationPolicies, suppression, failures, checks } = source;
   for (const { id, route, labels } of groups.groups()) {
     const mutedBy = intervalTexts(suppression.timeMute(route));
     const { integrations: failed = NONE, retrying = NONE, unreached = '' } = failures.groups.get(id) ?? {};
     const nextPageAt = checks.nextPageMsByGroup.get(id) ?? 0;
     const { receiver } = route;
-    yield [id, { id, route: route.id, receiver, labels, mutedBy, failed, retrying, unreached, nextPageAt }];
+    const hasEscalationPolicy = escalationPolicies.has(receiver);
+    yield [
+      id,
+      { id, route: route.id, receiver, labels, mutedBy, failed, retrying, unreached, nextPageAt, hasEscalationPolicy },
+    ];
   }
 }
 
@@ -195,6 +202,7 @@ function isSameGroup(a: LiveGroup, b: LiveGroup): boolean {
     a.receiver === b.receiver &&
     a.unreached === b.unreached &&
     a.nextPageAt === b.nextPageAt &&
+    a.hasEscalationPolicy === b.hasEscalationPolicy &&
     areEqual(a.mutedBy, b.mutedBy) &&
     areEqual(a.failed, b.failed) &&
     areEqual(a.retrying, b.retrying)

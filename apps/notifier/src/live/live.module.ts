@@ -74,6 +74,7 @@ class LiveSourcesService {
       scheduleGaps: findScheduleGaps(this.active.config.escalationPolicies.values(), nowMs),
       alerts: this.alertStore.alerts,
       groups: this.active.groups,
+      escalationPolicies: this.active.config.escalationPolicies,
       silences: this.silences,
       suppression: this.suppression.at(nowMs),
       acknowledgements: this.currentAcknowledgements.at(nowMs),

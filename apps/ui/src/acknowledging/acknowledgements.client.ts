@@ -1,4 +1,10 @@
-import type { AcknowledgedGroup, NewAcknowledgement, Unacknowledgement } from '@tocsin/api/acknowledgements';
+import type {
+  AcknowledgedGroup,
+  NewAcknowledgement,
+  NewReassignment,
+  Reassigned,
+  Unacknowledgement,
+} from '@tocsin/api/acknowledgements';
 import type { Alert } from '@tocsin/api/live-events';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { mapConcurrently, requestChange, RequestError } from '../api/request.client';
@@ -38,6 +44,21 @@ export async function acknowledgeAlerts(
   if (by === undefined) throw new Error(`already acknowledged by ${firing[0]?.by}`);
   const ids = acknowledged.map(({ id }) => id);
   return { by, groups: ids, alerts: target.alerts.filter(({ groups }) => groups.some((id) => ids.includes(id))) };
+}
+
+/** Reassigns the alerts, with one request for each group. Returns who is paged. Throws if all of them have resolved. */
+export async function reassignAlerts(
+  target: AcknowledgeTarget,
+  body: Omit<NewReassignment, 'alerts'> & { readonly by: string },
+): Promise<readonly string[]> {
+  rememberUserName(body.by);
+  const results = await mapConcurrently(listAlertsByGroup(target), ({ id, alerts }) => {
+    const path = `tocsin/v1/groups/${encodeURIComponent(id)}/reassignment`;
+    return ignoreNotFound(requestChange<Reassigned>(path, 'POST', { ...body, alerts }));
+  });
+  const assignees = new Set(results.flatMap((result) => result?.to ?? []));
+  if (assignees.size === 0) throw new Error('These alerts have resolved.');
+  return [...assignees];
 }
 
 /** Removes the acknowledgements that the person `of` made on these alerts. `by` is the person who removes them. */

@@ -61,6 +61,7 @@ const KIND_NAMES: Readonly<Record<string, string>> = {
   pagerduty: 'PagerDuty',
   rocketchat: 'Rocket.Chat',
   sns: 'Amazon SNS',
+  twilio: 'Phone',
   victorops: 'VictorOps',
   wechat: 'WeChat',
 };
@@ -80,7 +81,7 @@ export function describeKinds({ integrations }: Receiver): string {
   return [...new Set(integrations.map(({ kind }) => formatKind(kind)))].join(', ');
 }
 
-const PAGING_KINDS = new Set(['incidentio', 'ntfy', 'opsgenie', 'pagerduty', 'phone', 'pushover', 'victorops']);
+const PAGING_KINDS = new Set(['incidentio', 'ntfy', 'opsgenie', 'pagerduty', 'pushover', 'twilio', 'victorops']);
 
 /** Returns whether the receiver is meant to wake someone, through an escalation policy or a paging service. */
 export function isPaging({ escalation, integrations }: Receiver): boolean {

@@ -196,9 +196,10 @@ function PagedPeople({ alert }: { alert: Alert }) {
   return (
     <section className={classes.pages}>
       <h3>Who was paged</h3>
-      {calls.map(({ name, at, state }, index) => (
+      {calls.map(({ name, at, state, contact }, index) => (
         <div key={index} data-state={state}>
-          <b>{name}</b> <ClockTime ms={Date.parse(at)} /> <span>{PAGE_STATE_TEXTS[state]}</span>
+          <b>{name}</b> <ClockTime ms={Date.parse(at)} />{' '}
+          <span>{contact === undefined ? PAGE_STATE_TEXTS[state] : `${contact}, if no one acknowledges`}</span>
         </div>
       ))}
     </section>

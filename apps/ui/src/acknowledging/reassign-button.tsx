@@ -1,0 +1,103 @@
+import { Button, NativeSelect, TextInput } from '@mantine/core';
+import type { Alert } from '@tocsin/api/live-events';
+import { useState } from 'react';
+import { useAccess } from '../access/use-access';
+import { getUserName } from '../browser/local-storage.client';
+import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/dialog';
+import classes from '../components/dialog.module.css';
+import { usePeople } from '../components/person';
+import { showToast, Toast } from '../components/toast';
+import { getSuppression } from '../live/alert-properties';
+import { useShownState } from '../live/use-live';
+import { type AcknowledgeTarget, describeGroups, reassignAlerts } from './acknowledgements.client';
+
+const TOAST_MS = 8_000;
+
+/** Renders the button that reassigns a firing alert, and its dialog. Renders nothing if no one could be paged. */
+export function ReassignButton({ alert }: { alert: Alert }) {
+  const { groups } = useShownState();
+  const { mayRespond } = useAccess();
+  const [isOpen, setOpen] = useState(false);
+  const ids = alert.groups.filter((id) => groups.get(id)?.hasEscalationPolicy && !groups.get(id)?.mutedBy);
+  if (!mayRespond || ids.length === 0 || getSuppression(alert, groups) !== null) return null;
+  const target = { groups: ids, alerts: [alert] };
+  const title = describeGroups(ids, { alerts: [alert], groups });
+  return (
+    <>
+      <Button variant="default" onClick={() => setOpen(true)}>
+        Reassign
+      </Button>
+      {isOpen && <ReassignDialog target={target} alertName={title} onClose={() => setOpen(false)} />}
+    </>
+  );
+}
+
+interface DialogProps {
+  readonly target: AcknowledgeTarget;
+  readonly alertName: string;
+  readonly onClose: () => void;
+}
+
+function ReassignDialog({ target, alertName, onClose }: DialogProps) {
+  const { person } = useAccess();
+  const people = usePeople();
+  const [name, setName] = useState(getUserName);
+  const [to, setTo] = useState('');
+  const [note, setNote] = useState('');
+  const { isSending, failure, setFailure, send } = useSending();
+  const choices = [{ value: '', label: 'The next person' }, ...people.map((one) => ({ value: one, label: one }))];
+
+  const submit = (): void => {
+    const by = person ?? name.trim();
+    if (by === '') return setFailure(NAME_MISSING);
+    const reassign = async (): Promise<void> => {
+      const assignees = await reassignAlerts(target, { by, note: note.trim(), ...(to !== '' && { to }) });
+      onClose();
+      const close = showToast('reassigned', <Toast>Reassigned. Tocsin is paging {assignees.join(' and ')}.</Toast>);
+      setTimeout(close, TOAST_MS);
+    };
+    void send(reassign, (reason) => `Not reassigned: ${reason}`);
+  };
+
+  return (
+    <Dialog title="Reassign alert" isSending={isSending} onClose={onClose}>
+      {alertName !== '' && <p className={classes.name}>{alertName}</p>}
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          submit();
+        }}
+      >
+        {person === null && <UserNameField value={name} onChange={setName} />}
+        <NativeSelect
+          label="Reassign to"
+          data={choices}
+          value={to}
+          mt="xs"
+          data-autofocus
+          onChange={(event) => setTo(event.currentTarget.value)}
+        />
+        <TextInput
+          label="Note (optional)"
+          value={note}
+          mt="xs"
+          onChange={(event) => setNote(event.currentTarget.value)}
+        />
+        {failure !== '' && (
+          <p className={classes.error} role="alert">
+            {failure}
+          </p>
+        )}
+        <div className={classes.buttons}>
+          <Button type="submit" size="sm" disabled={isSending}>
+            Reassign
+          </Button>
+        </div>
+        <p className="small-print">
+          Tocsin pages them immediately. Any acknowledgement ends, and the escalation continues until someone
+          acknowledges the alert.
+        </p>
+      </form>
+    </Dialog>
+  );
+}
