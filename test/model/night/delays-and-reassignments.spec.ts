@@ -70,12 +70,12 @@ describe('a delayed contact method', () => {
     expect(await play(steps, [event])).toEqual([...first, ...updates]);
   });
 
-  it('is not used after the end of the shift', async () => {
+  it.each([{}, { 30: 'alice' }])('is not used after the end of the shift, with the later steps %j', async (later) => {
     const shifts = [
       { person: 'alice', fromMs: 0, toMs: 2 * MINUTE_MS },
       { person: 'bob', fromMs: 2 * MINUTE_MS, toMs: 60 * MINUTE_MS },
     ];
-    expect(await play({ 0: 'primary' }, [], { schedules: { primary: shifts } })).toEqual([
+    expect(await play({ 0: 'primary', ...later }, [], { schedules: { primary: shifts } })).toEqual([
       ...first,
       '21:02:00 bob ntfy',
     ]);

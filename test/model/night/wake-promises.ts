@@ -23,11 +23,13 @@ export function checkDelayKept(facts: Facts, pages: readonly Sent[]): string[] {
       (one) =>
         one.person === person && one.was === 'works' && !one.contact.includes('/email/') && isIn(early, one.atMs),
     );
+    const step = findFirstStep(facts, person, fromMs);
+    const hasSameStep = (ms: number): boolean => step >= 0 && findFirstStep(facts, person, ms) === step;
     return own.flatMap(([contact, afterMs]) => {
       const span = { fromMs, toMs: facts.afterWork(fromMs, (isAccepted ? afterMs : UNACCEPTED_MS) + SLACK_MS) };
       if (!isCalm(facts, span, ['acknowledges', 'reassigns']) || wasEverBroken(facts, contact, span.toMs)) return [];
       const needed = page.firing.filter((alert) =>
-        facts.isAlways(span, (ms) => facts.isOpen(alert, ms, true) && isOnDuty(facts, person, ms)),
+        facts.isAlways(span, (ms) => facts.isOpen(alert, ms, true) && hasSameStep(ms)),
       );
       // A use in the minute before the page counts for that page, too.
       const accepted = { fromMs: fromMs - MINUTE_MS - SLACK_MS, toMs: span.toMs };
@@ -120,9 +122,10 @@ function wasEverBroken({ played }: Facts, contact: string, ms: number): boolean 
   );
 }
 
-function isOnDuty(facts: Facts, person: string, ms: number): boolean {
-  const names = facts.policyAt(ms)?.steps.flatMap((step) => step.names) ?? [];
-  return names.some((name) => facts.personOf(name, ms) === person);
+/** Returns the index of the first step that names a person, or -1 if they are off duty. */
+function findFirstStep(facts: Facts, person: string, ms: number): number {
+  const steps = facts.policyAt(ms)?.steps ?? [];
+  return steps.findIndex(({ names }) => names.some((name) => facts.personOf(name, ms) === person));
 }
 
 function isIn({ fromMs, toMs }: Span, ms: number): boolean {

@@ -97,14 +97,14 @@ export class EarlyFlushesService {
     this.remember(id, suppressed);
     const isFree = (alert: StoredAlert): boolean =>
       before?.has(alert.fingerprint) === true && !suppressed.has(alert.fingerprint) && !isResolved(alert, nowMs);
-    // The reload ended a suppression. Source: after a reload, Alertmanager notifies after `group_wait`.
-    if (members.some(isFree)) return [{ partition, id, dueMs: nowMs + route.groupWaitMs, mode: 'earlier' }];
-    const planned = planEarlyFlushes(group, { members, suppressed, nowMs }, suppression, nowMs + route.groupIntervalMs);
     // Groups with an escalation policy or acknowledgements get an immediate flush, which schedules the next escalation
     // step or acknowledgement timeout.
     const isOnCall = config.escalationPolicies.has(route.receiver) || this.parts.acknowledgements.get(id) !== undefined;
-    const onCall = isOnCall ? [planOnCallFlush(id, nowMs)] : [];
-    return [...planned, ...onCall].map((early) => toEarlyFlushEntry(partition, early));
+    const onCall = isOnCall ? [toEarlyFlushEntry(partition, planOnCallFlush(id, nowMs))] : [];
+    // The reload ended a suppression. Source: after a reload, Alertmanager notifies after `group_wait`.
+    if (members.some(isFree)) return [{ partition, id, dueMs: nowMs + route.groupWaitMs, mode: 'earlier' }, ...onCall];
+    const planned = planEarlyFlushes(group, { members, suppressed, nowMs }, suppression, nowMs + route.groupIntervalMs);
+    return [...planned.map((early) => toEarlyFlushEntry(partition, early)), ...onCall];
   }
 
   silencesChanged(changes: readonly SilenceChange[]): void {

@@ -1,8 +1,10 @@
 import type { Page } from '../../notifications/escalation';
+import { resolveSteps } from '../../on-call/escalation-policy';
 import { getContactDueMs, getDelayEndMs } from './contact-timing';
 import { isRunning, type RunningFlush, toLatestPage } from './escalate';
 import { type FlushState, isDelayed, type NotificationDraft } from './flush';
 import { filterAddedAlerts } from './notify-of-changes';
+import { findReassignedAlerts } from './reassigned-alerts';
 
 /** A delayed contact method that was first used this shortly before another page counts for that page, too. */
 const RINGING_MS = 60_000;
@@ -21,11 +23,26 @@ export function pageDelayedContacts(flush: FlushState): FlushState {
     const page = escalation.pages[draft.integration.receiver];
     if (page === undefined || !isDelayed(draft.integration)) return draft;
     const dueMs = getContactDueMs(draft.integration, page, context);
-    if (dueMs <= context.nowMs) return countRecentUse(draft, page, flush) ?? toLatestPage(draft, page, flush);
-    nextOnCallMs = Math.min(nextOnCallMs, dueMs);
-    return draft;
+    if (dueMs > context.nowMs) {
+      nextOnCallMs = Math.min(nextOnCallMs, dueMs);
+      return draft;
+    }
+    if (hasShiftEnded(draft.integration.receiver, page, flush)) return draft;
+    return countRecentUse(draft, page, flush) ?? toLatestPage(draft, page, flush);
   });
   return { ...flush, drafts, nextOnCallMs };
+}
+
+/**
+ * Returns whether someone has left the step that paged them. The escalation still lists them if a step that hasn't run
+ * yet names them, too.
+ */
+function hasShiftEnded(name: string, page: Page, { context, escalation, members }: RunningFlush): boolean {
+  const { policy, nowMs } = context;
+  if (policy === null || findReassignedAlerts(context, members.unacknowledged).byAssignee.has(name)) return false;
+  const findFirstStepMs = (atMs: number): number =>
+    resolveSteps(policy, atMs).find(({ names }) => names.includes(name))?.afterMs ?? Infinity;
+  return findFirstStepMs(nowMs) > Math.max(findFirstStepMs(page.atMs), escalation.step?.afterMs ?? 0);
 }
 
 /**
