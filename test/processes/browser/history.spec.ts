@@ -150,7 +150,7 @@ describe('the history', () => {
     await page.setViewportSize({ width, height: 844 });
     await page.goto(`${notifier.url}/#/history?people=true`);
     await page.getByRole('link', { name: 'HighLoad' }).click();
-    await panel().getByRole('heading', { name: 'HighLoad' }).waitFor();
+    await panel().getByRole('heading', { name: 'HighLoad', exact: true }).waitFor();
     expect(page.url()).toMatch(/#\/history\?people=true&alert=/);
     await checkLayout(page, `history with an alert, ${width}`);
     await page.setViewportSize({ width, height: 844 });

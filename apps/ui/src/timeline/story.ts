@@ -75,7 +75,8 @@ class StoryTeller {
   constructor(private readonly formatTime: (ms: number) => string) {}
 
   add(event: TimelineEvent): void {
-    const atMs = getEventTimeMs(event);
+    // A sender may backdate the end of an alert, which would then come before the notifications that it was firing.
+    const atMs = event.detail?.['because'] === 'sender' ? Date.parse(event.at) : getEventTimeMs(event);
     if (event.kind === 'received') this.addChange(event.detail as unknown as ReceivedDetail, atMs);
     else if (event.kind === 'verdict') this.addDecision(event, atMs);
     else if (event.kind === 'delivered') this.addDelivery(event, atMs);
