@@ -147,6 +147,8 @@ describe('tocsin override', () => {
     const run = await start(WEEKLY);
     const weekend = await run('override', 'add', 'db', '--person=carol', '--from=2026-01-09 18:00', '--until=50h');
     expect(weekend.out).toBe('db  Fri 9 Jan 18:00 to Sun 11 Jan 20:00   carol instead of alice\n');
+    const unquoted = await run('override', 'add', 'db', '--person=carol', '--from=2026-01-09', '18:00');
+    expect(unquoted).toMatchObject({ code: 1, err: expect.stringContaining('unexpected 18:00') });
     const period = ['--from=2026-01-10T00:00:00Z', '--until=2026-01-14T00:00:00Z'];
     const { out } = await run('override', 'add', '--person=carol', '--instead-of=bob', ...period, '-o', 'json');
     expect(JSON.parse(out)).toMatchObject({
