@@ -4,7 +4,8 @@ import { useMemo } from 'react';
 import { useApi } from '../api/request.client';
 import { RECEIVERS_PATH } from '../receivers/receivers.client';
 
-const ROUTES_REFRESH_MS = 10_000;
+/** A tree of 2,000 routes takes 600 kB, and changes only with a reload or a time interval. */
+export const ROUTES_REFRESH_MS = 30_000;
 /** The picture needs only each receiver's kind and who is on call, which rarely change. */
 const RECEIVERS_REFRESH_MS = 60_000;
 

@@ -157,6 +157,7 @@ export function Bars({ bounds, spans, label, children }: BarsProps) {
               className={classes.bar}
               data-kind={kind}
               data-person={color}
+              data-initial={color === undefined ? undefined : Array.from(text)[0]?.toUpperCase()}
               data-override={isOverride || undefined}
               data-selectable={onSelect && true}
               style={style}

@@ -57,31 +57,33 @@ export function DeliveryProblems({ failed, receiversByName }: Props) {
 }
 
 /**
- * Renders the failing integrations that are still being retried, and those of people. `listed` holds the keys of the
- * integrations that already have a row.
+ * Renders one row for a receiver's failing integrations, if they are still being retried or belong to a person.
+ * `listed` holds the keys of the integrations that already have a row.
  */
 function renderFailing(receiver: ReceiverStatus, listed: ReadonlySet<string>): ReactElement[] {
   const { name, isPerson, integrations } = receiver;
-  return integrations.flatMap(({ integration, lastAttempt, waiting }) => {
+  const failures = integrations.flatMap(({ integration, lastAttempt, waiting }) => {
     if (lastAttempt?.outcome !== 'failed' || listed.has(integration) || (!isPerson && waiting === 0)) return [];
-    const method = formatIntegration(integration);
-    const consequence = `${name} cannot be ${isPerson ? 'paged' : 'notified'}`;
-    const next = waiting > 0 ? `Tocsin is retrying ${waiting} ${plural(waiting, 'notification')}. ` : '';
-    return (
-      <ProblemRow
-        key={integration}
-        tone={isUnreachable(receiver) ? 'critical' : 'warning'}
-        title={isUnreachable(receiver) ? consequence : `${consequence} by ${method}`}
-        detail={
-          <>
-            {next}
-            {method} failed at <ClockTime ms={Date.parse(lastAttempt.at)} />: {lastAttempt.error}
-          </>
-        }
-        href={formatReceiverAddress(name)}
-      />
-    );
+    return [{ method: formatIntegration(integration), waiting, ...lastAttempt }];
   });
+  if (failures.length === 0) return [];
+  const consequence = `${name} cannot be ${isPerson ? 'paged' : 'notified'}`;
+  const methods = failures.map(({ method }) => method).join(' or ');
+  const detail = failures.map(({ method, waiting, at, error }) => (
+    <div key={method}>
+      {method} failed at <ClockTime ms={Date.parse(at)} />
+      {waiting > 0 && `, and Tocsin is retrying ${waiting} ${plural(waiting, 'notification')}`}: {error}
+    </div>
+  ));
+  return [
+    <ProblemRow
+      key={`failing ${name}`}
+      tone={isUnreachable(receiver) ? 'critical' : 'warning'}
+      title={isUnreachable(receiver) ? consequence : `${consequence} by ${methods}`}
+      detail={detail}
+      href={formatReceiverAddress(name)}
+    />,
+  ];
 }
 
 /** Says that Tocsin sent built-in fallback messages because the user's template failed, and shows the error. */

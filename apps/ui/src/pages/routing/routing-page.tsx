@@ -17,7 +17,7 @@ import { formatTerm, isLabel, toLabels } from '../../filter/term';
 import { useShownState } from '../../live/use-live';
 import { buildRouteNodes } from '../../routing/route-nodes';
 import { RoutePicture } from '../../routing/route-picture';
-import { useRoutes } from '../../routing/routes.client';
+import { ROUTES_REFRESH_MS, useRoutes } from '../../routing/routes.client';
 import { countByRoute } from '../../routing/routing';
 import { Calendar, type CalendarRow } from '../../time/calendar';
 import { TimeInput, useNow } from '../../time/times';
@@ -34,7 +34,7 @@ const MAX_OPEN_ROUTES = 30;
 export default function RoutingPage() {
   const query = useRoutes();
   if (query.data === undefined) return <NotLoaded query={query} />;
-  return <TestedRoutes {...query.data} warning={<StaleDataWarning query={query} />} />;
+  return <TestedRoutes {...query.data} warning={<StaleDataWarning query={query} everyMs={ROUTES_REFRESH_MS} />} />;
 }
 
 function TestedRoutes({ route, timeIntervals, warning }: Routes & { warning: ReactNode }) {

@@ -3,7 +3,7 @@ import { Fragment, useState } from 'react';
 import { Cell, HeadingRow, Item, LimitedRows, Row, Rows } from '../../components/card';
 import { ChevronIcon, NoDataIcon } from '../../components/icons';
 import type { Selection } from '../../components/list-controls';
-import { plural } from '../../components/texts';
+import { compareTexts, plural } from '../../components/texts';
 import { Badge, StatusText } from '../../components/tones';
 import type { Period } from '../../graph/chart-data';
 import { formatShortDuration } from '../../time/format-time';
@@ -84,8 +84,12 @@ function Groups({ entries, ...context }: ListContext & { entries: readonly RuleE
     own.push(entry);
     entriesByGroupId.set(entry.group.id, own);
   }
+  // The order of `entries` changes as rules are first evaluated, which must not move the groups.
+  const groups = [...entriesByGroupId].sort(([, [a]], [, [b]]) =>
+    compareTexts(a?.group.name ?? '', b?.group.name ?? ''),
+  );
   return (
-    <LimitedRows entries={[...entriesByGroupId]} limit={30}>
+    <LimitedRows entries={groups} limit={30}>
       {([id, own]) => <Group key={id} entries={own} isOnly={entriesByGroupId.size === 1} {...context} />}
     </LimitedRows>
   );
