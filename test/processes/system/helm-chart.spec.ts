@@ -315,6 +315,29 @@ notifier: { config: { global: {} }, onCall: { people: {} }, extensions: { routes
     ]);
   });
 
+  it('gives both parts the access file, and a token for each other', () => {
+    const values = `${EVALUATOR}access: { enabled: true, existingSecret: keys, config: { anonymous: [viewer] } }`;
+    for (const [component, other] of [
+      ['notifier', 'evaluator'],
+      ['evaluator', 'notifier'],
+    ] as const) {
+      const flags = ['--access.file=/etc/tocsin/access.yaml', `--${other}.http-config-file=/etc/tocsin/client.yaml`];
+      expect(argsOf(values, component)).toEqual(expect.arrayContaining(flags));
+      expect(JSON.stringify(workloadOf(values, component))).toContain('"secretName":"keys"');
+      expect(readSecret(render(values), `tocsin-${component}`)).toMatchObject({
+        'access.yaml': expect.stringContaining('viewer'),
+        'client.yaml': expect.stringContaining('/etc/tocsin-access/token'),
+      });
+    }
+  });
+
+  it.each([
+    ['access: { config: { anonymous: [viewer] } }', 'unless access.enabled is true'],
+    [`${EVALUATOR}access: { enabled: true }`, 'need a token for each other'],
+  ])('rejects access values that would leave Tocsin open or lose alerts: %#', (values, error) => {
+    expect(helm(['template', 'tocsin'], values).err).toContain(error);
+  });
+
   it('can leave the ids to OpenShift', () => {
     const { spec } = workloadOf('podSecurityContext: { runAsUser: null, runAsGroup: null, fsGroup: null }', 'notifier');
     expect(spec.template.spec.securityContext).toEqual({

@@ -13,6 +13,8 @@ export interface ChartParts {
   readonly flagErrors: readonly string[];
   /** The text of each evaluator's `prometheus.yaml`, unless it is empty. */
   readonly prometheusConfigs: readonly string[];
+  /** The different texts of `access.yaml`. */
+  readonly accessFiles: readonly string[];
 }
 
 /** Reads server flags and Prometheus configurations from `helm template` output. Ignores other charts' manifests. */
@@ -28,6 +30,7 @@ export async function readChartParts(text: string): Promise<ChartParts> {
   return {
     flagErrors: manifests.filter(({ kind }) => kind === 'StatefulSet').flatMap(checkFlags),
     prometheusConfigs: secrets.flatMap((secret) => readFilesInManifest(secret).get('prometheus.yaml') || []),
+    accessFiles: [...new Set(secrets.flatMap((secret) => readFilesInManifest(secret).get('access.yaml') ?? []))],
   };
 }
 

@@ -52,7 +52,7 @@ export const checkConfig: RunCommand = async (flags, files, console) => {
       continue;
     }
     const configs = await loadConfigs(() => reading, dirname(file), options);
-    const { flagErrors, prometheusConfigs } = await readChartParts(text);
+    const { flagErrors, prometheusConfigs, accessFiles } = await readChartParts(text);
     const isEmpty = configs.length + prometheusConfigs.length === 0;
     if (isEmpty) {
       console.out(`Checking '${name}'  FAILED\n\n`);
@@ -64,6 +64,7 @@ export const checkConfig: RunCommand = async (flags, files, console) => {
     for (const config of prometheusConfigs) {
       if ((await checkPrometheusConfig('prometheus.yaml', config, checks)) === 'invalid') isValid = false;
     }
+    for (const access of accessFiles) if (!(await checkAccessFile('access.yaml', access, console))) isValid = false;
     if (!isValid) invalid++;
   }
   if (invalid > 0) console.err(`tocsin: error: failed to validate ${invalid} file(s)\n`);

@@ -1,9 +1,14 @@
 import { hasRole, type Me } from '@tocsin/api/access';
-import { useApi } from '../api/request.client';
+import type { Labels } from '@tocsin/api/labels';
+import type { Silence } from '@tocsin/api/silences';
+import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
 import { IS_SHADOW } from '../shadow/shadow.client';
+import { coversAlert, coversSilence } from './only';
+import { type Session, session } from './session.client';
 
 /** What the user may do. The notifier enforces it; the web UI only leaves out what would be rejected. */
 export interface Access {
+  readonly isLoading: boolean;
   /** Null until the notifier has responded. */
   readonly me: Me | null;
   /** The signed-in person, whose name replaces any that they could type. Null if forms have to ask for a name. */
@@ -12,17 +17,37 @@ export interface Access {
   readonly mayRespond: boolean;
   /** Whether the user may reload, send test notifications, and read the audit log. */
   readonly isAdmin: boolean;
+  /** Returns whether the user may acknowledge, reassign, or silence at least one of these alerts. */
+  readonly mayActOn: (alerts: readonly { readonly labels: Labels }[]) => boolean;
+  /** Returns whether the user may edit or expire a silence with these matchers. */
+  readonly mayChangeSilence: (silence: Pick<Silence, 'matchers'>) => boolean;
 }
-
-export const ME_PATH = 'tocsin/v1/me';
-
-/** Roles change only with a reload of the access file. */
-const REFRESH_MS = 60_000;
 
 /** Returns what the user may do, which is nothing until the notifier has responded. */
 export function useAccess(): Access {
-  const { data: me = null } = useApi<Me>(ME_PATH, { staleTime: REFRESH_MS, refetchInterval: REFRESH_MS });
+  return toAccess(session.use());
+}
+
+/** Returns the same as `useAccess`, for event handlers. */
+export function getAccess(): Access {
+  return toAccess(session.get());
+}
+
+function toAccess(current: Session): Access {
+  const me = current.kind === 'known' ? current.me : null;
+  // One failed request must not keep someone who was paged from acknowledging.
+  const granted = current.kind === 'unknown' ? (['responder'] as const) : (me?.roles ?? []);
   // A shadow rejects every change, whoever makes it.
-  const roles = IS_SHADOW ? [] : (me?.roles ?? []);
-  return { me, person: me?.person ?? null, mayRespond: hasRole(roles, 'responder'), isAdmin: hasRole(roles, 'admin') };
+  const roles = IS_SHADOW ? [] : granted;
+  const mayRespond = hasRole(roles, 'responder');
+  const only = me?.only ?? null;
+  return {
+    isLoading: current.kind === 'loading',
+    me,
+    person: me?.person ?? null,
+    mayRespond,
+    isAdmin: hasRole(roles, 'admin'),
+    mayActOn: (alerts) => mayRespond && alerts.some(({ labels }) => coversAlert(only, labels)),
+    mayChangeSilence: ({ matchers }) => mayRespond && coversSilence(only, matchers.map(matcherFromApi)),
+  };
 }

@@ -29,7 +29,7 @@ export interface Acknowledged extends AcknowledgeTarget {
  */
 export async function acknowledgeAlerts(
   target: AcknowledgeTarget,
-  body: Omit<NewAcknowledgement, 'alerts'>,
+  body: Omit<NewAcknowledgement, 'alerts'> & { readonly by: string },
 ): Promise<Acknowledged> {
   rememberUserName(body.by);
   const results = await mapConcurrently(listAlertsByGroup(target), async ({ id, alerts }) => {

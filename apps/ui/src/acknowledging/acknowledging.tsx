@@ -2,6 +2,7 @@ import { Button, TextInput } from '@mantine/core';
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert } from '@tocsin/api/live-events';
 import { useState } from 'react';
+import { getAccess } from '../access/use-access';
 import { getErrorMessage, NoResponseError } from '../api/request.client';
 import { getUserName } from '../browser/local-storage.client';
 import { SharedValue } from '../browser/shared-value';
@@ -48,7 +49,8 @@ function closeDialog(): void {
 
 /** Opens the dialog for the unacknowledged alerts among `shown`, or for all of them if all are acknowledged. */
 export function openAcknowledgeDialog(shown: AcknowledgeTarget): void {
-  openDialog(preferUnacknowledged(shown));
+  const target = preferUnacknowledged(shown);
+  if (target.alerts.length > 0) openDialog(target);
 }
 
 function openDialog(target: AcknowledgeTarget): void {
@@ -74,11 +76,16 @@ export function acknowledge(shown: AcknowledgeTarget): void {
   else void acknowledgeNow(target);
 }
 
-/** Keeps only the unacknowledged alerts. If there are none, keeps all, so the user can edit the acknowledgement. */
+/**
+ * Keeps the unacknowledged alerts among those that the user may act on. If there are none, keeps all of those, so the user
+ * can edit the acknowledgement.
+ */
 function preferUnacknowledged({ groups: ids, alerts: shown }: AcknowledgeTarget): AcknowledgeTarget {
   const { groups, alertById } = live.get();
   // The shown alerts are out of date while live updates are paused, so look up their current versions.
-  const alerts = shown.map((alert) => alertById.get(alert.fingerprint) ?? alert);
+  const current = shown.map((alert) => alertById.get(alert.fingerprint) ?? alert);
+  const { mayActOn } = getAccess();
+  const alerts = current.filter((alert) => mayActOn([alert]));
   const left = alerts.filter((alert) => getAcknowledgement(alert, groups) === null);
   return { groups: ids, alerts: left.length > 0 ? left : alerts };
 }

@@ -16,10 +16,10 @@ const TOAST_MS = 8_000;
 /** Renders the button that reassigns a firing alert, and its dialog. Renders nothing if no one could be paged. */
 export function ReassignButton({ alert }: { alert: Alert }) {
   const { groups } = useShownState();
-  const { mayRespond } = useAccess();
+  const { mayActOn } = useAccess();
   const [isOpen, setOpen] = useState(false);
   const ids = alert.groups.filter((id) => groups.get(id)?.hasEscalationPolicy && !groups.get(id)?.mutedBy);
-  if (!mayRespond || ids.length === 0 || getSuppression(alert, groups) !== null) return null;
+  if (!mayActOn([alert]) || ids.length === 0 || getSuppression(alert, groups) !== null) return null;
   const target = { groups: ids, alerts: [alert] };
   const title = describeGroups(ids, { alerts: [alert], groups });
   return (

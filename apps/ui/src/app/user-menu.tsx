@@ -1,7 +1,20 @@
 import { Popover, SegmentedControl, TextInput, useMantineColorScheme } from '@mantine/core';
+import type { Me } from '@tocsin/api/access';
+import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { cloneElement, type ReactElement, type ReactNode, useState } from 'react';
+import { signIn } from '../access/session.client';
+import { signOut } from '../access/sign-out.client';
+import { useAccess } from '../access/use-access';
 import { changeSettings, rememberUserName, useSettings, useUserName } from '../browser/local-storage.client';
-import { ChevronIcon, ClockIcon, DensityIcon, KeyboardIcon, PersonIcon, ThemeIcon } from '../components/icons';
+import {
+  ChevronIcon,
+  ClockIcon,
+  DensityIcon,
+  KeyboardIcon,
+  LeaveIcon,
+  PersonIcon,
+  ThemeIcon,
+} from '../components/icons';
 import { Avatar } from '../components/person';
 import { Mark } from '../components/tones';
 import classes from './user-menu.module.css';
@@ -32,6 +45,7 @@ interface MenuSheetProps {
 /** Renders a button and the sheet that it opens, with the user's name and this browser's settings. */
 export function MenuSheet({ position, links, onHelp, children }: MenuSheetProps) {
   const [isOpen, setOpen] = useState(false);
+  const { me } = useAccess();
   const showHelp = (): void => {
     setOpen(false);
     onHelp();
@@ -51,7 +65,7 @@ export function MenuSheet({ position, links, onHelp, children }: MenuSheetProps)
       <Popover.Dropdown className={classes.sheet ?? ''}>
         {/* Focusing the name field instead would open a phone's keyboard. */}
         <div className={classes.identity} tabIndex={-1} data-autofocus>
-          <Identity />
+          {me?.person ? <SignedInPerson me={me} name={me.person} /> : <NameField />}
         </div>
         {links && (
           <div className={classes.entries} onClick={() => setOpen(false)}>
@@ -65,13 +79,42 @@ export function MenuSheet({ position, links, onHelp, children }: MenuSheetProps)
             Keyboard shortcuts <small>?</small>
           </button>
         </div>
+        {me !== null && <SessionEntry me={me} />}
       </Popover.Dropdown>
     </Popover>
   );
 }
 
-/** Renders who the user is. Without a login, users enter the name that their silences and acknowledgements carry. */
-function Identity() {
+function SignedInPerson({ me: { login, roles, only }, name }: { me: Me; name: string }) {
+  const limit = only === null ? '' : ` for ${only.map(formatMatchers).join(' or ')}`;
+  const role = roles.includes('admin') ? 'Admin' : roles.includes('responder') ? `Responder${limit}` : 'Viewer';
+  return (
+    <>
+      <Avatar name={name} isLarge />
+      <div className={classes.person}>
+        <b>{name}</b>
+        <small>{login === name ? role : `${login} · ${role}`}</small>
+      </div>
+    </>
+  );
+}
+
+/** Offers to sign in or out. Tocsin can do neither for the login of a proxy. */
+function SessionEntry({ me: { via, provider } }: { me: Me }) {
+  const canSignIn = via === 'anonymous' && provider !== null;
+  if (via !== 'openid' && !canSignIn) return null;
+  return (
+    <div className={classes.entries}>
+      <button type="button" onClick={canSignIn ? () => signIn(provider) : signOut}>
+        {canSignIn ? <PersonIcon /> : <LeaveIcon />}
+        {canSignIn ? 'Sign in' : 'Sign out'}
+      </button>
+    </div>
+  );
+}
+
+/** Lets a user without a login enter the name that their silences and acknowledgements carry. */
+function NameField() {
   const name = useUserName();
   const [typed, setTyped] = useState(name);
   const rename = (text: string): void => {

@@ -42,9 +42,14 @@ export function changeSettings(changes: Partial<Settings>): void {
 
 const USER_NAME_KEY = 'tocsin.author';
 
-/** Returns the name last used in this browser to create a silence or acknowledge alerts, or '' if there is none. */
+let signedInPerson: string | null = null;
+
+/**
+ * Returns the name of the signed-in person. Without one, returns the name last used in this browser to create a silence
+ * or acknowledge alerts, or '' if there is none.
+ */
 export function getUserName(): string {
-  return readStored<string>(USER_NAME_KEY) ?? '';
+  return signedInPerson ?? readStored<string>(USER_NAME_KEY) ?? '';
 }
 
 const userName = new SharedValue(getUserName());
@@ -55,6 +60,13 @@ export function useUserName(): string {
 }
 
 export function rememberUserName(name: string): void {
+  if (signedInPerson !== null) return;
   writeStored(USER_NAME_KEY, name);
   userName.set(name);
+}
+
+/** Makes a login take the place of the remembered name, or stops that if `person` is null. */
+export function setSignedInPerson(person: string | null): void {
+  signedInPerson = person;
+  userName.set(getUserName());
 }

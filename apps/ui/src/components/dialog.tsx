@@ -1,5 +1,6 @@
 import { Modal, TextInput } from '@mantine/core';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
+import { useAccess } from '../access/use-access';
 import { getErrorMessage } from '../api/request.client';
 import { showFailure } from './toast';
 
@@ -60,9 +61,14 @@ export function useSending() {
 /** The error that a dialog shows if the user submits it without a name. */
 export const NAME_MISSING = 'Enter your name so that others know who to ask.';
 
-/** Renders the input for the user's name, focused if it is empty. It stays editable because people share browsers. */
+/**
+ * Renders the input for the user's name, focused if it is empty. It stays editable because people share browsers. Someone
+ * who is signed in gets no input.
+ */
 export function UserNameField({ value, onChange }: { value: string; onChange: (name: string) => void }) {
   const [isKnown] = useState(value !== '');
+  const { person } = useAccess();
+  if (person !== null) return null;
   return (
     <TextInput
       label="Your name"

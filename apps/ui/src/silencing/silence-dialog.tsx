@@ -4,6 +4,7 @@ import { isUntilResolved } from '@tocsin/api/silences';
 import type { PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
 import { createMatcher, formatMatchers, formatMatcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { useMemo, useState } from 'react';
+import { getAccess } from '../access/use-access';
 import { formatAddress } from '../browser/address';
 import { getUserName, useSettings } from '../browser/local-storage.client';
 import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/dialog';
@@ -13,7 +14,7 @@ import { plural } from '../components/texts';
 import { useLive } from '../live/use-live';
 import { findNextClockTimeMs, type Zone } from '../time/format-time';
 import { ClockTime, useNow } from '../time/times';
-import type { SilenceProposal } from './silence-proposal';
+import { limitProposal, type SilenceProposal } from './silence-proposal';
 import { expireSilence, type QuickSilence, silenceNow } from './silences.client';
 
 const HOUR_MS = 3_600_000;
@@ -31,7 +32,9 @@ function durationsAt(nowMs: number, zone: Zone): (readonly [string, QuickSilence
 
 /** Renders the quick silence dialog, where choosing a duration creates the silence. **More options** opens the form. */
 export function SilenceDialog({ request, onClose }: { request: SilenceProposal; onClose: () => void }) {
-  const { matchers, selected: preselected, ignored = [] } = request;
+  const [{ matchers, selected: preselected, ignored = [] }] = useState(() =>
+    limitProposal(request, getAccess().me?.only ?? null),
+  );
   const [selected, setSelected] = useState(preselected);
   const [createdBy, setCreatedBy] = useState(getUserName);
   const [comment, setComment] = useState('');

@@ -1,5 +1,7 @@
+import type { Me } from '@tocsin/api/access';
 import type { Labels } from '@tocsin/api/labels';
 import type { PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
+import { proposeMatchers } from '../access/only';
 import { isOnLabel, type FilterTerm, formatTerm } from '../filter/term';
 
 /** The matchers that the quick silence dialog starts with. */
@@ -43,6 +45,16 @@ export function proposeSilenceForFilter(terms: readonly FilterTerm[]): SilencePr
   const matchers = terms.filter(isOnLabel).map(({ matcher }) => matcher);
   const ignored = terms.filter((term) => !isOnLabel(term)).map(formatTerm);
   return matchers.length === 0 ? null : { matchers, selected: matchers, ignored };
+}
+
+/** Selects the matchers that a user's `only` requires, and adds those that the proposal lacks. */
+export function limitProposal(proposal: SilenceProposal, only: Me['only']): SilenceProposal {
+  const { matchers, selected } = proposal;
+  const names = new Set(only?.flat().map(({ name }) => name));
+  // The alerts' own labels come first, because the user may be in several teams.
+  const own = matchers.filter((matcher) => names.has(matcher.name) && !selected.includes(matcher));
+  const added = proposeMatchers(only, [...selected, ...own]);
+  return { ...proposal, matchers: [...matchers, ...added], selected: [...selected, ...own, ...added] };
 }
 
 /** Turns labels into matchers, listing the selected ones first. */

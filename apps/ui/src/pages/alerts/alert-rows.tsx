@@ -2,6 +2,7 @@ import { type Alert, NOBODY_ON_CALL } from '@tocsin/api/live-events';
 import { isUntilResolved } from '@tocsin/api/silences';
 import { toIntegrationName } from '@tocsin/api/timeline';
 import { type ComponentProps, memo, useMemo } from 'react';
+import { useAccess } from '../../access/use-access';
 import { acknowledge } from '../../acknowledging/acknowledging';
 import { AcknowledgeIcon, ChevronIcon, NoDataIcon, SuppressedIcon, WarningIcon } from '../../components/icons';
 import { breakName, type RowText, type RowTexts, omitGroupText, withName } from '../../components/row-text';
@@ -39,6 +40,7 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
   const severity = alert ? classifyAlert(alert, inactivity) : section.class;
   const isAcknowledged = inactivity !== null && typeof inactivity !== 'string';
   const { text, label } = useMemo(() => describeRow(row, texts), [row, texts]);
+  const mayAct = useAccess().mayActOn(target.alerts);
   const { offset, handlers } = useSwipe(() => target.groups.length > 0 && acknowledge(target));
   // On a phone, only an expanded group has buttons. Those for a single alert are in its panel.
   const hasButtons = !isNarrow || isExpanded;
@@ -65,7 +67,7 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
         aria-expanded={alert ? undefined : isExpanded}
         aria-current={isOpen || undefined}
         onClick={() => onPress(row)}
-        {...handlers}
+        {...(mayAct && handlers)}
       >
         <span className={classes.chevron}>{!alert && <ChevronIcon />}</span>
         <span className={classes.title}>
@@ -95,7 +97,7 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
       </button>
       {hasButtons && (
         <span className={classes.actions}>
-          {target.groups.length > 0 && (
+          {mayAct && target.groups.length > 0 && (
             <button
               type="button"
               data-acknowledged={isAcknowledged || undefined}
@@ -106,9 +108,11 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
               <AcknowledgeIcon />
             </button>
           )}
-          <button type="button" aria-label={`Silence ${label}`} title="Silence (s)" onClick={() => onSilence(row)}>
-            <SuppressedIcon />
-          </button>
+          {mayAct && (
+            <button type="button" aria-label={`Silence ${label}`} title="Silence (s)" onClick={() => onSilence(row)}>
+              <SuppressedIcon />
+            </button>
+          )}
         </span>
       )}
     </div>

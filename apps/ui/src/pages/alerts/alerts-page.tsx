@@ -3,6 +3,7 @@ import { useCallbackRef, useMediaQuery } from '@mantine/hooks';
 import { isHeartbeatName } from '@tocsin/api/health';
 import type { Alert } from '@tocsin/api/live-events';
 import { lazy, useMemo, useRef, useState } from 'react';
+import { useAccess } from '../../access/use-access';
 import { openAcknowledgeDialog } from '../../acknowledging/acknowledging';
 import { param, type Params, withParams } from '../../browser/address';
 import { closeOverlay, navigate, openOverlay, useAddress } from '../../browser/use-address';
@@ -87,9 +88,14 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
     const rest = isSmall ? withParams(params, { alert: '', why: '' }) : params;
     setParams(withFilterParams(rest, isNew ? [...terms, term] : terms));
   };
-  const silenceAlert = ({ labels }: Alert): void => setSilencing(proposeSilenceForAlert(labels));
-  const silenceGroup = ({ labels, alerts: members }: Section): void =>
-    setSilencing(proposeSilenceForGroup(labels, commonLabels(members.map((alert) => alert.labels)), terms));
+  const { mayActOn } = useAccess();
+  const silenceAlert = (alert: Alert): void => {
+    if (mayActOn([alert])) setSilencing(proposeSilenceForAlert(alert.labels));
+  };
+  const silenceGroup = ({ labels, alerts: members }: Section): void => {
+    const common = commonLabels(members.map((alert) => alert.labels));
+    if (mayActOn(members)) setSilencing(proposeSilenceForGroup(labels, common, terms));
+  };
   /** Acts on the group or alert of the focused row, otherwise on the open alert. */
   const onFocused = (describeGroup: (section: Section) => void, describeAlert: (alert: Alert) => void) => (): void => {
     const row = getFocusedRow();
@@ -140,12 +146,12 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   const controls = (
     <div className={classes.controls}>
       <FilterBar terms={terms} onChange={setTerms} inputRef={input} label="Filter alerts" errors={view.errors} />
-      {terms.length > 0 && alerts.length > 0 && (
+      {terms.length > 0 && mayActOn(alerts) && (
         <Button variant="default" aria-label="Acknowledge the alerts that match the filter" onClick={acknowledgeAll}>
           Acknowledge
         </Button>
       )}
-      {filtered !== null && alerts.length > 0 && (
+      {filtered !== null && mayActOn(alerts) && (
         <Button variant="default" aria-label="Silence the alerts that match the filter" onClick={silenceAll}>
           Silence
         </Button>

@@ -5,7 +5,7 @@ import type { Silence } from '@tocsin/api/silences';
 import { useAccess } from '../../access/use-access';
 import { request, useApi } from '../../api/request.client';
 import { formatAddress } from '../../browser/address';
-import { getUserName } from '../../browser/local-storage.client';
+import { useUserName } from '../../browser/local-storage.client';
 import { Item, LimitedRows, Row, Rows } from '../../components/card';
 import { PagerIcon, SuppressedIcon, SwapIcon, WarningIcon } from '../../components/icons';
 import { Avatar, usePeople } from '../../components/person';
@@ -45,7 +45,7 @@ export function QuietPanel() {
 
 /** Returns the user's name in the on-call file, or undefined if they aren't in it. */
 function useMe(): string | undefined {
-  const name = useAccess().person ?? getUserName();
+  const name = useUserName();
   return usePeople().find((person) => person.toLowerCase() === name.toLowerCase());
 }
 

@@ -2,7 +2,7 @@ import { ActionIcon, Button } from '@mantine/core';
 import { keepPreviousData } from '@tanstack/react-query';
 import type { People, Schedules } from '@tocsin/api/receivers';
 import { useState } from 'react';
-import { ME_PATH } from '../../access/use-access';
+import { useAccess } from '../../access/use-access';
 import { apiUrl, useApi } from '../../api/request.client';
 import { useIsWide } from '../../browser/use-width';
 import { Card } from '../../components/card';
@@ -42,8 +42,9 @@ export default function OnCallPage() {
   const me = useOwnName();
   const isWide = useIsWide();
   // Wait for all parts, or the late ones would move the others when they appear.
-  const parts = [useEscalations(), useApi<People>(PEOPLE_PATH), useOverrides(), useApi(ME_PATH)];
-  const loaded = [...parts.map(({ isFetched }) => isFetched), isSettled];
+  const parts = [useEscalations(), useApi<People>(PEOPLE_PATH), useOverrides()];
+  const access = useAccess();
+  const loaded = [...parts.map(({ isFetched }) => isFetched), isSettled, !access.isLoading];
   const isWaiting = useLive().connection.phase === 'loading' || loaded.includes(false);
   if (isWaiting || query.data === undefined) return <NotLoaded query={query} />;
 

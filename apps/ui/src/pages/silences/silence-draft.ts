@@ -1,3 +1,4 @@
+import type { Me } from '@tocsin/api/access';
 import {
   hasSchedule,
   isUntilResolved,
@@ -21,6 +22,7 @@ import {
   type MatchOp,
 } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
+import { proposeMatchers } from '../../access/only';
 import { param, type Params, timeParam } from '../../browser/address';
 import { buildAlternativesRegex, parseAlternatives } from '../../filter/facets';
 import { getLengthMs, parseRepeat, type Repeat, toScheduleAnnotations } from './repeat';
@@ -266,4 +268,10 @@ export function toLinkParams(draft: Draft): Params {
 /** Formats a silence's matchers as `node="db-3", job=~"a|b"`. */
 export function formatSilenceMatchers({ matchers }: Silence): string {
   return matchers.map((matcher) => formatMatcher(matcherFromApi(matcher))).join(', ');
+}
+
+/** Adds the matchers that a user's `only` requires to the form of a new silence. */
+export function withRequiredMatchers(draft: Draft, only: Me['only']): Draft {
+  const added = proposeMatchers(only, draft.rows.map(matcherFromRow)).map(rowFromMatcher);
+  return added.length === 0 ? draft : { ...draft, rows: [...added, ...draft.rows.filter(({ name }) => name !== '')] };
 }

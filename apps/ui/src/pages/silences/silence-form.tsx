@@ -2,6 +2,7 @@ import { Button, Textarea, TextInput } from '@mantine/core';
 import { isUntilResolved } from '@tocsin/api/silences';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { type FormEvent, type ReactNode, useDeferredValue, useMemo, useState } from 'react';
+import { useAccess } from '../../access/use-access';
 import { formatAddress } from '../../browser/address';
 import { readStored, rememberUserName, writeStored } from '../../browser/local-storage.client';
 import { navigate } from '../../browser/use-address';
@@ -47,6 +48,7 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
   const [draft, setDraft] = useState<Draft>(restored ?? initial);
   const { isSending, failure, send } = useSending();
   const [isSubmitted, setSubmitted] = useState(false);
+  const { person } = useAccess();
   const nowMs = useNow(10_000);
   const { alerts, groups, silences, isLoaded } = useLive();
   const changed = isSending ? null : findConcurrentChange(draft, silences);
@@ -80,7 +82,7 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
   usePageTitle(title);
 
   const errors = {
-    createdBy: draft.createdBy.trim() === '' ? 'Creator is required.' : null,
+    createdBy: person === null && draft.createdBy.trim() === '' ? 'Creator is required.' : null,
     end: endMs === null ? 'Expected a duration such as 2h or 1d.' : endMs <= nowMs ? 'End is in the past.' : null,
   };
   const timeError = series === null ? errors.end : series.ok ? null : series.error;
@@ -167,13 +169,15 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
               value={draft.comment}
               onChange={(event) => change({ comment: event.currentTarget.value })}
             />
-            <TextInput
-              label="Creator"
-              value={draft.createdBy}
-              error={isSubmitted && errors.createdBy}
-              autoComplete="username"
-              onChange={(event) => change({ createdBy: event.currentTarget.value })}
-            />
+            {person === null && (
+              <TextInput
+                label="Creator"
+                value={draft.createdBy}
+                error={isSubmitted && errors.createdBy}
+                autoComplete="username"
+                onChange={(event) => change({ createdBy: event.currentTarget.value })}
+              />
+            )}
           </FormSection>
           <div className={classes.submit}>
             {isSubmitted && problem !== null && <p className={classes.error}>Not saved. {problem}</p>}

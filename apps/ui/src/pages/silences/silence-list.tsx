@@ -1,6 +1,7 @@
 import { Button, TextInput } from '@mantine/core';
 import { getSeriesKey, type Silence } from '@tocsin/api/silences';
 import { useDeferredValue, useMemo, useState } from 'react';
+import { useAccess } from '../../access/use-access';
 import { formatAddress, param } from '../../browser/address';
 import { useSettings } from '../../browser/local-storage.client';
 import { changeParams, navigate, useAddress } from '../../browser/use-address';
@@ -27,6 +28,7 @@ const MAX_RECENT_ROWS = 3;
 export function SilenceList({ openId }: { openId: string }) {
   const { params } = useAddress();
   const { zone } = useSettings();
+  const { mayChangeSilence } = useAccess();
   const nowMs = useNow(10_000);
   const text = useDeferredValue(param(params, 'text'));
   const showsAllExpired = param(params, 'state') === 'expired';
@@ -42,7 +44,7 @@ export function SilenceList({ openId }: { openId: string }) {
     const expired = showsAllExpired ? list('expired') : keepOnePerSeries(list('expired'), [...active, ...scheduled]);
     return { active, scheduled, expired, heads: findHeads(silences, nowMs) };
   }, [silences, text, nowMs, showsAllExpired]);
-  const current = [...active, ...scheduled];
+  const changeable = [...active, ...scheduled].filter(mayChangeSilence);
   const todayMs = parseDateTimeInput(`${formatDateTimeInput(nowMs, zone).slice(0, 10)}T00:00`, zone) ?? nowMs;
 
   const findHead = ({ id }: Silence) => heads.get(getSeriesKey(id));
@@ -58,10 +60,13 @@ export function SilenceList({ openId }: { openId: string }) {
   });
   const renderRow = (silence: Silence, isActive: boolean) => {
     const { id } = silence;
-    const selection = selectedIds && {
-      isChecked: selectedIds.has(id),
-      toggle: () => setSelectedIds(toggled(selectedIds, id)),
-    };
+    const selection =
+      selectedIds && mayChangeSilence(silence)
+        ? {
+            isChecked: selectedIds.has(id),
+            toggle: () => setSelectedIds(toggled(selectedIds, id)),
+          }
+        : null;
     const props = { ...toRowProps(silence), head: findHead(silence), isActive, todayMs, selection };
     return <SilenceRow key={id} {...props} />;
   };
@@ -76,7 +81,7 @@ export function SilenceList({ openId }: { openId: string }) {
       {...getMatches(opened)}
     />
   );
-  const selectLink = current.length > 0 && selectedIds === null && (
+  const selectLink = changeable.length > 0 && selectedIds === null && (
     <button type="button" className="link" onClick={() => setSelectedIds(new Set())}>
       Select several to extend or expire
     </button>
@@ -91,8 +96,8 @@ export function SilenceList({ openId }: { openId: string }) {
       <Card footer={selectLink || undefined}>
         {selectedIds !== null && (
           <BulkActions
-            selected={current.filter(({ id }) => selectedIds.has(id))}
-            all={current}
+            selected={changeable.filter(({ id }) => selectedIds.has(id))}
+            all={changeable}
             onSelect={(selected) => setSelectedIds(new Set(selected.map(({ id }) => id)))}
             onClose={() => setSelectedIds(null)}
           />
@@ -149,6 +154,7 @@ function SilencedCount() {
 }
 
 function Actions({ text }: { text: string }) {
+  const { mayRespond } = useAccess();
   return (
     <>
       <TextInput
@@ -158,9 +164,11 @@ function Actions({ text }: { text: string }) {
         value={text}
         onChange={(event) => changeParams({ text: event.currentTarget.value })}
       />
-      <Button component="a" href={formatAddress(['silences', 'new'])} leftSection={<PlusIcon />}>
-        New silence
-      </Button>
+      {mayRespond && (
+        <Button component="a" href={formatAddress(['silences', 'new'])} leftSection={<PlusIcon />}>
+          New silence
+        </Button>
+      )}
     </>
   );
 }

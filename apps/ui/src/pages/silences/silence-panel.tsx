@@ -10,6 +10,7 @@ import {
   SOURCE,
 } from '@tocsin/api/silences';
 import { useMemo, useState } from 'react';
+import { useAccess } from '../../access/use-access';
 import { getErrorMessage } from '../../api/request.client';
 import { formatAddress } from '../../browser/address';
 import { CopyTextButton } from '../../components/copy-text-button';
@@ -117,6 +118,7 @@ function SilenceFacts({ silence }: { silence: Silence }) {
 const STATE_NAMES = { active: 'Active', pending: 'Scheduled', expired: 'Expired' } as const;
 
 function SingleActions({ silence, state }: { silence: Silence; state: SilenceState }) {
+  const mayChange = useAccess().mayChangeSilence(silence);
   const { isBusy, error, run } = useChange();
   const action = state === 'expired' ? 'Recreate' : 'Edit';
   return (
@@ -125,25 +127,28 @@ function SingleActions({ silence, state }: { silence: Silence; state: SilenceSta
         <Badge tone={state === 'active' ? 'silenced' : 'plain'}>{STATE_NAMES[state]}</Badge>{' '}
         <Expiry silence={silence} state={state} />
       </p>
-      <ButtonRow>
-        <Button variant="default" component="a" href={formatAddress(['silences', silence.id, action.toLowerCase()])}>
-          {action}
-        </Button>
-        {state !== 'expired' && (
-          <ConfirmedButton
-            text="Expire"
-            confirmation="Expire now"
-            isBusy={isBusy}
-            onConfirm={() => run('Not expired', () => expireSilence(silence))}
-          />
-        )}
-      </ButtonRow>
+      {mayChange && (
+        <ButtonRow>
+          <Button variant="default" component="a" href={formatAddress(['silences', silence.id, action.toLowerCase()])}>
+            {action}
+          </Button>
+          {state !== 'expired' && (
+            <ConfirmedButton
+              text="Expire"
+              confirmation="Expire now"
+              isBusy={isBusy}
+              onConfirm={() => run('Not expired', () => expireSilence(silence))}
+            />
+          )}
+        </ButtonRow>
+      )}
       {error}
     </>
   );
 }
 
 function SeriesActions({ head, isOpened }: { head: Silence; isOpened: boolean }) {
+  const mayChange = useAccess().mayChangeSilence(head);
   const { isBusy, error, run } = useChange();
   const following = useMemo(() => readOccurrences(head)?.list(2)[1], [head]);
   return (
@@ -151,26 +156,28 @@ function SeriesActions({ head, isOpened }: { head: Silence; isOpened: boolean })
       <p className={classes.state}>
         <Badge tone="silenced">Recurring</Badge> {describeSchedule(head.annotations)}
       </p>
-      <ButtonRow>
-        <Button variant="default" component="a" href={formatAddress(['silences', head.id, 'edit'])}>
-          {isOpened ? 'Edit' : 'Edit series'}
-        </Button>
-        {following && (
-          <Button
-            variant="default"
-            disabled={isBusy}
-            onClick={() => run('Not skipped', () => moveSilence(head, following.startMs))}
-          >
-            Skip next
+      {mayChange && (
+        <ButtonRow>
+          <Button variant="default" component="a" href={formatAddress(['silences', head.id, 'edit'])}>
+            {isOpened ? 'Edit' : 'Edit series'}
           </Button>
-        )}
-        <ConfirmedButton
-          text="Stop repeating"
-          confirmation="Stop the series"
-          isBusy={isBusy}
-          onConfirm={() => run('Not stopped', () => expireSilence(head))}
-        />
-      </ButtonRow>
+          {following && (
+            <Button
+              variant="default"
+              disabled={isBusy}
+              onClick={() => run('Not skipped', () => moveSilence(head, following.startMs))}
+            >
+              Skip next
+            </Button>
+          )}
+          <ConfirmedButton
+            text="Stop repeating"
+            confirmation="Stop the series"
+            isBusy={isBusy}
+            onConfirm={() => run('Not stopped', () => expireSilence(head))}
+          />
+        </ButtonRow>
+      )}
       {error}
     </>
   );

@@ -1,7 +1,8 @@
+import { useAccess } from '../../access/use-access';
 import { getUserName } from '../../browser/local-storage.client';
 import { useAddress } from '../../browser/use-address';
-import { LoadError, Loading } from '../../components/states';
-import { createSilenceFormFromUrl, draftFromSilence } from './silence-draft';
+import { EmptyState, LoadError, Loading } from '../../components/states';
+import { createSilenceFormFromUrl, draftFromSilence, withRequiredMatchers } from './silence-draft';
 import { SilenceForm } from './silence-form';
 import { SilenceList } from './silence-list';
 import { useSilence } from './use-silences';
@@ -10,10 +11,16 @@ import { useSilence } from './use-silences';
 export default function SilencesPage() {
   const { path, params } = useAddress();
   const [, id, action] = path;
+  const { isLoading, mayRespond, me } = useAccess();
   if (id === undefined) return <SilenceList openId="" />;
+  const isForm = id === 'new' || action === 'edit' || action === 'recreate';
+  // The form takes its first values from the login.
+  if (isForm && isLoading) return <Loading />;
+  if (isForm && !mayRespond) return <EmptyState title="You can't create or change silences" />;
   const author = getUserName();
   if (id === 'new') {
-    return <SilenceForm key={JSON.stringify(params)} createDraft={() => createSilenceFormFromUrl(params, author)} />;
+    const createDraft = () => withRequiredMatchers(createSilenceFormFromUrl(params, author), me?.only ?? null);
+    return <SilenceForm key={JSON.stringify(params)} createDraft={createDraft} />;
   }
   if (action === 'edit' || action === 'recreate') {
     return <ExistingSilenceForm id={id} isNew={action === 'recreate'} author={author} />;

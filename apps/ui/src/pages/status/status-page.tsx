@@ -17,6 +17,7 @@ import { SendersCard } from '../../health/senders-card';
 import { HEALTH_PATH, useHealth } from '../../health/use-health';
 import { formatShortDuration } from '../../time/format-time';
 import { ClockTime } from '../../time/times';
+import { AuditCard } from './audit-card';
 import { FailedReloads } from './failed-reloads';
 import { InstallationPanel } from './installation-panel';
 import { MembersCard } from './members-card';
@@ -29,6 +30,7 @@ const STUCK_AFTER_SECONDS = 60;
 
 /** Renders `#/status`: failed reloads, the health checks, the cluster, and the running configuration. */
 export default function StatusPage() {
+  const { isAdmin } = useAccess();
   const healthQuery = useHealth();
   const clusterQuery = useApi<Cluster>('tocsin/v1/cluster', { refetchInterval: REFRESH_MS });
   const configQuery = useRunningConfig(healthQuery.data);
@@ -57,6 +59,7 @@ export default function StatusPage() {
       <MembersCard members={health.members} cluster={cluster} />
       {cluster.mode !== 'standalone' && <QueueCard queue={cluster.queue} />}
       <SendersCard senders={health.senders} />
+      {isAdmin && <AuditCard />}
     </Screen>
   );
 }
