@@ -15,7 +15,8 @@ export const addSilence: RunCommand = async (flags, args, console) => {
     return 0;
   }
   const { planSeries } = await import('./plan-series');
-  const { first, summary, warning } = planSeries(silence, flags.isSet('repeat'), flags.isSet('start'), nowMs);
+  const choice = { followsSchedule: flags.isSet('repeat'), hasStart: flags.isSet('start') };
+  const { first, summary, warning } = planSeries(silence, choice, nowMs);
   if (warning !== null) console.err(`tocsin: warning: ${warning}\n`);
   console.out(`${await postSilence(flags, first, console)}\n`);
   console.err(summary);

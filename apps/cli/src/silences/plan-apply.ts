@@ -26,7 +26,7 @@ type Step =
   /** The entry is over. */
   | { readonly kind: 'skip' };
 
-/** One entry's view of the server. */
+/** The server's silences for one entry of the file, and the values that its new silences get. */
 interface EntryState {
   /** The entry's silences, including expired ones. */
   readonly owned: readonly Silence[];
@@ -37,8 +37,8 @@ interface EntryState {
 }
 
 /**
- * Returns the steps that make the server's silences those of the file. Silences expire last, so that renaming an entry
- * leaves no gap. `existing` are all silences of the server, and `author` is the author of new ones.
+ * Returns the steps that make the server's silences match the file. Silences expire last, so that renaming an entry
+ * leaves no gap. `existing` has all of the server's silences, and `author` is the author of new ones.
  */
 export function planApply(
   { name, silences }: SilencesFile,
@@ -55,7 +55,9 @@ export function planApply(
     const state = { owned: ownedByKey.get(key) ?? [], source: prefix + key, author, nowMs };
     return planEntry(entries.get(key), state).map((step) => ({ ...step, key }));
   });
-  return steps.toSorted((a, b) => Number(a.kind === 'expire') - Number(b.kind === 'expire'));
+  const expirations = steps.filter(({ kind }) => kind === 'expire');
+  const others = steps.filter(({ kind }) => kind !== 'expire');
+  return [...others, ...expirations];
 }
 
 function planEntry(entry: SilenceEntry | undefined, state: EntryState): Step[] {
@@ -75,6 +77,7 @@ function planSingle(entry: SingleEntry, live: readonly Silence[], state: EntrySt
   return [...save(entry, formatPeriod(startMs, entry.endMs), current, state), ...others.map(expire)];
 }
 
+/** Creates or changes the pending occurrence of a series, its *head*. An occurrence that is under way is left alone. */
 function planSeries(entry: SeriesEntry, live: readonly Silence[], state: EntryState): Step[] {
   const { recurrence, lengthMs } = entry;
   const { owned, nowMs } = state;
@@ -86,12 +89,13 @@ function planSeries(entry: SeriesEntry, live: readonly Silence[], state: EntrySt
   const earliestMs = entry.startMs ?? -Infinity;
   const nextMs = recurrence.findFirstStartMs(0, nowMs, earliestMs);
 
-  // An active silence that is no occurrence is left from before the entry had `repeat`.
+  // An active silence that isn't an occurrence is left over from before the entry had `repeat`.
+  const hasSeries = head !== undefined && hasSchedule(head);
   const seriesKeys = new Set(owned.filter(hasSchedule).map(({ id }) => getSeriesKey(id)));
   const mayBeOccurrence = ({ id }: Silence): boolean =>
-    (head !== undefined && hasSchedule(head)) || nextMs === null || seriesKeys.has(getSeriesKey(id));
+    hasSeries || nextMs === null || seriesKeys.has(getSeriesKey(id));
   const leftovers = active.filter((silence) => !mayBeOccurrence(silence));
-  const isRunning = active.length > leftovers.length || (head !== undefined && hasSchedule(head));
+  const isRunning = hasSeries || active.length > leftovers.length;
 
   const scheduledMs = isRunning ? nextMs : recurrence.findFirstStartMs(lengthMs, nowMs, earliestMs);
   const startMs = head !== undefined && keepsPendingStart(entry, head, nowMs) ? Date.parse(head.startsAt) : scheduledMs;
@@ -123,12 +127,13 @@ function save(
   const annotations = { ...omitSchedule(current?.annotations ?? {}), ...schedule, [SOURCE]: source };
   const silence = { matchers: entry.matchers, ...period, createdBy: author, comment: entry.comment, annotations };
   if (current === undefined) return [{ kind: 'create', silence }];
-  const fields = Object.entries(COMPARED).flatMap(([name, read]) => (read(current) === read(silence) ? [] : [name]));
+  const differing = Object.entries(COMPARED_FIELDS).filter(([, read]) => read(current) !== read(silence));
+  const fields = differing.map(([name]) => name);
   return fields.length === 0 ? [] : [{ kind: 'change', silence: { ...silence, id: current.id }, fields }];
 }
 
-/** The author isn't compared, because the server may replace it with a login. */
-const COMPARED: Readonly<Record<string, (silence: PostableSilence) => string | number>> = {
+/** How to read each field that is compared. The author is left out, because the server may replace it with a login. */
+const COMPARED_FIELDS: Readonly<Record<string, (silence: PostableSilence) => string | number>> = {
   matchers: ({ matchers }) => formatMatchers(matchers.map(matcherFromApi)),
   start: ({ startsAt }) => Date.parse(startsAt),
   end: ({ endsAt }) => Date.parse(endsAt),

@@ -17,16 +17,21 @@ export interface NewSeries {
   readonly warning: string | null;
 }
 
-/**
- * Plans the series of a silence with a schedule. Throws a `UsageError` if the schedule is invalid or over.
- *
- * With `followsSchedule`, the first occurrence is the scheduled one that is under way or next, but not before the
- * silence's start if `hasStart`. Otherwise the silence itself is the first occurrence, as with amtool.
- */
+/** How the command line chooses the first occurrence of a series. */
+export interface FirstOccurrence {
+  /**
+   * If true, it is the scheduled occurrence that is under way or next. If false, the silence itself is the first
+   * occurrence, as with amtool.
+   */
+  readonly followsSchedule: boolean;
+  /** Whether the user gave `--start`, before which no occurrence may begin. */
+  readonly hasStart: boolean;
+}
+
+/** Plans the series of a silence with a schedule. Throws a `UsageError` if the schedule is invalid or over. */
 export function planSeries(
   silence: PostableSilence,
-  followsSchedule: boolean,
-  hasStart: boolean,
+  { followsSchedule, hasStart }: FirstOccurrence,
   nowMs: number,
 ): NewSeries {
   const { annotations = {} } = silence;
@@ -39,18 +44,22 @@ export function planSeries(
   const startMs = followsSchedule ? recurrence.findFirstStartMs(lengthMs, nowMs, earliestMs) : postedMs;
   if (startMs === null) throw new UsageError('no occurrence begins before --until; use a later time');
 
-  const location = annotations[REPEAT_LOCATION] ?? 'UTC';
-  const format = (ms: number): string => formatTime(instantFromMs(ms, localZone(location)), 'Mon 2006-01-02 15:04');
   const starts = [startMs, ...recurrence.listStarts(Math.max(startMs, nowMs), PRINTED_OCCURRENCES)];
-  const coming = starts.filter((ms) => ms > nowMs).slice(0, PRINTED_OCCURRENCES);
-  const lines = [
-    ...(startMs <= nowMs ? [`Active now, until ${format(startMs + lengthMs)} ${location}.`] : []),
-    coming.length === 0 ? 'There are no further occurrences.' : `Next occurrences (${location}):`,
-    ...coming.map((ms) => `  ${format(ms)} to ${format(ms + lengthMs)}`),
-  ];
   return {
     first: { ...silence, ...formatPeriod(startMs, startMs + lengthMs) },
-    summary: `${lines.join('\n')}\n`,
+    summary: describeOccurrences(starts, lengthMs, annotations[REPEAT_LOCATION] ?? 'UTC', nowMs),
     warning: findCronWarning(annotations[REPEAT] ?? ''),
   };
+}
+
+/** `starts` are epoch ms in ascending order. Times are shown in the time zone `location`. */
+function describeOccurrences(starts: readonly number[], lengthMs: number, location: string, nowMs: number): string {
+  const format = (ms: number): string => formatTime(instantFromMs(ms, localZone(location)), 'Mon 2006-01-02 15:04');
+  const activeStartMs = starts.find((ms) => ms <= nowMs);
+  const upcoming = starts.filter((ms) => ms > nowMs).slice(0, PRINTED_OCCURRENCES);
+  const lines: string[] = [];
+  if (activeStartMs !== undefined) lines.push(`Active now, until ${format(activeStartMs + lengthMs)} ${location}.`);
+  lines.push(upcoming.length === 0 ? 'There are no further occurrences.' : `Next occurrences (${location}):`);
+  for (const startMs of upcoming) lines.push(`  ${format(startMs)} to ${format(startMs + lengthMs)}`);
+  return `${lines.join('\n')}\n`;
 }

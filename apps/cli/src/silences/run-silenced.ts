@@ -14,7 +14,7 @@ import { durationFlagMs, parseSilenceContent } from './silences';
 
 const FORWARDED_SIGNALS = ['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGTERM', 'SIGUSR1', 'SIGUSR2'] as const;
 
-/** The exit codes of a shell for a command that cannot be run or found, and the base for one that a signal ended. */
+// A shell's exit codes. For a command that a signal ended, the signal's number is added to `SIGNALED`.
 const NOT_EXECUTABLE = 126;
 const NOT_FOUND = 127;
 const SIGNALED = 128;

@@ -24,6 +24,7 @@ export interface SilencesFile {
   readonly silences: Readonly<Record<string, SilenceEntry>>;
 }
 
+/** One entry under `silences`. It is a series if it has `repeat`. */
 export type SilenceEntry = SingleEntry | SeriesEntry;
 
 interface CommonEntry {
@@ -33,11 +34,13 @@ interface CommonEntry {
   readonly startMs: number | null;
 }
 
+/** An entry for a silence that doesn't repeat. */
 export interface SingleEntry extends CommonEntry {
   readonly kind: 'single';
   readonly endMs: number;
 }
 
+/** An entry for a recurring silence. */
 export interface SeriesEntry extends CommonEntry {
   readonly kind: 'series';
   readonly lengthMs: number;
@@ -46,7 +49,7 @@ export interface SeriesEntry extends CommonEntry {
   readonly schedule: Labels;
 }
 
-/** Returns a decoder for texts that `check` returns no error for. */
+/** Returns a decoder for a string. `check` returns an error message, or null if the string is valid. */
 function checkedText(check: (text: string) => string | null): Decoder<string> {
   return custom(string, (text, report) => {
     const error = check(text);
@@ -100,7 +103,7 @@ function toSingle(fields: EntryFields, report: Report): SingleEntry | undefined 
     if (fields[name] !== undefined) report(`"${name}" needs "repeat"`, [name]);
   }
   if (end !== undefined && duration !== undefined) return report('set either "end" or "duration"', ['duration']);
-  // A duration that counts from now would silence the alerts anew each time the file is applied.
+  // A duration that counts from now would silence the alerts again each time the file is applied.
   const endMs = start !== undefined && duration !== undefined ? start + duration : end;
   if (endMs === undefined) return report('expected "end", or "duration" together with "start" or "repeat"');
   if (start !== undefined && endMs <= start) return report('"end" must be later than "start"', ['end']);

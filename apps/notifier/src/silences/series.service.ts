@@ -56,7 +56,8 @@ export class SeriesService {
       if (handoffs.length === 0) return 'done';
       const result = await this.store.write(handoffs.flatMap(({ writes }) => writes));
       if (result === 'written') for (const handoff of handoffs) this.report(handoff, nowMs);
-      // Plan again in any case, because the head that remains of several may have begun, too.
+      // Even after a successful write, make `retryConflicts` plan again: if a series had several heads, the remaining
+      // one may have begun, too.
       return 'conflict';
     });
   }

@@ -39,10 +39,10 @@ export function validateSchedule(draft: SilenceDraft, nowMs: number): string | n
   return error === null ? null : invalid(REPEAT, error);
 }
 
-/** `message` is shown to the client. */
+/** The edit to store, or the message with which the client's request is rejected. */
 export type SeriesEdit = { readonly ok: true; readonly draft: SilenceDraft } | { readonly ok: false; message: string };
 
-/** Returns an edit of the silence `known` with the annotations that keep its series whole. */
+/** Adjusts the annotations in an edit of `known`, so that its series is neither ended nor duplicated. */
 export function toSeriesEdit(draft: SilenceDraft, known: Silence, silences: SilenceView): SeriesEdit {
   // karma and amtool 0.25 drop all annotations when they edit a silence.
   if (Object.keys(draft.annotations).length === 0) {
@@ -60,7 +60,7 @@ export function toSeriesEdit(draft: SilenceDraft, known: Silence, silences: Sile
   return { ok: false, message: `invalid silence: annotation ${REPEAT}: this occurrence has begun; ${advice}` };
 }
 
-/** A plan, and the occurrences that must be written together with it. */
+/** The plan for a posted silence, and the later occurrences that must be written together with it. */
 export interface SeriesPlan {
   readonly plan: SilencePlan;
   readonly following: readonly Silence[];
@@ -118,24 +118,29 @@ function planHandoff(rows: readonly StoredSilence[], silences: SilenceView, nowM
   const created: Silence[] = [];
   // After downtime, a later occurrence may be under way.
   const firstMs = parsed.recurrence.findFirstStartMs(lengthMs, nowMs, latest.startsAtMs + 1);
-  if (firstMs !== null && firstMs <= nowMs)
+  if (firstMs !== null && firstMs <= nowMs) {
     created.push(toBegun(createOccurrence(latest, firstMs, lengthMs, silences)));
+  }
   const nextMs = parsed.recurrence.findStartMs(nowMs);
   if (nextMs !== null) created.push(createOccurrence(latest, nextMs, lengthMs, silences));
   return { writes: [retired, ...created.map(toNewRow)], created };
 }
 
-/** Takes the schedule from a head that has begun, and deletes one that hasn't. */
+/** Removes the schedule from a head that has begun, and deletes a head that hasn't. */
 function retireHead({ version, ...head }: StoredSilence, nowMs: number): SilenceWrite {
   if (head.startsAtMs > nowMs) return { kind: 'delete', id: head.id, expectedVersion: version };
   return { kind: 'store', expectedVersion: version, row: toBegun(head) };
 }
 
-/** The added millisecond makes the row win against its pending version in a merge, but not against a later edit. */
+/**
+ * Returns an occurrence without its schedule. The added millisecond makes the row win against its pending version in a
+ * merge, but not against a later edit.
+ */
 function toBegun(head: Silence): Silence {
   return { ...head, annotations: omitSchedule(head.annotations), updatedAtMs: head.updatedAtMs + 1 };
 }
 
+/** Returns a write that conflicts if the silence already exists, as when another notifier has created it. */
 export function toNewRow(row: Silence): SilenceWrite {
   return { kind: 'store', expectedVersion: 0, row };
 }

@@ -32,7 +32,7 @@ export class Recurrence {
     return starts;
   }
 
-  /** Returns the last `count` scheduled times before `beforeMs`, latest first, even if the series is more recent. */
+  /** Returns the last `count` scheduled times before `beforeMs`, latest first, even from before the series began. */
   listPastStarts(beforeMs: number, count: number): number[] {
     return this.schedule.listPrevious(beforeMs, count);
   }
@@ -59,7 +59,7 @@ export class Recurrence {
   }
 }
 
-/** `annotation` is the name of the annotation that `error` is about. */
+/** A recurrence, or an error and the name of the annotation that caused it. */
 export type ParsedRecurrence =
   | { readonly ok: true; readonly recurrence: Recurrence }
   | { readonly ok: false; readonly annotation: string; readonly error: string };
@@ -85,6 +85,7 @@ export function parseTimeWithOffset(text: string): number | null {
   return parsed.ok && /(?:Z|[+-]\d\d:\d\d)$/.test(text) ? parsed.ms : null;
 }
 
+/** Returns the error message for a text that `parseTimeWithOffset` rejects. */
 export function describeInvalidTime(text: string): string {
   return `expected an RFC 3339 time such as "2027-12-31T00:00:00Z", got ${JSON.stringify(text)}`;
 }
