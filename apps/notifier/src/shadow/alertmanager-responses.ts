@@ -78,7 +78,7 @@ const REQUESTS_METRIC = /^alertmanager_notification_requests(_failed)?_total\{/;
 /**
  * Reads the request counters from Alertmanager's `/metrics`. Returns null if the text isn't Alertmanager's.
  *
- * `alertmanager_notifications_total` won't do, because it also counts what `send_resolved: false` withholds.
+ * `alertmanager_notifications_total` isn't used, because it also counts what `send_resolved: false` withholds.
  */
 export function parseRequestCounts(body: string): RequestCounts | null {
   if (!/^alertmanager_/m.test(body)) return null;

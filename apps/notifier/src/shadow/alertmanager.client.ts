@@ -47,7 +47,7 @@ export interface Poll {
   readonly counters: readonly ReplicaCounters[];
   /** Why a replica or its metrics couldn't be read, by URL. Each reason is a sentence that names the URL. */
   readonly errorsByUrl: ReadonlyMap<string, string>;
-  /** How long the snapshot took. It leaves out the wait for replicas that failed, which costs them nothing. */
+  /** How long the snapshot took. It leaves out the wait for replicas that failed, which isn't load on them. */
   readonly durationMs: number;
 }
 
@@ -56,7 +56,7 @@ const SHORT_TIMEOUT_MS = 10_000;
 const LIST_TIMEOUT_MS = 60_000;
 const MAX_BODY_BYTES = 500 * 1024 * 1024;
 
-/** Reads the API of an Alertmanager cluster. It only sends `GET` requests, and they are all that a shadow sends. */
+/** Reads the API of an Alertmanager cluster. Its `GET` requests are the only requests that a shadow sends. */
 export class AlertmanagerClient {
   private readonly closing = new AbortController();
 

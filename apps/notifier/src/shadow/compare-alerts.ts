@@ -4,7 +4,7 @@ import type { Sliced } from '@tocsin/common/time/slices';
 import { formatLabelSet, type Labels } from '@tocsin/labels/label-set';
 import type { ListedAlert, ListedGroup } from './alertmanager-responses';
 
-/** A difference that has no time yet. */
+/** A difference before it is added to the report, which gives it a time. */
 export type Finding = Omit<ShadowDifference, 'at'>;
 
 /** What Alertmanager or Tocsin has decided about an alert. */
@@ -15,7 +15,7 @@ export interface Decision {
   readonly groups: readonly { readonly receiver: string; readonly labels: Labels }[];
 }
 
-/** Returns the key under which equal findings are the same. */
+/** Returns a key for deduplicating findings. */
 export function toFindingKey({ subject, alertmanager, tocsin }: Finding): string {
   return JSON.stringify([subject, alertmanager, tocsin]);
 }

@@ -15,6 +15,9 @@ import { ComparisonStore } from './comparison.store';
 import { countDelivered, isAlertmanagerReason, isCatchingUp } from './count-notifications';
 import type { AlertChanges } from './mirror.service';
 
+/** How many comparisons in a row must have a finding before it is reported. */
+const CONFIRMING_STREAK = 2;
+
 /** Compares what Alertmanager does with what Tocsin would do, and records the result. */
 @Injectable()
 export class ComparisonService {
@@ -22,7 +25,7 @@ export class ComparisonService {
   private readonly countersByUrl = new Map<string, ReplicaCounters>();
   /** The fingerprints of the alerts that have been firing since before this process started. Null until they are known. */
   private earlyAlerts: Set<string> | null = null;
-  /** How many comparisons in a row have had each finding of the last comparison, by its key. */
+  /** For each finding of the last comparison, the number of consecutive comparisons that have found it. */
   private streaksByKey = new Map<string, number>();
 
   constructor(
@@ -46,6 +49,7 @@ export class ComparisonService {
     for (const { fingerprint } of [...started, ...resolved]) this.earlyAlerts.delete(fingerprint);
   }
 
+  /** Reports that Tocsin rejects a configuration that Alertmanager has loaded. */
   recordRejectedConfig(error: string): void {
     const subject = 'the configuration';
     const finding: Finding = { kind: 'configuration', subject, alertmanager: 'loaded', tocsin: error };
@@ -61,7 +65,7 @@ export class ComparisonService {
     }
   }
 
-  /** Counts a notification that Tocsin would have sent, and reports it if Alertmanager never sends its like. */
+  /** Counts a notification that Tocsin would have sent, and reports it if Alertmanager never sends that type. */
   recordNotification({ kind, key }: Pick<Integration, 'kind' | 'key'>, notification: Notification): void {
     if (this.earlyAlerts !== null && isCatchingUp(notification, this.earlyAlerts)) return;
     this.store.addNotifications(kind, 'tocsin', 1);
@@ -88,7 +92,7 @@ export class ComparisonService {
       const key = toFindingKey(finding);
       const streak = (this.streaksByKey.get(key) ?? 0) + 1;
       streaksByKey.set(key, streak);
-      if (streak === 2) confirmed.push(finding);
+      if (streak === CONFIRMING_STREAK) confirmed.push(finding);
     }
     this.streaksByKey = streaksByKey;
     this.store.addDifferences(confirmed, nowMs);

@@ -31,18 +31,25 @@ export async function connectShadow(
   client: AlertmanagerClient,
   { intervalMs, hasConfigFile }: ShadowSettings,
 ): Promise<(files: ConfigFileOptions, log: Log) => ShadowOverrides> {
-  const polls: Poll[] = [await client.poll(false)];
-  const reportedText = polls[0]?.snapshot?.status.config;
-  if (reportedText === undefined) {
+  let firstPoll: Poll | null = await client.poll(false);
+  const { snapshot, errorsByUrl } = firstPoll;
+  if (snapshot === null) {
     await client.close();
-    const errors = client.replicas.map(({ url }) => polls[0]?.errorsByUrl.get(url));
+    const errors = client.replicas.map(({ url }) => errorsByUrl.get(url));
     throw new AppError('shadow.unreadable', errors.join('; '));
   }
+  const reportedText = snapshot.status.config;
+  // The poll holds all of Alertmanager's alerts, so release it after its only use.
+  const takeFirstPoll = (): Poll | null => {
+    const poll = firstPoll;
+    firstPoll = null;
+    return poll;
+  };
   return (files, log) => {
     const file = hasConfigFile ? { load: () => loadConfigFile(files.configFile, files, log) } : null;
     const config = new ShadowConfigService(reportedText, file, files);
     return {
-      shadow: { client, config, intervalMs, takeFirstPoll: () => polls.pop() ?? null },
+      shadow: { client, config, intervalMs, takeFirstPoll },
       configFile: hasConfigFile ? files.configFile : '',
       configSource: config,
       readOnlyBecause: `this is a shadow: make changes at ${client.replicas[0]?.url}`,

@@ -15,10 +15,10 @@ import { buildReport } from './shadow-report';
 /** The wait after a poll is at least this many times as long as the poll, which limits the load on Alertmanager. */
 const WAIT_FACTOR = 10;
 
-/** Only one in this many polls reads and compares the groups, which cost Alertmanager as much as all the rest. */
+/** Only one in this many polls reads and compares the groups, which cost Alertmanager as much as all other data. */
 const POLLS_PER_COMPARISON = 3;
 
-/** Polls Alertmanager, and passes its configuration, silences, alerts, and counters on. */
+/** Polls Alertmanager, copies its configuration, silences, and alerts, and has them compared. */
 @Injectable()
 export class FollowService {
   private readonly polls: PeriodicTask;

@@ -59,7 +59,7 @@ export class MirrorService {
     if (writes.length > 0) await this.silences.write(writes);
   }
 
-  /** Stores the alerts that have changed. It calls `beforeStoring` first, so before any notification about them. */
+  /** Stores the alerts that have changed. Calls `beforeStoring` before they can cause a notification. */
   async copyAlerts(snapshot: Snapshot, beforeStoring: (changes: AlertChanges) => void): Promise<void> {
     const nowMs = this.clock.nowMs();
     const run = { url: snapshot.url, startedAtMs: snapshot.status.startedAtMs };
@@ -88,7 +88,7 @@ export class MirrorService {
     this.sightingsByFingerprint = sightings;
   }
 
-  /** Returns the sightings of the stored alerts, so that those that resolved while the shadow was stopped end, too. */
+  /** Returns the sightings of the stored alerts, to notice which ones resolved while the shadow was stopped. */
   private restoreSightings(run: ReplicaRun): Map<string, Sighting> {
     const sightings = new Map<string, Sighting>();
     for (const { fingerprint, updatedAtMs } of this.alertStore.alerts.values()) {

@@ -15,6 +15,7 @@ export interface FollowingStatus {
   readonly isConfigRejected: boolean;
 }
 
+/** Builds the response to `GET /api/tocsin/v1/shadow`. It leaves out integrations for which both counts are 0. */
 export function buildReport(
   totals: Totals,
   differences: readonly ShadowDifference[],
@@ -40,8 +41,9 @@ function listWarnings(differences: readonly ShadowDifference[], status: Followin
   const { urls, peers } = status;
   const impact = status.isReachable ? "Alertmanager's counts may be too low" : 'Nothing is being compared';
   const warnings = status.errors.map((error) => `${impact}: ${error}.`);
-  if (status.isConfigRejected)
+  if (status.isConfigRejected) {
     warnings.push('Alerts are not being compared, because Tocsin rejects the configuration.');
+  }
   if (peers > urls.length) {
     warnings.push(
       `Alertmanager's counts are too low, because it has ${peers} peers and the shadow reads only ${urls.length}. ` +
