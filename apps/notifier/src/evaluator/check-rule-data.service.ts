@@ -30,13 +30,14 @@ export async function checkRuleData(queries: DataQueries, datasource: Datasource
   const [firstMissing] = missing;
   const findMistake = (): Promise<string | null> =>
     firstMissing ? findMisspelling(firstMissing, datasource) : findEmptyOperation(queries.expression, datasource);
-  const isExplained = related.length > 0 && missing.length > 0;
-  const mistake = isExplained ? null : await findMistake().catch(() => null);
-  const blamesAnyTarget = missing.length > 0 && !isExplained && mistake === null;
+  const isTargetDown = related.length > 0 && missing.length > 0;
+  const mistake = isTargetDown ? null : await findMistake().catch(() => null);
+  // With no better explanation for missing series, any target that is down may be the cause.
+  const isUnexplained = missing.length > 0 && !isTargetDown && mistake === null;
   return {
     kind: 'data',
     missing: missing.map((selector) => printExpression(selector)),
-    down: blamesAnyTarget ? readDownTargets(await query(queries.otherDown), false) : readDownTargets(related, true),
+    down: isUnexplained ? readDownTargets(await query(queries.otherDown), false) : readDownTargets(related, true),
     mistake,
     values: [...new Set(values.map(({ value }) => value))].sort((a, b) => a - b),
     series: values.map(({ labels }) => labels),

@@ -12,7 +12,7 @@ export interface PendingPeriods {
   readonly longestMs: number;
   /** The start of the time that was searched. */
   readonly fromMs: number;
-  /** When the period began that lasts until the end of the searched time. Null if the alert wasn't pending then. */
+  /** Since when the alert had been pending at the end of the searched time. Null if it wasn't pending then. */
   readonly currentSinceMs: number | null;
   /** The rule's `for` duration. */
   readonly forMs: number;
@@ -25,7 +25,9 @@ export interface PendingPeriods {
 
 /** The range queries that find an alert's pending periods. */
 export interface PendingQueries {
+  /** A query for the alert's `ALERTS` series. */
   readonly recorded: string;
+  /** The rule's expression, for a datasource that has no such series. */
   readonly replayed: string;
   readonly startMs: number;
   readonly endMs: number;

@@ -36,6 +36,7 @@ export interface DownTargets {
   readonly isRelated: boolean;
 }
 
+/** One series in the result of an instant query. */
 export interface Series {
   readonly labels: Labels;
   readonly value: number;

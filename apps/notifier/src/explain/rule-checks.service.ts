@@ -58,7 +58,8 @@ export class RuleChecksService {
     // pushes.
     const series = [labels, ...(data?.kind === 'data' ? data.series : [])].filter((one) => Object.hasOwn(one, 'job'));
     const pushes = series.length === 0 ? [] : await this.datasource.lastPushes();
-    return { data, pendingPeriods, latePush: series.flatMap((one) => findLatePush(one, pushes) ?? [])[0] ?? null };
+    const [latePush = null] = series.flatMap((one) => findLatePush(one, pushes) ?? []);
+    return { data, pendingPeriods, latePush };
   }
 
   /** Checks the data that the rule of an alert had at the earlier time `nowMs`, unless the alert was firing then. */

@@ -43,7 +43,7 @@ export function traceRoutes(tree: RouteTree, alert: MatchedAlert): RouteTrace {
 /** The differences that also occur between two things that are meant to be different, such as `test` and `rest`. */
 const GUESSES: ReadonlySet<NearMiss['difference']> = new Set(['typo', 'abbreviation', 'label name', 'partial match']);
 
-/** Returns the names of the alert's labels whose exact value some route asks for. These labels are no mistake. */
+/** Returns the names of the alert's labels whose exact value some route asks for. These labels are intended. */
 function listExpectedNames({ byId }: RouteTree, { labels }: MatchedAlert): ReadonlySet<string> {
   const names = new Set<string>();
   for (const { matchers } of byId.values()) {

@@ -29,7 +29,7 @@ export type MatcherDifference =
 /** The one matcher of a list that an alert fails, apparently by mistake. */
 export interface NearMiss {
   readonly matcher: Matcher;
-  /** The alert's label or annotation that nearly matches. It is the matcher's, unless the difference is the name. */
+  /** The label or annotation that nearly matches. It has the matcher's name, unless `difference` is `label name`. */
   readonly name: string;
   readonly value: string;
   readonly difference: MatcherDifference;
@@ -107,6 +107,7 @@ function isNegative({ op }: Matcher): boolean {
   return op === '!=' || op === '!~';
 }
 
+/** Looks for the matcher's value in an annotation or in another label, for an alert that lacks the matcher's label. */
 function findUnderOtherName(matcher: Matcher, { labels, annotations = {} }: MatchedAlert): NearMiss | null {
   const annotation = labelValue(annotations, matcher.name);
   if (annotation !== undefined && matcher.matches(annotation)) {

@@ -7,24 +7,28 @@ export interface ConfigStates {
   readonly evaluator: ConfigState | null;
 }
 
-/** Returns a sentence for each server that doesn't run what its files said at `atMs`, or now if that is null. */
+/**
+ * Returns a sentence for each server whose last reload failed, or whose files were changed but not reloaded. If `atMs`
+ * isn't null, it considers only failures and changes up to that time.
+ */
 export function describeStaleConfigs({ notifier, evaluator }: ConfigStates, atMs: number | null): Sentence[] {
+  const states = evaluator === null ? [notifier] : [notifier, evaluator];
+  return states.map((state) => describeStaleConfig(state, atMs)).filter((text) => text !== null);
+}
+
+function describeStaleConfig({ failure, changes, loadedAt }: ConfigState, atMs: number | null): Sentence | null {
   const hasHappened = ({ at }: { at?: string }): boolean =>
     atMs === null || (at !== undefined && Date.parse(at) <= atMs);
-  return [notifier, evaluator].flatMap((state) => {
-    if (state === null) return [];
-    const { failure, changes, loadedAt } = state;
-    const inEffect = sentence`the configuration from ${toTime(loadedAt)} is still in effect`;
+  const inEffect = sentence`the configuration from ${toTime(loadedAt)} is still in effect`;
+  const [change, ...others] = changes.filter(hasHappened);
+  if (failure !== undefined && hasHappened(failure)) {
     // A file that was edited after the failed reload may have been fixed.
-    const isFixed = changes.some(({ at }) => at !== undefined && failure !== undefined && at > failure.at);
-    const [change, ...others] = changes.filter(hasHappened);
-    if (failure !== undefined && hasHappened(failure) && !(isFixed && change !== undefined)) {
-      return [describeFailure(failure, inEffect)];
-    }
-    if (change === undefined) return [];
-    const more = others.length === 0 ? '' : ` Other changed files: ${others.length}.`;
-    return [sentence`${describeChange(change)}, but not reloaded, so ${inEffect}.${more}`];
-  });
+    const mayBeFixed = change !== undefined && changes.some(({ at }) => at !== undefined && at > failure.at);
+    if (!mayBeFixed) return describeFailure(failure, inEffect);
+  }
+  if (change === undefined) return null;
+  const more = others.length === 0 ? '' : ` Other changed files: ${others.length}.`;
+  return sentence`${describeChange(change)}, but not reloaded, so ${inEffect}.${more}`;
 }
 
 function describeFailure({ at, error, location }: FailedReload, inEffect: Sentence): Sentence {

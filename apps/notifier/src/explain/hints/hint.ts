@@ -1,5 +1,6 @@
 import { quote } from '@tocsin/go/text/quote';
-import { formatMatcher } from '@tocsin/labels/matchers/matcher';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
+import { formatMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
 import { describeDifference, type NearMiss } from '@tocsin/labels/matchers/near-miss';
 import type { Sentence } from '../sentence';
 
@@ -8,15 +9,23 @@ import type { Sentence } from '../sentence';
  * it is a `note`, which describes something that is probably intended.
  */
 export const HINT_KINDS = [
+  // A silence, an inhibition rule, or a time interval applies.
   'suppression',
+  // A route, a silence, or an inhibition rule nearly applies.
   'route',
   'silence',
   'inhibition',
+  // A notification failed or was held back.
   'delivery',
+  // A matching silence has expired or hasn't started.
   'time of silence',
+  // `group_by` or `repeat_interval` can't work as written.
   'grouping',
+  // A setting such as `group_wait` or `send_resolved` delays or omits a notification.
   'setting',
+  // A matching route comes after one without `continue`.
   'skipped route',
+  // The alert stays at a parent route, or takes a route only because it lacks a label.
   'no route',
   'no integrations',
   'note',
@@ -37,6 +46,16 @@ export function describeNearMiss(nearMiss: NearMiss, alert = 'the alert'): strin
 /** Returns, for example, `env!="prod" doesn't exclude env="Prod" (the case differs)`. */
 export function describeMissedExclusion(nearMiss: NearMiss): string {
   return `${formatMatcher(nearMiss.matcher)} doesn't exclude ${describeActual(nearMiss)}`;
+}
+
+/**
+ * Returns, for example, `the alert has no label env, which satisfies env!="prod"`. All `matchers` must match.
+ * Null unless one of them matches only because a missing label counts as empty.
+ */
+export function describeMatchOfMissingLabel(matchers: readonly Matcher[], labels: Labels): string | null {
+  const matcher = matchers.find(({ name, value }) => value !== '' && labelValue(labels, name) === undefined);
+  if (matcher === undefined) return null;
+  return `the alert has no label ${matcher.name}, which satisfies ${formatMatcher(matcher)}`;
 }
 
 function describeActual({ name, value, difference }: NearMiss): string {

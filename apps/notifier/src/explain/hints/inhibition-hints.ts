@@ -12,10 +12,10 @@ import { formatNamedLabels, listDifferingLabels } from '../look-up-alert';
 import { type Sentence, sentence, type SentencePart } from '../sentence';
 import { describeNearMiss, type Hint } from './hint';
 
-/** Limits the rules for which all alerts are searched. */
+/** The maximum number of rules to examine, because each one needs a pass over all alerts. */
 const MAX_SEARCHES = 10;
 
-/** Returns a hint about a firing alert that would inhibit this one, but for one matcher or one `equal` label. */
+/** Returns a hint about a firing alert that would inhibit this one, except for one matcher or one `equal` label. */
 export function findInhibitionHint(
   rules: readonly InhibitRule[],
   alerts: Pick<AlertView, 'values'>,
@@ -66,13 +66,16 @@ function hasSameValue(name: string, a: Labels, b: Labels): boolean {
 
 /** Describes an `equal` label that differs. Returns null if the alerts simply concern different things. */
 function describeUnequal(name: string, rule: InhibitRule, source: Labels, target: Labels): string | null {
-  const [ofSource, ofTarget] = [labelValue(source, name), labelValue(target, name)];
-  const namesSource =
-    name === 'alertname' && rule.source.some((matcher) => matcher.name === name && matcher.op === '=');
-  const isMistake = ofSource === undefined || ofTarget === undefined || compareValues(ofSource, ofTarget) !== null;
-  if (name === 'alertname' ? !namesSource : !isMistake) return null;
+  const sourceValue = labelValue(source, name);
+  const targetValue = labelValue(target, name);
+  const looksAlike =
+    sourceValue === undefined || targetValue === undefined || compareValues(sourceValue, targetValue) !== null;
+  // A rule that names its source alert and also needs an equal `alertname` can't inhibit alerts of another name.
+  const namesSource = rule.source.some((matcher) => matcher.name === 'alertname' && matcher.op === '=');
+  const isMistake = name === 'alertname' ? namesSource : looksAlike;
+  if (!isMistake) return null;
   const describe = (value: string | undefined): string => (value === undefined ? 'no such label' : quote(value));
-  return `needs an equal ${name}, and that alert has ${describe(ofSource)}, but this one ${describe(ofTarget)}`;
+  return `needs an equal ${name}, and that alert has ${describe(sourceValue)}, but this one ${describe(targetValue)}`;
 }
 
 /** Says why a rule lets an alert inhibit the one with these labels. */

@@ -2,12 +2,12 @@ import { getOrAdd } from '@tocsin/common/collections';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
-import { formatMatcher, formatMatchers, type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
+import { formatMatcher, formatMatchers, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { findMissedExclusion, listFailedMatchers } from '@tocsin/labels/matchers/near-miss';
 import { compareValues } from '@tocsin/labels/matchers/value-difference';
 import { matchRoutes, type Route } from '../../routing/route';
 import type { RouteTrace } from '../trace-routes';
-import { describeMissedExclusion, describeNearMiss, type Hint } from './hint';
+import { describeMatchOfMissingLabel, describeMissedExclusion, describeNearMiss, type Hint } from './hint';
 
 /** Limits the hints of one kind, because a generated configuration may repeat a mistake a thousand times. */
 const MAX_OF_KIND = 3;
@@ -51,17 +51,11 @@ function findUnexpectedMatch({ route }: RouteTrace, labels: Labels): Hint | null
   const start = `routed to ${route.receiver}`;
   const missed = findMissedExclusion(route.matchers, { labels });
   if (missed !== null) return { kind: 'route', clause: [`${start}, because ${describeMissedExclusion(missed)}`] };
-  const matcher = findMatcherOfMissingLabel(route.matchers, labels);
-  if (matcher === undefined) return null;
-  const why = `the alert has no label ${matcher.name}, which satisfies ${formatMatcher(matcher)}`;
-  return { kind: 'no route', clause: [`${start}, because ${why}`] };
+  const why = describeMatchOfMissingLabel(route.matchers, labels);
+  return why === null ? null : { kind: 'no route', clause: [`${start}, because ${why}`] };
 }
 
-/** Returns a matcher that the labels satisfy only because a missing label counts as empty. */
-export function findMatcherOfMissingLabel(matchers: readonly Matcher[], labels: Labels): Matcher | undefined {
-  return matchers.find(({ name, value }) => value !== '' && labelValue(labels, name) === undefined);
-}
-
+/** Finds a misspelled label in `group_by`, or else a `repeat_interval` that is shorter than the `group_interval`. */
 function findGroupingMistake({ groupBy, groupIntervalMs, repeatIntervalMs }: Route, labels: Labels): Hint | null {
   for (const name of groupBy === 'all' ? [] : groupBy) {
     if (labelValue(labels, name) !== undefined) continue;
@@ -89,7 +83,8 @@ function listSkippedRoutes(
   const which = written.size === 0 ? 'has no matchers' : `matches ${formatMatchers(winner.matchers)}`;
   const why = `the earlier route to ${listReceivers(winner, labels).join(', ')} ${which} and lacks continue: true`;
   return children.flatMap(({ route, outcome }): Hint[] => {
-    const receiver = outcome === 'skipped' && matchesLabels(route.matchers, labels) && findOtherReceiver(route);
+    if (outcome !== 'skipped' || !matchesLabels(route.matchers, labels)) return [];
+    const receiver = findOtherReceiver(route);
     if (!receiver) return [];
     // A more general route after a more specific one is the usual way to write a fallback.
     const isFallback =
@@ -111,7 +106,6 @@ function explainUnmatchedChildren({ route }: RouteTrace, labels: Labels): Hint |
     if (failed === undefined || others.length > 0 || failed.name === 'alertname') continue;
     getOrAdd(wantedByName, failed.name, () => new Set()).add(formatMatcher(failed));
   }
-  const isMissing = (name: string): boolean => labelValue(labels, name) === undefined;
   // The receiver `platform-chat` is evidently meant for alerts with `team="platform"`.
   const isIntended = (value: string | undefined): boolean =>
     value !== undefined && (MINOR_SEVERITIES.has(value) || route.receiver.includes(value));
@@ -120,7 +114,8 @@ function explainUnmatchedChildren({ route }: RouteTrace, labels: Labels): Hint |
   const reasons = names.slice(0, 2).map((name) => {
     const wanted = [...(wantedByName.get(name) ?? [])];
     const shown = wanted.length > MAX_OF_KIND ? [...wanted.slice(0, MAX_OF_KIND), 'others'] : wanted;
-    const actual = isMissing(name) ? `no label ${name}` : `${name}=${quote(labelValue(labels, name) ?? '')}`;
+    const value = labelValue(labels, name);
+    const actual = value === undefined ? `no label ${name}` : `${name}=${quote(value)}`;
     return `${actual} (routes need ${shown.join(' or ')})`;
   });
   return { kind: 'no route', clause: [`${start}: the alert has ${reasons.join(' and ')}`] };

@@ -10,8 +10,7 @@ import {
 } from '@tocsin/labels/matchers/near-miss';
 import { getSilenceState, type Silence, type SilenceMatcher } from '../../silences/silence';
 import { type Sentence, sentence } from '../sentence';
-import { describeMissedExclusion, describeNearMiss, type Hint } from './hint';
-import { findMatcherOfMissingLabel } from './route-hints';
+import { describeMatchOfMissingLabel, describeMissedExclusion, describeNearMiss, type Hint } from './hint';
 
 /** How far from now a silence may end or start and still be mentioned. It covers any mix-up of time zones. */
 const NEARBY_MS = 14 * 3_600_000;
@@ -20,8 +19,9 @@ const NEARBY_MS = 14 * 3_600_000;
 const MAX_COMPARED = 1_000;
 
 const MAX_HINTS = 3;
+const MAX_COMMENT_LENGTH = 40;
 
-/** Returns hints about the silences that would suppress the alert at `nowMs`, but for one matcher or their times. */
+/** Returns hints about the silences that would suppress the alert at `nowMs`, except for one matcher or their times. */
 export function listSilenceHints(silences: Iterable<Silence>, alert: MatchedAlert, nowMs: number): Hint[] {
   const nearby = [...silences].filter((one) => one.endsAtMs > nowMs - NEARBY_MS && one.startsAtMs < nowMs + NEARBY_MS);
   const latest = nearby.sort((a, b) => b.updatedAtMs - a.updatedAtMs).slice(0, MAX_COMPARED);
@@ -40,7 +40,7 @@ export function listSilenceHints(silences: Iterable<Silence>, alert: MatchedAler
   return [...misses, ...mistimed.values()].slice(0, MAX_HINTS);
 }
 
-/** Returns null if a matcher is too long to have been typed by hand. */
+/** Compiles a silence's matchers. Null if one is invalid, or too long to have been typed by hand. */
 function compileMatchers(written: readonly SilenceMatcher[]): Matcher[] | null {
   if (written.some(({ value }) => value.length > MAX_COMPARED_LENGTH)) return null;
   const created = written.map(({ name, op, value }) => createMatcher(name, op, value, 'silence'));
@@ -76,7 +76,7 @@ function explainTime(silence: Silence, nowMs: number): Hint {
 /** Returns, for example, `the silence by jane ("moving eu1")`. */
 function describeSilence({ id, createdBy, comment }: Silence): Sentence {
   const by = createdBy === '' ? '' : ` by ${createdBy}`;
-  const shortComment = comment.length > 40 ? `${comment.slice(0, 39)}…` : comment;
+  const shortComment = comment.length > MAX_COMMENT_LENGTH ? `${comment.slice(0, MAX_COMMENT_LENGTH - 1)}…` : comment;
   return sentence`the ${{ text: 'silence', silence: id }}${by}${comment === '' ? '' : ` (${quote(shortComment)})`}`;
 }
 
@@ -93,8 +93,6 @@ export function explainSilence(silence: Silence, alert: MatchedAlert): Hint {
 
 function describeMatch(matchers: readonly Matcher[], alert: MatchedAlert): string {
   const missed = findMissedExclusion(matchers, alert);
-  if (missed !== null) return `, because ${describeMissedExclusion(missed)}`;
-  const matcher = findMatcherOfMissingLabel(matchers, alert.labels);
-  if (matcher === undefined) return ` with ${formatMatchers(matchers)}`;
-  return `, because the alert has no label ${matcher.name}, which satisfies ${formatMatcher(matcher)}`;
+  const why = missed === null ? describeMatchOfMissingLabel(matchers, alert.labels) : describeMissedExclusion(missed);
+  return why === null ? ` with ${formatMatchers(matchers)}` : `, because ${why}`;
 }

@@ -1,4 +1,9 @@
-import { type AcknowledgementDetail, describeIntegration, isFailedNotification } from '@tocsin/api/timeline';
+import {
+  type AcknowledgementDetail,
+  describeIntegration,
+  getFailureReason,
+  isFailedNotification,
+} from '@tocsin/api/timeline';
 import { getOrAdd } from '@tocsin/common/collections';
 import { quote } from '@tocsin/go/text/quote';
 import type { StoredAlert } from '../../alerts/alert-store';
@@ -37,7 +42,7 @@ export function explainPastDeliveries(explanation: Explanation, alert: StoredAle
   return [...new Set([...currentIds, ...eventsByGroup.keys()])].flatMap((groupId): Delivery[] => {
     const events = eventsByGroup.get(groupId) ?? [];
     const trace = traces.get(groupId);
-    const group = { explanation, alert, events, trace: (isConfigKnown && trace) || null };
+    const group = { explanation, alert, events, trace: isConfigKnown ? (trace ?? null) : null };
     const receiver = trace?.group.route.receiver ?? events.at(-1)?.receiver ?? '';
     const expected = trace?.integrations.filter(({ isOwn }) => isOwn || isConfigKnown).map(({ key }) => key) ?? [];
     const keys = new Set([...expected, ...events.toReversed().flatMap(({ integration }) => integration ?? [])]);
@@ -63,7 +68,7 @@ function explainIntegration(group: PastGroup, key: string): DeliveryExplanation 
   if (last === undefined) return explainUnsent(group, key);
   const at = { atMs: last.atMs };
   if (last.kind !== 'delivered') {
-    const error = last.message.replace(/^.*? failed(?: \([^)]*\))?: /s, '');
+    const error = getFailureReason(last);
     return { state: 'failing', sentence: sentence`Not delivered: an attempt failed at ${at}${{ error }}.` };
   }
   const resolved = (last.detail?.['resolved'] ?? []) as readonly string[];
@@ -72,14 +77,14 @@ function explainIntegration(group: PastGroup, key: string): DeliveryExplanation 
   }
   const first = own.findLast(({ kind }) => kind === 'delivered') ?? last;
   const times = first === last ? sentence`${at}` : sentence`${{ atMs: first.atMs }}, and last at ${at}`;
-  const reason = group.explanation.isFiring ? describeHold(group) : null;
+  const reason = group.explanation.isFiring ? describeBlocker(group) : null;
   if (reason === null) return { state: 'notified', sentence: sentence`Notified at ${times}.` };
   return { state: 'suppressed', sentence: sentence`Notified at ${times}, but not again: ${reason}.` };
 }
 
 function explainUnsent(group: PastGroup, key: string | null): DeliveryExplanation {
   const { explanation, alert, trace } = group;
-  const reason = describeHold(group);
+  const reason = describeBlocker(group);
   if (reason !== null) {
     const hint = { kind: 'delivery', clause: reason } as const;
     return { state: 'suppressed', sentence: sentence`Not notified: ${reason}.`, hint };
@@ -103,7 +108,7 @@ function explainUnsent(group: PastGroup, key: string | null): DeliveryExplanatio
 }
 
 /** Says what held notifications back: a suppression or an acknowledgement. Null if nothing did. */
-function describeHold({ explanation, events, trace }: PastGroup): Sentence | null {
+function describeBlocker({ explanation, events, trace }: PastGroup): Sentence | null {
   const computed = trace && describeSuppressions(explanation, trace);
   if (computed !== null) return computed;
   // Suppression is recorded only at a flush, so the record is the second choice for an alert that was still firing.

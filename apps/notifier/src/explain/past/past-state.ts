@@ -37,14 +37,14 @@ export function* listAlertsAt(
     const arrivedMs = arrivalsByFingerprint.get(fingerprint)?.find((ms) => ms >= sinceMs) ?? sinceMs;
     const other = known.get(fingerprint);
     if (arrivedMs > atMs || (other !== undefined && other.startsAtMs >= alert.startsAtMs)) continue;
-    known.set(fingerprint, alert.endsAtMs > atMs ? whileFiring(alert, noDataByFingerprint.get(fingerprint)) : alert);
+    known.set(fingerprint, alert.endsAtMs > atMs ? toFiringAlert(alert, noDataByFingerprint.get(fingerprint)) : alert);
     yield;
   }
   return known;
 }
 
 /** Returns the alert as it was while it fired. `noData` is why it had no data, if that was so. */
-function whileFiring(alert: StoredAlert, noData: string | undefined): StoredAlert {
+function toFiringAlert(alert: StoredAlert, noData: string | undefined): StoredAlert {
   const { [NO_DATA]: _, ...own } = alert.annotations;
   const annotations = noData === undefined ? own : { ...own, [NO_DATA]: noData };
   return { ...alert, annotations, settledIn: [] };
