@@ -132,13 +132,13 @@ describe('the history', () => {
     await forgetAlerts();
     await page.goto(`${notifier.url}/#/history`);
     await page.getByRole('link', { name: 'DiskFull' }).click();
-    await panel().getByRole('listitem').filter({ hasText: 'team notified of the end' }).waitFor();
+    await panel().getByRole('listitem').filter({ hasText: 'team notified that it ended' }).waitFor();
     const story = await panel().getByRole('listitem').allInnerTexts();
     expect(story.map((text) => text.replace(/^\d\d:\d\d\s+/, '')).filter((text) => !/\d/.test(text))).toEqual([
       'Started firing',
       'team notified',
       'Resolved',
-      'team notified of the end',
+      'team notified that it ended',
     ]);
     await panel()
       .getByRole('button', { name: /^All \d+ events/ })

@@ -3,5 +3,15 @@ export function plural(count: number, singular: string): string {
   return count === 1 ? singular : `${singular}s`;
 }
 
+/** Makes the first letter uppercase. */
+export function capitalize(text: string): string {
+  return text.slice(0, 1).toUpperCase() + text.slice(1);
+}
+
+/** Turns a clause, such as an error message, into a sentence with one final period. */
+export function toSentence(clause: string): string {
+  return `${capitalize(clause).replace(/\.$/, '')}.`;
+}
+
 /** Sorts `node 9` before `node 10`. */
 export const compareTexts: (a: string, b: string) => number = new Intl.Collator('en', { numeric: true }).compare;

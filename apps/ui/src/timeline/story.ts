@@ -1,14 +1,15 @@
-// Retells an alert's timeline the way a person would: one entry for each thing that happened, without retries, repeats,
-// and internal steps.
+// Summarizes an alert's timeline: one entry for each thing that happened, without retries, repeats, and internal steps.
 import {
   type AcknowledgementDetail,
   getEventTimeMs,
+  getFailureReason,
   isFailedNotification,
   type ReceivedDetail,
   type SuppressionDetail,
   type TimelineEvent,
   toIntegrationName,
 } from '@tocsin/api/timeline';
+import { capitalize, toSentence } from '../components/texts';
 
 /** What an entry is about, which decides its icon. For `person`, the icon is the avatar of `subject`. */
 export type StoryKind = 'firing' | 'person' | 'sent' | 'failed' | 'suppressed' | 'waiting' | 'no data' | 'resolved';
@@ -27,7 +28,7 @@ export interface StoryEntry {
   readonly quote?: string;
 }
 
-/** The last time that an alert fired. */
+/** The summary of an alert's most recent firing period. */
 export interface Story {
   /** Oldest first. */
   readonly entries: readonly StoryEntry[];
@@ -37,7 +38,7 @@ export interface Story {
   readonly peoplePaged: number;
 }
 
-/** Notifications that are this close together are told as one. */
+/** Notifications that are this close together share one entry. */
 const TOGETHER_MS = 60_000;
 
 /** Tells the story of an alert's last firing period. `events` concern only that alert, and are newest first. */
@@ -55,20 +56,23 @@ type Draft = { -readonly [Key in keyof StoryEntry]: StoryEntry[Key] };
 interface PageDraft {
   readonly entry: Draft;
   readonly methods: Set<string>;
+  /** How many repeated pages the entry stands for. It is 0 for a person's first page. */
   repeats: number;
 }
 
+/** Builds a story from events that are added oldest first. A later event may change an earlier entry. */
 class StoryTeller {
   private readonly entries: Draft[] = [];
   private readonly pagesByPerson = new Map<string, PageDraft>();
-  /** The failures that no delivery has ended yet. */
+  /** The entries of the integrations that have failed and haven't delivered anything since. */
   private readonly failuresByIntegration = new Map<string, Draft>();
   /** What each integration was last told: `firing` or `resolved`. */
   private readonly toldByIntegration = new Map<string, string>();
   /** The latest entry that lists receivers, and what they were told. */
   private notified: { readonly entry: Draft; readonly status: string; readonly names: Set<string> } | null = null;
+  /** The message of the latest suppression, or '' while the alert isn't suppressed. */
   private suppression = '';
-  /** When the last step of the escalation policy ran, until someone is paged again. */
+  /** When the escalation policy first ran out of steps. */
   private lastStepAtMs: number | null = null;
   private acknowledgedAtMs: number | null = null;
 
@@ -106,13 +110,17 @@ class StoryTeller {
     else if (change === 'in-doubt') this.push(atMs, 'no data', 'No data', rest);
     else if (change === 'data-back') this.push(atMs, 'waiting', 'Has data again');
     else if (change === 'ended') this.push(atMs, 'waiting', 'Had already ended', { action: 'when it arrived' });
-    else if (change === 'resolved') {
-      const isCertain = because === undefined || because === 'sender' || because === 'no-result';
-      const subject = because === 'no-data' ? 'Timed out' : isCertain ? 'Resolved' : 'Ended';
-      // Each of the alert's groups records a timeout.
-      if (this.entries.some((entry) => entry.subject === subject)) return;
-      this.push(atMs, isCertain ? 'resolved' : 'no data', subject, rest);
-    }
+    else if (change === 'resolved') this.addEnd(because, atMs, rest);
+  }
+
+  /** Adds the end of the alert. It is called resolved only if the problem is known to be over. */
+  private addEnd(because: ReceivedDetail['because'], atMs: number, rest: Partial<StoryEntry>): void {
+    const isResolved = because === undefined || because === 'sender' || because === 'no-result';
+    const otherEnd = because === 'no-data' ? 'Timed out' : 'Ended';
+    const subject = isResolved ? 'Resolved' : otherEnd;
+    // Each of the alert's groups records a timeout.
+    if (this.entries.some((entry) => entry.subject === subject)) return;
+    this.push(atMs, isResolved ? 'resolved' : 'no data', subject, rest);
   }
 
   private addDecision({ message, detail = {} }: TimelineEvent, atMs: number): void {
@@ -147,44 +155,59 @@ class StoryTeller {
       return;
     }
     const verb = event.message.startsWith('would have') ? 'would have been notified' : 'notified';
-    const action = status === 'firing' ? verb : `${verb} of the end`;
+    const action = status === 'firing' ? verb : `${verb} that it ended`;
     this.notified = { entry: this.push(atMs, 'sent', receiver, { action }), status, names: new Set([receiver]) };
   }
 
   private addPage(person: string, integration: string, pagedAtMs: number, atMs: number): void {
     const method = integration.replace(/^twilio/, 'phone call');
-    const { lastStepAtMs } = this;
-    if (lastStepAtMs !== null && pagedAtMs > lastStepAtMs + TOGETHER_MS && this.acknowledgedAtMs === null) {
-      const isTold = this.entries.some(({ subject }) => subject === UNANSWERED.subject);
-      if (!isTold && this.pagesByPerson.get(person)?.methods.has(method)) this.entries.push({ ...UNANSWERED, atMs });
-    }
     const page = this.pagesByPerson.get(person);
-    if (page !== undefined && !page.methods.has(method)) {
-      page.methods.add(method);
-      const isLater = atMs - page.entry.atMs >= TOGETHER_MS;
-      const more = isLater ? `, then by ${method} at ${this.formatTime(atMs)}.` : ` and ${method}.`;
-      page.entry.detail = page.entry.detail?.replace(/\.$/, more) ?? '';
-      return;
+    if (page !== undefined) {
+      if (!page.methods.has(method)) return this.addMethod(page, method, atMs);
+      this.noteUnacknowledged(pagedAtMs, atMs);
+      if (page.repeats > 0 && this.hasOnlyPagesSince(page.entry)) return this.countRepeat(page, method, atMs);
+      if (atMs - page.entry.atMs < TOGETHER_MS) return;
     }
-    // Only other pages have happened since the person's last repeated page, so count this one instead of listing it.
-    const since = page === undefined ? [] : this.entries.slice(this.entries.indexOf(page.entry));
-    if (page !== undefined && page.repeats > 0 && since.every(({ action }) => action.startsWith('was paged'))) {
-      if (method !== [...page.methods][0]) return;
-      page.entry.action = `was paged ${++page.repeats} more times`;
-      page.entry.detail = `The last time at ${this.formatTime(atMs)}.`;
-      return;
-    }
-    if (page !== undefined && atMs - page.entry.atMs < TOGETHER_MS) return;
     const action = page === undefined ? 'was paged' : 'was paged again';
     const entry = this.push(atMs, 'person', person, { action, detail: `By ${method}.` });
     this.pagesByPerson.set(person, { entry, methods: new Set([method]), repeats: page === undefined ? 0 : 1 });
   }
 
-  private addFailure({ integration = '', message, detail = {} }: TimelineEvent, atMs: number): void {
+  /** Adds a contact method to the entry of a page. */
+  private addMethod({ entry, methods }: PageDraft, method: string, atMs: number): void {
+    methods.add(method);
+    const isLater = atMs - entry.atMs >= TOGETHER_MS;
+    const more = isLater ? `, then by ${method} at ${this.formatTime(atMs)}.` : ` and ${method}.`;
+    entry.detail = entry.detail?.replace(/\.$/, more) ?? '';
+  }
+
+  /** Says that no one acknowledged, the first time that a page is repeated after the last escalation step. */
+  private noteUnacknowledged(pagedAtMs: number, atMs: number): void {
+    const isAfterLastStep = this.lastStepAtMs !== null && pagedAtMs > this.lastStepAtMs + TOGETHER_MS;
+    if (!isAfterLastStep || this.acknowledgedAtMs !== null) return;
+    if (this.entries.some(({ subject }) => subject === UNACKNOWLEDGED.subject)) return;
+    this.entries.push({ ...UNACKNOWLEDGED, atMs });
+  }
+
+  private hasOnlyPagesSince(entry: Draft): boolean {
+    return this.entries.slice(this.entries.indexOf(entry)).every(({ action }) => action.startsWith('was paged'));
+  }
+
+  /** Counts a repeated page instead of listing it. Only its first contact method counts, so that it counts once. */
+  private countRepeat(page: PageDraft, method: string, atMs: number): void {
+    const [firstMethod] = page.methods;
+    if (method !== firstMethod) return;
+    page.repeats++;
+    page.entry.action = `was paged ${page.repeats} more times`;
+    page.entry.detail = `The last time at ${this.formatTime(atMs)}.`;
+  }
+
+  private addFailure(event: TimelineEvent, atMs: number): void {
+    const { integration = '', detail = {} } = event;
     if (detail['interrupted'] === true || this.failuresByIntegration.has(integration)) return;
     const { receiver, name } = toIntegrationName(integration);
     const verb = detail['calledAtMs'] === undefined ? 'notified' : 'paged';
-    const error = message.replace(/^.*? failed(?: \([^)]*\))?: /s, '');
+    const error = getFailureReason(event);
     const rest = { action: `could not be ${verb} by ${name.replace(/^twilio/, 'phone')}`, detail: toSentence(error) };
     this.failuresByIntegration.set(integration, this.push(atMs, 'failed', receiver, rest));
   }
@@ -202,17 +225,9 @@ class StoryTeller {
   }
 }
 
-const UNANSWERED = {
+const UNACKNOWLEDGED = {
   kind: 'waiting',
   subject: 'Nobody acknowledged',
   action: '',
-  detail: 'The escalation policy had run out.',
+  detail: 'The escalation policy had no more steps.',
 } as const;
-
-function capitalize(text: string): string {
-  return text.slice(0, 1).toUpperCase() + text.slice(1);
-}
-
-function toSentence(clause: string): string {
-  return `${capitalize(clause).replace(/\.$/, '')}.`;
-}

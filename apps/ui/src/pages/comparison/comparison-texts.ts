@@ -1,4 +1,5 @@
 import type { ShadowCounts, ShadowDifference, ShadowGap } from '@tocsin/api/shadow';
+import { capitalize } from '../../components/texts';
 
 /** One side of a difference about an alert, such as `inhibited` and `db {team="db"}`. */
 export interface Side {
@@ -17,10 +18,6 @@ export const GAP_REASONS: Readonly<Record<ShadowGap['reason'], string>> = {
 export function parseSide(text: string): Side {
   const at = text.indexOf(' in ');
   return at < 0 ? { state: text, groups: '' } : { state: text.slice(0, at), groups: text.slice(at + ' in '.length) };
-}
-
-export function capitalize(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** Returns the alert's name, or else the subject. */

@@ -1,10 +1,11 @@
 import type { ShadowDifference } from '@tocsin/api/shadow';
 import { LabelList } from '../../components/label-list';
 import { Folded, Panel, PanelSection } from '../../components/screen';
+import { capitalize } from '../../components/texts';
 import { Badge } from '../../components/tones';
 import { ClockTime } from '../../time/times';
 import { Timeline } from '../../timeline/timeline';
-import { capitalize, describePlace, getDifferenceTitle, parseSide } from './comparison-texts';
+import { describePlace, getDifferenceTitle, parseSide } from './comparison-texts';
 import classes from './comparison.module.css';
 
 /** Shows what each side did, and what happened to the alert in the shadow. */

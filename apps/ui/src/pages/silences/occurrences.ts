@@ -58,7 +58,7 @@ export function findHeads(silences: Iterable<Silence>, nowMs: number): ReadonlyM
   return new Map(heads.map((head) => [getSeriesKey(head.id), head]));
 }
 
-/** Keeps only the first silence of each series that isn't among the series of `shown`, so that a series is one row. */
+/** Keeps the first silence of each series, so that a series is one row. Drops a series that is already in `shown`. */
 export function keepOnePerSeries(silences: readonly Silence[], shown: readonly Silence[]): Silence[] {
   const keys = new Set(shown.map(({ id }) => getSeriesKey(id)));
   return silences.filter(({ id }) => {
@@ -78,5 +78,6 @@ export function formatPeriod({ startMs, endMs }: Period, timeZone: string): stri
 
 /** Returns the calendar day of a time in an IANA time zone, as the number of days since 1970. */
 export function toDayNumber(ms: number, timeZone: string): number {
+  // The Swedish locale formats dates as ISO 8601 does.
   return Date.parse(new Date(ms).toLocaleDateString('sv', { timeZone })) / 86_400_000;
 }

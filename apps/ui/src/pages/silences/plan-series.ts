@@ -1,6 +1,7 @@
 import type { Labels } from '@tocsin/api/labels';
 import { omitSchedule, type PostableSilence } from '@tocsin/api/silences';
 import { parseRecurrence } from '@tocsin/common/time/recurrence';
+import { toSentence } from '../../components/texts';
 import { Occurrences, type Period } from './occurrences';
 import { getLengthMs, type Repeat, toCron, toScheduleAnnotations } from './repeat';
 import { type Draft, toPostableSilence, withoutUntilResolved } from './silence-draft';
@@ -44,10 +45,6 @@ export function planSeries(
 
 function hasSameTimes(a: Repeat, b: Repeat): boolean {
   return toCron(a) === toCron(b) && a.location === b.location;
-}
-
-export function toSentence(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
 /** Returns the first occurrence of the series, as the API takes it. */

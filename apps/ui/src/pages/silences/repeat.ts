@@ -52,6 +52,7 @@ const toCronDay = (weekday: number): string => (WEEKDAYS[weekday] ?? '').slice(0
 const toMs = (clock: string): number => Date.parse(`1970-01-01T${clock}Z`);
 const toClock = (ms: number): string => new Date(ms).toISOString().slice(11, 16);
 
+/** Returns the schedule as five cron fields, such as `0 2 * * tue`. */
 export function toCron(repeat: Repeat): string {
   if (repeat.kind === 'cron') return repeat.cron.trim();
   const [hour, minute] = repeat.from.split(':').map(Number);
@@ -69,11 +70,15 @@ function toDayFields({ kind, weekdays, week, day }: Repeat): string {
 
 /** Returns the length of each occurrence, or null if the input is incomplete or the length is zero. */
 export function getLengthMs({ kind, from, to, duration }: Repeat): number | null {
-  if (kind !== 'cron') return (toMs(to) - toMs(from) + DAY_MS) % DAY_MS || null;
+  if (kind !== 'cron') {
+    const lengthMs = (toMs(to) - toMs(from) + DAY_MS) % DAY_MS;
+    return lengthMs > 0 ? lengthMs : null;
+  }
   const parsed = parsePrometheusDuration(duration.trim());
   return parsed.ok && parsed.ms > 0 ? parsed.ms : null;
 }
 
+/** Returns the annotations that make a silence repeat on this schedule. */
 export function toScheduleAnnotations(repeat: Repeat): Labels {
   return {
     [REPEAT]: toCron(repeat),
