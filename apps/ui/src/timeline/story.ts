@@ -159,8 +159,7 @@ class StoryTeller {
     this.notified = { entry: this.push(atMs, 'sent', receiver, { action }), status, names: new Set([receiver]) };
   }
 
-  private addPage(person: string, integration: string, pagedAtMs: number, atMs: number): void {
-    const method = integration.replace(/^twilio/, 'phone call');
+  private addPage(person: string, method: string, pagedAtMs: number, atMs: number): void {
     const page = this.pagesByPerson.get(person);
     if (page !== undefined) {
       if (!page.methods.has(method)) return this.addMethod(page, method, atMs);
@@ -208,7 +207,7 @@ class StoryTeller {
     const { receiver, name } = toIntegrationName(integration);
     const verb = detail['calledAtMs'] === undefined ? 'notified' : 'paged';
     const error = getFailureReason(event);
-    const rest = { action: `could not be ${verb} by ${name.replace(/^twilio/, 'phone')}`, detail: toSentence(error) };
+    const rest = { action: `could not be ${verb} by ${name}`, detail: toSentence(error) };
     this.failuresByIntegration.set(integration, this.push(atMs, 'failed', receiver, rest));
   }
 
