@@ -41,6 +41,12 @@ receivers:
   - { name: chat, webhook_configs: [{ url_file: /run/secrets/missing }] }
 `;
 
+const PROMETHEUS = `
+rule_files: [rules.yml]
+remote_write: [{ url: 'http://storage/write', bearer_token_file: /run/secrets/missing }]
+alerting: { alert_relabel_configs: [{ action: drop, source_labels: [team], regex: none }] }
+`;
+
 /** When each rule's condition is true, in minutes. */
 const FIRINGS = [
   { alertname: 'HighCpu', instance: 'web1', team: 'web', from: 2, to: 5 },
@@ -111,11 +117,12 @@ function measure(atMs: number): [Record<string, string>, number][] {
 /** Replacements in the files after the change. */
 type Change = Readonly<Record<string, string>>;
 
-/** Runs the command. Later flags replace earlier ones, and an empty URL means none. */
+/** Runs the command. `flags` replace the usual ones, and an empty URL means none. */
 async function backtest(change: Change, flags: Readonly<Record<string, string>> = {}) {
   const directory = await started.add(new TempDirectory());
   mkdirSync(directory.file('base'));
-  for (const [name, text] of Object.entries({ 'alertmanager.yml': CONFIG, 'oncall.yml': onCall, 'rules.yml': RULES })) {
+  const files = { 'alertmanager.yml': CONFIG, 'oncall.yml': onCall, 'rules.yml': RULES, 'prometheus.yml': PROMETHEUS };
+  for (const [name, text] of Object.entries(files)) {
     directory.write(`base/${name}`, text);
     const edited = Object.entries(change).reduce((result, [from, to]) => result.replace(from, to), text);
     directory.write(name, edited);
@@ -125,6 +132,7 @@ async function backtest(change: Change, flags: Readonly<Record<string, string>> 
     base: directory.file('base'),
     'config.file': directory.file('alertmanager.yml'),
     'oncall.file': directory.file('oncall.yml'),
+    'prometheus.config.file': directory.file('prometheus.yml'),
     'notifier.url': notifier.url,
     'datasource.url': metrics.url,
     from: iso(0),
@@ -133,7 +141,7 @@ async function backtest(change: Change, flags: Readonly<Record<string, string>> 
     ...flags,
   };
   const args = Object.entries(all).map(([name, value]) => `--${name}=${value}`);
-  return tocsin('backtest', ...args, directory.file('rules.yml'));
+  return tocsin('backtest', ...args);
 }
 
 async function backtestJson(change: Change, flags: Readonly<Record<string, string>> = {}) {
@@ -180,6 +188,12 @@ LOST: these alerts were acknowledged, would still fire, and would notify nobody
     expect(code).toBe(3);
   });
 
+  it('needs no metrics for a rule whose annotations change, or whose group is renamed', async () => {
+    const change = { 'cpu > 90,': 'cpu > 90, annotations: { a: b },', 'name: hosts': 'name: machines' };
+    const { code, view } = await backtestJson(change, { 'datasource.url': '' });
+    expect({ code, changed: view.changedRules }).toEqual({ code: 0, changed: [] });
+  });
+
   it('prints Markdown in which names and notes are code', async () => {
     const { out } = await backtest(NOISY_AND_LOST, { output: 'markdown' });
     expect(out).toContain(
@@ -210,6 +224,7 @@ LOST: these alerts were acknowledged, would still fire, and would notify nobody
   });
 
   it.each<[string, Change, string]>([
+    ['relabeling', { 'regex: none': 'regex: db' }, 'now dropped by alert_relabel_configs'],
     ['a new label', { 'team: db': 'team: gone' }, 'now routed to "blackhole", which has no integrations'],
     [
       'an inhibition',
@@ -287,7 +302,12 @@ LOST: these alerts were acknowledged, would still fire, and would notify nobody
       /\nafter: \S+alertmanager.yml:3:13: undefined rec/,
     ],
     ['an invalid rule', { 'cpu > 90': 'cpu >' }, {}, /\nafter: \S+rules.yml: 5:33: /],
-    ['missing files', {}, { base: '/nowhere' }, /\nbefore: \/nowhere\/alertmanager.yml:1:1: .*\nbefore: .*rules.yml/],
+    [
+      'missing files',
+      {},
+      { base: '/nowhere' },
+      /\nbefore: \/nowhere\/alertmanager.yml:1:1: .*\nbefore: .*prometheus.yml/,
+    ],
     [
       'a changed rule without metrics',
       { 'cpu > 90': 'cpu > 9' },

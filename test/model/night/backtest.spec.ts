@@ -13,6 +13,7 @@ import { randomFrom } from '../../support/random';
 import { LIMIT_MS } from '../many-traces';
 import { NO_FAULTS } from '../world';
 import { MINUTE_MS, type Night, type NightEvent, OWN, PEOPLE, randomNight, ROUTES, SECOND_MS, START_MS } from './night';
+import { addRandomOverrides } from './overrides';
 import { type PlayedNight, playNight } from './play-night';
 import { describeNight } from './story';
 
@@ -24,9 +25,11 @@ interface TimedPage {
 
 const FAULTS: readonly NightEvent['kind'][] = ['contact', 'reload', 'edit', 'outage', 'jump', 'crash', 'trap'];
 
+const SETTINGS = { ...anIntegration(), sendAcknowledgements: true };
+
 /** Returns a random night in which everything works and the configuration stays as it is. */
 function calmNight(seed: number): Night {
-  const night = randomNight(seed);
+  const night = addRandomOverrides(randomNight(seed));
   const calm = night.events.filter(({ kind }) => !FAULTS.includes(kind));
   const events = calm.map((event, index): NightEvent => {
     // The order of two things in the same millisecond is undefined, so no event coincides with a flush or a resend.
@@ -49,7 +52,7 @@ function changeConfig(night: Night): Night {
 function toFullConfig({ night, config }: PlayedNight): NotifierConfig {
   const receivers = [OWN, ...PEOPLE].map((name) => {
     const own = night.contacts.filter((key) => key.startsWith(`${name}/`));
-    const integrations = own.map((key) => ({ kind: key.split('/')[1], index: 0, config: anIntegration() }));
+    const integrations = own.map((key) => ({ kind: key.split('/')[1], index: 0, config: SETTINGS }));
     return { name, labels: {}, templateLanguage: 'go', integrations } as unknown as Receiver;
   });
   return { ...config, receivers };

@@ -94,7 +94,7 @@ function listFullDisks(): PastAlert[] {
     { instance: 'web1', daysAgo: 2, hour: 11 },
   ];
   return disks.map(({ instance, daysAgo, hour }) => {
-    const startsAtMs = new Date(Date.now() - daysAgo * 86_400_000).setHours(hour, 2, 0, 0);
+    const startsAtMs = new Date(Date.now() - daysAgo * 86_400_000).setUTCHours(hour, 2, 0, 0);
     const acknowledgement = { atMs: startsAtMs + 240_000, by: 'bob', note: 'disk was full' };
     const times = { startsAtMs, pagedAtMs: startsAtMs + 30_000, endsAtMs: startsAtMs + 1_200_000 };
     const labels = { alertname: 'DiskFull', instance, severity: 'critical' };

@@ -80,7 +80,7 @@ escalation_policies: { pager: { steps: [{ notify: [person: alice] }] } }`;
     expect(await simulate(night, flag)).toEqual([
       '+10s  pager by webhook          firing: a',
       '+10s  alice by ntfy     page    firing: a',
-      '+2m   pager by webhook          acknowledged: a',
+      // A plain webhook is told nothing about acknowledgements.
       '+2m   alice by ntfy     update  acknowledged: a',
     ]);
     const json = (await simulate(night, flag, '--output=json')).join('');

@@ -59,9 +59,7 @@ export function buildIntegration(
 
   return {
     ...described,
-    ignoresAcknowledgements:
-      traits.takesOnlyPages ??
-      (configured.kind === 'webhook' && !wantsAcknowledgements(configured.config, context.templates)),
+    ignoresAcknowledgements: ignoresAcknowledgements(configured, context.templates),
     hashSettings: () => (settingsHash ??= hash('sha256', JSON.stringify(config, revealValue))),
     notify(notification, signal, onResponse) {
       const outcome = attempt(notification, signal, onResponse).finally(() => running.delete(outcome));
@@ -73,6 +71,15 @@ export function buildIntegration(
       await sender.close();
     },
   };
+}
+
+/** Returns whether an integration is notified as if no one had acknowledged anything. */
+export function ignoresAcknowledgements(
+  configured: IntegrationConfig,
+  templates: IntegrationContext['templates'],
+): boolean {
+  if (settings[configured.kind].traits.takesOnlyPages) return true;
+  return configured.kind === 'webhook' && !wantsAcknowledgements(configured.config, templates);
 }
 
 /** A replacer for `JSON.stringify` that keeps the values that JSON would hide or reject. */

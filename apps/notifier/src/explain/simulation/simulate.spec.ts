@@ -95,7 +95,7 @@ escalation_policies:
   });
 
   it('simulates acknowledgements', async () => {
-    const onCall = `${config}
+    const onCall = `${config.replace(`pager, ${webhook}`, 'pager, slack_configs: [{api_url: "http://127.0.0.1:1/"}]')}
   - {name: bob, ${webhook}}
 escalation_policies: {pager: {steps: [{after: 10m, notify: [receiver: bob]}], acknowledge_timeout: 20m}}
 `;
