@@ -138,6 +138,7 @@ describe('the audit log', () => {
       id,
       summary: expect.stringMatching(/^silenced {team="web"} until \S+: OPS-1 forged line$/),
     });
+    expect(entries[5]?.summary).toMatch(/^as script, replaced the silence /);
     expect(entries.find(({ action }) => action === 'reload')).not.toHaveProperty('id');
   });
 

@@ -25,7 +25,7 @@ import { ActiveConfig } from '../pipeline/active-config';
 import { streamJsonArray } from '../requests/json-text';
 import type { Query } from '../requests/query.schema';
 import { BodyPipe, type Parsed } from '../requests/request.pipe';
-import { sanitizeName, describeRequester } from '../requests/requester';
+import { sanitizeName, describeRequester, withGivenName } from '../requests/requester';
 import { toAcknowledgementJson } from './acknowledgement-json';
 import { CurrentAcknowledgementsService } from './current-acknowledgements.service';
 
@@ -120,7 +120,7 @@ export class GroupsController {
     };
     const result = await this.acknowledgements.acknowledge(id, { by: person, note, untilMs }, options);
     if (typeof result === 'string') throw toProblemError(id, result, caller);
-    if (result.change) await this.audit.record(caller, result.change);
+    if (result.change) await this.audit.record(caller, withGivenName(result.change, caller, by));
     return {
       ...toAcknowledgementJson(result),
       alerts: result.alerts,
@@ -157,7 +157,7 @@ export class GroupsController {
       mayActOn: (labels) => mayActOnAlert(caller, labels),
     });
     if (typeof result === 'string') throw toProblemError(id, result, caller);
-    if (result.change) await this.audit.record(caller, result.change);
+    if (result.change) await this.audit.record(caller, withGivenName(result.change, caller, by));
   }
 }
 

@@ -1,6 +1,5 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
-import { NO_AUDIT_LOG } from '@tocsin/http/access/audit-log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../alerts/alert-store';
@@ -52,6 +51,7 @@ function alert(instance: string): StoredAlert {
     endsAtMs: NOW_MS + 1,
   } as unknown as StoredAlert;
 }
+const audited: string[] = [];
 
 beforeEach(async () => {
   firing = [alert('db1')];
@@ -60,10 +60,11 @@ beforeEach(async () => {
   fasterBy = null;
   acknowledged.length = 0;
   silenced.length = 0;
+  audited.length = 0;
   silencedUntilMs = -Infinity;
   receivers = ['alice', 'bob'];
   const actions = new LinkedActionsService({
-    audit: NO_AUDIT_LOG,
+    audit: { record: async ({ login, via }, { action }) => void audited.push(`${login} ${via} ${action}`) },
     key: { current: () => 'key' },
     linkedAlerts: { find: () => new Set(['db1']) },
     alerts: { values: () => firing.values() },
@@ -76,7 +77,8 @@ beforeEach(async () => {
         expect(replaces).toBe(false);
         acknowledged.push(`${id}: ${[...(alerts ?? [])].join(', ')}`);
         acknowledgedBy = fasterBy ?? by;
-        return { by: acknowledgedBy, atMs: NOW_MS, note: '', untilMs: NOW_MS + 7_200_000 } as AcknowledgedAlerts;
+        const acknowledgement = { by: acknowledgedBy, atMs: NOW_MS, note: '', untilMs: NOW_MS + 7_200_000 };
+        return { ...(acknowledgement as AcknowledgedAlerts), change: { action: 'acknowledge', summary: '' } };
       },
       unacknowledge: async (_, __, { of } = {}) => {
         if (acknowledgedBy === of) acknowledgedBy = null;
@@ -145,6 +147,11 @@ describe('a link of a notification', () => {
     expect(await call('POST', linkOf('acknowledge'))).toBe('200 Acknowledged by bob [Unacknowledge]');
     expect(await call('POST', linkOf('acknowledge'))).toBe('200 Already acknowledged by bob [Unacknowledge]');
     expect(acknowledgedBy).toBe('bob');
+  });
+
+  it('makes one audit entry for each press that changes something, even for alerts in two groups', async () => {
+    for (const action of ['acknowledge', 'acknowledge', 'silence'] as const) await call('POST', linkOf(action));
+    expect(audited).toEqual(['bob link acknowledge', 'bob link silence.create']);
   });
 
   it('says when the acknowledgement ends', async () => {

@@ -10,7 +10,7 @@ import * as z from 'zod';
 import { normalizeNote } from '../on-call/acknowledgement';
 import { ReassignmentsService } from '../on-call/reassignments.service';
 import { BodyPipe, type Parsed } from '../requests/request.pipe';
-import { describeRequester, sanitizeName } from '../requests/requester';
+import { describeRequester, sanitizeName, withGivenName } from '../requests/requester';
 import { MAX_BODY_BYTES, toProblemError } from './groups.controller';
 
 const newReassignment = z.strictObject({
@@ -57,7 +57,7 @@ export class ReassignmentsController {
     });
     if (result.kind === 'rejected') throw toProblemError(id, result.reason, caller);
     if (result.kind === 'impossible') throw badRequest(result.message);
-    if (result.change) await this.audit.record(caller, result.change);
+    if (result.change) await this.audit.record(caller, withGivenName(result.change, caller, by));
     return { to: result.to };
   }
 }
