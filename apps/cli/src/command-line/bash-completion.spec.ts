@@ -17,7 +17,7 @@ echo "\${COMPREPLY[*]}"`;
 describe('buildBashCompletion', () => {
   it.each([
     ['tocsin stan', ['standalone']],
-    ['tocsin check ', ['config', 'rules']],
+    ['tocsin check ', ['config', 'rules', 'schedule']],
     ['tocsin notifier --config.f', ['--config.file']],
     ['tocsin check config --config.ex', ['--config.expand-env']],
     ['tocsin check config a.yml --extensions', ['--extensions.file']],
