@@ -10,7 +10,7 @@ import { resolvedText, whyResolved } from '../alerts/why-resolved';
 import { type EvaluatedRule, findRuleAlert, getFiresAtMs } from '../evaluator/rule-lookup';
 import { findLongestSilence, type Silence } from '../silences/silence';
 import { describeRejection } from '../timeline/rejection';
-import type { Explanation, InhibitionTrace } from './explain-alert';
+import type { Explanation, InhibitionTrace } from './explanation';
 import { listDifferingLabels, formatNamedLabels } from './look-up-alert';
 import { describeDownTargets, describeMissingSeries, describePendingPeriods, describeValues } from './rule-data-text';
 import {

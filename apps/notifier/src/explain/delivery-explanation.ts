@@ -35,6 +35,17 @@ export interface DeliveryExplanation {
   readonly hint?: Hint;
 }
 
+/** The explanation for one integration, or for a receiver that has none. */
+export interface Delivery extends DeliveryExplanation {
+  readonly groupId: string;
+  /** The receiver of the group's route. */
+  readonly receiver: string;
+  /** `receiver/kind/index`. Null if the receiver has no integrations. */
+  readonly integration: string | null;
+  /** A name for sentences, such as `alice by email`. */
+  readonly recipient: string;
+}
+
 /** The alert, group, and integration that an explanation is about. */
 export interface DeliverySubject {
   readonly nowMs: number;

@@ -22,7 +22,7 @@ import {
   type DeliverySubject,
   explainPendingDelivery,
 } from './delivery-explanation';
-import type { Explanation, LaterExplanation } from './explain-alert';
+import type { Explanation, LaterExplanation } from './explanation';
 import type { Hint } from './hints/hint';
 import { type Sentence, sentence, formatSetting, formatSpan } from './sentence';
 import type { GroupTrace, IntegrationTrace, StepTrace } from './trace-group';

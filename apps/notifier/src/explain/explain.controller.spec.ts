@@ -3,7 +3,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import type { Labels } from '@tocsin/labels/label-set';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import type { Explanation } from './explain-alert';
+import type { Explanation } from './explanation';
 import { ExplainService } from './explain.service';
 import { DEFAULT_LIMITS } from '../notifications/delivery';
 import { NO_RECORD } from '../notifications/notification-record';

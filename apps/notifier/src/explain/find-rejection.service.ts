@@ -4,7 +4,7 @@ import type { RejectedAlertsService } from '../ingest/rejected-alerts.service';
 import { type DatedRejection, fromRejectedEvent } from '../timeline/rejection';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import { ANY_EVENT, type TimelineQueriesService, type TimelineQuery } from '../timeline/timeline-queries.service';
-import type { Explanation } from './explain-alert';
+import type { Explanation } from './explanation';
 import { hasLabels } from '../evaluator/rule-lookup';
 
 /** How far back to search for a rejection that explains why an alert is missing. */

@@ -1,20 +1,9 @@
 import { describeIntegration } from '@tocsin/api/timeline';
-import type { DeliveryExplanation } from './delivery-explanation';
-import type { Explanation } from './explain-alert';
+import type { Delivery } from './delivery-explanation';
+import type { Explanation } from './explanation';
 import { explainDelivery, explainMissingIntegrations } from './explain-delivery';
 import { explainPastDeliveries } from './past/explain-past-deliveries';
 import { toWouldHave } from './would-have';
-
-/** The explanation for one integration, or for a receiver that has none. */
-export interface Delivery extends DeliveryExplanation {
-  readonly groupId: string;
-  /** The receiver of the group's route. */
-  readonly receiver: string;
-  /** `receiver/kind/index`. Null if the receiver has no integrations. */
-  readonly integration: string | null;
-  /** A name for sentences, such as `alice by email`. */
-  readonly recipient: string;
-}
 
 /** Explains the notifications about an alert, for each of its groups and their integrations in order. */
 export function listDeliveries(explanation: Explanation): Delivery[] {

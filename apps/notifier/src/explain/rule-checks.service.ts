@@ -15,7 +15,7 @@ import {
   readRules,
   type RuleLookup,
 } from '../evaluator/rule-lookup';
-import type { Explanation } from './explain-alert';
+import type { Explanation } from './explanation';
 
 /** The part of an explanation that comes from the evaluator's datasource. */
 type DataFindings = Partial<Pick<Explanation, 'data' | 'pendingPeriods' | 'latePush' | 'similarRule'>>;

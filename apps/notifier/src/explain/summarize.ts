@@ -1,11 +1,11 @@
 import { getFiringSinceMs } from '@tocsin/labels/alert';
 import { resolvedText } from '../alerts/why-resolved';
 import { describeFiringState, describeRuleProblem, hasSurprisingState } from './alert-sentences';
-import type { Explanation } from './explain-alert';
+import type { Explanation } from './explanation';
 import { describeStaleConfigs } from './hints/config-hints';
 import { type Hint, HINT_KINDS } from './hints/hint';
 import { listDeliveryHints } from './hints/list-hints';
-import type { Delivery } from './list-deliveries';
+import type { Delivery } from './delivery-explanation';
 import { capitalize, joinSentences, type Sentence, sentence } from './sentence';
 
 /** What a reader sees first and last in an explanation. */

@@ -7,7 +7,7 @@ import { compareValues } from '@tocsin/labels/matchers/value-difference';
 import type { AlertView, StoredAlert } from '../../alerts/alert-store';
 import type { InhibitRule } from '../../inhibition/inhibit-rule.schema';
 import type { LabelledAlert } from '../../notifications/suppression';
-import type { InhibitionTrace } from '../explain-alert';
+import type { InhibitionTrace } from '../explanation';
 import { formatNamedLabels, listDifferingLabels } from '../look-up-alert';
 import { type Sentence, sentence, type SentencePart } from '../sentence';
 import { describeNearMiss, type Hint } from './hint';

@@ -1,6 +1,6 @@
 import { findLongestSilence } from '../../silences/silence';
-import type { Explanation } from '../explain-alert';
-import type { Delivery } from '../list-deliveries';
+import type { Explanation } from '../explanation';
+import type { Delivery } from '../delivery-explanation';
 import { type Sentence, sentence } from '../sentence';
 import type { ExplainSource, GroupTrace } from '../trace-group';
 import type { RouteTrace } from '../trace-routes';

@@ -10,10 +10,9 @@ import type { StoredAlert } from '../../alerts/alert-store';
 import { readSuppressionText } from '../../timeline/alert-events';
 import type { TimelineEvent } from '../../timeline/timeline-event';
 import { describeSuppressions } from '../alert-sentences';
-import type { DeliveryExplanation } from '../delivery-explanation';
-import type { EarlierTime, Explanation } from '../explain-alert';
+import type { Delivery, DeliveryExplanation } from '../delivery-explanation';
+import type { EarlierTime, Explanation } from '../explanation';
 import { explainMissingIntegrations } from '../explain-delivery';
-import type { Delivery } from '../list-deliveries';
 import { formatSetting, type Sentence, sentence } from '../sentence';
 import type { GroupTrace } from '../trace-group';
 
