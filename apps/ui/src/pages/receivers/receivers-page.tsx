@@ -1,6 +1,7 @@
 import type { FailedNotifications } from '@tocsin/api/receivers';
 import type { NotificationHistory } from '@tocsin/api/timeline';
 import { useDeferredValue } from 'react';
+import { useAccess } from '../../access/use-access';
 import { useApi } from '../../api/request.client';
 import { param } from '../../browser/address';
 import { changeParams, useAddress } from '../../browser/use-address';
@@ -28,8 +29,9 @@ export default function ReceiversPage() {
   const sections = listReceiverSections(receivers ?? [], text);
   const first = sections[0]?.receivers[0];
   const selection = useSelection('receiver', receivers ?? [], ({ name }) => name, first);
-  // Wait for the failed notifications, which appear at the top and would otherwise push everything down.
-  if (receivers === undefined || failedQuery.isPending) return <NotLoaded query={query} />;
+  const { isLoading } = useAccess();
+  // Wait for the failed notifications and their buttons, which appear at the top and would push everything down.
+  if (receivers === undefined || failedQuery.isPending || isLoading) return <NotLoaded query={query} />;
   const receiversByName = new Map(receivers.map((receiver) => [receiver.name, receiver]));
   const { selected, onBack } = selection;
   const search = (
