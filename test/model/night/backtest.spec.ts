@@ -12,6 +12,7 @@ import { describe, expect, it } from 'vitest';
 import { randomFrom } from '../../support/random';
 import { LIMIT_MS } from '../many-traces';
 import { NO_FAULTS } from '../world';
+import { addDelaysAndReassignments, isPhone } from './delays-and-reassignments';
 import { MINUTE_MS, type Night, type NightEvent, OWN, PEOPLE, randomNight, ROUTES, SECOND_MS, START_MS } from './night';
 import { addRandomOverrides } from './overrides';
 import { type PlayedNight, playNight } from './play-night';
@@ -25,15 +26,21 @@ interface TimedPage {
 
 const FAULTS: readonly NightEvent['kind'][] = ['contact', 'reload', 'edit', 'outage', 'jump', 'crash', 'trap'];
 
-const SETTINGS = { ...anIntegration(), sendAcknowledgements: true };
-
 /** Returns a random night in which everything works and the configuration stays as it is. */
 function calmNight(seed: number): Night {
-  const night = addRandomOverrides(randomNight(seed));
-  const calm = night.events.filter(({ kind }) => !FAULTS.includes(kind));
+  const night = addDelaysAndReassignments(addRandomOverrides(randomNight(seed)));
+  // At an override, a notifier brings a group's flush forward if it last saw the group silenced. That depends on which
+  // of the two notifiers flushed it, which the timeline doesn't say. So overrides come only before the first silence.
+  const silencedMs = night.events.find(({ kind }) => kind === 'silence')?.atMs ?? Infinity;
+  const predictable = night.events.filter(({ kind, atMs }) => kind !== 'override' || atMs < silencedMs);
+  const calm = predictable.filter(({ kind }) => !FAULTS.includes(kind));
+  const firesLater = ({ alert, atMs }: { alert: string; atMs: number }): boolean =>
+    calm.some((other) => other.kind === 'fires' && other.alert === alert && other.atMs > atMs);
   const events = calm.map((event, index): NightEvent => {
     // The order of two things in the same millisecond is undefined, so no event coincides with a flush or a resend.
     const atMs = event.atMs + 7 * (index + 1);
+    // The timeline doesn't say when an alert timed out if it returns before a flush notices. So no sender returns.
+    if (event.kind === 'resolves') return { ...event, atMs, isCutOff: event.isCutOff === true && !firesLater(event) };
     // A request that names no alerts means other alerts under another configuration, which no recording can know.
     return event.kind === 'acknowledges' ? { ...event, atMs, isUnnamed: false } : { ...event, atMs };
   });
@@ -52,15 +59,18 @@ function changeConfig(night: Night): Night {
 function toFullConfig({ night, config }: PlayedNight): NotifierConfig {
   const receivers = [OWN, ...PEOPLE].map((name) => {
     const own = night.contacts.filter((key) => key.startsWith(`${name}/`));
-    const integrations = own.map((key) => ({ kind: key.split('/')[1], index: 0, config: SETTINGS }));
+    const integrations = own.map((key) => {
+      const settings = { ...anIntegration(), sendResolved: !isPhone(key), sendAcknowledgements: true };
+      return { kind: key.split('/')[1], index: 0, afterMs: night.delays?.[key], config: settings };
+    });
     return { name, labels: {}, templateLanguage: 'go', integrations } as unknown as Receiver;
   });
   return { ...config, receivers };
 }
 
-/** Returns the pages that the contact methods got, each at the time of the first of them. */
-function listRealPages({ sent }: PlayedNight): TimedPage[] {
-  const loud = sent.filter(({ isPage, person }) => isPage && person !== OWN);
+/** Returns the pages that the contact methods without a delay got, each once. */
+function listRealPages({ night, sent }: PlayedNight): TimedPage[] {
+  const loud = sent.filter(({ isPage, person, contact }) => isPage && person !== OWN && !night.delays?.[contact]);
   const byPage = Map.groupBy(loud, ({ person, sequence, firing }) => `${person} ${sequence} ${firing.join()}`);
   return [...byPage.values()].flatMap((deliveries) => deliveries.slice(0, 1));
 }
@@ -94,10 +104,9 @@ describe('a backtest of a random night', () => {
       });
       expectSamePages(simulated.before, played.before, 'before');
       expectSamePages(simulated.after, played.after, 'after');
-      expect([result.recordedPages, result.reproducedPages]).toEqual([
-        simulated.before.length,
-        simulated.before.length,
-      ]);
+      expect
+        .soft([result.recordedPages, result.reproducedPages])
+        .toEqual([simulated.before.length, simulated.before.length]);
     }
   });
 });

@@ -127,7 +127,8 @@ export class BacktestService {
         else if (event.kind === 'verdict' && readSuppressionText(event) !== null) onSuppression?.(event);
       },
     };
-    const scenario = { startMs, endMs, alerts, silences: recording.silences, acknowledgements: plan.timed };
+    const { silences, rechecksAtMs } = recording;
+    const scenario = { startMs, endMs, alerts, silences, acknowledgements: plan.timed, rechecksAtMs };
     const config = applyOverrides(side.config, recording.overrides);
     const notifier = new SimulatedNotifier(config, scenario, this.metrics, observer);
     await notifier.run();

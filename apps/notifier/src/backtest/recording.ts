@@ -36,6 +36,8 @@ export interface Recording {
   readonly gaps: readonly RecordingGap[];
   /** When the configuration was reloaded with a change, in epoch ms. */
   readonly changedAtMs: readonly number[];
+  /** When an override or a reload made the notifier check all groups, in epoch ms. That can pause an escalation. */
+  readonly rechecksAtMs: readonly number[];
 }
 
 /** Something that a person did about the alerts of one group. */
@@ -67,6 +69,7 @@ export function buildRecording({ events, alerts, silences, overriddenShifts }: N
     deliveries: events.filter(isDeliveredNotification),
     gaps: events.flatMap((event) => toGap(event) ?? []),
     changedAtMs: listConfigChanges(events),
+    rechecksAtMs: events.filter(causesRecheck).map(({ atMs }) => atMs),
   };
 }
 
@@ -101,4 +104,8 @@ function listConfigChanges(events: readonly TimelineEvent[]): number[] {
   const reloads = events.filter(({ kind, detail }) => kind === 'config' && detail?.['hash'] !== undefined);
   const changes = reloads.filter(({ detail }, index) => detail?.['hash'] !== reloads[index - 1]?.detail?.['hash']);
   return changes.map(({ atMs }) => atMs);
+}
+
+function causesRecheck({ kind, detail = {} }: TimelineEvent): boolean {
+  return kind === 'config' && ('override' in detail || 'hash' in detail);
 }
