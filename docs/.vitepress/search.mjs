@@ -49,6 +49,7 @@ const EXPECTED = {
   SSO: 'access-control',
   RBAC: 'access-control',
   'backtest a change': 'testing',
+  'on-call reports': 'reports',
   'dry run': 'shadow-mode',
   'high availability': 'high-availability',
   troubleshooting: 'troubleshooting',

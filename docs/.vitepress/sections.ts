@@ -43,7 +43,7 @@ export const SECTIONS: readonly Section[] = [
   },
   {
     title: 'On call',
-    pages: { 'on-call': 'Escalation policies', paging: 'Paging', shifts: 'Shifts' },
+    pages: { 'on-call': 'Escalation policies', paging: 'Paging', shifts: 'Shifts', reports: 'Reports' },
   },
   {
     title: 'Metrics',
@@ -83,6 +83,7 @@ export const SECTIONS: readonly Section[] = [
       'reference/rules': 'Rule files',
       'reference/test-files': 'Test files',
       'reference/backtest': 'Backtest',
+      'reference/report': 'Report',
       'reference/api': 'HTTP API',
       'reference/promql': 'PromQL',
       'reference/kubernetes': 'Kubernetes details',

@@ -169,3 +169,59 @@ actions:
   - { at: 45, by: bob, alertname: ReplicationPaused, hours: 2, repeat: '0 2 * * thu', note: Database patching }
   - { at: 45, by: carol, alertname: KubeQuotaAlmostFull, hours: 72, note: A larger quota is ordered }
   - { at: 8, by: bob, alertname: KubeNodeNotReady, note: Its disk is full; cleaning up images }
+
+# The critical alerts of the four weeks before, for the report. These have no metrics.
+# Each entry of `fired` has: days ago (at least 2), local hour, minutes of firing, and who acknowledged after how many minutes.
+pastWeeks:
+  - labels:
+      {
+        alertname: SearchLatencyHigh,
+        severity: critical,
+        namespace: search,
+        team: search,
+        service: search,
+        job: shop,
+        instance: 'shop:8080',
+      }
+    fired:
+      [
+        [28, 0, 3],
+        [27, 2, 4],
+        [27, 15, 3],
+        [26, 23, 6],
+        [25, 1, 2],
+        [25, 4, 5],
+        [24, 10, 4],
+        [24, 16, 26, erin, 3],
+        [21, 0, 3],
+        [21, 3, 7],
+        [20, 2, 4],
+        [20, 13, 5, dave, 2],
+        [19, 9, 3],
+        [15, 1, 6],
+        [15, 5, 4],
+        [14, 14, 2],
+        [13, 3, 34, dave, 6],
+        [12, 23, 4],
+        [11, 2, 8],
+        [11, 12, 3],
+        [7, 4, 5],
+        [6, 17, 4, erin, 2],
+        [5, 1, 3],
+        [4, 11, 7],
+        [3, 3, 22, dave, 4],
+        [2, 10, 4],
+      ]
+  - labels:
+      {
+        alertname: KubePersistentVolumeFillingUp,
+        severity: critical,
+        namespace: data,
+        team: data,
+        persistentvolumeclaim: warehouse-0,
+      }
+    fired: [[23, 3, 70, erin, 19], [16, 3, 55, erin, 7], [9, 2, 90, erin, 22], [2, 4, 45, erin, 5]]
+  - labels: { alertname: KubeAPIErrorBudgetBurn, severity: critical, team: platform }
+    fired: [[22, 14, 35, carol, 3], [18, 23, 25, carol, 6], [10, 6, 9], [8, 10, 40, dave, 2]]
+  - labels: { alertname: CheckoutLatencyHigh, severity: critical, namespace: web, team: web, service: checkout }
+    fired: [[17, 19, 30, carol, 2], [6, 1, 20, dave, 4]]

@@ -10,19 +10,19 @@ people:
 schedules:
   payments:
     location: Local
-    rotations: [{ people: [alice, erin, bob], start: DAY-2 09:00 }]
+    rotations: [{ people: [alice, erin, bob], start: DAY-44 09:00 }]
   platform:
     location: Local
-    rotations: [{ people: [bob, carol, dave], start: DAY-2 09:00 }]
+    rotations: [{ people: [bob, carol, dave], start: DAY-44 09:00 }]
     overrides: [{ person: carol, start: DAY+1 09:00, end: DAY+4 09:00 }]
   search:
     location: Local
-    rotations: [{ people: [erin, dave], start: DAY-2 09:00 }]
+    rotations: [{ people: [erin, dave], start: DAY-44 09:00 }]
   # This schedule has a gap on purpose, so that Tocsin warns about it.
   data:
     location: Local
     rotations: [{ people: [dave, erin], start: DAY+5 09:00 }]
-    overrides: [{ person: erin, start: DAY-2 09:00, end: DAY+2 18:00 }]
+    overrides: [{ person: erin, start: DAY-44 09:00, end: DAY+2 18:00 }]
 
 escalation_policies:
   payments-oncall:

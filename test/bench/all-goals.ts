@@ -4,6 +4,7 @@ import { idle } from './idle';
 import { inhibition } from './inhibition';
 import { metrics } from './metrics';
 import { type BenchOptions } from './options';
+import { pagingReport } from './paging-report';
 import { read } from './read';
 import { type CaseResult, formatTable } from './report';
 import { rules } from './rules';
@@ -31,6 +32,7 @@ const PARTS: readonly Part[] = [
   { name: 'read', run: read },
   { name: 'schedules', run: schedules },
   { name: 'backtest', run: backtest },
+  { name: 'report', run: pagingReport },
   IDLE,
   withRedis(IDLE),
   { name: 'rules', run: rules, options: { alerts: [0, 1, 10_000] } },

@@ -11,6 +11,7 @@ import { metrics, ownRules } from './metrics';
 import { metricsStore } from './metrics-store';
 import { type Bench, type BenchOptions, parseOptions, USAGE } from './options';
 import { page } from './page';
+import { pagingReport } from './paging-report';
 import { promql } from './promql';
 import { push } from './push';
 import { read } from './read';
@@ -36,6 +37,7 @@ const RUNS: Record<Exclude<Bench, 'sizing'>, BenchRun> = {
   idle,
   commands,
   backtest,
+  report: pagingReport,
   templates,
   rules,
   page,

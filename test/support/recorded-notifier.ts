@@ -1,7 +1,11 @@
 import { createServer, type Server } from 'node:http';
+import type { Report } from '@tocsin/api/report';
 import type { TimelineEvent, TimelinePage } from '@tocsin/api/timeline';
+import { runToCompletion } from '@tocsin/common/time/slices';
+import { LOCAL } from '@tocsin/go/time/zone';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
+import { buildReport } from '@tocsin/notifier/report/build-report';
 import { getPort } from './get-port';
 
 /** An alert that fired in the past. Times are epoch ms. */
@@ -11,11 +15,13 @@ export interface PastAlert {
   readonly endsAtMs: number;
   /** When the receiver `pager` sent it to PagerDuty. Absent if it didn't. */
   readonly pagedAtMs?: number;
+  /** The person who got that page instead of PagerDuty. */
+  readonly person?: string;
   /** An acknowledgement in the group of the receiver `pager`. */
   readonly acknowledgement?: { readonly atMs: number; readonly by: string; readonly note: string };
 }
 
-/** A stand-in for a notifier with a long history. It serves a timeline, and no alerts, silences, or schedules. */
+/** A stand-in for a notifier with a long history. It serves a timeline and its report, and no alerts, silences, or schedules. */
 export class RecordedNotifier {
   private constructor(private readonly server: Server) {}
 
@@ -25,6 +31,7 @@ export class RecordedNotifier {
     const events = [started, ...alerts.flatMap(toEvents)].sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
     const server = createServer(({ url = '' }, response) => {
       const { pathname, searchParams } = new URL(url, 'http://localhost');
+      if (pathname.endsWith('/report')) return void response.end(JSON.stringify(buildMonthReport(events)));
       const kinds = searchParams.get('kind')?.split(',') ?? [];
       const found = events.filter(({ kind }) => kinds.includes(kind)).map((event) => ({ ...event, id: '' }));
       const page: TimelinePage = { events: found, next: null, latest: null };
@@ -44,7 +51,16 @@ export class RecordedNotifier {
   }
 }
 
-function toEvents({ labels, startsAtMs, endsAtMs, pagedAtMs, acknowledgement }: PastAlert): TimelineEvent[] {
+/** Returns the report of the last 28 days. `newestFirst` is the timeline. */
+function buildMonthReport(newestFirst: readonly TimelineEvent[]): Report {
+  const events = newestFirst.toReversed().map((event) => ({ ...event, atMs: Date.parse(event.at) }));
+  const source = { events, beginsAtMs: null, alerts: [], isPerson: () => true, rulesByName: new Map() };
+  const toMs = Date.now();
+  return runToCompletion(buildReport(source, { fromMs: toMs - 28 * 86_400_000, toMs, zone: LOCAL, matchers: [] }))
+    .report;
+}
+
+function toEvents({ labels, startsAtMs, endsAtMs, pagedAtMs, person, acknowledgement }: PastAlert): TimelineEvent[] {
   const alert = { fingerprint: fingerprint(labels), labels, annotations: {}, startsAtMs, endsAtMs };
   const events = [
     toEvent(startsAtMs, 'received', { change: 'started' }),
@@ -52,13 +68,14 @@ function toEvents({ labels, startsAtMs, endsAtMs, pagedAtMs, acknowledgement }: 
   ];
   if (pagedAtMs !== undefined) {
     const delivered = toEvent(pagedAtMs, 'delivered', { reason: 'first notification', sequence: pagedAtMs });
-    events.push({ ...delivered, group: alert.fingerprint, integration: 'pager/pagerduty/0' });
+    const toPerson = person === undefined ? {} : { receiver: person, detail: { calledAtMs: pagedAtMs } };
+    events.push({ ...delivered, group: alert.fingerprint, integration: 'pager/pagerduty/0', ...toPerson });
   }
   if (acknowledgement !== undefined) {
     const { atMs, by, note } = acknowledgement;
     events.push(toEvent(atMs, 'acknowledgement', { action: 'acknowledged', by, note }));
   }
-  return events.map((event) => ({ ...event, receiver: 'pager', fingerprints: [alert.fingerprint] }));
+  return events.map((event) => ({ receiver: 'pager', ...event, fingerprints: [alert.fingerprint] }));
 }
 
 function toEvent(atMs: number, kind: TimelineEvent['kind'], detail: Record<string, unknown>): TimelineEvent {

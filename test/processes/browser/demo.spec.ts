@@ -41,6 +41,18 @@ describe('tocsin demo', () => {
     expect(earlier).toContain('SearchLatencyHigh');
   });
 
+  it.each([390, 1360])('shows four weeks of pages and a suggestion in Insights, at a width of %i', async (width) => {
+    const { page, errors } = await openPage(browser, `${url}/#/insights`, { viewport: { width, height: 844 } });
+    const panel = page.getByRole('region', { name: 'Suggested change' });
+    await panel.getByText('Let SearchLatencyHigh wait 10 minutes longer').waitFor();
+    expect(await panel.locator('pre').innerText()).toMatch(/for: 1m\s+for: 11m/);
+    await page.getByRole('region', { name: 'Nights interrupted' }).getByText('dave').waitFor();
+    await checkLayout(page, 'insights');
+    await panel.getByRole('button', { name: 'Try another value' }).click();
+    await panel.getByText('Let SearchLatencyHigh wait 15 minutes longer').waitFor();
+    expect(errors).toEqual([]);
+  });
+
   it('shows on a phone, with one tap and without scrolling, who is on call now and next', async () => {
     const { page, errors } = await openPage(browser, `${url}/#/silences`, PHONE);
     await page.getByRole('link', { name: 'On call' }).click();

@@ -63,9 +63,11 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
   const alertmanager = await started.add(Alertmanager.start('route: { receiver: db }\nreceivers: [{ name: db }]'));
 
   const lastWeek = await started.add(RecordedNotifier.start(0, listFullDisks()));
+  const lastMonth = await started.add(RecordedNotifier.start(0, listPagesOfMonth()));
 
   const standIns: StandIn[] = [
     [/(?<=tocsin backtest .*--notifier\.url=)http:\/\/tocsin:9093/g, lastWeek.url],
+    [/(?<=tocsin report .*--notifier\.url=)http:\/\/tocsin:9093/g, lastMonth.url],
     [/(?<=--alertmanager\.url=)http:\/\/alertmanager:9093/g, alertmanager.url],
     [/localhost:9100/g, `127.0.0.1:${web}`],
     [/https:\/\/(hooks\.slack\.com|hooks\.example\.com|hc-ping\.com)/g, `http://127.0.0.1:${web}`],
@@ -99,5 +101,26 @@ function listFullDisks(): PastAlert[] {
     const times = { startsAtMs, pagedAtMs: startsAtMs + 30_000, endsAtMs: startsAtMs + 1_200_000 };
     const labels = { alertname: 'DiskFull', instance, severity: 'critical' };
     return { labels, ...times, ...(instance === 'db1' && { acknowledgement }) };
+  });
+}
+
+/** Returns the month that the guide reports on. */
+function listPagesOfMonth(): PastAlert[] {
+  const pages = [
+    { alertname: 'HighCpu', person: 'alice', daysAgo: 25, hour: 1, minutes: 2 },
+    { alertname: 'HighCpu', person: 'alice', daysAgo: 25, hour: 4, minutes: 3 },
+    { alertname: 'HighCpu', person: 'alice', daysAgo: 23, hour: 23, minutes: 4, acknowledgedAfter: 2 },
+    { alertname: 'HighCpu', person: 'bob', daysAgo: 18, hour: 14, minutes: 5 },
+    { alertname: 'HighCpu', person: 'bob', daysAgo: 16, hour: 5, minutes: 7 },
+    { alertname: 'HighCpu', person: 'alice', daysAgo: 9, hour: 11, minutes: 9 },
+    { alertname: 'BackupFailed', person: 'alice', daysAgo: 8, hour: 6, minutes: 90, acknowledgedAfter: 38 },
+    { alertname: 'BackupFailed', person: 'bob', daysAgo: 3, hour: 9, minutes: 60, acknowledgedAfter: 4 },
+  ];
+  return pages.map(({ alertname, person, daysAgo, hour, minutes, acknowledgedAfter }) => {
+    const startsAtMs = new Date(Date.now() - daysAgo * 86_400_000).setHours(hour, 0, 0, 0);
+    const times = { startsAtMs, pagedAtMs: startsAtMs + 30_000, endsAtMs: startsAtMs + minutes * 60_000 };
+    const alert = { labels: { alertname }, person, ...times };
+    if (acknowledgedAfter === undefined) return alert;
+    return { ...alert, acknowledgement: { atMs: times.pagedAtMs + acknowledgedAfter * 60_000, by: person, note: '' } };
   });
 }

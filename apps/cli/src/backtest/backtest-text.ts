@@ -1,28 +1,23 @@
 // Words the result of a backtest once, and lays it out for a terminal or for a comment on a pull request.
-import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { quote } from '@tocsin/go/text/quote';
-import type { Zone } from '@tocsin/go/time/zone';
 import type { AlertRow, ReceiverRow } from '@tocsin/notifier/backtest/comparison';
 import type { Sides } from '@tocsin/notifier/backtest/side';
-import { toLocalMs } from '@tocsin/notifier/time-intervals/time-interval';
+import { formatMarkdownTable, shortenList, toCode } from '../command-line/markdown';
+import {
+  describeGap,
+  describeLateTimeline,
+  formatLength,
+  formatTime,
+  type TimeFormat,
+} from '../command-line/period-text';
 import { formatTable } from '../command-line/text-output';
 import type { BacktestView } from './backtest-view';
-
-/** How times are shown. */
-export interface TimeFormat {
-  readonly zone: Zone;
-  /** Whether the period ends at the time of the backtest. */
-  readonly endsNow: boolean;
-}
 
 /** Marks a name or other text that comes from an alert or a file. */
 type Literal = (text: string) => string;
 
 const NO_DIFFERENCE = 'The change makes no difference to the numbers of alerts, pages, and notifications.';
 const LOST = 'these alerts were acknowledged, would still fire, and would notify nobody';
-
-/** A comment on GitHub can have 65,536 characters, so the Markdown shows at most this many rows of each list. */
-const MAX_MARKDOWN_ROWS = 50;
 
 /** Formats a backtest for a terminal. */
 export function formatBacktest(view: BacktestView, format: TimeFormat): string {
@@ -47,10 +42,7 @@ export function formatBacktest(view: BacktestView, format: TimeFormat): string {
 
 /** Formats a backtest as GitHub's Markdown, with the lost alerts first. */
 export function formatBacktestMarkdown(view: BacktestView, format: TimeFormat): string {
-  const tables = listTables(view, toCode).map(([header = [], ...rows]) => {
-    const toRow = (cells: readonly string[]) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
-    return toLines([toRow(header), toRow(header.map(() => '---')), ...shorten(rows.map(toRow))]);
-  });
+  const tables = listTables(view, toCode).map(formatMarkdownTable);
   const untested = view.notTested.map(({ alertname, reason }) => `- ${toCode(alertname)}: ${toCode(reason)}`);
   const lost = view.lost.map((alert) => {
     const what = `${formatTime(alert.startsAt, format)} ${toCode(formatAlert(alert))}`;
@@ -59,34 +51,28 @@ export function formatBacktestMarkdown(view: BacktestView, format: TimeFormat): 
   const blocks = [
     '### Tocsin backtest\n',
     ...listSummary(view, format).map((line) => `${line}\n`),
-    lost.length > 0 ? `**Lost:** ${LOST}.\n\n${toLines(shorten(lost))}` : '',
+    lost.length > 0 ? `**Lost:** ${LOST}.\n\n${toLines(shortenList(lost))}` : '',
     ...(tables.length > 0 ? tables : [toLines(describeNoDifference(view))]),
     toLines(describeUpperBound(view)),
-    untested.length > 0 ? `**Not tested:** the effect of these rules is unknown.\n\n${toLines(shorten(untested))}` : '',
+    untested.length > 0
+      ? `**Not tested:** the effect of these rules is unknown.\n\n${toLines(shortenList(untested))}`
+      : '',
   ];
   return blocks.filter((block) => block !== '').join('\n');
 }
 
 function listSummary(view: BacktestView, format: TimeFormat): string[] {
-  const gaps = view.gaps.map(({ from, to, reason }) => {
-    const what = reason === 'downtime' ? 'No notifier was running' : 'The timeline dropped events';
-    return `${what} from ${formatTime(from, format)} to ${formatTime(to, format)}, so alerts may be missing.`;
-  });
   return [
     `${describePeriod(view, format)}: ${count(view.fired, 'alert')}.${describeRules(view)}`,
     ...describeCheck(view, format),
     ...describeShortening(view, format),
-    ...gaps,
+    ...view.gaps.map((gap) => describeGap(gap, format)),
   ];
 }
 
 function describePeriod({ from, to }: BacktestView, format: TimeFormat): string {
   if (!format.endsNow) return `From ${formatTime(from, format)} to ${formatTime(to, format)}`;
-  const lengthMs = Date.parse(to) - Date.parse(from);
-  const days = lengthMs / 86_400_000;
-  if (Number.isInteger(days) && days > 1) return `Last ${days} days`;
-  const unitMs = lengthMs < 60_000 ? 1_000 : 60_000;
-  return `Last ${formatPrometheusDuration(Math.round(lengthMs / unitMs) * unitMs)}`;
+  return `Last ${formatLength(from, to)}`;
 }
 
 function describeRules({ check, changedRules, replayedRules }: BacktestView): string {
@@ -112,9 +98,8 @@ function describeCheck({ check }: BacktestView, format: TimeFormat): string[] {
 
 function describeShortening({ shortenedBy, from }: BacktestView, format: TimeFormat): string[] {
   if (shortenedBy === null) return [];
+  if (shortenedBy === 'timeline') return [describeLateTimeline(from, format)];
   const start = `only on ${formatTime(from, format)}. To go back further, raise`;
-  if (shortenedBy === 'timeline')
-    return [`The timeline begins ${start} --timeline.retention or --timeline.max-entries.`];
   return [`The metrics begin ${start} --metrics.retention (in Prometheus, --storage.tsdb.retention.time).`];
 }
 
@@ -172,27 +157,10 @@ function formatChange({ before, after }: Sides<number>): string {
   return before === after ? String(before) : `${before} → ${after}`;
 }
 
-/** Formats an RFC 3339 time such as `Tue 5 Jan 03:02`. */
-function formatTime(time: string, { zone }: TimeFormat): string {
-  // The parts look like those of `Tue, 05 Jan 2027 03:02:00 GMT`.
-  const [weekday = '', day, month, , clock = ''] = new Date(toLocalMs(Date.parse(time), zone)).toUTCString().split(' ');
-  return `${weekday.slice(0, 3)} ${Number(day)} ${month} ${clock.slice(0, 5)}`;
-}
-
 function count(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? '' : 's'}`;
 }
 
 function toLines(lines: readonly string[]): string {
   return lines.map((line) => `${line}\n`).join('');
-}
-
-function shorten(rows: readonly string[]): readonly string[] {
-  const hidden = rows.length - MAX_MARKDOWN_ROWS;
-  return hidden > 0 ? [...rows.slice(0, MAX_MARKDOWN_ROWS), '', `The text output has ${hidden} more.`] : rows;
-}
-
-/** Wraps a text in a code span, so that a label can't add links or markup to a comment, or mention anyone. */
-function toCode(text: string): string {
-  return `\`${text.replaceAll('`', "'")}\``;
 }

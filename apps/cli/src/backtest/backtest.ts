@@ -1,13 +1,12 @@
 import { machineClock } from '@tocsin/common/time/clock';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { loadZone, type Zone } from '@tocsin/go/time/zone';
+import type { Zone } from '@tocsin/go/time/zone';
 import { BacktestService, WARM_UP_MS } from '@tocsin/notifier/backtest/backtest.service';
 import type { Period } from '@tocsin/notifier/backtest/firing';
 import { buildRecording, NO_HISTORY, type NotifierHistory } from '@tocsin/notifier/backtest/recording';
 import { combineFirings, mapSides, type Sides } from '@tocsin/notifier/backtest/side';
 import { type RunCommand, UsageError } from '../command-line/command';
-import type { FlagValues } from '../command-line/parse-flags';
-import { readPeriod } from '../command-line/period';
+import { readPeriod, readZone } from '../command-line/period';
 import { createProgressBar } from '../command-line/progress-bar';
 import { formatOutput } from '../command-line/text-output';
 import { BUILD } from '../command-line/version';
@@ -87,10 +86,4 @@ function shorten({ fromMs, toMs }: Period, startMs: number, whatBegins: string, 
 function findShortening(requested: Period, recorded: Period, period: Period): BacktestFindings['shortenedBy'] {
   if (period.fromMs > recorded.fromMs) return 'metrics';
   return recorded.fromMs > requested.fromMs ? 'timeline' : null;
-}
-
-function readZone(flags: FlagValues): Zone {
-  const loaded = loadZone(flags.text('location'));
-  if (!loaded.ok) throw new UsageError(`--location: ${loaded.error}; use a name such as Europe/Berlin`);
-  return loaded.zone;
 }

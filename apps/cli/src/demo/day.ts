@@ -8,6 +8,13 @@ import type { RuleSample } from '@tocsin/promql-engine/metrics-store';
 export interface Day {
   readonly targets: readonly Target[];
   readonly actions: readonly Action[];
+  readonly pastWeeks: readonly PastAlert[];
+}
+
+/** An alert of the weeks before the day, with each time that it fired. */
+export interface PastAlert {
+  readonly labels: Labels;
+  readonly fired: readonly [daysAgo: number, hour: number, minutes: number, by?: string, afterMinutes?: number][];
 }
 
 interface Target {

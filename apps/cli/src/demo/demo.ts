@@ -12,6 +12,8 @@ import { type Clock, machineClock, sleep, type Timer } from '@tocsin/common/time
 import { CronSchedule } from '@tocsin/common/time/cron-schedule';
 import type { RunningEvaluator } from '@tocsin/evaluator/main';
 import type { RunningMetrics } from '@tocsin/metrics/main';
+import { loadConfig } from '@tocsin/notifier/config/config.loader';
+import type { Timeline } from '@tocsin/notifier/timeline/timeline-event';
 import { parse } from 'yaml';
 import type { Console } from '../command-line/command';
 import {
@@ -24,6 +26,7 @@ import {
   buildScrapedSamples,
   fillInDates,
 } from './day';
+import { simulatePastWeeks } from './past-weeks';
 
 export type Demo = Awaited<ReturnType<typeof openDemo>>;
 
@@ -59,6 +62,13 @@ export async function openDemo(example: (name: string) => string, { out }: Conso
       // Built-in alerts and warning logs would otherwise report each jump of the simulated clock as a problem.
       ...['--rules.system-alerts=none', '--log.level=error'],
     ],
+
+    async backfillTimeline(timeline: Timeline): Promise<void> {
+      const options = { matcherMode: 'fallback', onCallFile: join(directory, 'oncall.yml') } as const;
+      const loaded = await loadConfig(join(directory, 'alertmanager.yml'), options);
+      if (!loaded.ok) throw new Error("the demo's configuration is invalid");
+      for (const event of await simulatePastWeeks(day.pastWeeks, loaded.config, startMs)) timeline.record(event);
+    },
 
     async backfillMetrics(metrics: RunningMetrics): Promise<RunningMetrics> {
       for (let ago = DAY_MINUTES; ago > 0; ago -= 60) {

@@ -1,6 +1,7 @@
 // Rebuilds the periods in which alerts fired from the timeline's `received` events.
 import type { EndedAlert, ReceivedDetail } from '@tocsin/api/timeline';
 import { getOrAdd } from '@tocsin/common/collections';
+import { runToCompletion, type Sliced, sortInSlices } from '@tocsin/common/time/slices';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import type { Firing } from './firing';
 
@@ -14,7 +15,7 @@ interface OpenFiring {
   readonly noDataChanges: Firing['noDataChanges'][number][];
 }
 
-type End = Pick<Firing, 'endsAtMs' | 'isAbandoned'>;
+type End = Pick<Firing, 'endsAtMs' | 'isAbandoned' | 'hasEndedWithNoData'>;
 
 /**
  * An alert that is older than the timeline is simulated from at most this long before the timeline begins. That is
@@ -29,10 +30,25 @@ const MAX_LEAD_MS = 24 * 3_600_000;
  * left out if it isn't there either, which happens if the timeline has a gap.
  */
 export function listRecordedFirings(events: readonly TimelineEvent[], current: readonly CurrentAlert[]): Firing[] {
+  return runToCompletion(collectRecordedFirings(events, current));
+}
+
+/** Does the same as `listRecordedFirings`, in slices. */
+export function* collectRecordedFirings(
+  events: readonly TimelineEvent[],
+  current: readonly CurrentAlert[],
+): Sliced<Firing[]> {
   const collector = new FiringCollector((events[0]?.atMs ?? -Infinity) - MAX_LEAD_MS);
-  for (const event of events) if (event.kind === 'received') collector.add(event);
-  for (const alert of current) collector.close(alert, { endsAtMs: Infinity, isAbandoned: false });
-  return collector.firings.sort((a, b) => a.receivedAtMs - b.receivedAtMs);
+  for (const event of events) {
+    if (event.kind !== 'received') continue;
+    collector.add(event);
+    yield;
+  }
+  for (const alert of current) {
+    collector.close(alert, { endsAtMs: Infinity, isAbandoned: false });
+    yield;
+  }
+  return yield* sortInSlices(collector.firings, (a, b) => a.receivedAtMs - b.receivedAtMs);
 }
 
 class FiringCollector {
@@ -53,7 +69,10 @@ class FiringCollector {
       const isAbandoned = because === 'resolve-timeout' || because === 'not-sent-again';
       // A sender can resolve an alert with any end in the past, but that takes effect only when its message arrives.
       const toEndMs = ({ endsAtMs }: EndedAlert) => (isAbandoned || hasTimedOut ? endsAtMs : atMs);
-      for (const alert of alerts) this.close(withPlausibleStart(alert), { endsAtMs: toEndMs(alert), isAbandoned });
+      const hasEndedWithNoData = because === 'no-data';
+      for (const alert of alerts) {
+        this.close(withPlausibleStart(alert), { endsAtMs: toEndMs(alert), isAbandoned, hasEndedWithNoData });
+      }
     }
   }
 

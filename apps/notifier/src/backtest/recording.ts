@@ -89,7 +89,8 @@ function toOverride(shift: OverriddenShift): LiveOverride {
 /** Matches the event of a start after downtime. Only its message has the time, in all versions. */
 const DOWNTIME = /; none was running since (\S+)$/;
 
-function toGap({ kind, atMs, message, detail = {} }: TimelineEvent): RecordingGap | null {
+/** Returns the gap that an event reports, or null if it reports none. */
+export function toGap({ kind, atMs, message, detail = {} }: TimelineEvent): RecordingGap | null {
   if (kind !== 'system') return null;
   if (detail['dropped'] !== undefined) {
     const { fromMs, toMs } = detail as unknown as DroppedDetail;

@@ -1,5 +1,7 @@
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
+import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import * as z from 'zod';
+import { checkFilterLength } from './query.schema';
 
 /**
  * Creates the schema of a non-repeatable query parameter, which is null if absent. `parse` returns null to reject a
@@ -22,6 +24,13 @@ export const textParameter = parameter('a text', (text) => text);
 export const timeParameter = parameter('a time such as 2026-01-31T12:00:00Z', (text) => {
   const parsed = parseRfc3339(text);
   return parsed.ok && text !== '' ? parsed.ms : null;
+});
+
+/** Label matchers, which still have to be compiled. */
+export const matchersParameter = parameter('matchers such as {severity="critical"}', (text) => {
+  checkFilterLength(text);
+  const parsed = parseMatchers(text, 'fallback', 'unchecked');
+  return parsed.ok ? parsed.matchers : null;
 });
 
 const DEFAULT_LIMIT = 100;

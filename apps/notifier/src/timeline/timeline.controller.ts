@@ -5,11 +5,9 @@ import { Clock } from '@tocsin/common/time/clock';
 import { Requires } from '@tocsin/http/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
-import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import * as z from 'zod';
-import { checkFilterLength } from '../requests/query.schema';
 import { type Parsed, QueryPipe } from '../requests/request.pipe';
-import { limitParameter, parameter, textParameter, timeParameter } from '../requests/request.schema';
+import { limitParameter, matchersParameter, parameter, textParameter, timeParameter } from '../requests/request.schema';
 import { toEventJson } from './event-json';
 import { type TimelineQueryResult, TimelineQueriesService } from './timeline-queries.service';
 import { formatCursor, isBatchId, parseCursor } from './timeline-query';
@@ -27,12 +25,6 @@ const KINDS: Readonly<Record<TimelineKind, true>> = {
   cluster: true,
   system: true,
 };
-
-const matchersParameter = parameter('matchers such as {severity="critical"}', (text) => {
-  checkFilterLength(text);
-  const parsed = parseMatchers(text, 'fallback', 'unchecked');
-  return parsed.ok ? parsed.matchers : null;
-});
 
 const timelineQuery = z.strictObject({
   fingerprint: parameter('a fingerprint of 16 hex digits', (text) =>

@@ -3,6 +3,7 @@ import {
   BellIcon,
   ClockIcon,
   GraphIcon,
+  IdeaIcon,
   PhoneIcon,
   PulseIcon,
   RouteIcon,
@@ -60,6 +61,13 @@ const ALL_PAGES: readonly PageEntry[] = [
     key: 'h',
     menu: { place: 'always', Icon: ClockIcon },
     load: () => import('./history/history-page'),
+  },
+  {
+    path: 'insights',
+    title: 'Insights',
+    key: 'i',
+    menu: { place: 'daily', Icon: IdeaIcon },
+    load: () => import('./insights/insights-page'),
   },
   {
     path: 'comparison',

@@ -1,0 +1,60 @@
+// Simulates the four weeks before the demo's day, so that the report has something to show.
+import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import type { Labels } from '@tocsin/labels/label-set';
+import type { Firing } from '@tocsin/notifier/backtest/firing';
+import { listFiringMessages } from '@tocsin/notifier/backtest/firing-messages';
+import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
+import { SimulatedNotifier } from '@tocsin/notifier/explain/simulation/simulated-notifier.service';
+import type { SimulatedResponse } from '@tocsin/notifier/explain/simulation/simulation';
+import { NotifierMetrics } from '@tocsin/notifier/pipeline/notifier.metrics';
+import type { TimelineEvent } from '@tocsin/notifier/timeline/timeline-event';
+import { BUILD } from '../command-line/version';
+import { MINUTE_MS, type PastAlert } from './day';
+
+/**
+ * Returns the timeline events of these alerts, oldest first. `nowMs` is the start of the demo. It runs the notifier's
+ * simulator, which is much faster than playing the weeks with rules and metrics.
+ */
+export async function simulatePastWeeks(
+  alerts: readonly PastAlert[],
+  config: NotifierConfig,
+  nowMs: number,
+): Promise<TimelineEvent[]> {
+  const firings: Firing[] = [];
+  const responses: SimulatedResponse[] = [];
+  for (const { labels, fired } of alerts) {
+    for (const [daysAgo, hour, minutes, by, afterMinutes = 0] of fired) {
+      const start = new Date(nowMs);
+      start.setDate(start.getDate() - daysAgo);
+      // The minute varies with the day, so that the times don't look made up.
+      const firing = toFiring(labels, start.setHours(hour, (daysAgo * 17) % 60, 0, 0), minutes);
+      firings.push(firing);
+      if (by !== undefined) responses.push(toAcknowledgement(firing, by, afterMinutes));
+    }
+  }
+  const messages = listFiringMessages(firings, nowMs);
+  const acknowledgements = responses.sort((a, b) => a.atMs - b.atMs);
+  const scenario = {
+    startMs: messages[0]?.atMs ?? nowMs,
+    endMs: nowMs,
+    alerts: messages,
+    silences: [],
+    acknowledgements,
+  };
+  const metrics = new NotifierMetrics(new MetricsRegistry(false), BUILD);
+  const { events } = await new SimulatedNotifier(config, scenario, metrics).run();
+  return events.map(({ state: _, ...event }) => event);
+}
+
+function toFiring(labels: Labels, startsAtMs: number, minutes: number): Firing {
+  const alert = { fingerprint: fingerprint(labels), labels, annotations: {}, generatorURL: '' };
+  const times = { startsAtMs, receivedAtMs: startsAtMs, endsAtMs: startsAtMs + minutes * MINUTE_MS };
+  return { ...alert, ...times, isAbandoned: false, noDataChanges: [], replay: null };
+}
+
+function toAcknowledgement(firing: Firing, by: string, afterMinutes: number): SimulatedResponse {
+  const alerts = [{ fingerprint: firing.fingerprint, exceptReceivers: [] }];
+  const atMs = firing.startsAtMs + afterMinutes * MINUTE_MS;
+  return { action: 'acknowledged', atMs, by, note: '', untilMs: null, alerts };
+}

@@ -1,0 +1,126 @@
+// Words a report once, and lays it out for a terminal or as Markdown.
+import type { AlertAdvice, AlertLoad, LongerFor, Report } from '@tocsin/api/report';
+import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { formatMarkdownTable, shortenList, toCode } from '../command-line/markdown';
+import {
+  describeGap,
+  describeLateTimeline,
+  formatLength,
+  formatTime,
+  type TimeFormat,
+} from '../command-line/period-text';
+import { formatTable } from '../command-line/text-output';
+
+/** Marks a name or a setting. */
+type Literal = (text: string) => string;
+
+/** Formats a report for a terminal. */
+export function formatReport(report: Report, format: TimeFormat): string {
+  const plain: Literal = (text) => text;
+  const tables = listTables(report, plain).map(([header = [], ...rows]) => {
+    return formatTable([header.map((title) => title.toUpperCase()), ...rows]);
+  });
+  const advice = report.advice.map((one) => {
+    const options = one.longerFor.map((option) => {
+      const remaining = String(option.remaining).padStart(3);
+      return `  +${option.by.padStart(3)}   ${remaining} ${describeOption(option, one, report)}`;
+    });
+    return toLines([...introduceLongerFor(one, plain, '"for"'), ...options, ...describeFlapping(one, plain)]);
+  });
+  const hint = advice.length > 0 ? 'Try it: tocsin backtest\n' : '';
+  return [toLines(listSummary(report, format)), ...tables, ...advice].join('\n') + hint;
+}
+
+/** Formats a report as GitHub's Markdown. */
+export function formatReportMarkdown(report: Report, format: TimeFormat): string {
+  const advice = report.advice.map((one) => {
+    const options = one.longerFor.map((option) => {
+      return `- +${option.by}: ${option.remaining} ${describeOption(option, one, report)}`;
+    });
+    const paragraphs = [introduceLongerFor(one, toCode, toCode('for')), options, describeFlapping(one, toCode)];
+    return paragraphs
+      .filter((lines) => lines.length > 0)
+      .map(toLines)
+      .join('\n');
+  });
+  const blocks = [
+    '### Tocsin report\n',
+    ...listSummary(report, format).map((line) => `${line}\n`),
+    ...listTables(report, toCode).map(formatMarkdownTable),
+    ...shortenList(advice),
+    advice.length > 0 ? 'Try it: `tocsin backtest`\n' : '',
+  ];
+  return blocks.filter((block) => block !== '').join('\n');
+}
+
+function listSummary({ from, to, shortenedBy, counts, total, gaps }: Report, format: TimeFormat): string[] {
+  const period = format.endsNow ? formatLength(from, to) : `${formatTime(from, format)} to ${formatTime(to, format)}`;
+  const sent = count(total.pages, counts === 'pages' ? 'page' : 'notification');
+  return [
+    `${period}: ${count(total.escalations, 'escalation')}, ${sent}, ${total.atNight} at night`,
+    ...(shortenedBy === null ? [] : [describeLateTimeline(from, format)]),
+    ...gaps.map((gap) => describeGap(gap, format)),
+  ];
+}
+
+/** Returns the tables that have rows, each with its header as the first row. */
+function listTables({ counts, people, alerts }: Report, literal: Literal): string[][][] {
+  const [who, sent, nights] =
+    counts === 'pages' ? ['Person', 'Pages', 'Nights woken'] : ['Receiver', 'Notifications', 'Nights'];
+  const personRows = people.map(({ name, pages, atNight, nightsWoken }) => {
+    return [literal(name), ...[pages, atNight, nightsWoken].map(String)];
+  });
+  const alertHeader = ['Alert', 'Escalations', sent, 'At night', 'Acknowledged', 'After', 'Auto-resolved'];
+  const tables = [
+    [[who, sent, 'At night', nights], ...personRows],
+    [alertHeader, ...alerts.map((row) => toAlertCells(row, literal))],
+  ];
+  return tables.filter((rows) => rows.length > 1);
+}
+
+function toAlertCells(row: AlertLoad, literal: Literal): string[] {
+  const counts = [row.escalations, row.pages, row.atNight, row.acknowledged].map(String);
+  return [literal(getName(row)), ...counts, formatDelay(row.medianSecondsToAcknowledge), String(row.autoResolved)];
+}
+
+/** Formats a time to acknowledge, in whole minutes from one minute on. */
+function formatDelay(seconds: number | null): string {
+  if (seconds === null) return '-';
+  return formatPrometheusDuration(seconds < 60 ? seconds * 1_000 : Math.round(seconds / 60) * 60_000);
+}
+
+function introduceLongerFor(advice: AlertAdvice, literal: Literal, setting: string): string[] {
+  if (advice.longerFor.length === 0) return [];
+  return [`${literal(getName(advice))} usually resolves by itself. With a longer ${setting}:`];
+}
+
+/** Returns the words that follow the number of remaining escalations. */
+function describeOption({ remaining, acknowledgedAvoided }: LongerFor, advice: AlertAdvice, report: Report): string {
+  const escalations = report.alerts.find(({ alertname }) => alertname === advice.alertname)?.escalations ?? 0;
+  // A longer `for` can also split an escalation in two, so the difference may be less than the number avoided.
+  const others = Math.max(escalations - remaining, acknowledgedAvoided);
+  const remain = remaining === 1 ? 'escalation remains' : 'escalations remain';
+  if (others === 0) return remain;
+  if (others === 1) return `${remain}; the other one had ${acknowledgedAvoided === 0 ? 'not ' : ''}been acknowledged`;
+  return `${remain}; ${acknowledgedAvoided} of the ${others} others had been acknowledged`;
+}
+
+function describeFlapping(advice: AlertAdvice, literal: Literal): string[] {
+  if (advice.keepFiringFor === undefined) return [];
+  const setting = literal(`keep_firing_for: ${advice.keepFiringFor}`);
+  return [
+    `${literal(getName(advice))} flaps, and notifies again when it returns. Bridge its longest gap with ${setting}`,
+  ];
+}
+
+function getName({ alertname }: { alertname: string }): string {
+  return alertname || '(no alertname)';
+}
+
+function count(number: number, noun: string): string {
+  return `${number} ${noun}${number === 1 ? '' : 's'}`;
+}
+
+function toLines(lines: readonly string[]): string {
+  return lines.map((line) => `${line}\n`).join('');
+}

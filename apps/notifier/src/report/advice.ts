@@ -1,0 +1,137 @@
+// Works out what a longer `for`, or `keep_firing_for`, would have done to the escalations of one alert.
+import { getOrAdd } from '@tocsin/common/collections';
+import { type Sliced, sortInSlices } from '@tocsin/common/time/slices';
+import { type Firing, getAlertName } from '../backtest/firing';
+import { isSilencedBy, type Outcome } from './outcomes';
+import { compareReceived, FiringHistory, type FiringPage } from './paged-firings';
+import { listEscalations, type PastEscalation, QUIET_MS } from './past-escalations';
+
+const MINUTE_MS = 60_000;
+
+/** The extensions of `for` that the report tries. */
+const EXTENSIONS_MS = [2, 5, 10, 15].map((minutes) => minutes * MINUTE_MS);
+
+/** With fewer escalations than this, it could be chance that they resolved by themselves. */
+const MIN_ESCALATIONS = 5;
+
+/** What would have happened if an alert's rule had waited `byMs` longer. */
+export interface Replay {
+  readonly byMs: number;
+  /** When each of the remaining escalations would have begun, in epoch ms. */
+  readonly startsMs: readonly number[];
+  /** The number of acknowledged escalations in which the alert wouldn't have paged. */
+  readonly acknowledgedAvoided: number;
+}
+
+/** Returns the middle value, or the mean of the two middle ones. Null if there are no values. */
+export function findMedian(values: readonly number[]): number | null {
+  const sorted = Float64Array.from(values).sort();
+  const [low, high] = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]];
+  return low === undefined || high === undefined ? null : (low + high) / 2;
+}
+
+/**
+ * Replays the escalations of one alert name, up to `toMs`, with each extension of `for`. The list is empty unless the
+ * alert has at least five escalations, and at least half of them resolved by themselves.
+ */
+export function* replayLongerFor(alertname: string, outcomes: readonly Outcome[], toMs: number): Sliced<Replay[]> {
+  const autoResolved = outcomes.filter(({ isAutoResolved }) => isAutoResolved).length;
+  if (outcomes.length < MIN_ESCALATIONS || autoResolved * 2 < outcomes.length) return [];
+  const waitMsByGroup = yield* measureWaits(outcomes);
+  const isOwn = (firing: Firing): boolean => getAlertName(firing) === alertname;
+  const hasOwn = ({ firings }: FiringPage): boolean => firings.some(isOwn);
+  const replays: Replay[] = [];
+  for (const byMs of EXTENSIONS_MS) {
+    const firings: Firing[] = [];
+    const pages: FiringPage[] = [];
+    let acknowledgedAvoided = 0;
+    for (const outcome of outcomes) {
+      const delayed = Array.from(outcome.escalation.firings, (one) => (isOwn(one) ? delayFiring(one, byMs) : one));
+      const left = delayed.filter(({ receivedAtMs, endsAtMs }) => receivedAtMs < endsAtMs).sort(compareReceived);
+      const waitMs = waitMsByGroup.get(outcome.escalation.group) ?? 0;
+      const predicted = predictPages(left, outcome, waitMs).filter(({ atMs }) => atMs <= toMs);
+      for (const firing of left) firings.push(firing);
+      for (const page of predicted) pages.push(page);
+      if (outcome.acknowledgedAtMs !== null && !predicted.some(hasOwn)) acknowledgedAvoided++;
+      yield;
+    }
+    // Without its short firings, an escalation can fall apart into several, so the pages are divided again.
+    const remaining = (yield* divide(pages, firings)).filter((escalation) => escalation.pages.some(hasOwn));
+    replays.push({ byMs, startsMs: remaining.map(({ startMs }) => startMs), acknowledgedAvoided });
+  }
+  return replays;
+}
+
+function delayFiring(firing: Firing, byMs: number): Firing {
+  const startsAtMs = firing.startsAtMs + byMs;
+  return { ...firing, startsAtMs, receivedAtMs: Math.max(firing.receivedAtMs, startsAtMs) };
+}
+
+/**
+ * Returns a page for each firing that lasts until its group's first flush. `firings` must be ordered oldest first. The
+ * pages in the middle of an escalation aren't exact, which doesn't change the number of escalations.
+ */
+function predictPages(firings: readonly Firing[], { escalation, silences }: Outcome, waitMs: number): FiringPage[] {
+  const pages: FiringPage[] = [];
+  let flushMs = -Infinity;
+  for (const firing of firings) {
+    if (firing.receivedAtMs > flushMs) flushMs = firing.receivedAtMs + waitMs;
+    // Whatever held back the real first page, such as an inhibition, would have held back this one, too.
+    let atMs = Math.max(flushMs, escalation.startMs);
+    for (const silence of silences) {
+      if (silence.startsAtMs <= atMs && isSilencedBy(silence, firing)) atMs = Math.max(atMs, silence.endsAtMs);
+    }
+    if (atMs < firing.endsAtMs) pages.push({ atMs, group: escalation.group, receiver: '', firings: [firing] });
+  }
+  return pages;
+}
+
+function* divide(pages: readonly FiringPage[], firings: readonly Firing[]): Sliced<PastEscalation[]> {
+  const history = new FiringHistory();
+  for (const firing of yield* sortInSlices(firings, compareReceived)) history.add(firing);
+  return yield* listEscalations(yield* sortInSlices(pages, (a, b) => a.atMs - b.atMs), history);
+}
+
+/**
+ * Returns how long each group usually takes from an alert to its first page: `group_wait`, plus the delay of the first
+ * step. It is measured, because the configuration may have been another one then.
+ */
+function* measureWaits(outcomes: readonly Outcome[]): Sliced<Map<string, number>> {
+  const waitsByGroup = new Map<string, number[]>();
+  for (const { escalation } of outcomes) {
+    const { group, startMs, pages } = escalation;
+    const firstMs = pages[0]?.firings.reduce((ms, { receivedAtMs }) => Math.min(ms, receivedAtMs), startMs) ?? startMs;
+    getOrAdd(waitsByGroup, group, () => []).push(startMs - firstMs);
+    yield;
+  }
+  return new Map(Array.from(waitsByGroup, ([group, waitsMs]) => [group, findMedian(waitsMs) ?? 0]));
+}
+
+/**
+ * Returns the longest time for which an alert of this name was resolved in an escalation in which it paged again after
+ * it returned, rounded up to minutes, or to seconds if it is shorter. Null if the alert never did that.
+ */
+export function* findLongestGapMs(alertname: string, outcomes: readonly Outcome[]): Sliced<number | null> {
+  let longestMs = 0;
+  for (const { escalation } of outcomes) {
+    if (escalation.pages.length < 2 || escalation.firings.size < 2) continue;
+    const paged = new Set(escalation.pages.flatMap(({ firings }) => firings));
+    const own = [...escalation.firings].filter((firing) => getAlertName(firing) === alertname);
+    for (const firings of Map.groupBy(own, ({ fingerprint }) => fingerprint).values()) {
+      const hasPagedAgain = firings.filter((firing) => paged.has(firing)).length > 1;
+      if (hasPagedAgain) longestMs = listGapsMs(firings).reduce((a, b) => Math.max(a, b), longestMs);
+    }
+    yield;
+  }
+  const unitMs = longestMs < MINUTE_MS ? 1_000 : MINUTE_MS;
+  return longestMs === 0 ? null : Math.ceil(longestMs / unitMs) * unitMs;
+}
+
+/** Returns the gaps between the firings of one alert. A long gap, or one without data, is not flapping. */
+function listGapsMs(firings: readonly Firing[]): number[] {
+  const oldestFirst = firings.toSorted(compareReceived);
+  return oldestFirst.flatMap(({ endsAtMs, hasEndedWithNoData }, index) => {
+    const gapMs = (oldestFirst[index + 1]?.receivedAtMs ?? Infinity) - endsAtMs;
+    return gapMs < QUIET_MS && hasEndedWithNoData !== true ? [gapMs] : [];
+  });
+}

@@ -1,0 +1,148 @@
+// The report, as a pure function over the timeline. docs/reference/report.md defines its terms.
+import type { AlertAdvice, Insights, LongerFor, Report, Suggestion, TimelineGap } from '@tocsin/api/report';
+import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { type Sliced, sortInSlices } from '@tocsin/common/time/slices';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import type { Zone } from '@tocsin/go/time/zone';
+import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
+import type { Period } from '../backtest/firing';
+import { collectRecordedFirings, type CurrentAlert } from '../backtest/recorded-firings';
+import { toGap } from '../backtest/recording';
+import { type PersonTest, toDeliveredPage } from '../timeline/pages';
+import type { TimelineEvent } from '../timeline/timeline-event';
+import { findLongestGapMs, type Replay, replayLongerFor } from './advice';
+import { countByDay, countLoad, listNights, listPeople, LocalCalendar, toAlertLoad, toTotal } from './load';
+import { listOutcomes, type Outcome } from './outcomes';
+import { FiringHistory, type FiringPage, listFiringPages, type PageReader, readNotification } from './paged-firings';
+import { listEscalations } from './past-escalations';
+
+/** What a client asks for. */
+export interface ReportQuery extends Period {
+  /** The time zone of the night. */
+  readonly zone: Zone;
+  /** Only the alerts that match all of these count. */
+  readonly matchers: readonly Matcher[];
+}
+
+/** What a notifier knows about the past. */
+export interface ReportSource {
+  /** Oldest first. They must reach past the period, because only the event about an alert's end has its labels. */
+  readonly events: readonly TimelineEvent[];
+  /** When the timeline begins, in epoch ms. Null if that is before the period. */
+  readonly beginsAtMs: number | null;
+  /** The alerts that are firing now. */
+  readonly alerts: readonly CurrentAlert[];
+  /** Null if no people are configured. The report then counts notifications instead of pages. */
+  readonly isPerson: PersonTest | null;
+  /** The alerting rules. Empty without an evaluator. */
+  readonly rulesByName: ReadonlyMap<string, readonly KnownRule[]>;
+}
+
+/** The settings of an alerting rule that the advice depends on. */
+export type KnownRule = NonNullable<Suggestion['rule']>;
+
+/** The report, and what only the web UI shows. */
+export interface BuiltReport extends Pick<Insights, 'nights' | 'suggestion'> {
+  readonly report: Report;
+}
+
+/** The advice for one alert name, with everything that it is based on. */
+interface Finding {
+  readonly advice: AlertAdvice;
+  readonly outcomes: readonly Outcome[];
+  readonly replays: readonly Replay[];
+  readonly rules: readonly KnownRule[];
+}
+
+/** Builds the report of a period. */
+export function* buildReport(source: ReportSource, query: ReportQuery): Sliced<BuiltReport> {
+  const { toMs, zone } = query;
+  const fromMs = Math.min(toMs, Math.max(query.fromMs, source.beginsAtMs ?? -Infinity));
+  const history = new FiringHistory();
+  for (const firing of yield* collectRecordedFirings(source.events, source.alerts)) {
+    if (firing.receivedAtMs <= toMs) history.add(firing);
+    yield;
+  }
+  const escalations = yield* listEscalations(yield* selectPages(source, query, history), history);
+  const calendar = new LocalCalendar(zone);
+  const load = yield* countLoad(yield* listOutcomes(escalations, source.events, toMs), query.fromMs, calendar);
+
+  const tallies = [...load.byAlertName].sort(([a, one], [b, other]) => other.pages - one.pages || (a < b ? -1 : 1));
+  const alerts = [];
+  const findings: Finding[] = [];
+  for (const [alertname, tally] of tallies) {
+    alerts.push(toAlertLoad(alertname, tally));
+    const finding = yield* advise(alertname, tally.outcomes, source.rulesByName.get(alertname) ?? [], toMs);
+    if (finding !== null) findings.push(finding);
+    yield;
+  }
+  const report: Report = {
+    ...formatPeriod({ fromMs, toMs }),
+    shortenedBy: fromMs > query.fromMs ? 'timeline' : null,
+    location: zone.name,
+    counts: source.isPerson === null ? 'notifications' : 'pages',
+    total: toTotal(load.total),
+    people: listPeople(load),
+    alerts,
+    advice: findings.map(({ advice }) => advice),
+    gaps: listGaps(source.events, query),
+  };
+  const best = findings.find(isWorthwhile);
+  return { report, nights: listNights(load), suggestion: best === undefined ? null : toSuggestion(best, calendar) };
+}
+
+/** Returns the pages up to the end of the period, oldest first, each with only the alerts that the query selects. */
+function* selectPages(source: ReportSource, query: ReportQuery, history: FiringHistory): Sliced<FiringPage[]> {
+  const { events, isPerson } = source;
+  const readPage: PageReader = isPerson === null ? readNotification : (event) => toDeliveredPage(event, isPerson);
+  const selected: FiringPage[] = [];
+  for (const page of yield* listFiringPages(events, readPage, history)) {
+    const firings = page.firings.filter(({ labels }) => matchesLabels(query.matchers, labels));
+    if (page.atMs <= query.toMs && firings.length > 0) selected.push({ ...page, firings });
+    yield;
+  }
+  return yield* sortInSlices(selected, (a, b) => a.atMs - b.atMs);
+}
+
+function* advise(
+  alertname: string,
+  outcomes: readonly Outcome[],
+  rules: readonly KnownRule[],
+  toMs: number,
+): Sliced<Finding | null> {
+  const keptMs = rules.reduce((longestMs, { keepFiringForMs }) => Math.max(longestMs, keepFiringForMs), 0);
+  // With `keep_firing_for`, an alert's duration no longer tells for how long its condition was true.
+  const replays = keptMs > 0 ? [] : yield* replayLongerFor(alertname, outcomes, toMs);
+  const gapMs = yield* findLongestGapMs(alertname, outcomes);
+  if (replays.length === 0 && gapMs === null) return null;
+  const flapping = gapMs === null ? {} : { keepFiringFor: formatPrometheusDuration(keptMs + gapMs) };
+  return { advice: { alertname, longerFor: replays.map(toLongerFor), ...flapping }, outcomes, replays, rules };
+}
+
+function toLongerFor({ byMs, startsMs, acknowledgedAvoided }: Replay): LongerFor {
+  return { by: formatPrometheusDuration(byMs), remaining: startsMs.length, acknowledgedAvoided };
+}
+
+function isWorthwhile({ advice, outcomes, replays }: Finding): boolean {
+  return advice.keepFiringFor !== undefined || replays.some(({ startsMs }) => startsMs.length < outcomes.length);
+}
+
+function toSuggestion({ advice, outcomes, replays, rules }: Finding, calendar: LocalCalendar): Suggestion {
+  const realStartsMs = outcomes.map(({ escalation }) => escalation.startMs);
+  return {
+    ...advice,
+    rule: rules.length === 1 ? (rules[0] ?? null) : null,
+    days: countByDay(realStartsMs, calendar),
+    replays: replays.map((one) => ({ ...toLongerFor(one), byMs: one.byMs, days: countByDay(one.startsMs, calendar) })),
+  };
+}
+
+function listGaps(events: readonly TimelineEvent[], period: Period): TimelineGap[] {
+  const gaps = events.filter(({ kind }) => kind === 'system').flatMap((event) => toGap(event) ?? []);
+  const overlapping = gaps.filter(({ fromMs, toMs }) => fromMs <= period.toMs && toMs >= period.fromMs);
+  return overlapping.map((gap) => ({ ...formatPeriod(gap), reason: gap.reason }));
+}
+
+function formatPeriod({ fromMs, toMs }: Period): { from: string; to: string } {
+  return { from: formatRfc3339Millis(fromMs), to: formatRfc3339Millis(toMs) };
+}

@@ -1,0 +1,124 @@
+// Counts pages by person and by alert name.
+import type { AlertLoad, EscalationDay, Insights, PersonLoad, Report } from '@tocsin/api/report';
+import { getOrAdd } from '@tocsin/common/collections';
+import type { Sliced } from '@tocsin/common/time/slices';
+import type { Zone } from '@tocsin/go/time/zone';
+import { getAlertName } from '../backtest/firing';
+import { toLocalMs } from '../time-intervals/time-interval';
+import { findNight } from '../timeline/night';
+import { findMedian } from './advice';
+import type { Outcome } from './outcomes';
+import type { FiringPage } from './paged-firings';
+
+/** The pages of a period, and the escalations that they belong to. */
+export interface Tally {
+  readonly outcomes: Outcome[];
+  pages: number;
+  atNight: number;
+}
+
+/** All pages of a period, counted in three ways. */
+export interface Load {
+  readonly total: Tally;
+  readonly byAlertName: ReadonlyMap<string, Tally>;
+  /** The number of pages by person, and then by night. The key of the daytime is null. */
+  readonly byPerson: ReadonlyMap<string, ReadonlyMap<string | null, number>>;
+}
+
+/** The offsets of all time zones are multiples of this, so neither a date nor a night changes within such a slot. */
+const SLOT_MS = 15 * 60_000;
+
+/** Tells the local date and night of a time. It remembers them, because looking up a zone's offset is slow. */
+export class LocalCalendar {
+  private readonly bySlot = new Map<number, { date: string; night: string | null }>();
+
+  constructor(private readonly zone: Zone) {}
+
+  /** `night` is the date on which the night began, or null during the day. */
+  locate(atMs: number): { date: string; night: string | null } {
+    return getOrAdd(this.bySlot, Math.floor(atMs / SLOT_MS), () => ({
+      date: new Date(toLocalMs(atMs, this.zone)).toISOString().slice(0, 10),
+      night: findNight(atMs, this.zone),
+    }));
+  }
+}
+
+/** Counts the pages from `fromMs` on. An escalation that began earlier counts if it has such a page. */
+export function* countLoad(outcomes: readonly Outcome[], fromMs: number, calendar: LocalCalendar): Sliced<Load> {
+  const total = createTally();
+  const byAlertName = new Map<string, Tally>();
+  const byPerson = new Map<string, Map<string | null, number>>();
+  for (const outcome of outcomes) {
+    for (const page of outcome.escalation.pages) {
+      if (page.atMs < fromMs) continue;
+      const { night } = calendar.locate(page.atMs);
+      const pagesByNight = getOrAdd(byPerson, page.receiver, () => new Map<string | null, number>());
+      pagesByNight.set(night, (pagesByNight.get(night) ?? 0) + 1);
+      addPage(total, outcome, night);
+      for (const name of listAlertNames(page)) addPage(getOrAdd(byAlertName, name, createTally), outcome, night);
+      yield;
+    }
+  }
+  return { total, byAlertName, byPerson };
+}
+
+function createTally(): Tally {
+  return { outcomes: [], pages: 0, atNight: 0 };
+}
+
+function addPage(tally: Tally, outcome: Outcome, night: string | null): void {
+  if (tally.outcomes.at(-1) !== outcome) tally.outcomes.push(outcome);
+  tally.pages++;
+  if (night !== null) tally.atNight++;
+}
+
+function listAlertNames({ firings }: FiringPage): Iterable<string> {
+  return new Set(firings.map(getAlertName));
+}
+
+/** Converts a tally to the numbers that the report has both for each alert name and in total. */
+export function toTotal({ outcomes, pages, atNight }: Tally): Report['total'] {
+  const acknowledged = outcomes.filter(({ acknowledgedAtMs }) => acknowledgedAtMs !== null).length;
+  const autoResolved = outcomes.filter(({ isAutoResolved }) => isAutoResolved).length;
+  return { escalations: outcomes.length, pages, atNight, acknowledged, autoResolved };
+}
+
+/** Converts the tally of an alert name to its row. */
+export function toAlertLoad(alertname: string, tally: Tally): AlertLoad {
+  const delaysMs = tally.outcomes.flatMap(({ acknowledgedAtMs, escalation }) => {
+    return acknowledgedAtMs === null ? [] : [Math.max(0, acknowledgedAtMs - escalation.startMs)];
+  });
+  const medianMs = findMedian(delaysMs);
+  const medianSecondsToAcknowledge = medianMs === null ? null : Math.round(medianMs / 1000);
+  const { autoResolved, ...counts } = toTotal(tally);
+  return { alertname, ...counts, medianSecondsToAcknowledge, autoResolved };
+}
+
+/** Returns one row for each person, most pages first. */
+export function listPeople({ byPerson }: Load): PersonLoad[] {
+  const people = Array.from(byPerson, ([name, pagesByNight]) => {
+    const pages = [...pagesByNight.values()].reduce((sum, count) => sum + count, 0);
+    const nightsWoken = pagesByNight.size - Number(pagesByNight.has(null));
+    return { name, pages, atNight: pages - (pagesByNight.get(null) ?? 0), nightsWoken };
+  });
+  return people.sort((a, b) => b.pages - a.pages || a.name.localeCompare(b.name, 'en'));
+}
+
+/** Returns the nights in which each person was paged. */
+export function listNights({ byPerson }: Load): Insights['nights'] {
+  return [...byPerson].flatMap(([name, pagesByNight]) => {
+    return [...pagesByNight].flatMap(([night, pages]) => (night === null ? [] : [{ name, night, pages }]));
+  });
+}
+
+/** Counts escalations by the local date on which they began. */
+export function countByDay(startsMs: readonly number[], calendar: LocalCalendar): EscalationDay[] {
+  const starts = startsMs.map((atMs) => calendar.locate(atMs));
+  return Array.from(
+    Map.groupBy(starts, ({ date }) => date),
+    ([date, own]) => {
+      const byDay = own.filter(({ night }) => night === null).length;
+      return { date, atNight: own.length - byDay, byDay };
+    },
+  );
+}
