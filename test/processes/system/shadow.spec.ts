@@ -106,7 +106,9 @@ describe('tocsin shadow', () => {
     expect(explained.out).toContain('Would have notified at');
     const readTimeline = async () => (await fetch(`${shadow.url}/api/tocsin/v1/timeline`)).text();
     await expect.poll(readTimeline).toContain('"would have notified db by webhook');
-    expect(await (await fetch(`${shadow.url}/api/tocsin/v1/health`)).text()).toContain('Nothing is sent');
+    const health = await (await fetch(`${shadow.url}/api/tocsin/v1/health`)).text();
+    expect(health).toContain('"name":"configuration"');
+    expect(health).not.toContain('"name":"notifications"');
     expect(await readMetrics(shadow)).not.toMatch(/^alertmanager_/m);
 
     await alertmanager.process.stop();

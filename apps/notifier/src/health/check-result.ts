@@ -27,6 +27,7 @@ export function toResult(
   return { name, status, summary, detail, problems: findings.map((finding) => ({ check: name, ...finding })) };
 }
 
+/** Returns the result of a check that can't tell yet whether it passes, such as before the first scrape. */
 export function toPendingResult(name: CheckName, summary: string, detail: HealthText): CheckResult {
   return { name, status: 'pending', summary, detail, problems: [] };
 }
@@ -36,7 +37,7 @@ export function formatCount(count: number, singular: string, plural = `${singula
   return `${count} ${count === 1 ? singular : plural}`;
 }
 
-/** Returns, for example, `a`, `a and b`, or `a, b, and 3 more`. `total` counts the names that aren't given, too. */
+/** Returns, for example, `a`, `a and b`, or `a, b, and 3 more`. `total` is larger if `names` is only a sample. */
 export function formatNames(names: readonly string[], total = names.length): string {
   const shown = total > 3 ? [...names.slice(0, 2), `${total - 2} more`] : names;
   return shown.length < 3 ? shown.join(' and ') : `${shown.slice(0, -1).join(', ')}, and ${shown.at(-1)}`;

@@ -20,17 +20,16 @@ export class DeliveryFactsService {
     private readonly timeline: TimelineQueriesService,
   ) {}
 
-  /** Throws if the state can't be read. */
+  /** Returns the failed and the delayed notifications, and the last delivery. Throws if the state can't be read. */
   async read(): Promise<DeliveryFacts> {
     const [failed, retrying] = await Promise.all([
       this.ports.records.failedCount(),
       this.listRetrying(),
-      this.findLastDelivery(),
+      this.updateLastDelivery(),
     ]);
     const { deliveredAtMs } = this;
     const deliveredAt = deliveredAtMs === null ? null : formatRfc3339Millis(deliveredAtMs);
-    const isShadow = this.active.integrations.all().some((integration) => integration.isShadow);
-    return { failed, retrying, deliveredAt, isShadow };
+    return { failed, retrying, deliveredAt };
   }
 
   private async listRetrying(): Promise<DeliveryFacts['retrying']> {
@@ -45,7 +44,7 @@ export class DeliveryFactsService {
     return failing.filter((_, index) => waiting[index] !== 0);
   }
 
-  private async findLastDelivery(): Promise<void> {
+  private async updateLastDelivery(): Promise<void> {
     const page = { matchers: [], limit: 1, before: null, after: this.searchedUpTo };
     const { events, latest } = await this.timeline.query({ ...ANY_EVENT, kinds: ['delivered'], ...page });
     this.deliveredAtMs = events[0]?.event.atMs ?? this.deliveredAtMs;

@@ -33,8 +33,8 @@ export function checkEvaluator(facts: EvaluatorFacts): CheckResult[] {
       return [toResult('rules', 'Evaluator is running', [facts.hint])];
     case 'reported': {
       const { targets, rules } = facts.health;
-      const ofTargets = targets !== null && targets.total > 0 ? [checkTargets(targets)] : [];
-      return rules.total > 0 ? [...ofTargets, checkRules(rules)] : ofTargets;
+      const targetResults = targets !== null && targets.total > 0 ? [checkTargets(targets)] : [];
+      return rules.total > 0 ? [...targetResults, checkRules(rules)] : targetResults;
     }
   }
 }
@@ -66,14 +66,20 @@ function checkRules(rules: RulesHealth): CheckResult {
     const findings = [worst, ...others].map(({ finding }) => finding);
     return toResult('rules', worst.summary, detail, findings);
   }
-  // A group with a long interval can take an hour to come up, which is no reason to withhold the proof.
+  // A group with a long interval may first run an hour after the start, so one evaluation of any rule is enough.
   if (evaluatedAt === null) return toPendingResult('rules', `${total} loaded`, ['Waiting for the first evaluation']);
   return toResult('rules', evaluated, [{ ago: evaluatedAt }, ', no errors']);
 }
 
-/** Returns the problems of the rules, worst first, each with a summary for the check. */
-function listRuleFindings({ overdue, failing, firstFailure, withoutData }: RulesHealth) {
-  const found: { readonly summary: string; readonly finding: Finding }[] = [];
+/** A problem of the rules, and the summary that the check gets if this is its worst problem. */
+interface RuleFinding {
+  readonly summary: string;
+  readonly finding: Finding;
+}
+
+/** Returns the problems of the rules, worst first. */
+function listRuleFindings({ overdue, failing, firstFailure, withoutData }: RulesHealth): RuleFinding[] {
+  const found: RuleFinding[] = [];
   if (overdue > 0) {
     const title = `${formatCount(overdue, 'rule is', 'rules are')} not being evaluated`;
     const detail = ["No evaluation has finished for three intervals. Check the evaluator's datasource and its log."];

@@ -15,7 +15,10 @@ export class EvaluatorFactsService {
     private readonly connection: StateConnection,
   ) {}
 
-  /** `hasLiveEvaluator` says whether Redis has a recent heartbeat of any evaluator. Never throws. */
+  /**
+   * Returns the evaluator's report, or why there is none. Never throws. `hasLiveEvaluator` says whether Redis has a
+   * recent heartbeat of any evaluator.
+   */
   async read(hasLiveEvaluator: boolean): Promise<EvaluatorFacts> {
     const response = await this.evaluator
       .get('api/tocsin/v1/rules/health', EVALUATOR_TIMEOUT_MS)

@@ -20,12 +20,15 @@ export interface HealthFacts {
   /** The notifier's own files. */
   readonly files: readonly ConfigFile[];
   readonly senders: readonly SenderRecord[];
-  /** Since when this notifier has been able to hear of every sender. */
+  /** When this notifier started, or last reconnected to Redis. It may have missed arrivals before then. */
   readonly listeningSinceMs: number;
   /** A shadow sends nothing, so it can't check that notifications arrive. */
   readonly isShadow: boolean;
+  /** Null if the state can't be read. */
   readonly deliveries: DeliveryFacts | null;
+  /** Null if Redis is available or isn't used. */
   readonly redisUnavailableSinceMs: number | null;
+  /** Why the disk can't be written. Null if it can. */
   readonly writeProblem: string | null;
 }
 
@@ -39,6 +42,7 @@ export class HealthReporter {
   private readonly checkHistories = new StatusHistories();
   private readonly senderHistories = new StatusHistories();
 
+  /** Returns the checks with their history, and adds their results to it. Critical problems come first. */
   report(facts: HealthFacts, nowMs: number): Health {
     const { evaluator, redisUnavailableSinceMs } = facts;
     const reported = evaluator.kind === 'reported' ? evaluator.health : null;

@@ -26,7 +26,7 @@ export class InstallationFactsService {
     private readonly lifecycle: LifecycleService,
   ) {}
 
-  /** Never throws. */
+  /** Returns the facts as of now. Never throws. */
   async read(): Promise<Omit<HealthFacts, 'evaluator' | 'deliveries'>> {
     const evaluators = await this.connection.listEvaluators();
     const registry = this.connection.instances();

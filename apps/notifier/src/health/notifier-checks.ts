@@ -5,10 +5,7 @@ import { type CheckResult, type Finding, formatCount, formatNames, toPendingResu
 
 /** Checks that every regular sender is on time. Returns no result if there are no senders. */
 export function checkSenders(senders: readonly Omit<Sender, 'history'>[]): CheckResult[] {
-  const latest = senders
-    .map(({ lastAlertAt }) => lastAlertAt)
-    .sort()
-    .at(-1);
+  const latest = findLatestTime(senders.map(({ lastAlertAt }) => lastAlertAt));
   if (latest === undefined) return [];
   const detail = ['Last alert ', { ago: latest }];
   const regular = senders.filter(({ state }) => state !== 'irregular');
@@ -20,6 +17,11 @@ export function checkSenders(senders: readonly Omit<Sender, 'history'>[]): Check
   if (awaited.length > 0) return [toPendingResult('senders', `Waiting for ${awaited.length}`, detail)];
   const summary = regular.length === 0 ? 'None sends regularly' : `${regular.length} of ${regular.length} on time`;
   return [toResult('senders', summary, detail)];
+}
+
+/** Returns the latest of some RFC 3339 times in UTC, or undefined if there are none. */
+function findLatestTime(times: readonly string[]): string | undefined {
+  return times.toSorted().at(-1);
 }
 
 function describeLateSender({ name, lastAlertAt, heartbeat }: Omit<Sender, 'history'>): Finding {
@@ -36,10 +38,7 @@ export function checkConfiguration(members: readonly Member[]): CheckResult {
   });
   const latest = failed.toSorted((a, b) => a.failure.at.localeCompare(b.failure.at)).at(-1);
   if (latest === undefined) {
-    const loadedAt = reports
-      .map(({ reload }) => reload.loadedAt)
-      .sort()
-      .at(-1);
+    const loadedAt = findLatestTime(reports.map(({ reload }) => reload.loadedAt));
     return toResult('configuration', 'Loaded', loadedAt === undefined ? [] : ['Since ', { time: loadedAt }]);
   }
   const isCluster = new Set(members.map(({ name }) => name)).size > 1;
@@ -66,14 +65,11 @@ export interface DeliveryFacts {
   readonly retrying: readonly { readonly integration: string; readonly error: string }[];
   /** RFC 3339. Null if the history has no delivered notification. */
   readonly deliveredAt: string | null;
-  /** Whether this notifier is a shadow, whose deliveries aren't real. Default: false. */
-  readonly isShadow?: boolean;
 }
 
 /** Checks that notifications arrive. `facts` is null if the state can't be read. */
 export function checkNotifications(facts: DeliveryFacts | null): CheckResult {
   if (facts === null) return toPendingResult('notifications', 'Unknown', ["The state can't be read"]);
-  if (facts.isShadow) return toResult('notifications', 'Nothing is sent', ['This is a shadow']);
   const { failed, retrying, deliveredAt } = facts;
   const findings: Finding[] = [];
   if (failed > 0) {

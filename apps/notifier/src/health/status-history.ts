@@ -17,15 +17,18 @@ export class StatusHistories {
     statuses.set(name, findWorstStatus([status, statuses.get(name) ?? 'ok']));
   }
 
+  /** Returns the worst status in each of the last 24 hours, oldest first. An hour without a result is null. */
   read(name: string, nowMs: number): StatusHistory {
     const firstHour = getFirstHour(nowMs);
     return Array.from({ length: HOURS }, (_, index) => this.statusesByHour.get(firstHour + index)?.get(name) ?? null);
   }
 
+  /** Drops the hours that `read` no longer returns. */
   dropOld(nowMs: number): void {
     for (const hour of this.statusesByHour.keys()) if (hour < getFirstHour(nowMs)) this.statusesByHour.delete(hour);
   }
 
+  /** Drops the history of all other names. */
   keepOnly(names: ReadonlySet<string>): void {
     for (const statuses of this.statusesByHour.values()) {
       for (const name of statuses.keys()) if (!names.has(name)) statuses.delete(name);

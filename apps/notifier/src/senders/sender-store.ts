@@ -17,6 +17,7 @@ const storedSender = fields<Omit<SenderRecord, 'name'>>({
   ),
 });
 
+/** How senders are stored. */
 export const SENDERS: RowKind<SenderRecord> = {
   table: 'senders',
   idOf: ({ name }) => name,

@@ -25,14 +25,15 @@ export interface RepeatedAlert {
 
 const MINUTE_MS = 60_000;
 const MAX_NAME_LENGTH = 100;
+/** How many arrivals of the repeated alert are kept to measure its interval. */
 const MAX_ARRIVALS = 9;
-/** How many alerts of a request are considered for following. This limits the work for large requests. */
+/** The repeated alert is chosen among this many alerts of a request, which limits the work for large requests. */
 const MAX_CANDIDATES = 64;
 /** Arrivals that are closer together are retries, or copies that other notifiers of the cluster received. */
 const MIN_GAP_MS = 500;
 /** Rule engines repeat alerts at least this often. A nightly script that fails three times in a row isn't regular. */
 const MAX_RESEND_INTERVAL_MS = 5 * MINUTE_MS;
-/** The minimum delay that a sender is allowed. It covers the time until other notifiers learn of an arrival. */
+/** A sender may always be this much behind, because an arrival takes a moment to reach the other notifiers. */
 const MIN_TOLERANCE_MS = 3_000;
 /** A restarted Prometheus may never resolve its old alerts, so only a missing heartbeat alert counts for longer. */
 const MAX_LATE_MS = 60 * MINUTE_MS;

@@ -10,7 +10,7 @@ import { SenderStore } from './sender-store';
 /** Clients choose their names, so the number of senders needs a limit. */
 export const MAX_SENDERS = 100;
 
-/** Arrivals are collected for this long, so that a request for alerts causes no write of its own. */
+/** Arrivals are collected for this long, so that posting alerts doesn't cause a write each time. */
 const SAVE_DELAY_MS = 2_000;
 
 /** Remembers when each sender last posted alerts, and how often it usually does. */
