@@ -10,6 +10,7 @@ const QUERY: Omit<Command, 'name' | 'summary'> = {
   load: async () => (await import('./overrides')).queryOverrides,
 };
 
+/** The commands that show, change, and check schedules. */
 export const SHIFT_COMMANDS: readonly Command[] = [
   {
     name: 'oncall',

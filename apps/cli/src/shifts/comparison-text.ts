@@ -56,14 +56,11 @@ function formatFirstShifts({ schedule, calendar }: Comparison): string {
 
 /** Returns the overrides to paste, and a paragraph for each kind of difference that an override can't remove. */
 function formatAdvice({ schedule: { zone, overrides }, differences }: Comparison): string[] {
-  const lines = differences.flatMap(({ calendar: [person], startMs, endMs }) => {
-    const [start, end] = [startMs, endMs].map((atMs) => formatInZone(atMs, zone));
-    if (person === undefined || String(end) <= String(start)) return [];
-    return [`      - { person: ${toYamlName(person)}, start: ${start}, end: ${end} }\n`];
-  });
+  const lines = differences.flatMap((difference) => formatOverride(difference, zone) ?? []);
   const paragraphs = [];
-  if (lines.length > 0)
+  if (lines.length > 0) {
     paragraphs.push(`To follow the calendar, add to the schedule:\n    overrides:\n${lines.join('')}`);
+  }
   if (lines.length > 0 && overrides.length > 0) {
     paragraphs.push("Put these lines above the schedule's other overrides, because the first one wins.\n");
   }
@@ -77,6 +74,18 @@ function formatAdvice({ schedule: { zone, overrides }, differences }: Comparison
   return paragraphs;
 }
 
+/** Returns the line of YAML that removes a difference, or null if no override can. */
+function formatOverride({ calendar, startMs, endMs }: Difference, zone: Zone): string | null {
+  const [person] = calendar;
+  if (person === undefined) return null;
+  const start = formatInZone(startMs, zone);
+  const end = formatInZone(endMs, zone);
+  // When daylight saving time ends, a short period can end at an earlier local time than it starts.
+  if (end <= start) return null;
+  return `      - { person: ${toYamlName(person)}, start: ${start}, end: ${end} }\n`;
+}
+
+/** Quotes a name unless it is a plain word in YAML. */
 function toYamlName(name: string): string {
   return /^(?!null$)[a-z][\w.-]*$/i.test(name) ? name : JSON.stringify(name);
 }

@@ -5,6 +5,7 @@ import { type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { formatOutput, formatTable } from '../command-line/text-output';
 
+/** Runs `tocsin oncall`, which prints who is on call now, or the shifts of a schedule or a period. */
 export const showOnCall: RunCommand = async (flags, [name], console) => {
   const query = new URLSearchParams();
   for (const flag of ['from', 'until']) if (flags.isSet(flag)) query.set(flag, flags.text(flag));

@@ -89,7 +89,7 @@ function readEnd(flags: FlagValues, zone: Zone): string {
   return parsePrometheusDuration(flags.text('until')).ok ? flags.text('until') : readTime(flags, 'until', zone);
 }
 
-/** Returns when the shift that is running at the start of the override ends. Throws a `UsageError` if it doesn't. */
+/** Returns when the shift that is running at the start of the override ends. Throws a `UsageError` if it has no end. */
 async function findShiftEnd(
   flags: FlagValues,
   schedule: string | undefined,

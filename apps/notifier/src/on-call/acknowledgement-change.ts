@@ -19,7 +19,7 @@ export interface AcknowledgeableGroup {
   readonly acknowledgeTimeoutMs: number | null;
 }
 
-/** What it takes to change the acknowledgements of a group. */
+/** The dependencies of `changeAcknowledgements`. */
 export interface ChangeParts {
   readonly store: AcknowledgementStore;
   /** Returns the group with this ID, or null if there is none. */

@@ -14,7 +14,7 @@ export function findRepeatPageMs(
   const pagedMs = Object.values(escalation.pages).map(({ atMs }) => atMs);
   if (escalation.pausedSinceMs !== undefined || pagedMs.length === 0) return null;
   if (findNextStep(escalation, steps) !== null) return null;
-  // Ask the rules that decide who is paged, as of the last page, and assume that pages on their way arrive.
+  // Run the escalation rules as of the last page, assuming that every pending page is delivered.
   const nowMs = Math.max(...pagedMs, escalation.step?.atMs ?? 0);
   const { pages, nextMs } = advanceEscalation(escalation, {
     nowMs,

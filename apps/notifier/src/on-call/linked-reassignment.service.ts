@@ -18,13 +18,13 @@ export class LinkedReassignmentService {
 
   /** Reassigns the link's alerts to a person, or to the next one if `to` is null. */
   async reassign(token: string, to: string | null): Promise<LinkState> {
-    const seen = await this.links.look(token);
-    if (!canReassign(seen)) return seen;
-    const { groupId, by, alerts } = seen;
+    const state = await this.links.look(token);
+    if (!canReassign(state)) return state;
+    const { groupId, by, alerts } = state;
     const fingerprints = new Set(alerts.map(({ fingerprint }) => fingerprint));
     const result = await this.reassignments.reassign(groupId, { by, to, note: '', alerts: fingerprints });
     if (result.kind === 'rejected') return { kind: 'resolved' };
-    if (result.kind === 'impossible') return { ...seen, kind: 'not reassigned', message: result.message };
+    if (result.kind === 'impossible') return { ...state, kind: 'not reassigned', message: result.message };
     if (result.change) await this.audit.record({ login: by, via: 'link' }, result.change);
     return { kind: 'reassigned', to: result.to, alerts };
   }

@@ -36,6 +36,7 @@ function pickStoredFields(override: Omit<LiveOverride, 'id'>): Omit<LiveOverride
   return { schedule, person, insteadOf, startMs, endMs, by, note, createdAtMs, changedAtMs };
 }
 
+/** How live overrides are stored. */
 export const OVERRIDES: RowKind<LiveOverride> = {
   table: 'overrides',
   idOf: ({ id }) => id,

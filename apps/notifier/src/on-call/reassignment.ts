@@ -17,7 +17,7 @@ export interface Reassignment {
   readonly by: string;
   /** The name of a person in the on-call file. */
   readonly to: string;
-  /** '' if there is none. */
+  /** Empty if there is no note. */
   readonly note: string;
   /** Epoch ms. */
   readonly atMs: number;
@@ -82,8 +82,8 @@ export function markReassigned(
   const [recent] = listSame(members);
   const isCovered = recent !== undefined && alerts.every(({ startsAtMs }) => startsAtMs <= recent.atMs);
   const atMs = isCovered ? recent.atMs : nowMs;
-  const byState = Map.groupBy(alerts, (alert) => isTaken(current, alert, nowMs));
-  const entries = Array.from(byState, ([wasAcknowledged, some]): Acknowledgement => {
+  const alertsByAcknowledged = Map.groupBy(alerts, (alert) => countsAsAcknowledged(current, alert, nowMs));
+  const entries = Array.from(alertsByAcknowledged, ([wasAcknowledged, some]): Acknowledgement => {
     const starts = Object.fromEntries(some.map(({ fingerprint, startsAtMs }) => [fingerprint, startsAtMs]));
     return { by, atMs, note, untilMs: atMs, alerts: starts, to, wasAcknowledged };
   });
@@ -91,7 +91,7 @@ export function markReassigned(
 }
 
 /** Returns whether an alert is acknowledged, or was when it was reassigned in the last few minutes. */
-function isTaken(current: Acknowledgements | null, alert: AlertStart, nowMs: number): boolean {
+function countsAsAcknowledged(current: Acknowledgements | null, alert: AlertStart, nowMs: number): boolean {
   const earlier = findReassignment(current, alert, nowMs);
   if (earlier === null) return findAcknowledgement(current, alert, nowMs) !== null;
   return earlier.wasAcknowledged && nowMs < earlier.atMs + TAKEOVER_MS;

@@ -1,4 +1,3 @@
-import { findSimilarName } from '@tocsin/common/errors/input-errors';
 import { quote } from '@tocsin/go/text/quote';
 import type { AuditedChange } from '@tocsin/http/access/audit-log';
 import { isResolved } from '@tocsin/labels/alert';
@@ -15,6 +14,7 @@ import {
 import { changeAcknowledgements } from './change-acknowledgements.service';
 import { type EscalationPolicy, resolveSteps } from './escalation-policy';
 import { findNextPerson, listRecentReassignments, markReassigned } from './reassignment';
+import { describeUnknownName } from './unknown-name';
 
 /** The dependencies of `ReassignmentsService`. */
 export interface ReassignmentsParts extends ChangeParts {
@@ -30,20 +30,20 @@ export interface ReassignmentsParts extends ChangeParts {
 
 /** A request to reassign firing alerts of a group. */
 export interface ReassignRequest {
-  /** Who asks, as others see it. */
+  /** The requester's name, as it is shown to others. */
   readonly by: string;
-  /** Who asks, as the on-call file would name them. Defaults to `by`. */
+  /** The requester's name in the on-call file, which determines their step. Defaults to `by`. */
   readonly person?: string;
   /** If null, the first person after the requester's own step who hasn't been paged. */
   readonly to: string | null;
   readonly note: string;
   /** The fingerprints of the alerts. If null, all firing alerts of the group. */
   readonly alerts: ReadonlySet<string> | null;
-  /** Returns whether the user may act on an alert with these labels. By default, they may on all. */
+  /** Returns whether the user may act on an alert with these labels. By default, every alert is allowed. */
   readonly mayActOn?: (labels: Labels) => boolean;
 }
 
-/** What became of a `ReassignRequest`. */
+/** The outcome of a `ReassignRequest`. */
 export type ReassignResult =
   /** `change` is the entry for the audit log. It is absent if the request only repeated a recent one. */
   | { readonly kind: 'reassigned'; readonly to: string; readonly change?: AuditedChange }
@@ -72,9 +72,9 @@ export class ReassignmentsService {
 
   private decide(state: GroupState, request: ReassignRequest): AcknowledgementChange<ReassignResult> {
     const { group, current, nowMs } = state;
-    const { by, note, alerts: meant, mayActOn = () => true } = request;
+    const { by, note, alerts: requested, mayActOn = () => true } = request;
     const firing = group.members.filter(
-      (alert) => !isResolved(alert, nowMs) && (meant?.has(alert.fingerprint) ?? true),
+      (alert) => !isResolved(alert, nowMs) && (requested?.has(alert.fingerprint) ?? true),
     );
     if (firing.length === 0) return { result: { kind: 'rejected', reason: 'nothing fires' } };
     const alerts = firing.filter(({ labels }) => mayActOn(labels));
@@ -104,7 +104,7 @@ export class ReassignmentsService {
       return { message: `receiver ${quote(group.receiver)} has no escalation policy; ${advice}` };
     }
     const people = this.parts.listPeople();
-    if (to !== null && !people.includes(to)) return { message: describeUnknownPerson(to, people) };
+    if (to !== null && !people.includes(to)) return { message: describeUnknownName('person', to, people) };
     if (this.parts.areSuppressed(group.id, alerts)) {
       return { message: 'the alerts are silenced, inhibited, or muted, so no one would be paged; end that first' };
     }
@@ -118,20 +118,11 @@ export class ReassignmentsService {
   }
 }
 
+/** The state of a group against which a request is decided. */
 interface GroupState {
   readonly group: AcknowledgeableGroup;
   readonly current: GroupAcknowledgements | null;
   /** See `ReassignmentsParts.listPaged`. */
   readonly paged: ReadonlySet<string>;
   readonly nowMs: number;
-}
-
-/** The most people that an error lists. */
-const MAX_LISTED = 20;
-
-function describeUnknownPerson(name: string, people: readonly string[]): string {
-  const similar = findSimilarName(name, people);
-  if (similar !== null) return `unknown person ${quote(name)}, did you mean ${quote(similar)}?`;
-  const listed = people.slice(0, MAX_LISTED).join(', ') + (people.length > MAX_LISTED ? ', and others' : '');
-  return `unknown person ${quote(name)}; the on-call file has ${listed || 'no people'}`;
 }

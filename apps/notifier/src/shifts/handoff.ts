@@ -40,6 +40,7 @@ const storedHandoff = fields<Omit<Handoff, 'id'>>({
   changedAtMs: time,
 });
 
+/** How handoffs are stored. */
 export const HANDOFFS: RowKind<Handoff> = {
   table: 'handoffs',
   idOf: ({ id }) => id,
@@ -59,7 +60,7 @@ export function pickDuty({ person, override }: Duty): Duty {
   return override === undefined ? { person } : { person, override };
 }
 
-/** A duty, and when it began in epoch ms. */
+/** Who is on call, and since when in epoch ms. */
 export type DutyStart = Omit<Shift, 'endMs'>;
 
 /** What a notifier knows about one schedule when it checks for handoffs. */
@@ -86,14 +87,17 @@ export function planHandoffs({ shifts, seen, recorded, nowMs }: HandoffCheck): D
   const startingNow = { ...pickDuty(current), startMs: nowMs };
   // If the schedule contradicts what this notifier saw, it was edited, and says nothing about the past.
   const isEdited = seen === undefined || !isSameDuty(first, seen);
+  // Nothing is recorded yet, so start the record.
   if (recorded === undefined) return isEdited || later.length === 0 ? [startingNow] : later;
   if (isEdited) {
     const hasChanged = seen === undefined || !isSameDuty(current, seen);
     return hasChanged && !isSameDuty(current, recorded) ? [startingNow] : [];
   }
   const unrecorded = later.filter(({ startMs }) => startMs > recorded.startMs);
-  if (unrecorded.length === 0) return later.length === 0 || isSameDuty(current, recorded) ? [] : [startingNow];
-  return unrecorded.filter((shift, at) => at > 0 || !isSameDuty(shift, recorded));
+  if (unrecorded.length > 0) return unrecorded.filter((shift, at) => at > 0 || !isSameDuty(shift, recorded));
+  // The record is as new as any handoff that this notifier saw. If the two disagree, correct it from now on.
+  const hasSeenHandoff = later.length > 0;
+  return hasSeenHandoff && !isSameDuty(current, recorded) ? [startingNow] : [];
 }
 
 /** Returns the recorded handoffs of each schedule, oldest first. */

@@ -8,7 +8,7 @@ import { DowntimeRecoveryService } from '../alerts/downtime-recovery.service';
 import { findShift, listShifts, type Schedule } from '../on-call/schedule';
 import { ActiveConfig } from '../pipeline/active-config';
 import { retryConflicts } from '../shared-rows/change-rows.service';
-import type { RowWrite } from '../shared-rows/row-store';
+import type { RowWrite, Versioned } from '../shared-rows/row-store';
 import {
   type DutyStart,
   groupHandoffs,
@@ -32,7 +32,7 @@ const RESTART_MS = 5 * 60_000;
 /** Whom this notifier found on call in a schedule, and from when the next check must look. */
 type Sighting = DutyStart;
 
-/** Records who comes on call in each schedule, and has the handoff message sent once for the whole cluster. */
+/** Records who comes on call in each schedule, and sends the handoff message once for the whole cluster. */
 @Injectable()
 export class HandoffsService {
   private readonly sightingsBySchedule = new Map<string, Sighting>();
@@ -85,6 +85,7 @@ export class HandoffsService {
     this.isFirstCheck = false;
   }
 
+  /** Records the handoffs of one schedule. Returns `conflict` if the check must be repeated. */
   private async checkOne(name: string): Promise<'conflict' | 'done'> {
     const nowMs = this.clock.nowMs();
     const copy = this.store.get(toHandoffId(name, 'latest'));
@@ -99,16 +100,21 @@ export class HandoffsService {
     if (latest !== undefined) {
       const writes = this.toWrites(name, handoffs, copy, nowMs);
       if ((await this.store.write(writes)) === 'conflict') return 'conflict';
-      const before = handoffs.at(-2) ?? copy ?? seen;
-      // When Tocsin starts without a record, it can't know that anyone has just come on call.
-      const isNews = before === undefined ? !this.isFirstCheck : before.person !== latest.person;
-      if (isNews && latest.person !== null) this.messages.sendHandoff(schedule, latest.person, before?.person ?? null);
+      this.announce(schedule, latest, handoffs.at(-2) ?? copy ?? seen);
     }
     const current = shifts.at(-1) ?? { person: null, startMs: nowMs };
     // Look back a little, because an override that starts "now" takes a moment to arrive from another notifier.
     const startMs = Math.max(current.startMs, latest?.startMs ?? copy?.startMs ?? 0, nowMs - MAX_AHEAD_MS);
     this.sightingsBySchedule.set(name, { ...pickDuty(current), startMs });
     return 'done';
+  }
+
+  /** Sends the handoff message if another person has come on call. `previous` is undefined if nothing is known. */
+  private announce(schedule: Schedule, { person }: DutyStart, previous: DutyStart | undefined): void {
+    if (person === null || person === previous?.person) return;
+    // When Tocsin starts without a record, it can't know that anyone has just come on call.
+    if (previous === undefined && this.isFirstCheck) return;
+    this.messages.sendHandoff(schedule, person, previous?.person ?? null);
   }
 
   /** Returns the schedule with this name. No one is on call in a schedule that was removed. */
@@ -123,10 +129,11 @@ export class HandoffsService {
     return { ...pickDuty(recorded), startMs: Math.max(recorded.startMs, unwatchedSinceMs) };
   }
 
+  /** Returns a write for each handoff, and one that replaces `copy` with the last of them. */
   private toWrites(
     schedule: string,
     handoffs: readonly DutyStart[],
-    copy: (Handoff & { readonly version: number }) | undefined,
+    copy: Versioned<Handoff> | undefined,
     nowMs: number,
   ): RowWrite<Handoff>[] {
     const changedAtMs = Math.max(nowMs, (copy?.changedAtMs ?? 0) + 1);
@@ -139,7 +146,7 @@ export class HandoffsService {
   }
 
   /** Deletes the handoffs that were recorded while the clock was ahead. The caller must then check again. */
-  private async forgetFuture(copy: Handoff & { readonly version: number }, nowMs: number): Promise<'conflict'> {
+  private async forgetFuture(copy: Versioned<Handoff>, nowMs: number): Promise<'conflict'> {
     const handoffs = groupHandoffs(this.store.values()).get(copy.schedule) ?? [];
     const future = handoffs.filter(({ startMs }) => startMs > nowMs);
     const last = handoffs.findLast(({ startMs }) => startMs <= nowMs) ?? { ...copy, startMs: nowMs };

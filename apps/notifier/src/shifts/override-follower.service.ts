@@ -2,7 +2,7 @@ import { applyOverrides, type OverrideStore } from '../on-call/live-override';
 import type { ActiveConfig } from '../pipeline/active-config';
 import type { EarlyFlushesService } from '../pipeline/flush/early-flushes.service';
 
-/** Keeps the table of live overrides laid over the running configuration. A reload carries the overrides over. */
+/** Applies the live overrides to the running configuration whenever they change. A reload keeps them applied. */
 export class OverrideFollower {
   private isPaging = false;
 
@@ -17,12 +17,12 @@ export class OverrideFollower {
     this.apply();
     this.store.onChange((changes) => {
       this.apply();
-      // Only overrides that ended long ago are deleted.
+      // A deletion can't change who is on call, because only overrides that ended long ago are deleted.
       if (this.isPaging && changes.some(({ after }) => after !== null)) void this.earlyFlushes.rememberAll();
     });
   }
 
-  /** From now on, each change flushes the active escalations, which pages whoever has come on call. */
+  /** Makes each later change flush the active escalations, which pages whoever has come on call. */
   startPaging(): void {
     this.isPaging = true;
   }

@@ -1,11 +1,10 @@
-import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import type { Sliced } from '@tocsin/common/time/slices';
-import { quote } from '@tocsin/go/text/quote';
 import { describeDoubleDuty, findDoubleDuties } from '../on-call/double-duty';
 import { applyOverrides, type LiveOverride, type OnCallConfig } from '../on-call/live-override';
 import { listShifts, type Schedule } from '../on-call/schedule';
 import { joinShiftsByPerson, listOverlaps } from '../on-call/shift';
+import { describeUnknownName } from '../on-call/unknown-name';
 
 /** When an override ends: at a time in epoch ms, or a duration after its start. */
 export interface OverrideEnd {
@@ -63,10 +62,10 @@ export function* planOverrides(
   const periodError = checkPeriods(rows, nowMs);
   if (periodError !== null) return { error: periodError };
   const plan = yield* planRows(config, rows, nowMs);
-  const useless = rows.find((row) => !plan.changes.some((change) => isOverlapping(change, row)));
-  if (useless === undefined) return plan;
-  if (useless.insteadOf === null) return { error: `${useless.person} is already on call in this period` };
-  return { error: `${useless.insteadOf} is not on call in this period` };
+  const ineffective = rows.find((row) => !plan.changes.some((change) => isOverlapping(change, row)));
+  if (ineffective === undefined) return plan;
+  if (ineffective.insteadOf === null) return { error: `${ineffective.person} is already on call in this period` };
+  return { error: `${ineffective.insteadOf} is not on call in this period` };
 }
 
 /** Ends an override now. The row stays, because a notifier in outage mode would bring a deleted one back. */
@@ -78,21 +77,12 @@ export function planExpiry(config: OnCallConfig, override: LiveOverride, nowMs: 
 
 function checkNames(config: OnCallConfig, { person, insteadOf, schedule, inReturn }: OverrideRequest): string | null {
   const unknown = [person, insteadOf ?? person].find((name) => !config.people.includes(name));
-  if (unknown !== undefined) return describeUnknown('person', unknown, config.people);
+  if (unknown !== undefined) return describeUnknownName('person', unknown, config.people);
   const schedules = config.schedules.map(({ name }) => name);
-  if (schedule !== null && !schedules.includes(schedule)) return describeUnknown('schedule', schedule, schedules);
+  if (schedule !== null && !schedules.includes(schedule)) return describeUnknownName('schedule', schedule, schedules);
   if (schedule === null && insteadOf === null) return 'expected a schedule, a person to replace (insteadOf), or both';
   if (inReturn !== null && insteadOf === null) return 'a swap needs the person to swap with (insteadOf)';
   return person === insteadOf ? `the override replaces ${person} with ${person}` : null;
-}
-
-const MAX_LISTED_NAMES = 10;
-
-/** Returns an error such as `unknown person "karol", did you mean "carol"?`. */
-export function describeUnknown(kind: 'person' | 'schedule', name: string, known: readonly string[]): string {
-  const listed = known.slice(0, MAX_LISTED_NAMES).join(', ') || 'none';
-  const more = known.length > MAX_LISTED_NAMES ? ', and others' : '';
-  return `unknown ${kind} ${quote(name)}${didYouMean(name, known) || `; the on-call file has ${listed}${more}`}`;
 }
 
 /** Returns a creation time that sorts after all existing overrides, even those added in the same millisecond. */

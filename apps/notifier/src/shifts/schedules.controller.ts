@@ -9,12 +9,12 @@ import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply } from 'fastify';
 import * as z from 'zod';
 import { findShift, localToEpochMs, parseLocalTime, type Schedule } from '../on-call/schedule';
+import { describeUnknownName } from '../on-call/unknown-name';
 import { ActiveConfig } from '../pipeline/active-config';
 import { type Parsed, QueryPipe } from '../requests/request.pipe';
 import { parameter, textParameter } from '../requests/request.schema';
-import { formatCalendar } from './calendar';
+import { type CalendarShift, formatCalendar } from './calendar';
 import { parseTimestamp } from './override.schema';
-import { describeUnknown } from './plan-overrides';
 import { type Period, type ScheduleShifts, SchedulesService } from './schedules.service';
 
 const WEEK_MS = 7 * 24 * 3_600_000;
@@ -88,25 +88,29 @@ export class SchedulesController {
   ): Promise<void> {
     const { people, schedules } = this.active.config;
     if (query.person !== null && !people.includes(query.person)) {
-      throw new NotFoundException(describeUnknown('person', query.person, people));
+      throw new NotFoundException(describeUnknownName('person', query.person, people));
     }
     const names = schedules.map(({ name }) => name);
     if (query.schedule !== null && !names.includes(query.schedule)) {
-      throw new NotFoundException(describeUnknown('schedule', query.schedule, names));
+      throw new NotFoundException(describeUnknownName('schedule', query.schedule, names));
     }
     const nowMs = this.clock.nowMs();
     const period = { fromMs: nowMs - CALENDAR_PAST_MS, toMs: nowMs + CALENDAR_AHEAD_MS };
     const selected = schedules.filter(({ name }) => query.schedule === null || name === query.schedule);
     const listed = await this.shifts.list(selected, () => period, nowMs);
-    const events = listed.flatMap(({ schedule, shifts }) =>
-      shifts.flatMap(({ person, startMs, endMs }) => {
-        const isWanted = person !== null && (query.person === null || person === query.person);
-        return isWanted ? [{ schedule: schedule.name, person, startMs, endMs }] : [];
-      }),
-    );
+    const events = listed
+      .flatMap(toCalendarShifts)
+      .filter(({ person }) => query.person === null || person === query.person);
     const name = ['On call', query.person, query.schedule].filter((part) => part !== null).join(': ');
     await reply.type('text/calendar; charset=utf-8').send(formatCalendar(name, events, nowMs));
   }
+}
+
+/** Returns the shifts of a schedule without its gaps. */
+function toCalendarShifts({ schedule, shifts }: ScheduleShifts): CalendarShift[] {
+  return shifts.flatMap(({ person, startMs, endMs }) =>
+    person === null ? [] : [{ schedule: schedule.name, person, startMs, endMs }],
+  );
 }
 
 /** Returns the period that a query asks for. Throws a 400 if it is empty or too far ahead. */

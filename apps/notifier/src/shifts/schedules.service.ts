@@ -1,5 +1,4 @@
 import { Injectable } from '@nestjs/common';
-import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
 import { listShifts, type Schedule } from '../on-call/schedule';
 import { joinShifts, type Shift } from '../on-call/shift';
@@ -20,10 +19,7 @@ export interface Period {
 /** Lists shifts: those in the past from the record of handoffs, and the others from the schedules. */
 @Injectable()
 export class SchedulesService {
-  constructor(
-    private readonly handoffs: HandoffStore,
-    private readonly clock: Clock,
-  ) {}
+  constructor(private readonly handoffs: HandoffStore) {}
 
   /**
    * Returns the shifts of each schedule that overlap its period. The first shift may start before the period, and the
@@ -32,7 +28,7 @@ export class SchedulesService {
   async list(
     schedules: readonly Schedule[],
     getPeriod: (schedule: Schedule) => Period,
-    nowMs = this.clock.nowMs(),
+    nowMs: number,
   ): Promise<ScheduleShifts[]> {
     let handoffsBySchedule: ReadonlyMap<string, readonly Handoff[]> | undefined;
     const listed: ScheduleShifts[] = [];

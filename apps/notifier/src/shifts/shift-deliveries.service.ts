@@ -12,7 +12,7 @@ import { Timeline } from '../timeline/timeline-event';
 import { buildShiftNotification, takesShiftMessages } from './shift-notification';
 import type { ShiftMessage } from './shift-texts';
 
-/** The time limit of an attempt without a configured timeout. */
+/** The timeout of an attempt, unless the contact has its own. */
 const DEFAULT_TIMEOUT_MS = 30_000;
 
 /** The waits before the second and the third attempt. */

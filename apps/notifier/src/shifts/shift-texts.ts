@@ -25,7 +25,7 @@ export interface OpenAlert {
 /** What a person who comes on call needs to know. */
 export interface HandoffFacts {
   readonly schedule: Pick<Schedule, 'name' | 'zone'>;
-  /** When the shift ends, epoch ms. Null if no end is in sight. */
+  /** When the shift ends, epoch ms. Null if no handoff is coming up. */
   readonly untilMs: number | null;
   /** Who was on call before. Null if no one was. */
   readonly previous: string | null;

@@ -17,10 +17,10 @@ export interface ContactState {
 }
 
 /**
- * If no contact method has accepted a page by then, the delayed ones are used. That leaves them half of the minute
- * after which the person counts as unreachable.
+ * How long to wait for any contact method to accept a page before using the delayed ones. A person counts as
+ * unreachable after a minute, so this leaves the delayed ones half of that time.
  */
-const UNACCEPTED_MS = 30_000;
+const ACCEPT_TIMEOUT_MS = 30_000;
 
 /** Returns when a contact method's `after` has passed, in epoch ms. */
 export function getDelayEndMs({ afterMs = 0 }: Contact, { atMs, firstMs = atMs }: Page): number {
@@ -29,20 +29,21 @@ export function getDelayEndMs({ afterMs = 0 }: Contact, { atMs, firstMs = atMs }
 
 /**
  * Returns when a delayed contact method gets its person's latest page, in epoch ms. The time may have passed. Returns
- * Infinity if it has got the page, has failed, or is being tried.
+ * Infinity if it has accepted the page, has failed, or is being tried.
  */
 export function getContactDueMs(contact: Contact, page: Page, state: ContactState): number {
   const { records, nowMs } = state;
   const record = records.get(contact.key) ?? NO_RECORD;
   if (hasAccepted(record, page.atMs, nowMs) || record.pending?.calledAtMs === page.atMs) return Infinity;
-  const dueMs = planContact(contact, page, state);
-  // An earlier failure was that of an update or of another page, and a later one predates a correction of the clock.
+  const dueMs = getPlannedMs(contact, page, state);
+  // A failure before the due time belongs to an update or another page. One in the future predates a clock correction.
   const failedMs = record.lastFailed?.atMs ?? -Infinity;
   const isFailureCurrent = failedMs >= dueMs - MAX_AHEAD_MS && failedMs <= nowMs + MAX_AHEAD_MS;
   return isFailureCurrent && hasFailed(record, dueMs) ? Infinity : dueMs;
 }
 
-function planContact(contact: Contact, page: Page, { integrations, records }: ContactState): number {
+/** Returns when a contact method is due, in epoch ms: after its delay, or sooner if the earlier ones don't work. */
+function getPlannedMs(contact: Contact, page: Page, { integrations, records }: ContactState): number {
   const { receiver, afterMs = 0 } = contact;
   const earlier = integrations.filter(
     (other) => other.receiver === receiver && other.kind !== 'email' && (other.afterMs ?? 0) < afterMs,
@@ -51,7 +52,7 @@ function planContact(contact: Contact, page: Page, { integrations, records }: Co
   const usualMs = Math.max(page.atMs, getDelayEndMs(contact, page));
   if (page.outcome?.kind === 'accepted') return usualMs;
   const haveAllFailed = earlier.every(({ key }) => hasFailed(records.get(key) ?? NO_RECORD, page.atMs));
-  return haveAllFailed ? page.atMs : Math.min(usualMs, page.atMs + UNACCEPTED_MS);
+  return haveAllFailed ? page.atMs : Math.min(usualMs, page.atMs + ACCEPT_TIMEOUT_MS);
 }
 
 /** Returns the delayed contact methods that are still to come if the earlier ones work, in the order of their times. */

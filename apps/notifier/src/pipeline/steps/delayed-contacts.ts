@@ -6,7 +6,7 @@ import { type FlushState, isDelayed, type NotificationDraft } from './flush';
 import { filterAddedAlerts } from './notify-of-changes';
 import { findReassignedAlerts } from './reassigned-alerts';
 
-/** A delayed contact method that was first used this shortly before another page counts for that page, too. */
+/** If another page follows within this time after a contact method's delay ends, one use counts for both pages. */
 const RINGING_MS = 60_000;
 
 /**

@@ -1,8 +1,8 @@
 import { type NotifyVerdict, openFingerprints } from '../../notifications/notification-record';
 import { type FlushState, forEachDraft, type NotificationDraft } from './flush';
 
-/** The notifications for which a route's own receiver is called. */
-const ALARMS: ReadonlySet<NotifyVerdict> = new Set([
+/** The reasons for which a phone rings when it is a route's own receiver. */
+const RINGING_VERDICTS: ReadonlySet<NotifyVerdict> = new Set([
   'first notification',
   'new alerts added',
   'repeat interval elapsed',
@@ -12,12 +12,12 @@ const ALARMS: ReadonlySet<NotifyVerdict> = new Set([
 export const dropUpdates = forEachDraft((draft, flush) => {
   const { integration, calledAtMs, keepsPending, verdict } = draft;
   if (!integration.takesOnlyPages || keepsPending || calledAtMs !== undefined) return draft;
-  if (integration.isOwn && ALARMS.has(verdict) && flush.members.unacknowledged.length > 0) return draft;
+  if (integration.isOwn && RINGING_VERDICTS.has(verdict) && flush.members.unacknowledged.length > 0) return draft;
   return forgetResolved({ ...draft, verdict: verdict === 'muted' ? verdict : 'none' }, flush);
 });
 
 /**
- * Removes resolved alerts from what the integration was last told, as their update would have. They can then leave the
+ * Removes resolved alerts from the record of the last notification, as their update would have. They can then leave the
  * group, and count as new if they fire again.
  */
 function forgetResolved(draft: NotificationDraft, { context, members }: FlushState): NotificationDraft {

@@ -19,7 +19,7 @@ export function toSpeech(plain: string, maxLength: number): string {
 export interface CallScript {
   /** Text from `toSpeech`. */
   readonly speech: string;
-  /** How often to say it. */
+  /** How many times to say it. */
   readonly times: number;
   /** Where Twilio posts the first key that is pressed. If null, the call takes no keys. */
   readonly keyUrl: string | null;

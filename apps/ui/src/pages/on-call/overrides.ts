@@ -30,6 +30,7 @@ export function toRequestPeriod({ fromMs, toMs }: Pick<Shift, 'fromMs' | 'toMs'>
 /** A request for an override, without the fields that every dialog adds. */
 export type OverrideDraft = Omit<NewOverride, 'by' | 'note'>;
 
+/** When taking over ends: after two hours, at the next 09:00 after that, or with the shift. */
 export type EndChoice = 'soon' | 'morning' | 'shift';
 
 const SOON_MS = 2 * 3_600_000;

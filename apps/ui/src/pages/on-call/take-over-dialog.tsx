@@ -32,10 +32,10 @@ export function TakeOverDialog(props: ShiftDialogProps) {
   const planned = person === '' || fromMs === null || toMs === null ? null : { person, fromMs, toMs };
 
   const formatTime = (ms: number): string => formatDayAndTime(ms, nowMs, zone);
-  const formatChoice = (end: { choice: EndChoice; endMs: number }): string =>
-    ({ soon: startMs === nowMs ? 'In 2h' : 'After 2h', morning: formatTime(end.endMs), shift: 'Shift ends' })[
-      end.choice
-    ];
+  const formatChoice = (end: { choice: EndChoice; endMs: number }): string => {
+    if (end.choice === 'soon') return startMs === nowMs ? 'In 2h' : 'After 2h';
+    return end.choice === 'morning' ? formatTime(end.endMs) : 'Shift ends';
+  };
   const choices = ends.map((end) => ({ value: end.choice, label: formatChoice(end) }));
   const start = fromMs === null || fromMs <= nowMs ? 'now' : formatTime(fromMs);
   const what = shift.person === null ? 'This fills a gap' : `This replaces ${shift.person}`;
