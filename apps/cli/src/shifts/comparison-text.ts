@@ -1,3 +1,4 @@
+import { formatCount } from '@tocsin/common/format-count';
 import type { Zone } from '@tocsin/go/time/zone';
 import { formatInZone, localToEpochMs, type Schedule } from '@tocsin/notifier/on-call/schedule';
 import { formatShiftTime, formatZonedShiftTime } from '@tocsin/notifier/on-call/shift-time';
@@ -29,10 +30,6 @@ export function formatComparison(comparison: Comparison): string {
   const more = differences.length > shown.length ? `  and ${differences.length - shown.length} more\n` : '';
   const advice = isRotationWrong ? [formatFirstShifts(comparison)] : formatAdvice(comparison);
   return [summary, formatDifferences(shown, schedule.zone) + more, ...advice].join('\n');
-}
-
-function formatCount(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 function formatPeriod({ startMs, endMs }: Pick<Difference, 'startMs' | 'endMs'>, zone: Zone): string {

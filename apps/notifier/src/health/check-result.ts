@@ -32,11 +32,6 @@ export function toPendingResult(name: CheckName, summary: string, detail: Health
   return { name, status: 'pending', summary, detail, problems: [] };
 }
 
-/** Returns a number with its noun, such as `1 target` or `2 targets`. */
-export function formatCount(count: number, singular: string, plural = `${singular}s`): string {
-  return `${count} ${count === 1 ? singular : plural}`;
-}
-
 /** Returns, for example, `a`, `a and b`, or `a, b, and 3 more`. `total` is larger if `names` is only a sample. */
 export function formatNames(names: readonly string[], total = names.length): string {
   const shown = total > 3 ? [...names.slice(0, 2), `${total - 2} more`] : names;

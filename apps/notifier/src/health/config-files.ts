@@ -1,8 +1,8 @@
 import type { ConfigFile } from '@tocsin/api/health';
 import type { ReloadStatus } from '@tocsin/api/reloads';
+import { formatCount } from '@tocsin/common/format-count';
 import { toConfigFile } from '@tocsin/config/error-location';
 import type { NotifierConfig } from '../config/notifier-config';
-import { formatCount } from './check-result';
 
 /** The paths of the notifier's files. Null for a file that isn't used. */
 interface ConfigPaths {

@@ -1,5 +1,6 @@
 import type { EvaluatorHealth, RulesHealth, TargetsHealth } from '@tocsin/api/health';
-import { type CheckResult, type Finding, formatCount, formatNames, toPendingResult, toResult } from './check-result';
+import { formatCount } from '@tocsin/common/format-count';
+import { type CheckResult, type Finding, formatNames, toPendingResult, toResult } from './check-result';
 
 /** What a notifier knows about the evaluator. */
 export type EvaluatorFacts =

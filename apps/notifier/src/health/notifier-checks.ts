@@ -1,7 +1,8 @@
 import type { FailedReload } from '@tocsin/api/reloads';
 import type { HealthText, Member, Sender } from '@tocsin/api/health';
+import { formatCount } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { type CheckResult, type Finding, formatCount, formatNames, toPendingResult, toResult } from './check-result';
+import { type CheckResult, type Finding, formatNames, toPendingResult, toResult } from './check-result';
 
 /** Checks that every regular sender is on time. Returns no result if there are no senders. */
 export function checkSenders(senders: readonly Omit<Sender, 'history'>[]): CheckResult[] {

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { formatCount } from '@tocsin/common/format-count';
 import { type Log, describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { StoredText } from '@tocsin/state/values/stored-text.store';
@@ -187,10 +188,6 @@ export class ImportAlertmanagerService {
       detail: { ...counts, faults: faults.slice(0, MAX_LINES) },
     });
   }
-}
-
-function formatCount(count: number, one: string, many: string): string {
-  return `${count} ${count === 1 ? one : many}`;
 }
 
 function countChanges(groups: readonly { readonly changes: readonly unknown[] }[]): number {
