@@ -32,7 +32,8 @@ describe('buildHandoffMessage', () => {
 
 describe('takesShiftMessages', () => {
   it('leaves out phone calls and services that open incidents', () => {
-    const kinds = ['ntfy', 'phone', 'email', 'pagerduty', 'webhook'];
+    const kinds = ['ntfy', 'email', 'pagerduty', 'webhook'];
     expect(kinds.filter((kind) => takesShiftMessages({ kind }))).toEqual(['ntfy', 'email', 'webhook']);
+    expect(takesShiftMessages({ kind: 'twilio', takesOnlyPages: true })).toBe(false);
   });
 });
