@@ -30,7 +30,7 @@ describe('reassigning', () => {
     expect(run.listFields('dave', 'why')).toEqual(['Alice reassigned this to you: needs the storage team.']);
     const { entries } = (await run.notifier.request('GET', '/api/tocsin/v1/audit')) as AuditEntries;
     expect(entries).toMatchObject([
-      { action: 'reassign', summary: 'reassigned 1 alert of {alertname="DiskFull"} to dave' },
+      { action: 'reassign', summary: 'as alice, reassigned 1 alert of {alertname="DiskFull"} to dave' },
     ]);
   });
 
