@@ -1,4 +1,5 @@
 import { Module, type OnModuleInit } from '@nestjs/common';
+import { getOrAdd } from '@tocsin/common/collections';
 import { toComparableLogin } from '@tocsin/http/access/access-config';
 import type { NotifierConfig } from '../config/notifier-config';
 import { ActiveConfig } from '../pipeline/active-config';
@@ -24,8 +25,7 @@ export class AccessModule implements OnModuleInit {
 
   private findPerson(login: string): string | null {
     const { config } = this.active;
-    const peopleByLogin = this.indexesByConfig.get(config) ?? indexPeopleByLogin(config);
-    this.indexesByConfig.set(config, peopleByLogin);
+    const peopleByLogin = getOrAdd(this.indexesByConfig, config, () => indexPeopleByLogin(config));
     return peopleByLogin.get(toComparableLogin(login)) ?? null;
   }
 }

@@ -1,6 +1,7 @@
 import { isValidLogin, type OpenIdConfig } from '@tocsin/http/access/access-config';
 import { quote } from '@tocsin/go/text/quote';
 
+/** The claims of an ID token or a userinfo response, by name. */
 export type Claims = Readonly<Record<string, unknown>>;
 
 type ClaimNames = Pick<OpenIdConfig, 'userClaim' | 'groupsClaim'>;
@@ -10,7 +11,7 @@ export type ClaimedPerson =
   | { readonly ok: true; readonly login: string; readonly groups: readonly string[] }
   | { readonly ok: false; readonly reason: string };
 
-/** Returns whether an ID token lacks a claim that decides about the login or its roles. */
+/** Returns whether an ID token lacks a claim that determines the login or its roles. */
 export function lacksClaims(idToken: Claims, { userClaim, groupsClaim }: ClaimNames, needsGroups: boolean): boolean {
   const needed = [userClaim];
   if (userClaim === 'email') needed.push('email_verified');

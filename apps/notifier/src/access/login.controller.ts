@@ -12,8 +12,8 @@ const STYLE =
   'html{color-scheme:light dark}body{font:16px/1.5 system-ui,sans-serif;max-width:30rem;margin:20vh auto;padding:0 1rem}h1{font-size:1.4rem}';
 
 /**
- * Signs people in and out with OpenID Connect. The routes are exempt from the limit of GET requests, so that strangers
- * who wait for a slow provider can't use it up.
+ * Signs people in and out with OpenID Connect. The routes are exempt from the limit on concurrent GET requests, so
+ * that logins that wait for a slow provider can't use it up.
  */
 @Controller()
 export class LoginController {
@@ -43,6 +43,7 @@ export class LoginController {
   }
 }
 
+/** Responds with the step's redirect, or with an HTML document that says why the login failed. */
 function sendStep(reply: FastifyReply, step: LoginStep): void {
   if (step.kind === 'not configured') throw new NotFoundException('the access file has no section openid');
   void reply.headers({ 'Cache-Control': 'no-store', 'Referrer-Policy': 'no-referrer' });

@@ -75,16 +75,16 @@ export class LoginService {
     const attempts = values.map((value) => provider.attempts.verify(value, this.clock.nowMs()));
     const attempt = attempts.find((one) => one?.state === state);
     if (!attempt) return this.reject(request, 400, OTHER_BROWSER, '');
-    const named = listNamedGroups(provider.loaded.config);
+    const namedGroups = listNamedGroups(provider.loaded.config);
     let person: ClaimedPerson;
     try {
-      person = await provider.client.fetchPerson(search, attempt, named.size > 0);
+      person = await provider.client.fetchPerson(search, attempt, namedGroups.size > 0);
     } catch (error) {
       return this.reject(request, 400, describeProviderError(error), attempt.next);
     }
     if (!person.ok) return this.reject(request, 403, person.reason, attempt.next);
     const { login } = person;
-    const groups = [...new Set(person.groups)].filter((group) => named.has(group));
+    const groups = [...new Set(person.groups)].filter((group) => namedGroups.has(group));
     const value = provider.sessions.sign({ id: createRandomText(), login, groups, atMs: this.clock.nowMs() });
     const cookie = formatCookie(SESSION_COOKIE, value, SESSION.lifetimeMs, this.urls.external);
     if (cookie.length > MAX_COOKIE_BYTES) {
@@ -101,7 +101,7 @@ export class LoginService {
     return formatCookie(SESSION_COOKIE, '', 0, this.urls.external);
   }
 
-  /** An empty value deletes the cookie. */
+  /** Returns the `Set-Cookie` header of a login attempt. An empty value deletes the cookie. */
   private formatAttemptCookie(state: string, value: string): string {
     const lifetimeMs = value === '' ? 0 : LOGIN_ATTEMPT.lifetimeMs;
     return formatCookie(toAttemptCookieName(state), value, lifetimeMs, this.callbackUrl);
@@ -121,6 +121,7 @@ export class LoginService {
     return { kind: 'failed', status, reason, retryUrl };
   }
 
+  /** Returns null unless the access file has `openid`. A reload of the file creates a new provider. */
   private getProvider(): Provider | null {
     const { file } = this.access;
     if (file === null) return null;

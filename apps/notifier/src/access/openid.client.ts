@@ -41,9 +41,9 @@ export class OpenIdClient {
     });
     const idToken = tokens.claims();
     if (idToken === undefined) return { ok: false, reason: 'the provider sent no ID token' };
-    const canAsk = provider.serverMetadata().userinfo_endpoint !== undefined;
-    const asks = canAsk && lacksClaims(idToken, this.config, needsGroups);
-    const userInfo = asks ? await openId.fetchUserInfo(provider, tokens.access_token, idToken.sub) : {};
+    const hasUserInfo = provider.serverMetadata().userinfo_endpoint !== undefined;
+    const needsUserInfo = hasUserInfo && lacksClaims(idToken, this.config, needsGroups);
+    const userInfo = needsUserInfo ? await openId.fetchUserInfo(provider, tokens.access_token, idToken.sub) : {};
     return readPerson(idToken, userInfo, this.config);
   }
 

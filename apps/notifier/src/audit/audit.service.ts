@@ -18,9 +18,9 @@ export abstract class AuditOptions {
 /** The audit log's own instance of the timeline's store. */
 export abstract class AuditStore extends TimelineStore {}
 
-/** The most entries that wait for the store. Later ones are only logged. */
+/** The maximum number of entries that wait for the store. Later ones are only logged. */
 const MAX_WAITING = 50_000;
-/** The most events that the store takes in one call. */
+/** The maximum number of events that the store takes in one call. */
 const MAX_BATCH = 256;
 /** How long a response waits for a store that hangs. */
 const WRITE_LIMIT_MS = 2_000;

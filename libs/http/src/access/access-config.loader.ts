@@ -10,7 +10,7 @@ import { quote } from '@tocsin/go/text/quote';
 import type { AccessConfig } from './access-config';
 import { accessConfig } from './access-config.schema';
 
-/** An access file, with what it refers to. */
+/** A valid access file, together with the proxy addresses and the client secret that it names. */
 export interface LoadedAccessConfig {
   readonly config: AccessConfig;
   /** The addresses in `proxy.from`. */
@@ -22,10 +22,14 @@ export interface LoadedAccessConfig {
 
 export type AccessLoadResult = ({ ok: true } & LoadedAccessConfig) | { ok: false; error: string };
 
-/** What a process does with the section `openid`. */
+/** What a process does with the `openid` section. */
 export interface AccessFileUse {
-  /** Whether it signs people in, which needs the client secret. Others accept sessions if they can read the secret. */
+  /**
+   * Whether the process signs people in, for which it needs the client secret. Other processes accept sessions if they
+   * can read the secret.
+   */
   readonly signsIn: boolean;
+  /** Whether `--web.external-url` is set. */
   readonly hasExternalUrl: boolean;
 }
 
@@ -61,12 +65,14 @@ export function parseAccessConfig(text: string, file: string, use: AccessFileUse
   return { ok: true, config, proxies, clientSecret, warnings: findings.warnings };
 }
 
+/** The errors and warnings found so far, and the document that provides their positions. */
 interface Findings {
   readonly document: YamlDocument;
   readonly errors: YamlFinding[];
   readonly warnings: YamlFinding[];
 }
 
+/** Parses the addresses and networks in `proxy.from`, and warns about each network. */
 function readProxies({ proxy }: AccessConfig, { document, errors, warnings }: Findings): BlockList {
   const proxies = new BlockList();
   for (const [at, text] of (proxy?.from ?? []).entries()) {
@@ -90,7 +96,13 @@ function readProxies({ proxy }: AccessConfig, { document, errors, warnings }: Fi
   return proxies;
 }
 
-function readClientSecret({ openId }: AccessConfig, file: string, use: AccessFileUse, findings: Findings) {
+/** Returns the client secret, or null if there is none. That is an error only if the process signs people in. */
+function readClientSecret(
+  { openId }: AccessConfig,
+  file: string,
+  use: AccessFileUse,
+  findings: Findings,
+): Secret | null {
   if (openId === null) return null;
   const secretFile = resolve(dirname(file), openId.clientSecretFile);
   const describe = (message: string) => findings.document.finding(['openid', 'client_secret_file'], message);

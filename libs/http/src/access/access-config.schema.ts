@@ -136,6 +136,7 @@ export const accessConfig: Decoder<AccessConfig> = custom(fields, (raw, report) 
   return { proxy: raw.proxy, openId: raw.openid, tokenNamesByHash, anonymous, rules, silenceLimits };
 });
 
+/** Reports the entries of `roles` that name an unknown token, or that match every account at the OpenID provider. */
 function checkRules({ roles, tokens, openid }: Decoded<typeof fields>, report: Report): void {
   const tokenNames = tokens.map(({ name }) => name);
   for (const [at, { subject, name }] of roles.entries()) {

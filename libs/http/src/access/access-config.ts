@@ -4,11 +4,11 @@ import type { Identity, SilenceLimits } from './identity';
 
 /** The content of `--access.file`. */
 export interface AccessConfig {
-  /** Null if no proxy's headers count. */
+  /** Null if Tocsin doesn't trust the headers of any proxy. */
   readonly proxy: ProxyConfig | null;
   /** Null if Tocsin doesn't sign people in itself. */
   readonly openId: OpenIdConfig | null;
-  /** By the SHA-256 hash of the token, in lowercase hexadecimal. Several tokens may have one name. */
+  /** The keys are SHA-256 hashes in lowercase hexadecimal. Several tokens may have the same name. */
   readonly tokenNamesByHash: ReadonlyMap<string, string>;
   /** The roles of requests without a login. */
   readonly anonymous: readonly Role[];
@@ -16,6 +16,7 @@ export interface AccessConfig {
   readonly silenceLimits: SilenceLimits | null;
 }
 
+/** The `proxy` section. */
 export interface ProxyConfig {
   /** The proxy's addresses and networks, as written. */
   readonly from: readonly string[];
@@ -25,6 +26,7 @@ export interface ProxyConfig {
   readonly groupsHeader: string | null;
 }
 
+/** The `openid` section. */
 export interface OpenIdConfig {
   readonly issuer: string;
   readonly clientId: string;
@@ -54,6 +56,7 @@ export interface Login {
   readonly groups: readonly string[];
 }
 
+/** The login of a request without credentials. */
 export const NO_LOGIN: Login = { name: '', via: 'anonymous', groups: [] };
 
 /** Long enough for any email address. Source: RFC 5321. */
@@ -77,7 +80,10 @@ export function listNamedGroups({ rules }: Pick<AccessConfig, 'rules'>): Set<str
   return new Set(rules.filter(({ subject }) => subject === 'group').map(({ name }) => name));
 }
 
-/** Adds up what all entries of `roles` that match a login grant. `findPerson` looks a login up in the on-call file. */
+/**
+ * Returns a login's identity, which combines all matching entries of `roles`. `findPerson` returns the login's name in
+ * the on-call file, or null.
+ */
 export function buildIdentity(
   config: AccessConfig,
   login: Login,
@@ -89,16 +95,21 @@ export function buildIdentity(
       ? config.anonymous.map((role) => ({ role, only: null }))
       : config.rules.filter((rule) => appliesTo(rule, login));
   const roles = ROLES.filter((role) => grants.some((grant) => grant.role === role));
-  const responding = grants.filter(({ role }) => hasRole([role], 'responder'));
-  const limited = responding.flatMap(({ only }) => (only === null ? [] : [only]));
   return {
     login: name,
     via,
     person: isPerson(login) ? (findPerson(name) ?? name) : null,
     roles,
-    only: limited.length > 0 && limited.length === responding.length ? limited : null,
+    only: combineOnly(grants),
     silenceLimits: roles.includes('admin') ? null : config.silenceLimits,
   };
+}
+
+/** Returns the `only` of each entry that lets someone respond. Null if there is no such entry, or one has no limit. */
+function combineOnly(grants: readonly Pick<RoleRule, 'role' | 'only'>[]): Identity['only'] {
+  const limits = grants.filter(({ role }) => hasRole([role], 'responder')).map(({ only }) => only);
+  if (limits.length === 0 || limits.includes(null)) return null;
+  return limits.filter((only) => only !== null);
 }
 
 function isPerson({ via }: Login): boolean {

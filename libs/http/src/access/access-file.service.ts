@@ -8,7 +8,7 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { getClientAddress } from '../server/rejected-request';
 import { buildIdentity, isValidLogin, type Login, NO_LOGIN, type ProxyConfig } from './access-config';
 import { type AccessFileUse, loadAccessConfig, type LoadedAccessConfig } from './access-config.loader';
-import type { Identity } from './identity';
+import { type Identity, UNIDENTIFIED } from './identity';
 import { RejectedLoginLog } from './rejected-logins';
 import { SESSION, type Session, SESSION_COOKIE } from './session';
 import { type CookieKind, CookieSigner, type Dated, readCookies } from './signed-cookie';
@@ -17,14 +17,17 @@ import { type CookieKind, CookieSigner, type Dated, readCookies } from './signed
 export interface Authentication {
   /** Has no roles if the credentials are wrong. */
   readonly identity: Identity;
-  /** Why credentials in the request don't count. Null if they do, or if there are none. */
+  /** Why the request's credentials were rejected or ignored. Null if they are valid, or if there are none. */
   readonly problem: string | null;
 }
 
 /** The result of checking an `Authorization` header against the users of `--web.config.file`. */
 export type PasswordResult = { readonly user: string } | 'wrong' | 'not checked';
 
-/** The most sessions that a notifier remembers as signed out. */
+/** A login, or the reason why the credentials are rejected. Null if the request has no credentials of that kind. */
+type FoundLogin = Login | string | null;
+
+/** The maximum number of signed-out sessions that a notifier remembers. */
 const MAX_ENDED_SESSIONS = 10_000;
 
 /** The `--access.file` that is in effect. It decides who sent a request, and which roles they have. */
@@ -37,7 +40,7 @@ export class AccessFile {
   private sessions: CookieSigner<Session> | null;
   private readonly endedSessions = new Map<string, true>();
   private readonly listeners = new Set<() => void>();
-  /** Count the reads of the file, so that a slow reload of one server can't undo a later one of the other. */
+  /** The notifier and evaluator may share this object. Numbering the reads keeps a slow reload from undoing a newer one. */
   private lastRead = 0;
   private lastApplied = 0;
 
@@ -76,7 +79,7 @@ export class AccessFile {
     };
   }
 
-  /** Calls `listener` whenever someone may have lost a right. Returns a function that stops that. */
+  /** Calls `listener` whenever someone may have lost a right. Returns a function that unsubscribes. */
   onChange(listener: () => void): () => void {
     this.listeners.add(listener);
     return () => void this.listeners.delete(listener);
@@ -89,7 +92,7 @@ export class AccessFile {
     return new CookieSigner(kind, clientSecret, JSON.stringify([config.openId.issuer, config.openId.clientId]));
   }
 
-  /** Stops accepting the session of a request. Other notifiers don't learn of it. */
+  /** Stops accepting the session of a request. Other notifiers still accept a copy of its cookie. */
   endSession(request: IncomingMessage): void {
     const session = this.findSession(request);
     if (session === null) return;
@@ -107,13 +110,12 @@ export class AccessFile {
     const { config } = this.loaded;
     const login = this.findProgram(request, password) ?? this.findProxyUser(request) ?? this.findSessionUser(request);
     // Wrong credentials don't get the roles of `anonymous`, so that a typo in a token is noticed.
-    if (typeof login === 'string') return { identity: NOBODY, problem: login };
+    if (typeof login === 'string') return { identity: UNIDENTIFIED, problem: login };
     const identity = buildIdentity(config, login ?? NO_LOGIN, this.findPerson);
     return { identity, problem: login === null ? this.describeIgnoredCredentials(request) : null };
   }
 
-  /** Returns the login, or why it is rejected. Null if the request has no such credentials. */
-  private findProgram(request: IncomingMessage, password: PasswordResult): Login | string | null {
+  private findProgram(request: IncomingMessage, password: PasswordResult): FoundLogin {
     const { authorization } = request.headers;
     if (authorization === undefined) return null;
     if (readHeaders(request, 'authorization').length > 1) return 'the request has two Authorization headers';
@@ -121,18 +123,18 @@ export class AccessFile {
     const name = this.findToken(authorization);
     if (name !== undefined) return { name, via: 'token', groups: [] };
     if (/^bearer\b/i.test(authorization)) return 'the token is unknown';
-    // Without users, a password is meant for a proxy, which has passed the header on.
+    // If `--web.config.file` has no users, the password was meant for a proxy that passed the header on.
     return password === 'wrong' ? 'the user name or password is wrong' : null;
   }
 
-  /** The time of the lookup depends on the hash, from which an attacker learns nothing about a token. */
+  /** Returns the name of a bearer token. The lookup's timing depends only on the hash, so it can't reveal a token. */
   private findToken(authorization: string): string | undefined {
     const token = /^bearer +(\S+)$/i.exec(authorization)?.[1];
     if (token === undefined) return undefined;
     return this.loaded.config.tokenNamesByHash.get(createHash('sha256').update(token, 'latin1').digest('hex'));
   }
 
-  private findProxyUser(request: IncomingMessage): Login | string | null {
+  private findProxyUser(request: IncomingMessage): FoundLogin {
     const { config, proxies } = this.loaded;
     if (config.proxy === null || request.headers[config.proxy.userHeader] === undefined) return null;
     const address = getClientAddress(request);
@@ -174,17 +176,7 @@ export class AccessFile {
   }
 }
 
-/** The identity of a request whose credentials are wrong, or weren't looked at. */
-export const NOBODY: Identity = {
-  login: '',
-  via: 'anonymous',
-  person: null,
-  roles: [],
-  only: null,
-  silenceLimits: null,
-};
-
-function readProxyHeaders(request: IncomingMessage, { userHeader, groupsHeader }: ProxyConfig): Login | string | null {
+function readProxyHeaders(request: IncomingMessage, { userHeader, groupsHeader }: ProxyConfig): FoundLogin {
   const [name = '', ...others] = readHeaders(request, userHeader);
   // A proxy that appends to the client's header instead of replacing it may also join the two with a comma.
   if (others.length > 0 || name.includes(',')) return 'the request has two user headers';

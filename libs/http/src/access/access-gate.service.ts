@@ -7,13 +7,20 @@ import { getClientAddress } from '../server/rejected-request';
 import { onRequestEnd } from '../server/request-end.client';
 import { getRouteFlags } from '../server/route-flags.controller';
 import type { Admission, WebAccessControl } from '../server/web-access-control.service';
-import { type AccessFile, NOBODY, type PasswordResult } from './access-file.service';
-import type { Identity } from './identity';
+import type { AccessFile, PasswordResult } from './access-file.service';
+import { type Identity, UNIDENTIFIED } from './identity';
 import { describeMissingRole, isPermitted, type Permission } from './permission';
 import { getIdentity, setIdentity } from './request-identity.service';
 
 /** How often a stream checks whether its session has expired or its password has been removed. */
 const RECHECK_INTERVAL_MS = 5_000;
+
+/** What `admit` found out about a request's credentials, for `authorize`. */
+interface CredentialCheck {
+  readonly password: PasswordResult;
+  /** Why the credentials were rejected or ignored, or null. */
+  readonly problem: string | null;
+}
 
 /**
  * Applies an access file to the requests of one server, in two steps that both come before the body is read. `admit`
@@ -21,10 +28,7 @@ const RECHECK_INTERVAL_MS = 5_000;
  * chosen, so no spelling of a path can lead to a route and evade its role.
  */
 export class AccessGate {
-  private readonly checksByRequest = new WeakMap<
-    IncomingMessage,
-    { password: PasswordResult; problem: string | null }
-  >();
+  private readonly checksByRequest = new WeakMap<IncomingMessage, CredentialCheck>();
 
   constructor(
     private readonly access: AccessFile,
@@ -37,18 +41,18 @@ export class AccessGate {
     const { access, guard } = this;
     if (guard !== null && !guard.prepareResponse(response)) return;
     if (needs === 'nothing') {
-      setIdentity(request, NOBODY);
+      setIdentity(request, UNIDENTIFIED);
       return admission.proceed(true);
     }
     if (!guard?.hasUsers || !access.mayHavePassword(request)) return this.identify(admission, 'not checked');
     guard.checkPassword(admission, (user) => this.identify(admission, user === null ? 'wrong' : { user: user.name }));
   }
 
-  /** Throws a 401 or 403 unless the sender may call the route. Call it in Fastify's `onRequest` hook. */
+  /** Throws a 401 or 403 unless the client may call the route. Call it in Fastify's `onRequest` hook. */
   authorize(request: FastifyRequest, reply: FastifyReply): void {
     const check = this.checksByRequest.get(request.raw);
     const identity = getIdentity(request.raw);
-    // The server then responds with 404, which a sender without a login needs to see as well.
+    // An unknown path has no role to check. Anyone who has a role gets the 404, even an anonymous sender.
     if (request.is404 && identity.roles.length > 0) return;
     const { permission: declared = { kind: 'identified' }, isStream } = getRouteFlags(request);
     const permission = typeof declared === 'function' ? declared(request.method, getRequestPath(request)) : declared;
@@ -70,7 +74,7 @@ export class AccessGate {
     if (this.guard === null || this.guard.takeFromRateLimit(admission, isStranger)) admission.proceed(isStranger);
   }
 
-  /** Tells the client how to sign in, and logs credentials that didn't count. */
+  /** Tells the client how to sign in, and logs why its credentials were rejected. */
   private challenge(request: IncomingMessage, reply: FastifyReply, problem: string | null): void {
     const { provider, rejectedLogins } = this.access;
     if (problem !== null) rejectedLogins.report(getClientAddress(request), problem);
@@ -79,6 +83,7 @@ export class AccessGate {
     void reply.header('WWW-Authenticate', provider === null && this.guard?.hasUsers ? 'Basic' : 'Bearer');
   }
 
+  /** Closes an event stream as soon as its client loses the permission. */
   private closeWhenRevoked(
     { raw: request }: FastifyRequest,
     { raw: response }: FastifyReply,

@@ -14,17 +14,17 @@ export interface Identity {
   readonly roles: readonly Role[];
   /** Limits changes to the alerts that match all matchers of one of these lists. Null if there is no such limit. */
   readonly only: readonly (readonly Matcher[])[] | null;
-  /** Null for admins, and if the access file sets none. */
+  /** Null for admins, or if the access file sets no limits. */
   readonly silenceLimits: SilenceLimits | null;
 }
 
-/** The section `silences` of the access file. */
+/** The `silences` section of the access file. */
 export interface SilenceLimits {
   /** Null if there is no limit. */
   readonly maxDurationMs: number | null;
   /** A regular expression that must match somewhere in the comment. Null if any comment will do. */
   readonly commentPattern: { readonly text: string; test(comment: string): boolean } | null;
-  /** Label names, of which a silence must list the values of one. Empty if there is no such limit. */
+  /** A silence must have one of these labels, with `=` or a plain list. Empty if there is no such limit. */
   readonly requireOneOf: readonly string[];
 }
 
@@ -37,6 +37,9 @@ export const UNRESTRICTED: Identity = {
   only: null,
   silenceLimits: null,
 };
+
+/** The identity of a request whose credentials are wrong, or weren't checked. It has no roles. */
+export const UNIDENTIFIED: Identity = { ...UNRESTRICTED, roles: [] };
 
 /** Returns whether `only` lets someone acknowledge, or otherwise act on, an alert with these labels. */
 export function mayActOnAlert({ only }: Pick<Identity, 'only'>, labels: Labels): boolean {

@@ -14,6 +14,7 @@ export type Permission =
 /** A route's permission, or a function that chooses it from the method and the raw path of a request. */
 export type RoutePermission = Permission | ((method: string, path: string) => Permission);
 
+/** The permission of a route that needs no login. */
 export const OPEN: Permission = { kind: 'open' };
 
 /** Returns the permission for anyone who has this role, or one of these roles. */

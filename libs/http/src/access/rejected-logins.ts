@@ -4,7 +4,7 @@ import { hasPassed } from '@tocsin/common/time/set-back';
 
 const INTERVAL_MS = 60_000;
 
-/** The most lines in a minute, which bounds the log and the memory if a stranger has many addresses. */
+/** The maximum number of lines per minute. It bounds the log and memory use if an attacker has many addresses. */
 const MAX_ADDRESSES = 1_000;
 
 /** Logs rejected logins, once a minute for each address. */
@@ -17,7 +17,7 @@ export class RejectedLoginLog {
     private readonly log: Log,
   ) {}
 
-  /** `reason` must not contain the credentials. */
+  /** Logs a rejected login unless the address was logged in the last minute. `reason` must not contain the credentials. */
   report(address: string, reason: string): void {
     const nowMs = this.clock.nowMs();
     for (const [known, atMs] of this.loggedAtMsByAddress) {

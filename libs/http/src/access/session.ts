@@ -12,6 +12,7 @@ export interface Session extends Dated {
   readonly groups: readonly string[];
 }
 
+/** The session cookie, which is valid for 12 hours. */
 export const SESSION: CookieKind<Session> = {
   purpose: 'session',
   lifetimeMs: 12 * 3_600_000,

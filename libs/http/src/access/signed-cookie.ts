@@ -50,7 +50,7 @@ export class CookieSigner<Content extends Dated> {
   }
 }
 
-/** A browser sends one cookie of a name for each matching path and domain. The limit bounds a stranger's work. */
+/** A browser may send several cookies with the same name. The limit bounds the work that an attacker can cause. */
 const MAX_SAME_NAME = 5;
 
 /** Returns the values of the cookies with this name in a `Cookie` header. */
