@@ -17,7 +17,7 @@ export function coversSilence(only: Only, matchers: readonly OnlyMatcher[]): boo
 }
 
 /**
- * Returns the matchers that a silence needs in addition, so that `only` covers it. It proposes none that contradicts a
+ * Returns the matchers to add to a silence so that `only` covers it. It proposes none that contradicts a
  * matcher of the silence, because the silence would then match nothing.
  */
 export function proposeMatchers(only: Only, matchers: readonly OnlyMatcher[]): readonly OnlyMatcher[] {
@@ -32,7 +32,7 @@ function listMissing(required: readonly OnlyMatcher[], matchers: readonly OnlyMa
   return required.filter((wanted) => !matchers.some((matcher) => satisfies(matcher, wanted)));
 }
 
-/** A pattern doesn't compile until the regex engine has loaded. Until then, the notifier decides. */
+/** Returns whether a value matches. Until the regex engine has loaded, every pattern matches and the notifier decides. */
 function accepts({ name, op, value }: OnlyMatcher, actual: string): boolean {
   const created = createMatcher(name, op, value);
   return !created.ok || created.matcher.matches(actual);

@@ -14,6 +14,7 @@ export type Session =
   /** `provider` is the host of the OpenID provider. It is null if a proxy or the browser asks for the login. */
   | { readonly kind: 'signed out'; readonly provider: string | null };
 
+/** The current session, which `refreshSession` keeps up to date. */
 export const session = new SharedValue<Session>({ kind: 'loading' });
 
 /** Set after a sign-out. Otherwise the provider, which still knows the user, would sign them in again right away. */
@@ -49,6 +50,7 @@ function setKnown(me: Me): void {
   session.set(known);
 }
 
+/** Goes to the login if Tocsin knows of one and this tab hasn't just tried it. Otherwise, shows the login screen. */
 function handleSignedOut(provider: string | null): void {
   const before = session.get();
   if (before.kind === 'signing in' || before.kind === 'signed out') return;

@@ -140,7 +140,7 @@ function isFailedImport({ message }: Error): boolean {
 function FaviconBadge() {
   const state = useLive();
   const count = listActiveAlerts(state).length;
-  const text = state.connection.phase === 'disconnected' ? '!' : count === 0 ? '' : count > 99 ? '99+' : String(count);
+  const text = state.connection.phase === 'disconnected' ? '!' : formatBadgeCount(count);
   useEffect(() => {
     const link = document.querySelector<HTMLLinkElement>('link[rel="icon"]');
     if (link === null) return;
@@ -148,6 +148,11 @@ function FaviconBadge() {
     link.href = text === '' ? link.dataset['plain'] : `data:image/svg+xml,${encodeURIComponent(drawBadgeIcon(text))}`;
   }, [text]);
   return null;
+}
+
+function formatBadgeCount(count: number): string {
+  if (count === 0) return '';
+  return count > 99 ? '99+' : String(count);
 }
 
 function drawBadgeIcon(text: string): string {

@@ -85,9 +85,16 @@ export function MenuSheet({ position, links, onHelp, children }: MenuSheetProps)
   );
 }
 
-function SignedInPerson({ me: { login, roles, only }, name }: { me: Me; name: string }) {
-  const limit = only === null ? '' : ` for ${only.map(formatMatchers).join(' or ')}`;
-  const role = roles.includes('admin') ? 'Admin' : roles.includes('responder') ? `Responder${limit}` : 'Viewer';
+/** Names the user's highest role, such as `Responder for {team="web"}`. */
+function describeRole({ roles, only }: Me): string {
+  if (roles.includes('admin')) return 'Admin';
+  if (!roles.includes('responder')) return 'Viewer';
+  return only === null ? 'Responder' : `Responder for ${only.map(formatMatchers).join(' or ')}`;
+}
+
+function SignedInPerson({ me, name }: { me: Me; name: string }) {
+  const { login } = me;
+  const role = describeRole(me);
   return (
     <>
       <Avatar name={name} isLarge />

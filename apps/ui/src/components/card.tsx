@@ -36,7 +36,7 @@ export function Card({ title, note, action, footer, isPadded = false, children }
 interface RowsProps {
   /** A value for `grid-template-columns`. By default, there is one wide column and one that fits its content. */
   readonly columns?: string;
-  /** Makes the rows lower, for rows with a single line of text. */
+  /** Makes the rows shorter, for rows with a single line of text. */
   readonly isTight?: boolean;
   /** The name for screen readers and tests. */
   readonly label?: string;
@@ -65,6 +65,7 @@ interface RowProps {
   readonly children: ReactNode;
 }
 
+/** Renders one entry of `Rows`. */
 export function Row({ isSelected = false, severity, children }: RowProps) {
   return (
     <li className={classes.row} aria-current={isSelected || undefined} data-severity={severity}>
@@ -160,7 +161,7 @@ interface ProblemRowProps extends Pick<ItemProps, 'note' | 'href' | 'onSelect'> 
   readonly title: ReactNode;
   /** The cause. */
   readonly detail: ReactNode;
-  /** The buttons that help. */
+  /** Buttons that fix the problem or lead to its cause. */
   readonly children?: ReactNode;
 }
 

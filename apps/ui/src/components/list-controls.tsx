@@ -48,6 +48,7 @@ export function useSelection<Entry>(
   const [defaultKey, setDefaultKey] = useState<string | null>(null);
   const find = (key: string | null) => entries.find((entry) => getKey(entry) === key);
   const byDefault = find(defaultKey) ?? first;
+  // React allows setting state during a render, and renders again before it paints.
   if (byDefault !== undefined && getKey(byDefault) !== defaultKey) setDefaultKey(getKey(byDefault));
   const select = (entry: Entry): void => {
     const changes = { [name]: getKey(entry) };

@@ -64,7 +64,7 @@ interface PanelProps {
   readonly children: ReactNode;
 }
 
-/** Renders the right side of a `Screen`: the details of the selected row, or the screen's answer. */
+/** Renders the right side of a `Screen`: the details of the selected row, or the result of what the user entered. */
 export function Panel({ title, label = title, action, back, onClose, children }: PanelProps) {
   const isWide = useIsWide();
   const isOwnScreen = back !== undefined && !isWide;

@@ -4,7 +4,7 @@ import { type ReactNode, useEffect, useState } from 'react';
 import { RequestError } from '../api/request.client';
 import { live } from '../live/use-live';
 import { ClockTime, TimeFromNow, useNow } from '../time/times';
-import classes from './page-layout.module.css';
+import classes from './states.module.css';
 
 /** Returns whether the component has been mounted for at least `ms`. */
 export function useIsAfter(ms: number): boolean {

@@ -110,7 +110,7 @@ function PointTooltip({ pointed: { series: at, at: step, left, top }, series, da
 /** The line colors, which are readable on both light and dark backgrounds. */
 const COLORS = ['#4a82d4', '#c97718', '#2f9e62', '#d3504a', '#8f6bc9', '#1f93a6', '#a88522', '#c4599a'];
 
-export function getSeriesColor(series: number): string {
+function getSeriesColor(series: number): string {
   return COLORS[series % COLORS.length]!;
 }
 
@@ -132,7 +132,7 @@ export interface Marks {
   readonly firing: readonly Period[];
 }
 
-export const NO_MARKS: Marks = { thresholds: [], firing: [] };
+const NO_MARKS: Marks = { thresholds: [], firing: [] };
 
 interface PlotProps {
   readonly data: ChartData;

@@ -5,6 +5,7 @@ import {
   type NotificationHistory,
   toIntegrationName,
 } from '@tocsin/api/timeline';
+import { capitalize } from '../components/texts';
 
 /** A receiver with what is known about its deliveries. */
 export interface ReceiverStatus extends Receiver {
@@ -12,6 +13,9 @@ export interface ReceiverStatus extends Receiver {
   /** What its escalation policy sent in the last 24 hours. Undefined if nothing. */
   readonly pages: EscalationHistory | undefined;
 }
+
+/** The receivers and people, by name. */
+export type ReceiversByName = ReadonlyMap<string, ReceiverStatus>;
 
 /** An integration whose `lastAttempt` also covers the other notifiers, and the time before a restart. */
 export interface IntegrationStatus extends Integration {
@@ -44,6 +48,7 @@ export function findLatest(attempts: readonly Attempt[]): Attempt {
   return made.toSorted((a, b) => Date.parse(b.at) - Date.parse(a.at))[0] ?? null;
 }
 
+/** Returns whether an integration's last attempt failed. */
 export function isFailing({ lastAttempt }: Integration): boolean {
   return lastAttempt?.outcome === 'failed';
 }
@@ -67,8 +72,8 @@ const KIND_NAMES: Readonly<Record<string, string>> = {
 };
 
 /** Returns the name of a kind of integration as its vendor writes it, such as `PagerDuty`. */
-export function formatKind(kind: string): string {
-  return KIND_NAMES[kind] ?? kind.charAt(0).toUpperCase() + kind.slice(1);
+function formatKind(kind: string): string {
+  return KIND_NAMES[kind] ?? capitalize(kind);
 }
 
 /** Returns `Slack` for the key `team/slack/0`, and `Slack 2` for `team/slack/1`. */
@@ -96,6 +101,7 @@ export interface StepTarget {
   readonly schedule: string | null;
 }
 
+/** Returns whom a step would page now: whoever is on call in its schedules, followed by the targets that it names. */
 export function listStepTargets({ notify, onCall = [] }: EscalationStep): StepTarget[] {
   // `notify` begins with the schedules.
   const named = notify.slice(onCall.length).map((name) => ({ name, schedule: null }));

@@ -13,7 +13,7 @@ export interface RouteNode {
   readonly alerts: number;
   /** Whether the route's matchers or receiver contain the searched text. */
   readonly isFound: boolean;
-  /** Whether the route or one below it must stay in sight when a large tree is folded. */
+  /** Whether the route or one below it must stay visible when a large tree is folded. */
   readonly isNotable: boolean;
   /** The number of routes and of firing alerts below this route, and the number of levels. */
   readonly below: { readonly routes: number; readonly alerts: number; readonly levels: number };
@@ -39,14 +39,15 @@ export function buildRouteNodes(root: Route, { result: rootResult, alertsByRoute
     const children = route.routes.map((child) => build(child, route, resultsById.get(child.id) ?? null));
     const alerts = alertsByRouteId.get(route.id) ?? 0;
     const isFound = text !== '' && [route.receiver, ...route.matchers].join('\n').toLowerCase().includes(text);
-    const isRelevant = rootResult === null ? text === '' && alerts > 0 : isAboutTest(result);
+    const isRelevant = rootResult === null ? text === '' && alerts > 0 : isOnOrNearPath(result);
     const isNotable = isFound || isRelevant || children.some((child) => child.isNotable);
     return { route, parent, result, alerts, isFound, isNotable, below: sumUp(children), children };
   };
   return build(root, null, rootResult);
 }
 
-function isAboutTest(result: ExplainedRoute | null): boolean {
+/** Returns whether a route matched the tested labels, nearly matched, or lost to an earlier route. */
+function isOnOrNearPath(result: ExplainedRoute | null): boolean {
   return (
     result !== null && (result.outcome === 'matched' || result.nearMiss !== undefined || result.wouldMatch === true)
   );
@@ -67,27 +68,28 @@ export function listRouteNodes(node: RouteNode): RouteNode[] {
   return [node, ...node.children.flatMap(listRouteNodes)];
 }
 
-/** The most notable siblings that stay in sight, because a search or a flood of alerts can make thousands notable. */
+/** How many notable siblings stay visible. A search or a flood of alerts can make thousands of routes notable. */
 const MAX_NOTABLE = 30;
 
 /**
  * Folds sibling routes. Returns them in order, with each run of two or more hidden routes as an array. The notable
- * routes and those for which `isRevealed` is true stay in sight.
+ * routes and those for which `isRevealed` is true stay visible.
  */
 export function foldSiblings(
   siblings: readonly RouteNode[],
   isRevealed: (index: number) => boolean,
 ): (RouteNode | RouteNode[])[] {
   const entries: (RouteNode | RouteNode[])[] = [];
-  let notable = 0;
+  let notableCount = 0;
   for (const [index, node] of siblings.entries()) {
-    if (node.isNotable) notable++;
+    if (node.isNotable) notableCount++;
     const last = entries.at(-1);
-    const isKept = node.isNotable && (notable <= MAX_NOTABLE || node.result?.outcome === 'matched');
+    const isKept = node.isNotable && (notableCount <= MAX_NOTABLE || node.result?.outcome === 'matched');
     if (isKept || isRevealed(index)) entries.push(node);
     else if (Array.isArray(last)) last.push(node);
     else entries.push([node]);
   }
+  // Folding a single route would save no space.
   return entries.map((entry) => (Array.isArray(entry) && entry.length === 1 ? (entry[0] ?? entry) : entry));
 }
 

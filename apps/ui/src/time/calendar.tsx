@@ -1,7 +1,7 @@
 import type { CSSProperties, ReactNode } from 'react';
 import { useSettings } from '../browser/local-storage.client';
 import classes from './calendar.module.css';
-import { formatDay, formatDayAndTime, getDayPosition, getWeekday, midnights } from './days';
+import { formatDay, formatDayAndTime, getDayOfMonth, getDayPosition, getWeekday, midnights } from './days';
 import { useNow } from './times';
 
 /** A period that a calendar draws as a bar. Times are epoch ms. */
@@ -20,6 +20,7 @@ export interface CalendarSpan {
   readonly onSelect?: () => void;
 }
 
+/** A line of a calendar, such as one schedule or one time interval. */
 export interface CalendarRow {
   readonly name: string;
   /** Small text below the name. */
@@ -84,7 +85,7 @@ function Months({ bounds, isContinued = false }: BoundsProps & { isContinued?: b
   const { zone } = useSettings();
   const days = bounds.slice(0, -1);
   const firsts = days.flatMap((ms, index) => {
-    const isFirst = new Date(ms)[zone === 'utc' ? 'getUTCDate' : 'getDate']() === 1;
+    const isFirst = getDayOfMonth(ms, zone) === 1;
     return isFirst || (index === 0 && !isContinued) ? [{ ms, index }] : [];
   });
   return (
@@ -109,7 +110,7 @@ function Days({ bounds, hasWeekdays }: BoundsProps & { hasWeekdays: boolean }) {
       {bounds.slice(0, -1).map((ms) => (
         <span key={ms} data-today={ms === todayMs}>
           {hasWeekdays && formatDay(ms, zone, { weekday: 'narrow' })}
-          <b>{new Date(ms)[zone === 'utc' ? 'getUTCDate' : 'getDate']()}</b>
+          <b>{getDayOfMonth(ms, zone)}</b>
         </span>
       ))}
     </div>

@@ -27,6 +27,11 @@ export function getWeekday(ms: number, zone: Zone): number {
   return zone === 'utc' ? new Date(ms).getUTCDay() : new Date(ms).getDay();
 }
 
+/** Returns the day of the month, starting at 1. */
+export function getDayOfMonth(ms: number, zone: Zone): number {
+  return zone === 'utc' ? new Date(ms).getUTCDate() : new Date(ms).getDate();
+}
+
 /** Formats a date as `Mon 28 Dec`, or with only the given `parts`. */
 export function formatDay(ms: number, zone: Zone, parts: Intl.DateTimeFormatOptions = WHOLE_DAY): string {
   const options = { ...parts, ...(zone === 'utc' && { timeZone: 'UTC' }) };

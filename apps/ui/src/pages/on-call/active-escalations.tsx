@@ -14,6 +14,7 @@ import { type ActiveEscalation, listActiveEscalations } from './on-call';
 
 const REFRESH_MS = 10_000;
 
+/** Loads the escalations, and keeps them up to date. */
 export function useEscalations() {
   return useApi<Incidents>('tocsin/v1/incidents', { refetchInterval: REFRESH_MS });
 }
@@ -23,13 +24,13 @@ export function ActiveEscalations() {
   const query = useEscalations();
   const { alerts, groups, isLoaded } = useLive();
   const { data } = query;
-  const open = useMemo(() => data && listActiveEscalations(data, { alerts, groups }), [data, alerts, groups]);
-  if (open === undefined || !isLoaded) return <NotLoaded query={query} title="Could not load escalations" />;
-  if (open.length === 0) return null;
+  const active = useMemo(() => data && listActiveEscalations(data, { alerts, groups }), [data, alerts, groups]);
+  if (active === undefined || !isLoaded) return <NotLoaded query={query} title="Could not load escalations" />;
+  if (active.length === 0) return null;
   return (
     <Card title="Active escalations" footer={data?.more ? `${data.more} more groups are not shown.` : undefined}>
       <Rows>
-        <LimitedRows entries={open} limit={4}>
+        <LimitedRows entries={active} limit={4}>
           {(escalation) => <EscalationRow key={escalation.group.id} {...escalation} />}
         </LimitedRows>
       </Rows>

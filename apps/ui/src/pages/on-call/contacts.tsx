@@ -23,6 +23,7 @@ export function Contacts({ people, schedules }: Props) {
     const starts = shifts.filter((shift) => shift.person === person.name).map(({ fromMs }) => fromMs);
     return { person, hasFailure: person.integrations.some(isFailing), nextMs: Math.max(nowMs, Math.min(...starts)) };
   });
+  // For two people without shifts, the difference of the two infinities is NaN, which `|| 0` turns into a tie.
   entries.sort((a, b) => Number(b.hasFailure) - Number(a.hasFailure) || Math.sign(a.nextMs - b.nextMs) || 0);
   const describeDuty = (nextMs: number): string => {
     if (nextMs === Infinity) return '';

@@ -5,6 +5,7 @@ import { Item, LimitedRows, Row, Rows } from '../../components/card';
 import { WarningIcon } from '../../components/icons';
 import { Avatar } from '../../components/person';
 import { Folded, PanelSection } from '../../components/screen';
+import { capitalize } from '../../components/texts';
 import { Mark, StatusText } from '../../components/tones';
 import { formatReceiverAddress } from '../../receivers/receiver-parts';
 import { formatShortDuration } from '../../time/format-time';
@@ -46,7 +47,7 @@ export function OnCallNow({ schedules, unreachable }: { schedules: Schedules; un
         <div key={shift.schedule} className={classes.duty}>
           <b>You are on call for {shift.schedule}</b>
           <ShiftButton shift={shift} />
-          <small>{handoff.replace(/^./, (first) => first.toUpperCase())}</small>
+          <small>{capitalize(handoff)}</small>
           {renderWarning(shift)}
           {Number.isFinite(shift.toMs - shift.fromMs) && (
             <progress

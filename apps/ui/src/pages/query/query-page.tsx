@@ -162,7 +162,7 @@ function TableView({ expr }: { expr: string }) {
   );
 }
 
-interface AnswerProps<Data> {
+interface QueryResultProps<Data> {
   readonly query: UseQueryResult<Data | null>;
   /** Whether the query is for the current time, and so refreshes automatically. */
   readonly isNow: boolean;
@@ -175,7 +175,7 @@ function QueryResult<Data extends NonNullable<MetricsResult<InstantQueryData>>>(
   query,
   isNow,
   children,
-}: AnswerProps<Data>) {
+}: QueryResultProps<Data>) {
   const { data, error, dataUpdatedAt } = query;
   if (data === undefined) return <NotLoaded query={query} title="The query failed" />;
   if (data === null) return <NoEvaluator purpose="query metrics" />;

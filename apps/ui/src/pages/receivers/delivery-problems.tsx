@@ -10,7 +10,12 @@ import { plural } from '../../components/texts';
 import { useLive } from '../../live/use-live';
 import { describeFallback } from '../../receivers/notification-history';
 import { formatReceiverAddress } from '../../receivers/receiver-parts';
-import { formatIntegration, isUnreachable, type ReceiverStatus } from '../../receivers/receiver-status';
+import {
+  formatIntegration,
+  isUnreachable,
+  type ReceiversByName,
+  type ReceiverStatus,
+} from '../../receivers/receiver-status';
 import { ClockTime } from '../../time/times';
 
 const MAX_FAILED = 200;
@@ -19,7 +24,7 @@ export const FAILED_PATH = `tocsin/v1/dead-letters?limit=${MAX_FAILED}`;
 interface Props {
   /** Undefined if they couldn't be loaded. */
   readonly failed: FailedNotifications | undefined;
-  readonly receiversByName: ReadonlyMap<string, ReceiverStatus>;
+  readonly receiversByName: ReceiversByName;
 }
 
 /** Lists what is broken, most urgent first, or renders nothing if everything is delivered. */
@@ -27,21 +32,21 @@ export function DeliveryProblems({ failed, receiversByName }: Props) {
   const { alerts, isLoaded } = useLive();
   const firingGroups = useMemo(() => new Set(alerts.flatMap(({ groups }) => groups)), [alerts]);
   const notifications = failed?.deadLetters ?? [];
-  const isOver = ({ group }: FailedNotification): boolean => isLoaded && !firingGroups.has(group);
+  const hasEnded = ({ group }: FailedNotification): boolean => isLoaded && !firingGroups.has(group);
   const renderFailed = (one: FailedNotification) => (
     <FailedRow
       key={one.id}
       notification={one}
       receiver={receiversByName.get(toIntegrationName(one.integration).receiver)}
-      isOver={isOver(one)}
+      hasEnded={hasEnded(one)}
     />
   );
   const listed = new Set(notifications.map(({ integration }) => integration));
   const receivers = [...receiversByName.values()];
   const rows = [
-    ...notifications.filter((one) => !isOver(one)).map(renderFailed),
+    ...notifications.filter((one) => !hasEnded(one)).map(renderFailed),
     ...receivers.flatMap((receiver) => renderFailing(receiver, listed)),
-    ...notifications.filter(isOver).map(renderFailed),
+    ...notifications.filter(hasEnded).map(renderFailed),
     ...receivers.flatMap(renderFallbacks),
   ];
   if (rows.length === 0) return null;
@@ -112,10 +117,10 @@ interface FailedRowProps {
   /** The receiver or person whose integration failed. Undefined if there is none. */
   readonly receiver: ReceiverStatus | undefined;
   /** Whether the notification's group has no firing alerts, so that there is nothing to retry. */
-  readonly isOver: boolean;
+  readonly hasEnded: boolean;
 }
 
-function FailedRow({ notification, receiver, isOver }: FailedRowProps) {
+function FailedRow({ notification, receiver, hasEnded }: FailedRowProps) {
   const { id, integration, groupLabels, attempts, error, givenUpAt } = notification;
   const { mayRespond } = useAccess();
   const queryClient = useQueryClient();
@@ -130,13 +135,14 @@ function FailedRow({ notification, receiver, isOver }: FailedRowProps) {
   // An escalation that paged no one is also listed. It has no integration, and made no attempts.
   const { receiver: name } = toIntegrationName(integration);
   const cannotBePaged = receiver?.isPerson === true && isUnreachable(receiver);
-  const how = attempts === 0 ? 'before an attempt could finish' : `after ${attempts} ${plural(attempts, 'attempt')}`;
+  const attemptsText =
+    attempts === 0 ? 'before an attempt could finish' : `after ${attempts} ${plural(attempts, 'attempt')}`;
   const subject = Object.values(groupLabels).join(', ');
-  const what = [integration, ...Object.values(groupLabels)].join(', ');
+  const accessibleName = [integration, ...Object.values(groupLabels)].join(', ');
   const detail = (
     <>
       {name === '' ? 'Failed' : `${formatIntegration(integration)} failed`} at <ClockTime ms={Date.parse(givenUpAt)} />
-      {name === '' ? '' : ` ${how}`}: {error}
+      {name === '' ? '' : ` ${attemptsText}`}: {error}
       {mutation.error && (
         <span className="error" role="alert">
           <br />
@@ -149,16 +155,16 @@ function FailedRow({ notification, receiver, isOver }: FailedRowProps) {
   if (cannotBePaged) title = `${name} cannot be paged`;
   return (
     <ProblemRow
-      tone={isOver && !cannotBePaged ? 'warning' : 'critical'}
+      tone={hasEnded && !cannotBePaged ? 'warning' : 'critical'}
       title={title}
-      note={[subject, isOver ? 'no longer firing' : ''].filter((part) => part !== '').join(' · ')}
+      note={[subject, hasEnded ? 'no longer firing' : ''].filter((part) => part !== '').join(' · ')}
       detail={detail}
     >
-      {mayRespond && !isOver && (
+      {mayRespond && !hasEnded && (
         <Button
           size="xs"
           variant="default"
-          aria-label={`Retry ${what}`}
+          aria-label={`Retry ${accessibleName}`}
           loading={isPending}
           onClick={() => mutate('retry')}
         >
@@ -169,7 +175,7 @@ function FailedRow({ notification, receiver, isOver }: FailedRowProps) {
         <Button
           size="xs"
           variant="default"
-          aria-label={`Dismiss ${what}`}
+          aria-label={`Dismiss ${accessibleName}`}
           disabled={isPending}
           onClick={() => mutate('dismiss')}
         >

@@ -21,6 +21,7 @@ import {
   isFailing,
   isUnreachable,
   listStepTargets,
+  type ReceiversByName,
   type ReceiverStatus,
 } from '../../receivers/receiver-status';
 import { IS_SHADOW } from '../../shadow/shadow.client';
@@ -29,15 +30,13 @@ import { TimeFromNow, useNow } from '../../time/times';
 import type { ReceiverSection } from './receiver-sections';
 import classes from './receivers.module.css';
 
-type ReceiversByName = ReadonlyMap<string, ReceiverStatus>;
-
 interface Props {
   readonly sections: readonly ReceiverSection[];
   readonly receiversByName: ReceiversByName;
   readonly selection: Selection<ReceiverStatus>;
 }
 
-/** Lists the receivers, each with where it sends to, a chart of its notifications, and its last delivery. */
+/** Lists the receivers, each with its destinations, a chart of its notifications, and its last delivery. */
 export function ReceiverList({ sections, receiversByName, selection }: Props) {
   return (
     <Rows columns="minmax(0, 1.1fr) minmax(0, 1.3fr) minmax(0, 0.8fr) 6.5rem" label="Receivers">
@@ -86,7 +85,13 @@ function describeReceiver(receiver: ReceiverStatus): string {
   return parts.filter((part) => part !== '').join(', ') || 'Notifies no one';
 }
 
-function Recipients({ receiver, receiversByName }: { receiver: ReceiverStatus; receiversByName: ReceiversByName }) {
+interface ReceiverProps {
+  readonly receiver: ReceiverStatus;
+  readonly receiversByName: ReceiversByName;
+}
+
+/** Renders a person's contact methods, a receiver's destinations, or whom each escalation step would page now. */
+function Recipients({ receiver, receiversByName }: ReceiverProps) {
   const { escalation, integrations, isPerson } = receiver;
   if (isPerson) {
     return (
@@ -97,8 +102,9 @@ function Recipients({ receiver, receiversByName }: { receiver: ReceiverStatus; r
       </div>
     );
   }
-  if (escalation === undefined)
+  if (escalation === undefined) {
     return <Cell>{integrations.flatMap(({ destination }) => destination ?? []).join(', ')}</Cell>;
+  }
   const renderTarget = (name: string | null, index: number) => {
     if (name === null) {
       return (
@@ -132,15 +138,17 @@ function listHours({ integrations, pages }: ReceiverStatus): NotificationHour[] 
   return sumByHour([...integrations.flatMap(({ history }) => history?.hours ?? []), ...(pages?.hours ?? [])]);
 }
 
-function LastDelivery({ receiver, receiversByName }: { receiver: ReceiverStatus; receiversByName: ReceiversByName }) {
+/** Renders a receiver's last delivery, unless its integrations or those of the people that it pages are failing. */
+function LastDelivery({ receiver, receiversByName }: ReceiverProps) {
   const { integrations, pages, escalation = [] } = receiver;
   const names = new Set(escalation.flatMap(listStepTargets).flatMap(({ name }) => name ?? []));
   const contacts = [...names].flatMap((name) => receiversByName.get(name)?.integrations ?? []);
   const all = [...integrations, ...contacts];
   // One integration that works must not hide another one that fails.
   const failing = all.filter(isFailing).length;
-  if (failing > 0)
+  if (failing > 0) {
     return <StatusText tone="critical">{all.length === 1 ? 'Failing' : `${failing} failing`}</StatusText>;
+  }
   const last = findLatest([...integrations.map(({ lastAttempt }) => lastAttempt), pages?.last ?? null]);
   if (last === null) return <span className="dimmed">None in 24h</span>;
   if (last.outcome === 'failed') return <StatusText tone="critical">Failed</StatusText>;

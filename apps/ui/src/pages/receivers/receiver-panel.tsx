@@ -23,6 +23,7 @@ import {
   formatIntegration,
   type IntegrationStatus,
   listStepTargets,
+  type ReceiversByName,
   type ReceiverStatus,
 } from '../../receivers/receiver-status';
 import { HISTORY_PATH } from '../../receivers/receivers.client';
@@ -30,8 +31,6 @@ import { IS_SHADOW } from '../../shadow/shadow.client';
 import { ClockTime, TimeFromNow, useNow } from '../../time/times';
 import { useTimeline } from '../../timeline/use-timeline';
 import classes from './receivers.module.css';
-
-type ReceiversByName = ReadonlyMap<string, ReceiverStatus>;
 
 interface Props {
   readonly receiver: ReceiverStatus;
@@ -109,14 +108,13 @@ function TestResult({ result }: { result: IntegrationTest }) {
   );
 }
 
+interface PolicyStepsProps {
+  readonly steps: readonly EscalationStep[];
+  readonly receiversByName: ReceiversByName;
+}
+
 /** Lists whom each step would page now, and by which contact methods. */
-function PolicySteps({
-  steps,
-  receiversByName,
-}: {
-  steps: readonly EscalationStep[];
-  receiversByName: ReceiversByName;
-}) {
+function PolicySteps({ steps, receiversByName }: PolicyStepsProps) {
   const targets = steps.flatMap((step) =>
     listStepTargets(step).map((target, index) => ({ ...target, after: index === 0 ? step.after : '' })),
   );

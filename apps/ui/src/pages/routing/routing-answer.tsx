@@ -74,17 +74,17 @@ function useOutcome(root: RouteNode) {
   const nodes = useMemo(() => listRouteNodes(root), [root]);
   const delivering = nodes.filter(({ result }) => result?.notifies);
   const nearMisses = nodes.flatMap(({ route, result }) => (result?.nearMiss ? [{ route, ...result.nearMiss }] : []));
-  const pages = ({ route }: { route: Route }): boolean => {
+  const isPagingRoute = ({ route }: { route: Route }): boolean => {
     const receiver = receiversByName.get(route.receiver);
     return receiver !== undefined && isPaging(receiver);
   };
   const names = [...new Set(delivering.map(({ route }) => route.receiver))];
   const missed = nodes.filter(({ result }) => result?.nearMiss).flatMap(listRouteNodes);
-  const isPageMissed = missed.some(pages) && !delivering.some(pages);
+  const isPageMissed = missed.some(isPagingRoute) && !delivering.some(isPagingRoute);
   return { receiversByName, delivering, nearMisses, names, isPageMissed };
 }
 
-/** Renders the answer in a sentence or two, for a window in which the panel is out of sight. */
+/** Renders the result in a sentence or two, for a window in which the panel is out of sight. */
 export function ShortAnswer({ root }: { root: RouteNode }) {
   const { names, nearMisses, isPageMissed } = useOutcome(root);
   const [nearMiss] = nearMisses;
@@ -138,20 +138,20 @@ function ReceiverRow({ route, receiver }: { route: Route; receiver: Receiver | u
   const paged = receiver && describeFirstPaged(receiver);
   const destinations = receiver?.integrations.flatMap(({ destination }) => destination ?? []) ?? [];
   const parts = [paged && `Pages ${paged}`, receiver && describeKinds(receiver), ...destinations].filter(Boolean);
-  const isSilent = receiver !== undefined && parts.length === 0;
+  const notifiesNoOne = receiver !== undefined && parts.length === 0;
   return (
     <Row>
       <Item
         lead={
-          <Mark tone={isSilent ? 'plain' : 'accent'}>
+          <Mark tone={notifiesNoOne ? 'plain' : 'accent'}>
             <ReceiverIcon receiver={receiver} />
           </Mark>
         }
         title={route.receiver}
-        detail={isSilent ? 'Notifies no one' : parts.join(', ')}
+        detail={notifiesNoOne ? 'Notifies no one' : parts.join(', ')}
         href={formatReceiverAddress(route.receiver)}
       />
-      {!isSilent && <Cell detail={`then every ${route.repeatInterval}`}>after {route.groupWait}</Cell>}
+      {!notifiesNoOne && <Cell detail={`then every ${route.repeatInterval}`}>after {route.groupWait}</Cell>}
     </Row>
   );
 }

@@ -18,11 +18,11 @@ export function Evaluations({ groupId, ruleId }: { groupId: string; ruleId: stri
   if (data.length === 0) return <p className="small-print">Not evaluated yet.</p>;
   return (
     <div className={classes.charts}>
-      <BarChart title="Result series" evaluations={data} valueOf={({ samples }) => samples} format={String} />
+      <BarChart title="Result series" evaluations={data} getValue={({ samples }) => samples} format={String} />
       <BarChart
         title="Evaluation time"
         evaluations={data}
-        valueOf={({ duration }) => duration}
+        getValue={({ duration }) => duration}
         format={formatSeconds}
       />
     </div>
@@ -36,19 +36,19 @@ const CHART_HEIGHT = 28;
 interface BarChartProps {
   readonly title: string;
   readonly evaluations: readonly RuleEvaluation[];
-  readonly valueOf: (evaluation: RuleEvaluation) => number;
+  readonly getValue: (evaluation: RuleEvaluation) => number;
   readonly format: (value: number) => string;
 }
 
-function BarChart({ title, evaluations, valueOf, format }: BarChartProps) {
+function BarChart({ title, evaluations, getValue, format }: BarChartProps) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
-  const max = Math.max(...evaluations.map(valueOf));
+  const max = Math.max(...evaluations.map(getValue));
   const last = evaluations.at(-1);
   return (
     <figure>
       <figcaption>
-        {title}: <strong>{last === undefined ? '' : format(valueOf(last))}</strong>
+        {title}: <strong>{last === undefined ? '' : format(getValue(last))}</strong>
         {evaluations.length > 1 && <span className="small-print"> (max {format(max)})</span>}
       </figcaption>
       <svg
@@ -58,7 +58,7 @@ function BarChart({ title, evaluations, valueOf, format }: BarChartProps) {
         aria-label={`${title}, last evaluations`}
       >
         {evaluations.map((evaluation, at) => {
-          const height = max === 0 ? 1 : Math.max(1, (valueOf(evaluation) / max) * (CHART_HEIGHT - 2));
+          const height = max === 0 ? 1 : Math.max(1, (getValue(evaluation) / max) * (CHART_HEIGHT - 2));
           const time = formatClockTime(Date.parse(evaluation.time), nowMs, zone, true);
           return (
             <rect
@@ -69,7 +69,7 @@ function BarChart({ title, evaluations, valueOf, format }: BarChartProps) {
               height={height}
               data-failed={Boolean(evaluation.error)}
             >
-              <title>{`${time}: ${evaluation.error || format(valueOf(evaluation))}`}</title>
+              <title>{`${time}: ${evaluation.error || format(getValue(evaluation))}`}</title>
             </rect>
           );
         })}

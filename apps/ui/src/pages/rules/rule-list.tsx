@@ -1,4 +1,5 @@
 import type { AlertingRule } from '@tocsin/api/rules';
+import { getOrAdd } from '@tocsin/common/collections';
 import { Fragment, useState } from 'react';
 import { Cell, HeadingRow, Item, LimitedRows, Row, Rows } from '../../components/card';
 import { ChevronIcon, NoDataIcon } from '../../components/icons';
@@ -79,11 +80,7 @@ function RuleRows({ entries, ...context }: ListContext & { entries: readonly Rul
 /** Renders a row for each rule group, which expands to its rules. */
 function Groups({ entries, ...context }: ListContext & { entries: readonly RuleEntry[] }) {
   const entriesByGroupId = new Map<string, RuleEntry[]>();
-  for (const entry of entries) {
-    const own = entriesByGroupId.get(entry.group.id) ?? [];
-    own.push(entry);
-    entriesByGroupId.set(entry.group.id, own);
-  }
+  for (const entry of entries) getOrAdd(entriesByGroupId, entry.group.id, () => []).push(entry);
   // The order of `entries` changes as rules are first evaluated, which must not move the groups.
   const groups = [...entriesByGroupId].sort(([, [a]], [, [b]]) =>
     compareTexts(a?.group.name ?? '', b?.group.name ?? ''),
@@ -156,14 +153,14 @@ function Value({ rule }: { rule: AlertingRule }) {
   );
 }
 
-/** Renders a rule's state in a few words. `periods` is when it was firing, or null if that is unknown. */
-export function RuleState({
-  entry: { rule, status },
-  periods,
-}: {
-  entry: RuleEntry;
-  periods: readonly Period[] | null;
-}) {
+interface RuleStateProps {
+  readonly entry: RuleEntry;
+  /** When the rule was firing. Null if that is unknown. */
+  readonly periods: readonly Period[] | null;
+}
+
+/** Renders a rule's state in a few words. */
+export function RuleState({ entry: { rule, status }, periods }: RuleStateProps) {
   const nowMs = useNow(10_000);
   if (status === 'failing') return <StatusText tone="critical">Failing</StatusText>;
   if (status === 'unknown') return <span className="dimmed">Not evaluated yet</span>;
@@ -176,17 +173,19 @@ export function RuleState({
       </Badge>
     );
   }
-  if (status === 'ok')
+  if (status === 'ok') {
     return periods === null ? <span className="dimmed">Inactive</span> : <LastFired periods={periods} />;
+  }
   const waitMs = rule.active === undefined ? 0 : Date.parse(rule.active.since) + rule.duration * 1_000 - nowMs;
   return <span className="dimmed">{waitMs > 0 ? `Fires in ${formatShortDuration(waitMs)}` : 'Pending'}</span>;
 }
 
 function LastFired({ periods }: { periods: readonly Period[] }) {
   if (periods.length === 0) return <span className="dimmed">Quiet</span>;
+  const lastEndMs = periods.reduce((latestMs, { endMs }) => Math.max(latestMs, endMs), 0);
   return (
     <span className="dimmed">
-      Fired <TimeFromNow ms={periods.reduce((latestMs, { endMs }) => Math.max(latestMs, endMs), 0)} isShort /> ago
+      Fired <TimeFromNow ms={lastEndMs} isShort /> ago
     </span>
   );
 }

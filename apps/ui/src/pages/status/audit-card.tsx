@@ -11,7 +11,7 @@ import { ClockTime } from '../../time/times';
 const REFRESH_MS = 10_000;
 const DAY_MS = 86_400_000;
 const FIRST_ENTRIES = 6;
-/** The most entries that the API returns. */
+/** The maximum number of entries that the API returns. */
 const ALL_ENTRIES = 1_000;
 
 const METHODS: Readonly<Record<LoginMethod, string>> = {

@@ -40,7 +40,7 @@ export function MembersCard({ members, cluster }: { members: readonly Member[]; 
   );
 }
 
-/** `isDifferent` says that the member's configuration isn't that of the responding notifier. */
+/** Renders when a member loaded its configuration. `isDifferent` compares it with that of the responding notifier. */
 function ConfigurationCell({ member: { report }, isDifferent }: { member: Member; isDifferent: boolean }) {
   const loaded = report && (
     <>
