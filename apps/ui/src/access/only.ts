@@ -32,7 +32,7 @@ function listMissing(required: readonly OnlyMatcher[], matchers: readonly OnlyMa
   return required.filter((wanted) => !matchers.some((matcher) => satisfies(matcher, wanted)));
 }
 
-/** Returns whether a value matches. Until the regex engine has loaded, every pattern matches and the notifier decides. */
+/** Returns whether a value matches. Until the regex engine has loaded, any pattern does, and the notifier decides. */
 function accepts({ name, op, value }: OnlyMatcher, actual: string): boolean {
   const created = createMatcher(name, op, value);
   return !created.ok || created.matcher.matches(actual);

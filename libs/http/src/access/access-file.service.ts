@@ -40,7 +40,7 @@ export class AccessFile {
   private sessions: CookieSigner<Session> | null;
   private readonly endedSessions = new Map<string, true>();
   private readonly listeners = new Set<() => void>();
-  /** The notifier and evaluator may share this object. Numbering the reads keeps a slow reload from undoing a newer one. */
+  /** Two servers may share this object. Numbering the reads keeps a slow reload from undoing a newer one. */
   private lastRead = 0;
   private lastApplied = 0;
 

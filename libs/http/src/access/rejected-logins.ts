@@ -17,7 +17,7 @@ export class RejectedLoginLog {
     private readonly log: Log,
   ) {}
 
-  /** Logs a rejected login unless the address was logged in the last minute. `reason` must not contain the credentials. */
+  /** Logs a rejected login, unless its address was just logged. `reason` must not contain the credentials. */
   report(address: string, reason: string): void {
     const nowMs = this.clock.nowMs();
     for (const [known, atMs] of this.loggedAtMsByAddress) {
