@@ -113,6 +113,14 @@ describe('a recurring silence', () => {
     expect(listLive()).toEqual([]);
   });
 
+  it('stays stopped if a client without annotations recreates the expired silence', async () => {
+    await post();
+    const { id } = getLive(0);
+    await silences.expire(id);
+    await post({ id, annotations: {}, ...between('01 00:00', '01 09:00') });
+    expect(describeLive()).toEqual(['01 00:00-09:00']);
+  });
+
   it('loses no occurrence after the pending one was moved to an earlier time', async () => {
     await post();
     await passTo('01 05:00');

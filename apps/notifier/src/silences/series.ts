@@ -47,7 +47,9 @@ export function toSeriesEdit(draft: SilenceDraft, known: Silence, silences: Sile
   // karma and amtool 0.25 drop all annotations when they edit a silence.
   if (Object.keys(draft.annotations).length === 0) {
     const isKept = hasSchedule(known) || known.annotations[SOURCE] !== undefined;
-    return { ok: true, draft: isKept ? { ...draft, annotations: known.annotations } : draft };
+    // They don't show the schedule either, so recreating the last row of a stopped series must not restart it.
+    const annotations = isHead(known) ? known.annotations : omitSchedule(known.annotations);
+    return { ok: true, draft: isKept ? { ...draft, annotations } : draft };
   }
   if (!hasSchedule(draft) || isHead(known)) return { ok: true, draft };
   const key = getSeriesKey(known.id);
