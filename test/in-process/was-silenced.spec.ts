@@ -27,12 +27,12 @@ async function fireDuringSilence({ notifier, sink }: NotifierRun, names: readonl
 describe('the first notification after a silence', () => {
   it('says who silenced the alert, and the reminder does not', async () => {
     const bodies = await fireDuringSilence(await NotifierRun.start(started, config), ['A']);
-    expect(bodies.map((body) => body.includes(`${NOTE}\\n`))).toEqual([true, false]);
+    expect(bodies.map((body) => body.includes(`${NOTE} (time zone: UTC)\\n`))).toEqual([true, false]);
   });
 
   it('names the alert if others in the group were not silenced', async () => {
     const bodies = await fireDuringSilence(await NotifierRun.start(started, config), ['A', 'B']);
-    expect(bodies.map((body) => body.includes(`${NOTE} (A)`))).toEqual([false, true, false]);
+    expect(bodies.map((body) => body.includes(`${NOTE} (A; time zone: UTC)`))).toEqual([false, true, false]);
   });
 
   it('says nothing about an alert that began to fire after the silence', async () => {

@@ -12,8 +12,8 @@ const MAX_COMMENT_LENGTH = 200;
 const DAY_MS = 86_400_000;
 
 /**
- * Returns a line such as `Was silenced until 04:00 by alice: kernel patches`, or '' if no firing alert was silenced.
- * If a silence covered only some of the firing alerts, their names follow in parentheses.
+ * Returns a line such as `Was silenced until 04:00 by alice: kernel patches (time zone: UTC)`, or '' if no firing alert
+ * was silenced. If a silence covered only some of the firing alerts, the parentheses also have their names.
  *
  * `findEnded` returns the silence to mention for an alert, if any. Times are shown in `zone`.
  */
@@ -27,8 +27,8 @@ export function describeEndedSilences(
   const texts: string[] = [];
   for (const [silence, silenced] of Map.groupBy(firing, findEnded)) {
     if (silence === undefined || texts.length === MAX_SILENCES) continue;
-    const names = silenced.length < firing.length ? ` (${listAlertNames(silenced).join(', ')})` : '';
-    texts.push(describeEndedSilence(silence, zone, nowMs) + names);
+    const names = silenced.length < firing.length ? `${listAlertNames(silenced).join(', ')}; ` : '';
+    texts.push(`${describeEndedSilence(silence, zone, nowMs)} (${names}time zone: ${zone.name})`);
   }
   return texts.join('. ').replace(/\s+/g, ' ');
 }
