@@ -79,6 +79,41 @@ describe('a silence', () => {
     ]);
     expect(await listAudit()).toHaveLength(1);
   });
+
+  it('that repeats is subject to `only` and the limits in each occurrence', async () => {
+    const { tocsin, get, post, silence } = await start();
+    const nowMs = tocsin.clock.nowMs();
+    const monthly = (team: string, startedDaysAgo: number, changes: object = {}) => {
+      const startsAt = new Date(nowMs - startedDaysAgo * DAY_MS).toISOString();
+      const endsAt = new Date(nowMs + DAY_MS).toISOString();
+      return aSilence({ team }, { startsAt, endsAt, annotations: { tocsin_repeat: '0 2 1 * *' }, ...changes });
+    };
+    const listPending = async () =>
+      (await get<Silence[]>('/api/v2/silences')).filter(({ status }) => status.state === 'pending');
+    await silence(root, monthly('db', 1));
+    const [foreign] = await listPending();
+    await silence(alice, monthly('web', 1));
+    const before = await listPending();
+    const own = before.find(({ id }) => id !== foreign?.id);
+
+    const replies = [
+      await post(alice, monthly('db', 1)),
+      await post(alice, monthly('web', 1, { id: foreign?.id })),
+      await tocsin.call('DELETE', `/api/v2/silence/${foreign?.id}`, alice),
+      await post(alice, monthly('web', 10)),
+      await post(alice, monthly('web', 10, { id: own?.id, annotations: {} })),
+    ];
+
+    expect(replies.map((reply) => `${reply.status} ${reply.json<string>()}`)).toEqual([
+      '400 You may silence only team="web": add this matcher.',
+      '400 You may change only silences with team="web".',
+      '403 You may change only silences with team="web".',
+      '400 A silence may last at most 1w: choose an earlier end.',
+      '400 A silence may last at most 1w: choose an earlier end.',
+    ]);
+    expect(own).toMatchObject({ createdBy: 'alice', login: 'alice@example.com' });
+    expect(await listPending()).toEqual(before);
+  });
 });
 
 describe('an acknowledgement', () => {
