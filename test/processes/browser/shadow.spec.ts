@@ -8,7 +8,7 @@ import { Started } from '../../support/started';
 import { waitFor } from '../../support/wait-for';
 import { WebhookSink } from '../../support/webhook-sink';
 import { openPage, startBrowser, type WatchedPage } from './browser';
-import { accessibilityViolations, checkLayout } from './page-checks';
+import { accessibilityViolations, checkLayout, saveScreenshot } from './page-checks';
 
 const INHIBITION = `inhibit_rules:
   - { source_matchers: [alertname="StorageNodeDown"], target_matchers: [alertname="UploadDiskFilling"] }
@@ -71,5 +71,26 @@ describe('the web UI of a shadow', () => {
     await checkLayout(page, 'comparison');
     await page.getByRole('button', { name: 'UploadDiskFilling' }).click();
     await page.getByRole('region', { name: 'Difference' }).getByText('Inhibited', { exact: true }).waitFor();
+  });
+
+  it('says "would have notified", and offers no changes', async () => {
+    const page = await open('alerts');
+    const changes = /^(Acknowledge|Silence|New silence|Expire|Edit|Extend|Send test|Test|Retry)\b/;
+    const expectNoChanges = async (name: string, textOnScreen: RegExp) => {
+      await page.getByRole('main').getByText(textOnScreen).first().waitFor();
+      const controls = page.getByRole('main').getByRole('button').or(page.getByRole('main').getByRole('link'));
+      expect((await controls.allInnerTexts()).filter((text) => changes.test(text.trim()))).toEqual([]);
+      await saveScreenshot(page, `shadow-${name}`);
+    };
+
+    await page.getByRole('main').getByText('StorageNodeDown').first().click();
+    await expectNoChanges('alert', /would have notified/i);
+    await page.goto(`${shadow.url}/#/history`);
+    await expectNoChanges('history', /would have notified/i);
+    await page.goto(`${shadow.url}/#/silences`);
+    await expectNoChanges('silences', /Replacing a disk/);
+    await page.goto(`${shadow.url}/#/receivers`);
+    await expectNoChanges('receivers', /would have been sent/);
+    expect(await page.getByRole('link', { name: /^(On call|Rules|Targets|Query)/ }).count()).toBe(0);
   });
 });
