@@ -1,6 +1,8 @@
+import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { FASTIFY_ROUTE_CONFIG_METADATA } from '@nestjs/platform-fastify/constants';
+import type { Silence } from '@tocsin/api/silences';
 import { FakeServer } from '@tocsin/cli/testing/fake-server';
 import { freePort } from '@tocsin/common/testing/free-port';
 import type { RouteSettings } from '@tocsin/http/server/route-flags.controller';
@@ -59,6 +61,13 @@ function isChange({ method, path, controller, handlerName }: Route): boolean {
 function aListedAlert(labels: Record<string, string>): object {
   const status = { silencedBy: [], inhibitedBy: [] };
   return { ...anAlert(labels), fingerprint: fingerprint(labels), updatedAt: new Date().toISOString(), status };
+}
+
+function aListedSilence(annotations: Record<string, string>): object {
+  const { startsAt, endsAt } = anAlert({});
+  const matchers = [{ name: 'job', value: 'backup', isRegex: false }];
+  const times = { startsAt, endsAt, updatedAt: startsAt };
+  return { id: randomUUID(), matchers, ...times, createdBy: 'me', comment: 'known', annotations };
 }
 
 /** Starts a server with Alertmanager's API and no alerts, for what the Alertmanager on the PATH cannot do. */
@@ -148,8 +157,12 @@ describe('tocsin shadow', () => {
 
     const alerts = [aListedAlert({ alertname: 'DiskFull', team: 'db' })];
     server.responses['GET /api/v2/alerts'] = alerts;
+    server.responses['GET /api/v2/silences'] = [aListedSilence({ tocsin_repeat: '0 2 1 * *', ticket: '17' })];
     server.responses['GET /api/v2/alerts/groups'] = [{ labels: {}, receiver: { name: 'db' }, alerts }];
     await expect.poll(async () => (await shadow.report()).differences).toHaveLength(1);
+
+    const silences = (await (await fetch(`${shadow.url}/api/v2/silences`)).json()) as Silence[];
+    expect(silences.map(({ annotations }) => annotations)).toEqual([{ ticket: '17' }]);
 
     const { code, out } = await runProgram('shadow', 'report', `--notifier.url=${shadow.url}`);
     expect(code).toBe(1);
@@ -204,15 +217,18 @@ describe('tocsin shadow', () => {
 
   it('reports a configuration that Tocsin rejects without its URLs, and peers that it was not given', async () => {
     const valid = printConfig('http://127.0.0.1:1/');
-    const { server, setConfig } = await startFakeAlertmanager(valid, [{ name: 'a' }, { name: 'b' }]);
+    const invalid = valid.replace('receiver: web', 'receiver: "socks5://me:CANARY@example.com"');
+    const { server, setConfig } = await startFakeAlertmanager(invalid, [{ name: 'a' }, { name: 'b' }]);
     const shadow = await started.add(Shadow.start([server.url]));
+    expect((await shadow.report()).warnings.join()).toContain('rejects the configuration');
 
-    setConfig(valid.replace('receiver: web', 'receiver: "http://example.com/CANARY"'));
-    await expect.poll(async () => (await shadow.report()).differences).toMatchObject([{ kind: 'configuration' }]);
+    setConfig(`${valid}pigeons: true\n`);
+    await expect.poll(async () => (await shadow.report()).differences).toHaveLength(2);
     setConfig(valid);
 
     const report = await shadow.waitForComparisons();
-    expect(report.differences).toMatchObject([{ subject: 'the configuration', alertmanager: 'loaded' }]);
+    const difference = { kind: 'configuration', subject: 'the configuration', alertmanager: 'loaded' };
+    expect(report.differences).toMatchObject([difference, difference]);
     expect(report.warnings.join()).toContain('counts are too low, because it has 2 peers');
     expect(report.warnings.join()).not.toContain('rejects the configuration');
     expect(readStorage(shadow) + shadow.process.output).not.toContain('CANARY');

@@ -51,6 +51,8 @@ export class FollowService {
     const { totals } = this.store;
     const isRestart = totals.coveredToMs > totals.sinceMs;
     if (isRestart) this.store.addGap('stopped', this.clock.nowMs());
+    const { rejection } = this.alertmanager.config;
+    if (rejection !== null) this.log.error('No alerts are compared until the configuration loads', { err: rejection });
     const first = this.alertmanager.takeFirstPoll();
     if (first !== null) await this.apply(first);
     this.polls.start();
@@ -90,7 +92,7 @@ export class FollowService {
     await this.copy(snapshot);
     const { rejection } = this.alertmanager.config;
     if (rejection !== null) {
-      // The shadow still runs the previous configuration, so comparing alerts would only repeat this difference.
+      // The shadow still runs another configuration, so comparing alerts would only repeat this difference.
       this.comparison.recordRejectedConfig(rejection);
       this.store.addGap('configuration', this.clock.nowMs());
     } else if (snapshot.groups !== null) {

@@ -50,7 +50,7 @@ export class MirrorService {
       const known = this.silences.get(row.id);
       if (known === undefined && getSilenceState(row, nowMs) === 'expired') continue;
       if (known?.updatedAtMs === row.updatedAtMs && known.endsAtMs === row.endsAtMs) continue;
-      writes.push({ kind: 'store', expectedVersion: known?.version ?? 0, row });
+      writes.push({ kind: 'store', expectedVersion: known?.version ?? 0, row: toPlainSilence(row) });
     }
     const listedIds = new Set(listed.map(({ id }) => id));
     for (const { id } of this.silences.values()) {
@@ -101,6 +101,15 @@ export class MirrorService {
     const alert = this.alertStore.alerts.get(fingerprint);
     return alert === undefined || isResolved(alert, nowMs) ? null : alert;
   }
+}
+
+/**
+ * Removes the annotations with which Tocsin would repeat or expire a silence. Alertmanager stores them without acting
+ * on them, so each poll would undo the shadow's changes.
+ */
+function toPlainSilence(silence: Silence): Silence {
+  const annotations = Object.entries(silence.annotations).filter(([name]) => !name.startsWith('tocsin_'));
+  return { ...silence, annotations: Object.fromEntries(annotations) };
 }
 
 function toResolved(alert: Alert, nowMs: number): Alert {

@@ -25,4 +25,17 @@ describe('ShadowConfigService', () => {
     await source.load();
     expect(source.rejection).toBeNull();
   });
+
+  it("starts without integrations if it rejects Alertmanager's configuration, but fails a reload", async () => {
+    const source = new ShadowConfigService(receiver('pigeon_configs: []'), null, { matcherMode: 'fallback' });
+    expect(await source.load()).toMatchObject({ ok: true, config: { receivers: [{ integrations: [] }] } });
+    expect(source.rejection).toContain('pigeon_configs');
+    expect(await source.load()).toMatchObject({ ok: false });
+  });
+
+  it('does not start with an invalid --config.file', async () => {
+    const failure = { ok: false, error: 'invalid' } as const;
+    const source = new ShadowConfigService('', { load: async () => failure }, { matcherMode: 'fallback' });
+    expect(await source.load()).toEqual(failure);
+  });
 });

@@ -9,6 +9,9 @@ import { repairReportedConfig } from './repair-reported-config';
 
 type NotificationListener = (integration: Pick<Integration, 'kind' | 'key'>, notification: Notification) => void;
 
+/** The configuration of a shadow until Alertmanager has one that Tocsin accepts. It notifies no one. */
+const EMPTY_CONFIG = 'route: { receiver: none }\nreceivers: [{ name: none }]';
+
 /**
  * Provides a shadow's configuration, with integrations that send nothing.
  *
@@ -18,6 +21,7 @@ type NotificationListener = (integration: Pick<Integration, 'kind' | 'key'>, not
 export class ShadowConfigService implements ConfigSource {
   /** Why the last load failed, or null if it succeeded. */
   rejection: string | null = null;
+  private isStarting = true;
   private listener: NotificationListener = () => undefined;
 
   constructor(
@@ -37,10 +41,16 @@ export class ShadowConfigService implements ConfigSource {
     this.listener = listener;
   }
 
+  /**
+   * Loads the configuration, and sets `rejection`. If Tocsin rejects Alertmanager's at the start, it returns an empty
+   * one, so that the shadow can run and report the difference.
+   */
   async load(): Promise<LoadResult> {
-    const loaded = await (this.file?.load() ?? this.loadReported());
+    const loaded = await (this.file?.load() ?? this.loadText(repairReportedConfig(this.reportedText)));
     this.rejection = loaded.ok ? null : loaded.error;
-    return loaded;
+    const needsEmptyConfig = !loaded.ok && this.isStarting && !this.hasFile;
+    this.isStarting = false;
+    return needsEmptyConfig ? this.loadText(EMPTY_CONFIG) : loaded;
   }
 
   async buildIntegrations({ receivers }: NotifierConfig): Promise<IntegrationRegistry> {
@@ -50,13 +60,12 @@ export class ShadowConfigService implements ConfigSource {
     return new IntegrationRegistry(standIns);
   }
 
-  private async loadReported(): Promise<LoadResult> {
-    const text = repairReportedConfig(this.reportedText);
+  private async loadText(text: string): Promise<LoadResult> {
     const loaded = await readConfig(text, '/', { matcherMode: this.options.matcherMode });
     // Lint warnings would be about hidden secrets, and about files that only Alertmanager's machine has.
     if (loaded.ok) return { ok: true, config: { ...loaded.config, lint: [] } };
     // An error is logged and stored, and may quote a webhook URL, which Alertmanager 0.25 doesn't hide.
-    const reasons = loaded.findings.map(({ message }) => message.replace(/\bhttps?:\/\/\S+/gi, HIDDEN));
+    const reasons = loaded.findings.map(({ message }) => message.replace(/\b\w+:\/\/\S+/g, HIDDEN));
     return { ok: false, error: `Tocsin rejects Alertmanager's configuration: ${reasons.join('; ')}` };
   }
 
