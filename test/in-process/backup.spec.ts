@@ -1,5 +1,6 @@
 import { chmodSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import type { AuditEntries } from '@tocsin/api/access';
 import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import type { Silence } from '@tocsin/api/silences';
 import { tocsin } from '@tocsin/cli/testing/fake-server';
@@ -301,6 +302,15 @@ describe.each(STORES)('a backup of %s', (store) => {
 });
 
 describe('tocsin restore', () => {
+  it('leaves the audit log in Redis as it is', async () => {
+    const { source, file } = await setUp('Redis');
+    await source.backUp(file);
+    await source.silence('Later');
+    await source.restore(file);
+    const { entries } = await source.request<AuditEntries>('GET', '/api/tocsin/v1/audit');
+    expect(entries.map(({ action }) => action)).toEqual(['silence.create', 'backup']);
+  });
+
   it('replaces the state in a Redis Cluster, on the shard that has it', async () => {
     const nodes = [];
     for (const slots of [

@@ -3,6 +3,7 @@ import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { Actor, AuditedChange } from '@tocsin/http/access/audit-log';
 import { oneLine, truncateRunes } from '../receivers/templates/field-rules';
 import type { TimelineEvent } from '../timeline/timeline-event';
+import { decodeEvent, type TimelineBatch } from '../timeline/timeline-store';
 
 /** The longest summary, in characters. Clients choose the length of matchers and comments. */
 const MAX_SUMMARY_LENGTH = 1_000;
@@ -42,6 +43,17 @@ export function toAuditEntry(event: TimelineEvent): AuditEntry {
   return { at, login, via, action, ...(id !== undefined && { id }), summary: event.message };
 }
 
+/** Returns the events of a page of batches, the last stored one first. It leaves out corrupt lines. */
+export function decodeBatches(batches: readonly TimelineBatch[]): TimelineEvent[] {
+  const lines = batches.flatMap(({ text }) => text.split('\n').reverse());
+  return lines.flatMap((line) => decodeEvent(line) ?? []);
+}
+
+/** Returns the random text that identifies an entry, however often it was written. */
+export function getAuditKey(event: TimelineEvent): string {
+  return getDetail(event).key;
+}
+
 /** Collects the newest events that match a query. An entry that had to wait is stored after newer ones. */
 export class AuditSearch {
   private found: TimelineEvent[] = [];
@@ -57,7 +69,7 @@ export class AuditSearch {
   add(events: readonly TimelineEvent[]): void {
     const matching = events.filter((event) => this.matches(event));
     if (matching.length === 0) return;
-    const eventsByKey = new Map([...this.found, ...matching].map((event) => [getDetail(event).key, event]));
+    const eventsByKey = new Map([...this.found, ...matching].map((event) => [getAuditKey(event), event]));
     this.found = [...eventsByKey.values()].sort((a, b) => b.atMs - a.atMs).slice(0, this.query.limit + 1);
   }
 

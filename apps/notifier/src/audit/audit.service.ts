@@ -5,9 +5,18 @@ import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { createFailureLog, Log } from '@tocsin/common/log/log';
 import { Clock, resultWithin, type Timer } from '@tocsin/common/time/clock';
 import { type Actor, type AuditedChange, type AuditLog, logChange } from '@tocsin/http/access/audit-log';
+import { StateConnection } from '../cluster/state-connection';
 import type { TimelineEvent } from '../timeline/timeline-event';
-import { decodeEvent, TimelineStore } from '../timeline/timeline-store';
-import { type AuditQuery, AuditSearch, shortenSummary, toAuditEntry, toAuditEvent } from './audit-entry';
+import { TimelineStore } from '../timeline/timeline-store';
+import {
+  type AuditQuery,
+  AuditSearch,
+  decodeBatches,
+  getAuditKey,
+  shortenSummary,
+  toAuditEntry,
+  toAuditEvent,
+} from './audit-entry';
 
 /** The command-line settings of the audit log. */
 export abstract class AuditOptions {
@@ -20,16 +29,24 @@ export abstract class AuditStore extends TimelineStore {}
 
 /** The maximum number of entries that wait for the store. Later ones are only logged. */
 const MAX_WAITING = 50_000;
+/** The maximum number of entries that a notifier can write again if Redis loses its data. */
+const MAX_REMEMBERED = 10_000;
 /** The maximum number of events that the store takes in one call. */
 const MAX_BATCH = 256;
 /** How long a response waits for a store that hangs. */
 const WRITE_LIMIT_MS = 2_000;
 const RETRY_DELAY_MS = 2_000;
 
-/** Stores each change before its response is sent. While the store fails, entries wait in memory. */
+/**
+ * Stores each change before its response is sent. While the store fails, entries wait in memory. If Redis loses its
+ * data, each notifier writes its own latest entries again.
+ */
 @Injectable()
 export class AuditService implements AuditLog {
   private readonly waiting: TimelineEvent[] = [];
+  /** The latest entries that this notifier has stored, oldest first. */
+  private remembered: TimelineEvent[] = [];
+  private mayHaveLostEntries = false;
   private writing: Promise<void> = Promise.resolve();
   private retry: Timer | null = null;
   private isStopped = false;
@@ -38,10 +55,16 @@ export class AuditService implements AuditLog {
   constructor(
     private readonly options: AuditOptions,
     private readonly store: AuditStore,
+    connection: StateConnection,
     private readonly clock: Clock,
     private readonly log: Log,
   ) {
     this.failure = createFailureLog(log);
+    connection.onSwitch((isShared) => {
+      if (!isShared || this.remembered.length === 0) return;
+      this.mayHaveLostEntries = true;
+      void this.write();
+    });
   }
 
   async record(actor: Actor, change: AuditedChange): Promise<void> {
@@ -57,8 +80,7 @@ export class AuditService implements AuditLog {
     const search = new AuditSearch(query);
     search.add(this.waiting.toReversed());
     for await (const batches of this.store.batches(null)) {
-      const lines = batches.flatMap(({ text }) => text.split('\n').reverse());
-      search.add(lines.flatMap((line) => decodeEvent(line) ?? []));
+      search.add(decodeBatches(batches));
       if (search.isCompleteAt(batches.at(-1)?.keptAtMs ?? Infinity)) break;
     }
     // The store deletes old entries only when it gets a new one.
@@ -84,10 +106,12 @@ export class AuditService implements AuditLog {
 
   private async writeWaiting(): Promise<void> {
     try {
+      if (this.mayHaveLostEntries) await this.requeueLostEntries();
       while (this.waiting.length > 0) {
         const batch = this.waiting.slice(0, MAX_BATCH);
         await this.store.append(batch);
         this.waiting.splice(0, batch.length);
+        this.remembered = [...this.remembered, ...batch].slice(-MAX_REMEMBERED);
         this.failure.recovered('The audit log can be written again');
       }
     } catch (error) {
@@ -95,5 +119,18 @@ export class AuditService implements AuditLog {
       this.retry?.cancel();
       if (!this.isStopped) this.retry = this.clock.setTimer(RETRY_DELAY_MS, () => void this.write());
     }
+  }
+
+  /** Makes the remembered entries that the store no longer has wait again. Throws if the store is unavailable. */
+  private async requeueLostEntries(): Promise<void> {
+    const oldestMs = Math.min(...this.remembered.map(({ atMs }) => atMs));
+    const lostByKey = new Map(this.remembered.map((event) => [getAuditKey(event), event]));
+    for await (const batches of this.store.batches(null)) {
+      for (const event of decodeBatches(batches)) lostByKey.delete(getAuditKey(event));
+      if (lostByKey.size === 0 || batches.some(({ keptAtMs }) => keptAtMs < oldestMs)) break;
+    }
+    this.mayHaveLostEntries = false;
+    this.remembered = this.remembered.filter((event) => !lostByKey.has(getAuditKey(event)));
+    this.waiting.unshift(...lostByKey.values());
   }
 }

@@ -15,8 +15,8 @@ const KEYS_PER_COMMAND = 500;
 const RESTORE_INCOMPLETE = 'restore.incomplete';
 
 /**
- * Replaces the state of an installation in Redis by what `fill` writes. Pushed metrics are kept. Throws if an instance
- * is running.
+ * Replaces the state of an installation in Redis by what `fill` writes. Pushed metrics and the audit log are kept.
+ * Throws if an instance is running.
  *
  * It holds the restore lock (see `RedisEpoch`), so a notifier that starts too early waits.
  */
@@ -24,7 +24,8 @@ export async function replaceRedisState(backend: RedisBackend, fill: () => Promi
   const { redis, keys, clock } = backend;
   await rejectRunningInstances(backend);
   const oldEpoch = (await redis.commands.get(keys.epoch())) ?? '';
-  const kept = new Set([keys.epoch(), keys.alertPosition(), keys.pushedGroups(), keys.pushedGroupChanges()]);
+  const notInBackups = [keys.pushedGroups(), keys.pushedGroupChanges(), keys.audit()];
+  const kept = new Set([keys.epoch(), keys.alertPosition(), ...notInBackups]);
   const oldKeys = (await listKeys(backend)).filter((key) => !kept.has(key));
 
   const epoch = new RedisEpoch(redis.commands, keys, randomUUID(), backend.unusableBecause);
