@@ -2,7 +2,10 @@ import type { AuditEntries } from '@tocsin/api/access';
 import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import type { FailedNotifications } from '@tocsin/api/receivers';
 import type { SavedSilence, Silence } from '@tocsin/api/silences';
-import { afterEach, describe, expect, it } from 'vitest';
+import { AppError } from '@tocsin/common/errors/app-error';
+import { STORAGE_FULL } from '@tocsin/common/errors/disk.errors';
+import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Started } from '../../support/started';
 import { waitFor } from '../../support/wait-for';
 import { aSilence, bearer, call, type Headers, Installation, tokens } from './installation';
@@ -33,7 +36,7 @@ const started = new Started();
 afterEach(() => started.stopAll());
 
 async function start() {
-  const setup = { config, onCall, adminApi: { async *readEvaluatorState() {} } };
+  const setup = { config, onCall, allowsCors: () => true, adminApi: { async *readEvaluatorState() {} } };
   const tocsin = await started.add(Installation.start(ACCESS, setup));
   const get = async <Value>(path: string) => (await tocsin.call('GET', path, root)).json<Value>();
   const post = (headers: Headers, body: object) => tocsin.call('POST', '/api/v2/silences', headers, body);
@@ -116,6 +119,15 @@ describe('a silence', () => {
   });
 });
 
+describe('an origin that --web.cors.origin allows', () => {
+  it('may use a token, but not the login that a browser has at the proxy', async () => {
+    const { post } = await start();
+    const other = { origin: 'http://karma.test', 'sec-fetch-site': 'same-site' };
+    expect((await post({ ...other, ...bearer('ci') }, aSilence({ team: 'web' }))).status).toBe(200);
+    expect((await post({ ...other, ...alice }, aSilence({ team: 'web' }))).status).toBe(403);
+  });
+});
+
 describe('an acknowledgement', () => {
   it("covers only the alerts of the person's team, under the person's name", async () => {
     const { tocsin, get, fire } = await start();
@@ -175,6 +187,26 @@ describe('the audit log', () => {
     });
     expect(entries[5]?.summary).toMatch(/^as script, replaced the silence /);
     expect(entries.find(({ action }) => action === 'reload')).not.toHaveProperty('id');
+  });
+
+  it('has the changes that took effect although the disk was full', async () => {
+    const { tocsin, post, silence, listAudit, fire } = await start();
+    const { path, alerts } = await fire();
+    const id = await silence(root, aSilence({ team: 'shop' }));
+    const disk = vi.spyOn(DiskStore.prototype, 'committed').mockRejectedValue(new AppError(STORAGE_FULL, 'full'));
+    const replies = [
+      await tocsin.call('POST', path, alice, { alerts }),
+      await tocsin.call('DELETE', path, alice),
+      await post(alice, aSilence({ team: 'web' })),
+      await tocsin.call('DELETE', `/api/v2/silence/${id}`, root),
+    ];
+    disk.mockRestore();
+
+    expect(replies.filter(({ status }) => status < 500)).toEqual([]);
+    const entries = (await listAudit()).toReversed();
+    const unsaved = entries.filter(({ summary }) => summary.endsWith('(in effect, but not yet on disk)'));
+    const actions = unsaved.map(({ action }) => action);
+    expect(actions).toEqual(['acknowledge', 'unacknowledge', 'silence.create', 'silence.expire']);
   });
 
   it('filters by login and time, and forgets entries after its retention', async () => {

@@ -163,44 +163,57 @@ describe('a session', () => {
     expect([(await getMe(session)).status, (await getMe(other)).status]).toEqual([401, 200]);
   });
 
-  it('works on two other notifiers during a Redis outage, and its changes reach the audit log afterward', async () => {
-    const headers = await signIn('sam');
-    const directory = await started.add(new TempDirectory());
-    directory.write('client-secret', CLIENT_SECRET);
-    const options = {
-      accessFile: directory.write('access.yml', accessFile(provider.url)),
-      externalUrl,
-      routePrefix: '/',
-    };
-    const cluster = await started.add(SimulatedCluster.start(() => CONFIG, { graceMs: 5_000 }));
-    for (const notifier of cluster.notifiers) {
-      await cluster.during(notifier.halt());
-      await cluster.during(notifier.resume(cluster.place, options));
-    }
-    const urls = cluster.notifiers.map(({ url }) => url);
-    const listComments = async (url: string) => {
-      const reply = await call('GET', `${url}/api/tocsin/v1/audit`, { headers });
-      const entries = reply.status === 200 ? reply.json<AuditEntries>().entries : [];
-      return entries.map(({ login, summary }) => `${login}${summary.slice(summary.lastIndexOf(':'))}`).join();
-    };
-    const silence = async (url: string, comment: string) => {
-      const sent = call('POST', `${url}/api/v2/silences`, { headers, body: aSilence({ a: 'b' }, { comment }) });
-      expect((await cluster.during(sent)).status).toBe(200);
-      await cluster.pass(10);
-    };
+  // After SIGKILL, Redis comes back empty.
+  it.each(['SIGSTOP', 'SIGKILL'] as const)(
+    'works on two other notifiers after a %s of Redis, and the audit log keeps its changes',
+    async (signal) => {
+      const headers = await signIn('sam');
+      const directory = await started.add(new TempDirectory());
+      directory.write('client-secret', CLIENT_SECRET);
+      const options = {
+        accessFile: directory.write('access.yml', accessFile(provider.url)),
+        externalUrl,
+        routePrefix: '/',
+      };
+      const cluster = await started.add(SimulatedCluster.start(() => CONFIG, { graceMs: 5_000 }));
+      for (const notifier of cluster.notifiers) {
+        await cluster.during(notifier.halt());
+        await cluster.during(notifier.resume(cluster.place, options));
+      }
+      const urls = cluster.notifiers.map(({ url }) => url);
+      const listComments = async (url: string) => {
+        const reply = await call('GET', `${url}/api/tocsin/v1/audit`, { headers });
+        const entries = reply.status === 200 ? reply.json<AuditEntries>().entries : [];
+        return entries.map(({ login, summary }) => `${login}${summary.slice(summary.lastIndexOf(':'))}`).join();
+      };
+      const silence = async (url: string, comment: string) => {
+        const sent = call('POST', `${url}/api/v2/silences`, { headers, body: aSilence({ a: 'b' }, { comment }) });
+        expect((await cluster.during(sent)).status).toBe(200);
+        await cluster.pass(10);
+      };
 
-    await silence(urls[0] ?? '', 'before');
-    await cluster.interruptRedis('SIGSTOP');
-    for (const [at, url] of urls.entries()) {
-      await cluster.until('outage mode', async () =>
-        (await call('GET', `${url}/-/ready`)).text.includes('is in outage mode'),
-      );
-      await silence(url, `during ${at}`);
-    }
-    await cluster.resumeRedis();
-    const expected = ['during 1', 'during 0', 'before'].map((comment) => `sam@example.com: ${comment}`).join();
-    for (const url of urls)
-      await cluster.until('all entries', async () => (await listComments(url)) === expected, 60_000);
+      await silence(urls[0] ?? '', 'before');
+      await cluster.interruptRedis(signal);
+      for (const [at, url] of urls.entries()) {
+        await cluster.until('outage mode', async () =>
+          (await call('GET', `${url}/-/ready`)).text.includes('is in outage mode'),
+        );
+        await silence(url, `during ${at}`);
+      }
+      await cluster.resumeRedis();
+      const expected = ['during 1', 'during 0', 'before'].map((comment) => `sam@example.com: ${comment}`).join();
+      for (const url of urls)
+        await cluster.until('all entries', async () => (await listComments(url)) === expected, 60_000);
+    },
+  );
+
+  it('is valid on a notifier whose clock is a minute behind, but not an hour', async () => {
+    const session = await signIn('alice');
+    tocsin.clock.move(-60_000);
+    expect((await getMe(session)).status).toBe(200);
+    tocsin.clock.move(-HOUR_MS);
+    expect((await getMe(session)).status).toBe(401);
+    tocsin.clock.move(HOUR_MS + 60_000);
   });
 
   it('ends with its stream after 12 hours', async () => {

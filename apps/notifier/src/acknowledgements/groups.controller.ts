@@ -5,7 +5,7 @@ import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration
 import { quote } from '@tocsin/go/text/quote';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { Caller, Requires } from '@tocsin/http/access/access.decorator';
-import { AuditLog } from '@tocsin/http/access/audit-log';
+import { AuditLog, recordIfApplied } from '@tocsin/http/access/audit-log';
 import { type Identity, mayActOnAlert } from '@tocsin/http/access/identity';
 import { formatOnly } from '@tocsin/http/access/permission';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
@@ -19,6 +19,7 @@ import type { QueryResults, GroupWithAlerts } from '../alert-queries/alert-queri
 import { AlertQueriesService } from '../alert-queries/alert-queries.service';
 import type { AcknowledgementSummary } from '../notifications/notification-record';
 import { normalizeNote } from '../on-call/acknowledgement';
+import { describeGroupChange } from '../on-call/acknowledgement-audit';
 import { AcknowledgementsService, type RejectionReason } from '../on-call/acknowledgements.service';
 import type { CurrentAcknowledgements } from '../on-call/current-acknowledgements';
 import { ActiveConfig } from '../pipeline/active-config';
@@ -118,7 +119,9 @@ export class GroupsController {
       replaces,
       mayActOn: (labels: Labels) => mayActOnAlert(caller, labels),
     };
-    const result = await this.acknowledgements.acknowledge(id, { by: person, note, untilMs }, options);
+    const result = await this.acknowledgements
+      .acknowledge(id, { by: person, note, untilMs }, options)
+      .catch(recordIfApplied(this.audit, caller, describeGroupChange('acknowledge', id)));
     if (typeof result === 'string') throw toProblemError(id, result, caller);
     if (result.change) await this.audit.record(caller, withGivenName(result.change, caller, by));
     return {
@@ -151,11 +154,13 @@ export class GroupsController {
     if (!request.body && (Number(length) > 0 || encoding !== undefined)) {
       throw badRequest('the body needs the header Content-Type: application/json');
     }
-    const result = await this.acknowledgements.unacknowledge(id, describeRequester(caller, by) ?? '', {
-      of: typeof of === 'string' ? of : null,
-      alerts: alerts && new Set(alerts),
-      mayActOn: (labels) => mayActOnAlert(caller, labels),
-    });
+    const result = await this.acknowledgements
+      .unacknowledge(id, describeRequester(caller, by) ?? '', {
+        of: typeof of === 'string' ? of : null,
+        alerts: alerts && new Set(alerts),
+        mayActOn: (labels) => mayActOnAlert(caller, labels),
+      })
+      .catch(recordIfApplied(this.audit, caller, describeGroupChange('unacknowledge', id)));
     if (typeof result === 'string') throw toProblemError(id, result, caller);
     if (result.change) await this.audit.record(caller, withGivenName(result.change, caller, by));
   }

@@ -1,13 +1,14 @@
 import { Body, Controller, Param, Post } from '@nestjs/common';
 import type { Reassigned } from '@tocsin/api/acknowledgements';
 import { Caller, Requires } from '@tocsin/http/access/access.decorator';
-import { AuditLog } from '@tocsin/http/access/audit-log';
+import { AuditLog, recordIfApplied } from '@tocsin/http/access/audit-log';
 import { type Identity, mayActOnAlert } from '@tocsin/http/access/identity';
 import { badRequest } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import * as z from 'zod';
 import { normalizeNote } from '../on-call/acknowledgement';
+import { describeGroupChange } from '../on-call/acknowledgement-audit';
 import { ReassignmentsService } from '../on-call/reassignments.service';
 import { BodyPipe, type Parsed } from '../requests/request.pipe';
 import { describeRequester, sanitizeName, withGivenName } from '../requests/requester';
@@ -47,14 +48,16 @@ export class ReassignmentsController {
     @Caller() caller: Identity,
   ): Promise<Reassigned> {
     if (by === '' && caller.person === null) throw badRequest('by: expected who reassigns the alerts');
-    const result = await this.reassignments.reassign(id, {
-      by: describeRequester(caller, by) ?? by,
-      person: caller.person ?? by,
-      to,
-      note,
-      alerts: alerts && new Set(alerts),
-      mayActOn: (labels) => mayActOnAlert(caller, labels),
-    });
+    const result = await this.reassignments
+      .reassign(id, {
+        by: describeRequester(caller, by) ?? by,
+        person: caller.person ?? by,
+        to,
+        note,
+        alerts: alerts && new Set(alerts),
+        mayActOn: (labels) => mayActOnAlert(caller, labels),
+      })
+      .catch(recordIfApplied(this.audit, caller, describeGroupChange('reassign', id)));
     if (result.kind === 'rejected') throw toProblemError(id, result.reason, caller);
     if (result.kind === 'impossible') throw badRequest(result.message);
     if (result.change) await this.audit.record(caller, withGivenName(result.change, caller, by));

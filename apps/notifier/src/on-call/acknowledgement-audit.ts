@@ -14,3 +14,8 @@ export function describeAcknowledgementChange(
   const labels = formatLabelMatchers(group.labels);
   return { action, id: group.id, summary: `${VERBS[action]} ${count}${labels && ` of ${labels}`}` };
 }
+
+/** Describes such a change if its result is unknown. See `recordIfApplied`. */
+export function describeGroupChange(action: keyof typeof VERBS, groupId: string): AuditedChange {
+  return { action, id: groupId, summary: `${VERBS[action]} alerts` };
+}

@@ -1,4 +1,5 @@
-import type { AuditLog } from '@tocsin/http/access/audit-log';
+import { type AuditLog, recordIfApplied } from '@tocsin/http/access/audit-log';
+import { describeGroupChange } from './acknowledgement-audit';
 import type { LinkedActionsService, LinkState } from './linked-actions.service';
 import type { ReassignmentsService } from './reassignments.service';
 
@@ -22,10 +23,13 @@ export class LinkedReassignmentService {
     if (!canReassign(state)) return state;
     const { groupId, by, alerts } = state;
     const fingerprints = new Set(alerts.map(({ fingerprint }) => fingerprint));
-    const result = await this.reassignments.reassign(groupId, { by, to, note: '', alerts: fingerprints });
+    const actor = { login: by, via: 'link' } as const;
+    const result = await this.reassignments
+      .reassign(groupId, { by, to, note: '', alerts: fingerprints })
+      .catch(recordIfApplied(this.audit, actor, describeGroupChange('reassign', groupId)));
     if (result.kind === 'rejected') return { kind: 'resolved' };
     if (result.kind === 'impossible') return { ...state, kind: 'not reassigned', message: result.message };
-    if (result.change) await this.audit.record({ login: by, via: 'link' }, result.change);
+    if (result.change) await this.audit.record(actor, result.change);
     return { kind: 'reassigned', to: result.to, alerts };
   }
 }

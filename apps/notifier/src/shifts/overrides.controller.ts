@@ -3,7 +3,7 @@ import type * as api from '@tocsin/api/overrides';
 import { quote } from '@tocsin/go/text/quote';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Caller, Requires } from '@tocsin/http/access/access.decorator';
-import { AuditLog } from '@tocsin/http/access/audit-log';
+import { AuditLog, recordIfApplied } from '@tocsin/http/access/audit-log';
 import type { Identity } from '@tocsin/http/access/identity';
 import { badRequest } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
@@ -53,7 +53,9 @@ export class OverridesController {
     @Caller() caller: Identity,
   ): Promise<api.AddedOverride> {
     if (body.by === '' && caller.person === null) throw badRequest('by: expected who adds the override');
-    const plan = await this.overrides.add({ ...body, by: describeRequester(caller, body.by) ?? body.by });
+    const plan = await this.overrides
+      .add({ ...body, by: describeRequester(caller, body.by) ?? body.by })
+      .catch(recordIfApplied(this.audit, caller, { action: 'override.create', summary: 'added an override' }));
     if ('error' in plan) throw badRequest(plan.error);
     for (const row of plan.rows) {
       const period = `from ${formatUtcMinute(row.startMs)} to ${formatUtcMinute(row.endMs)}`;
@@ -93,7 +95,9 @@ export class OverridesController {
     @Query(new QueryPipe(expiryQuery)) { by }: Parsed<typeof expiryQuery>,
     @Caller() caller: Identity,
   ): Promise<api.OverrideEffect> {
-    const plan = await this.overrides.expire(id, describeRequester(caller, by) ?? '');
+    const plan = await this.overrides
+      .expire(id, describeRequester(caller, by) ?? '')
+      .catch(recordIfApplied(this.audit, caller, { action: 'override.expire', id, summary: 'expired an override' }));
     if (plan === null) throw new NotFoundException(`there is no override with the ID ${quote(id)}`);
     for (const row of plan.rows) {
       const summary = `expired an override: ${describeOverride(row)}`;

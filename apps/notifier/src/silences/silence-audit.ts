@@ -11,7 +11,7 @@ export function describeSavedSilence(silence: DescribedSilence, editedId: string
   const { id, endsAtMs, comment } = silence;
   const until = formatRfc3339Millis(endsAtMs).replace(/\.\d+/, '');
   const details = `${formatSets(silence)} until ${until}${describeRepeat(silence)}: ${comment}`;
-  if (editedId === '') return { action: 'silence.create', id, summary: `silenced ${details}` };
+  if (editedId === '') return { action: 'silence.create', ...(id !== '' && { id }), summary: `silenced ${details}` };
   const verb = editedId === id ? 'updated the silence' : `replaced the silence ${editedId} with`;
   return { action: 'silence.update', id, summary: `${verb} ${details}` };
 }

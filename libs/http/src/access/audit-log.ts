@@ -1,4 +1,5 @@
 import type { AuditAction } from '@tocsin/api/access';
+import { isPersistenceOnlyError } from '@tocsin/common/errors/disk.errors';
 import type { Log } from '@tocsin/common/log/log';
 import type { Identity } from './identity';
 
@@ -25,6 +26,18 @@ export abstract class AuditLog {
 
 /** An audit log that discards all entries. */
 export const NO_AUDIT_LOG: AuditLog = { record: () => Promise.resolve() };
+
+/**
+ * Returns a `catch` handler for a change, which rethrows every error. If the disk is full, the client gets an error
+ * although the change is in effect, so the handler records it first.
+ */
+export function recordIfApplied(audit: AuditLog, actor: Actor, change: AuditedChange) {
+  return async (error: unknown): Promise<never> => {
+    const summary = `${change.summary} (in effect, but not yet on disk)`;
+    if (isPersistenceOnlyError(error)) await audit.record(actor, { ...change, summary });
+    throw error;
+  };
+}
 
 /** Writes the log line of a change. */
 export function logChange(log: Log, { login, via }: Actor, { action, id, summary }: AuditedChange): void {

@@ -1,6 +1,5 @@
 import { createHmac, hkdfSync, timingSafeEqual } from 'node:crypto';
 import { parseStored, type Shape } from '@tocsin/common/shape';
-import { hasPassed } from '@tocsin/common/time/set-back';
 import type { Secret } from '@tocsin/config/secret';
 
 /** The content of a signed cookie. */
@@ -16,6 +15,9 @@ export interface CookieKind<Content extends Dated> {
   readonly lifetimeMs: number;
   readonly shape: Shape<Content>;
 }
+
+/** How far the clock of the notifier that issued a cookie may be ahead. Without Redis, notifiers share no clock. */
+const MAX_CLOCK_DIFFERENCE_MS = 5 * 60_000;
 
 /** Signs and verifies cookies, so that every notifier with the same secret accepts them. Their content is readable. */
 export class CookieSigner<Content extends Dated> {
@@ -42,7 +44,8 @@ export class CookieSigner<Content extends Dated> {
     const expected = Buffer.from(this.appendSignature(encoded));
     if (given.length !== expected.length || !timingSafeEqual(given, expected)) return null;
     const content = parseStored(Buffer.from(encoded, 'base64url').toString(), this.kind.shape);
-    return hasPassed(this.kind.lifetimeMs, content.atMs, nowMs) ? null : content;
+    const ageMs = nowMs - content.atMs;
+    return ageMs >= -MAX_CLOCK_DIFFERENCE_MS && ageMs < this.kind.lifetimeMs ? content : null;
   }
 
   private appendSignature(encoded: string): string {
