@@ -11,7 +11,7 @@ export function isAccessFile(text: string): boolean {
  * server's flags aren't checked, because they are usually on another machine.
  */
 export async function checkAccessFile(file: string, text: string, console: Console): Promise<boolean> {
-  const { parseAccessConfig } = await import('@tocsin/http/access/access-config.loader');
+  const { parseAccessConfig } = await import('@tocsin/http/server/access/access-config.loader');
   const loaded = parseAccessConfig(text, file, { signsIn: false, hasExternalUrl: false });
   if (!loaded.ok) {
     console.out(`Checking '${file}'  FAILED\n\n`);

@@ -1,6 +1,6 @@
 import { Controller, Get } from '@nestjs/common';
 import type { EvaluatorHealth } from '@tocsin/api/health';
-import { Requires } from '@tocsin/http/access/access.decorator';
+import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { PrometheusApi } from '../web/prometheus-api.decorator';
 import { EvaluatorHealthService } from './evaluator-health.service';

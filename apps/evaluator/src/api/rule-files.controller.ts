@@ -1,7 +1,7 @@
 import { Controller, Get } from '@nestjs/common';
 import type { ConfigState } from '@tocsin/api/reloads';
 import { LastReload } from '@tocsin/config/last-reload.service';
-import { Requires } from '@tocsin/http/access/access.decorator';
+import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { ConfigLoader } from '../config/config.loader';
 import { ActiveFiles } from '../config/evaluator-files.loader';

@@ -2,7 +2,7 @@ import { Body, Controller, Post } from '@nestjs/common';
 import { isRecord } from '@tocsin/common/json';
 import { Clock } from '@tocsin/common/time/clock';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
-import { Requires } from '@tocsin/http/access/access.decorator';
+import { Requires } from '@tocsin/http/server/access/access.decorator';
 import type { JsonBody } from '@tocsin/http/server/json-body';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';

@@ -1,7 +1,7 @@
 import { All, Controller, Get, Req, Res, UseFilters } from '@nestjs/common';
-import { Caller, Permit, Requires } from '@tocsin/http/access/access.decorator';
-import { AuditLog } from '@tocsin/http/access/audit-log';
-import type { Identity } from '@tocsin/http/access/identity';
+import { Caller, Permit, Requires } from '@tocsin/http/server/access/access.decorator';
+import { AuditLog } from '@tocsin/http/server/access/audit-log';
+import type { Identity } from '@tocsin/http/server/access/identity';
 import type { ApiResponse } from '@tocsin/http/server/api-handler';
 import { getRequestPath } from '@tocsin/http/server/error.filter';
 import { MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';

@@ -1,5 +1,5 @@
 import { queryUnescape } from '@tocsin/go/net/url';
-import { OPEN, type Permission, requireRole } from '@tocsin/http/access/permission';
+import { OPEN, type Permission, requireRole } from '@tocsin/http/server/access/permission';
 
 /**
  * Returns who may call a path of Pushgateway's API or of remote write.

@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { OnStart } from '@tocsin/common/lifecycle/lifecycle.service';
 import { ShutdownService } from '@tocsin/common/lifecycle/shutdown.service';
-import { AuditLog } from '@tocsin/http/access/audit-log';
+import { AuditLog } from '@tocsin/http/server/access/audit-log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { DatasourceModule } from '../datasource/datasource.module';
 import { DatasourceService } from '../datasource/datasource.service';

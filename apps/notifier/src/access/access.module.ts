@@ -1,6 +1,6 @@
 import { Module, type OnModuleInit } from '@nestjs/common';
 import { getOrAdd } from '@tocsin/common/collections';
-import { toComparableLogin } from '@tocsin/http/access/access-config';
+import { toComparableLogin } from '@tocsin/http/server/access/access-config';
 import type { NotifierConfig } from '../config/notifier-config';
 import { ActiveConfig } from '../pipeline/active-config';
 import { ServerUrlsModule, WebAccess } from '../server-urls/server-urls.module';

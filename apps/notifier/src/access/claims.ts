@@ -1,4 +1,4 @@
-import { isValidLogin, type OpenIdConfig } from '@tocsin/http/access/access-config';
+import { isValidLogin, type OpenIdConfig } from '@tocsin/http/server/access/access-config';
 import { quote } from '@tocsin/go/text/quote';
 
 /** The claims of an ID token or a userinfo response, by name. */

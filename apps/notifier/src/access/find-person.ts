@@ -1,4 +1,4 @@
-import { toComparableLogin } from '@tocsin/http/access/access-config';
+import { toComparableLogin } from '@tocsin/http/server/access/access-config';
 import type { PeopleConfig } from '../on-call/chat-buttons.schema';
 import { parseAddresses } from '../receivers/email/email-addresses';
 

@@ -1,5 +1,5 @@
 import { fields, text, time } from '@tocsin/common/shape';
-import type { CookieKind, Dated } from '@tocsin/http/access/signed-cookie';
+import type { CookieKind, Dated } from '@tocsin/http/server/access/signed-cookie';
 
 /** The random values that tie a provider's response to the browser that began the login. */
 export interface LoginSecrets {

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { Controller, Get, NotFoundException, Post, Query, Req, Res } from '@nestjs/common';
 import { escapeHtml } from '@tocsin/go/text/escape';
-import { Open } from '@tocsin/http/access/access.decorator';
+import { Open } from '@tocsin/http/server/access/access.decorator';
 import { getRequestPath } from '@tocsin/http/server/error.filter';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';

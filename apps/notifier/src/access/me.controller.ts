@@ -1,7 +1,7 @@
 import { Controller, Get, Header } from '@nestjs/common';
 import type { Me } from '@tocsin/api/access';
-import { Caller, Permit } from '@tocsin/http/access/access.decorator';
-import type { Identity } from '@tocsin/http/access/identity';
+import { Caller, Permit } from '@tocsin/http/server/access/access.decorator';
+import type { Identity } from '@tocsin/http/server/access/identity';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import { WebAccess } from '../server-urls/server-urls.module';

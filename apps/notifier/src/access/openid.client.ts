@@ -1,5 +1,5 @@
 import type { Secret } from '@tocsin/config/secret';
-import type { OpenIdConfig } from '@tocsin/http/access/access-config';
+import type { OpenIdConfig } from '@tocsin/http/server/access/access-config';
 import type { ClientAuth, Configuration } from 'openid-client';
 import { chooseScopes, type ClaimedPerson, lacksClaims, readPerson } from './claims';
 import type { LoginSecrets } from './login-attempt';

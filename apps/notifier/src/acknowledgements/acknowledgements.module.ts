@@ -4,7 +4,7 @@ import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
-import { AuditLog } from '@tocsin/http/access/audit-log';
+import { AuditLog } from '@tocsin/http/server/access/audit-log';
 import { AlertQueriesModule } from '../alert-queries/alert-queries.module';
 import { AlertStore, type StoredAlert } from '../alerts/alert-store';
 import { EvaluatorModule } from '../evaluator/evaluator.module';

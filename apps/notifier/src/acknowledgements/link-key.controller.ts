@@ -1,8 +1,8 @@
 import { Controller, Post } from '@nestjs/common';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { Caller, Requires } from '@tocsin/http/access/access.decorator';
-import { AuditLog } from '@tocsin/http/access/audit-log';
-import type { Identity } from '@tocsin/http/access/identity';
+import { Caller, Requires } from '@tocsin/http/server/access/access.decorator';
+import { AuditLog } from '@tocsin/http/server/access/audit-log';
+import type { Identity } from '@tocsin/http/server/access/identity';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import * as z from 'zod';
 import { LinkKeyService } from '../on-call/link-key.store';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { Body, Controller, Get, Head, Param, Post, Query, Req, Res } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
-import { Open } from '@tocsin/http/access/access.decorator';
+import { Open } from '@tocsin/http/server/access/access.decorator';
 import { KIB, MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { StoredAlert } from '../alerts/alert-store';

@@ -1,8 +1,8 @@
 import { Body, Controller, Param, Post } from '@nestjs/common';
 import type { Reassigned } from '@tocsin/api/acknowledgements';
-import { Caller, Requires } from '@tocsin/http/access/access.decorator';
-import { AuditLog, recordIfApplied } from '@tocsin/http/access/audit-log';
-import { type Identity, mayActOnAlert } from '@tocsin/http/access/identity';
+import { Caller, Requires } from '@tocsin/http/server/access/access.decorator';
+import { AuditLog, recordIfApplied } from '@tocsin/http/server/access/audit-log';
+import { type Identity, mayActOnAlert } from '@tocsin/http/server/access/identity';
 import { badRequest } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';

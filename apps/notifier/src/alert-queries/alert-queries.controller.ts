@@ -1,6 +1,6 @@
 import { Controller, Get, Query as QueryOf, Res } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
-import { Requires } from '@tocsin/http/access/access.decorator';
+import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { sendJsonPieces } from '@tocsin/http/server/json-slices.sender';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { FastifyReply } from 'fastify';

@@ -6,7 +6,7 @@ import { LifecycleService } from '@tocsin/common/lifecycle/lifecycle.service';
 import { nullLog } from '@tocsin/common/log/log';
 import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { Clock, machineClock } from '@tocsin/common/time/clock';
-import { Open } from '@tocsin/http/access/access.decorator';
+import { Open } from '@tocsin/http/server/access/access.decorator';
 import { createApp } from '@tocsin/http/server/http-server.service';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { writeEntries } from '@tocsin/state/backup/snapshot-stream.client';

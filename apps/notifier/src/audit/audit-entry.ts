@@ -1,6 +1,6 @@
 import type { AuditEntry } from '@tocsin/api/access';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import type { Actor, AuditedChange } from '@tocsin/http/access/audit-log';
+import type { Actor, AuditedChange } from '@tocsin/http/server/access/audit-log';
 import { oneLine, truncateRunes } from '../receivers/templates/field-rules';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import { decodeEvent, type TimelineBatch } from '../timeline/timeline-store';

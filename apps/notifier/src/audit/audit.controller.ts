@@ -1,6 +1,6 @@
 import { Controller, Get, Query } from '@nestjs/common';
 import type { AuditEntries } from '@tocsin/api/access';
-import { Requires } from '@tocsin/http/access/access.decorator';
+import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import * as z from 'zod';
 import { type Parsed, QueryPipe } from '../requests/request.pipe';

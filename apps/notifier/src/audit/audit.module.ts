@@ -1,6 +1,6 @@
 import { Global, Module } from '@nestjs/common';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
-import { AuditLog } from '@tocsin/http/access/audit-log';
+import { AuditLog } from '@tocsin/http/server/access/audit-log';
 import { Platform } from '@tocsin/state/instance/platform';
 import { DiskTimeline } from '../timeline/disk-timeline.store';
 import { RedisTimeline } from '../timeline/redis-timeline.store';

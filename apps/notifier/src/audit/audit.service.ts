@@ -4,7 +4,7 @@ import type { AuditEntries } from '@tocsin/api/access';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { createFailureLog, Log } from '@tocsin/common/log/log';
 import { Clock, resultWithin, type Timer } from '@tocsin/common/time/clock';
-import { type Actor, type AuditedChange, type AuditLog, logChange } from '@tocsin/http/access/audit-log';
+import { type Actor, type AuditedChange, type AuditLog, logChange } from '@tocsin/http/server/access/audit-log';
 import { StateConnection } from '../cluster/state-connection';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import { TimelineStore } from '../timeline/timeline-store';

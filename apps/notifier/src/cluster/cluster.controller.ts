@@ -1,7 +1,7 @@
 import { Controller, Get } from '@nestjs/common';
 import type { Cluster, ClusterInstance } from '@tocsin/api/status';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { Requires } from '@tocsin/http/access/access.decorator';
+import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import type { Instance, InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { QueueStatus } from '@tocsin/state/queue/queue-status.client';

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { isSchemaError, schemaValidator } from '@tocsin/config/testing/schema-validator';
 import { runToCompletion } from '@tocsin/common/time/slices';
 import { buildJsonSchema } from '@tocsin/config/json-schema';
-import { accessConfig } from '@tocsin/http/access/access-config.schema';
+import { accessConfig } from '@tocsin/http/server/access/access-config.schema';
 import { describe, expect, it } from 'vitest';
 import { onCallForm } from '../on-call/people.schema';
 import { descriptionOf } from '../receivers/testing/reference-pages';

@@ -2,7 +2,7 @@ import { Controller, Get } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
 import { Clock } from '@tocsin/common/time/clock';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { Requires } from '@tocsin/http/access/access.decorator';
+import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import { NotificationLog } from '../notifications/notification-log';

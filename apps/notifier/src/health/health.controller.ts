@@ -1,8 +1,8 @@
 import { Controller, Delete, Get, NotFoundException, Param } from '@nestjs/common';
 import type { Health } from '@tocsin/api/health';
-import { Caller, Requires } from '@tocsin/http/access/access.decorator';
-import { AuditLog } from '@tocsin/http/access/audit-log';
-import type { Identity } from '@tocsin/http/access/identity';
+import { Caller, Requires } from '@tocsin/http/server/access/access.decorator';
+import { AuditLog } from '@tocsin/http/server/access/audit-log';
+import type { Identity } from '@tocsin/http/server/access/identity';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import { SendersService } from '../senders/senders.service';

@@ -1,8 +1,8 @@
 import { Body, Controller, Post, Req, Res } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
-import { Caller, Requires } from '@tocsin/http/access/access.decorator';
-import type { Identity } from '@tocsin/http/access/identity';
+import { Caller, Requires } from '@tocsin/http/server/access/access.decorator';
+import type { Identity } from '@tocsin/http/server/access/identity';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import type { JsonBody } from '@tocsin/http/server/json-body';
 import { getClientAddress } from '@tocsin/http/server/rejected-request';

@@ -1,7 +1,7 @@
 import { pipeline, Readable } from 'node:stream';
 import { constants, createGzip } from 'node:zlib';
 import { Controller, Get, Query, Req, Res } from '@nestjs/common';
-import { Requires } from '@tocsin/http/access/access.decorator';
+import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { ProblemError } from '@tocsin/http/server/http.errors';
 import { acceptsGzip } from '@tocsin/http/server/negotiation';
 import { Operation } from '@tocsin/http/server/operation.decorator';

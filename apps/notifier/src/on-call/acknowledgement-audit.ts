@@ -1,4 +1,4 @@
-import type { AuditedChange } from '@tocsin/http/access/audit-log';
+import type { AuditedChange } from '@tocsin/http/server/access/audit-log';
 import type { Labels } from '@tocsin/labels/label-set';
 import { formatLabelMatchers } from '@tocsin/labels/matchers/matcher';
 

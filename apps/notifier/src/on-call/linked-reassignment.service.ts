@@ -1,4 +1,4 @@
-import { type AuditLog, recordIfApplied } from '@tocsin/http/access/audit-log';
+import { type AuditLog, recordIfApplied } from '@tocsin/http/server/access/audit-log';
 import { describeGroupChange } from './acknowledgement-audit';
 import type { LinkedActionsService, LinkState } from './linked-actions.service';
 import type { ReassignmentsService } from './reassignments.service';

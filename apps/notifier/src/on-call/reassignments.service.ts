@@ -1,5 +1,5 @@
 import { quote } from '@tocsin/go/text/quote';
-import type { AuditedChange } from '@tocsin/http/access/audit-log';
+import type { AuditedChange } from '@tocsin/http/server/access/audit-log';
 import { isResolved } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { StoredAlert } from '../alerts/alert-store';

@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
-import { AuditLog, NO_AUDIT_LOG } from '@tocsin/http/access/audit-log';
+import { AuditLog, NO_AUDIT_LOG } from '@tocsin/http/server/access/audit-log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import {

@@ -1,9 +1,9 @@
 import { Body, Controller, Get, Param, Post } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
 import { quote } from '@tocsin/go/text/quote';
-import { Caller, Requires } from '@tocsin/http/access/access.decorator';
-import { AuditLog } from '@tocsin/http/access/audit-log';
-import type { Identity } from '@tocsin/http/access/identity';
+import { Caller, Requires } from '@tocsin/http/server/access/access.decorator';
+import { AuditLog } from '@tocsin/http/server/access/audit-log';
+import type { Identity } from '@tocsin/http/server/access/identity';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import * as z from 'zod';

@@ -3,7 +3,7 @@ import { type Log, describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { LastReload } from '@tocsin/config/last-reload.service';
-import type { AccessFile } from '@tocsin/http/access/access-file.service';
+import type { AccessFile } from '@tocsin/http/server/access/access-file.service';
 import { copyMembers, type DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore, AlertView } from '../alerts/alert-store';
 import type { ConfigSource, LoadResult } from '../config/config-source.service';

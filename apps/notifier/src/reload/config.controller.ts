@@ -5,7 +5,7 @@ import { formatInputPath } from '@tocsin/common/errors/input-errors';
 import { Clock } from '@tocsin/common/time/clock';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { Requires } from '@tocsin/http/access/access.decorator';
+import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import type { NotifierConfig } from '../config/notifier-config';

@@ -4,7 +4,7 @@ import { Clock } from '@tocsin/common/time/clock';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { LOCAL, loadZone } from '@tocsin/go/time/zone';
-import { Requires } from '@tocsin/http/access/access.decorator';
+import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { badRequest } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';

@@ -2,7 +2,7 @@ import { Injectable, Module } from '@nestjs/common';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
-import { AccessFile } from '@tocsin/http/access/access-file.service';
+import { AccessFile } from '@tocsin/http/server/access/access-file.service';
 import type { EgressPolicy } from '@tocsin/http/client/egress.client';
 import { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { openWebAccessControl, WebAccessControl } from '@tocsin/http/server/web-access-control.service';

@@ -2,9 +2,9 @@ import { Body, Controller, Delete, Get, NotFoundException, Param, Post, Query } 
 import type * as api from '@tocsin/api/overrides';
 import { quote } from '@tocsin/go/text/quote';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { Caller, Requires } from '@tocsin/http/access/access.decorator';
-import { AuditLog, recordIfApplied } from '@tocsin/http/access/audit-log';
-import type { Identity } from '@tocsin/http/access/identity';
+import { Caller, Requires } from '@tocsin/http/server/access/access.decorator';
+import { AuditLog, recordIfApplied } from '@tocsin/http/server/access/audit-log';
+import type { Identity } from '@tocsin/http/server/access/identity';
 import { badRequest } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';

@@ -1,6 +1,6 @@
 import { REPEAT, REPEAT_LOCATION } from '@tocsin/api/silences';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import type { AuditedChange } from '@tocsin/http/access/audit-log';
+import type { AuditedChange } from '@tocsin/http/server/access/audit-log';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import type { Silence } from './silence';
 

@@ -1,7 +1,7 @@
 import { Controller, Get } from '@nestjs/common';
 import type { SilenceMatches } from '@tocsin/api/silences';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { Requires } from '@tocsin/http/access/access.decorator';
+import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import { LastMatchesService } from './last-matches.service';

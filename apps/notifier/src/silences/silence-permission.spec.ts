@@ -1,4 +1,4 @@
-import type { SilenceLimits } from '@tocsin/http/access/identity';
+import type { SilenceLimits } from '@tocsin/http/server/access/identity';
 import { compileQueryMatchers, type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import fc from 'fast-check';

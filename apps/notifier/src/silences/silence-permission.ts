@@ -1,7 +1,7 @@
 import { hasSchedule } from '@tocsin/api/silences';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import type { Identity, SilenceLimits } from '@tocsin/http/access/identity';
-import { formatOnly } from '@tocsin/http/access/permission';
+import type { Identity, SilenceLimits } from '@tocsin/http/server/access/identity';
+import { formatOnly } from '@tocsin/http/server/access/permission';
 import { analyzeRegexLiterals } from '@tocsin/labels/matchers/label-regex';
 import type { Matcher } from '@tocsin/labels/matchers/matcher';
 import type { Silence, SilenceMatcher } from './silence';

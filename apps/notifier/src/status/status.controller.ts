@@ -3,7 +3,7 @@ import type * as api from '@tocsin/api/status';
 import { LifecycleService } from '@tocsin/common/lifecycle/lifecycle.service';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { Requires } from '@tocsin/http/access/access.decorator';
+import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { getRequestPath, sendJson } from '@tocsin/http/server/error.filter';
 import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { Platform } from '@tocsin/state/instance/platform';

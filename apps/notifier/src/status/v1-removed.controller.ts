@@ -1,6 +1,6 @@
 import { Controller, Delete, Get, Post, Req, Res } from '@nestjs/common';
 import { Log } from '@tocsin/common/log/log';
-import { Requires } from '@tocsin/http/access/access.decorator';
+import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import { getClientAddress, readJsonValue } from '@tocsin/http/server/rejected-request';
 import { MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';

@@ -4,7 +4,7 @@ import { Log, nullLog } from '@tocsin/common/log/log';
 import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { Clock } from '@tocsin/common/time/clock';
-import { AuditLog, NO_AUDIT_LOG } from '@tocsin/http/access/audit-log';
+import { AuditLog, NO_AUDIT_LOG } from '@tocsin/http/server/access/audit-log';
 import { Platform } from '@tocsin/state/instance/platform';
 import { AlertQueriesController } from '../alert-queries/alert-queries.controller';
 import { AlertQueriesService } from '../alert-queries/alert-queries.service';

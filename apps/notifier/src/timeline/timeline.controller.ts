@@ -2,7 +2,7 @@ import { Controller, Get, Query } from '@nestjs/common';
 import type * as api from '@tocsin/api/timeline';
 import type { TimelineKind } from '@tocsin/api/timeline';
 import { Clock } from '@tocsin/common/time/clock';
-import { Requires } from '@tocsin/http/access/access.decorator';
+import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
 import * as z from 'zod';

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { Controller, Get, Param, Req, Res } from '@nestjs/common';
-import { Open } from '@tocsin/http/access/access.decorator';
+import { Open } from '@tocsin/http/server/access/access.decorator';
 import { getRequestPath } from '@tocsin/http/server/error.filter';
 import { type Home, renderHomePage } from '@tocsin/http/server/http-base.module';
 import { ProblemError } from '@tocsin/http/server/http.errors';

@@ -18,7 +18,7 @@ import { EmptyState, LoadError, Loading, useIsAfter } from '../components/states
 import { listActiveAlerts } from '../live/alert-properties';
 import { useLive } from '../live/use-live';
 import { type PageEntry, pages } from '../pages/pages';
-import { ShadowBanner } from '../shadow/shadow-banner';
+import { ShadowBanner } from './shadow-banner';
 import { IS_SHADOW } from '../shadow/shadow.client';
 import { Banners, ConnectionBanner, UndeliveredBanner } from './banners';
 import logo from './logo.svg';

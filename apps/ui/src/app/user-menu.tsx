@@ -3,7 +3,7 @@ import type { Me } from '@tocsin/api/access';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { cloneElement, type ReactElement, type ReactNode, useState } from 'react';
 import { signIn } from '../access/session.client';
-import { signOut } from '../access/sign-out.client';
+import { signOut } from './sign-out.client';
 import { useAccess } from '../access/use-access';
 import { changeSettings, rememberUserName, useSettings, useUserName } from '../browser/local-storage.client';
 import {

@@ -4,7 +4,7 @@ import { Controller, Get, Module, Post, Res } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import type { FastifyReply } from 'fastify';
 import { afterEach, describe, expect, it } from 'vitest';
-import { Open } from '../access/access.decorator';
+import { Open } from './access/access.decorator';
 import { sendText } from './error.filter';
 import { HttpListeners } from './http-listeners.client';
 import { HttpServer, type HttpServerOptions } from './http-server.service';

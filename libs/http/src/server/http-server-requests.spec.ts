@@ -2,7 +2,7 @@ import { Body, Controller, Delete, Get, Module, Post, Query, Res } from '@nestjs
 import { nullLog } from '@tocsin/common/log/log';
 import type { FastifyReply } from 'fastify';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Open } from '../access/access.decorator';
+import { Open } from './access/access.decorator';
 import { cleanPath, sendJson } from './error.filter';
 import { HttpServer } from './http-server.service';
 

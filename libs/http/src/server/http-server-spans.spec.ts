@@ -4,7 +4,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import type { FastifyReply } from 'fastify';
 import { Registry } from 'prom-client';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Open } from '../access/access.decorator';
+import { Open } from './access/access.decorator';
 import { HttpBaseModule } from './http-base.module';
 import { HttpServer, type TracedRequest } from './http-server.service';
 import { RouteFlags } from './route-flags.controller';

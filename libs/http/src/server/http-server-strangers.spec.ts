@@ -10,7 +10,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
 import { hashSync } from 'bcryptjs';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
-import { Open } from '../access/access.decorator';
+import { Open } from './access/access.decorator';
 import { TestAuthority } from '../testing/certificates';
 import { ANONYMOUS_LIMITS } from './anonymous-connections';
 import { HttpServer, type HttpServerOptions } from './http-server.service';

@@ -10,7 +10,7 @@ import { machineClock } from '@tocsin/common/time/clock';
 import { hashSync } from 'bcryptjs';
 import type { FastifyReply } from 'fastify';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
-import { Open } from '../access/access.decorator';
+import { Open } from './access/access.decorator';
 import { TestAuthority } from '../testing/certificates';
 import { sendJson, sendText } from './error.filter';
 import { HttpServer } from './http-server.service';

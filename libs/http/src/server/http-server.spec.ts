@@ -23,7 +23,7 @@ import { machineClock } from '@tocsin/common/time/clock';
 import type { FastifyReply } from 'fastify';
 import { Registry } from 'prom-client';
 import { afterEach, describe, expect, it } from 'vitest';
-import { Open } from '../access/access.decorator';
+import { Open } from './access/access.decorator';
 import { sendJson } from './error.filter';
 import { HttpBaseModule } from './http-base.module';
 import { HttpServer, type HttpServerOptions } from './http-server.service';

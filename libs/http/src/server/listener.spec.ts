@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { Controller, Get, Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import { describe, expect, it } from 'vitest';
-import { Open } from '../access/access.decorator';
+import { Open } from './access/access.decorator';
 import { HttpServer } from './http-server.service';
 import { Listener } from './listener.client';
 

@@ -1,8 +1,8 @@
 import { Controller, ForbiddenException, Post, Res, ServiceUnavailableException } from '@nestjs/common';
 import { describeError } from '@tocsin/common/log/log';
-import { Caller, Requires } from '@tocsin/http/access/access.decorator';
-import { AuditLog } from '@tocsin/http/access/audit-log';
-import type { Identity } from '@tocsin/http/access/identity';
+import { Caller, Requires } from '@tocsin/http/server/access/access.decorator';
+import { AuditLog } from '@tocsin/http/server/access/audit-log';
+import type { Identity } from '@tocsin/http/server/access/identity';
 import type { FastifyReply } from 'fastify';
 import { Platform } from '../instance/platform';
 import type { SnapshotEntry } from './snapshot';

@@ -1,9 +1,9 @@
 import { Button } from '@mantine/core';
 import type { Me } from '@tocsin/api/access';
 import { type ReactNode, useEffect } from 'react';
-import logo from '../app/logo.svg';
+import logo from './logo.svg';
 import classes from './login-screen.module.css';
-import { signIn } from './session.client';
+import { signIn } from '../access/session.client';
 import { signOut } from './sign-out.client';
 
 /** Renders the screen for someone who has signed out, or whose login didn't work. */

@@ -1,7 +1,7 @@
 import { getErrorMessage, requestChange } from '../api/request.client';
 import { writeStored } from '../browser/local-storage.client';
 import { showFailure } from '../components/toast';
-import { SIGNED_OUT_KEY } from './session.client';
+import { SIGNED_OUT_KEY } from '../access/session.client';
 
 /** Ends the session, and reloads the web UI so that no data stays in its memory. */
 export function signOut(): void {

@@ -1,7 +1,7 @@
 import { createParamDecorator, type ExecutionContext } from '@nestjs/common';
 import type { Role } from '@tocsin/api/access';
 import type { FastifyRequest } from 'fastify';
-import { addRouteConfig } from '../server/route-flags.controller';
+import { addRouteConfig } from '../route-flags.controller';
 import type { Identity } from './identity';
 import { OPEN, requireRole, type RoutePermission } from './permission';
 import { getIdentity } from './request-identity.service';

@@ -1,12 +1,12 @@
 import type { IncomingMessage } from 'node:http';
 import { SIGN_IN_HEADER } from '@tocsin/api/access';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { getRequestPath } from '../server/error.filter';
-import { ProblemError } from '../server/http.errors';
-import { getClientAddress } from '../server/rejected-request';
-import { onRequestEnd } from '../server/request-end.client';
-import { getRouteFlags } from '../server/route-flags.controller';
-import type { Admission, WebAccessControl } from '../server/web-access-control.service';
+import { getRequestPath } from '../error.filter';
+import { ProblemError } from '../http.errors';
+import { getClientAddress } from '../rejected-request';
+import { onRequestEnd } from '../request-end.client';
+import { getRouteFlags } from '../route-flags.controller';
+import type { Admission, WebAccessControl } from '../web-access-control.service';
 import type { AccessFile, PasswordResult } from './access-file.service';
 import { type Identity, UNIDENTIFIED } from './identity';
 import { describeMissingRole, isPermitted, type Permission } from './permission';

@@ -5,7 +5,7 @@ import { setNewest } from '@tocsin/common/collections';
 import { AppError } from '@tocsin/common/errors/app-error';
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
-import { getClientAddress } from '../server/rejected-request';
+import { getClientAddress } from '../rejected-request';
 import { buildIdentity, isValidLogin, type Login, NO_LOGIN, type ProxyConfig } from './access-config';
 import { type AccessFileUse, loadAccessConfig, type LoadedAccessConfig } from './access-config.loader';
 import { type Identity, UNIDENTIFIED } from './identity';
