@@ -9,6 +9,9 @@ const EVENTS = 200_000;
 
 /** The number of alerts that fire and resolve together. Each has a group of its own. */
 const WAVE = 1_000;
+
+/** Each alert leaves four events: a decision and a delivery when it fires, and again when it resolves. */
+const WAVES = EVENTS / (4 * WAVE);
 const STALL_LIMIT_MS = 60_000;
 
 const buildConfig = (sinkUrl: string): string => `
@@ -25,7 +28,7 @@ export const pagingReport: BenchRun = async ({ options, progress }) => {
   const notifier = await startNotifier({ config: buildConfig(sink.url), flags: ['--timeline.max-entries=1000000'] });
   const sender = new Sender(notifier.url, options.connections);
   try {
-    for (let wave = 0; (await countEvents(sender)) < EVENTS; wave++) await playWave(wave, sender, sink);
+    for (let wave = 0; wave < WAVES; wave++) await playWave(wave, sender, sink);
     const byTarget = new Map([['tocsin', await measureReport(sender, sink)]]);
     return [{ name, byTarget, goals: { value: { 'report ms': 2_000, 'slowest notification ms': 250 } } }];
   } finally {
@@ -65,11 +68,4 @@ async function notify(labelSets: Record<string, string>[], endsInMs: number, sen
   await sender.post(batchesOf(alerts, 64));
   await sink.waitForCount(alerts.length, STALL_LIMIT_MS);
   return sink.take();
-}
-
-async function countEvents(sender: Sender): Promise<number> {
-  const { body } = await sender.get('/metrics');
-  const count = /^tocsin_timeline_events_total (\S+)$/m.exec(body.toString())?.[1];
-  if (count === undefined) throw new Error('the notifier does not count its timeline events');
-  return Number(count);
 }
