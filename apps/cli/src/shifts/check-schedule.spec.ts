@@ -19,7 +19,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'], now: NOW_MS }));
 afterEach(() => void vi.useRealTimers());
 
-function write(name: string, text: string): string {
+function write(name: string, text: string | Buffer): string {
   writeFileSync(join(directory, name), text);
   return join(directory, name);
 }
@@ -44,7 +44,7 @@ function writeOnCall(schedule: string): string {
   return write('oncall.yml', `${people}\nschedules:\n  db:\n    ${schedule}\n`);
 }
 
-function check(calendar: string, flags: readonly string[] = [], schedule = WEEKLY) {
+function check(calendar: string | Buffer, flags: readonly string[] = [], schedule = WEEKLY) {
   const files = [`--config.file=${configFile}`, `--oncall.file=${writeOnCall(schedule)}`];
   return tocsin('check', 'schedule', 'db', write('old.ics', calendar), ...files, ...flags);
 }
@@ -122,6 +122,22 @@ To follow the calendar, add to the schedule:
     });
   });
 
+  const twoWeeks = aCalendar(anEvent('alice Müller', 4, 11), anEvent('bob', 11, 18));
+  it.each([
+    ['one UID for all shifts', twoWeeks.replaceAll(/UID:\d/g, 'UID:same')],
+    ['occurrences without their series', twoWeeks.replaceAll(/UID:(\d)/g, 'UID:a\r\nRECURRENCE-ID:2027011$1T080000Z')],
+    ['a line that breaks inside a character', Buffer.from(twoWeeks.replace('ü', '\xc3\r\n \xbc'), 'latin1')],
+    ['a time zone of Windows', twoWeeks.replaceAll('Europe/Berlin', 'W. Europe Standard Time')],
+  ])('reads all shifts of a calendar with %s', async (_, calendar) => {
+    expect((await check(calendar)).out).toBe('Compared until Mon 18 Jan 09:00 CET: 2 shifts, 0 differences\n');
+  });
+
+  it("reads all-day events in the schedule's time zone", async () => {
+    const days = ['SUMMARY:alice', 'DTSTART;VALUE=DATE:20270104', 'DTEND;VALUE=DATE:20270111', 'RRULE:FREQ=WEEKLY'];
+    const { out } = await check(aCalendar(days), [], 'location: Asia/Tokyo\n    rotations: [{ people: [alice] }]');
+    expect(out).toMatch(/53 shifts, 0 differences/);
+  });
+
   it('lets --person settle who an event names', async () => {
     const calendar = aCalendar(anEvent('Alice Bob', 4, 11), anEvent('On Call - Robert Baker', 11, 18));
     expect((await check(calendar, ['--person=Robert Baker=bob', '--person=alice bob=alice'])).code).toBe(0);
@@ -132,6 +148,8 @@ To follow the calendar, add to the schedule:
     ['cut off', aCalendar(anEvent('alice', 4, 11)).slice(0, -16), 'END:VCALENDAR is missing'],
     ['too large', aCalendar(anEvent('x'.repeat(5 * 1024 * 1024), 4, 11)), 'old.ics is larger than 5 MiB'],
     ['over', aCalendar(anEvent('alice', 1, 4)), 'old.ics has no future event'],
+    ['in an unknown time zone', twoWeeks.replaceAll('Europe/Berlin', 'Office'), 'the unknown time zone "Office"'],
+    ['using RDATE', aCalendar(anEvent('alice', 4, 11, 'RDATE:20270118T080000Z')), 'RDATE, which is not supported'],
     ['about a stranger', aCalendar(anEvent('Robert', 4, 11)), "no one in the on-call file; add --person='Robert=NAME'"],
     ['about two people', aCalendar(anEvent('bob/alice', 4, 11)), "names alice and bob; add --person='bob/alice=NAME'"],
   ])('fails with the reason if the file is %s', async (_, calendar, reason) => {

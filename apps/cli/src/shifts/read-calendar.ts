@@ -1,12 +1,15 @@
-import { stat } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
 import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { describeError } from '@tocsin/common/log/log';
-import type { Zone } from '@tocsin/go/time/zone';
+import { decodeFileText } from '@tocsin/config/file-text';
+import { quote } from '@tocsin/go/text/quote';
+import { loadZone, type Zone } from '@tocsin/go/time/zone';
 import { localToEpochMs } from '@tocsin/notifier/on-call/schedule';
 import { getZone, toLocalMs } from '@tocsin/notifier/time-intervals/time-interval';
 import type { EventInstance, ParameterValue, VEvent } from 'node-ical';
 import { UsageError } from '../command-line/command';
-import { describeInput, readInput, STANDARD_INPUT } from '../command-line/read-input';
+import { describeInput, STANDARD_INPUT } from '../command-line/read-input';
 
 /** One occurrence of an event. Times are epoch ms, rounded to the minute. */
 export interface CalendarEvent {
@@ -21,6 +24,10 @@ const MAX_BYTES = 5 * 1024 * 1024;
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 
+/** Matches each event up to its last property. */
+const EVENT = /^BEGIN:VEVENT[^]*?(?=^(?:BEGIN|END):(?:VEVENT|VCALENDAR))/gm;
+const UID_LINE = /^UID[;:].*\r?\n/m;
+
 /**
  * Returns the events of an iCalendar file that overlap a period, ordered by their start. It expands recurring events,
  * skips canceled ones, and reads times without a time zone in `zone`. Throws a `UsageError` if the file is unusable.
@@ -32,15 +39,17 @@ export async function readCalendar(file: string, zone: Zone, fromMs: number, toM
   const range = { from: new Date(fromMs - 2 * DAY_MS), to: new Date(toMs + 2 * DAY_MS), expandOngoing: true };
   let instances: EventInstance[];
   try {
-    const events = Object.values(sync.parseICS(text)).filter((part): part is VEvent => part?.type === 'VEVENT');
+    const parts = Object.values(sync.parseICS(separateEvents(text)));
+    const events = parts.filter((part): part is VEvent => part?.type === 'VEVENT');
     instances = events
       .filter((event) => !isCanceled(event) || event.recurrences !== undefined)
       .flatMap((event) => expandRecurringEvent(event, range));
   } catch (error) {
     throw new UsageError(`${describeInput(file)} is not a valid calendar: ${describeError(error)}`);
   }
-  return instances
-    .filter(({ event }) => !isCanceled(event))
+  const current = instances.filter(({ event }) => !isCanceled(event));
+  for (const { event } of current) checkTimeZone(event, file);
+  return current
     .map((instance) => toCalendarEvent(instance, zone))
     .filter(({ startMs, endMs }) => Math.max(startMs, fromMs) < Math.min(endMs, toMs))
     .sort((a, b) => a.startMs - b.startMs);
@@ -50,12 +59,12 @@ async function readCalendarText(file: string): Promise<string> {
   const name = describeInput(file);
   let text: string | null;
   try {
-    const isTooLarge = file !== STANDARD_INPUT && (await stat(file)).size > MAX_BYTES;
-    text = isTooLarge ? null : await readInput(file);
+    const bytes = await readLimited(file);
+    text = bytes === null ? null : decodeFileText(unfoldLines(bytes));
   } catch (error) {
     throw new UsageError(`cannot read ${name}: ${describeFileError(error)}`);
   }
-  if (text === null || Buffer.byteLength(text) > MAX_BYTES) {
+  if (text === null) {
     throw new UsageError(`${name} is larger than 5 MiB; export a single schedule or a shorter period`);
   }
   if (!/^BEGIN:VCALENDAR/i.test(text.trimStart())) {
@@ -63,7 +72,38 @@ async function readCalendarText(file: string): Promise<string> {
   }
   // Without this check, a download that was cut off would look like a shorter calendar.
   if (!/^END:VCALENDAR/im.test(text)) throw new UsageError(`${name} is not a calendar: END:VCALENDAR is missing`);
+  // node-ical ignores these dates, so their shifts would look like gaps.
+  if (text.match(EVENT)?.some((event) => /^RDATE[;:]/m.test(event))) {
+    throw new UsageError(`${name} repeats an event with RDATE, which is not supported; export each shift as an event`);
+  }
   return text;
+}
+
+/** Returns the content of a file or of the standard input, or null if it is too large. */
+async function readLimited(file: string): Promise<Buffer | null> {
+  if (file !== STANDARD_INPUT && (await stat(file)).size > MAX_BYTES) return null;
+  const bytes = await (file === STANDARD_INPUT ? buffer(process.stdin) : readFile(file));
+  return bytes.length > MAX_BYTES ? null : bytes;
+}
+
+/** Joins continued lines. It works on bytes, because a line may break inside a character. Source: RFC 5545, 3.1. */
+function unfoldLines(bytes: Buffer): Buffer {
+  return Buffer.from(bytes.toString('latin1').replace(/\r?\n[ \t]/g, ''), 'latin1');
+}
+
+/** Removes the UID of each event that isn't part of a recurring one, because node-ical keeps one event for each UID. */
+function separateEvents(text: string): string {
+  const findUid = (event: string): string | undefined => UID_LINE.exec(event)?.[0];
+  const recurring = (text.match(EVENT) ?? []).filter((event) => /^RRULE[;:]/m.test(event));
+  const recurringUids = new Set(recurring.map(findUid));
+  return text.replace(EVENT, (event) => (recurringUids.has(findUid(event)) ? event : event.replace(UID_LINE, '')));
+}
+
+/** Throws a `UsageError` if the event's time zone is unknown, because node-ical would use this machine's instead. */
+function checkTimeZone({ start: { tz } }: VEvent, file: string): void {
+  if (tz === undefined || /^[+-]\d/.test(tz) || loadZone(tz).ok) return;
+  const advice = 'replace it with a name such as Europe/Berlin';
+  throw new UsageError(`${describeInput(file)} has the unknown time zone ${quote(tz)}; ${advice}`);
 }
 
 function isCanceled({ status }: VEvent): boolean {
