@@ -52,6 +52,41 @@ async function start() {
   return { tocsin, setup, get, post, silence, listAudit, fire };
 }
 
+describe('an override', () => {
+  it("can't change a schedule that pages only for other teams, except for one's own shifts", async () => {
+    const routes = ['web', 'db'].map((team) => ({ receiver: team, matchers: [`team=${team}`] }));
+    const receivers = [{ name: 'team' }, { name: 'web' }, { name: 'db' }];
+    const setup = {
+      config: JSON.stringify({
+        global: { smtp_smarthost: '127.0.0.1:1', smtp_from: 'tocsin@example.com' },
+        route: { receiver: 'team', routes },
+        receivers,
+      }),
+      onCall: `
+people:
+  alice: { contacts: [{ email: alice@example.com }], handoff_message: false }
+  bob: { contacts: [{ email: bob@example.com }], handoff_message: false }
+  carol: { contacts: [{ email: carol@example.com }], handoff_message: false }
+schedules: { web: { rotations: [{ people: [bob] }] }, db: { rotations: [{ people: [bob] }] } }
+escalation_policies: { web: { steps: [{ notify: [schedule: web] }] }, db: { steps: [{ notify: [schedule: db] }] } }
+`,
+    };
+    const tocsin = await started.add(Installation.start(ACCESS, setup));
+    const add = (headers: Headers, override: object) =>
+      tocsin.call('POST', `${API}/overrides`, headers, { until: '1h', by: 'someone', ...override });
+    const rejected = await add(alice, { person: 'alice', insteadOf: 'bob' });
+    expect(rejected.status).toBe(403);
+    expect(rejected.text.trim()).toBe(
+      'You may act only on alerts with team="web", and schedule "db" pages for none of them.',
+    );
+    expect((await add(alice, { person: 'alice', schedule: 'web' })).status).toBe(200);
+    const { id } = (await add(root, { person: 'carol', schedule: 'db' })).json<{ id: string }>();
+    expect((await tocsin.call('DELETE', `${API}/overrides/${id}`, alice)).status).toBe(403);
+    await add(root, { person: 'alice', schedule: 'db', until: '2h' });
+    expect((await add(alice, { person: 'bob', schedule: 'db' })).status).toBe(200);
+  });
+});
+
 describe('a silence', () => {
   it('gets the name of a person, and keeps the author that a program sends', async () => {
     const { get, silence } = await start();

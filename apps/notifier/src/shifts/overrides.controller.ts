@@ -54,7 +54,7 @@ export class OverridesController {
   ): Promise<api.AddedOverride> {
     if (body.by === '' && caller.person === null) throw badRequest('by: expected who adds the override');
     const plan = await this.overrides
-      .add({ ...body, by: describeRequester(caller, body.by) ?? body.by })
+      .add({ ...body, by: describeRequester(caller, body.by) ?? body.by }, caller)
       .catch(recordIfApplied(this.audit, caller, { action: 'override.create', summary: 'added an override' }));
     if ('error' in plan) throw badRequest(plan.error);
     for (const row of plan.rows) {
@@ -75,8 +75,11 @@ export class OverridesController {
     isInternal: true,
     response: 'OverrideEffect',
   })
-  async preview(@Body(new BodyPipe(newOverride)) body: Parsed<typeof newOverride>): Promise<api.OverrideEffect> {
-    const plan = await this.overrides.preview(body);
+  async preview(
+    @Body(new BodyPipe(newOverride)) body: Parsed<typeof newOverride>,
+    @Caller() caller: Identity,
+  ): Promise<api.OverrideEffect> {
+    const plan = await this.overrides.preview(body, caller);
     if ('error' in plan) throw badRequest(plan.error);
     return toEffectJson(plan);
   }
@@ -96,7 +99,7 @@ export class OverridesController {
     @Caller() caller: Identity,
   ): Promise<api.OverrideEffect> {
     const plan = await this.overrides
-      .expire(id, describeRequester(caller, by) ?? '')
+      .expire(id, describeRequester(caller, by) ?? '', caller)
       .catch(recordIfApplied(this.audit, caller, { action: 'override.expire', id, summary: 'expired an override' }));
     if (plan === null) throw new NotFoundException(`there is no override with the ID ${quote(id)}`);
     for (const row of plan.rows) {

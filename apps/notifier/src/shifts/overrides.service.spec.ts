@@ -1,5 +1,6 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { UNRESTRICTED } from '@tocsin/http/access/identity';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it } from 'vitest';
 import { OVERRIDES } from '../on-call/live-override';
@@ -21,9 +22,11 @@ describe('OverridesService', () => {
     const clock = new FakeClock(20_000);
     const service = new OverridesService(store, active as ActiveConfig, messages, NO_TIMELINE, clock, nullLog);
     const request = { ...anOverride(), from: null, until: { kind: 'after', ms: 1_000 }, inReturn: null } as const;
-    expect(await service.add(request)).toEqual({ error: expect.stringContaining('already 10000 overrides') });
+    expect(await service.add(request, UNRESTRICTED)).toEqual({
+      error: expect.stringContaining('already 10000 overrides'),
+    });
     await service.deleteEnded(1);
-    expect(await service.add(request)).toMatchObject({ changes: [{ person: 'carol' }] });
+    expect(await service.add(request, UNRESTRICTED)).toMatchObject({ changes: [{ person: 'carol' }] });
     expect(store.size).toBe(10_000);
   });
 });

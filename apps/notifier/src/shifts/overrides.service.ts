@@ -1,12 +1,15 @@
 import { randomUUID } from 'node:crypto';
-import { Injectable } from '@nestjs/common';
+import { ForbiddenException, Injectable } from '@nestjs/common';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
+import { quote } from '@tocsin/go/text/quote';
+import { formatOnly } from '@tocsin/http/access/permission';
 import { explainNoEffect, type LiveOverride, OverrideStore } from '../on-call/live-override';
 import { ActiveConfig } from '../pipeline/active-config';
 import { retryConflicts } from '../shared-rows/change-rows.service';
 import { Timeline } from '../timeline/timeline-event';
+import { findForeignSchedule, type ShiftRights } from './override-permission';
 import {
   type InvalidOverride,
   type OverridePlan,
@@ -40,14 +43,17 @@ export class OverridesService {
     return current.map((override) => ({ ...override, noEffect: explainNoEffect(override, config) }));
   }
 
-  /** Returns what `add` would do, without storing anything. */
-  preview(request: OverrideRequest): Promise<OverridePlan | InvalidOverride> {
-    return runInSlices(planOverrides(this.active.config, request, [randomUUID(), randomUUID()], this.clock.nowMs()));
+  /** Returns what `add` would do, without storing anything. Throws a 403 if `only` forbids the change. */
+  async preview(request: OverrideRequest, rights: ShiftRights): Promise<OverridePlan | InvalidOverride> {
+    const ids = [randomUUID(), randomUUID()] as const;
+    const plan = await runInSlices(planOverrides(this.active.config, request, ids, this.clock.nowMs()));
+    if (!('error' in plan)) this.checkPermission(plan, rights);
+    return plan;
   }
 
   /** Stores an override, or both overrides of a swap in one write. Resolves when they are durable. */
-  async add(request: OverrideRequest): Promise<OverridePlan | InvalidOverride> {
-    const plan = await this.preview(request);
+  async add(request: OverrideRequest, rights: ShiftRights): Promise<OverridePlan | InvalidOverride> {
+    const plan = await this.preview(request, rights);
     if ('error' in plan) return plan;
     const writes = plan.rows.map((row) => ({ kind: 'store', expectedVersion: 0, row }) as const);
     if ((await this.store.write(writes, MAX_OVERRIDES)) === 'limit') {
@@ -59,13 +65,14 @@ export class OverridesService {
   }
 
   /** Ends an override now. Returns null for an unknown ID, and a plan without rows if the override has already ended. */
-  expire(id: string, by: string): Promise<OverridePlan | null> {
+  expire(id: string, by: string, rights: ShiftRights): Promise<OverridePlan | null> {
     return retryConflicts(`override ${id}`, async () => {
       const known = this.store.get(id);
       if (known === undefined) return null;
       const nowMs = this.clock.nowMs();
       if (known.endMs <= nowMs) return { rows: [], changes: [], warnings: [] };
       const plan = await runInSlices(planExpiry(this.active.config, known, nowMs));
+      this.checkPermission(plan, rights);
       const writes = plan.rows.map((row) => ({ kind: 'store', expectedVersion: known.version, row }) as const);
       if ((await this.store.write(writes)) === 'conflict') return 'conflict';
       this.report('expired', plan, by);
@@ -86,6 +93,13 @@ export class OverridesService {
     const ended = [...this.store.values()].filter(({ endMs }) => endMs < beforeMs);
     if (ended.length === 0) return;
     await this.store.write(ended.map(({ id, version }) => ({ kind: 'delete', id, expectedVersion: version })));
+  }
+
+  private checkPermission({ changes }: OverridePlan, rights: ShiftRights): void {
+    const foreign = findForeignSchedule(rights, changes, this.active.config);
+    if (foreign === null) return;
+    const limit = `You may act only on alerts with ${formatOnly(rights.only)}`;
+    throw new ForbiddenException(`${limit}, and schedule ${quote(foreign.name)} pages for none of them.`);
   }
 
   private report(action: 'added' | 'expired', { rows }: OverridePlan, by: string): void {
