@@ -25,9 +25,10 @@ export class LinkedReassignmentService {
     const fingerprints = new Set(alerts.map(({ fingerprint }) => fingerprint));
     const actor = { login: by, via: 'link' } as const;
     const result = await this.reassignments
-      .reassign(groupId, { by, to, note: '', alerts: fingerprints })
+      .reassign(groupId, { by, to, note: '', alerts: fingerprints, keepsOthersAcknowledgements: true })
       .catch(recordIfApplied(this.audit, actor, describeGroupChange('reassign', groupId)));
-    if (result.kind === 'rejected') return { kind: 'resolved' };
+    // In the meantime, the alerts have resolved or someone else has acknowledged them.
+    if (result.kind === 'rejected') return this.links.look(token);
     if (result.kind === 'impossible') return { ...state, kind: 'not reassigned', message: result.message };
     if (result.change) await this.audit.record(actor, result.change);
     return { kind: 'reassigned', to: result.to, alerts };

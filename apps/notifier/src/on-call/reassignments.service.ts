@@ -3,7 +3,7 @@ import type { AuditedChange } from '@tocsin/http/server/access/audit-log';
 import { isResolved } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { StoredAlert } from '../alerts/alert-store';
-import type { GroupAcknowledgements } from './acknowledgement';
+import { findAcknowledgement, type GroupAcknowledgements } from './acknowledgement';
 import { describeAcknowledgementChange } from './acknowledgement-audit';
 import {
   type AcknowledgeableGroup,
@@ -39,6 +39,8 @@ export interface ReassignRequest {
   readonly note: string;
   /** The fingerprints of the alerts. If null, all firing alerts of the group. */
   readonly alerts: ReadonlySet<string> | null;
+  /** Whether to leave out the alerts that someone other than `by` has acknowledged. Defaults to false. */
+  readonly keepsOthersAcknowledgements?: boolean;
   /** Returns whether the user may act on an alert with these labels. By default, every alert is allowed. */
   readonly mayActOn?: (labels: Labels) => boolean;
 }
@@ -72,12 +74,14 @@ export class ReassignmentsService {
 
   private decide(state: GroupState, request: ReassignRequest): AcknowledgementChange<ReassignResult> {
     const { group, current, nowMs } = state;
-    const { by, note, alerts: requested, mayActOn = () => true } = request;
+    const { by, note, alerts: requested, mayActOn = () => true, keepsOthersAcknowledgements = false } = request;
     const firing = group.members.filter(
       (alert) => !isResolved(alert, nowMs) && (requested?.has(alert.fingerprint) ?? true),
     );
     if (firing.length === 0) return { result: { kind: 'rejected', reason: 'nothing fires' } };
-    const alerts = firing.filter(({ labels }) => mayActOn(labels));
+    const isKept = (alert: StoredAlert): boolean =>
+      keepsOthersAcknowledgements && (findAcknowledgement(current, alert, nowMs)?.by ?? by) !== by;
+    const alerts = firing.filter((alert) => mayActOn(alert.labels) && !isKept(alert));
     if (alerts.length === 0) return { result: { kind: 'rejected', reason: 'not permitted' } };
     const target = this.findTarget(state, request, alerts);
     if ('message' in target) return { result: { kind: 'impossible', message: target.message } };

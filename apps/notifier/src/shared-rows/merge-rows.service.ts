@@ -93,11 +93,19 @@ export class MergeRowsService {
     const store = this.shared.of(kind);
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       const known = store.get(kind.idOf(row));
-      if (known !== undefined && this.isCurrent(kind.changedAtMs(known), kind.changedAtMs(row))) return false;
-      const result = await store.write([{ kind: 'store', expectedVersion: known?.version ?? 0, row }]);
+      const merged = known === undefined ? row : this.mergeVersions(kind, known, row);
+      if (merged === known) return false;
+      const result = await store.write([{ kind: 'store', expectedVersion: known?.version ?? 0, row: merged }]);
       if (result === 'written') return true;
     }
     return false;
+  }
+
+  /** Returns the version of a row that wins. It is `known` itself if there is nothing to write. */
+  private mergeVersions<Row>(kind: RowKind<Row>, known: Row, local: Row): Row {
+    const isKnownNewer = this.isCurrent(kind.changedAtMs(known), kind.changedAtMs(local));
+    const [newer, older] = isKnownNewer ? [known, local] : [local, known];
+    return kind.keepFromOlder?.(newer, older) ?? newer;
   }
 
   /** Deletes the shared row unless it was changed after the deleted version. Returns whether a row was deleted. */

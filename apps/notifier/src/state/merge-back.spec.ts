@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { settle } from '../alerts/alert-store.contract';
 import { reopenAlerts } from '../alerts/reopen-alerts';
 import { restoreLifetime } from '../alerts/restore-lifetime';
+import type { Acknowledgement } from '../on-call/acknowledgement';
 import { anAlert } from '../testing/an-alert';
 import { SUSPENDED_END_MS } from './local-state.store';
 import type { StatePorts } from './state-ports';
@@ -123,6 +124,25 @@ describe('MergeBackService', () => {
     expect(lastNotified[0]).toMatchObject({ firing: ['theirs', 'mine'] });
     expect(silences).toMatchObject([{ comment: 'theirs' }]);
     expect(alerts[0]).toMatchObject({ fingerprint: 'firing', endsAtMs: nowMs - 1 });
+  });
+
+  it.each([
+    ['another alert', 'b', ['dave', undefined]],
+    ['the same alert', 'a', [undefined]],
+  ])('keeps a reassignment only if it is the latest change to its alert: %s', async (_, acknowledged, assignees) => {
+    const { shared, notifier } = await open();
+    const local = await notifier.openLocalState();
+    const write = ({ acknowledgements: store }: StatePorts, changedAtMs: number, entries: Acknowledgement[]) => {
+      const row = { groupId: 'g', changedAtMs, acknowledgements: entries };
+      return store.write([{ kind: 'store', expectedVersion: store.get('g')?.version ?? 0, row }]);
+    };
+    const old = { by: 'alice', note: '', atMs: nowMs, untilMs: null, alerts: { a: 0 } };
+    const later = { ...old, by: 'bob', atMs: nowMs + 2, alerts: { [acknowledged]: 0 } };
+    await write(local.ports, nowMs + 1, [{ ...old, atMs: nowMs + 1, untilMs: nowMs + 1, to: 'dave' }]);
+    await write(shared, nowMs + 2, acknowledged === 'a' ? [later] : [later, old]);
+    await notifier.mergeBack(local, false);
+    expect(shared.acknowledgements.get('g')?.acknowledgements.map(({ to }) => to)).toEqual(assignees);
+    expect(await notifier.mergeBack(local, false)).toMatchObject({ acknowledgements: 0 });
   });
 
   it('deletes the rows that were deleted locally', async () => {
