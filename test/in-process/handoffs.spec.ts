@@ -4,7 +4,7 @@ import type { TimelinePage } from '@tocsin/api/timeline';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../support/started';
 import { waitFor } from '../support/wait-for';
-import { DB_POLICY, formatPeople, ShiftRun } from './support/shift-run';
+import { DB_POLICY, formatPeople, SHIFT_CONFIG, ShiftRun } from './support/shift-run';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
@@ -30,6 +30,7 @@ describe('the handoff message', () => {
     await notifier.pass(4 * MINUTE_MS);
     await shifts.waitForMessages(1);
     expect(sink.accepted.at(-1)?.body).toMatchObject({
+      status: 'resolved',
       loudness: 'quiet',
       groupLabels: { alertname: 'TocsinHandoff' },
     });
@@ -70,6 +71,18 @@ describe('the handoff message', () => {
     expect(await shifts.waitForMessages(1)).toEqual([
       'carol: Alice gave you a shift: "ski"\ndb: Fri 9 Jan 09:00 to Sat 10 Jan 09:00 CET, instead of alice',
     ]);
+  });
+
+  it("doesn't use up the rate limit that a page needs", async () => {
+    const shifts = await ShiftRun.start(started, rotate('alice'));
+    await shifts.notifier.reload(`global: { delivery: { rate_limit: { per_second: 0.001 } } }${SHIFT_CONFIG}`);
+    await shifts.add({ schedule: 'db', person: 'carol', until: '1h' });
+    await waitFor('the recorded message', async () =>
+      JSON.stringify(await shifts.notifier.request('GET', '/api/tocsin/v1/timeline')).includes('handoff message to'),
+    );
+    await shifts.notifier.fire(['DiskFull']);
+    await shifts.notifier.pass(1_000);
+    expect(shifts.sink.accepted.at(-1)).toMatchObject({ path: '/carol', body: { loudness: 'call' } });
   });
 
   it('shows a failing contact in the timeline and the status of the receiver, and is retried', async () => {

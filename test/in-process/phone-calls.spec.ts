@@ -1,5 +1,6 @@
 import type { Explanation } from '@tocsin/api/explanation';
 import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
+import { fingerprint } from '@tocsin/labels/fingerprint';
 import { aNotification } from '@tocsin/notifier/notifications/integration.contract';
 import { builtIntegration } from '@tocsin/notifier/receivers/testing/built-integration';
 import twilio from 'twilio';
@@ -61,6 +62,18 @@ describe('a phone', () => {
     expect(run.log).toEqual(['0s bob', '0s phone']);
     await run.passMinutes(21);
     expect(await press(run, '2')).toMatch(/^200 Not reassigned\. No one is left.* Press 1 to acknowledge\.$/);
+  });
+
+  it('does not reassign the alerts of the call that someone else has acknowledged', async () => {
+    const run = await PagingRun.start(started, onlyPhone);
+    for (const instance of ['db1', 'db2']) await run.notifier.fire(['DiskFull'], { instance });
+    await run.passMinutes(6);
+    const alerts = [fingerprint({ alertname: 'DiskFull', instance: 'db1' })];
+    await run.post('acknowledgement', { by: 'dave', alerts });
+    expect(await press(run, '2')).toMatch(/^200 Reassigned to bob\./);
+    expect(await run.notifier.request('GET', '/api/tocsin/v1/groups')).toMatchObject({
+      groups: [{ acknowledgements: [{ by: 'dave' }] }],
+    });
   });
 
   it('rings again for an alert that resolves and fires again', async () => {
@@ -141,7 +154,20 @@ describe('ntfy', () => {
     expect(updates).toEqual([second, second]);
   });
 
-  it('gets 60 messages at once, then one in five seconds, with pages before updates', async () => {
+  it('keeps a page on the phone while one of its alerts is unacknowledged', async () => {
+    const run = await PagingRun.start(started, onlyNtfy);
+    for (const instance of ['db1', 'db2']) await run.notifier.fire(['DiskFull'], { instance });
+    await run.passMinutes(6);
+    const alerts = [fingerprint({ alertname: 'DiskFull', instance: 'db1' })];
+    await run.post('acknowledgement', { by: 'bob', alerts });
+    await run.passMinutes(1);
+    await run.post('acknowledgement', { by: 'bob' });
+    await run.passMinutes(1);
+    const [, page, ...updates] = run.listFields('ntfy', 'sequence_id');
+    expect(updates.map((id) => id === page)).toEqual([false, true]);
+  });
+
+  it('gets 60 messages at once, then one in five seconds, with pages and their retries before updates', async () => {
     const run = await PagingRun.start(started, onlyNtfy);
     const storm = Array.from({ length: 59 }, (_, at) => `Storm${at}`);
     await run.notifier.fire([...storm, 'DiskFull']);
@@ -149,8 +175,11 @@ describe('ntfy', () => {
     for (const name of ['Storm0', 'Storm1']) await run.post('acknowledgement', { by: 'bob' }, name);
     await run.notifier.pass(1_000);
     await run.post('reassignment', { by: 'bob', to: 'alice' });
+    run.statusByContact.set('ntfy', 429);
+    await run.notifier.pass(5_000);
+    run.statusByContact.delete('ntfy');
     await run.notifier.pass(14_000);
     const later = run.arrivals.slice(60).map(({ seconds, fields }) => `${seconds}s priority ${fields['priority']}`);
-    expect(later).toEqual(['5s priority 4', '10s priority 2', '15s priority 2']);
+    expect(later).toEqual(['5s priority 4', '10s priority 4', '15s priority 2', '20s priority 2']);
   });
 });

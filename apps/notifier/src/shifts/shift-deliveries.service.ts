@@ -50,9 +50,9 @@ export class ShiftDeliveriesService {
   send(person: string, message: ShiftMessage): void {
     const { config, integrations } = this.active;
     if (config.peopleWithoutHandoffMessage.includes(person)) return;
-    const notification = buildShiftNotification(message, this.clock.nowMs());
-    for (const { key } of integrations.listForReceiver(person).filter(takesShiftMessages)) {
-      void this.deliver({ kind: message.kind, person, key, notification }, 0);
+    for (const contact of integrations.listForReceiver(person).filter(takesShiftMessages)) {
+      const notification = buildShiftNotification(message, contact, this.clock.nowMs());
+      void this.deliver({ kind: message.kind, person, key: contact.key, notification }, 0);
     }
   }
 

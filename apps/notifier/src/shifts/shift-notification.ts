@@ -1,6 +1,6 @@
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import type { Integration, Notification } from '../notifications/integration';
-import { opensIncidents } from '../receivers/integration-kinds';
+import { type Kind, opensIncidents, settings } from '../receivers/integration-kinds';
 import { createSampleAlert, createSampleNotification } from '../receivers/templates/examples';
 import type { ShiftMessage } from './shift-texts';
 
@@ -15,10 +15,18 @@ export function takesShiftMessages({ kind, takesOnlyPages }: Pick<Integration, '
 /**
  * Wraps a message in a quiet notification. Its single alert carries the text for webhooks, whose format requires one.
  * The group key never matches a real group's.
+ *
+ * For a program, the alert has already resolved. A firing one would open an incident that nothing ever closes.
  */
-export function buildShiftNotification({ kind, subject, body }: ShiftMessage, nowMs: number): Notification {
+export function buildShiftNotification(
+  { kind, subject, body }: ShiftMessage,
+  contact: Pick<Integration, 'kind'>,
+  nowMs: number,
+): Notification {
   const labels = { alertname: ALERT_NAMES[kind] };
-  const alert = createSampleAlert({ labels, annotations: { description: body, summary: subject }, startsAtMs: nowMs });
+  const annotations = { description: body, summary: subject };
+  const endsAtMs = settings[contact.kind as Kind].traits.isForPrograms ? nowMs : 0;
+  const alert = createSampleAlert({ labels, annotations, startsAtMs: nowMs, endsAtMs });
   return createSampleNotification({
     sequence: nowMs,
     groupKey: `{}:${formatLabelSet({ tocsin_shift_message: subject })}`,

@@ -141,8 +141,13 @@ export class DeliveryGate {
   }
 
   attempted(pass: GateSlot, outcome: DeliveryOutcome, nowMs: number): void {
-    this.shiftWaits(nowMs);
     pass.isAttempted = true;
+    this.recordOutcome(outcome, nowMs);
+  }
+
+  /** Remembers the outcome of an attempt, and any wait that the receiver asked for. */
+  recordOutcome(outcome: DeliveryOutcome, nowMs: number): void {
+    this.shiftWaits(nowMs);
     this.last = { atMs: nowMs, outcome };
     const waitMs = getRequestedWaitMs(outcome);
     if (waitMs > 0) this.waitUntilMs = Math.max(this.waitUntilMs, nowMs + waitMs);
@@ -272,6 +277,14 @@ export class DeliveryGates {
         if (gate.leave(pass)) this.onCapacity(-Infinity);
       },
     };
+  }
+
+  /**
+   * Records an attempt that didn't enter the gate. It doesn't count toward the rate limit, because nothing limits such
+   * attempts, and pages would have to wait for all of them.
+   */
+  recordAttempt(integrationKey: string, outcome: DeliveryOutcome, nowMs: number): void {
+    this.getGate(integrationKey).recordOutcome(outcome, nowMs);
   }
 
   /** Returns the integrations whose last ten attempts failed. */

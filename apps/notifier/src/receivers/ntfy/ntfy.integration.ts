@@ -30,7 +30,9 @@ export async function send(config: NtfyConfig, attempt: HttpAttempt): Promise<De
     describeError: ({ body }) => getStringProperty(parseJsonObject(body) ?? {}, 'error'),
     successOutcome,
   });
-  return outcome.kind === 'delivered' ? { ...outcome, receiverData: { sequenceId } } : outcome;
+  // Without `receiverData`, the ID of the urgent message stays stored.
+  if (outcome.kind !== 'delivered' || mustKeepUrgentMessage(attempt.facts)) return outcome;
+  return { ...outcome, receiverData: { sequenceId } };
 }
 
 /** Checks a 2xx response. ntfy returns JSON, so HTML must come from another server or from a login proxy. */
@@ -114,13 +116,26 @@ export function buildNtfyMessage(config: NtfyConfig, rendering: Rendering): Ntfy
  * Returns the ID with which an update replaces the group's last urgent message. Each urgent message gets a new ID,
  * because the Android app makes no sound when it replaces a message that is still showing.
  */
-function getSequenceId({ notification, state, isQuiet }: NotificationFacts): string {
+function getSequenceId(facts: NotificationFacts): string {
+  const { notification, state, isQuiet } = facts;
   const { groupKey, sequence, reason, loudness, receiverData } = notification;
   const isPartlyResolved = reason === 'some alerts resolved' && loudness !== 'call';
   const isAudible = (state === 'firing' || state === 'unknown') && !isQuiet && !isPartlyResolved;
   const lastId = receiverData['sequenceId'];
-  if (!isAudible && typeof lastId === 'string') return lastId;
-  return hash('sha256', JSON.stringify([groupKey, sequence])).slice(0, 32);
+  if (isAudible || typeof lastId !== 'string') return toSequenceId(groupKey, sequence);
+  return mustKeepUrgentMessage(facts) ? toSequenceId(groupKey, lastId) : lastId;
+}
+
+/**
+ * Returns whether the notification is a quiet update while alerts are still unacknowledged. Such updates replace only
+ * each other. Otherwise they would take a page off the phone before the person has seen it.
+ */
+function mustKeepUrgentMessage({ state, isQuiet, isFullyAcknowledged }: NotificationFacts): boolean {
+  return state === 'firing' && isQuiet && !isFullyAcknowledged;
+}
+
+function toSequenceId(groupKey: string, distinction: number | string): string {
+  return hash('sha256', JSON.stringify([groupKey, distinction])).slice(0, 32);
 }
 
 function renderTone(config: NtfyConfig, rendering: Rendering): Pick<NtfyMessage, 'priority' | 'tags'> {
