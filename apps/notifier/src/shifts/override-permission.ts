@@ -1,4 +1,4 @@
-import type { Identity } from '@tocsin/http/access/identity';
+import type { Identity } from '@tocsin/http/server/access/identity';
 import type { Matcher } from '@tocsin/labels/matchers/matcher';
 import type { NotifierConfig } from '../config/notifier-config';
 import { listSchedules } from '../on-call/escalation-text';

@@ -1,6 +1,6 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { UNRESTRICTED } from '@tocsin/http/access/identity';
+import { UNRESTRICTED } from '@tocsin/http/server/access/identity';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it } from 'vitest';
 import { OVERRIDES } from '../on-call/live-override';

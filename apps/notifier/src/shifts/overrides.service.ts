@@ -4,7 +4,7 @@ import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
-import { formatOnly } from '@tocsin/http/access/permission';
+import { formatOnly } from '@tocsin/http/server/access/permission';
 import { explainNoEffect, type LiveOverride, OverrideStore } from '../on-call/live-override';
 import { ActiveConfig } from '../pipeline/active-config';
 import { retryConflicts } from '../shared-rows/change-rows.service';
