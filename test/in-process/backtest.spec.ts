@@ -117,15 +117,19 @@ function measure(atMs: number): [Record<string, string>, number][] {
 /** Replacements in the files after the change. */
 type Change = Readonly<Record<string, string>>;
 
-/** Runs the command. `flags` replace the usual ones, and an empty URL means none. */
-async function backtest(change: Change, flags: Readonly<Record<string, string>> = {}) {
+function applyChange(text: string, change: Change): string {
+  return Object.entries(change).reduce((result, [from, to]) => result.replace(from, to), text);
+}
+
+/** Runs the command. `flags` replace the usual ones, and an empty URL means none. `onBoth` also changes the base. */
+async function backtest(change: Change, flags: Readonly<Record<string, string>> = {}, onBoth: Change = {}) {
   const directory = await started.add(new TempDirectory());
   mkdirSync(directory.file('base'));
   const files = { 'alertmanager.yml': CONFIG, 'oncall.yml': onCall, 'rules.yml': RULES, 'prometheus.yml': PROMETHEUS };
   for (const [name, text] of Object.entries(files)) {
-    directory.write(`base/${name}`, text);
-    const edited = Object.entries(change).reduce((result, [from, to]) => result.replace(from, to), text);
-    directory.write(name, edited);
+    const base = applyChange(text, onBoth);
+    directory.write(`base/${name}`, base);
+    directory.write(name, applyChange(base, change));
   }
   vi.spyOn(process, 'cwd').mockReturnValue(directory.path);
   const all = {
@@ -144,8 +148,8 @@ async function backtest(change: Change, flags: Readonly<Record<string, string>> 
   return tocsin('backtest', ...args);
 }
 
-async function backtestJson(change: Change, flags: Readonly<Record<string, string>> = {}) {
-  const { code, out, err } = await backtest(change, { ...flags, output: 'json' });
+async function backtestJson(change: Change, flags: Readonly<Record<string, string>> = {}, onBoth: Change = {}) {
+  const { code, out, err } = await backtest(change, { ...flags, output: 'json' }, onBoth);
   expect(err).toBe('');
   const view = JSON.parse(out) as BacktestView;
   const pages = Object.fromEntries(view.receivers.map(({ name, pages }) => [name, `${pages.before} → ${pages.after}`]));
@@ -218,7 +222,7 @@ LOST: these alerts were acknowledged, would still fire, and would notify nobody
   });
 
   it('says that the pages of alerts that never really fired are an upper bound', async () => {
-    const { out } = await backtest({ 'alert: DiskFull': 'alert: DiskAlmostFull' });
+    const { out } = await backtest({ 'DiskFull, expr: disk_free < 10': 'DiskAlmostFull, expr: disk_free < 20' });
     expect(out).toMatch(/DiskAlmostFull +0 → 1 +0 → 2\n/);
     expect(out).toContain('never really fired (1 here), so their pages are an upper bound');
   });
@@ -250,6 +254,53 @@ LOST: these alerts were acknowledged, would still fire, and would notify nobody
       expect.objectContaining({ alertname: 'DiskFull', pages: { before: 1, after: 0 } }),
     );
     expect({ code, lost: view.lost }).toEqual({ code: 0, lost: [] });
+  });
+
+  it.each<[string, Change, Change]>([
+    [
+      'whose rule is renamed, while its route is not',
+      {
+        'receiver: pager': 'receiver: blackhole',
+        'team="gone"], receiver: blackhole': 'alertname=DiskFull], receiver: pager',
+      },
+      { 'alert: DiskFull': 'alert: DiskIsFull' },
+    ],
+    [
+      'whose label changes, although another rule of that name notifies someone',
+      {
+        '- { record: job': '- { alert: DiskFull, expr: disk_free < 20, labels: { team: web } }\n      - { record: job',
+      },
+      { 'team: db': 'team: gone' },
+    ],
+    [
+      'that is acknowledged before its first page in the base',
+      { 'group_by:': 'group_wait: 5m\n  group_by:' },
+      { 'team="gone"': 'team="db"' },
+    ],
+  ])('loses an alert %s', async (_, onBoth, change) => {
+    const { code, view } = await backtestJson(change, {}, onBoth);
+    expect({ code, lost: view.lost }).toMatchObject({ code: 3, lost: [{ labels: { alertname: 'DiskFull' } }] });
+  });
+
+  it('does not blame the change for an alert that notifies nobody in the base either', async () => {
+    const { code, out } = await backtest({}, {}, { 'team="gone"], receiver: blackhole': 'team="db"], group_wait: 1h' });
+    expect(out).toContain('What could be tested makes no difference.');
+    expect(code).toBe(0);
+  });
+
+  it('says so if there are no notifications to compare', async () => {
+    const { out } = await backtest({}, { 'oncall.file': '' });
+    expect(out).toContain('Neither side notifies anyone');
+  });
+
+  it('names the labels that only the recorded alerts of a replayed rule have', async () => {
+    const { out } = await backtest({ 'cpu > 90': 'cpu > 91' }, {}, { ', labels: { team: web }': '' });
+    expect(out).toContain('The replayed alerts lack labels that the real ones had (team)');
+  });
+
+  it('exits with 1 if the patterns of the rule files match nothing', async () => {
+    const { code, err } = await backtest({ 'team: db': 'team: gone' }, {}, { '[rules.yml]': "['/nowhere/*.yml']" });
+    expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining('match no rules on either side') });
   });
 
   it('replays all rules without a notifier', async () => {

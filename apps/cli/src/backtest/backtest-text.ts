@@ -17,6 +17,7 @@ import type { BacktestView } from './backtest-view';
 type Literal = (text: string) => string;
 
 const NO_DIFFERENCE = 'The change makes no difference to the numbers of alerts, pages, and notifications.';
+const NO_NOTIFICATIONS = 'Neither side notifies anyone in this period, so there is nothing to compare.';
 const LOST = 'these alerts were acknowledged, would still fire, and would notify nobody';
 
 /** Formats a backtest for a terminal. */
@@ -31,7 +32,7 @@ export function formatBacktest(view: BacktestView, format: TimeFormat): string {
     ['', alert.reason],
   ]);
   const blocks = [
-    toLines(listSummary(view, format)),
+    toLines(listSummary(view, format, plain)),
     ...(tables.length > 0 ? tables : [toLines(describeNoDifference(view))]),
     toLines(describeUpperBound(view)),
     untested.length > 0 ? `NOT TESTED: the effect of these rules is unknown\n${formatTable(untested)}` : '',
@@ -50,7 +51,7 @@ export function formatBacktestMarkdown(view: BacktestView, format: TimeFormat): 
   });
   const blocks = [
     '### Tocsin backtest\n',
-    ...listSummary(view, format).map((line) => `${line}\n`),
+    ...listSummary(view, format, toCode).map((line) => `${line}\n`),
     lost.length > 0 ? `**Lost:** ${LOST}.\n\n${toLines(shortenList(lost))}` : '',
     ...(tables.length > 0 ? tables : [toLines(describeNoDifference(view))]),
     toLines(describeUpperBound(view)),
@@ -61,10 +62,11 @@ export function formatBacktestMarkdown(view: BacktestView, format: TimeFormat): 
   return blocks.filter((block) => block !== '').join('\n');
 }
 
-function listSummary(view: BacktestView, format: TimeFormat): string[] {
+function listSummary(view: BacktestView, format: TimeFormat, literal: Literal): string[] {
   return [
     `${describePeriod(view, format)}: ${count(view.fired, 'alert')}.${describeRules(view)}`,
     ...describeCheck(view, format),
+    ...describeMissingLabels(view, literal),
     ...describeShortening(view, format),
     ...view.gaps.map((gap) => describeGap(gap, format)),
   ];
@@ -91,9 +93,18 @@ function describeCheck({ check }: BacktestView, format: TimeFormat): string[] {
   const lastReload = reloads.at(-1);
   const cause =
     lastReload === undefined
-      ? 'Either --base differs from the configuration that was running, or some pages could not be delivered.'
+      ? 'Either --base differs from what was running, a file such as --oncall.file is not given, or pages were late.'
       : `The configuration was last reloaded on ${formatTime(lastReload, format)}; --base may not match the time before.`;
   return [line, cause];
+}
+
+function describeMissingLabels({ missingLabels }: BacktestView, literal: Literal): string[] {
+  if (missingLabels.length === 0) return [];
+  const names = missingLabels.map(literal).join(', ');
+  return [
+    `The replayed alerts lack labels that the real ones had (${names}), so routes and silences may miss them.`,
+    'If these are external labels, add --prometheus.config.file.',
+  ];
 }
 
 function describeShortening({ shortenedBy, from }: BacktestView, format: TimeFormat): string[] {
@@ -103,9 +114,11 @@ function describeShortening({ shortenedBy, from }: BacktestView, format: TimeFor
   return [`The metrics begin ${start} --metrics.retention (in Prometheus, --storage.tsdb.retention.time).`];
 }
 
-function describeNoDifference({ lost, notTested }: BacktestView): string[] {
+function describeNoDifference({ lost, notTested, receivers, check }: BacktestView): string[] {
   if (lost.length > 0) return [];
-  return [notTested.length > 0 ? 'What could be tested makes no difference.' : NO_DIFFERENCE];
+  if (receivers.length === 0) return [NO_NOTIFICATIONS];
+  const isPartial = notTested.length > 0 || (check !== null && check.reproduced < check.recorded);
+  return [isPartial ? 'What could be tested makes no difference.' : NO_DIFFERENCE];
 }
 
 function describeUpperBound({ check, alerts }: BacktestView): string[] {

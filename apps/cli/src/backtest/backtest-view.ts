@@ -1,7 +1,7 @@
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { BacktestResult } from '@tocsin/notifier/backtest/backtest.service';
 import type { AlertRow } from '@tocsin/notifier/backtest/comparison';
-import type { Period } from '@tocsin/notifier/backtest/firing';
+import { type Firing, getAlertName, type Period } from '@tocsin/notifier/backtest/firing';
 import type { Recording } from '@tocsin/notifier/backtest/recording';
 import type { ReplayedFirings } from './replay-firings';
 
@@ -35,6 +35,7 @@ export function toBacktestView({ period, shortenedBy, recording, replayed, resul
     fired: result.fired,
     changedRules,
     replayedRules: replayed.tested.length,
+    missingLabels: listMissingLabels(recording?.firings.all ?? [], replayed.firings.before),
     check: recording && {
       recorded: result.recordedPages,
       reproduced: result.reproducedPages,
@@ -48,6 +49,17 @@ export function toBacktestView({ period, shortenedBy, recording, replayed, resul
       return { labels, startsAt: formatRfc3339Millis(startsAtMs), ...others };
     }),
   };
+}
+
+/** Returns the names of the labels that all recorded alerts of a rule have, and none of its replayed ones. */
+function listMissingLabels(recorded: readonly Firing[], replayed: readonly Firing[]): string[] {
+  const recordedByName = Map.groupBy(recorded, getAlertName);
+  const missing = [...Map.groupBy(replayed, getAlertName)].flatMap(([alertname, own]) => {
+    const real = recordedByName.get(alertname) ?? [];
+    const common = Object.keys(real[0]?.labels ?? {}).filter((name) => real.every(({ labels }) => name in labels));
+    return common.filter((name) => !own.some(({ labels }) => name in labels));
+  });
+  return [...new Set(missing)].sort();
 }
 
 function formatPeriod({ fromMs, toMs }: Period): { from: string; to: string } {

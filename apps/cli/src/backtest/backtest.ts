@@ -7,7 +7,7 @@ import { buildRecording, NO_HISTORY, type NotifierHistory } from '@tocsin/notifi
 import { combineFirings, mapSides, type Sides } from '@tocsin/notifier/backtest/side';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { readPeriod, readZone } from '../command-line/period';
-import { createProgressBar } from '../command-line/progress-bar';
+import { createProgressBar, createProgressLog } from '../command-line/progress-bar';
 import { formatOutput } from '../command-line/text-output';
 import { BUILD } from '../command-line/version';
 import { readDatasourceOptions } from '../options/datasource-options';
@@ -43,7 +43,8 @@ export const backtest: RunCommand = async (flags, ruleFiles, console) => {
   const plan = planReplay(versions, readDatasourceOptions(flags), hasTimeline);
   const history = hasTimeline ? await fetchHistory(flags, fromMs - WARM_UP_MS) : null;
 
-  const progress = createProgressBar(process.stderr);
+  const { stderr } = process;
+  const progress = stderr.isTTY ? createProgressBar(stderr) : createProgressLog(stderr, machineClock);
   const request = { requested, zone, files, plan, history };
   const findings = await runBacktest(request, (share) => progress.show(share, 1)).finally(progress.clear);
 

@@ -1,4 +1,5 @@
 import { isAbsolute, join, relative, sep } from 'node:path';
+import { hasWildcard } from '@tocsin/config/file-pattern';
 import { formatFinding } from '@tocsin/config/yaml-document';
 import { loadEvaluatorFiles } from '@tocsin/evaluator/config/evaluator-files.loader';
 import type { RuleVersion } from '@tocsin/evaluator/replay/rule-changes';
@@ -18,7 +19,11 @@ export interface SideFiles {
   readonly rules: RuleVersion;
 }
 
-type LoadedSide = { ok: true; files: SideFiles } | { ok: false; errors: readonly string[] };
+/** `findsNoRules` says that rule files are given by patterns, and that these lead to no rules. */
+type LoadedSide = { ok: true; files: SideFiles; findsNoRules: boolean } | { ok: false; errors: readonly string[] };
+
+const NO_RULES =
+  'the rule file patterns match no rules on either side; if rule_files has absolute paths, name the files as arguments';
 
 /** Loads the files as given and from `--base`. Throws a `UsageError` with the errors of both sides. */
 export async function loadSides(flags: FlagValues, ruleFiles: readonly string[]): Promise<Sides<SideFiles>> {
@@ -26,7 +31,10 @@ export async function loadSides(flags: FlagValues, ruleFiles: readonly string[])
   if (base === '') throw new UsageError('--base is required: give the directory with the files before the change');
   const before = await loadSide(flags, ruleFiles, (path) => locateInBase(path, base));
   const after = await loadSide(flags, ruleFiles, (path) => path);
-  if (before.ok && after.ok) return { before: before.files, after: after.files };
+  if (before.ok && after.ok) {
+    if (before.findsNoRules && after.findsNoRules) throw new UsageError(NO_RULES);
+    return { before: before.files, after: after.files };
+  }
   const lines = Object.entries({ before, after }).flatMap(([side, loaded]) => {
     return loaded.ok ? [] : loaded.errors.map((error) => `${side}: ${error}`);
   });
@@ -64,7 +72,11 @@ async function loadSide(
     alertmanagers: [],
     http: HTTP_OPTIONS,
   });
-  if (notifier.ok && evaluator.ok) return { ok: true, files: { config: notifier.config, rules: evaluator.files } };
+  if (notifier.ok && evaluator.ok) {
+    const { rulePatterns, groups } = evaluator.files;
+    const findsNoRules = groups.length === 0 && rulePatterns.some(hasWildcard);
+    return { ok: true, files: { config: notifier.config, rules: evaluator.files }, findsNoRules };
+  }
   const configErrors = notifier.ok ? [] : notifier.findings.map((finding) => formatFinding(configFile, finding));
   return { ok: false, errors: [...configErrors, ...(evaluator.ok ? [] : evaluator.errors)] };
 }

@@ -5,10 +5,11 @@ import {
   type TestedRules,
   type UntestedRules,
 } from '@tocsin/evaluator/replay/replay-changes.service';
+import type { FiringPeriod } from '@tocsin/evaluator/replay/replay-rules.service';
 import { compareRuleVersions, type NamedAlertingRules, type RuleVersion } from '@tocsin/evaluator/replay/rule-changes';
 import { sentLabels } from '@tocsin/evaluator/sending/alerts-to-send';
 import { fingerprint } from '@tocsin/labels/fingerprint';
-import { type Firing, getAlertName, type Period } from '@tocsin/notifier/backtest/firing';
+import { type Firing, getAlertName, overlap, type Period } from '@tocsin/notifier/backtest/firing';
 import type { Recording } from '@tocsin/notifier/backtest/recording';
 import type { Sides } from '@tocsin/notifier/backtest/side';
 import { HTTP_OPTIONS } from '../client/call-api';
@@ -77,32 +78,49 @@ export async function replayFirings(
   const options = { ...versions, ...period, rules, evaluatedAtMsByName, datasource, http: HTTP_OPTIONS, onProgress };
   const service = new ReplayChangesService(options);
   const replayed = await service.run().finally(() => service.close());
-  const listFirings = (side: keyof Sides<unknown>) =>
-    replayed.tested.flatMap((tested) => toFirings(tested, side, versions[side]));
+  const firings = replayed.tested.map((tested) => toFirings(tested, versions));
   return {
     fromMs: replayed.fromMs,
-    firings: { before: listFirings('before'), after: listFirings('after') },
+    firings: { before: firings.flatMap(({ before }) => before), after: firings.flatMap(({ after }) => after) },
     tested: replayed.tested.map((tested) => tested.rules),
     untested: [...untested, ...replayed.untested],
   };
 }
 
-function toFirings(tested: TestedRules, side: keyof Sides<unknown>, { config }: RuleVersion): Firing[] {
-  const { changedLabels } = tested.rules;
-  return tested[side].map(({ labels: ruleLabels, activeAtMs, firedAtMs, resolvedAtMs }) => {
-    const sent = sentLabels(ruleLabels, config.externalLabels, config.alertRelabelConfigs);
-    const labels = sent ?? ruleLabels;
-    return {
-      fingerprint: fingerprint(labels),
-      labels,
-      annotations: {},
-      generatorURL: '',
-      startsAtMs: firedAtMs,
-      receivedAtMs: firedAtMs,
-      endsAtMs: resolvedAtMs ?? Infinity,
-      isAbandoned: false,
-      noDataChanges: [],
-      replay: { changedLabels, isStartUnknown: activeAtMs < tested.firstEvaluationsEndMs, isDropped: sent === null },
-    };
+/**
+ * Returns the firings of both versions. Only an alert that is new after the change can stand for one with other labels.
+ * Otherwise, the warning of a rule with the same name would stand for a critical alert whose severity has changed.
+ */
+function toFirings(tested: TestedRules, versions: Sides<RuleVersion>): Sides<Firing[]> {
+  const before = tested.before.map((period) => toFiring(period, tested, versions.before, []));
+  const beforeByFingerprint = Map.groupBy(before, (firing) => firing.fingerprint);
+  const after = tested.after.map((period) => {
+    const firing = toFiring(period, tested, versions.after, []);
+    const isKnown = beforeByFingerprint.get(firing.fingerprint)?.some((earlier) => overlap(earlier, firing));
+    return isKnown === true ? firing : toFiring(period, tested, versions.after, tested.rules.changedLabels);
   });
+  return { before, after };
+}
+
+function toFiring(
+  { labels: ruleLabels, activeAtMs, firedAtMs, resolvedAtMs }: FiringPeriod,
+  { rules, firstEvaluationsEndMs }: TestedRules,
+  { config }: RuleVersion,
+  changedLabels: readonly string[],
+): Firing {
+  const sent = sentLabels(ruleLabels, config.externalLabels, config.alertRelabelConfigs);
+  const labels = sent ?? ruleLabels;
+  const isStartUnknown = activeAtMs < firstEvaluationsEndMs;
+  return {
+    fingerprint: fingerprint(labels),
+    labels,
+    annotations: {},
+    generatorURL: '',
+    startsAtMs: firedAtMs,
+    receivedAtMs: firedAtMs,
+    endsAtMs: resolvedAtMs ?? Infinity,
+    isAbandoned: false,
+    noDataChanges: [],
+    replay: { changedLabels, formerName: rules.formerName, isStartUnknown, isDropped: sent === null },
+  };
 }

@@ -18,5 +18,7 @@ export function shortenList(rows: readonly string[]): readonly string[] {
 
 /** Wraps a text in a code span, so that a label can't add links or markup to a comment, or mention anyone. */
 export function toCode(text: string): string {
-  return `\`${text.replaceAll('`', "'")}\``;
+  // An empty line would end the span.
+  const line = text.replaceAll(/[\r\n]+/g, ' ');
+  return `\`${line.replaceAll('`', "'")}\``;
 }

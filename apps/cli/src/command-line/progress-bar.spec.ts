@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createProgressBar } from './progress-bar';
+import { createProgressBar, createProgressLog } from './progress-bar';
 
 function drawn(isTTY: boolean): string[] {
   const written: string[] = [];
@@ -19,5 +19,15 @@ describe('createProgressBar', () => {
 
   it('prints nothing to files and pipes', () => {
     expect(drawn(false)).toEqual([]);
+  });
+});
+
+describe('createProgressLog', () => {
+  it('prints a line every ten seconds, and so nothing in a short run', () => {
+    const written: string[] = [];
+    let nowMs = 0;
+    const log = createProgressLog({ write: (text: unknown) => written.push(String(text)) > 0 }, { nowMs: () => nowMs });
+    for (; nowMs <= 25_000; nowMs += 1_000) log.show(nowMs, 25_000);
+    expect(written).toEqual(['40% done\n', '80% done\n']);
   });
 });

@@ -1,4 +1,7 @@
+import type { Clock } from '@tocsin/common/time/clock';
+
 const WIDTH = 30;
+const LOG_INTERVAL_MS = 10_000;
 
 /** Creates a progress bar, which draws nothing unless the output is a terminal. */
 export function createProgressBar(output: Pick<NodeJS.WriteStream, 'isTTY' | 'write'>) {
@@ -15,5 +18,18 @@ export function createProgressBar(output: Pick<NodeJS.WriteStream, 'isTTY' | 'wr
       draw(`[${'#'.repeat(full)}${'-'.repeat(WIDTH - full)}] ${Math.floor(share * 100)}%`);
     },
     clear: () => draw(''),
+  };
+}
+
+/** Creates a progress display for a file or a pipe, such as the log of a CI job. It prints a line every ten seconds. */
+export function createProgressLog(output: Pick<NodeJS.WriteStream, 'write'>, clock: Pick<Clock, 'nowMs'>) {
+  let shownAtMs = clock.nowMs();
+  return {
+    show: (done: number, total: number) => {
+      if (clock.nowMs() - shownAtMs < LOG_INTERVAL_MS) return;
+      shownAtMs = clock.nowMs();
+      output.write(`${Math.floor((done / total) * 100)}% done\n`);
+    },
+    clear: () => {},
   };
 }

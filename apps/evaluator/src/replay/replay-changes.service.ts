@@ -110,10 +110,8 @@ export class ReplayChangesService {
 
     // A rule that fires has proven its series, although some selectors, such as those in `unless`, may match nothing.
     const hasFired = (rules.after.length > 0 ? after : before).episodes.length > 0;
-    const missing = series.find(({ first }) => first.ok && first.atMs === Infinity);
-    if (isChanged && !hasFired && missing !== undefined) {
-      return { name, reason: `the datasource has no series for ${missing.selector}`, hasFailed: false };
-    }
+    const doubt = isChanged && !hasFired ? findDoubt(rules, series) : null;
+    if (doubt !== null) return { name, reason: doubt, hasFailed: false };
     const intervalMs = Math.max(...listVersions([rules]).map(({ group }) => group.intervalMs));
     return { rules, before: before.episodes, after: after.episodes, firstEvaluationsEndMs: startMs + intervalMs };
   }
@@ -147,6 +145,14 @@ export class ReplayChangesService {
 
 function listVersions(rules: readonly NamedAlertingRules[]): GroupedRule[] {
   return rules.flatMap(({ before, after }) => [...before, ...after]);
+}
+
+/** Returns why it proves nothing that these rules never fire, or null if they are known to have data. */
+function findDoubt(rules: NamedAlertingRules, series: RuleSeries): string | null {
+  const missing = series.find(({ first }) => first.ok && first.atMs === Infinity);
+  if (missing !== undefined) return `the datasource has no series for ${missing.selector}`;
+  const isPromql = rules.after.every(({ rule }) => rule.reads !== null);
+  return isPromql ? null : "it never fires, and its series can't be checked, because it isn't PromQL";
 }
 
 /** Looks up the series of the newest version of the rules. An older version may have a mistake that the change fixes. */

@@ -28,6 +28,8 @@ export interface NamedRules {
 export interface NamedAlertingRules extends NamedRules {
   /** The names of the labels to which the two versions may give different values. */
   readonly changedLabels: readonly string[];
+  /** The name that they had before the change, if they are new and a removed rule has the same expression. */
+  readonly formerName: string | null;
   /** The name of a changed recording rule whose series they read, directly or not. Null if there is none. */
   readonly changedInput: string | null;
 }
@@ -48,12 +50,15 @@ export function compareRuleVersions(before: RuleVersion, after: RuleVersion): Ru
   const relabeled = isRelabelingChanged ? [before, after].flatMap(listRelabeledNames) : [];
   const external = listDifferentLabels([before.config.externalLabels], [after.config.externalLabels]);
   const causesByRule = traceRecordingChanges(recording);
-  const alerting = pairByName(before, after, 'alerting').map((named): NamedAlertingRules => {
+  const paired = pairByName(before, after, 'alerting');
+  const removed = paired.filter((named) => named.after.length === 0);
+  const alerting = paired.map((named): NamedAlertingRules => {
     const own = listDifferentLabels(named.before.map(getRuleLabels), named.after.map(getRuleLabels));
     return {
       ...named,
       isChanged: named.isChanged || isRelabelingChanged || external.length > 0,
       changedLabels: [...own, ...external, ...relabeled],
+      formerName: findFormerName(named, removed),
       changedInput: findCause(named, causesByRule),
     };
   });
@@ -68,6 +73,13 @@ function pairByName(before: RuleVersion, after: RuleVersion, kind: Rule['kind'])
     const rules = { before: beforeByName.get(name) ?? [], after: afterByName.get(name) ?? [] };
     return { name, ...rules, isChanged: describeRules(rules.before) !== describeRules(rules.after) };
   });
+}
+
+function findFormerName({ before, after }: NamedRules, removed: readonly NamedRules[]): string | null {
+  if (before.length > 0) return null;
+  const expressions = new Set(after.map(({ rule }) => rule.expr));
+  const former = removed.find((named) => named.before.some(({ rule }) => expressions.has(rule.expr)));
+  return former?.name ?? null;
 }
 
 function groupByName({ groups }: RuleVersion, kind: Rule['kind']): ReadonlyMap<string, readonly GroupedRule[]> {

@@ -78,27 +78,42 @@ export class BacktestService {
     const before = await this.simulate(given.before, { ...options, onProgress: (share) => onProgress(share / 2) });
     const after = await this.simulate(given.after, { ...options, onProgress: (share) => onProgress((1 + share) / 2) });
     const sides = { before, after };
-    const lost = await this.confirmLosses(listUnnotified(recording, sides, period));
+    const lost = await this.confirmLosses(listUnnotified(recording, sides, period), before);
     return { ...compareSides({ period, zone, recording, sides }), lost, sides };
   }
 
   /**
-   * Returns the alerts that are really lost. If the change only delays an alert's first page, its recorded
-   * acknowledgement may come first and prevent that page. So these alerts are simulated again without any response.
+   * Returns the alerts about which only the base notifies anyone. On either side, a recorded acknowledgement can come
+   * before an alert's first page and prevent it. So these alerts are simulated again without any response.
    */
-  private async confirmLosses(unnotified: readonly UnnotifiedAlert[]): Promise<LostAlert[]> {
-    const { recording, period, sides } = this.input;
-    const { config } = sides.after;
-    const suspects = unnotified.flatMap(({ firings }) => firings.filter((one) => findDeadEnd(one, config) === null));
-    const span = findSpan(suspects, period.toMs + GRACE_MS);
+  private async confirmLosses(unnotified: readonly UnnotifiedAlert[], before: SimulatedSide): Promise<LostAlert[]> {
+    const { after } = this.input.sides;
     const suppressions: TimelineEvent[] = [];
-    const unanswered = await this.simulate(sides.after, {
-      recording: { ...recording, responses: [] },
-      period: span,
-      onSuppression: (event) => suppressions.push(event),
+    const suspects = unnotified.flatMap(({ firings }) => firings);
+    const unansweredAfter = await this.simulateUnanswered(after, suspects, (event) => suppressions.push(event));
+    const silent = unnotified.filter(({ firings }) => !isAnyNotified(unansweredAfter, firings));
+
+    const baseSuspects = silent.flatMap(({ baseFirings }) => (isAnyNotified(before, baseFirings) ? [] : baseFirings));
+    const unansweredBefore = await this.simulateUnanswered(before, baseSuspects);
+    const lost = silent.filter(({ baseFirings }) => {
+      return isAnyNotified(before, baseFirings) || isAnyNotified(unansweredBefore, baseFirings);
     });
-    const lost = unnotified.filter(({ firings }) => !isAnyNotified(unanswered, firings));
-    return lost.map((alert) => toLostAlert(alert, explainLoss(alert.firings[0], config, suppressions)));
+    return lost.map((alert) => toLostAlert(alert, explainLoss(alert.firings[0], after.config, suppressions)));
+  }
+
+  /** Simulates a side without responses, for as long as it takes to tell whether `firings` notify anyone. */
+  private simulateUnanswered(
+    side: Side,
+    firings: readonly Firing[],
+    onSuppression?: SimulationOptions['onSuppression'],
+  ): Promise<SimulatedSide> {
+    const { recording, period } = this.input;
+    const routed = firings.filter((firing) => findDeadEnd(firing, side.config) === null);
+    return this.simulate(side, {
+      recording: { ...recording, responses: [] },
+      period: findSpan(routed, period.toMs + GRACE_MS),
+      ...(onSuppression && { onSuppression }),
+    });
   }
 
   private async simulate(side: Side, options: SimulationOptions): Promise<SimulatedSide> {

@@ -31,8 +31,10 @@ export interface Firing {
 
 /** What the replay of a rule knows about one of its alerts. */
 export interface ReplayedFrom {
-  /** The names of the labels whose values the change affects. They don't tell alerts apart. */
+  /** The names of the labels of this alert whose values the change may affect. They don't tell alerts apart. */
   readonly changedLabels: readonly string[];
+  /** The name of its rule before the change, or null if the rule wasn't renamed. */
+  readonly formerName: string | null;
   /** Whether the rule's condition was already true when the replay began, so that the real start is unknown. */
   readonly isStartUnknown: boolean;
   /** Whether `alert_relabel_configs` drops the alert, so that no notifier receives it. */
@@ -63,7 +65,7 @@ export class FiringIndex {
   constructor(readonly all: readonly Firing[]) {
     this.members = new Set(all);
     this.byFingerprint = Map.groupBy(all, ({ fingerprint }) => fingerprint);
-    this.byName = Map.groupBy(all, getAlertName);
+    this.byName = Map.groupBy(all, getOriginalName);
   }
 
   /** Returns the firing of an alert at a time, or undefined if the alert wasn't firing then. */
@@ -78,17 +80,24 @@ export class FiringIndex {
    */
   listCounterparts(other: Firing): readonly Firing[] {
     if (this.members.has(other)) return [other];
-    const named = this.byName.get(getAlertName(other)) ?? [];
+    const named = this.byName.get(getOriginalName(other)) ?? [];
     return named.filter((own) => overlap(own, other) && haveCompatibleLabels(own, other));
   }
 }
 
-function overlap(a: Firing, b: Firing): boolean {
+function getOriginalName(firing: Firing): string {
+  return firing.replay?.formerName ?? getAlertName(firing);
+}
+
+/** Returns whether two firings have any time in common. */
+export function overlap(a: Firing, b: Firing): boolean {
   return a.startsAtMs < b.endsAtMs && b.startsAtMs < a.endsAtMs;
 }
 
 function haveCompatibleLabels(a: Firing, b: Firing): boolean {
-  const isChanged = (name: string) => [a, b].some(({ replay }) => replay?.changedLabels.includes(name));
+  // Only firings with the same original name are compared.
+  const isChanged = (name: string) =>
+    name === 'alertname' || [a, b].some(({ replay }) => replay?.changedLabels.includes(name));
   return Object.entries(a.labels).every(([name, value]) => {
     return (labelValue(b.labels, name) ?? value) === value || isChanged(name);
   });

@@ -20,15 +20,17 @@ export interface LostAlert {
   readonly reason: string;
 }
 
-/** An acknowledged firing about which only the base notifies anyone. */
+/** An acknowledged firing about which no one is notified after the change. */
 export interface UnnotifiedAlert {
   readonly recorded: Firing;
   readonly acknowledgement: RecordedResponse;
+  /** Its counterparts before the change. */
+  readonly baseFirings: readonly Firing[];
   /** Its counterparts after the change. Never empty. */
   readonly firings: readonly [Firing, ...Firing[]];
 }
 
-/** Returns the acknowledged firings that the change keeps out of all notifications, oldest first. */
+/** Returns the acknowledged firings that are in no notification after the change, oldest first. */
 export function listUnnotified(recording: Recording, sides: Sides<SimulatedSide>, period: Period): UnnotifiedAlert[] {
   const acknowledgementsByFiring = new Map<Firing, RecordedResponse>();
   for (const response of recording.responses.toReversed()) {
@@ -39,8 +41,8 @@ export function listUnnotified(recording: Recording, sides: Sides<SimulatedSide>
   for (const [recorded, acknowledgement] of acknowledgementsByFiring) {
     const [first, ...others] = sides.after.firings.listCounterparts(recorded);
     if (first === undefined || isAnyNotified(sides.after, [first, ...others])) continue;
-    if (!isAnyNotified(sides.before, sides.before.firings.listCounterparts(recorded))) continue;
-    unnotified.push({ recorded, acknowledgement, firings: [first, ...others] });
+    const baseFirings = sides.before.firings.listCounterparts(recorded);
+    unnotified.push({ recorded, acknowledgement, baseFirings, firings: [first, ...others] });
   }
   return unnotified.sort((a, b) => a.recorded.startsAtMs - b.recorded.startsAtMs);
 }
