@@ -43,3 +43,11 @@ export interface ConfigState extends ReloadStatus {
   /** The paths and patterns that the evaluator reads rule files from. Absent for a notifier. */
   readonly ruleFiles?: readonly string[];
 }
+
+/** What an evaluator's configuration leaves out. It is the data of its `GET /api/tocsin/v1/rules/omissions`. */
+export interface Omissions {
+  /** A file that has a rule for the given alert, but that no pattern matches. Null if none was found. */
+  readonly ruleFile: string | null;
+  /** The scrape jobs whose `metric_relabel_configs` drop the given metric. */
+  readonly droppingJobs: readonly string[];
+}

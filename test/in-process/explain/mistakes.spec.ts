@@ -2,7 +2,9 @@ import { readFileSync } from 'node:fs';
 import type { Explanation } from '@tocsin/api/explanation';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../../support/started';
+import { TempDirectory } from '../../support/temp-directory';
 import { NotifierRun } from '../support/notifier-run';
+import { EvaluatorRun } from './evaluator-run';
 import { configWith, INTENDED, type Mistake, MISTAKES, silences } from './mistakes';
 import { acknowledges } from './on-call';
 import { explain, fires, LABELS, passes, receiverBehaves, resolves, type Step } from './situation';
@@ -59,6 +61,25 @@ describe('the summary of an explanation', () => {
     expect(await summarize()).toMatch(
       /^The reload at \S+ failed \(\S+alertmanager.yml:2: .*"teams".*\), so the config/,
     );
+  });
+
+  it('names the error of a receiver, even if the sender gave only the end of the alert', async () => {
+    const run = await NotifierRun.start(started, configWith({}));
+    await receiverBehaves({ kind: 'status', status: 404 })(run);
+    await run.notifier.request('POST', '/api/v2/alerts', [{ labels: LABELS, endsAt: '2026-01-05T13:00:00Z' }]);
+    await passes('1m')(run);
+    expect((await explain(run)).summary.sentence).toMatch(/but not delivered to team by webhook: .* 404\.$/);
+  });
+
+  it('names a rule file that no pattern matches', async () => {
+    const directory = await started.add(new TempDirectory());
+    directory.write('queue.yml', 'groups: [{ name: queue, rules: [{ alert: QueueLong, expr: queue_length > 9 }] }]');
+    directory.write('disk.yaml', 'groups:\n- name: disk\n  rules:\n  - alert: DiskFull\n  # - alert: Old\n');
+    const { notifier } = await EvaluatorRun.start(started, {}, directory.file('*.yml'));
+    expect((await explain(notifier, NAME)).summary.sentence).toMatch(
+      /^Not firing: its rule is in \S+disk.yaml, which is not among the evaluator's rule files \(\S+\*.yml\)\.$/,
+    );
+    expect((await explain(notifier, { alertname: 'Old' })).summary.sentence).toContain('has no rule Old');
   });
 
   it('is in the reference', () => {
@@ -131,6 +152,18 @@ describe('an explanation for an earlier time', () => {
     expect((await explainAt(run, '12:02:00'))[0]).toBe(
       'Firing since 12:00, but not delivered to team by webhook: unexpected status code 500.',
     );
+  });
+
+  it('finds no fault with a route that was added later', async () => {
+    const run = await play({ labels: { severity: 'Critical' }, steps: [passes('10m')] });
+    const routes = '{ receiver: pager, matchers: [severity="critical"] }';
+    await run.notifier.reload(configWith({ routes })(run.sink.url));
+    expect(await explainAt(run, '12:05:00')).toEqual(['Firing since 12:00.', 'team: Notified at 12:00:30.']);
+  });
+
+  it('says first that the alert was not firing, even if no route matches its name alone', async () => {
+    const run = await play({ routes: '{ receiver: pager, matchers: [severity="critical"] }' });
+    expect((await explain(run, { alertname: 'Other' }, '2026-01-05T12:00:30Z')).summary.sentence).toBe('Not firing.');
   });
 
   it('names the receiver of that time after the route has changed', async () => {

@@ -11,10 +11,12 @@ import {
 } from '@tocsin/promql/selector-mistake.service';
 import { type DataQueries, readDownTargets, type RuleData, type Series } from './rule-data';
 
-/** A datasource at one point in time. Both functions reject if the request fails. */
+/** A datasource at one point in time. The first two functions reject if the request fails. */
 export interface DatasourceAt {
   readonly query: (query: string) => Promise<readonly Series[]>;
   readonly listLabelValues: ListLabelValues;
+  /** Returns the scrape jobs whose `metric_relabel_configs` drop a metric, as far as the evaluator knows. */
+  readonly listDroppingJobs: (metric: string) => Promise<readonly string[]>;
 }
 
 /** Runs the queries for a rule's data, and looks for the reason if data is missing. Rejects if a query fails. */
@@ -29,7 +31,7 @@ export async function checkRuleData(queries: DataQueries, datasource: Datasource
   const missing = queries.selectors.filter((_, index) => counts[index]?.length === 0);
   const [firstMissing] = missing;
   const findMistake = (): Promise<string | null> =>
-    firstMissing ? findMisspelling(firstMissing, datasource) : findEmptyOperation(queries.expression, datasource);
+    firstMissing ? explainEmptySelector(firstMissing, datasource) : findEmptyOperation(queries.expression, datasource);
   const isTargetDown = related.length > 0 && missing.length > 0;
   const mistake = isTargetDown ? null : await findMistake().catch(() => null);
   // With no better explanation for missing series, any target that is down may be the cause.
@@ -46,14 +48,19 @@ export async function checkRuleData(queries: DataQueries, datasource: Datasource
 }
 
 /**
- * Looks for a misspelled name or value in a selector that matches nothing. Returns a clause, such as
+ * Looks for a misspelling or a dropped metric in a selector that matches nothing. Returns a clause, such as
  * `there is no metric disk_available, but there is disk_available_bytes`, or null if the selector looks right.
  */
-async function findMisspelling(selector: VectorSelector, datasource: DatasourceAt): Promise<string | null> {
+async function explainEmptySelector(selector: VectorSelector, datasource: DatasourceAt): Promise<string | null> {
   const mistake = await findSelectorMistake(selector, datasource.listLabelValues);
   if (mistake?.kind === 'matcher') return describeUnknownMatcher(mistake);
-  if (!mistake?.similar) return null;
-  return `there is no metric ${mistake.name}, but there is ${mistake.similar}`;
+  if (mistake === null) return null;
+  const unknown = `there is no metric ${mistake.name}`;
+  if (mistake.similar !== null) return `${unknown}, but there is ${mistake.similar}`;
+  const wantedJob = selector.matchers.find(({ name, operator }) => name === 'job' && operator === '=')?.value;
+  const jobs = await datasource.listDroppingJobs(mistake.name);
+  const job = jobs.find((name) => wantedJob === undefined || name === wantedJob);
+  return job === undefined ? null : `${unknown}, and the metric_relabel_configs of job ${job} drop that name`;
 }
 
 /** Limits the number of queries for one expression. */

@@ -1,5 +1,6 @@
 import { isLate, type LastPush } from '@tocsin/api/pushes';
 import type { InstantQueryData, RangeQueryData } from '@tocsin/api/queries';
+import type { Omissions } from '@tocsin/api/reloads';
 import { describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
@@ -71,6 +72,7 @@ export class DatasourceClient {
       return await checkRuleData(queries, {
         query: (query) => this.query(query, atMs),
         listLabelValues: (label, selector) => this.listLabelValues(label, selector, atMs ?? this.clock.nowMs()),
+        listDroppingJobs: (metric) => this.listDroppingJobs(metric),
       });
     } catch (error) {
       return { kind: 'failed', reason: describeError(error) };
@@ -144,6 +146,12 @@ export class DatasourceClient {
     const params = { ...range, ...(selector !== undefined && { 'match[]': selector }) };
     const path = `label/${encodeURIComponent(label)}/values`;
     return (await this.ask<string[] | null>(path, params, EVALUATOR_TIMEOUT_MS)) ?? [];
+  }
+
+  private async listDroppingJobs(metric: string): Promise<readonly string[]> {
+    const path = `api/tocsin/v1/rules/omissions?${new URLSearchParams({ metric })}`;
+    const parsed = readResponseData<Omissions>(await this.evaluator.get(path, EVALUATOR_TIMEOUT_MS));
+    return parsed.kind === 'data' ? parsed.data.droppingJobs : [];
   }
 
   private async query(query: string, atMs: number | null = null): Promise<readonly Series[]> {

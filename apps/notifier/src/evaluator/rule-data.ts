@@ -50,7 +50,7 @@ export interface DataQueries {
   readonly expression: Expression;
   /** A query for the down targets whose job has the rule's series, or that had these series themselves recently. */
   readonly relatedDown: string;
-  /** A query for all down targets, if a selector has had no series recently. */
+  /** A query for the targets that have been down for as long as a selector has had no series, which is an hour. */
   readonly otherDown: string;
   /** A query for the lowest and highest compared value. Null if the rule has no comparison. */
   readonly values: string | null;
@@ -83,9 +83,7 @@ export function buildDataQueries(rule: EvaluatedRule, labels: Labels): DataQueri
     selectors,
     expression: narrowAll(parsed.expression),
     relatedDown: limitTargets(selectors.map(buildRelatedDownQuery)),
-    otherDown: limitTargets(
-      selectors.map((one) => `${selectDown(one)} and on () absent_over_time(${selectRecent(one)})`),
-    ),
+    otherDown: limitTargets(selectors.map(buildOtherDownQuery)),
     values: value && `bottomk(1, ${value}) or topk(1, ${value})`,
     threshold: compared?.threshold ?? null,
   };
@@ -122,6 +120,12 @@ function buildRelatedDownQuery(selector: VectorSelector): string {
   if (listTargetMatchers(selector).some(({ operator }) => operator === '=')) return down;
   const hadSeries = `${down} and on (job, instance) last_over_time(${selectRecent(selector)})`;
   return `${down} and on (job) ${printExpression(selector)} or ${hadSeries}`;
+}
+
+/** A target that was up while the series were missing isn't the reason that they are. */
+function buildOtherDownQuery(selector: VectorSelector): string {
+  const wasUp = 'max_over_time(up[1h]) > 0';
+  return `${selectDown(selector)} and on () absent_over_time(${selectRecent(selector)}) unless ${wasUp}`;
 }
 
 /** Combines queries for targets into one for the first few and their count. */

@@ -34,8 +34,8 @@ export function describeFiringState(explanation: Explanation): Sentence {
 
 /** Returns whether the alert's state needs an explanation of its own, which then matters more than its routing. */
 export function hasSurprisingState(explanation: Explanation): boolean {
-  const { alert, isFiring, labels, rules, rejection, latePush, similarRule, nowMs } = explanation;
-  if (rejection !== null || latePush !== null || similarRule !== null) return true;
+  const { alert, isFiring, labels, rules, rejection, latePush, similarRule, unlistedRuleFile, nowMs } = explanation;
+  if (rejection !== null || latePush !== null || similarRule !== null || unlistedRuleFile !== null) return true;
   if (describeRuleProblem(explanation) !== null) return true;
   if (rules.kind === 'rules' && rules.rules.some(({ health }) => health === 'err')) return true;
   const atRule = findRuleAlert(rules, labels)?.alert;
@@ -169,7 +169,7 @@ function failureText({ name, lastError = 'unknown error', lastEvaluation }: Eval
   return sentence`the rule ${name} failed at ${at}${{ error: lastError }}`;
 }
 
-function whyNot({ rules: lookup, labels, similarRule, configs }: Explanation): Sentence {
+function whyNot({ rules: lookup, labels, similarRule, unlistedRuleFile, configs }: Explanation): Sentence {
   const name = labelValue(labels, 'alertname') ?? '';
   switch (lookup.kind) {
     case 'not asked':
@@ -183,6 +183,9 @@ function whyNot({ rules: lookup, labels, similarRule, configs }: Explanation): S
       const [other] = lookup.others;
       if (rule === undefined && other !== undefined)
         return sentence`: the rule ${name} has other labels, ${formatLabelSet(other.labels)}`;
+      if (unlistedRuleFile !== null) {
+        return sentence`: its rule is in ${unlistedRuleFile}, which is not among the evaluator's rule files${listRuleFiles(configs)}`;
+      }
       if (rule === undefined && similarRule !== null) {
         return sentence`: the evaluator has no rule ${name}, but it has ${similarRule}`;
       }
@@ -202,9 +205,15 @@ const MAX_RULE_FILES = 3;
 
 /** Says where the evaluator looks for rules, because the rule's file may not be among those. */
 function describeRuleFiles(configs: Explanation['configs']): string {
+  const list = listRuleFiles(configs);
+  return list === '' ? '' : ` in its rule files${list}`;
+}
+
+/** Returns the patterns of the rule files in parentheses, after a space. Returns '' if there are none, or too many. */
+function listRuleFiles(configs: Explanation['configs']): string {
   const patterns = configs?.evaluator?.ruleFiles ?? [];
   if (patterns.length === 0 || patterns.length > MAX_RULE_FILES) return '';
-  return ` in its rule files (${patterns.join(', ')})`;
+  return ` (${patterns.join(', ')})`;
 }
 
 /** Lists everything that suppresses the alert on one route: who, why, and until when. Null if it isn't suppressed. */

@@ -1,4 +1,4 @@
-import { isResolved } from '@tocsin/labels/alert';
+import { getFiringSinceMs, isResolved } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../alerts/alert-store';
 import {
   type DeliveredNotification,
@@ -122,7 +122,8 @@ function waitReason({ gate, limits }: IntegrationTrace, { lastError }: PendingNo
 export function explainFailedDelivery(subject: DeliverySubject): DeliveryExplanation | null {
   const { alert, integration, nowMs } = subject;
   const { lastFailed: failed, lastNotified } = integration.record;
-  if (failed === null || failed.atMs < alert.startsAtMs || failed.sequence < (lastNotified?.sequence ?? 0)) return null;
+  if (failed === null || failed.atMs < getFiringSinceMs(alert)) return null;
+  if (failed.sequence < (lastNotified?.sequence ?? 0)) return null;
   const how = failed.attempts === 0 ? 'before an attempt could finish' : `after ${countText(failed.attempts)}`;
   const failure = sentence`failed at ${{ atMs: failed.atMs }} ${how}${{ error: failed.error }}`;
   const earlier = earlierText(failed.earlier);

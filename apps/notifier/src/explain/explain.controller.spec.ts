@@ -45,6 +45,7 @@ const explanation: Explanation = {
   latePush: null,
   pendingPeriods: null,
   similarRule: null,
+  unlistedRuleFile: null,
   later: null,
   earlier: null,
   hints: [],

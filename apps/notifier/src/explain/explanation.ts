@@ -48,6 +48,8 @@ export interface Explanation extends ExplainQuestion {
   readonly pendingPeriods: PendingPeriods | null;
   /** If no rule has the alert's name, the name of a rule that is spelled almost the same. */
   readonly similarRule: string | null;
+  /** If no rule has the alert's name, a file that has such a rule, but that the evaluator isn't told to load. */
+  readonly unlistedRuleFile: string | null;
   /** Set if the alert's series are pushed to Tocsin rather than scraped, and the next push is overdue. */
   readonly latePush: LatePush | null;
   /** For an unknown alert, a firing one with the same alertname but other labels. Null if there is none. */

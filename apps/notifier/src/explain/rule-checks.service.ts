@@ -1,5 +1,5 @@
 import { findLatePush } from '@tocsin/api/pushes';
-import type { ConfigState } from '@tocsin/api/reloads';
+import type { ConfigState, Omissions } from '@tocsin/api/reloads';
 import type { Rules } from '@tocsin/api/rules';
 import { findSimilarName } from '@tocsin/common/errors/input-errors';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
@@ -18,7 +18,7 @@ import {
 import type { Explanation } from './explanation';
 
 /** The part of an explanation that comes from the evaluator's datasource. */
-type DataFindings = Partial<Pick<Explanation, 'data' | 'pendingPeriods' | 'latePush' | 'similarRule'>>;
+type DataFindings = Partial<Pick<Explanation, 'data' | 'pendingPeriods' | 'latePush' | 'similarRule' | 'unlistedRuleFile'>>;
 
 /** Asks the evaluator and its datasource why an alert isn't firing. A failed request only leaves facts out. */
 export class RuleChecksService {
@@ -47,7 +47,7 @@ export class RuleChecksService {
     const { rules, labels, alert, isFiring, matching, nowMs } = explanation;
     if (rules.kind !== 'rules' || matching.some(({ state }) => state !== 'resolved')) return {};
     const [rule] = rules.rules;
-    if (rule === undefined) return alert === null ? { similarRule: await this.findSimilarRule(labels) } : {};
+    if (rule === undefined) return alert === null ? this.lookForRule(labels) : {};
     if (rule.health !== 'ok') return {};
     const isActive = isFiring || findRuleAlert(rules, labels) !== null;
     const [data, pendingPeriods] = await Promise.all([
@@ -83,6 +83,16 @@ export class RuleChecksService {
 
   private async findPendingPeriods(rule: EvaluatedRule, labels: Labels, atMs: number): Promise<PendingPeriods | null> {
     return rule.duration === 0 ? null : this.datasource.findPendingPeriods(rule, labels, atMs);
+  }
+
+  /** Looks for the rule of an alert that the evaluator doesn't know: in a file that it doesn't load, or by its name. */
+  private async lookForRule(labels: Labels): Promise<DataFindings> {
+    const search = new URLSearchParams({ alert: labelValue(labels, 'alertname') ?? '' });
+    const [omissions, similarRule] = await Promise.all([
+      this.load<Omissions>(`api/tocsin/v1/rules/omissions?${search}`),
+      this.findSimilarRule(labels),
+    ]);
+    return { unlistedRuleFile: omissions?.ruleFile ?? null, similarRule };
   }
 
   private async findSimilarRule(labels: Labels): Promise<string | null> {

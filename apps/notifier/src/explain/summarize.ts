@@ -48,9 +48,10 @@ export function summarize(explanation: Explanation, deliveries: readonly Deliver
 
 function chooseLeadingHint(explanation: Explanation, hints: readonly Hint[]): Hint | undefined {
   if (hasSurprisingState(explanation)) return undefined;
-  // If the evaluator can say why the alert isn't firing, that is probably what the user wants to know.
-  const isAboutRule = explanation.alert === null && explanation.rules.kind === 'rules';
-  return hints.find(({ kind }) => (isAboutRule ? MISTAKES.has(kind) : kind !== 'note'));
+  // If the evaluator or the timeline can say that the alert isn't firing, that is probably what the user wants to know.
+  const { alert, rules, earlier } = explanation;
+  const isAboutState = alert === null && (rules.kind === 'rules' || earlier !== null);
+  return hints.find(({ kind }) => (isAboutState ? MISTAKES.has(kind) : kind !== 'note'));
 }
 
 function describeStateWithHint(explanation: Explanation, hint: Hint): Sentence {

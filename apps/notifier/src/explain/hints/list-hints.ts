@@ -17,24 +17,27 @@ export function listHints(
   route: RouteTrace,
   source: Pick<ExplainSource, 'alerts' | 'inhibitRules' | 'listSilences'>,
 ): Hint[] {
-  const { alert, labels, inhibition, groups } = explained;
-  // For a resolved alert, what matters is what applied while it was firing.
-  const atMs = Math.min(explained.nowMs, (alert?.endsAtMs ?? Infinity) - 1);
+  const { labels, inhibition, groups } = explained;
   const inhibitionHint =
     inhibition === null
       ? findInhibitionHint(source.inhibitRules, source.alerts, explained, explained.nowMs)
       : explainInhibition(inhibition, labels);
-  const silence = findLongestSilence(explained.silences);
-  const silenceHints =
-    silence === undefined
-      ? listSilenceHints(source.listSilences(), alert ?? explained, atMs)
-      : [explainSilence(silence, alert ?? explained)];
   return [
     ...(inhibitionHint === null ? [] : [inhibitionHint]),
     ...groups.flatMap(explainTimeMute),
-    ...silenceHints,
+    ...listHintsOfSilences(explained, source),
     ...listRouteHints(route, labels),
   ];
+}
+
+/** Returns the hints about silences, which are the only ones that don't depend on the configuration. */
+export function listHintsOfSilences(explained: Explained, source: Pick<ExplainSource, 'listSilences'>): Hint[] {
+  const { alert, silences, nowMs } = explained;
+  const silence = findLongestSilence(silences);
+  if (silence !== undefined) return [explainSilence(silence, alert ?? explained)];
+  // For a resolved alert, what matters is what applied while it was firing.
+  const atMs = Math.min(nowMs, (alert?.endsAtMs ?? Infinity) - 1);
+  return listSilenceHints(source.listSilences(), alert ?? explained, atMs);
 }
 
 function explainTimeMute({ timeMute, group }: GroupTrace): Hint[] {

@@ -6,6 +6,7 @@ import {
 } from '@tocsin/api/timeline';
 import { getOrAdd } from '@tocsin/common/collections';
 import { quote } from '@tocsin/go/text/quote';
+import { getFiringSinceMs } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../../alerts/alert-store';
 import { readSuppressionText } from '../../timeline/alert-events';
 import type { TimelineEvent } from '../../timeline/timeline-event';
@@ -98,7 +99,7 @@ function explainUnsent(group: PastGroup, key: string | null): DeliveryExplanatio
   if (trace === null) return { state: 'scheduled', sentence: ['Not notified yet.'] };
   const { groupWaitMs, groupIntervalMs } = trace.group.route;
   const afterMs = trace.integrations.find((one) => one.key === key)?.firstPage?.afterMs ?? 0;
-  const isNew = explanation.nowMs - alert.startsAtMs <= groupWaitMs;
+  const isNew = explanation.nowMs - getFiringSinceMs(alert) <= groupWaitMs;
   const timer = isNew ? formatSetting('group_wait', groupWaitMs) : formatSetting('group_interval', groupIntervalMs);
   return {
     state: 'scheduled',
