@@ -40,9 +40,12 @@ describe('the health checks', () => {
   it('pass on a new notifier, and make tocsin status fail after a broken reload', async () => {
     const notifier = await started.add(InProcessNotifier.start(CONFIG, new MovableClock()));
     const status = () => tocsin('status', `--notifier.url=${notifier.url}`);
-    expect(await status()).toMatchObject({ code: 0, out: expect.stringMatching(/^Monitoring is working\.\n/) });
+    expect(await status()).toMatchObject({ code: 0, out: expect.stringMatching(/^senders +pending +None yet/m) });
+    await send(notifier, 'BackupFailed', 'backup');
+    expect(await status()).toMatchObject({ code: 0, out: expect.stringMatching(/^Monitoring is working\.\n\n/) });
 
     notifier.writeConfig(BROKEN_CONFIG);
+    expect(await status()).toMatchObject({ code: 0, out: expect.stringMatching(/yml was edited at .*not reloaded/) });
     await notifier.reload();
     const { code, out } = await status();
     expect(code).toBe(1);
@@ -74,6 +77,23 @@ describe('the health checks', () => {
 
     const forget = () => fetch(`${notifier.url}/api/tocsin/v1/senders/prometheus-eu`, { method: 'DELETE' });
     expect([(await forget()).status, (await forget()).status]).toEqual([200, 404]);
+    expect(await listProblems(notifier)).toEqual([]);
+  });
+
+  it('accept a sender that continues under a new name, but report a replica that stops', async () => {
+    const notifier = await started.add(InProcessNotifier.start(CONFIG, new MovableClock()));
+    await sendHeartbeats(notifier, 60_000);
+    const sendFrom = async (...hosts: string[]): Promise<void> => {
+      for (let minute = 0; minute < 4; minute++) {
+        notifier.clock.move(60_000);
+        for (const host of hosts) await send(notifier, 'Watchdog', host);
+      }
+    };
+    await sendFrom('proxy/a', 'proxy/b');
+    expect(await listProblems(notifier)).toEqual([]);
+    await sendFrom('proxy/a');
+    expect(await listProblems(notifier)).toEqual(['proxy/b has stopped sending']);
+    await fetch(`${notifier.url}/api/tocsin/v1/senders/proxy%2Fb`, { method: 'DELETE' });
     expect(await listProblems(notifier)).toEqual([]);
   });
 

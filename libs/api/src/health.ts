@@ -1,5 +1,5 @@
 // The checks that show whether monitoring works. Times are RFC 3339.
-import type { ReloadStatus } from './reloads';
+import type { ReloadStatus, UnloadedChange } from './reloads';
 
 /** The response to `GET /api/tocsin/v1/health`. */
 export interface Health {
@@ -15,6 +15,8 @@ export interface Health {
   readonly members: readonly Member[];
   /** The configuration files of the responding notifier and of its evaluator. */
   readonly files: readonly ConfigFile[];
+  /** The first 100 of their files that were changed since the last reload. Absent if none was. No check fails for it. */
+  readonly unloadedChanges?: readonly UnloadedChange[];
 }
 
 /**
@@ -61,7 +63,7 @@ export interface HealthProblem {
 
 /** A program that posts alerts, such as a Prometheus server or a script. */
 export interface Sender {
-  /** The host in its alerts' `generatorURL`, or else its login, or else its IP address. */
+  /** The host and path prefix in its alerts' `generatorURL`, or else its login, or else its IP address. */
   readonly name: string;
   /**
    * Only a sender with a `heartbeat` can be `late`, and the others are `irregular`. An overdue sender is `awaited` while

@@ -1,3 +1,4 @@
+import type { TargetsHealth } from '@tocsin/api/health';
 import { type RunningEvaluator, startEvaluator } from '@tocsin/evaluator/main';
 import type { KnownEvaluator } from '@tocsin/notifier/evaluator/evaluator.client';
 import { DEFAULT_OPTIONS } from '@tocsin/notifier/testing/default-options';
@@ -16,6 +17,8 @@ const RULE_FILE = 'test/in-process/explain/rules.yml';
 /** A notifier and an evaluator in one process and in simulated time, as in `tocsin standalone`. */
 export class EvaluatorRun {
   metrics: Metrics = 'disk is not full';
+  /** The state of the scrape targets. Null if there are none. */
+  targets: TargetsHealth | null = null;
   /** How the notifier reaches the evaluator. */
   reach: 'in this process' | 'not configured' | 'unavailable' = 'in this process';
   private evaluator: RunningEvaluator | null = null;
@@ -90,7 +93,7 @@ export class EvaluatorRun {
       lookbackMs: 300_000,
       lateMs: 0,
       scrapeFailures: async () => [],
-      summarizeTargets: async () => null,
+      summarizeTargets: async () => this.targets,
       configText: '',
       queryAll: async (expressions, atMs) => {
         if (this.metrics === 'datasource unavailable') return { kind: 'unavailable', reason: 'connection refused' };

@@ -56,7 +56,7 @@ schedules: { db: { rotations: [{ people: [alice, bob], start: 2026-01-05 11:00, 
     ['', 'Not notified: no one is on call in schedule db.'],
     [
       ', receiver: bob',
-      'No one is on call in schedule db. Notified at 12:00:30. Nobody acknowledged, and the escalation policy has no more steps: bob was paged at 12:00:30. The next page is due at 12:10:30.',
+      'No one is on call in schedule db. Notified at 12:00:30. Not acknowledged yet, and the escalation policy has no more steps: bob was paged at 12:00:30. The next page is due at 12:10:30.',
     ],
   ])('says that no one is on call%s', async (others, answer) => {
     const withGap = (url: string) =>
@@ -75,7 +75,7 @@ schedules: { db: { rotations: [{ people: [alice, bob], start: 2026-01-05 11:00, 
     expect(await sentences()).toEqual([
       [
         bob,
-        'Notified at 13:00. Nobody acknowledged, and the escalation policy has no more steps: bob was paged at 13:00. The next page is due at 17:00.',
+        'Notified at 13:00. Not acknowledged yet, and the escalation policy has no more steps: bob was paged at 13:00. The next page is due at 17:00.',
       ],
       [alice, 'Notified at 12:00:30. The next update comes when it resolves: alice is not on call now.'],
     ]);

@@ -115,6 +115,10 @@ describe('the health checks in the web UI', () => {
     tocsin.writeRules(RULES.replace('> 40', '>'));
     await fetch(`${tocsin.evaluatorUrl}/-/reload`, { method: 'POST' });
     await page.goto(`${tocsin.url}/#/status`);
+    await page.getByText('alertmanager.yml, line 6:').waitFor();
+    tocsin.writeConfig(`${CONFIG}# edited\n`);
+    await page.getByText('alertmanager.yml was edited at').waitFor();
+    await checkLayout(page, 'status with a file that was not reloaded');
     await page.getByRole('button', { name: 'Reload' }).click();
     await page.getByText('alertmanager.yml, line 6:').waitFor({ state: 'detached' });
     await page.getByText('rules.yml, line 1:').waitFor();

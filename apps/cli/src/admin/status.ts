@@ -26,9 +26,13 @@ export const status: RunCommand = async (flags, _args, console) => {
   return isFailing(health.status) ? 1 : 0;
 };
 
-/** Formats the verdict, the problems, a table of the checks, and a table of the senders. */
+/** Formats the verdict, the problems, the files that weren't reloaded, a table of the checks, and a table of the senders. */
 export function formatHealth(health: Health, nowMs: number): string {
   const problems = health.problems.map(({ title, detail }) => `- ${title}. ${formatText(detail, nowMs)}\n`);
+  const changes = (health.unloadedChanges ?? []).map(({ file, change, at }) => {
+    const when = at === undefined ? '' : ` at ${formatLocalTime(Date.parse(at), nowMs)}`;
+    return `- ${file} was ${change}${when}, but not reloaded.\n`;
+  });
   const checks = health.checks.map(({ name, status: result, summary, detail }) => {
     return [name, RESULTS[result], summary, formatText(detail, nowMs)];
   });
@@ -37,7 +41,7 @@ export function formatHealth(health: Health, nowMs: number): string {
   });
   const errors = new Set(health.members.flatMap(({ report }) => report?.reload.failure?.error ?? []));
   const sections = [
-    `${VERDICTS[health.status]}\n${problems.join('')}`,
+    `${VERDICTS[health.status]}\n${problems.join('')}${changes.join('')}`,
     formatTable([['CHECK', 'STATUS', 'RESULT', 'DETAIL'], ...checks]),
   ];
   if (senders.length > 0) sections.push(formatTable([['SENDER', 'STATE', 'LAST ALERT', 'SENDS'], ...senders]));

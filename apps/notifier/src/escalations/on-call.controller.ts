@@ -57,7 +57,8 @@ export class OnCallController {
         active.integrations.listForReceiver(name),
       );
       const contacts = listUpcomingContacts(escalation, { integrations, records, nowMs });
-      const text = describeOpenEscalation(escalation, resolveSteps(policy, nowMs), route.repeatIntervalMs, contacts);
+      const steps = resolveSteps(policy, nowMs);
+      const text = describeOpenEscalation(escalation, steps, route.repeatIntervalMs, contacts, nowMs);
       const called = text.map((part) =>
         typeof part === 'string' ? part : 'atMs' in part ? { time: formatRfc3339Millis(part.atMs) } : '',
       );

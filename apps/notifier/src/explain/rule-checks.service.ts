@@ -18,7 +18,9 @@ import {
 import type { Explanation } from './explanation';
 
 /** The part of an explanation that comes from the evaluator's datasource. */
-type DataFindings = Partial<Pick<Explanation, 'data' | 'pendingPeriods' | 'latePush' | 'similarRule' | 'unlistedRuleFile'>>;
+type DataFindings = Partial<
+  Pick<Explanation, 'data' | 'pendingPeriods' | 'latePush' | 'similarRule' | 'unlistedRuleFile'>
+>;
 
 /** Asks the evaluator and its datasource why an alert isn't firing. A failed request only leaves facts out. */
 export class RuleChecksService {

@@ -33,6 +33,11 @@ const HEALTHY: HealthFacts = {
   writeProblem: null,
 };
 const TARGET_DOWN = reported({ up: 3, down: 1, longestDown: [{ instance: 'db1', error: 'refused', since: TIME }] });
+const SILENT = {
+  name: 'eu',
+  lastAlertMs: NOW_MS - HOUR_MS,
+  repeated: { fingerprint: 'a', alertname: 'Watchdog', sinceMs: 0, arrivalsMs: [0], intervalMs: 60_000 },
+};
 
 const report = (changes: Partial<HealthFacts>) => new HealthReporter().report({ ...HEALTHY, ...changes }, NOW_MS);
 
@@ -42,6 +47,10 @@ describe('HealthReporter', () => {
     [{ evaluator: reported({ up: 3 }) }, 'pending', []],
     [{ evaluator: reported({}, { pending: 9, evaluatedAt: null }) }, 'pending', []],
     [{ deliveries: null }, 'pending', []],
+    [{ evaluator: { kind: 'none' } }, 'pending', []],
+    [{ evaluator: reported({}, { total: 0 }) }, 'pending', []],
+    [{ senders: [SILENT] }, 'critical', ['eu has stopped sending']],
+    [{ senders: [SILENT], redisUnavailableSinceMs: 0 }, 'warning', ['Redis is unavailable']],
     [{ evaluator: TARGET_DOWN }, 'critical', ['1 target is down']],
     [{ evaluator: reported({}, { overdue: 2 }) }, 'critical', ['2 rules are not being evaluated']],
     [
@@ -73,7 +82,7 @@ describe('HealthReporter', () => {
   it.each<[string, EvaluatorFacts, string[]]>([
     ['everything', reported(), ['targets', 'rules', 'configuration', 'notifications']],
     ['no targets', reported({ total: 0, up: 0 }), ['rules', 'configuration', 'notifications']],
-    ['no evaluator', { kind: 'none' }, ['configuration', 'notifications']],
+    ['no evaluator', { kind: 'none' }, ['senders', 'configuration', 'notifications']],
   ])('leaves out the checks that do not apply, with %s', (_, evaluator, names) => {
     expect(report({ evaluator }).checks.map(({ name }) => name)).toEqual(names);
   });

@@ -42,22 +42,29 @@ export class HealthReporter {
   private readonly checkHistories = new StatusHistories();
   private readonly senderHistories = new StatusHistories();
 
-  /** Returns the checks with their history, and adds their results to it. Critical problems come first. */
-  report(facts: HealthFacts, nowMs: number): Health {
+  /**
+   * Returns the checks with their history, and adds their results to it unless the run was interrupted, as by a clock
+   * jump. Critical problems come first.
+   */
+  report(facts: HealthFacts, nowMs: number, { isInterrupted = false } = {}): Health {
     const { evaluator, redisUnavailableSinceMs } = facts;
     const reported = evaluator.kind === 'reported' ? evaluator.health : null;
     const members = withEvaluator(facts.members, reported?.member);
     const senders = this.reportSenders(facts, nowMs);
     const redisUnavailableSince =
       redisUnavailableSinceMs === null ? null : formatRfc3339Millis(redisUnavailableSinceMs);
+    const ofEvaluator = checkEvaluator(evaluator);
+    const hasOtherSource = facts.isShadow || ofEvaluator.some(({ name }) => name === 'rules');
     const results = [
-      ...checkEvaluator(evaluator),
-      ...checkSenders(senders),
+      ...ofEvaluator,
+      ...checkSenders(senders, hasOtherSource),
       checkConfiguration(members),
       ...(facts.isShadow ? [] : [checkNotifications(facts.deliveries)]),
       ...checkStorage(redisUnavailableSince, facts.writeProblem),
     ];
-    for (const { name, status } of results) this.checkHistories.record(name, status, nowMs);
+    if (!isInterrupted) {
+      for (const { name, status } of results) this.checkHistories.record(name, status, nowMs);
+    }
     this.checkHistories.dropOld(nowMs);
     const problems = results.flatMap((result) => result.problems);
     return {
@@ -73,9 +80,11 @@ export class HealthReporter {
     };
   }
 
-  private reportSenders({ senders, listeningSinceMs }: HealthFacts, nowMs: number): Sender[] {
+  private reportSenders(facts: HealthFacts, nowMs: number): Sender[] {
+    // Without Redis, the notifier doesn't hear of the alerts that other notifiers receive.
+    const listeningSinceMs = facts.redisUnavailableSinceMs === null ? facts.listeningSinceMs : nowMs;
     const listed: Sender[] = [];
-    for (const sender of senders) {
+    for (const sender of facts.senders) {
       const { name, lastAlertMs } = sender;
       const state = getSenderState(sender, listeningSinceMs, nowMs);
       if (state === 'irregular' && nowMs - lastAlertMs > MAX_IDLE_MS) continue;

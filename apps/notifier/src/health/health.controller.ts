@@ -7,12 +7,14 @@ import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import { SendersService } from '../senders/senders.service';
 import { HealthService } from './health.service';
+import { UnloadedChangesService } from './unloaded-changes.service';
 
 /** Serves the checks that show whether monitoring works. */
 @Controller('api/tocsin/v1')
 export class HealthController {
   constructor(
     private readonly health: HealthService,
+    private readonly changes: UnloadedChangesService,
     private readonly senders: SendersService,
     private readonly audit: AuditLog,
   ) {}
@@ -24,8 +26,9 @@ export class HealthController {
     summary: 'Checks the targets, rules, senders, configuration, and notifications',
     response: 'Health',
   })
-  check(): Promise<Health> {
-    return this.health.check();
+  async check(): Promise<Health> {
+    const [health, unloadedChanges] = await Promise.all([this.health.check(), this.changes.list()]);
+    return unloadedChanges.length === 0 ? health : { ...health, unloadedChanges };
   }
 
   @Delete('senders/:name')

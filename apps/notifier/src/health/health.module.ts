@@ -3,6 +3,7 @@ import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Clock } from '@tocsin/common/time/clock';
 import { StateConnection } from '../cluster/state-connection';
+import { ConfigModule } from '../config/config.module';
 import { EvaluatorClient } from '../evaluator/evaluator.client';
 import { EvaluatorModule } from '../evaluator/evaluator.module';
 import { DispatchModule } from '../pipeline/dispatch.module';
@@ -14,16 +15,18 @@ import { EvaluatorStatusService } from './evaluator-status.service';
 import { HealthController } from './health.controller';
 import { HealthService } from './health.service';
 import { InstallationFactsService } from './installation-facts.service';
+import { UnloadedChangesService } from './unloaded-changes.service';
 
 /** Checks whether monitoring works, from the targets to the notifications. */
 @Module({
-  imports: [DispatchModule, EvaluatorModule, SendersModule, TimelineModule],
+  imports: [ConfigModule, DispatchModule, EvaluatorModule, SendersModule, TimelineModule],
   controllers: [HealthController],
   providers: [
     DeliveryFactsService,
     EvaluatorFactsService,
     HealthService,
     InstallationFactsService,
+    UnloadedChangesService,
     factory({
       provide: EvaluatorStatusService,
       inject: [EvaluatorClient, StateConnection, Clock],

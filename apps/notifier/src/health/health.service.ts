@@ -21,6 +21,9 @@ const STATE_TIMEOUT_MS = 3_000;
 /** How long the checks wait for the evaluators. Requests to one in the same process have no timeout of their own. */
 const EVALUATORS_TIMEOUT_MS = 10_000;
 
+/** A run that takes longer was interrupted by a suspension or a clock jump, which makes every request time out. */
+const MAX_RUN_MS = 3 * EVALUATORS_TIMEOUT_MS;
+
 const TIMED_OUT: EvaluatorFacts = { kind: 'no response', reason: 'the request timed out' };
 
 /** Runs the health checks for the web UI, its banners, and `tocsin status`. */
@@ -75,6 +78,7 @@ export class HealthService {
   }
 
   private async runChecks(): Promise<Health> {
+    const startMs = this.clock.nowMs();
     const readingDeliveries = this.deliveries.read().catch(() => null);
     const installation = await this.installation.read();
     const hasLiveEvaluator = installation.members.some(({ role }) => role === 'evaluator');
@@ -83,7 +87,8 @@ export class HealthService {
       resultWithin(this.clock, STATE_TIMEOUT_MS, readingDeliveries),
     ]);
     const facts = { ...installation, evaluator: evaluator ?? TIMED_OUT, deliveries };
-    this.latest = this.reporter.report(facts, this.clock.nowMs());
+    const nowMs = this.clock.nowMs();
+    this.latest = this.reporter.report(facts, nowMs, { isInterrupted: nowMs - startMs > MAX_RUN_MS });
     return this.latest;
   }
 }

@@ -4,10 +4,15 @@ import { formatCount } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { type CheckResult, type Finding, formatNames, toPendingResult, toResult } from './check-result';
 
-/** Checks that every regular sender is on time. Returns no result if there are no senders. */
-export function checkSenders(senders: readonly Omit<Sender, 'history'>[]): CheckResult[] {
+/**
+ * Checks that every regular sender is on time. Without senders, there is no result if alerts have another source, such
+ * as rules. Otherwise the check is pending, because nothing shows that an alert would arrive.
+ */
+export function checkSenders(senders: readonly Omit<Sender, 'history'>[], hasOtherSource: boolean): CheckResult[] {
   const latest = findLatestTime(senders.map(({ lastAlertAt }) => lastAlertAt));
-  if (latest === undefined) return [];
+  if (latest === undefined) {
+    return hasOtherSource ? [] : [toPendingResult('senders', 'None yet', ['No alert has arrived'])];
+  }
   const detail = ['Last alert ', { ago: latest }];
   const regular = senders.filter(({ state }) => state !== 'irregular');
   const late = regular.filter(({ state }) => state === 'late');

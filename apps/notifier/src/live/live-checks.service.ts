@@ -8,7 +8,7 @@ import { HealthService } from '../health/health.service';
 import { NotificationLog } from '../notifications/notification-log';
 import { ESCALATION } from '../notifications/notification-record';
 import { resolveSteps } from '../on-call/escalation-policy';
-import { findRepeatPageMs } from '../on-call/exhausted-escalation';
+import { findRepeatPageMs, isResponseOverdue } from '../on-call/exhausted-escalation';
 import { ActiveConfig } from '../pipeline/active-config';
 
 /** The findings that the web UI shows without being asked, and that no event announces. */
@@ -95,11 +95,14 @@ export class LiveChecksService {
     const withPolicy = [...this.active.groups.groups()].filter(({ route }) => policies.has(route.receiver));
     const groups = withPolicy.slice(0, MAX_GROUPS);
     const { records } = await this.records.load(groups.map(({ id }) => id));
+    const nowMs = this.clock.nowMs();
     for (const { id, route } of groups) {
       const escalation = records.get(id)?.get(ESCALATION)?.escalation;
       const policy = policies.get(route.receiver);
       if (!escalation || policy === undefined) continue;
-      const nextPageMs = findRepeatPageMs(escalation, resolveSteps(policy, this.clock.nowMs()), route.repeatIntervalMs);
+      const steps = resolveSteps(policy, nowMs);
+      if (!isResponseOverdue(escalation, steps, nowMs)) continue;
+      const nextPageMs = findRepeatPageMs(escalation, steps, route.repeatIntervalMs);
       if (nextPageMs !== null) nextPageMsByGroup.set(id, nextPageMs);
     }
     return nextPageMsByGroup;

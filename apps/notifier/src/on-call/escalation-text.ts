@@ -6,7 +6,7 @@ import type { Page, Escalation } from '../notifications/escalation';
 import { toLocalMs } from '../time-intervals/time-interval';
 import { type PageReason, findNextStep } from './advance-escalation';
 import type { EscalationPolicy, ResolvedStep } from './escalation-policy';
-import { findRepeatPageMs } from './exhausted-escalation';
+import { findRepeatPageMs, isResponseOverdue } from './exhausted-escalation';
 import type { Reassignment } from './reassignment';
 import { formatLocalTime, findPersonOnCall, type Schedule, findShift } from './schedule';
 
@@ -54,11 +54,13 @@ export function describeOpenEscalation(
   escalation: Escalation | null,
   steps: readonly ResolvedStep[],
   repeatIntervalMs: number,
-  contacts: readonly UpcomingContact[] = [],
+  contacts: readonly UpcomingContact[],
+  nowMs: number,
 ): TimedText {
   const atMs = escalation && findRepeatPageMs(escalation, steps, repeatIntervalMs);
   if (escalation === null || atMs === null) return describeEscalation(escalation, steps, contacts);
-  const start = 'Nobody acknowledged, and the escalation policy has no more steps: ';
+  const state = isResponseOverdue(escalation, steps, nowMs) ? 'Nobody acknowledged' : 'Not acknowledged yet';
+  const start = `${state}, and the escalation policy has no more steps: `;
   return [start, ...describePages(escalation, contacts), '. The next page is due at ', { atMs }];
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Escalation } from '../notifications/escalation';
 import type { ResolvedStep } from './escalation-policy';
-import { findRepeatPageMs } from './exhausted-escalation';
+import { findRepeatPageMs, isResponseOverdue } from './exhausted-escalation';
 
 const MINUTE_MS = 60_000;
 const STEPS: ResolvedStep[] = [
@@ -11,6 +11,22 @@ const STEPS: ResolvedStep[] = [
 const alice = { atMs: 0, outcome: { kind: 'accepted' } } as const;
 const bob = { atMs: 10 * MINUTE_MS, outcome: null };
 const exhausted: Escalation = { startMs: 0, step: { afterMs: bob.atMs, atMs: bob.atMs }, pages: { alice, bob } };
+
+describe('isResponseOverdue', () => {
+  const oneStep: Escalation = { startMs: 0, step: { afterMs: 0, atMs: 0 }, pages: { alice } };
+  const quickSteps = STEPS.map((step) => ({ ...step, afterMs: step.afterMs / 10 }));
+  const failed = { atMs: 0, outcome: { kind: 'failed', error: '404' } } as const;
+
+  it.each<[string, Escalation, ResolvedStep[], number, boolean]>([
+    ['the only step has just run', oneStep, STEPS.slice(0, 1), 4, false],
+    ['the only step ran five minutes ago', oneStep, STEPS.slice(0, 1), 5, true],
+    ['the last step has just run', exhausted, STEPS, 14, false],
+    ['the last step has had as long as the one before', exhausted, quickSteps, 11, true],
+    ['everyone is unreachable', { ...oneStep, pages: { alice: failed } }, STEPS.slice(0, 1), 0, true],
+  ])('judges an escalation if %s', (_, escalation, steps, minutes, expected) => {
+    expect(isResponseOverdue(escalation, steps, minutes * MINUTE_MS)).toBe(expected);
+  });
+});
 
 describe('findRepeatPageMs', () => {
   it.each<[string, Escalation, number | null]>([

@@ -2,6 +2,22 @@ import type { Escalation } from '../notifications/escalation';
 import { advanceEscalation, findNextStep } from './advance-escalation';
 import type { ResolvedStep } from './escalation-policy';
 
+/** The longest time that the people of the last step get to respond. */
+const MAX_RESPONSE_MS = 5 * 60_000;
+
+/**
+ * Returns whether the people of the last step have had time to respond: as long as those of the step before, but at
+ * most five minutes. Repeated pages don't start that time again, and it doesn't apply if everyone is unreachable.
+ */
+export function isResponseOverdue(escalation: Escalation, steps: readonly ResolvedStep[], nowMs: number): boolean {
+  const reachable = Object.values(escalation.pages).filter(({ outcome }) => outcome?.kind !== 'failed');
+  if (reachable.length === 0) return true;
+  const pagedMs = Math.max(escalation.step?.atMs ?? 0, ...reachable.map(({ firstMs, atMs }) => firstMs ?? atMs));
+  const [previous, last] = steps.slice(-2);
+  const gapMs = previous === undefined || last === undefined ? Infinity : last.afterMs - previous.afterMs;
+  return nowMs - pagedMs >= Math.min(gapMs, MAX_RESPONSE_MS);
+}
+
 /**
  * Returns when an escalation that has run out of steps pages someone again, in epoch ms, if nothing changes. Returns
  * null if it has steps left, is paused, or has paged no one.

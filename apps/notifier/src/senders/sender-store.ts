@@ -11,6 +11,7 @@ const storedSender = fields<Omit<SenderRecord, 'name'>>({
     fields<RepeatedAlert>({
       fingerprint: text,
       alertname: text,
+      sinceMs: time,
       arrivalsMs: listOf(time),
       intervalMs: nullable(number),
     }),
@@ -25,7 +26,11 @@ export const SENDERS: RowKind<SenderRecord> = {
   corrected: ({ name, lastAlertMs, repeated }, { byMs }) => ({
     name,
     lastAlertMs: lastAlertMs - byMs,
-    repeated: repeated && { ...repeated, arrivalsMs: repeated.arrivalsMs.map((atMs) => atMs - byMs) },
+    repeated: repeated && {
+      ...repeated,
+      sinceMs: repeated.sinceMs - byMs,
+      arrivalsMs: repeated.arrivalsMs.map((atMs) => atMs - byMs),
+    },
   }),
   encode: ({ lastAlertMs, repeated }) => JSON.stringify({ v: 1, lastAlertMs, repeated }),
   decode: (name, json) => {

@@ -53,6 +53,8 @@ describe('getSenderState', () => {
 describe('nameSender', () => {
   it.each([
     ['http://user:secret@prometheus-eu:9090/graph?g0.expr=up', 'prometheus-eu:9090'],
+    ['https://example.org/prometheus/eu/graph?g0.expr=up', 'example.org/prometheus/eu'],
+    ['https://grafana/alerting/grafana/a1/view', 'grafana'],
     ['', 'ci'],
     ['/graph', 'ci'],
     [`http://${'a'.repeat(200)}`, 'a'.repeat(100)],

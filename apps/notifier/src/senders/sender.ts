@@ -17,6 +17,8 @@ export interface SenderRecord {
 export interface RepeatedAlert {
   readonly fingerprint: string;
   readonly alertname: string;
+  /** When the alert first arrived from this sender. */
+  readonly sinceMs: number;
   /** When the alert last arrived, oldest first. Never empty. */
   readonly arrivalsMs: readonly number[];
   /** The longest usual time between two arrivals. Null until the alert has arrived at a steady pace. */
@@ -37,11 +39,18 @@ const MAX_RESEND_INTERVAL_MS = 5 * MINUTE_MS;
 const MIN_TOLERANCE_MS = 3_000;
 /** A restarted Prometheus may never resolve its old alerts, so only a missing heartbeat alert counts for longer. */
 const MAX_LATE_MS = 60 * MINUTE_MS;
+/** How long it may take until a sender that was restarted under a new name sends again. */
+const MAX_REPLACEMENT_MS = 15 * MINUTE_MS;
 
-/** Returns the host in the first alert's `generatorURL`, or else `client`, which is a login or an IP address. */
+/**
+ * Returns the host in the first alert's `generatorURL`, or else `client`, which is a login or an IP address. The name of
+ * a Prometheus includes the path of its external URL, because several can be behind one proxy.
+ */
 export function nameSender(alerts: readonly Pick<Alert, 'generatorURL'>[], client: string): string {
-  const host = URL.parse(alerts[0]?.generatorURL ?? '')?.host ?? '';
-  return (host === '' ? client : host).slice(0, MAX_NAME_LENGTH);
+  const url = URL.parse(alerts[0]?.generatorURL ?? '');
+  if (url === null || url.host === '') return client.slice(0, MAX_NAME_LENGTH);
+  const prefix = url.pathname.endsWith('/graph') ? url.pathname.slice(0, -'/graph'.length) : '';
+  return `${url.host}${prefix}`.slice(0, MAX_NAME_LENGTH);
 }
 
 /** Returns a sender's record after a request with these alerts. `known` is undefined for a new sender. */
@@ -77,7 +86,8 @@ function chooseAlert(followed: RepeatedAlert | null, alerts: readonly Alert[], n
   // A script that sends neither an end nor a link resolves its alerts by going silent.
   const alert = heartbeat ?? firing.find(({ timeout, generatorURL }) => !timeout || generatorURL !== '');
   if (alert === undefined) return null;
-  return { fingerprint: alert.fingerprint, alertname: getAlertName(alert), arrivalsMs: [nowMs], intervalMs: null };
+  const { fingerprint } = alert;
+  return { fingerprint, alertname: getAlertName(alert), sinceMs: nowMs, arrivalsMs: [nowMs], intervalMs: null };
 }
 
 function getAlertName({ labels }: Alert): string {
@@ -107,6 +117,17 @@ export function getSenderState(sender: SenderRecord, listeningSinceMs: number, n
   const allowedMs = repeated.intervalMs + Math.max(repeated.intervalMs / 2, MIN_TOLERANCE_MS);
   if (nowMs - lastAlertMs <= allowedMs) return 'on time';
   return nowMs - listeningSinceMs > allowedMs ? 'late' : 'awaited';
+}
+
+/**
+ * Returns whether `sender` is late only because it continues as `other`, as a container does whose host name changes at
+ * each start. `other` must have taken over the same alert when `sender` stopped. A replica sends it all along.
+ */
+export function isReplacedBy(sender: SenderRecord, other: SenderRecord, nowMs: number): boolean {
+  if (other.repeated === null || other.repeated.fingerprint !== sender.repeated?.fingerprint) return false;
+  if (other.lastAlertMs <= sender.lastAlertMs || getSenderState(sender, 0, nowMs) !== 'late') return false;
+  const pauseMs = other.repeated.sinceMs - sender.lastAlertMs;
+  return pauseMs > -(sender.repeated.intervalMs ?? 0) && pauseMs <= MAX_REPLACEMENT_MS;
 }
 
 /** Returns the irregular senders, in the order in which they make room for new ones: the longest silent first. */

@@ -4,7 +4,7 @@ import { describeError, Log } from '@tocsin/common/log/log';
 import { Clock, type Timer } from '@tocsin/common/time/clock';
 import type { Alert } from '@tocsin/labels/alert';
 import { retryConflicts } from '../shared-rows/change-rows.service';
-import { advanceSender, listReplaceable, nameSender, type SenderRecord } from './sender';
+import { advanceSender, isReplacedBy, listReplaceable, nameSender, type SenderRecord } from './sender';
 import { SenderStore } from './sender-store';
 
 /** Clients choose their names, so the number of senders needs a limit. */
@@ -38,11 +38,13 @@ export class SendersService {
     this.saveLater();
   }
 
-  /** Returns the senders of all notifiers, in no particular order. */
+  /** Returns the senders of all notifiers, in no particular order, except those that continue under a new name. */
   list(): SenderRecord[] {
     const stored = Array.from(this.store.values(), (sender) => [sender.name, sender] as const);
     const byName = new Map<string, SenderRecord>([...stored, ...this.unsavedByName]);
-    return [...byName.values()].slice(0, MAX_SENDERS);
+    const all = [...byName.values()];
+    const nowMs = this.clock.nowMs();
+    return all.filter((sender) => !all.some((other) => isReplacedBy(sender, other, nowMs))).slice(0, MAX_SENDERS);
   }
 
   /** Removes a sender until it sends again. Returns false if there is no such sender. */
@@ -77,12 +79,19 @@ export class SendersService {
   }
 
   private async save(sender: SenderRecord): Promise<void> {
+    await this.removeReplaced(sender);
     if (this.store.get(sender.name) === undefined && this.store.size >= MAX_SENDERS) await this.makeRoom();
     await retryConflicts(`sender ${sender.name}`, async () => {
       const stored = this.store.get(sender.name);
       if (stored !== undefined && stored.lastAlertMs >= sender.lastAlertMs) return 'outdated';
       return this.store.write([{ kind: 'store', expectedVersion: stored?.version ?? 0, row: sender }], MAX_SENDERS);
     });
+  }
+
+  private async removeReplaced(successor: SenderRecord): Promise<void> {
+    const nowMs = this.clock.nowMs();
+    const replaced = [...this.store.values()].filter((sender) => isReplacedBy(sender, successor, nowMs));
+    for (const { name } of replaced) await this.store.write([{ kind: 'delete', id: name }]);
   }
 
   /** Removes an irregular sender if there is one. A flood of new names must not push out a sender that can be late. */

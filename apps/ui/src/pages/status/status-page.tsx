@@ -23,6 +23,7 @@ import { InstallationPanel } from './installation-panel';
 import { MembersCard } from './members-card';
 import { useRunningConfig } from './running-config.client';
 import classes from './status.module.css';
+import { UnloadedChanges } from './unloaded-changes';
 
 const REFRESH_MS = 5_000;
 /** The alerts queue is shown as stuck if its oldest job is older than this. Jobs normally wait only milliseconds. */
@@ -47,6 +48,7 @@ export default function StatusPage() {
     <Screen title="Status" state={<LoadedTime health={health} />} actions={<ReloadButton />} panel={panel}>
       <StaleDataWarning query={healthQuery} />
       <FailedReloads members={health.members} />
+      {health.unloadedChanges && <UnloadedChanges changes={health.unloadedChanges} />}
       <Card>
         {problems.length > 0 && (
           <div role="alert">
