@@ -18,11 +18,11 @@ export function UnloadedChanges({ changes }: { changes: readonly UnloadedChange[
 
 function ChangeRow({ change: { file, change, at } }: { change: UnloadedChange }) {
   const title = (
-    <span title={file}>
+    <>
       {getFileName(file)} was {change}
       {at !== undefined && ' at '}
       {at !== undefined && <ClockTime ms={Date.parse(at)} />}
-    </span>
+    </>
   );
-  return <ProblemRow tone="warning" title={title} />;
+  return <ProblemRow tone="warning" title={title} detail={file} />;
 }
