@@ -303,7 +303,11 @@ describe('the alert that is meant', () => {
       { alertname: 'QueueFull', severity: 'info' },
       'Not firing: the rule QueueFull has other labels, {severity="critical", team="storage"}.',
     ],
-    ['an unknown name', { alertname: 'DiskFul' }, 'Not firing: the evaluator has no rule DiskFul, but it has DiskFull.'],
+    [
+      'an unknown name',
+      { alertname: 'DiskFul' },
+      'Not firing: the evaluator has no rule DiskFul, but it has DiskFull.',
+    ],
   ])('is not known, but the explanation names %s', async (_, labels, sentence) => {
     const run = await EvaluatorRun.start(started);
     await fires({ alertname: 'DiskFull', instance: 'db3', team: 'web' })(run.notifier);
