@@ -2,9 +2,10 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import { type Sliced, sortInSlices } from '@tocsin/common/time/slices';
 import { type Firing, getAlertName } from '../backtest/firing';
-import { isSilencedBy, type Outcome } from './outcomes';
+import type { Outcome } from './outcomes';
 import { compareReceived, FiringHistory, type FiringPage } from './paged-firings';
-import { listEscalations, type PastEscalation, QUIET_MS } from './past-escalations';
+import { listEscalations, type PastEscalation } from './past-escalations';
+import type { SilenceIndex } from './past-silences';
 
 const MINUTE_MS = 60_000;
 
@@ -34,7 +35,12 @@ export function findMedian(values: readonly number[]): number | null {
  * Replays the escalations of one alert name, up to `toMs`, with each extension of `for`. The list is empty unless the
  * alert has at least five escalations, and at least half of them resolved by themselves.
  */
-export function* replayLongerFor(alertname: string, outcomes: readonly Outcome[], toMs: number): Sliced<Replay[]> {
+export function* replayLongerFor(
+  alertname: string,
+  outcomes: readonly Outcome[],
+  silences: SilenceIndex,
+  toMs: number,
+): Sliced<Replay[]> {
   const autoResolved = outcomes.filter(({ isAutoResolved }) => isAutoResolved).length;
   if (outcomes.length < MIN_ESCALATIONS || autoResolved * 2 < outcomes.length) return [];
   const waitMsByGroup = yield* measureWaits(outcomes);
@@ -49,14 +55,16 @@ export function* replayLongerFor(alertname: string, outcomes: readonly Outcome[]
       const delayed = Array.from(outcome.escalation.firings, (one) => (isOwn(one) ? delayFiring(one, byMs) : one));
       const left = delayed.filter(({ receivedAtMs, endsAtMs }) => receivedAtMs < endsAtMs).sort(compareReceived);
       const waitMs = waitMsByGroup.get(outcome.escalation.group) ?? 0;
-      const predicted = predictPages(left, outcome, waitMs).filter(({ atMs }) => atMs <= toMs);
+      const predicted = predictPages(left, outcome, silences, waitMs).filter(({ atMs }) => atMs <= toMs);
       for (const firing of left) firings.push(firing);
       for (const page of predicted) pages.push(page);
       if (outcome.acknowledgedAtMs !== null && !predicted.some(hasOwn)) acknowledgedAvoided++;
       yield;
     }
     // Without its short firings, an escalation can fall apart into several, so the pages are divided again.
-    const remaining = (yield* divide(pages, firings)).filter((escalation) => escalation.pages.some(hasOwn));
+    const remaining = (yield* divideIntoEscalations(pages, firings)).filter((escalation) =>
+      escalation.pages.some(hasOwn),
+    );
     replays.push({ byMs, startsMs: remaining.map(({ startMs }) => startMs), acknowledgedAvoided });
   }
   return replays;
@@ -71,22 +79,30 @@ function delayFiring(firing: Firing, byMs: number): Firing {
  * Returns a page for each firing that lasts until its group's first flush. `firings` must be ordered oldest first. The
  * pages in the middle of an escalation aren't exact, which doesn't change the number of escalations.
  */
-function predictPages(firings: readonly Firing[], { escalation, silences }: Outcome, waitMs: number): FiringPage[] {
+function predictPages(
+  firings: readonly Firing[],
+  outcome: Outcome,
+  silences: SilenceIndex,
+  waitMs: number,
+): FiringPage[] {
+  const { escalation, acknowledgedAtMs } = outcome;
   const pages: FiringPage[] = [];
   let flushMs = -Infinity;
   for (const firing of firings) {
     if (firing.receivedAtMs > flushMs) flushMs = firing.receivedAtMs + waitMs;
     // Whatever held back the real first page, such as an inhibition, would have held back this one, too.
     let atMs = Math.max(flushMs, escalation.startMs);
-    for (const silence of silences) {
-      if (silence.startsAtMs <= atMs && isSilencedBy(silence, firing)) atMs = Math.max(atMs, silence.endsAtMs);
+    // A silence counts as an acknowledgement, so none began before the first acknowledgement.
+    const period = { fromMs: Math.max(escalation.startMs, acknowledgedAtMs ?? Infinity), toMs: firing.endsAtMs };
+    for (const { startsAtMs, endsAtMs } of silences.listMatching(firing.labels, period)) {
+      if (startsAtMs <= atMs) atMs = Math.max(atMs, endsAtMs);
     }
     if (atMs < firing.endsAtMs) pages.push({ atMs, group: escalation.group, receiver: '', firings: [firing] });
   }
   return pages;
 }
 
-function* divide(pages: readonly FiringPage[], firings: readonly Firing[]): Sliced<PastEscalation[]> {
+function* divideIntoEscalations(pages: readonly FiringPage[], firings: readonly Firing[]): Sliced<PastEscalation[]> {
   const history = new FiringHistory();
   for (const firing of yield* sortInSlices(firings, compareReceived)) history.add(firing);
   return yield* listEscalations(yield* sortInSlices(pages, (a, b) => a.atMs - b.atMs), history);
@@ -94,7 +110,7 @@ function* divide(pages: readonly FiringPage[], firings: readonly Firing[]): Slic
 
 /**
  * Returns how long each group usually takes from an alert to its first page: `group_wait`, plus the delay of the first
- * step. It is measured, because the configuration may have been another one then.
+ * step. It is measured, because the configuration may have changed since.
  */
 function* measureWaits(outcomes: readonly Outcome[]): Sliced<Map<string, number>> {
   const waitsByGroup = new Map<string, number[]>();
@@ -108,30 +124,13 @@ function* measureWaits(outcomes: readonly Outcome[]): Sliced<Map<string, number>
 }
 
 /**
- * Returns the longest time for which an alert of this name was resolved in an escalation in which it paged again after
- * it returned, rounded up to minutes, or to seconds if it is shorter. Null if the alert never did that.
+ * Returns the longest gap of an alert that flaps, rounded up to minutes, or to seconds if it is shorter than a minute.
+ * Null if no alert of this name flapped in these escalations.
  */
-export function* findLongestGapMs(alertname: string, outcomes: readonly Outcome[]): Sliced<number | null> {
-  let longestMs = 0;
-  for (const { escalation } of outcomes) {
-    if (escalation.pages.length < 2 || escalation.firings.size < 2) continue;
-    const paged = new Set(escalation.pages.flatMap(({ firings }) => firings));
-    const own = [...escalation.firings].filter((firing) => getAlertName(firing) === alertname);
-    for (const firings of Map.groupBy(own, ({ fingerprint }) => fingerprint).values()) {
-      const hasPagedAgain = firings.filter((firing) => paged.has(firing)).length > 1;
-      if (hasPagedAgain) longestMs = listGapsMs(firings).reduce((a, b) => Math.max(a, b), longestMs);
-    }
-    yield;
-  }
+export function findGapToBridgeMs(alertname: string, outcomes: readonly Outcome[]): number | null {
+  const longestMs = outcomes.reduce((ms, { longestGapMsByName }) => {
+    return Math.max(ms, longestGapMsByName.get(alertname) ?? 0);
+  }, 0);
   const unitMs = longestMs < MINUTE_MS ? 1_000 : MINUTE_MS;
   return longestMs === 0 ? null : Math.ceil(longestMs / unitMs) * unitMs;
-}
-
-/** Returns the gaps between the firings of one alert. A long gap, or one without data, is not flapping. */
-function listGapsMs(firings: readonly Firing[]): number[] {
-  const oldestFirst = firings.toSorted(compareReceived);
-  return oldestFirst.flatMap(({ endsAtMs, hasEndedWithNoData }, index) => {
-    const gapMs = (oldestFirst[index + 1]?.receivedAtMs ?? Infinity) - endsAtMs;
-    return gapMs < QUIET_MS && hasEndedWithNoData !== true ? [gapMs] : [];
-  });
 }

@@ -43,7 +43,7 @@ function silences(minute: number, matchers: string): TimelineEvent {
   return anEvent(minute, 'silence', [], { id: 's', matchers, startsAtMs: at(minute), endsAtMs: at(minute + 60) });
 }
 
-function build(events: TimelineEvent[], query: Partial<ReportQuery> = {}, source: Partial<ReportSource> = {}) {
+function startBuild(events: TimelineEvent[], query: Partial<ReportQuery> = {}, source: Partial<ReportSource> = {}) {
   const sorted = events.toSorted((a, b) => a.atMs - b.atMs);
   const known = {
     events: sorted,
@@ -53,9 +53,10 @@ function build(events: TimelineEvent[], query: Partial<ReportQuery> = {}, source
     rulesByName: new Map(),
     ...source,
   };
-  return runToCompletion(buildReport(known, { fromMs: at(0), toMs: at(5_000), zone: UTC, matchers: [], ...query }))
-    .report;
+  return buildReport(known, { fromMs: at(0), toMs: at(5_000), zone: UTC, matchers: [], ...query });
 }
+
+const build = (...args: Parameters<typeof startBuild>) => runToCompletion(startBuild(...args)).report;
 
 describe('buildReport', () => {
   it.each<[string, TimelineEvent[], [escalations: number, acknowledged: number, autoResolved: number]]>([
@@ -66,6 +67,10 @@ describe('buildReport', () => {
     ['an acknowledgement after a return', [...episode(0, 5), ...episode(10, 15), acknowledges(12)], [1, 1, 0]],
     ['an acknowledgement of an earlier escalation', [...episode(0, 5), acknowledges(3), ...episode(30, 35)], [2, 1, 1]],
     ['a silence', [...episode(0, 5), silences(3, '{alertname=~"A|B"}')], [1, 1, 0]],
+    ['a silence by equal labels', [...episode(0, 5), silences(3, '{alertname="A",team=""}')], [1, 1, 0]],
+    ['a silence by a missing label', [...episode(0, 5), silences(3, '{team=""}')], [1, 1, 0]],
+    ['a silence with two sets', [...episode(0, 5), silences(3, '{alertname="B"} or {alertname="A"}')], [1, 1, 0]],
+    ['a silence that matches in part', [...episode(0, 5), silences(3, '{alertname="A",team="db"}')], [1, 0, 1]],
     ['a silence for another alert', [...episode(0, 5), silences(3, '{alertname="B"}')], [1, 0, 1]],
     ['a silence after the end', [...episode(0, 5), silences(6, '{alertname="A"}')], [1, 0, 1]],
     ['an end with no data', episode(0, 5, 'no-data'), [1, 0, 0]],
@@ -119,6 +124,18 @@ describe('buildReport', () => {
     ];
     const report = build(events, {}, { isPerson: null });
     expect(report).toMatchObject({ counts: 'notifications', people: [{ name: 'chat', pages: 1 }] });
+  });
+
+  it('does work in proportion to the events if many escalations overlap many silences', () => {
+    const countSteps = (size: number): number => {
+      const events = Array.from({ length: size }, (_, n) => {
+        const silence = silences(2, `{alertname="A",instance="other${n}"}`);
+        const page = { ...pages(1, [`A/${n}`]), group: `g${n}` };
+        return [...fires(`A/${n}`, 0, 60), page, { ...silence, detail: { ...silence.detail, id: `s${n}` } }];
+      });
+      return [...startBuild(events.flat())].length;
+    };
+    expect(countSteps(100)).toBeLessThan(2.5 * countSteps(50));
   });
 
   it('names the gaps in the period, and a timeline that begins late', () => {

@@ -10,11 +10,12 @@ import { collectRecordedFirings, type CurrentAlert } from '../backtest/recorded-
 import { toGap } from '../backtest/recording';
 import { type PersonTest, toDeliveredPage } from '../timeline/pages';
 import type { TimelineEvent } from '../timeline/timeline-event';
-import { findLongestGapMs, type Replay, replayLongerFor } from './advice';
+import { findGapToBridgeMs, type Replay, replayLongerFor } from './advice';
 import { countByDay, countLoad, listNights, listPeople, LocalCalendar, toAlertLoad, toTotal } from './load';
 import { listOutcomes, type Outcome } from './outcomes';
 import { FiringHistory, type FiringPage, listFiringPages, type PageReader, readNotification } from './paged-firings';
 import { listEscalations } from './past-escalations';
+import { indexSilences, type SilenceIndex } from './past-silences';
 
 /** What a client asks for. */
 export interface ReportQuery extends Period {
@@ -63,16 +64,20 @@ export function* buildReport(source: ReportSource, query: ReportQuery): Sliced<B
     if (firing.receivedAtMs <= toMs) history.add(firing);
     yield;
   }
-  const escalations = yield* listEscalations(yield* selectPages(source, query, history), history);
+  const pages = yield* selectPages(source, query, history);
+  const escalations = yield* listEscalations(pages, history);
+  const silences = yield* indexSilences(source.events);
+  const outcomes = yield* listOutcomes(escalations, source.events, silences, toMs);
   const calendar = new LocalCalendar(zone);
-  const load = yield* countLoad(yield* listOutcomes(escalations, source.events, toMs), query.fromMs, calendar);
+  const load = yield* countLoad(outcomes, query.fromMs, calendar);
 
   const tallies = [...load.byAlertName].sort(([a, one], [b, other]) => other.pages - one.pages || (a < b ? -1 : 1));
   const alerts = [];
   const findings: Finding[] = [];
   for (const [alertname, tally] of tallies) {
     alerts.push(toAlertLoad(alertname, tally));
-    const finding = yield* advise(alertname, tally.outcomes, source.rulesByName.get(alertname) ?? [], toMs);
+    const rules = source.rulesByName.get(alertname) ?? [];
+    const finding = yield* advise(alertname, tally.outcomes, rules, { silences, toMs });
     if (finding !== null) findings.push(finding);
     yield;
   }
@@ -104,16 +109,17 @@ function* selectPages(source: ReportSource, query: ReportQuery, history: FiringH
   return yield* sortInSlices(selected, (a, b) => a.atMs - b.atMs);
 }
 
+/** Returns the advice for one alert name, or null if there is none. */
 function* advise(
   alertname: string,
   outcomes: readonly Outcome[],
   rules: readonly KnownRule[],
-  toMs: number,
+  { silences, toMs }: { silences: SilenceIndex; toMs: number },
 ): Sliced<Finding | null> {
   const keptMs = rules.reduce((longestMs, { keepFiringForMs }) => Math.max(longestMs, keepFiringForMs), 0);
-  // With `keep_firing_for`, an alert's duration no longer tells for how long its condition was true.
-  const replays = keptMs > 0 ? [] : yield* replayLongerFor(alertname, outcomes, toMs);
-  const gapMs = yield* findLongestGapMs(alertname, outcomes);
+  // With `keep_firing_for`, an alert's duration no longer shows how long its condition was true.
+  const replays = keptMs > 0 ? [] : yield* replayLongerFor(alertname, outcomes, silences, toMs);
+  const gapMs = findGapToBridgeMs(alertname, outcomes);
   if (replays.length === 0 && gapMs === null) return null;
   const flapping = gapMs === null ? {} : { keepFiringFor: formatPrometheusDuration(keptMs + gapMs) };
   return { advice: { alertname, longerFor: replays.map(toLongerFor), ...flapping }, outcomes, replays, rules };

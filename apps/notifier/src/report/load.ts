@@ -28,13 +28,13 @@ export interface Load {
 /** The offsets of all time zones are multiples of this, so neither a date nor a night changes within such a slot. */
 const SLOT_MS = 15 * 60_000;
 
-/** Tells the local date and night of a time. It remembers them, because looking up a zone's offset is slow. */
+/** The local dates and nights of a time zone. It caches them, because looking up a zone's offset is slow. */
 export class LocalCalendar {
   private readonly bySlot = new Map<number, { date: string; night: string | null }>();
 
   constructor(private readonly zone: Zone) {}
 
-  /** `night` is the date on which the night began, or null during the day. */
+  /** Returns the local `date` of a time, and the date on which its `night` began, which is null during the day. */
   locate(atMs: number): { date: string; night: string | null } {
     return getOrAdd(this.bySlot, Math.floor(atMs / SLOT_MS), () => ({
       date: new Date(toLocalMs(atMs, this.zone)).toISOString().slice(0, 10),

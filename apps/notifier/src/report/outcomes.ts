@@ -2,12 +2,12 @@
 import type { AcknowledgementDetail } from '@tocsin/api/timeline';
 import { getOrAdd } from '@tocsin/common/collections';
 import type { Sliced } from '@tocsin/common/time/slices';
-import { createMatcher, type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import type { Firing } from '../backtest/firing';
-import { listRecordedSilences, type PastSilence } from '../backtest/recorded-silences';
 import type { TimelineEvent } from '../timeline/timeline-event';
+import { measureFlapping } from './flapping';
 import { compareReceived, countUpTo } from './paged-firings';
 import type { PastEscalation } from './past-escalations';
+import type { SilenceIndex } from './past-silences';
 
 /** An escalation with its outcome at the end of the report's period. */
 export interface Outcome {
@@ -15,47 +15,34 @@ export interface Outcome {
   /** When someone first acknowledged or silenced one of its alerts, in epoch ms. Null if no one did. */
   readonly acknowledgedAtMs: number | null;
   readonly isAutoResolved: boolean;
-  /** The silences for its alerts that began while it lasted, oldest first. */
-  readonly silences: readonly CompiledSilence[];
-}
-
-/** A past silence that can be tested against alerts. Times are epoch ms. */
-export interface CompiledSilence extends Pick<PastSilence, 'startsAtMs' | 'endsAtMs'> {
-  readonly matcherSets: readonly (readonly Matcher[])[];
-}
-
-/** Returns whether a silence's matchers select an alert. */
-export function isSilencedBy({ matcherSets }: CompiledSilence, { labels }: Firing): boolean {
-  return matcherSets.some((matchers) => matchesLabels(matchers, labels));
+  /** The longest gap of the alerts that flapped in it, in ms, by alert name. */
+  readonly longestGapMsByName: ReadonlyMap<string, number>;
 }
 
 /** Returns the outcome of each escalation at `toMs`. `events` must be ordered oldest first. */
 export function* listOutcomes(
   escalations: readonly PastEscalation[],
   events: readonly TimelineEvent[],
+  silences: SilenceIndex,
   toMs: number,
 ): Sliced<Outcome[]> {
   const timesByFingerprint = yield* collectAcknowledgements(events);
-  const allSilences = yield* compileSilences(events);
-  const countSilencesUpTo = (atMs: number) => countUpTo(allSilences, atMs, ({ startsAtMs }) => startsAtMs);
   const outcomes: Outcome[] = [];
   for (const escalation of escalations) {
     const firings = [...escalation.firings];
     const untilMs = Math.min(escalation.endMs, toMs);
-    const silences: CompiledSilence[] = [];
-    for (const silence of allSilences.slice(countSilencesUpTo(escalation.startMs - 1), countSilencesUpTo(untilMs))) {
-      if (firings.some((firing) => isSilencedBy(silence, firing))) silences.push(silence);
-      yield;
-    }
-    let firstMs = silences[0]?.startsAtMs ?? Infinity;
-    for (const { fingerprint, receivedAtMs } of firings) {
+    let firstMs = Infinity;
+    for (const { fingerprint, labels, receivedAtMs } of firings) {
       const times = timesByFingerprint.get(fingerprint) ?? [];
-      firstMs = Math.min(firstMs, times[countUpTo(times, receivedAtMs - 1, Number)] ?? Infinity);
+      const acknowledgedMs = times[countUpTo(times, receivedAtMs - 1, Number)] ?? Infinity;
+      const [silence] = silences.listMatching(labels, { fromMs: escalation.startMs, toMs: Math.min(untilMs, firstMs) });
+      firstMs = Math.min(firstMs, acknowledgedMs, silence?.startsAtMs ?? Infinity);
+      yield;
     }
     const acknowledgedAtMs = firstMs <= untilMs ? firstMs : null;
     const isAutoResolved = acknowledgedAtMs === null && escalation.endMs <= toMs && hasResolved(firings);
-    outcomes.push({ escalation, acknowledgedAtMs, isAutoResolved, silences });
-    yield;
+    const longestGapMsByName = yield* measureFlapping(escalation);
+    outcomes.push({ escalation, acknowledgedAtMs, isAutoResolved, longestGapMsByName });
   }
   return outcomes;
 }
@@ -78,18 +65,4 @@ function* collectAcknowledgements(events: readonly TimelineEvent[]): Sliced<Map<
     yield;
   }
   return timesByFingerprint;
-}
-
-/** Returns the silences that were ever active, in the order of their starts. */
-function* compileSilences(events: readonly TimelineEvent[]): Sliced<CompiledSilence[]> {
-  const silences: CompiledSilence[] = [];
-  for (const { startsAtMs, endsAtMs, matcherSets } of listRecordedSilences(events, [])) {
-    if (endsAtMs <= startsAtMs) continue;
-    const compiled = matcherSets.map((set) => set.map(({ name, op, value }) => createMatcher(name, op, value)));
-    const valid = compiled.filter((set) => set.every(({ ok }) => ok));
-    const sets = valid.map((set) => set.flatMap((created) => (created.ok ? [created.matcher] : [])));
-    silences.push({ startsAtMs, endsAtMs, matcherSets: sets });
-    yield;
-  }
-  return silences.sort((a, b) => a.startsAtMs - b.startsAtMs);
 }

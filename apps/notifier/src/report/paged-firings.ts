@@ -42,7 +42,7 @@ export class FiringHistory {
   }
 }
 
-/** Sorts firings oldest first. */
+/** Compares firings, so that the oldest sorts first. */
 export function compareReceived(a: Firing, b: Firing): number {
   return a.receivedAtMs - b.receivedAtMs;
 }

@@ -33,6 +33,7 @@ export class ReportService {
     private readonly clock: Clock,
   ) {}
 
+  /** Builds the report of a period. If the evaluator is unavailable, the advice doesn't take the rules into account. */
   build(query: ReportQuery): Promise<BuiltReport> {
     return this.builds.run(async () => runInSlices(buildReport(await this.load(query.fromMs), query)));
   }
@@ -49,7 +50,7 @@ export class ReportService {
     ]);
     // The notifiers of a cluster store their events in batches, so the timeline is only roughly ordered by time.
     events.reverse().sort((a, b) => a.atMs - b.atMs);
-    // The timeline learns that an alert has timed out only at its group's next flush.
+    // An alert's timeout is recorded in the timeline only at its group's next flush.
     const timedOut = (stored.ended ?? []).filter(({ endsAtMs, updatedAtMs }) => endsAtMs > updatedAtMs);
     const { config } = this.active;
     return {

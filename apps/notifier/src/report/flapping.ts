@@ -1,0 +1,38 @@
+// Measures the gaps that `keep_firing_for` would have to bridge.
+import type { Sliced } from '@tocsin/common/time/slices';
+import { type Firing, getAlertName } from '../backtest/firing';
+import { compareReceived } from './paged-firings';
+import { type PastEscalation, QUIET_MS } from './past-escalations';
+
+/**
+ * Returns the longest time in ms for which an alert was resolved during an escalation, by alert name. Only alerts that
+ * paged again after they returned count.
+ */
+export function* measureFlapping({ pages, firings }: PastEscalation): Sliced<Map<string, number>> {
+  const longestGapMsByName = new Map<string, number>();
+  if (pages.length < 2 || firings.size < 2) return longestGapMsByName;
+  const paged = new Set<Firing>();
+  for (const page of pages) {
+    for (const firing of page.firings) paged.add(firing);
+    yield;
+  }
+  for (const own of Map.groupBy(firings, ({ fingerprint }) => fingerprint).values()) {
+    const [first, second] = own.filter((firing) => paged.has(firing));
+    if (first === undefined || second === undefined) continue;
+    const name = getAlertName(first);
+    longestGapMsByName.set(name, Math.max(longestGapMsByName.get(name) ?? 0, findLongestGapMs(own)));
+    yield;
+  }
+  return longestGapMsByName;
+}
+
+/** Returns the longest gap between the firings of one alert, or 0. A long gap, or one without data, is not flapping. */
+function findLongestGapMs(firings: readonly Firing[]): number {
+  const oldestFirst = firings.toSorted(compareReceived);
+  let longestMs = 0;
+  for (const [index, { endsAtMs, hasEndedWithNoData }] of oldestFirst.entries()) {
+    const gapMs = (oldestFirst[index + 1]?.receivedAtMs ?? Infinity) - endsAtMs;
+    if (gapMs < QUIET_MS && hasEndedWithNoData !== true) longestMs = Math.max(longestMs, gapMs);
+  }
+  return longestMs;
+}
