@@ -1,4 +1,4 @@
-// Words the period of a backtest or a report, and what the timeline lacks of it.
+// Describes the period of a backtest or a report, and the parts of it that are missing from the timeline.
 import type { TimelineGap } from '@tocsin/api/report';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Zone } from '@tocsin/go/time/zone';

@@ -1,4 +1,4 @@
-// Words a report once, and lays it out for a terminal or as Markdown.
+// Formats a report for a terminal or as Markdown, with the same sentences in both.
 import type { AlertAdvice, AlertLoad, LongerFor, Report } from '@tocsin/api/report';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatMarkdownTable, shortenList, toCode } from '../command-line/markdown';
@@ -11,7 +11,7 @@ import {
 } from '../command-line/period-text';
 import { formatTable } from '../command-line/text-output';
 
-/** Marks a name or a setting. */
+/** Formats a name or a setting: as it is for a terminal, and as code for Markdown. */
 type Literal = (text: string) => string;
 
 /** Formats a report for a terminal. */

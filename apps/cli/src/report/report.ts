@@ -25,7 +25,7 @@ export const report: RunCommand = async (flags, args, console) => {
   return 0;
 };
 
-/** Replaces `Local`, which would mean the notifier's time zone there, with the name of this machine's. */
+/** Returns a zone's name. `Local` becomes this machine's zone, because the notifier would read it as its own. */
 function toIanaName({ name }: Zone): string {
   if (name !== 'Local') return name;
   // The name is undefined or unknown if `TZ` is invalid. Local time is UTC then.
