@@ -1,4 +1,5 @@
-// Words the result of a backtest once, and lays it out for a terminal or for a comment on a pull request.
+// Formats a backtest for a terminal or for a comment on a pull request, with the same sentences in both.
+import { formatCount } from '@tocsin/common/format-count';
 import { quote } from '@tocsin/go/text/quote';
 import type { AlertRow, ReceiverRow } from '@tocsin/notifier/backtest/comparison';
 import type { Sides } from '@tocsin/notifier/backtest/side';
@@ -10,10 +11,10 @@ import {
   formatTime,
   type TimeFormat,
 } from '../command-line/period-text';
-import { formatTable } from '../command-line/text-output';
+import { formatTable, toLines } from '../command-line/text-output';
 import type { BacktestView } from './backtest-view';
 
-/** Marks a name or other text that comes from an alert or a file. */
+/** Formats text that comes from an alert or a file: as it is for a terminal, and as code for Markdown. */
 type Literal = (text: string) => string;
 
 const NO_DIFFERENCE = 'The change makes no difference to the numbers of alerts, pages, and notifications.';
@@ -64,7 +65,7 @@ export function formatBacktestMarkdown(view: BacktestView, format: TimeFormat): 
 
 function listSummary(view: BacktestView, format: TimeFormat, literal: Literal): string[] {
   return [
-    `${describePeriod(view, format)}: ${count(view.fired, 'alert')}.${describeRules(view)}`,
+    `${describePeriod(view, format)}: ${formatCount(view.fired, 'alert')}.${describeRules(view)}`,
     ...describeCheck(view, format),
     ...describeMissingLabels(view, literal),
     ...describeShortening(view, format),
@@ -80,15 +81,16 @@ function describePeriod({ from, to }: BacktestView, format: TimeFormat): string 
 function describeRules({ check, changedRules, replayedRules }: BacktestView): string {
   const were = (number: number): string => (number === 1 ? 'was' : 'were');
   const changed = changedRules.length;
-  if (check === null)
-    return ` ${count(replayedRules, 'rule')} ${were(replayedRules)} evaluated again, ${changed} changed.`;
-  return changed === 0 ? '' : ` ${count(changed, 'changed rule')} ${were(changed)} evaluated again.`;
+  if (check === null) {
+    return ` ${formatCount(replayedRules, 'rule')} ${were(replayedRules)} evaluated again, ${changed} changed.`;
+  }
+  return changed === 0 ? '' : ` ${formatCount(changed, 'changed rule')} ${were(changed)} evaluated again.`;
 }
 
 function describeCheck({ check }: BacktestView, format: TimeFormat): string[] {
   if (check === null) return [];
   const { recorded, reproduced, reloads } = check;
-  const line = `The base reproduces ${reproduced} of ${count(recorded, 'recorded page')}.`;
+  const line = `The base reproduces ${reproduced} of ${formatCount(recorded, 'recorded page')}.`;
   if (reproduced === recorded) return [line];
   const lastReload = reloads.at(-1);
   const cause =
@@ -168,12 +170,4 @@ function differs({ before, after }: Sides<number>): boolean {
 
 function formatChange({ before, after }: Sides<number>): string {
   return before === after ? String(before) : `${before} → ${after}`;
-}
-
-function count(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? '' : 's'}`;
-}
-
-function toLines(lines: readonly string[]): string {
-  return lines.map((line) => `${line}\n`).join('');
 }

@@ -5,7 +5,7 @@ import { type Firing, getAlertName, type Period } from '@tocsin/notifier/backtes
 import type { Recording } from '@tocsin/notifier/backtest/recording';
 import type { ReplayedFirings } from './replay-firings';
 
-/** Everything that a backtest has found out. */
+/** The findings of a backtest, before they are formatted. */
 export interface BacktestFindings {
   readonly period: Period;
   /** What begins later than `--from`, and so starts the period. Null if the period is the requested one. */

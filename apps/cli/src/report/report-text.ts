@@ -1,5 +1,6 @@
 // Formats a report for a terminal or as Markdown, with the same sentences in both.
 import type { AlertAdvice, AlertLoad, LongerFor, Report } from '@tocsin/api/report';
+import { formatCount } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatMarkdownTable, shortenList, toCode } from '../command-line/markdown';
 import {
@@ -9,7 +10,7 @@ import {
   formatTime,
   type TimeFormat,
 } from '../command-line/period-text';
-import { formatTable } from '../command-line/text-output';
+import { formatTable, toLines } from '../command-line/text-output';
 
 /** Formats a name or a setting: as it is for a terminal, and as code for Markdown. */
 type Literal = (text: string) => string;
@@ -55,9 +56,9 @@ export function formatReportMarkdown(report: Report, format: TimeFormat): string
 
 function listSummary({ from, to, shortenedBy, counts, total, gaps }: Report, format: TimeFormat): string[] {
   const period = format.endsNow ? formatLength(from, to) : `${formatTime(from, format)} to ${formatTime(to, format)}`;
-  const sent = count(total.pages, counts === 'pages' ? 'page' : 'notification');
+  const sent = formatCount(total.pages, counts === 'pages' ? 'page' : 'notification');
   return [
-    `${period}: ${count(total.escalations, 'escalation')}, ${sent}, ${total.atNight} at night`,
+    `${period}: ${formatCount(total.escalations, 'escalation')}, ${sent}, ${total.atNight} at night`,
     ...(shortenedBy === null ? [] : [describeLateTimeline(from, format)]),
     ...gaps.map((gap) => describeGap(gap, format)),
   ];
@@ -115,12 +116,4 @@ function describeFlapping(advice: AlertAdvice, literal: Literal): string[] {
 
 function getName({ alertname }: { alertname: string }): string {
   return alertname || '(no alertname)';
-}
-
-function count(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? '' : 's'}`;
-}
-
-function toLines(lines: readonly string[]): string {
-  return lines.map((line) => `${line}\n`).join('');
 }

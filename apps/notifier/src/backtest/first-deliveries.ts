@@ -20,7 +20,7 @@ export class FirstDeliveries {
     private readonly isPerson: PersonTest,
   ) {}
 
-  /** Takes the next `delivered` event, and returns what it is the first of. */
+  /** Records the next `delivered` event, and returns the firings for which it is the first notification or page. */
   add(event: TimelineEvent): FirstDelivery[] {
     const page = toDeliveredPage(event, this.isPerson);
     const kinds: readonly DeliveryKind[] = page === null ? ['notification'] : ['notification', 'page'];

@@ -89,7 +89,7 @@ function listOtherReceivers(base: NotifierConfig, { labels }: Firing, receiver: 
 function toSimulated(response: RecordedResponse, base: NotifierConfig): SimulatedResponse {
   const { firings: _, receiver, ...fields } = response;
   const { atMs, untilMs } = fields;
-  // If the end came from `acknowledge_timeout`, leave it to the simulated policy, which may have another timeout.
+  // If the end came from `acknowledge_timeout`, leave it to the simulated policy, which may have a different one.
   const isByPolicy = untilMs !== null && untilMs - atMs === base.escalationPolicies.get(receiver)?.acknowledgeTimeoutMs;
   return { ...fields, untilMs: isByPolicy ? null : untilMs };
 }
