@@ -1,9 +1,11 @@
 import { mkdirSync } from 'node:fs';
+import { createServer } from 'node:http';
 import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import type { BacktestView } from '@tocsin/cli/backtest/backtest-view';
 import { tocsin } from '@tocsin/cli/testing/fake-server';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { getPort } from '../support/get-port';
 import { Started } from '../support/started';
 import { TempDirectory } from '../support/temp-directory';
 import { WebhookSink } from '../support/webhook-sink';
@@ -329,6 +331,17 @@ LOST: these alerts were acknowledged, would still fire, and would notify nobody
     expect(view.notTested).toMatchObject([{ alertname, reason: expect.stringMatching(reason) }]);
     expect(view.alerts.map((row) => row.alertname)).not.toContain(alertname);
     expect({ code, alice: pages['alice'] }).toEqual({ code: exitCode, alice: '4 → 4' });
+  });
+
+  it('lists a rule that is not PromQL and never fires as not tested', async () => {
+    const empty = createServer(({ url = '' }, response) => {
+      const resultType = url.endsWith('_range') ? 'matrix' : 'vector';
+      response.end(JSON.stringify({ status: 'success', data: { resultType, result: [] } }));
+    });
+    await new Promise<void>((resolve) => empty.listen(0, '127.0.0.1', resolve));
+    const flags = { 'rule.language': 'any', 'datasource.url': `http://127.0.0.1:${getPort(empty.address())}` };
+    const { view } = await backtestJson({ 'cpu > 90': 'cpus default 0 > 90' }, flags).finally(() => empty.close());
+    expect(view.notTested).toMatchObject([{ alertname: 'HighCpu', reason: expect.stringContaining("isn't PromQL") }]);
   });
 
   it('shortens the period to the timeline, and names the downtime', async () => {
