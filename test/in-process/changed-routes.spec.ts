@@ -225,7 +225,8 @@ describe('rolling update with another default receiver', () => {
     await waitFor('the same ids on both notifiers', async () => {
       clock.move(1_000);
       const details = Object.values(await client.hgetall(keys.instanceDetails('notifier')));
-      return details.length === 2 && details[0] === details[1];
+      const partitions = details.map((text) => (JSON.parse(text) as { routes: string }).routes);
+      return partitions.length === 2 && partitions[0] === partitions[1];
     });
     const notified = () => sink.accepted.map((arrival) => `${arrival.path.slice(1)} ${gist(arrival)}`);
     const alerts = [anAlert({ alertname: 'a', team: 'x' }, { startsAtMs: Date.now() - 1_000 })];

@@ -153,7 +153,7 @@ receivers:
     const { notifier, sink } = run;
     const history = async () =>
       (await notifier.request('GET', '/api/tocsin/v1/timeline/notifications')) as NotificationHistory;
-    expect(await history()).toEqual({ from: '2026-01-05T12:00:00.000Z', integrations: [] });
+    expect(await history()).toEqual({ from: '2026-01-05T12:00:00.000Z', integrations: [], escalations: [] });
 
     await notifier.fire(['Sent'], {}, 120 * MINUTE);
     await sink.behave({ kind: 'status', status: 500 });
@@ -166,6 +166,7 @@ receivers:
     const counted = await history();
     expect(counted).toEqual({
       from: '2026-01-05T12:00:00.000Z',
+      escalations: [],
       integrations: [
         {
           integration: 'team/webhook/0',

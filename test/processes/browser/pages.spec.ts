@@ -195,7 +195,11 @@ describe('the alert panel', () => {
       .waitFor();
     for (const name of ['Routing', 'Timeline']) await panel().getByRole('heading', { name }).click();
     await panel().getByText('Default route').waitFor();
-    await panel().getByRole('listitem').filter({ hasText: 'team by webhook' }).first().waitFor();
+    await panel()
+      .getByRole('listitem')
+      .filter({ hasText: /team.* notified/ })
+      .first()
+      .waitFor();
     await saveScreenshot(page, 'alert');
   });
 

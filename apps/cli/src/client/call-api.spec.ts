@@ -4,8 +4,7 @@ import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { UsageError } from '../command-line/command';
-import { callApi } from './call-api';
+import { callApi, ResponseError } from './call-api';
 
 describe('callApi', () => {
   const options = { timeoutMs: 5_000, httpConfigFile: '' };
@@ -30,7 +29,7 @@ describe('callApi', () => {
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
     try {
       await expect(callApi(url, { method: 'GET', path: '/x' }, options)).rejects.toThrow(
-        new UsageError(`${url}: ${status}: ${message}`),
+        new ResponseError(`${url}: ${status}: ${message}`, status),
       );
     } finally {
       server.close();
@@ -96,7 +95,10 @@ describe('callApi', () => {
 
     it('does not mistake a login form for a response', async () => {
       await expect(post(`${origin}/private`)).rejects.toThrow(
-        new UsageError(`${origin}: 200 (redirected to ${origin}/login): got HTML, possibly a proxy's login form`),
+        new ResponseError(
+          `${origin}: 200 (redirected to ${origin}/login): got HTML, possibly a proxy's login form`,
+          200,
+        ),
       );
     });
 

@@ -145,6 +145,22 @@ describe('MergeBackService', () => {
     expect(await notifier.mergeBack(local, false)).toMatchObject({ acknowledgements: 0 });
   });
 
+  it('keeps an unacknowledgement although another alert of the group was acknowledged later', async () => {
+    const { shared, notifier } = await open();
+    const local = await notifier.openLocalState();
+    const write = ({ acknowledgements: store }: StatePorts, changedAtMs: number, entries: Acknowledgement[]) =>
+      store.write([
+        { kind: 'store', expectedVersion: 0, row: { groupId: 'g', changedAtMs, acknowledgements: entries } },
+      ]);
+    const old = { by: 'alice', note: '', atMs: nowMs, untilMs: null, alerts: { a: 0 } };
+    const ended = { ...old, untilMs: nowMs + 1 };
+    const later = { ...old, by: 'bob', atMs: nowMs + 2, alerts: { b: 0 } };
+    await write(local.ports, nowMs + 1, [ended]);
+    await write(shared, nowMs + 2, [later, old]);
+    await notifier.mergeBack(local, false);
+    expect(shared.acknowledgements.get('g')?.acknowledgements).toEqual([ended, later]);
+  });
+
   it('deletes the rows that were deleted locally', async () => {
     const { shared, notifier } = await open();
     const local = await notifier.openLocalState();
