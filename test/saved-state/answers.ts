@@ -13,6 +13,8 @@ export interface Answers {
   /** When a silence last matched, by its id. */
   readonly silenceMatches: Readonly<Record<string, string>>;
   readonly timeline: readonly { readonly id: string }[];
+  /** Absent before version 0.4.0. */
+  readonly overrides?: readonly unknown[];
   /** Alerts of rules, firing and pending. */
   readonly rules: readonly RuleAlert[];
 }
@@ -37,6 +39,7 @@ export async function readAnswers(notifierUrl: string, evaluatorUrl: string): Pr
       .deadLetters,
     silenceMatches: (await notifier('/api/tocsin/v1/silence-matches')) as Record<string, string>,
     timeline: ((await notifier('/api/tocsin/v1/timeline?limit=1000')) as { events: { id: string }[] }).events,
+    overrides: ((await notifier('/api/tocsin/v1/overrides')) as { overrides: unknown[] }).overrides,
     rules: rules.data.alerts,
   };
 }

@@ -141,6 +141,10 @@ class Recording {
     await this.silence({ alertname: 'Later' }, 24 * HOUR_MS, 25 * HOUR_MS);
     await this.silence({ alertname: 'Silen.*' }, 0, HOUR_MS, true);
     await this.silence({ alertname: 'Pending', instance: 'b' }, 0, HOUR_MS);
+    const tomorrowMs = Date.now() + 24 * HOUR_MS;
+    const occurrence = silenceOf({ alertname: 'Recurring' }, tomorrowMs, tomorrowMs + HOUR_MS);
+    await this.request('POST', '/api/v2/silences', { ...occurrence, annotations: { tocsin_repeat: '0 2 * * tue' } });
+    await this.request('POST', '/api/tocsin/v1/overrides', { schedule: 'db', person: 'ben', until: '1d', by: 'ben' });
 
     // Known to Alertmanager's notification log: not notified again.
     await postAlerts(url, [alertOf('Imported', 'a')]);

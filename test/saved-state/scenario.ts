@@ -46,6 +46,11 @@ receivers:
     webhook_configs: [{ url: "${RECEIVERS_URL}/webhook/refusing" }]
   - name: chat
     slack_configs: [{ app_token: xoxb, app_url: "${RECEIVERS_URL}/slack", channel: "#alerts", thread: true, send_resolved: true }]
+people:
+  ann: { handoff_message: false, contacts: [{ webhook: "${RECEIVERS_URL}/webhook" }] }
+  ben: { handoff_message: false, contacts: [{ webhook: "${RECEIVERS_URL}/webhook" }] }
+schedules:
+  db: { rotations: [{ people: [ann], start: 2026-01-05 09:00, shift: 1w }] }
 `;
 
 export const EVALUATOR_CONFIG = `
@@ -101,7 +106,7 @@ export function silenceOf(
   startsAtMs: number,
   endsAtMs: number,
   isRegex = false,
-): unknown {
+): object {
   return {
     matchers: Object.entries(matchers).map(([name, value]) => ({ name, value, isRegex, isEqual: true })),
     startsAt: new Date(startsAtMs).toISOString(),
