@@ -48,6 +48,10 @@ const ADDED_FIELDS: ReadonlySet<string> = new Set([
   'suppressed',
   'suppressedBy',
   'note',
+  'lastAlertMs',
+  'repeated',
+  'login',
+  'via',
 ]);
 
 /** Names of optional fields that all versions write, and that the recorded states happen to lack. */

@@ -150,7 +150,11 @@ describe('MergeBackService', () => {
     const local = await notifier.openLocalState();
     const write = ({ acknowledgements: store }: StatePorts, changedAtMs: number, entries: Acknowledgement[]) =>
       store.write([
-        { kind: 'store', expectedVersion: 0, row: { groupId: 'g', changedAtMs, acknowledgements: entries } },
+        {
+          kind: 'store',
+          expectedVersion: store.get('g')?.version ?? 0,
+          row: { groupId: 'g', changedAtMs, acknowledgements: entries },
+        },
       ]);
     const old = { by: 'alice', note: '', atMs: nowMs, untilMs: null, alerts: { a: 0 } };
     const ended = { ...old, untilMs: nowMs + 1 };
