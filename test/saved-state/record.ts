@@ -19,6 +19,7 @@ import {
   alertOf,
   EVALUATOR_CONFIG,
   IMPORTED_CONFIG,
+  ON_CALL,
   RECEIVERS_URL,
   RULES,
   seriesOf,
@@ -32,6 +33,7 @@ async function main([program = 'bin/tocsin', version = '']: readonly string[]): 
   mkdirSync(folder, { recursive: true });
   writeFileSync(`${folder}/alertmanager.yml`, ALERTMANAGER_CONFIG.trimStart());
   writeFileSync(`${folder}/evaluator.yml`, EVALUATOR_CONFIG.trimStart());
+  writeFileSync(`${folder}/oncall.yml`, ON_CALL.trimStart());
   writeFileSync(`${folder}/rules.yml`, RULES.trimStart());
   for (const mode of ['embedded', 'redis'] as const) {
     const started = new Started();
@@ -216,6 +218,7 @@ class Recording {
     const { temp, notifierUrl } = this;
     return [
       `--config.file=${temp.write('alertmanager.yml', this.addressed(ALERTMANAGER_CONFIG))}`,
+      `--oncall.file=${temp.write('oncall.yml', this.addressed(ON_CALL))}`,
       `--storage.path=${temp.file('data')}`,
       `--web.listen-address=${new URL(notifierUrl).host}`,
     ];

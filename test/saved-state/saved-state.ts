@@ -57,6 +57,15 @@ const ADDED_FIELDS: ReadonlySet<string> = new Set([
 /** Names of optional fields that all versions write, and that the recorded states happen to lack. */
 const RARE_FIELDS: ReadonlySet<string> = new Set(['muted']);
 
+/** The paths of the files that a state was recorded with. */
+interface ConfigFiles {
+  readonly config: string;
+  /** Null before version 0.4.0. */
+  readonly onCall: string | null;
+  readonly evaluatorConfig: string;
+  readonly rules: string;
+}
+
 /** This version's applications on the state that an earlier version left. */
 export class SavedState {
   private readonly running = new Started();
@@ -72,7 +81,7 @@ export class SavedState {
     private readonly place: Place,
     private readonly backend: Backend,
     private readonly fieldsBefore: ReadonlySet<string>,
-    private readonly files: { readonly config: string; readonly evaluatorConfig: string; readonly rules: string },
+    private readonly files: ConfigFiles,
   ) {
     this.running.add({ stop: () => backend.close() });
   }
@@ -101,7 +110,9 @@ export class SavedState {
     const opened = await openBackend({ ...place, clock, log: nullLog });
     // The clock of a Redis cannot be moved.
     const backend: Backend = opened.kind === 'redis' ? { ...opened, clock } : opened;
+    const hasOnCall = existsSync(`${FOLDER}/${version}/oncall.yml`);
     const files = {
+      onCall: hasOnCall ? temp.write('oncall.yml', addressed(saved('oncall.yml').toString())) : null,
       config: temp.write('alertmanager.yml', edit(addressed(saved('alertmanager.yml').toString()))),
       evaluatorConfig: temp.write('evaluator.yml', addressed(saved('evaluator.yml').toString())),
       rules: `${FOLDER}/${version}/rules.yml`,
@@ -114,7 +125,7 @@ export class SavedState {
   /** Returns its address. */
   async startNotifier(): Promise<string> {
     const { backend, files } = this;
-    const options = { ...DEFAULT_OPTIONS, configFile: files.config };
+    const options = { ...DEFAULT_OPTIONS, configFile: files.config, onCallFile: files.onCall };
     this.notifier = await this.running.add(startNotifier({ ...options, instance: 'notifier', backend }));
     return this.notifier.url;
   }

@@ -46,6 +46,10 @@ receivers:
     webhook_configs: [{ url: "${RECEIVERS_URL}/webhook/refusing" }]
   - name: chat
     slack_configs: [{ app_token: xoxb, app_url: "${RECEIVERS_URL}/slack", channel: "#alerts", thread: true, send_resolved: true }]
+`;
+
+/** No route uses the schedule. It is there for a live override. */
+export const ON_CALL = `
 people:
   ann: { handoff_message: false, contacts: [{ webhook: "${RECEIVERS_URL}/webhook" }] }
   ben: { handoff_message: false, contacts: [{ webhook: "${RECEIVERS_URL}/webhook" }] }
