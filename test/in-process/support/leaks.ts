@@ -22,8 +22,11 @@ export function leaks(where: string, text: string): string[] {
 
 const EVENTS = '/api/tocsin/v1/events';
 
-/** Skipped paths: the web UI, which needs a build; API v1, which no longer exists; and the evaluator's and shadow's. */
-const UNAVAILABLE = /^\/$|^\/api\/v1\/|^\/api\/tocsin\/v1\/(?:rules|metrics|shadow)\b/;
+/**
+ * Skipped paths: the web UI, which needs a build; API v1, which no longer exists; the login, which needs a provider;
+ * and the evaluator's and shadow's.
+ */
+const UNAVAILABLE = /^\/$|^\/api\/v1\/|^\/login\b|^\/api\/tocsin\/v1\/(?:rules|metrics|shadow)\b/;
 
 function needsInput(route: Route): boolean {
   const endpoint = toEndpoint(route, 'notifier');
@@ -51,7 +54,10 @@ export async function apiLeaks(notifier: ClockedNotifier, alertname: string): Pr
     return leaks(path, `${JSON.stringify([...response.headers])}\n${text}`);
   };
   const found: string[] = [];
-  for (const path of readablePaths()) found.push(...(await look(`${path}?limit=1000`)));
+  for (const path of readablePaths()) {
+    // The report rejects parameters that it doesn't know.
+    found.push(...(await look(path.includes('/report') ? path : `${path}?limit=1000`)));
+  }
   found.push(...(await look(EVENTS)));
   found.push(...(await look('/api/tocsin/v1/explain', posted({ labels: { alertname } }))));
   found.push(...(await look('/api/tocsin/v1/simulate', posted({ alerts: [{ labels: { alertname } }] }))));
