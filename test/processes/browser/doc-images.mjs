@@ -37,7 +37,8 @@ async function pageImages(url) {
     { name: 'rules', width: 1440, height: 900, address: 'rules', prepare: open(/^KubePersistentVolume/) },
     { name: 'targets', width: 1440, height: 640, address: 'targets', prepare: open(/worker-7/) },
     { name: 'query', width: 1440, height: 700, address: 'query?expr=http_request_duration_p99_seconds&range=6h' },
-    { name: 'status', height: 640, address: 'status' },
+    { name: 'status', width: 1440, height: 760, address: 'status' },
+    { name: 'insights', width: 1440, height: 900, address: 'insights' },
   ];
 }
 
@@ -68,6 +69,12 @@ function setUp() {
   });
 }
 
+/** Runs in the page. Removes the demo's temporary directory from the paths of its files. */
+function hideDemoDirectory() {
+  const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  while (texts.nextNode()) texts.currentNode.data = texts.currentNode.data.replace(/\/\S{0,200}tocsin-demo-\w+\//, '');
+}
+
 async function takeImage(browser, url, { name, width = 1280, height = 100, scale = 1, address, html, prepare }) {
   const looks = { colorScheme: 'light', reducedMotion: 'reduce', timezoneId: TIME_ZONE, locale: 'en-GB' };
   const page = await browser.newPage({ ...looks, viewport: { width, height } });
@@ -82,6 +89,7 @@ async function takeImage(browser, url, { name, width = 1280, height = 100, scale
     if (/^(alert|alert-phone|rules|query)$/.test(name)) await page.locator('canvas').waitFor();
     await page.waitForTimeout(3_000);
     await page.getByText('Loading …').first().waitFor({ state: 'detached' });
+    await page.evaluate(hideDemoDirectory);
   } else {
     await page.setContent(html);
     height = await page.evaluate(() => document.documentElement.scrollHeight);
