@@ -130,6 +130,13 @@ describe('rule 9: anyone to whom alerts are reassigned is paged immediately', ()
     expect(pages).toEqual(['21:00:30 bob ntfy', '21:03:00 carol ntfy', expect.stringMatching(/^21:04:.. bob/)]);
   });
 
+  it('does not wait for them with an alert that was silenced, and so was not in their page', async () => {
+    const silence: NightEvent = { ...at(2.5), kind: 'silence', alert: 'db2', forMs: 1.5 * MINUTE_MS };
+    const both: NightEvent = { ...at(2), kind: 'acknowledges', alerts: ['db1', 'db2'], forMs: null };
+    const pages = await listPages({ 0: 'bob' }, [fires(0, 'db2'), both, silence, reassigns(3, 'carol')]);
+    expect(pages.slice(0, 3)).toEqual(['21:00:30 bob ntfy', '21:03:00 carol ntfy', '21:04:30 bob ntfy']);
+  });
+
   it('gives them five minutes while the steps run for another alert', async () => {
     const events = [fires(0, 'db2'), acknowledges(2), reassigns(3, 'carol')];
     expect(await listPages({ 0: 'bob', 30: 'alice' }, events)).toEqual([

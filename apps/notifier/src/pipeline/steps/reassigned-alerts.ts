@@ -1,4 +1,6 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import type { StoredAlert } from '../../alerts/alert-store';
+import { NO_RECORD } from '../../notifications/notification-record';
 import { PAGE_DELIVERY_TIMEOUT_MS } from '../../on-call/advance-escalation';
 import { findReassignment, type Reassignment, TAKEOVER_MS } from '../../on-call/reassignment';
 import type { FlushContext } from './flush';
@@ -10,7 +12,7 @@ export interface ReassignedAlerts {
   readonly byAssignee: ReadonlyMap<string, Reassignment>;
   /**
    * The alerts for which the steps wait, and until when, in epoch ms. They had been acknowledged, and their assignee is
-   * reachable and still has time to take over.
+   * reachable, knows of them, and still has time to take over.
    */
   readonly heldUntilMs: ReadonlyMap<StoredAlert, number>;
 }
@@ -20,6 +22,7 @@ export function findReassignedAlerts(context: FlushContext, open: readonly Store
   const { acknowledgements, integrations, nowMs } = context;
   const byAssignee = new Map<string, Reassignment>();
   const heldUntilMs = new Map<StoredAlert, number>();
+  const listedByRequest = new Map<string, ReadonlySet<string> | null>();
   for (const alert of acknowledgements === null ? [] : open) {
     const reassignment = findReassignment(acknowledgements, alert, nowMs);
     if (reassignment === null) continue;
@@ -27,9 +30,25 @@ export function findReassignedAlerts(context: FlushContext, open: readonly Store
     if (!integrations.some(({ receiver }) => receiver === to)) continue;
     if (atMs > (byAssignee.get(to)?.atMs ?? -Infinity)) byAssignee.set(to, reassignment);
     const untilMs = atMs + TAKEOVER_MS;
-    if (wasAcknowledged && nowMs < untilMs && isReachable(context, reassignment)) heldUntilMs.set(alert, untilMs);
+    if (!wasAcknowledged || nowMs >= untilMs || !isReachable(context, reassignment)) continue;
+    // An alert that was suppressed when it was reassigned isn't in the assignee's page, so it must not wait for them.
+    const listed = getOrAdd(listedByRequest, `${atMs} ${to}`, () => listAlertsSentSince(context, reassignment));
+    if (listed?.has(alert.fingerprint) ?? true) heldUntilMs.set(alert, untilMs);
   }
   return { byAssignee, heldUntilMs };
+}
+
+/**
+ * Returns the fingerprints in the assignee's notifications since the reassignment, including those that are being sent.
+ * Null if there is no such notification yet.
+ */
+function listAlertsSentSince(context: FlushContext, { to, atMs }: Reassignment): ReadonlySet<string> | null {
+  const lists = context.integrations.flatMap(({ key, receiver }) => {
+    const { pending, lastNotified } = (receiver === to ? context.records.get(key) : undefined) ?? NO_RECORD;
+    if (pending !== null && pending.decidedAtMs >= atMs) return [pending.alerts.map(({ fingerprint }) => fingerprint)];
+    return lastNotified !== null && (lastNotified.calledAtMs ?? -Infinity) >= atMs ? [lastNotified.firing] : [];
+  });
+  return lists.length === 0 ? null : new Set(lists.flat());
 }
 
 /** Returns whether the assignee's page was delivered, is being sent and hasn't timed out, or is yet to be decided. */
