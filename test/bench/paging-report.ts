@@ -1,5 +1,6 @@
 import type { Report } from '@tocsin/api/report';
 import { startNotifier } from '../support/tocsin';
+import { sleep } from '../support/wait-for';
 import type { BenchRun } from './bench-case';
 import { batchesOf, Sender } from './load';
 import type { Values } from './report';
@@ -13,6 +14,9 @@ const WAVE = 1_000;
 /** Each alert leaves four events: a decision and a delivery when it fires, and again when it resolves. */
 const WAVES = EVENTS / (4 * WAVE);
 const STALL_LIMIT_MS = 60_000;
+
+/** Without a pause, the probes would keep the notifier busy and slow the report down. */
+const PROBE_PAUSE_MS = 50;
 
 const buildConfig = (sinkUrl: string): string => `
 route: { receiver: sink, group_by: [instance], group_wait: 0s, group_interval: 200ms }
@@ -46,6 +50,7 @@ async function measureReport(sender: Sender, sink: SinkProcess): Promise<Values>
     const postedAtMs = Date.now();
     const received = await notify([{ alertname: 'Probe', instance: `probe${probe}` }], 3_600_000, sender, sink);
     slowestMs = Math.max(slowestMs, ...received.map(([, atMs]) => atMs - postedAtMs));
+    await sleep(PROBE_PAUSE_MS);
   }
   const { latencyMs, body } = await response;
   const { total } = JSON.parse(body.toString()) as Report;

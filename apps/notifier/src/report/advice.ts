@@ -11,6 +11,7 @@ const MINUTE_MS = 60_000;
 
 /** The extensions of `for` that the report tries. */
 const EXTENSIONS_MS = [2, 5, 10, 15].map((minutes) => minutes * MINUTE_MS);
+const SHORTEST_MS = Math.min(...EXTENSIONS_MS);
 
 /** With fewer escalations than this, it could be chance that they resolved by themselves. */
 const MIN_ESCALATIONS = 5;
@@ -43,22 +44,27 @@ export function* replayLongerFor(
 ): Sliced<Replay[]> {
   const autoResolved = outcomes.filter(({ isAutoResolved }) => isAutoResolved).length;
   if (outcomes.length < MIN_ESCALATIONS || autoResolved * 2 < outcomes.length) return [];
-  const waitMsByGroup = yield* measureWaits(outcomes);
   const isOwn = (firing: Firing): boolean => getAlertName(firing) === alertname;
   const hasOwn = ({ firings }: FiringPage): boolean => firings.some(isOwn);
+  const acknowledged = outcomes.filter(({ acknowledgedAtMs }) => acknowledgedAtMs !== null).length;
+  // Most escalations of a noisy alert are over before the shortest extension, and need no replay.
+  const outlasts = (firing: Firing): boolean => !isOwn(firing) || firing.startsAtMs + SHORTEST_MS < firing.endsAtMs;
+  const lasting = outcomes.filter(({ escalation }) => [...escalation.firings].some(outlasts));
+  const lastingGroups = new Set(lasting.map(({ escalation }) => escalation.group));
+  const waitMsByGroup = yield* measureWaits(outcomes.filter(({ escalation }) => lastingGroups.has(escalation.group)));
   const replays: Replay[] = [];
   for (const byMs of EXTENSIONS_MS) {
     const firings: Firing[] = [];
     const pages: FiringPage[] = [];
-    let acknowledgedAvoided = 0;
-    for (const outcome of outcomes) {
+    let acknowledgedAvoided = acknowledged;
+    for (const outcome of lasting) {
       const delayed = Array.from(outcome.escalation.firings, (one) => (isOwn(one) ? delayFiring(one, byMs) : one));
       const left = delayed.filter(({ receivedAtMs, endsAtMs }) => receivedAtMs < endsAtMs).sort(compareReceived);
       const waitMs = waitMsByGroup.get(outcome.escalation.group) ?? 0;
       const predicted = predictPages(left, outcome, silences, waitMs).filter(({ atMs }) => atMs <= toMs);
       for (const firing of left) firings.push(firing);
       for (const page of predicted) pages.push(page);
-      if (outcome.acknowledgedAtMs !== null && !predicted.some(hasOwn)) acknowledgedAvoided++;
+      if (outcome.acknowledgedAtMs !== null && predicted.some(hasOwn)) acknowledgedAvoided--;
       yield;
     }
     // Without its short firings, an escalation can fall apart into several, so the pages are divided again.

@@ -10,6 +10,7 @@ import { EVALUATOR_TIMEOUT_MS } from '../evaluator/rule-lookup';
 import { ActiveConfig } from '../pipeline/active-config';
 import { buildTimedOutEvents } from '../timeline/alert-events';
 import { createPersonTest } from '../timeline/pages';
+import type { TimelineEvent } from '../timeline/timeline-event';
 import { TimelineQueriesService } from '../timeline/timeline-queries.service';
 import { buildReport, type BuiltReport, type ReportQuery, type ReportSource } from './build-report';
 import { readKnownRules, RULES_PATH } from './known-rules';
@@ -45,7 +46,7 @@ export class ReportService {
       return isResolved(alert, nowMs) ? 'ended' : 'firing';
     });
     const [{ events, oldestMs }, rules] = await Promise.all([
-      this.timeline.listSince(KINDS, fromMs - LEAD_MS),
+      this.timeline.listSince(KINDS, fromMs - LEAD_MS, isNeeded),
       this.evaluator.get(RULES_PATH, EVALUATOR_TIMEOUT_MS),
     ]);
     // The notifiers of a cluster store their events in batches, so the timeline is only roughly ordered by time.
@@ -61,4 +62,10 @@ export class ReportService {
       rulesByName: readKnownRules(rules),
     };
   }
+}
+
+/** Returns false for a notification that lists only resolved alerts. Those are half of all, and can't be pages. */
+function isNeeded({ kind, fingerprints = [], detail }: TimelineEvent): boolean {
+  const resolved = (detail?.['resolved'] ?? []) as readonly string[];
+  return kind !== 'delivered' || resolved.length < fingerprints.length;
 }

@@ -98,12 +98,16 @@ export class TimelineQueriesService {
     });
   }
 
-  /** Returns the events of these kinds since `fromMs`, newest first. `oldestMs` is set if the timeline starts later. */
+  /**
+   * Returns the events of these kinds since `fromMs`, newest first, without those that `keeps` rejects. `oldestMs` is
+   * set if the timeline starts later.
+   */
   listSince(
     kinds: readonly TimelineKind[],
     fromMs: number,
+    keeps?: (event: TimelineEvent) => boolean,
   ): Promise<{ events: TimelineEvent[]; oldestMs: number | null }> {
-    return this.summaries.run(() => this.scan(kinds, fromMs));
+    return this.summaries.run(() => this.scan(kinds, fromMs, keeps));
   }
 
   /** Counts the notifications of the last 24 hours. */

@@ -59,8 +59,8 @@ export function isBatchId(text: string): boolean {
  */
 export class TimelineSearch {
   private readonly needles: readonly string[];
-  /** A matching line must contain one of these texts. Null if any kind matches. */
-  private readonly kinds: readonly string[] | null;
+  /** Finds the wanted kinds in a line. Null if any kind matches. */
+  private readonly kinds: RegExp | null;
 
   /** If `alerts` is given, only events about one of those fingerprints match. */
   constructor(
@@ -68,7 +68,7 @@ export class TimelineSearch {
     private readonly alerts: ReadonlySet<string> | null = null,
   ) {
     const { fingerprint, kinds, group, receiver, integration } = filter;
-    this.kinds = kinds && kinds.map((kind) => `"kind":${JSON.stringify(kind)}`);
+    this.kinds = kinds && new RegExp(`"kind":"(?:${kinds.join('|')})"`);
     this.needles = [
       ...(fingerprint === null ? [] : [JSON.stringify(fingerprint)]),
       // The value can be that of `receiver` or of `groupReceiver`.
@@ -97,8 +97,7 @@ export class TimelineSearch {
   }
 
   private mayMatch(text: string): boolean {
-    const contains = (needle: string): boolean => text.includes(needle);
-    return this.needles.every(contains) && (this.kinds === null || this.kinds.some(contains));
+    return this.needles.every((needle) => text.includes(needle)) && (this.kinds?.test(text) ?? true);
   }
 
   private matches(event: TimelineEvent): boolean {
