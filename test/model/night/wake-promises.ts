@@ -59,9 +59,11 @@ export function checkNotEarly(facts: Facts, pages: readonly Sent[]): string[] {
 /** Checks that the person to whom open alerts are reassigned is paged within a minute, if they can be reached. */
 export function checkAssignee(facts: Facts, pages: readonly Sent[]): string[] {
   const { events } = facts.played;
-  return events.flatMap((event) => {
+  return events.flatMap((event, index) => {
     if (event.kind !== 'reassigns') return [];
     const { to, atMs } = event;
+    // Requests that have waited for Redis arrive in the same millisecond, and the last one wins.
+    if (events.slice(index + 1).some((later) => later.kind === 'reassigns' && later.atMs === atMs)) return [];
     const span = { fromMs: atMs + 1, toMs: facts.afterWork(atMs, MINUTE_MS + SLACK_MS) };
     const isNeeded = event.alerts.some((alert) =>
       facts.isAlways(span, (ms) => facts.isOpen(alert, ms, true) && facts.isReachable(to, ms)),
