@@ -175,6 +175,7 @@ receivers:
             { from: '2026-01-05T13:00:00.000Z', sent: 0, retried: 0, failed: 1 },
           ],
           fallback: { sent: 2, at: expect.any(String), error: expect.stringContaining('index out of range') },
+          last: { at: '2026-01-05T13:00:00.000Z', outcome: 'failed', error: expect.stringContaining('400') },
         },
       ],
     });
