@@ -80,11 +80,17 @@ export function checkAssignee(facts: Facts, pages: readonly Sent[]): string[] {
 
 /** Returns whether a page lists an alert that was reassigned to its person, and has neither ended nor been taken since. */
 export function isForAssignee({ played: { events } }: Facts, { person, firing }: Sent, about: Span): boolean {
+  const hasEnded = (alert: string, atMs: number): boolean =>
+    events.findLast(
+      (one) => (one.kind === 'fires' || one.kind === 'resolves') && one.alert === alert && one.atMs < atMs,
+    )?.kind === 'resolves';
   const isReplaced = (alert: string, sinceMs: number): boolean =>
     events.some((event) => {
       if (event.atMs <= sinceMs || event.atMs >= about.fromMs) return false;
       if (event.kind === 'fires') return event.alert === alert && !event.isCutOff;
-      return (event.kind === 'acknowledges' || event.kind === 'reassigns') && event.alerts.includes(alert);
+      // An alert that has timed out is left out of these requests, and keeps its assignee if its sender comes back.
+      const isTaken = (event.kind === 'acknowledges' || event.kind === 'reassigns') && event.alerts.includes(alert);
+      return isTaken && !hasEnded(alert, event.atMs);
     });
   return events.some(
     (event) =>
