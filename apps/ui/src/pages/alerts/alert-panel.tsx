@@ -20,12 +20,12 @@ import { proposeSilenceForAlert, type SilenceProposal } from '../../silencing/si
 import { formatShortDuration } from '../../time/format-time';
 import { ClockTime } from '../../time/times';
 import type { StoryEntry } from '../../timeline/story';
-import { AlertChart } from './alert-chart-view';
 import { AlertDetails } from './alert-details';
 import classes from './alert-panel.module.css';
 import { type FiringPeriod, listSilencesDuring } from './firing-periods';
 import { useAlertEnd, useAlertingRule, useEndedAlert, useFiringPeriods } from './use-alert-history';
 
+const AlertChart = lazy(async () => ({ default: (await import('./alert-chart-view')).AlertChart }));
 const AlertStory = lazy(() => import('../../timeline/alert-story'));
 
 const NOTIFICATIONS = 'notifications';
@@ -78,7 +78,7 @@ export function AlertPanel(props: Props) {
   const timeline = (
     <CollapsedSection title="Timeline" summary="what happened and when" isInitiallyOpen={isStoryFirst}>
       <Story fingerprint={fingerprint} alert={alert} />
-      {shown !== undefined && <AlertChart alert={shown} isResolved={isResolved} />}
+      <Suspense>{shown !== undefined && <AlertChart alert={shown} isResolved={isResolved} />}</Suspense>
     </CollapsedSection>
   );
   const source = toSafeUrl(shown?.generatorURL ?? '');
