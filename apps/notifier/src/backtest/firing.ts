@@ -22,7 +22,7 @@ export interface Firing {
   /** Whether it ended because its sender stopped sending it. */
   readonly isAbandoned: boolean;
   /** Whether the timeline says that it timed out with no data. Absent if it is still firing, or was replayed. */
-  readonly hasEndedWithNoData?: boolean;
+  readonly hasEndedWithNoData?: boolean | undefined;
   /** When it lost its data and got it back, oldest first. `reason` is null if the data is back. */
   readonly noDataChanges: readonly { readonly atMs: number; readonly reason: string | null }[];
   /** Null if the timeline recorded it. */

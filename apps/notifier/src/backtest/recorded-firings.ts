@@ -88,7 +88,6 @@ class FiringCollector {
     }
     this.lastEndMsByFingerprint.set(fingerprint, end.endsAtMs);
 
-    const common = { fingerprint, labels, annotations, generatorURL, replay: null };
     // An alert that returned with a later start is a new firing. No event has the end of the earlier ones, so each of
     // them lasts until the next one starts.
     const ownIndex = startedAtMs.findIndex((atMs) => atMs >= alert.startsAtMs);
@@ -96,9 +95,22 @@ class FiringCollector {
     for (const [index, receivedAtMs] of arrivals.entries()) {
       const nextMs = arrivals[index + 1];
       const startsAtMs = Math.min(alert.startsAtMs, receivedAtMs);
-      const ownEnd = nextMs === undefined ? end : { endsAtMs: Math.min(nextMs, alert.startsAtMs), isAbandoned: true };
-      const ownChanges = noDataChanges.filter(({ atMs }) => atMs >= receivedAtMs && atMs < ownEnd.endsAtMs);
-      this.firings.push({ ...common, ...ownEnd, startsAtMs, receivedAtMs, noDataChanges: ownChanges });
+      const ownEnd: End =
+        nextMs === undefined ? end : { endsAtMs: Math.min(nextMs, alert.startsAtMs), isAbandoned: true };
+      const { endsAtMs, isAbandoned, hasEndedWithNoData } = ownEnd;
+      this.firings.push({
+        fingerprint,
+        labels,
+        annotations,
+        generatorURL,
+        startsAtMs,
+        receivedAtMs,
+        endsAtMs,
+        isAbandoned,
+        hasEndedWithNoData,
+        noDataChanges: noDataChanges.filter(({ atMs }) => atMs >= receivedAtMs && atMs < endsAtMs),
+        replay: null,
+      });
     }
   }
 

@@ -4,13 +4,15 @@ import { type Firing, getAlertName } from '../backtest/firing';
 import { compareReceived } from './paged-firings';
 import { type PastEscalation, QUIET_MS } from './past-escalations';
 
+const NO_GAPS: ReadonlyMap<string, number> = new Map();
+
 /**
  * Returns the longest time in ms for which an alert was resolved during an escalation, by alert name. Only alerts that
  * paged again after they returned count.
  */
-export function* measureFlapping({ pages, firings }: PastEscalation): Sliced<Map<string, number>> {
+export function* measureFlapping({ pages, firings }: PastEscalation): Sliced<ReadonlyMap<string, number>> {
+  if (pages.length < 2 || firings.size < 2) return NO_GAPS;
   const longestGapMsByName = new Map<string, number>();
-  if (pages.length < 2 || firings.size < 2) return longestGapMsByName;
   const paged = new Set<Firing>();
   for (const page of pages) {
     for (const firing of page.firings) paged.add(firing);

@@ -54,8 +54,12 @@ function* listGroupFirings(pages: readonly FiringPage[], history: FiringHistory)
     for (const { fingerprint } of firings) fingerprints.add(fingerprint);
     yield;
   }
-  const firings = [...fingerprints].flatMap((fingerprint) => history.list(fingerprint));
-  return yield* sortInSlices(firings, compareReceived);
+  const firings: Firing[] = [];
+  for (const fingerprint of fingerprints) {
+    for (const firing of history.list(fingerprint)) firings.push(firing);
+  }
+  // The firings of one alert are in order already.
+  return fingerprints.size === 1 ? firings : yield* sortInSlices(firings, compareReceived);
 }
 
 class GrowingEscalation implements PastEscalation {

@@ -7,15 +7,18 @@ import { isResolved } from '@tocsin/labels/alert';
 import { AlertStore } from '../alerts/alert-store';
 import { EvaluatorClient } from '../evaluator/evaluator.client';
 import { EVALUATOR_TIMEOUT_MS } from '../evaluator/rule-lookup';
+import type { NotifyReason } from '../notifications/notification-record';
 import { ActiveConfig } from '../pipeline/active-config';
 import { buildTimedOutEvents } from '../timeline/alert-events';
 import { createPersonTest } from '../timeline/pages';
-import type { TimelineEvent } from '../timeline/timeline-event';
 import { TimelineQueriesService } from '../timeline/timeline-queries.service';
 import { buildReport, type BuiltReport, type ReportQuery, type ReportSource } from './build-report';
 import { readKnownRules, RULES_PATH } from './known-rules';
 
 const KINDS: readonly TimelineKind[] = ['received', 'delivered', 'acknowledgement', 'silence', 'system'];
+
+/** Half of all notifications have this reason. None of them is a page, so they aren't even parsed. */
+const RESOLVED: NotifyReason = 'all alerts resolved';
 
 /** Events are read from this long before the period, for the escalations that are under way when it begins. */
 const LEAD_MS = 24 * 3_600_000;
@@ -46,7 +49,7 @@ export class ReportService {
       return isResolved(alert, nowMs) ? 'ended' : 'firing';
     });
     const [{ events, oldestMs }, rules] = await Promise.all([
-      this.timeline.listSince(KINDS, fromMs - LEAD_MS, isNeeded),
+      this.timeline.listSince(KINDS, fromMs - LEAD_MS, RESOLVED),
       this.evaluator.get(RULES_PATH, EVALUATOR_TIMEOUT_MS),
     ]);
     // The notifiers of a cluster store their events in batches, so the timeline is only roughly ordered by time.
@@ -62,10 +65,4 @@ export class ReportService {
       rulesByName: readKnownRules(rules),
     };
   }
-}
-
-/** Returns false for a notification that lists only resolved alerts. Those are half of all, and can't be pages. */
-function isNeeded({ kind, fingerprints = [], detail }: TimelineEvent): boolean {
-  const resolved = (detail?.['resolved'] ?? []) as readonly string[];
-  return kind !== 'delivered' || resolved.length < fingerprints.length;
 }

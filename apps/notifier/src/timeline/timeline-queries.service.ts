@@ -93,28 +93,28 @@ export class TimelineQueriesService {
   history(question: HistoryQuery, nowMs: number): Promise<History> {
     return this.summaries.run(async () => {
       // Read past the end of the period, because an alert's labels are stored only in the event about its end.
-      const { events } = await this.scan(HISTORY_KINDS, question.fromMs, isForHistory);
+      const { events } = await this.scan({ kinds: HISTORY_KINDS, fromMs: question.fromMs }, isForHistory);
       return runInSlices(buildHistory(events, [...this.alerts.values()], question, nowMs));
     });
   }
 
   /**
-   * Returns the events of these kinds since `fromMs`, newest first, without those that `keeps` rejects. `oldestMs` is
-   * set if the timeline starts later.
+   * Returns the events of these kinds since `fromMs`, newest first, without the notifications that were sent for
+   * `exceptReason`. `oldestMs` is set if the timeline starts later.
    */
   listSince(
     kinds: readonly TimelineKind[],
     fromMs: number,
-    keeps?: (event: TimelineEvent) => boolean,
+    exceptReason?: string,
   ): Promise<{ events: TimelineEvent[]; oldestMs: number | null }> {
-    return this.summaries.run(() => this.scan(kinds, fromMs, keeps));
+    return this.summaries.run(() => this.scan({ kinds, fromMs, exceptReason }));
   }
 
   /** Counts the notifications of the last 24 hours. */
   countNotifications(nowMs: number): Promise<NotificationHistory> {
     const fromMs = startOfHour(nowMs) - 23 * HOUR_MS;
     return this.summaries.run(async () => {
-      const { events, oldestMs } = await this.scan(['delivered', 'dead-letter'], fromMs);
+      const { events, oldestMs } = await this.scan({ kinds: ['delivered', 'dead-letter'], fromMs });
       return {
         from: formatRfc3339Millis(oldestMs ?? fromMs),
         integrations: countNotificationsByHour(events),
@@ -141,10 +141,10 @@ export class TimelineQueriesService {
     return found;
   }
 
-  /** Returns the events since `fromMs`, newest first. `oldestMs` is set if the timeline starts later than `fromMs`. */
-  private async scan(kinds: readonly TimelineKind[], fromMs: number | null, keeps = (_: TimelineEvent) => true) {
+  /** Returns the matching events, newest first. `oldestMs` is set if the timeline starts later than `fromMs`. */
+  private async scan(filter: Partial<TimelineFilter>, keeps = (_: TimelineEvent) => true) {
     await this.timeline.flush();
-    const search = new TimelineSearch({ ...ANY_EVENT, kinds, fromMs });
+    const search = new TimelineSearch({ ...ANY_EVENT, ...filter });
     const events: TimelineEvent[] = [];
     let oldestMs: number | null = null;
     for await (const { id, keptAtMs, text } of this.batches(null)) {

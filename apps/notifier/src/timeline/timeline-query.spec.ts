@@ -35,6 +35,9 @@ describe('TimelineSearch', () => {
     ['an integration', { integration: 'a/webhook/0' }, { integration: 'a/webhook/0' }],
     ['a kind', { kinds: ['verdict'] }, {}],
     ['several kinds', { kinds: ['system', 'verdict'] }, {}],
+    ['another reason', { exceptReason: 'a' }, { detail: { reason: 'ab' } }],
+    ['the unwanted reason in a label', { exceptReason: 'a' }, { detail: { groupLabels: { reason: 'a' } } }],
+    ['the unwanted reason in the message', { exceptReason: 'a' }, { message: '"detail":{"reason":"a"' }],
     ['an event at the start time', { fromMs: 1_000 }, {}],
     ['an event at the end time', { toMs: 1_000 }, {}],
   ])('finds %s', (_, filter, overrides) => {
@@ -45,6 +48,8 @@ describe('TimelineSearch', () => {
     ['an event without fingerprints', { fingerprint: 'bb' }, {}],
     ['a fingerprint that is only in the details', { fingerprint: 'bb' }, { detail: { by: 'bb' } }],
     ['part of a fingerprint', { fingerprint: 'b' }, { fingerprints: ['bb'] }],
+    ['the unwanted reason', { exceptReason: 'a' }, { detail: { reason: 'a', sequence: 1 } }],
+    ['the unwanted reason after other details', { exceptReason: 'a' }, { detail: { sequence: 1, reason: 'a' } }],
     ['another group', { group: 'g' }, { group: 'gg' }],
     ['a group that is only in the details', { group: 'g' }, { group: 'h', detail: { group: 'g' } }],
     ['another integration', { integration: 'a/webhook/0' }, { integration: 'a/webhook/1' }],

@@ -22,6 +22,8 @@ export interface TimelineFilter {
   /** Both `fromMs` and `toMs` are inclusive. */
   readonly fromMs: number | null;
   readonly toMs: number | null;
+  /** Leaves out the events about notifications that were sent for this reason, such as `all alerts resolved`. */
+  readonly exceptReason?: string | undefined;
 }
 
 /** The position of an event in the timeline, for pagination. */
@@ -61,13 +63,17 @@ export class TimelineSearch {
   private readonly needles: readonly string[];
   /** Finds the wanted kinds in a line. Null if any kind matches. */
   private readonly kinds: RegExp | null;
+  /** A line with this text is about a notification with the unwanted reason. Null if any reason matches. */
+  private readonly unwanted: string | null;
 
   /** If `alerts` is given, only events about one of those fingerprints match. */
   constructor(
     private readonly filter: TimelineFilter,
     private readonly alerts: ReadonlySet<string> | null = null,
   ) {
-    const { fingerprint, kinds, group, receiver, integration } = filter;
+    const { fingerprint, kinds, group, receiver, integration, exceptReason } = filter;
+    // Quotes inside strings are escaped, so neither a message nor a label can contain this text.
+    this.unwanted = exceptReason === undefined ? null : `"detail":{"reason":${JSON.stringify(exceptReason)}`;
     this.kinds = kinds && new RegExp(`"kind":"(?:${kinds.join('|')})"`);
     this.needles = [
       ...(fingerprint === null ? [] : [JSON.stringify(fingerprint)]),
@@ -90,7 +96,7 @@ export class TimelineSearch {
     const all = text.split('\n');
     for (let line = Math.min(all.length, lines) - 1; line >= 0; line--) {
       const candidate = all[line] as string;
-      if (!this.mayMatch(candidate)) continue;
+      if (!this.mayMatch(candidate) || this.isUnwanted(candidate)) continue;
       const event = decodeEvent(candidate);
       if (event !== null && this.matches(event)) yield { cursor: { batch, line }, event };
     }
@@ -100,11 +106,16 @@ export class TimelineSearch {
     return this.needles.every((needle) => text.includes(needle)) && (this.kinds?.test(text) ?? true);
   }
 
+  private isUnwanted(line: string): boolean {
+    return this.unwanted !== null && line.includes(this.unwanted);
+  }
+
   private matches(event: TimelineEvent): boolean {
-    const { fingerprint, group, receiver, integration, kinds, fromMs, toMs } = this.filter;
+    const { fingerprint, group, receiver, integration, kinds, fromMs, toMs, exceptReason } = this.filter;
     return (
       (fromMs === null || event.atMs >= fromMs) &&
       (toMs === null || event.atMs <= toMs) &&
+      (exceptReason === undefined || event.detail?.['reason'] !== exceptReason) &&
       (kinds === null || kinds.includes(event.kind)) &&
       (group === null || event.group === group) &&
       (receiver === null || event.receiver === receiver || event.detail?.['groupReceiver'] === receiver) &&
