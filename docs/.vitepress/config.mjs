@@ -17,7 +17,7 @@ const dead = [];
 
 const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'));
 const repository = repositoryUrl();
-const icon = encodeURIComponent(readFileSync(`${root}apps/ui/src/app/bell.svg`, 'utf8'));
+const icon = encodeURIComponent(readFileSync(`${root}apps/ui/src/app/logo.svg`, 'utf8'));
 
 export default defineConfig({
   title: 'Tocsin',

@@ -78,10 +78,7 @@ export function AlertRanking({
             <Row key={alertname} isSelected={alertname === suggested}>
               <Item
                 title={alertname || '(no alertname)'}
-                detail={
-                  seconds !== null &&
-                  `${acknowledged} acknowledged, typically after ${formatDelay(seconds)}`
-                }
+                detail={seconds !== null && `${acknowledged} acknowledged, typically after ${formatDelay(seconds)}`}
               />
               <Cell isBelow>
                 <div className={classes.stack} role="img" aria-label={`${pages} ${counts}, ${atNight} at night`}>
