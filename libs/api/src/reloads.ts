@@ -48,6 +48,6 @@ export interface ConfigState extends ReloadStatus {
 export interface Omissions {
   /** A file that has a rule for the given alert, but that no pattern matches. Null if none was found. */
   readonly ruleFile: string | null;
-  /** The scrape jobs whose `metric_relabel_configs` drop the given metric. */
+  /** The scrape jobs whose `metric_relabel_configs` drop the given metric or label. */
   readonly droppingJobs: readonly string[];
 }

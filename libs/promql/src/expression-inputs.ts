@@ -16,7 +16,8 @@ export interface ExpressionInput {
   readonly isOptional: boolean;
 }
 
-const CHOOSING: ReadonlySet<string> = new Set(['topk', 'bottomk', 'limitk', 'limit_ratio']);
+/** The aggregations that return some of their series unchanged. */
+export const CHOOSING: ReadonlySet<string> = new Set(['topk', 'bottomk', 'limitk', 'limit_ratio']);
 
 /**
  * Returns the selectors that must have data for an expression's result to be trusted. It leaves out selectors for other

@@ -49,6 +49,17 @@ export const silences =
 const toPager = (matchers: string, more = ''): string => `{ receiver: pager, matchers: [${matchers}]${more} }`;
 const inhibitRule = (source: string, target: string, equal: string): string =>
   `inhibit_rules: [{ source_matchers: [${source}], target_matchers: [${target}], equal: [${equal}] }]`;
+const lunchFrom = (start: string, more = ''): string =>
+  `time_intervals: [{ name: lunch, time_intervals: [{ times: [{ start_time: '${start}', end_time: '14:00' }]${more} }] }]`;
+
+/** Fires an alert as Prometheus does, with the expression of its rule in the `generatorURL`. */
+const firesFrom =
+  (expression: string, labels: Readonly<Record<string, string>> = LABELS): Step =>
+  async (run) => {
+    const generatorURL = `http://prometheus:9090/graph?g0.expr=${encodeURIComponent(expression)}&g0.tab=1`;
+    await passes('1s')(run);
+    await run.notifier.request('POST', '/api/v2/alerts', [{ labels, generatorURL }]);
+  };
 
 const CRITICAL = toPager('severity="critical"');
 const HOST_DOWN = { alertname: 'HostDown', instance: 'db1' };
@@ -80,10 +91,43 @@ export const MISTAKES: readonly Mistake[] = [
     summary: `${FIRING}, but routed only to team: the alert has no label severity (routes need severity="critical").`,
   },
   {
+    what: 'A rule in Prometheus aggregates that label away',
+    routes: toPager('team="db"'),
+    steps: [firesFrom('min by (instance) (disk_free) < 0.1')],
+    summary: `${FIRING}, but routed only to team: the alert has no label team (routes need team="db"); min by (instance) in the alert's rule drops any label team.`,
+  },
+  {
+    what: "A target's label has replaced the metric's",
+    routes: toPager('namespace="shop"'),
+    labels: { namespace: 'monitoring', exported_namespace: 'shop' },
+    summary: `${FIRING}, but not routed to pager: that route needs namespace="shop", and scraping renamed the metric's label namespace to exported_namespace, because the job lacks honor_labels: true.`,
+  },
+  {
+    what: 'A comparison has `bool`',
+    steps: [firesFrom('disk_free < bool 0.1')],
+    summary: `${FIRING}, but its rule fires even if the comparison is false, because "< bool" returns 0 then.`,
+  },
+  {
     what: 'An earlier route lacks `continue`',
     routes: `{ receiver: team, matchers: [team="db"] }, ${CRITICAL}`,
     labels: { severity: 'critical', team: 'db' },
     summary: `${FIRING}, but not routed to pager: the earlier route to team matches {team="db"} and lacks continue: true.`,
+  },
+  {
+    what: 'A route is indented too far',
+    routes: `{ matchers: [team="web"], routes: [${toPager('team="db"')}] }`,
+    labels: { team: 'db' },
+    summary: `${FIRING}, but not routed to pager: the route {team="db"} is nested in the route {team="web"}, which doesn't match.`,
+  },
+  {
+    what: '`continue` is expected to lead to the default receiver',
+    routes: toPager('', ', continue: true'),
+    summary: `${FIRING}, but not routed to team: continue: true on the route to pager leads only to later routes, not back to the parent.`,
+  },
+  {
+    what: 'Two routes lead to the same receiver',
+    routes: `${toPager('instance="db1"', ', continue: true')}, ${toPager('')}`,
+    summary: `${FIRING}, but routed to pager more than once: 2 routes to that receiver match because of continue: true.`,
   },
   {
     what: 'A route fails to exclude the alert',
@@ -112,6 +156,18 @@ export const MISTAKES: readonly Mistake[] = [
     sections:
       "time_intervals: [{ name: office, time_intervals: [{ times: [{ start_time: '13:00', end_time: '18:00' }] }] }]",
     summary: `${FIRING}, but muted for team outside the time interval office (times in UTC).`,
+  },
+  {
+    what: 'A time interval without a time zone fails to mute',
+    routes: '{ mute_time_intervals: [lunch] }',
+    sections: lunchFrom('13:00'),
+    summary: `${FIRING}, but not muted for team at this time: the time interval lunch has no location, so its times are in UTC.`,
+  },
+  {
+    what: 'A time interval is on the parent route',
+    routes: `{ mute_time_intervals: [lunch], routes: [${toPager('')}] }`,
+    sections: lunchFrom('11:00'),
+    summary: `${FIRING}, but not muted for pager: the time interval lunch is on a parent route, and child routes don't inherit it.`,
   },
   {
     what: 'The receiver rejects notifications',
@@ -182,6 +238,12 @@ export const MISTAKES: readonly Mistake[] = [
     summary: `${FIRING}, but not inhibited by HostDown: rule #1 needs an equal instance, and that alert has "db1:9100", but this one "db1".`,
   },
   {
+    what: "The inhibiting alert's rule aggregates the `equal` label away",
+    sections: inhibitRule('alertname="HostDown"', 'alertname="DiskFull"', 'instance'),
+    steps: [firesFrom('sum(up) == 0', { alertname: 'HostDown' })],
+    summary: `${FIRING}, but not inhibited by HostDown: rule #1 needs an equal instance, and that alert has no such label, but this one "db1"; sum(…) in that alert's rule drops any label instance.`,
+  },
+  {
     what: "An inhibition rule's source has a typo",
     sections: inhibitRule('severity="critcal"', 'alertname="DiskFull"', 'instance'),
     steps: [fires({ ...HOST_DOWN, severity: 'critical' })],
@@ -193,6 +255,26 @@ export const MISTAKES: readonly Mistake[] = [
 export const INTENDED: readonly Omit<Mistake, 'summary'>[] = [
   { what: 'a warning that is left to the default receiver', routes: CRITICAL, labels: { severity: 'warning' } },
   { what: 'a fallback route', routes: `${CRITICAL}, { receiver: team }`, labels: { severity: 'critical' } },
+  {
+    what: "another team's route for critical alerts",
+    routes: `{ matchers: [team="web", env="prod"], routes: [${CRITICAL}] }`,
+    labels: { severity: 'critical' },
+  },
+  {
+    what: 'a warning whose team has a route for critical alerts only',
+    routes: `{ matchers: [severity="critical"], routes: [${toPager('team="db"')}] }`,
+    labels: { severity: 'warning', team: 'db' },
+  },
+  {
+    what: 'a route that continues for the sake of a later one',
+    routes: `${toPager('instance="db1"', ', continue: true')}, { receiver: nobody, matchers: [team="web"] }`,
+  },
+  {
+    what: 'a time interval with a time zone',
+    routes: '{ mute_time_intervals: [lunch] }',
+    sections: lunchFrom('13:00', ', location: UTC'),
+  },
+  { what: 'an aggregation that drops no label that matters', steps: [firesFrom('min by (instance) (disk_free) < 1')] },
   { what: 'a route for a heartbeat', routes: toPager('alertname="Watchdog"') },
   {
     what: 'routes for teams with similar names',

@@ -6,7 +6,11 @@ import { Started } from '../../support/started';
 import { TempDirectory } from '../../support/temp-directory';
 import { startStandalone, type Tocsin } from '../../support/tocsin';
 
-const config = 'route: { receiver: none }\nreceivers: [{ name: none }]\n';
+const config = `
+route: { receiver: none, routes: [{ matchers: [team="shop"], receiver: shop }] }
+receivers: [{ name: none }, { name: shop }]
+inhibit_rules: [{ source_matchers: [alertname="Summed"], target_matchers: [alertname="Inhibited"], equal: [pod] }]
+`;
 const rules = `groups:
   - name: g
     interval: 1s
@@ -18,6 +22,14 @@ const rules = `groups:
       - { alert: Percent, expr: disk_used > 90 }
       - { alert: Flapping, expr: vector(time() % 4) < 2, for: 1m }
       - { alert: Dropped, expr: vector(1) }
+      - { alert: Summed, expr: sum(errors) > 1 }
+      - { alert: Replaced, expr: errors > 1, labels: { team: web } }
+      - { alert: Relabeled, expr: errors > 1 }
+      - { alert: EmptyTemplate, expr: queue_length > 1, labels: { team: '{{ $labels.owner }}' } }
+      - { alert: NeverHadTeam, expr: sum(queue_length) > 1 }
+      - { alert: Inhibited, expr: errors > 1 }
+      - { alert: Silenced, expr: sum by (team) (errors) > 1 }
+      - { alert: ValueInLabel, expr: vector(time()), for: 1m, labels: { now: '{{ $value }}' } }
       - { alert: Hot, expr: temperature > 30 }
 `;
 
@@ -30,14 +42,20 @@ beforeAll(async () => {
   sensor = await started.add(Exporter.start());
   app.set('queue_length', 80);
   app.set('disk_used{device="sda"}', 0.95);
+  app.set('errors{team="shop",pod="a",code="500"}', 9);
   sensor.set('temperature', 40);
   const directory = new TempDirectory();
   const prometheusYml = directory.write(
     'prometheus.yml',
     `global: { scrape_interval: 1s }
-alerting: { alert_relabel_configs: [{ action: drop, source_labels: [alertname], regex: Dropped }] }
+alerting:
+  alert_relabel_configs:
+    - { action: drop, source_labels: [alertname], regex: Dropped }
+    - { source_labels: [alertname], regex: Relabeled, target_label: team, replacement: web }
 scrape_configs:
-  - { job_name: app, static_configs: [{ targets: ['${app.address}'] }] }
+  - job_name: app
+    static_configs: [{ targets: ['${app.address}'] }]
+    metric_relabel_configs: [{ action: labeldrop, regex: pod }]
   - { job_name: sensors, static_configs: [{ targets: ['${sensor.address}'], labels: { instance: room1 } }] }
   - { job_name: office, static_configs: [{ targets: ['127.0.0.1:1'], labels: { instance: printer } }] }
 `,
@@ -69,9 +87,26 @@ describe('the first sentence of tocsin explain', () => {
     ['Percent', /; the value is now 0\.95, threshold 90\.$/],
     ['Flapping', /it was pending \d+ times within \w+, never for longer than [23]s \(for 1m\)\.$/],
     ['Dropped', /, but alert_relabel_configs drops it\.$/],
+    [
+      'Summed',
+      /not routed to shop: that route needs team="shop", and sum\(…\) in the alert's rule drops the label team\.$/,
+    ],
+    ['Replaced', /needs team="shop", and the alert's rule replaces the metric's label with team="web"\.$/],
+    ['Relabeled', /needs team="shop", and alert_relabel_configs changes team from "shop" to "web"\.$/],
+    ['EmptyTemplate', /has no label team .*; the rule's template team: \{\{ \$labels.owner }} is empty\.$/],
+    ['NeverHadTeam', /the alert has no label team \(routes need team="shop"\)\.$/],
+    ['Inhibited', /both alerts lack the label pod, .*; the metric_relabel_configs of job app drop any label pod\.$/],
+    ['ValueInLabel', /ts rule puts \$value into the label now, so each new value starts the for duration again\.$/],
     ['Percen', /the evaluator has no rule Percen, but it has Percent\.$/],
   ])('names the mistake in the rule %s', async (name, expected) => {
     await pollExplanation(name).toMatch(expected);
+  });
+
+  it('names the aggregation that keeps a silence from matching', async () => {
+    await runCommand('silence', 'add', 'Silenced', 'code=500', '--comment=known', `--notifier.url=${tocsin.url}`);
+    await pollExplanation('Silenced').toMatch(
+      /not silenced: .* needs code="500", and sum by \(team\) in the alert's rule/,
+    );
   });
 
   it('names a target that went down after the alert had resolved, but not for an earlier time', async () => {
@@ -88,6 +123,6 @@ describe('the first sentence of tocsin explain', () => {
     tocsin.writeRules(`${rules}      - { alert: New, expr: up == }\n`);
     await pollExplanation('New').toMatch(/rules\.yml was edited at \S+, but not reloaded, so the configuration from/);
     await fetch(`${tocsin.evaluatorUrl}/-/reload`, { method: 'POST' });
-    await pollExplanation('New').toMatch(/^The reload at \S+ failed \(\S*rules\.yml: ?13:.+\), so the configuration/);
+    await pollExplanation('New').toMatch(/^The reload at \S+ failed \(\S*rules\.yml: ?21:.+\), so the configuration/);
   });
 });

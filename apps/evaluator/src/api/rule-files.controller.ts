@@ -4,7 +4,7 @@ import { LastReload } from '@tocsin/config/last-reload.service';
 import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { ConfigLoader, ConfigOptions } from '../config/config.loader';
-import { listDroppingJobs } from '../config/dropped-metric';
+import { listDroppingJobs, listJobsDroppingLabel } from '../config/dropped-metric';
 import { ActiveFiles } from '../config/evaluator-files.loader';
 import { findUnlistedRuleFile } from '../config/unlisted-rule-file.loader';
 import { isRuleUrl } from '../rules/rule-texts.loader';
@@ -40,17 +40,25 @@ export class RuleFilesController {
   @Requires('viewer')
   @Operation({
     id: 'getOmissions',
-    summary: 'Finds a rule file or a metric that the configuration leaves out',
+    summary: 'Finds a rule file, a metric, or a label that the configuration leaves out',
     isInternal: true,
-    query: { alert: 'The name of an alert that has no rule.', metric: 'The name of a metric that has no series.' },
+    query: {
+      alert: 'The name of an alert that has no rule.',
+      metric: 'The name of a metric that has no series.',
+      label: 'The name of a label that an alert lacks.',
+    },
     response: 'Omissions',
   })
-  async findOmissions(@Query() { alert, metric }: Readonly<Record<string, unknown>>): Promise<Omissions> {
+  async findOmissions(@Query() { alert, metric, label }: Readonly<Record<string, unknown>>): Promise<Omissions> {
     const { config, rulePatterns } = this.active.files;
     const patterns = rulePatterns.filter((pattern) => !isRuleUrl(pattern));
+    const jobs = config.scraping?.configs ?? [];
     return {
       ruleFile: typeof alert === 'string' ? await findUnlistedRuleFile(alert, patterns, this.options.configFile) : null,
-      droppingJobs: typeof metric === 'string' ? listDroppingJobs(metric, config.scraping?.configs ?? []) : [],
+      droppingJobs: [
+        ...(typeof metric === 'string' ? listDroppingJobs(metric, jobs) : []),
+        ...(typeof label === 'string' ? listJobsDroppingLabel(label, jobs) : []),
+      ],
     };
   }
 }

@@ -17,3 +17,15 @@ export function listDroppingJobs(metric: string, jobs: readonly Job[]): string[]
   const isDroppedByAll = jobs.every((job) => dropsWith(job, ['drop', 'keep']));
   return jobs.filter((job) => isDroppedByAll || dropsWith(job, ['drop'])).map(({ jobName }) => jobName);
 }
+
+/**
+ * Returns the names of the jobs whose `metric_relabel_configs` drop a label with `labeldrop`. A `labelkeep` rule doesn't
+ * count, because it also drops every label that no metric has.
+ */
+export function listJobsDroppingLabel(label: string, jobs: readonly Job[]): string[] {
+  const dropsLabel = ({ metricRelabelConfigs }: Job): boolean => {
+    const rules = metricRelabelConfigs.filter(({ action }) => action === 'labeldrop');
+    return !Object.hasOwn(relabel({ [label]: 'any' }, rules) ?? {}, label);
+  };
+  return jobs.filter(dropsLabel).map(({ jobName }) => jobName);
+}

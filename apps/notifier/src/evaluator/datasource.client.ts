@@ -6,6 +6,7 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { parseCondition, restrictToSeries, findAlertSeries } from '@tocsin/promql/condition';
+import { printExpression } from '@tocsin/promql/print-expression';
 import { checkRuleData } from './check-rule-data.service';
 import { buildPendingQueries, type PendingPeriods, readPendingPeriods } from './pending-periods';
 import { buildDataQueries, type RuleData, type Series } from './rule-data';
@@ -33,6 +34,8 @@ export const LAST_PUSHES = `push_time_seconds and (
 ) or 0 * push_time_seconds`;
 
 const KEEP_PUSHES_MS = 30_000;
+
+const MAX_SAMPLED_SERIES = 50;
 
 /** The recent values that the rule of an alert compares with its thresholds. Times are epoch ms. */
 export interface AlertGraph {
@@ -77,6 +80,14 @@ export class DatasourceClient {
     } catch (error) {
       return { kind: 'failed', reason: describeError(error) };
     }
+  }
+
+  /** Returns some of the series behind an alert, from the rule's first selector. Empty if the query fails. */
+  async sampleSeries(rule: EvaluatedRule, labels: Labels): Promise<Labels[]> {
+    const selector = buildDataQueries(rule, labels)?.selectors[0];
+    if (selector === undefined) return [];
+    const series = await this.query(`topk(${MAX_SAMPLED_SERIES}, ${printExpression(selector)})`).catch(() => []);
+    return series.map((one) => one.labels);
   }
 
   /** Finds the times before `atMs` at which an alert was pending. Null if there are none, or if a query fails. */

@@ -41,6 +41,13 @@ export type RuleLookup =
 export interface EvaluatedRule extends AlertingRule {
   /** The evaluation interval of the rule's group, in seconds. */
   readonly interval: number;
+  readonly alerts: readonly EvaluatedAlert[] | null;
+}
+
+/** An alert of a rule. Its `labels` are those that the notifier receives. */
+export interface EvaluatedAlert extends RuleAlert {
+  /** The labels before external labels and relabeling. Absent if they equal `labels`. */
+  readonly evaluatedLabels?: Labels;
 }
 
 /** The maximum length of the labels in a URL. Node.js accepts only 16 KiB of request headers. */
@@ -85,8 +92,9 @@ export function readRules(response: EvaluatorResponse, labels: Labels): RuleLook
 }
 
 /** Returns the alert with the labels that the notifier receives, after external labels and relabeling. */
-function withSentLabels(alert: RuleAlert): RuleAlert {
-  return { ...alert, labels: alert.sentLabels ?? alert.labels };
+function withSentLabels(alert: RuleAlert): EvaluatedAlert {
+  const { labels, sentLabels } = alert;
+  return sentLabels === undefined ? alert : { ...alert, labels: sentLabels, evaluatedLabels: labels };
 }
 
 /** Splits the rules into those that can produce an alert with these labels, and the others. */
@@ -108,7 +116,10 @@ function isPossible(rule: AlertingRule, wanted: Labels): boolean {
  * Finds the evaluator's alert that corresponds to these labels, and its rule. Null if there is none. `labels` may have
  * extra labels, because older evaluators don't report external labels.
  */
-export function findRuleAlert(lookup: RuleLookup, labels: Labels): { rule: EvaluatedRule; alert: RuleAlert } | null {
+export function findRuleAlert(
+  lookup: RuleLookup,
+  labels: Labels,
+): { rule: EvaluatedRule; alert: EvaluatedAlert } | null {
   if (lookup.kind !== 'rules') return null;
   for (const rule of lookup.rules) {
     const alert = rule.alerts?.find((one) => hasLabels(labels, one.labels));

@@ -16,17 +16,29 @@ import {
   type RuleLookup,
 } from '../evaluator/rule-lookup';
 import type { Explanation } from './explanation';
+import type { Hint } from './hints/hint';
+import { listLostLabels, type LostLabel } from './hints/lost-labels';
+import { listRuleHints, readExpression } from './hints/rule-hints';
 
 /** The part of an explanation that comes from the evaluator's datasource. */
 type DataFindings = Partial<
   Pick<Explanation, 'data' | 'pendingPeriods' | 'latePush' | 'similarRule' | 'unlistedRuleFile'>
 >;
 
+/** What the rule of an alert reveals about it. */
+export interface RuleFindings {
+  readonly lostLabels: readonly LostLabel[];
+  readonly hints: readonly Hint[];
+}
+
 /** Asks the evaluator and its datasource why an alert isn't firing. A failed request only leaves facts out. */
 export class RuleChecksService {
   constructor(
     private readonly evaluator: Evaluator,
-    private readonly datasource: Pick<DatasourceClient, 'ruleData' | 'lastPushes' | 'findPendingPeriods'>,
+    private readonly datasource: Pick<
+      DatasourceClient,
+      'ruleData' | 'lastPushes' | 'findPendingPeriods' | 'sampleSeries'
+    >,
   ) {}
 
   /** Returns the rules that have the alert's name, with their current state. */
@@ -64,6 +76,23 @@ export class RuleChecksService {
     return { data, pendingPeriods, latePush };
   }
 
+  /** Checks how an existing alert came about: which labels it has lost, and whether its rule has a mistake. */
+  async checkOrigin({ alert, labels, rules, hints }: Explanation): Promise<RuleFindings> {
+    const found = findRuleAlert(rules, labels);
+    if (alert === null && found === null) return { lostLabels: [], hints: [] };
+    // Without an alert at the evaluator, a rule of the same name may be unrelated to the sender's.
+    const rule = found?.rule;
+    const evaluated = found?.alert.evaluatedLabels ?? labels;
+    const missing = [...new Set(hints.flatMap(({ missingLabels = [] }) => missingLabels))];
+    const [series, droppedByJob] = await Promise.all([
+      rule?.health === 'ok' ? this.datasource.sampleSeries(rule, evaluated) : [],
+      rule === undefined ? [] : this.listDroppedLabels(labelValue(labels, 'job'), missing),
+    ]);
+    const expression = readExpression(alert, rule);
+    const stages = { droppedByJob, series, expression, ofRule: rule?.labels ?? {}, evaluated, received: labels };
+    return { lostLabels: listLostLabels(stages, missing), hints: listRuleHints(expression, rule) };
+  }
+
   /** Checks the data that the rule of an alert had at the earlier time `nowMs`, unless the alert was firing then. */
   async checkEarlier({ labels, isFiring, matching, nowMs, configs }: Explanation): Promise<DataFindings> {
     const lookup = isFiring || matching.length > 0 ? null : await this.findRules(labels);
@@ -95,6 +124,15 @@ export class RuleChecksService {
       this.findSimilarRule(labels),
     ]);
     return { unlistedRuleFile: omissions?.ruleFile ?? null, similarRule };
+  }
+
+  /** Returns the label names that the `metric_relabel_configs` of a job drop. */
+  private async listDroppedLabels(job: string | undefined, names: readonly string[]): Promise<string[]> {
+    if (job === undefined) return [];
+    const findOmissions = (label: string) =>
+      this.load<Omissions>(`api/tocsin/v1/rules/omissions?${new URLSearchParams({ label })}`);
+    const omissions = await Promise.all(names.map(findOmissions));
+    return names.filter((_, index) => omissions[index]?.droppingJobs.includes(job));
   }
 
   private async findSimilarRule(labels: Labels): Promise<string | null> {

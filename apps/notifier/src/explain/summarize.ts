@@ -47,6 +47,9 @@ export function summarize(explanation: Explanation, deliveries: readonly Deliver
 }
 
 function chooseLeadingHint(explanation: Explanation, hints: readonly Hint[]): Hint | undefined {
+  // A mistake in the rule is also the reason that the alert stays pending.
+  const ofRule = explanation.isFiring ? undefined : hints.find(({ kind }) => kind === 'rule');
+  if (ofRule !== undefined) return ofRule;
   if (hasSurprisingState(explanation)) return undefined;
   // If the evaluator or the timeline can say that the alert isn't firing, that is probably what the user wants to know.
   const { alert, rules, earlier } = explanation;

@@ -19,15 +19,19 @@ export const HINT_KINDS = [
   'delivery',
   // A matching silence has expired or hasn't started.
   'time of silence',
+  // The alert's rule can't work as written.
+  'rule',
   // `group_by` or `repeat_interval` can't work as written.
   'grouping',
   // A setting such as `group_wait` or `send_resolved` delays or omits a notification.
   'setting',
-  // A matching route comes after one without `continue`.
+  // A matching route comes after one without `continue`, or is nested in one that doesn't match.
   'skipped route',
-  // The alert stays at a parent route, or takes a route only because it lacks a label.
+  // The alert stays at a parent route, takes a route only because it lacks a label, or is misled by `continue`.
   'no route',
   'no integrations',
+  // A time interval may have been expected to mute the alert.
+  'time interval',
   'note',
 ] as const;
 
@@ -36,6 +40,14 @@ export interface Hint {
   readonly kind: (typeof HINT_KINDS)[number];
   /** Continues "Firing, but", as in `not routed to pager: …`. It starts in lowercase and has no final period. */
   readonly clause: Sentence;
+  /** The names of the labels that the clause reports as missing from the alert. */
+  readonly missingLabels?: readonly string[];
+}
+
+/** The part of a hint's clause that gives the reason. */
+export interface Reason {
+  readonly text: string;
+  readonly missingLabels: readonly string[];
 }
 
 /** Returns, for example, `needs severity="critical", and the alert has severity="Critical" (the case differs)`. */
@@ -49,13 +61,14 @@ export function describeMissedExclusion(nearMiss: NearMiss): string {
 }
 
 /**
- * Returns, for example, `the alert has no label env, which satisfies env!="prod"`. All `matchers` must match.
- * Null unless one of them matches only because a missing label counts as empty.
+ * Finds a matcher that matches only because a missing label counts as empty. All `matchers` must match. The reason is,
+ * for example, `the alert has no label env, which satisfies env!="prod"`. Null if there is no such matcher.
  */
-export function describeMatchOfMissingLabel(matchers: readonly Matcher[], labels: Labels): string | null {
+export function findMatchOfMissingLabel(matchers: readonly Matcher[], labels: Labels): Reason | null {
   const matcher = matchers.find(({ name, value }) => value !== '' && labelValue(labels, name) === undefined);
   if (matcher === undefined) return null;
-  return `the alert has no label ${matcher.name}, which satisfies ${formatMatcher(matcher)}`;
+  const text = `the alert has no label ${matcher.name}, which satisfies ${formatMatcher(matcher)}`;
+  return { text, missingLabels: [matcher.name] };
 }
 
 function describeActual({ name, value, difference }: NearMiss): string {

@@ -11,6 +11,8 @@ import type { InhibitionTrace } from '../explanation';
 import { formatNamedLabels, listDifferingLabels } from '../look-up-alert';
 import { type Sentence, sentence, type SentencePart } from '../sentence';
 import { describeNearMiss, type Hint } from './hint';
+import { findLostMatch, guessDroppingOperation, type LostLabel } from './lost-labels';
+import { readExpression } from './rule-hints';
 
 /** The maximum number of rules to examine, because each one needs a pass over all alerts. */
 const MAX_SEARCHES = 10;
@@ -21,34 +23,47 @@ export function findInhibitionHint(
   alerts: Pick<AlertView, 'values'>,
   alert: LabelledAlert,
   nowMs: number,
+  lostLabels: readonly LostLabel[],
 ): Hint | null {
   const { labels } = alert;
   const isRelated = ({ source, target }: InhibitRule): boolean =>
-    matchesLabels(target, labels) || matchesLabels(source, labels) || findNearMiss(target, alert) !== null;
+    matchesLabels(target, labels) ||
+    matchesLabels(source, labels) ||
+    findNearMiss(target, alert) !== null ||
+    findLostMatch(target, labels, lostLabels) !== null;
   const related = [...rules.entries()].filter(([, rule]) => isRelated(rule)).slice(0, MAX_SEARCHES);
   for (const [position, rule] of related) {
     const name = rule.name || `#${position + 1}`;
     for (const other of alerts.values()) {
       if (other.fingerprint === alert.fingerprint || isResolved(other, nowMs)) continue;
-      const reason = findReason(rule, other, labels);
+      const reason = findReason(rule, other, labels, lostLabels);
       if (reason === null) continue;
-      return { kind: 'inhibition', clause: sentence`not inhibited by ${linkTo(other)}: rule ${name} ${reason}` };
+      const clause = sentence`not inhibited by ${linkTo(other)}: rule ${name} ${reason}`;
+      const missingLabels = rule.equal.filter((one) => !Object.hasOwn(labels, one) && Object.hasOwn(other.labels, one));
+      return { kind: 'inhibition', clause, missingLabels };
     }
   }
   return null;
 }
 
 /** Returns why a rule doesn't let `other` inhibit the alert with these labels, if that looks like a mistake. */
-function findReason(rule: InhibitRule, other: StoredAlert, labels: Labels): string | null {
+function findReason(
+  rule: InhibitRule,
+  other: StoredAlert,
+  labels: Labels,
+  lostLabels: readonly LostLabel[],
+): string | null {
   const [unequal, ...moreUnequal] = rule.equal.filter((name) => !hasSameValue(name, labels, other.labels));
   if (moreUnequal.length > 0) return null;
   const isSource = matchesLabels(rule.source, other.labels);
   const isTarget = matchesLabels(rule.target, labels);
-  if (unequal !== undefined) return isSource && isTarget ? describeUnequal(unequal, rule, other.labels, labels) : null;
+  if (unequal !== undefined) return isSource && isTarget ? describeUnequal(unequal, rule, other, labels) : null;
   if (isSource && isTarget) {
     if (hasNoData(other)) return 'has no effect while its source alert has no data';
     return 'matches both alerts as source and as target, and such alerts never inhibit each other';
   }
+  const lost = isSource ? findLostMatch(rule.target, labels, lostLabels) : null;
+  if (lost !== null) return lost.reason;
   if (isSource || isTarget) {
     const nearMiss = isSource ? findNearMiss(rule.target, { labels }) : findNearMiss(rule.source, other);
     return nearMiss && describeNearMiss(nearMiss, isSource ? 'this alert' : 'that alert');
@@ -65,8 +80,8 @@ function hasSameValue(name: string, a: Labels, b: Labels): boolean {
 }
 
 /** Describes an `equal` label that differs. Returns null if the alerts simply concern different things. */
-function describeUnequal(name: string, rule: InhibitRule, source: Labels, target: Labels): string | null {
-  const sourceValue = labelValue(source, name);
+function describeUnequal(name: string, rule: InhibitRule, source: StoredAlert, target: Labels): string | null {
+  const sourceValue = labelValue(source.labels, name);
   const targetValue = labelValue(target, name);
   const looksAlike =
     sourceValue === undefined || targetValue === undefined || compareValues(sourceValue, targetValue) !== null;
@@ -75,7 +90,9 @@ function describeUnequal(name: string, rule: InhibitRule, source: Labels, target
   const isMistake = name === 'alertname' ? namesSource : looksAlike;
   if (!isMistake) return null;
   const describe = (value: string | undefined): string => (value === undefined ? 'no such label' : quote(value));
-  return `needs an equal ${name}, and that alert has ${describe(sourceValue)}, but this one ${describe(targetValue)}`;
+  const values = `that alert has ${describe(sourceValue)}, but this one ${describe(targetValue)}`;
+  const cause = sourceValue === undefined ? guessDroppingOperation(readExpression(source), name, "that alert's") : null;
+  return `needs an equal ${name}, and ${values}${cause === null ? '' : `; ${cause}`}`;
 }
 
 /** Says why a rule lets an alert inhibit the one with these labels. */
@@ -85,7 +102,7 @@ export function explainInhibition(inhibition: InhibitionTrace, labels: Labels): 
   const differing = listDifferingLabels(inhibition.labels, labels).filter((name) => name !== 'alertname');
   const other = differing.length === 0 ? '' : ` with ${formatNamedLabels(differing.slice(0, 3), inhibition.labels)}`;
   const start: Sentence = sentence`inhibited by ${linkTo(inhibition)}`;
-  const toHint = (clause: Sentence): Hint => ({ kind: 'suppression', clause });
+  const toHint = (clause: Sentence): Hint => ({ kind: 'suppression', clause, missingLabels: lacking });
   if (equal.length === 0) return toHint(sentence`${start}${other}: rule ${rule} has no equal labels to limit it`);
   if (lacking.length === 0) return toHint(sentence`${start}${other}: rule ${rule} compares only ${equal.join(', ')}`);
   const names = `${lacking.length === 1 ? 'label' : 'labels'} ${lacking.join(', ')}`;

@@ -6,8 +6,10 @@ import type { ExplainSource, GroupTrace } from '../trace-group';
 import type { RouteTrace } from '../trace-routes';
 import type { Hint } from './hint';
 import { explainInhibition, findInhibitionHint } from './inhibition-hints';
+import { addCause, type LostLabel } from './lost-labels';
 import { listRouteHints } from './route-hints';
 import { explainSilence, listSilenceHints } from './silence-hints';
+import { listTreeHints } from './tree-hints';
 
 type Explained = Pick<Explanation, 'alert' | 'fingerprint' | 'labels' | 'nowMs' | 'inhibition' | 'silences' | 'groups'>;
 
@@ -15,29 +17,35 @@ type Explained = Pick<Explanation, 'alert' | 'fingerprint' | 'labels' | 'nowMs' 
 export function listHints(
   explained: Explained,
   route: RouteTrace,
-  source: Pick<ExplainSource, 'alerts' | 'inhibitRules' | 'listSilences'>,
+  source: Pick<ExplainSource, 'alerts' | 'inhibitRules' | 'listSilences' | 'suppression' | 'timeIntervals'>,
+  lostLabels: readonly LostLabel[] = [],
 ): Hint[] {
   const { labels, inhibition, groups } = explained;
   const inhibitionHint =
     inhibition === null
-      ? findInhibitionHint(source.inhibitRules, source.alerts, explained, explained.nowMs)
+      ? findInhibitionHint(source.inhibitRules, source.alerts, explained, explained.nowMs, lostLabels)
       : explainInhibition(inhibition, labels);
   return [
     ...(inhibitionHint === null ? [] : [inhibitionHint]),
     ...groups.flatMap(explainTimeMute),
-    ...listHintsOfSilences(explained, source),
-    ...listRouteHints(route, labels),
-  ];
+    ...listHintsOfSilences(explained, source, lostLabels),
+    ...listRouteHints(route, labels, lostLabels),
+    ...listTreeHints(route, labels, source),
+  ].map((hint) => addCause(hint, lostLabels));
 }
 
 /** Returns the hints about silences, which are the only ones that don't depend on the configuration. */
-export function listHintsOfSilences(explained: Explained, source: Pick<ExplainSource, 'listSilences'>): Hint[] {
+export function listHintsOfSilences(
+  explained: Explained,
+  source: Pick<ExplainSource, 'listSilences'>,
+  lostLabels: readonly LostLabel[] = [],
+): Hint[] {
   const { alert, silences, nowMs } = explained;
   const silence = findLongestSilence(silences);
   if (silence !== undefined) return [explainSilence(silence, alert ?? explained)];
   // For a resolved alert, what matters is what applied while it was firing.
   const atMs = Math.min(nowMs, (alert?.endsAtMs ?? Infinity) - 1);
-  return listSilenceHints(source.listSilences(), alert ?? explained, atMs);
+  return listSilenceHints(source.listSilences(), alert ?? explained, atMs, lostLabels);
 }
 
 function explainTimeMute({ timeMute, group }: GroupTrace): Hint[] {

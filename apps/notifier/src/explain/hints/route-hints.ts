@@ -7,23 +7,30 @@ import { findMissedExclusion, listFailedMatchers } from '@tocsin/labels/matchers
 import { compareValues } from '@tocsin/labels/matchers/value-difference';
 import { matchRoutes, type Route } from '../../routing/route';
 import type { RouteTrace } from '../trace-routes';
-import { describeMatchOfMissingLabel, describeMissedExclusion, describeNearMiss, type Hint } from './hint';
+import { describeMissedExclusion, describeNearMiss, findMatchOfMissingLabel, type Hint } from './hint';
+import { findLostMatch, type LostLabel } from './lost-labels';
 
 /** Limits the hints of one kind, because a generated configuration may repeat a mistake a thousand times. */
 const MAX_OF_KIND = 3;
 
 /** Returns hints about routes that the alert nearly took, and about settings of its routes that can't work. */
-export function listRouteHints(root: RouteTrace, labels: Labels): Hint[] {
+export function listRouteHints(root: RouteTrace, labels: Labels, lostLabels: readonly LostLabel[]): Hint[] {
   const matched = listMatched(root);
   const notifying = matched.filter(({ notifies }) => notifies);
   const receivers = new Set(notifying.map(({ route }) => route.receiver));
   const findOtherReceiver = (route: Route): string | undefined =>
     listReceivers(route, labels).find((receiver) => !receivers.has(receiver));
-  const nearMisses = matched.flatMap((trace) => listNearMisses(trace, labels));
+  const lostRoutes = matched.flatMap((trace) => listLostRoutes(trace, labels, lostLabels, findOtherReceiver));
+  const nearMisses = [
+    ...lostRoutes.filter(({ kind }) => kind !== 'note'),
+    ...matched.flatMap((trace) => listNearMisses(trace, labels)),
+  ];
   return [
     nearMisses,
+    lostRoutes.filter(({ kind }) => kind === 'note'),
     matched.flatMap((trace) => findUnexpectedMatch(trace, labels) ?? []),
     notifying.flatMap(({ route }) => findGroupingMistake(route, labels) ?? []),
+    notifying.flatMap(({ route }) => findLostGrouping(route, labels, lostLabels) ?? []),
     matched.flatMap((trace) => listSkippedRoutes(trace, labels, findOtherReceiver)),
     nearMisses.length > 0 ? [] : notifying.flatMap((trace) => explainUnmatchedChildren(trace, labels) ?? []),
   ].flatMap((hints) => hints.slice(0, MAX_OF_KIND));
@@ -46,13 +53,37 @@ function listNearMisses({ children }: RouteTrace, labels: Labels): Hint[] {
   });
 }
 
+/** Lists the children that the alert would have matched with a label that it has lost. */
+function listLostRoutes(
+  { children, notifies }: RouteTrace,
+  labels: Labels,
+  lostLabels: readonly LostLabel[],
+  findOtherReceiver: (route: Route) => string | undefined,
+): Hint[] {
+  return children.flatMap(({ route, outcome }): Hint[] => {
+    const lost = outcome === 'not matched' ? findLostMatch(route.matchers, labels, lostLabels) : null;
+    const receiver = lost && findOtherReceiver(route);
+    if (!lost || !receiver) return [];
+    // A rule that combines several teams' series, and whose alert has found another route, probably works as intended.
+    const kind = lost.isCertain || notifies ? 'route' : 'note';
+    return [{ kind, clause: [`not routed to ${receiver}: that route ${lost.reason}`] }];
+  });
+}
+
+/** Finds a label in `group_by` that the alert has lost. That is common, and harmless unless the rule merges alerts. */
+function findLostGrouping({ groupBy }: Route, labels: Labels, lostLabels: readonly LostLabel[]): Hint | null {
+  if (groupBy === 'all') return null;
+  const lost = lostLabels.find(({ name }) => groupBy.includes(name) && labelValue(labels, name) === undefined);
+  return lost === undefined ? null : { kind: 'note', clause: [`not grouped by ${lost.name}: ${lost.cause}`] };
+}
+
 /** Finds a negative matcher that lets the alert through only because its label is missing or spelled differently. */
 function findUnexpectedMatch({ route }: RouteTrace, labels: Labels): Hint | null {
   const start = `routed to ${route.receiver}`;
   const missed = findMissedExclusion(route.matchers, { labels });
   if (missed !== null) return { kind: 'route', clause: [`${start}, because ${describeMissedExclusion(missed)}`] };
-  const why = describeMatchOfMissingLabel(route.matchers, labels);
-  return why === null ? null : { kind: 'no route', clause: [`${start}, because ${why}`] };
+  const why = findMatchOfMissingLabel(route.matchers, labels);
+  return why && { kind: 'no route', clause: [`${start}, because ${why.text}`], missingLabels: why.missingLabels };
 }
 
 /** Finds a misspelled label in `group_by`, or else a `repeat_interval` that is shorter than the `group_interval`. */
@@ -111,12 +142,14 @@ function explainUnmatchedChildren({ route }: RouteTrace, labels: Labels): Hint |
     value !== undefined && (MINOR_SEVERITIES.has(value) || route.receiver.includes(value));
   const names = [...wantedByName.keys()].filter((name) => !isIntended(labelValue(labels, name)));
   if (names.length === 0) return null;
-  const reasons = names.slice(0, 2).map((name) => {
+  const shownNames = names.slice(0, 2);
+  const reasons = shownNames.map((name) => {
     const wanted = [...(wantedByName.get(name) ?? [])];
     const shown = wanted.length > MAX_OF_KIND ? [...wanted.slice(0, MAX_OF_KIND), 'others'] : wanted;
     const value = labelValue(labels, name);
     const actual = value === undefined ? `no label ${name}` : `${name}=${quote(value)}`;
     return `${actual} (routes need ${shown.join(' or ')})`;
   });
-  return { kind: 'no route', clause: [`${start}: the alert has ${reasons.join(' and ')}`] };
+  const missingLabels = shownNames.filter((name) => labelValue(labels, name) === undefined);
+  return { kind: 'no route', clause: [`${start}: the alert has ${reasons.join(' and ')}`], missingLabels };
 }

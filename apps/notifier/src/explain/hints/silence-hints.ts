@@ -10,7 +10,8 @@ import {
 } from '@tocsin/labels/matchers/near-miss';
 import { getSilenceState, type Silence, type SilenceMatcher } from '../../silences/silence';
 import { type Sentence, sentence } from '../sentence';
-import { describeMatchOfMissingLabel, describeMissedExclusion, describeNearMiss, type Hint } from './hint';
+import { describeMissedExclusion, describeNearMiss, findMatchOfMissingLabel, type Hint, type Reason } from './hint';
+import { findLostMatch, type LostLabel } from './lost-labels';
 
 /** How far from now a silence may end or start and still be mentioned. It covers any mix-up of time zones. */
 const NEARBY_MS = 14 * 3_600_000;
@@ -22,7 +23,12 @@ const MAX_HINTS = 3;
 const MAX_COMMENT_LENGTH = 40;
 
 /** Returns hints about the silences that would suppress the alert at `nowMs`, except for one matcher or their times. */
-export function listSilenceHints(silences: Iterable<Silence>, alert: MatchedAlert, nowMs: number): Hint[] {
+export function listSilenceHints(
+  silences: Iterable<Silence>,
+  alert: MatchedAlert,
+  nowMs: number,
+  lostLabels: readonly LostLabel[],
+): Hint[] {
   const nearby = [...silences].filter((one) => one.endsAtMs > nowMs - NEARBY_MS && one.startsAtMs < nowMs + NEARBY_MS);
   const latest = nearby.sort((a, b) => b.updatedAtMs - a.updatedAtMs).slice(0, MAX_COMPARED);
   const misses: Hint[] = [];
@@ -31,7 +37,7 @@ export function listSilenceHints(silences: Iterable<Silence>, alert: MatchedAler
     const state = getSilenceState(silence, nowMs);
     for (const matchers of silence.matcherSets.map(compileMatchers)) {
       if (matchers === null) continue;
-      if (state === 'active') misses.push(...explainFailedMatcher(silence, matchers, alert));
+      if (state === 'active') misses.push(...explainFailedMatcher(silence, matchers, alert, lostLabels));
       else if (!mistimed.has(state) && listFailedMatchers(matchers, alert.labels).length === 0) {
         mistimed.set(state, explainTime(silence, nowMs));
       }
@@ -47,21 +53,30 @@ function compileMatchers(written: readonly SilenceMatcher[]): Matcher[] | null {
   return created.every((one) => one.ok) ? created.map(({ matcher }) => matcher) : null;
 }
 
-function explainFailedMatcher(silence: Silence, matchers: readonly Matcher[], alert: MatchedAlert): Hint[] {
-  const toHints = (reason: string): Hint[] => [
-    { kind: 'silence', clause: sentence`not silenced: ${describeSilence(silence)} ${reason}` },
+function explainFailedMatcher(
+  silence: Silence,
+  matchers: readonly Matcher[],
+  alert: MatchedAlert,
+  lostLabels: readonly LostLabel[],
+): Hint[] {
+  const toHints = (reason: string, more: Partial<Hint> = {}): Hint[] => [
+    { kind: 'silence', clause: sentence`not silenced: ${describeSilence(silence)} ${reason}`, ...more },
   ];
+  const namesAlert = matchers.some(
+    (one) => one.name === 'alertname' && one.op === '=' && one.value === alert.labels['alertname'],
+  );
+  const lost = findLostMatch(matchers, alert.labels, lostLabels);
+  if (lost !== null) return toHints(lost.reason, lost.isCertain || namesAlert ? {} : { kind: 'note' });
   const nearMiss = findNearMiss(matchers, alert);
   if (nearMiss !== null) return toHints(describeNearMiss(nearMiss));
   // A silence that was copied from an alert stops matching when one label changes, such as the name of a pod.
   const [failed, ...others] = listFailedMatchers(matchers, alert.labels);
-  const namesAlert = matchers.some((one) => one !== failed && one.name === 'alertname' && one.op === '=');
   if (failed === undefined || others.length > 0 || !namesAlert) return [];
   const value = labelValue(alert.labels, failed.name);
-  if (value === undefined) return toHints(`needs ${formatMatcher(failed)}, and the alert has no label ${failed.name}`);
-  const hints = toHints(`needs ${formatMatcher(failed)}, and the alert has ${failed.name}=${quote(value)}`);
+  const start = `needs ${formatMatcher(failed)}, and the alert has`;
+  if (value === undefined) return toHints(`${start} no label ${failed.name}`, { missingLabels: [failed.name] });
   // With only two matchers, the silence is probably for the same problem on another host.
-  return matchers.length > 2 ? hints : hints.map((hint) => ({ ...hint, kind: 'note' }));
+  return toHints(`${start} ${failed.name}=${quote(value)}`, matchers.length > 2 ? {} : { kind: 'note' });
 }
 
 function explainTime(silence: Silence, nowMs: number): Hint {
@@ -87,12 +102,14 @@ export function explainSilence(silence: Silence, alert: MatchedAlert): Hint {
   const matchers = matcherSets
     .map(compileMatchers)
     .find((set) => set !== null && listFailedMatchers(set, alert.labels).length === 0);
-  const reason = matchers ? describeMatch(matchers, alert) : '';
-  return { kind: 'suppression', clause: sentence`${start}${reason}` };
+  if (!matchers) return { kind: 'suppression', clause: start };
+  const why = findUnexpectedMatch(matchers, alert);
+  if (why === null) return { kind: 'suppression', clause: sentence`${start} with ${formatMatchers(matchers)}` };
+  return { kind: 'suppression', clause: sentence`${start}, because ${why.text}`, missingLabels: why.missingLabels };
 }
 
-function describeMatch(matchers: readonly Matcher[], alert: MatchedAlert): string {
+function findUnexpectedMatch(matchers: readonly Matcher[], alert: MatchedAlert): Reason | null {
   const missed = findMissedExclusion(matchers, alert);
-  const why = missed === null ? describeMatchOfMissingLabel(matchers, alert.labels) : describeMissedExclusion(missed);
-  return why === null ? ` with ${formatMatchers(matchers)}` : `, because ${why}`;
+  if (missed === null) return findMatchOfMissingLabel(matchers, alert.labels);
+  return { text: describeMissedExclusion(missed), missingLabels: [] };
 }

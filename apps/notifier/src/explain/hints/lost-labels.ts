@@ -1,0 +1,133 @@
+// A matcher often fails although the metric has the right label, because scraping, the rule, or relabeling has dropped
+// or replaced that label on the way to the notifier.
+import { quote } from '@tocsin/go/text/quote';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
+import { formatMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
+import { listFailedMatchers } from '@tocsin/labels/matchers/near-miss';
+import { findDroppingOperation } from '@tocsin/promql/dropped-label';
+import type { Expression } from '@tocsin/promql/ast';
+import { sentence } from '../sentence';
+import type { Hint } from './hint';
+
+/** A label that an alert lacks or has with another value, and the reason. */
+export interface LostLabel {
+  readonly name: string;
+  /** The values that the label had. There are several if the rule combines series, and none if they are unknown. */
+  readonly values: readonly string[];
+  /** A clause, such as `alert_relabel_configs drops the label team`. */
+  readonly cause: string;
+}
+
+/** An alert's labels at each stage on its way to the notifier, as far as they are known. */
+export interface LabelStages {
+  /** The names of the missing labels that the `metric_relabel_configs` of the alert's job would drop. */
+  readonly droppedByJob: readonly string[];
+  /** Some of the series that the rule reads. Empty if they are unknown. */
+  readonly series: readonly Labels[];
+  /** The rule's expression. Null if it is unknown. */
+  readonly expression: Expression | null;
+  /** The `labels` of the rule, whose values may be templates. */
+  readonly ofRule: Labels;
+  /** The labels before `alert_relabel_configs`. */
+  readonly evaluated: Labels;
+  readonly received: Labels;
+}
+
+const EXPORTED = 'exported_';
+
+/** These labels come from rules, so there is no reason to suspect that a series had them. */
+const SET_BY_RULES: ReadonlySet<string> = new Set(['alertname', 'severity', 'priority']);
+
+/** Lists the labels that an alert has lost. `missing` names the labels whose absence matters to the user. */
+export function listLostLabels(stages: LabelStages, missing: readonly string[]): LostLabel[] {
+  return [
+    ...listRelabeled(stages),
+    ...listLostInRule(stages),
+    ...listEmptyTemplates(stages),
+    ...listRenamedByScrape(stages.received),
+    ...missing.flatMap((name) => guessLostLabel(name, stages) ?? []),
+  ];
+}
+
+function listRelabeled({ evaluated, received }: LabelStages): LostLabel[] {
+  return Object.entries(evaluated).flatMap(([name, value]) => {
+    const newValue = labelValue(received, name);
+    if (newValue === value) return [];
+    const change =
+      newValue === undefined ? `drops the label ${name}` : `changes ${name} from ${quote(value)} to ${quote(newValue)}`;
+    return [{ name, values: [value], cause: `alert_relabel_configs ${change}` }];
+  });
+}
+
+function listLostInRule({ series, expression, ofRule, evaluated }: LabelStages): LostLabel[] {
+  const names = new Set(series.flatMap((labels) => Object.keys(labels)));
+  return [...names].flatMap((name) => {
+    const values = [...new Set(series.map((labels) => labelValue(labels, name) ?? ''))];
+    const ownValue = labelValue(evaluated, name);
+    if (ownValue === undefined) {
+      const operation = expression && findDroppingOperation(expression, name);
+      return operation ? [{ name, values, cause: `${operation} in the alert's rule drops the label ${name}` }] : [];
+    }
+    if (!Object.hasOwn(ofRule, name) || values.includes(ownValue)) return [];
+    return [{ name, values, cause: `the alert's rule replaces the metric's label with ${name}=${quote(ownValue)}` }];
+  });
+}
+
+function listEmptyTemplates({ ofRule, evaluated }: LabelStages): LostLabel[] {
+  return Object.entries(ofRule)
+    .filter(([name, template]) => template.includes('{{') && labelValue(evaluated, name) === undefined)
+    .map(([name, template]) => ({ name, values: [], cause: `the rule's template ${name}: ${template} is empty` }));
+}
+
+function listRenamedByScrape(labels: Labels): LostLabel[] {
+  return Object.entries(labels).flatMap(([exported, value]) => {
+    if (!exported.startsWith(EXPORTED)) return [];
+    const name = exported.slice(EXPORTED.length);
+    const cause = `scraping renamed the metric's label ${name} to ${exported}, because the job lacks honor_labels: true`;
+    return [{ name, values: [value], cause }];
+  });
+}
+
+/** Finds a step that would drop a label, if it is unknown whether the label was there before that step. */
+function guessLostLabel(name: string, { droppedByJob, series, expression, received }: LabelStages): LostLabel | null {
+  if (droppedByJob.includes(name)) {
+    const job = labelValue(received, 'job') ?? '';
+    return { name, values: [], cause: `the metric_relabel_configs of job ${job} drop any label ${name}` };
+  }
+  const cause = series.length === 0 ? guessDroppingOperation(expression, name, "the alert's") : null;
+  return cause === null ? null : { name, values: [], cause };
+}
+
+/** Returns, for example, `sum(…) in the alert's rule drops any label team`. Null if the expression keeps the label. */
+export function guessDroppingOperation(expression: Expression | null, name: string, whose: string): string | null {
+  const operation = expression === null || SET_BY_RULES.has(name) ? null : findDroppingOperation(expression, name);
+  return operation && `${operation} in ${whose} rule drops any label ${name}`;
+}
+
+/** A list of matchers that fails only because of a lost label. */
+export interface LostMatch {
+  /** For example, `needs team="db", and alert_relabel_configs drops the label team`. */
+  readonly reason: string;
+  /** False if the rule combines series with several values, so that only some of them would have matched. */
+  readonly isCertain: boolean;
+}
+
+/** Checks whether the alert fails exactly one matcher, which a lost label would have satisfied. Null if it doesn't. */
+export function findLostMatch(
+  matchers: readonly Matcher[],
+  labels: Labels,
+  lostLabels: readonly LostLabel[],
+): LostMatch | null {
+  if (lostLabels.length === 0) return null;
+  const [failed, ...others] = listFailedMatchers(matchers, labels);
+  if (failed === undefined || others.length > 0) return null;
+  const lost = lostLabels.find(({ name, values }) => name === failed.name && values.some((one) => failed.matches(one)));
+  if (lost === undefined) return null;
+  return { reason: `needs ${formatMatcher(failed)}, and ${lost.cause}`, isCertain: lost.values.length === 1 };
+}
+
+/** If a hint is about a missing label that the alert has lost, adds the reason. */
+export function addCause(hint: Hint, lostLabels: readonly LostLabel[]): Hint {
+  const lost = lostLabels.find(({ name }) => hint.missingLabels?.includes(name));
+  return lost === undefined ? hint : { ...hint, clause: sentence`${hint.clause}; ${lost.cause}` };
+}
