@@ -19,8 +19,8 @@ export function listDroppingJobs(metric: string, jobs: readonly Job[]): string[]
 }
 
 /**
- * Returns the names of the jobs whose `metric_relabel_configs` drop a label with `labeldrop`. A `labelkeep` rule doesn't
- * count, because it also drops every label that no metric has.
+ * Returns the names of the jobs whose `metric_relabel_configs` drop a label with `labeldrop`. A `labelkeep` rule
+ * doesn't count, because it also drops every label that no metric has.
  */
 export function listJobsDroppingLabel(label: string, jobs: readonly Job[]): string[] {
   const dropsLabel = ({ metricRelabelConfigs }: Job): boolean => {

@@ -83,8 +83,8 @@ function listRenamedByScrape(labels: Labels): LostLabel[] {
   return Object.entries(labels).flatMap(([exported, value]) => {
     if (!exported.startsWith(EXPORTED)) return [];
     const name = exported.slice(EXPORTED.length);
-    const cause = `scraping renamed the metric's label ${name} to ${exported}, because the job lacks honor_labels: true`;
-    return [{ name, values: [value], cause }];
+    const renamed = `scraping renamed the metric's label ${name} to ${exported}`;
+    return [{ name, values: [value], cause: `${renamed}, because the job lacks honor_labels: true` }];
   });
 }
 
