@@ -182,6 +182,23 @@ describe('an acknowledgement', () => {
   });
 });
 
+describe('a failed notification', () => {
+  it("can't be dismissed while only another team's alerts are firing in its group", async () => {
+    const { tocsin, get } = await start();
+    const labels = { alertname: 'Down', team: 'db' };
+    await tocsin.call('POST', '/api/v2/alerts', root, [{ labels }]);
+    const { id } = await waitFor(
+      'a failed notification',
+      async () => (await get<FailedNotifications>(`${API}/dead-letters`)).deadLetters[0],
+    );
+    const dismiss = () => tocsin.call('DELETE', `${API}/dead-letters/${id}`, alice);
+    expect(await dismiss()).toMatchObject({ status: 403, text: 'You may act only on alerts with team="web".\n' });
+
+    await tocsin.call('POST', '/api/v2/alerts', root, [{ labels, endsAt: new Date().toISOString() }]);
+    expect(await dismiss()).toMatchObject({ status: 200 });
+  });
+});
+
 describe('the audit log', () => {
   it('has one entry and one log line for each change, newest first, even after a restart', async () => {
     const { tocsin, setup, get, silence, listAudit, fire } = await start();

@@ -121,8 +121,11 @@ interface FailedRowProps {
 }
 
 function FailedRow({ notification, receiver, hasEnded }: FailedRowProps) {
-  const { id, integration, groupLabels, attempts, error, givenUpAt } = notification;
-  const { mayRespond } = useAccess();
+  const { id, integration, group, groupLabels, attempts, error, givenUpAt } = notification;
+  const { mayRespond, mayActOn } = useAccess();
+  const { alerts } = useLive();
+  const members = useMemo(() => alerts.filter(({ groups }) => groups.includes(group)), [alerts, group]);
+  const mayDismiss = members.length === 0 ? mayRespond : mayActOn(members);
   const queryClient = useQueryClient();
   const path = `tocsin/v1/dead-letters/${encodeURIComponent(id)}`;
   const mutation = useMutation({
@@ -171,7 +174,7 @@ function FailedRow({ notification, receiver, hasEnded }: FailedRowProps) {
           Retry
         </Button>
       )}
-      {mayRespond && (
+      {mayDismiss && (
         <Button
           size="xs"
           variant="default"
