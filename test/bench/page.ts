@@ -4,7 +4,9 @@ import { sleep } from '../support/wait-for';
 import { type BenchRun, onEachTarget } from './bench-case';
 import { aSilence, buildBatches, Sender } from './load';
 import { percentile } from './measure';
+import { openUntil, timeOpening } from './page-opening';
 import type { Values } from './report';
+import { routingPage } from './routing-page';
 import type { Server } from './target';
 
 const CONFIG = `
@@ -14,12 +16,14 @@ receivers: [{ name: nobody }]
 
 const MIN_ALERTS = 1_000;
 const SILENCES = 5_000;
-const OPENINGS = 5;
 const SCROLL_MS = 3_000;
 const FILTERS = ['severity="critical"', 'team="search",severity!="info"', 'pod-0', 'cluster=~"eu-central-(1|2)"'];
 
-/** The web page in headless Chromium: time until the first row, speed of filters and scrolling, memory. */
-export const page: BenchRun = async (context) => {
+/** The web UI in headless Chromium: **Alerts** with many alerts, and **Routing** with many routes. */
+export const page: BenchRun = async (context) => [...(await alertsPage(context)), ...(await routingPage(context))];
+
+/** The time until the first row, the speed of filters and scrolling, and memory. */
+const alertsPage: BenchRun = async (context) => {
   const [count = 20_000] = context.options.alerts ?? [];
   // With fewer, a filter can match every alert, and `timeFilter` would wait forever for the count to change.
   if (count < MIN_ALERTS) throw new Error(`page needs --alerts ${MIN_ALERTS} or more`);
@@ -52,17 +56,9 @@ async function fill(server: Server, count: number): Promise<void> {
 }
 
 async function measure(browser: Browser, address: string): Promise<Values> {
-  const firstMs: number[] = [];
-  const cpuMs: number[] = [];
-  for (let n = 0; n < OPENINGS; n++) {
-    const { page: opened } = await openPage(browser, 'about:blank');
-    const readCpu = await cpuClock(opened);
-    firstMs.push(await firstRow(opened, address));
-    cpuMs.push(await readCpu());
-    await opened.context().close();
-  }
+  const first = await timeOpening(browser, address, '[data-row]');
   const { page: opened } = await openPage(browser, 'about:blank');
-  await firstRow(opened, address);
+  await openUntil(opened, address, '[data-row]');
   // Opening the filter bar loads RE2, as it does for a user.
   await opened.getByLabel('Filter alerts').click();
   await opened.keyboard.press('Escape');
@@ -76,8 +72,8 @@ async function measure(browser: Browser, address: string): Promise<Values> {
     .filter(({ name }) => name.includes('/assets/'))
     .reduce((sum, { encodedBodySize }) => sum + encodedBodySize, 0)`);
   return {
-    'first row ms': percentile(firstMs, 50),
-    'first row CPU ms': percentile(cpuMs, 50),
+    'first row ms': first.wallMs,
+    'first row CPU ms': first.cpuMs,
     'filter ms p50': percentile(filterMs, 50),
     'filter ms max': Math.max(...filterMs),
     'frame ms p99': percentile(frameMs, 99),
@@ -85,30 +81,6 @@ async function measure(browser: Browser, address: string): Promise<Values> {
     'heap MiB': heapBytes / 1024 / 1024,
     'files kB': fileBytes / 1000,
   };
-}
-
-/** Returns the CPU time of the page's main thread since now, ms. On a busy machine, it says more than the time that passes. */
-async function cpuClock(opened: Page): Promise<() => Promise<number>> {
-  const devTools = await opened.context().newCDPSession(opened);
-  await devTools.send('Performance.enable', { timeDomain: 'threadTicks' });
-  const read = async (): Promise<number> => {
-    const { metrics } = await devTools.send('Performance.getMetrics');
-    return 1_000 * (metrics.find(({ name }) => name === 'TaskDuration')?.value ?? NaN);
-  };
-  const startMs = await read();
-  return async () => (await read()) - startMs;
-}
-
-/** Time from the start of the navigation until the first alert is painted. */
-async function firstRow(opened: Page, address: string): Promise<number> {
-  await opened.goto(address);
-  return opened.evaluate<number>(`new Promise((resolve) => {
-    const look = () => {
-      if (document.querySelector('[data-row]') === null) requestAnimationFrame(look);
-      else requestAnimationFrame(() => resolve(performance.now()));
-    };
-    look();
-  })`);
 }
 
 /** Time from the change of the address until the new count is painted. Each filter must lead to another count. */
