@@ -59,7 +59,7 @@ export class AlertsController {
     metrics.alertsReceived('v2', received);
     metrics.alertsInvalid('v2', invalid.length);
     const sender = getClientAddress(request.raw);
-    this.senders.recordArrival(alerts, describeRequester(caller, undefined) ?? sender, nowMs);
+    this.senders.recordArrival(alerts, { login: describeRequester(caller, undefined), address: sender }, nowMs);
     const rejected = await intake.ingest(alerts, nowMs, sender);
     const errors = this.reportInvalid(invalid.slice(0, MAX_ERRORS), sender);
     // Send these errors directly instead of throwing. A thrown error would be logged as a rejection of every alert in

@@ -55,10 +55,17 @@ describe('nameSender', () => {
     ['http://user:secret@prometheus-eu:9090/graph?g0.expr=up', 'prometheus-eu:9090'],
     ['https://example.org/prometheus/eu/graph?g0.expr=up', 'example.org/prometheus/eu'],
     ['https://grafana/alerting/grafana/a1/view', 'grafana'],
-    ['', 'ci'],
-    ['/graph', 'ci'],
+    ['', '10.0.0.1'],
+    ['/graph', '10.0.0.1'],
     [`http://${'a'.repeat(200)}`, 'a'.repeat(100)],
   ])('names the sender of %j', (generatorURL, name) => {
-    expect(nameSender([{ generatorURL }], 'ci')).toBe(name);
+    expect(nameSender([{ generatorURL }], { login: undefined, address: '10.0.0.1' })).toBe(name);
+  });
+
+  it.each([
+    ['http://prometheus:9090/graph', 'prometheus:9090 (eu)'],
+    ['', 'eu'],
+  ])('adds the login to the sender of %j', (generatorURL, name) => {
+    expect(nameSender([{ generatorURL }], { login: 'eu', address: '10.0.0.1' })).toBe(name);
   });
 });

@@ -42,15 +42,27 @@ const MAX_LATE_MS = 60 * MINUTE_MS;
 /** How long it may take until a sender that was restarted under a new name sends again. */
 const MAX_REPLACEMENT_MS = 15 * MINUTE_MS;
 
+/** Who posted alerts. */
+export interface PostingClient {
+  /** Undefined if the request has no login. */
+  readonly login: string | undefined;
+  /** The IP address. */
+  readonly address: string;
+}
+
 /**
- * Returns the host in the first alert's `generatorURL`, or else `client`, which is a login or an IP address. The name of
- * a Prometheus includes the path of its external URL, because several can be behind one proxy.
+ * Returns the host in the first alert's `generatorURL` followed by any login, as in `prometheus:9090 (eu)`. Without that
+ * URL, it returns the login or the IP address. The name of a Prometheus includes the path of its external URL, because
+ * several can be behind one proxy.
  */
-export function nameSender(alerts: readonly Pick<Alert, 'generatorURL'>[], client: string): string {
+export function nameSender(alerts: readonly Pick<Alert, 'generatorURL'>[], { login, address }: PostingClient): string {
+  const client = (login ?? address).slice(0, MAX_NAME_LENGTH);
   const url = URL.parse(alerts[0]?.generatorURL ?? '');
-  if (url === null || url.host === '') return client.slice(0, MAX_NAME_LENGTH);
+  if (url === null || url.host === '') return client;
   const prefix = url.pathname.endsWith('/graph') ? url.pathname.slice(0, -'/graph'.length) : '';
-  return `${url.host}${prefix}`.slice(0, MAX_NAME_LENGTH);
+  const host = `${url.host}${prefix}`.slice(0, MAX_NAME_LENGTH);
+  // Kubernetes clusters that are set up alike give their Prometheus the same host name.
+  return login === undefined ? host : `${host} (${client})`;
 }
 
 /** Returns a sender's record after a request with these alerts. `known` is undefined for a new sender. */

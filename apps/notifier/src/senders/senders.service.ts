@@ -4,7 +4,14 @@ import { describeError, Log } from '@tocsin/common/log/log';
 import { Clock, type Timer } from '@tocsin/common/time/clock';
 import type { Alert } from '@tocsin/labels/alert';
 import { retryConflicts } from '../shared-rows/change-rows.service';
-import { advanceSender, isReplacedBy, listReplaceable, nameSender, type SenderRecord } from './sender';
+import {
+  advanceSender,
+  isReplacedBy,
+  listReplaceable,
+  nameSender,
+  type PostingClient,
+  type SenderRecord,
+} from './sender';
 import { SenderStore } from './sender-store';
 
 /** Clients choose their names, so the number of senders needs a limit. */
@@ -28,8 +35,8 @@ export class SendersService {
     private readonly log: Log,
   ) {}
 
-  /** Notes the valid alerts of one request. `client` is the request's login, or else its IP address. */
-  recordArrival(alerts: readonly Alert[], client: string, nowMs: number): void {
+  /** Notes the valid alerts of one request. */
+  recordArrival(alerts: readonly Alert[], client: PostingClient, nowMs: number): void {
     if (alerts.length === 0) return;
     const name = nameSender(alerts, client);
     const known = this.unsavedByName.get(name) ?? this.store.get(name);
