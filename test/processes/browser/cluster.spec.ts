@@ -52,6 +52,8 @@ describe('the web UI of a cluster', () => {
       await fire('Third');
       await Promise.all(['First', 'Second', 'Third'].map(shows));
       await page.getByRole('button', { name: 'Live' }).waitFor();
+      await page.goto(`${proxy.url}/#/status`);
+      await page.getByRole('heading', { name: 'Cluster members 1' }).waitFor();
       await notifiers[1]?.restart();
     } finally {
       await browser.close();

@@ -80,6 +80,7 @@ describe('the routing page with 2,000 routes', () => {
       .first()
       .click();
     await routes().getByText('team="team-3"', { exact: true }).waitFor();
+    expect(await routes().locator(':focus').textContent()).toBe('20 routes do not match');
   });
 
   it('marks a near miss, and tests the label that would match', async () => {

@@ -14,9 +14,12 @@ const CHECK_ICONS: Readonly<Record<CheckName, ComponentType>> = {
   storage: ServerIcon,
 };
 
-/** Renders the checks side by side, along the way of an alert. Senders and storage have places of their own. */
+/**
+ * Renders the checks side by side, along the way of an alert. Senders and storage have places of their own, but those
+ * don't show that Tocsin is still waiting for a sender.
+ */
 export function CheckChain({ checks }: { checks: readonly HealthCheck[] }) {
-  const shown = checks.filter(({ name }) => name !== 'senders' && name !== 'storage');
+  const shown = checks.filter(({ name, status }) => (name === 'senders' ? status === 'pending' : name !== 'storage'));
   return (
     <ol className={classes.chain} aria-label="Checks">
       {shown.map(({ name, status, summary, detail, history }, index) => {

@@ -92,8 +92,9 @@ function Children({ node: { children, parent, result }, view }: BranchProps) {
   const renderFold = (run: readonly RouteNode[]) => {
     const start = children.findIndex((child) => child === run[0]);
     const results = run.flatMap((hidden) => hidden.result ?? []);
+    // The last route stays hidden when the first ones appear, so with this key, the button keeps the keyboard focus.
     return (
-      <li key={start}>
+      <li key={`fold ${start + run.length}`}>
         <button type="button" className={classes.others} onClick={() => setRevealedStarts([...revealedStarts, start])}>
           {results.length > 0 ? describeRoutes(results) : `${run.length.toLocaleString('en')} more routes`}
         </button>

@@ -45,8 +45,8 @@ export function Calendar({ startMs, days, rows }: CalendarProps & { rows: readon
       {rows.map(({ name, note, spans }) => (
         <div key={name} className={classes.row}>
           <div className={classes.name}>
-            <b>{name}</b>
-            <small>{note}</small>
+            <b title={name}>{name}</b>
+            <small title={note}>{note}</small>
           </div>
           <Bars bounds={bounds} spans={spans} label={name}>
             <Columns bounds={bounds} />

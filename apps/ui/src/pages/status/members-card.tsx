@@ -5,9 +5,12 @@ import { ServerIcon } from '../../components/icons';
 import { StatusText } from '../../components/tones';
 import { ClockTime, TimeFromNow } from '../../time/times';
 
-/** Lists the running notifiers and evaluators. Renders nothing if they are all in one process. */
+/**
+ * Lists the running notifiers and evaluators. Renders nothing for a single process without Redis. With Redis, even one
+ * member is listed, because the others may have crashed.
+ */
 export function MembersCard({ members, cluster }: { members: readonly Member[]; cluster: Cluster }) {
-  if (new Set(members.map(({ name }) => name)).size < 2) return null;
+  if (cluster.mode === 'standalone' && new Set(members.map(({ name }) => name)).size < 2) return null;
   const getHash = (name: string | null) => cluster.instances.find((instance) => instance.name === name)?.config;
   const isDifferent = ({ role, name }: Member): boolean =>
     role === 'notifier' && (getHash(name) ?? getHash(cluster.self)) !== getHash(cluster.self);
