@@ -22,7 +22,7 @@ export async function timeOpening(
   return { wallMs: percentile(wallMs, 50), cpuMs: percentile(cpuMs, 50) };
 }
 
-/** Returns the CPU time of the page's main thread since now, ms. On a busy machine, it says more than the time that passes. */
+/** Returns a function that reads the CPU time of the main thread since now, in ms. Load affects it less. */
 async function cpuClock(opened: Page): Promise<() => Promise<number>> {
   const devTools = await opened.context().newCDPSession(opened);
   await devTools.send('Performance.enable', { timeDomain: 'threadTicks' });

@@ -51,9 +51,9 @@ export interface PostingClient {
 }
 
 /**
- * Returns the host in the first alert's `generatorURL` followed by any login, as in `prometheus:9090 (eu)`. Without that
- * URL, it returns the login or the IP address. The name of a Prometheus includes the path of its external URL, because
- * several can be behind one proxy.
+ * Returns the host in the first alert's `generatorURL` followed by any login, as in `prometheus:9090 (eu)`. Without
+ * that URL, it returns the login or the IP address. The name of a Prometheus includes the path of its external URL,
+ * because several can be behind one proxy.
  */
 export function nameSender(alerts: readonly Pick<Alert, 'generatorURL'>[], { login, address }: PostingClient): string {
   const client = (login ?? address).slice(0, MAX_NAME_LENGTH);
