@@ -89,6 +89,26 @@ describe('a delayed contact method', () => {
     expect(await play(steps, [behaves('alice/ntfy/0', ntfy), behaves('alice/telegram/0', telegram)])).toEqual(expected);
   });
 
+  it('is not used again for an old page in a group that a route edit has split off', async () => {
+    const events: NightEvent[] = [
+      fires(7, 'db2'),
+      { ...at(8), kind: 'resolves', alert: 'db2' },
+      { ...at(10), kind: 'edit', route: 'another group_by' },
+      fires(12, 'db2'),
+    ];
+    const lines = await play({ 0: 'alice', 5: 'bob', 30: 'carol' }, events);
+    expect(lines).toContainEqual(expect.stringMatching(/^21:12:.. bob ntfy$/));
+    expect(lines.filter((line) => line.endsWith('twilio'))).toEqual(['21:03:30 alice twilio']);
+  });
+
+  it('gets a page on time, even if it got the one before half a minute late', async () => {
+    const lines = await play({ 0: 'alice', 1: 'alice', 30: 'bob' }, [behaves('alice/ntfy/0', 'refuses')]);
+    expect(lines.filter((line) => line.endsWith('telegram'))).toEqual([
+      '21:01:00 alice telegram',
+      '21:01:30 alice telegram',
+    ]);
+  });
+
   it('is used immediately if only email comes before it', async () => {
     const contacts = ['alice/email/0', 'alice/twilio/0'];
     const delays = { 'alice/twilio/0': 3 * MINUTE_MS };

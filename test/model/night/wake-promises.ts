@@ -80,17 +80,17 @@ export function checkAssignee(facts: Facts, pages: readonly Sent[]): string[] {
 
 /** Returns whether a page lists an alert that was reassigned to its person, and has neither ended nor been taken since. */
 export function isForAssignee({ played: { events } }: Facts, { person, firing }: Sent, about: Span): boolean {
-  const hasEnded = (alert: string, atMs: number): boolean =>
-    events.findLast(
-      (one) => (one.kind === 'fires' || one.kind === 'resolves') && one.alert === alert && one.atMs < atMs,
-    )?.kind === 'resolves';
+  const hasTimedOut = (alert: string, atMs: number): boolean => {
+    const last = events.findLast((one) => 'isCutOff' in one && one.alert === alert && one.atMs < atMs);
+    return last?.kind === 'resolves' && last.isCutOff === true;
+  };
   const isReplaced = (alert: string, sinceMs: number): boolean =>
     events.some((event) => {
       if (event.atMs <= sinceMs || event.atMs >= about.fromMs) return false;
       if (event.kind === 'fires') return event.alert === alert && !event.isCutOff;
       // An alert that has timed out is left out of these requests, and keeps its assignee if its sender comes back.
       const isTaken = (event.kind === 'acknowledges' || event.kind === 'reassigns') && event.alerts.includes(alert);
-      return isTaken && !hasEnded(alert, event.atMs);
+      return isTaken && !hasTimedOut(alert, event.atMs);
     });
   return events.some(
     (event) =>
@@ -99,6 +99,16 @@ export function isForAssignee({ played: { events } }: Facts, { person, firing }:
       event.atMs <= about.toMs &&
       event.alerts.some((alert) => firing.includes(alert) && !isReplaced(alert, event.atMs)),
   );
+}
+
+/**
+ * Returns the earliest time at which the escalation may have decided on a page. A delayed contact method gets it half a
+ * minute later while none of the person's immediate ones works.
+ */
+export function getEarliestPagedMs(facts: Facts, { contact, person, decidedMs }: Sent): number {
+  const immediate = facts.contactsOf(person).filter((other) => getDelayMs(facts, other) === 0);
+  const isStandIn = getDelayMs(facts, contact) > 0 && immediate.every((other) => facts.isBroken(other, decidedMs));
+  return isStandIn ? decidedMs - UNACCEPTED_MS : decidedMs;
 }
 
 function getDelayMs({ played }: Facts, contact: string): number {

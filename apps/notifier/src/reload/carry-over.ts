@@ -79,7 +79,10 @@ export function carryOverRecords(move: Move, recordsByGroup: ReadonlyMap<string,
   const keys = new Set(sources.flatMap(({ records }) => [...records.keys()]));
   return [...keys].flatMap((key) => {
     const current = target.get(key) ?? NO_RECORD;
-    const record = key === ESCALATION ? continueEscalation(current, sources) : continueContact(key, current, sources);
+    const record =
+      key === ESCALATION
+        ? continueEscalation(current, sources)
+        : (continueContact(key, current, sources) ?? keepDeliveredPage(key, current, sources));
     return record === null ? [] : [{ integration: key, expectedRevision: current.revision, record }];
   });
 }
@@ -123,6 +126,26 @@ function continueContact(
     ...(acknowledged.length > 0 && { acknowledged: Object.fromEntries(acknowledged) }),
   };
   return { ...current, sequence: Math.max(current.sequence, latest.sequence), lastNotified };
+}
+
+/**
+ * Builds a record without alerts which says that a contact method has delivered its person's latest page. Otherwise a
+ * delayed contact method would send that page again when the new group has an open alert.
+ *
+ * Returns null if the new group has a record of its own, or several sources, whose escalations have different pages.
+ */
+function keepDeliveredPage(
+  key: string,
+  current: NotificationRecord,
+  [source, ...others]: readonly Source[],
+): NotificationRecord | null {
+  if (source === undefined || others.length > 0 || current.lastNotified !== null) return null;
+  const page = source.records.get(ESCALATION)?.escalation?.pages[toIntegrationName(key).receiver];
+  const { lastNotified } = source.records.get(key) ?? NO_RECORD;
+  if (page?.outcome?.kind !== 'accepted' || lastNotified?.calledAtMs !== page.atMs) return null;
+  const { sequence, atMs, calledAtMs } = lastNotified;
+  const withoutAlerts = { sequence, atMs, calledAtMs, firing: [], resolved: [], open: [] };
+  return { ...current, sequence: Math.max(current.sequence, sequence), lastNotified: withoutAlerts };
 }
 
 /**
