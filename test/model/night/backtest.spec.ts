@@ -9,7 +9,7 @@ import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
 import type { Receiver } from '@tocsin/notifier/receivers/receiver.schema';
 import { anIntegration } from '@tocsin/notifier/testing/a-config';
 import { describe, expect, it } from 'vitest';
-import { randomFrom } from '../../support/random';
+import { type Random, randomFrom } from '../../support/random';
 import { LIMIT_MS } from '../many-traces';
 import { NO_FAULTS } from '../world';
 import { addDelaysAndReassignments, isPhone } from './delays-and-reassignments';
@@ -26,25 +26,45 @@ interface TimedPage {
 
 const FAULTS: readonly NightEvent['kind'][] = ['contact', 'reload', 'edit', 'outage', 'jump', 'crash', 'trap'];
 
+const BATCH_MS = 5 * MINUTE_MS;
+
 /** Returns a random night in which everything works and the configuration stays as it is. */
 function calmNight(seed: number): Night {
   const night = addDelaysAndReassignments(addRandomOverrides(randomNight(seed)));
-  // At an override, a notifier brings a group's flush forward if it last saw the group silenced. That depends on which
-  // of the two notifiers flushed it, which the timeline doesn't say. So overrides come only before the first silence.
-  const silencedMs = night.events.find(({ kind }) => kind === 'silence')?.atMs ?? Infinity;
-  const predictable = night.events.filter(({ kind, atMs }) => kind !== 'override' || atMs < silencedMs);
-  const calm = predictable.filter(({ kind }) => !FAULTS.includes(kind));
-  const firesLater = ({ alert, atMs }: { alert: string; atMs: number }): boolean =>
-    calm.some((other) => other.kind === 'fires' && other.alert === alert && other.atMs > atMs);
-  const events = calm.map((event, index): NightEvent => {
-    // The order of two things in the same millisecond is undefined, so no event coincides with a flush or a resend.
-    const atMs = event.atMs + 7 * (index + 1);
-    // The timeline doesn't say when an alert timed out if it returns before a flush notices. So no sender returns.
-    if (event.kind === 'resolves') return { ...event, atMs, isCutOff: event.isCutOff === true && !firesLater(event) };
+  const random = randomFrom(seed);
+  const calm = night.events.filter(({ kind }) => !FAULTS.includes(kind));
+  const timed = seed % 2 === 1 ? batchAlerts(calm) : calm;
+  const all = timed.flatMap((event) => [event, ...listSequels(event, random)]).sort((a, b) => a.atMs - b.atMs);
+  const events = all.map((event): NightEvent => {
+    // Events can coincide with each other, but not with a flush or a resend, because a real notifier has a race there.
+    const atMs = event.atMs + 7 * (all.findIndex((other) => other.atMs === event.atMs) + 1);
     // A request that names no alerts means other alerts under another configuration, which no recording can know.
     return event.kind === 'acknowledges' ? { ...event, atMs, isUnnamed: false } : { ...event, atMs };
   });
   return { ...night, faults: NO_FAULTS, events };
+}
+
+/** Makes alerts fire in the same millisecond, and resolve in another one, as those of one rule do. */
+function batchAlerts(events: readonly NightEvent[]): NightEvent[] {
+  const eventsByKey = new Map<string | NightEvent, NightEvent>();
+  for (const event of events) {
+    if (event.kind === 'fires' || event.kind === 'resolves') {
+      const atMs = event.atMs - (event.atMs % BATCH_MS) + (event.kind === 'fires' ? MINUTE_MS : BATCH_MS / 2);
+      eventsByKey.set(`${atMs} ${event.alert}`, { ...event, atMs });
+    } else {
+      eventsByKey.set(event, event);
+    }
+  }
+  return [...eventsByKey.values()];
+}
+
+/** Returns what is too rare by chance: a sender that comes back soon, and an override just after a silence. */
+function listSequels(event: NightEvent, random: Random): NightEvent[] {
+  const laterMs = event.atMs + random.pick([41, 101, 201, 401]) * SECOND_MS;
+  if (event.kind === 'resolves' && event.isCutOff) return [{ kind: 'fires', alert: event.alert, atMs: laterMs }];
+  if (event.kind !== 'silence') return [];
+  const shift = { schedule: 'primary', person: 'bob', insteadOf: null, inMs: 0, lastsMs: 20 * MINUTE_MS };
+  return [{ kind: 'override', atMs: laterMs + event.forMs, ...shift }];
 }
 
 /** Returns the same night with another policy, route, and `group_interval`. */

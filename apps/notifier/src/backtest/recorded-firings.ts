@@ -10,9 +10,16 @@ export type CurrentAlert = Pick<EndedAlert, 'fingerprint' | 'labels' | 'annotati
 
 /** A firing whose end has not been found yet. */
 interface OpenFiring {
-  /** The times of its `started` events. There are several if the alert timed out and returned between two flushes. */
-  readonly startedAtMs: number[];
+  /** There are several if the alert timed out and returned between two flushes. */
+  readonly arrivals: Arrival[];
   readonly noDataChanges: Firing['noDataChanges'][number][];
+}
+
+/** A `started` event of one alert. Times are epoch ms. */
+interface Arrival {
+  readonly atMs: number;
+  /** When the alert had timed out before. Undefined if it hadn't, or if an older version recorded the event. */
+  readonly timedOutAtMs?: number | undefined;
 }
 
 type End = Pick<Firing, 'endsAtMs' | 'isAbandoned' | 'hasEndedWithNoData'>;
@@ -59,9 +66,12 @@ class FiringCollector {
   constructor(private readonly earliestMs: number) {}
 
   add({ atMs, fingerprints = [], detail }: TimelineEvent): void {
-    const { change, reason = '', because, hasTimedOut, alerts = [] } = (detail ?? {}) as Partial<ReceivedDetail>;
+    const received = (detail ?? {}) as Partial<ReceivedDetail>;
+    const { change, reason = '', because, hasTimedOut, timedOutAtMs, alerts = [] } = received;
     if (change === 'started') {
-      for (const fingerprint of fingerprints) this.open(fingerprint).startedAtMs.push(atMs);
+      for (const fingerprint of fingerprints) {
+        this.open(fingerprint).arrivals.push({ atMs, timedOutAtMs: timedOutAtMs?.[fingerprint] });
+      }
     } else if (change === 'in-doubt' || change === 'data-back') {
       const noDataChange = { atMs, reason: change === 'in-doubt' ? reason : null };
       for (const fingerprint of fingerprints) this.open(fingerprint).noDataChanges.push(noDataChange);
@@ -78,25 +88,31 @@ class FiringCollector {
 
   close(alert: CurrentAlert, end: End): void {
     const { fingerprint, labels, annotations, generatorURL = '' } = alert;
-    const { startedAtMs, noDataChanges } = this.open(fingerprint);
+    const { arrivals, noDataChanges } = this.open(fingerprint);
     this.openByFingerprint.delete(fingerprint);
-    if (startedAtMs.length === 0) {
+    if (arrivals.length === 0) {
       // The end of an alert can be recorded twice: when it times out, and when its sender resolves it after all.
       const isRepeated = alert.startsAtMs <= (this.lastEndMsByFingerprint.get(fingerprint) ?? -Infinity);
       if (isRepeated || alert.startsAtMs >= end.endsAtMs) return;
-      startedAtMs.push(Math.max(alert.startsAtMs, this.earliestMs));
+      arrivals.push({ atMs: Math.max(alert.startsAtMs, this.earliestMs) });
     }
     this.lastEndMsByFingerprint.set(fingerprint, end.endsAtMs);
 
-    // An alert that returned with a later start is a new firing. No event has the end of the earlier ones, so each of
-    // them lasts until the next one starts.
-    const ownIndex = startedAtMs.findIndex((atMs) => atMs >= alert.startsAtMs);
-    const arrivals = ownIndex === -1 ? startedAtMs : startedAtMs.slice(0, ownIndex + 1);
-    for (const [index, receivedAtMs] of arrivals.entries()) {
-      const nextMs = arrivals[index + 1];
+    // An alert that returned is a new firing. If the time of its timeout is unknown, that is only so if it has a later
+    // start, and the earlier firing lasts until then.
+    const ownIndex = arrivals.findIndex(({ atMs }) => atMs >= alert.startsAtMs);
+    const starts = arrivals.filter(({ timedOutAtMs }, index) => {
+      return ownIndex === -1 || index <= ownIndex || timedOutAtMs !== undefined;
+    });
+    for (const [index, { atMs: receivedAtMs }] of starts.entries()) {
+      const next = starts[index + 1];
       const startsAtMs = Math.min(alert.startsAtMs, receivedAtMs);
+      const timedOutAtMs = next && (next.timedOutAtMs ?? Math.min(next.atMs, alert.startsAtMs));
+      // A rule's evaluator that stops sending says nothing about the problem, so that gap must not count as flapping.
       const ownEnd: End =
-        nextMs === undefined ? end : { endsAtMs: Math.min(nextMs, alert.startsAtMs), isAbandoned: true };
+        timedOutAtMs === undefined
+          ? end
+          : { endsAtMs: timedOutAtMs, isAbandoned: true, hasEndedWithNoData: generatorURL !== '' };
       const { endsAtMs, isAbandoned, hasEndedWithNoData } = ownEnd;
       this.firings.push({
         fingerprint,
@@ -115,7 +131,7 @@ class FiringCollector {
   }
 
   private open(fingerprint: string): OpenFiring {
-    return getOrAdd(this.openByFingerprint, fingerprint, () => ({ startedAtMs: [], noDataChanges: [] }));
+    return getOrAdd(this.openByFingerprint, fingerprint, () => ({ arrivals: [], noDataChanges: [] }));
   }
 }
 

@@ -37,6 +37,15 @@ describe('buildRecording', () => {
       [[50, 100, 200]],
     ],
     [
+      'returns with its old start, and with the time of its timeout',
+      [started(100), anEvent(150, 'received', { change: 'started', timedOutAtMs: { a: 120 } }), resolved(200, 50, 200)],
+      [],
+      [
+        [50, 100, 120],
+        [50, 150, 200],
+      ],
+    ],
+    [
       'returns with a new start before a flush',
       [started(100), started(150), resolved(200, 140, 200)],
       [],

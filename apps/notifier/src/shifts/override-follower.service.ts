@@ -9,7 +9,7 @@ export class OverrideFollower {
   constructor(
     private readonly active: Pick<ActiveConfig, 'config'>,
     private readonly store: Pick<OverrideStore, 'values' | 'onChange'>,
-    private readonly earlyFlushes: Pick<EarlyFlushesService, 'rememberAll'>,
+    private readonly earlyFlushes: Pick<EarlyFlushesService, 'flushEscalations'>,
   ) {}
 
   /** Applies the overrides now and after each change. Call it before the first flush. */
@@ -18,7 +18,7 @@ export class OverrideFollower {
     this.store.onChange((changes) => {
       this.apply();
       // A deletion can't change who is on call, because only overrides that ended long ago are deleted.
-      if (this.isPaging && changes.some(({ after }) => after !== null)) void this.earlyFlushes.rememberAll();
+      if (this.isPaging && changes.some(({ after }) => after !== null)) void this.earlyFlushes.flushEscalations();
     });
   }
 

@@ -98,6 +98,11 @@ describe('buildReceivedEvents', () => {
     ]);
   });
 
+  it('says when an alert that fires again had timed out', () => {
+    const [event] = buildReceivedEvents([store('x', later, 500, 400), store('y', later, null)], [], nowMs);
+    expect(event?.detail).toEqual({ change: 'started', timedOutAtMs: { 'fp-x': 500 } });
+  });
+
   it.each([
     ['a resolved alert', later, 'resolved: x (its sender resolved it)', { change: 'resolved', because: 'sender' }],
     [

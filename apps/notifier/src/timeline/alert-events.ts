@@ -125,13 +125,31 @@ export function buildReceivedEvents(
   const { started, resolved, changed: updated, ended } = changed;
   const byNoDataReason = Map.groupBy(changed['in-doubt'], ({ annotations }) => annotations[NO_DATA] ?? '');
   return [
-    ...buildEvents({ change: 'started' }, started, nowMs),
+    ...withTimeouts(buildEvents({ change: 'started' }, started, nowMs), writes, nowMs),
     ...resolvedEvents(resolved, nowMs),
     ...Array.from(byNoDataReason).flatMap(([reason, some]) => buildEvents({ change: 'in-doubt', reason }, some, nowMs)),
     ...buildEvents({ change: 'data-back' }, changed['data-back'], nowMs),
     ...buildEvents({ change: 'changed' }, updated, nowMs),
     ...buildEvents({ change: 'ended' }, ended, nowMs),
   ];
+}
+
+/** Adds `timedOutAtMs` to `started` events. A backtest with a shorter `group_interval` would notice these gaps. */
+function withTimeouts(events: TimelineEvent[], writes: readonly AlertWrite[], nowMs: number): TimelineEvent[] {
+  if (events.length === 0) return events;
+  const endMsByFingerprint = new Map<string, number>();
+  for (const write of writes) {
+    if (write.kind !== 'store' || write.expected === null) continue;
+    const { endsAtMs, updatedAtMs, settledIn } = write.expected;
+    const hasTimedOut = endsAtMs > updatedAtMs && endsAtMs <= nowMs;
+    if (hasTimedOut && settledIn.length === 0) endMsByFingerprint.set(write.alert.fingerprint, endsAtMs);
+  }
+  if (endMsByFingerprint.size === 0) return events;
+  return events.map((event) => {
+    const ends = [...endMsByFingerprint].filter(([fingerprint]) => event.fingerprints?.includes(fingerprint));
+    if (ends.length === 0) return event;
+    return { ...event, detail: { ...event.detail, timedOutAtMs: Object.fromEntries(ends) } };
+  });
 }
 
 /**

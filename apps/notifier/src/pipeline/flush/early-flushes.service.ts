@@ -87,6 +87,19 @@ export class EarlyFlushesService {
     for (const id of this.suppressedIn.keys()) if (active.groups.group(id) === undefined) this.suppressedIn.delete(id);
   }
 
+  /**
+   * Flushes the groups with an escalation policy, so that whoever has come on call is paged. Unlike `rememberAll`, it
+   * never moves a group's regular flush. Never throws.
+   */
+  async flushEscalations(): Promise<void> {
+    const { active, clock } = this.parts;
+    const { escalationPolicies, routes } = active.config;
+    const nowMs = clock.nowMs();
+    const groups = [...active.groups.groups()].filter(({ route }) => escalationPolicies.has(route.receiver));
+    const arms = groups.map(({ id }) => toEarlyFlushEntry(routes.partition, planOnCallFlush(id, nowMs)));
+    for (let start = 0; start < arms.length; start += MAX_BATCH) await this.arm(arms.slice(start, start + MAX_BATCH));
+  }
+
   private rememberGroup(group: GroupRef, suppression: Suppression, nowMs: number): readonly Arm[] {
     const { groups, config } = this.parts.active;
     const { partition } = config.routes;

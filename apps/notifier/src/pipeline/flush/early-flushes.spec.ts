@@ -46,6 +46,12 @@ describe('EarlyFlushesService', () => {
     expect(arms).toMatchObject([{ id: groupId, mode: 'earlier' }]);
   });
 
+  it('leaves the regular flush alone at an override, even if a silence has ended', async () => {
+    const { service, arms } = setUp();
+    await service.flushEscalations();
+    expect(arms).toEqual([]);
+  });
+
   it('flushes early when a silence is expired that has suppressed the group', () => {
     const { service, arms, groupId } = setUp();
     service.silencesChanged([expired]);
