@@ -300,6 +300,44 @@ LOST: these alerts were acknowledged, would still fire, and would notify nobody
     expect(out).toContain('The replayed alerts lack labels that the real ones had (team)');
   });
 
+  it('loses an alert through a route that matches a label which the replay lacks', async () => {
+    const change = { 'disk_free < 10': 'disk_free < 9', 'team="gone"': 'team="db"' };
+    const { code, view } = await backtestJson(change, {}, { ', labels: { team: db }': '' });
+    expect({ code, lost: view.lost }).toMatchObject({ code: 3, lost: [{ labels: { alertname: 'DiskFull' } }] });
+  });
+
+  it('does not give back a label that the change removes', async () => {
+    const onBoth = { 'team="gone"': 'team="", alertname=DiskFull' };
+    const { code, view } = await backtestJson({ ', labels: { team: db }': '' }, {}, onBoth);
+    expect({ code, lost: view.lost }).toMatchObject({ code: 3, lost: [{ labels: { alertname: 'DiskFull' } }] });
+  });
+
+  describe('with metrics on which the base does not fire an acknowledged alert', () => {
+    const onBoth = { 'disk_free < 10': 'disk_free < 2' };
+    const change = { 'disk_free < 2': 'disk_free < 1' };
+
+    it('still loses it through a route', async () => {
+      const { code, view } = await backtestJson({ ...change, 'team="gone"': 'team="db"' }, {}, onBoth);
+      const alerts = [{ labels: { alertname: 'DiskFull' }, startsAt: iso(22) }];
+      expect({ code, ...view }).toMatchObject({ code: 3, lost: alerts, unreproduced: alerts });
+    });
+
+    it('says that the change to its rule is untested', async () => {
+      const { code, out } = await backtest(change, {}, onBoth);
+      expect(out).toContain("The base's rules don't reproduce 1 acknowledged alert (DiskFull).");
+      expect(out).toContain('What could be tested makes no difference.');
+      expect(code).toBe(0);
+    });
+
+    it.each<[string, Change, number]>([
+      ['once if the changed rule fires it', { 'disk_free < 2': 'disk_free < 10' }, 1],
+      ['as gone if its rule is deleted', { '- { alert: DiskFull': '# { alert: DiskFull' }, 0],
+    ])('counts it %s', async (_, ruleChange, after) => {
+      const { view } = await backtestJson(ruleChange, {}, onBoth);
+      expect(view.alerts.find(({ alertname }) => alertname === 'DiskFull')?.fired).toEqual({ before: 1, after });
+    });
+  });
+
   it('exits with 1 if the patterns of the rule files match nothing', async () => {
     const { code, err } = await backtest({ 'team: db': 'team: gone' }, {}, { '[rules.yml]': "['/nowhere/*.yml']" });
     expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining('match no rules on either side') });

@@ -2,6 +2,7 @@
 import { formatCount } from '@tocsin/common/format-count';
 import { quote } from '@tocsin/go/text/quote';
 import type { AlertRow, ReceiverRow } from '@tocsin/notifier/backtest/comparison';
+import { getAlertName } from '@tocsin/notifier/backtest/firing';
 import type { Sides } from '@tocsin/notifier/backtest/side';
 import { formatMarkdownTable, shortenList, toCode } from '../command-line/markdown';
 import {
@@ -68,6 +69,7 @@ function listSummary(view: BacktestView, format: TimeFormat, literal: Literal): 
     `${describePeriod(view, format)}: ${formatCount(view.fired, 'alert')}.${describeRules(view)}`,
     ...describeCheck(view, format),
     ...describeMissingLabels(view, literal),
+    ...describeUnreproduced(view, literal),
     ...describeShortening(view, format),
     ...view.gaps.map((gap) => describeGap(gap, format)),
   ];
@@ -104,8 +106,18 @@ function describeMissingLabels({ missingLabels }: BacktestView, literal: Literal
   if (missingLabels.length === 0) return [];
   const names = missingLabels.map(literal).join(', ');
   return [
-    `The replayed alerts lack labels that the real ones had (${names}), so routes and silences may miss them.`,
+    `The replayed alerts lack labels that the real ones had (${names}). Only those that really fired get them back.`,
     'If these are external labels, add --prometheus.config.file.',
+  ];
+}
+
+function describeUnreproduced({ unreproduced }: BacktestView, literal: Literal): string[] {
+  if (unreproduced.length === 0) return [];
+  const names = [...new Set(unreproduced.map(getAlertName))].map(literal).join(', ');
+  const alerts = formatCount(unreproduced.length, 'acknowledged alert');
+  return [
+    `The base's rules don't reproduce ${alerts} (${names}). The backtest keeps such alerts as recorded.`,
+    'They test your routes, but not the changed rules. Check --datasource.url and --base.',
   ];
 }
 
@@ -116,10 +128,11 @@ function describeShortening({ shortenedBy, from }: BacktestView, format: TimeFor
   return [`The metrics begin ${start} --metrics.retention (in Prometheus, --storage.tsdb.retention.time).`];
 }
 
-function describeNoDifference({ lost, notTested, receivers, check }: BacktestView): string[] {
+function describeNoDifference({ lost, notTested, unreproduced, receivers, check }: BacktestView): string[] {
   if (lost.length > 0) return [];
   if (receivers.length === 0) return [NO_NOTIFICATIONS];
-  const isPartial = notTested.length > 0 || (check !== null && check.reproduced < check.recorded);
+  const missesPages = check !== null && check.reproduced < check.recorded;
+  const isPartial = notTested.length > 0 || unreproduced.length > 0 || missesPages;
   return [isPartial ? 'What could be tested makes no difference.' : NO_DIFFERENCE];
 }
 

@@ -13,6 +13,8 @@ export interface BacktestFindings {
   /** Null without `--notifier.url`. */
   readonly recording: Recording | null;
   readonly replayed: ReplayedFirings;
+  /** See `ReconciledFirings`. */
+  readonly unreproduced: readonly Firing[];
   readonly result: BacktestResult;
 }
 
@@ -22,7 +24,7 @@ export type BacktestView = ReturnType<typeof toBacktestView>;
 const NONE = { before: 0, after: 0 };
 
 /** Builds the output of `tocsin backtest --output=json`. */
-export function toBacktestView({ period, shortenedBy, recording, replayed, result }: BacktestFindings) {
+export function toBacktestView({ period, shortenedBy, recording, replayed, unreproduced, result }: BacktestFindings) {
   const changedRules = replayed.tested.filter(({ isChanged }) => isChanged).map(({ name }) => name);
   const untestedNames = new Set(replayed.untested.map(({ name }) => name));
   const tested = result.alerts.filter(({ alertname }) => !untestedNames.has(alertname));
@@ -36,6 +38,7 @@ export function toBacktestView({ period, shortenedBy, recording, replayed, resul
     changedRules,
     replayedRules: replayed.tested.length,
     missingLabels: listMissingLabels(recording?.firings.all ?? [], replayed.firings.before),
+    unreproduced: unreproduced.map(({ labels, startsAtMs }) => ({ labels, startsAt: formatRfc3339Millis(startsAtMs) })),
     check: recording && {
       recorded: result.recordedPages,
       reproduced: result.reproducedPages,

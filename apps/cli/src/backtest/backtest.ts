@@ -3,8 +3,9 @@ import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { Zone } from '@tocsin/go/time/zone';
 import { BacktestService, WARM_UP_MS } from '@tocsin/notifier/backtest/backtest.service';
 import type { Period } from '@tocsin/notifier/backtest/firing';
+import { reconcileReplay } from '@tocsin/notifier/backtest/reconcile-replay';
 import { buildRecording, NO_HISTORY, type NotifierHistory } from '@tocsin/notifier/backtest/recording';
-import { combineFirings, mapSides, type Sides } from '@tocsin/notifier/backtest/side';
+import { mapSides, type Sides } from '@tocsin/notifier/backtest/side';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { readPeriod, readZone } from '../command-line/period';
 import { createProgressBar, createProgressLog } from '../command-line/progress-bar';
@@ -15,7 +16,7 @@ import { formatBacktest, formatBacktestMarkdown } from './backtest-text';
 import { type BacktestFindings, toBacktestView } from './backtest-view';
 import { fetchHistory } from './fetch-history';
 import { loadSides, type SideFiles } from './load-sides';
-import { planReplay, replayFirings, type ReplayPlan } from './replay-firings';
+import { planReplay, replayFirings, type ReplayPlan, toReplay } from './replay-firings';
 
 /** The exit code if the change loses an alert. */
 const LOST_EXIT_CODE = 3;
@@ -65,16 +66,14 @@ async function runBacktest(request: BacktestRequest, onProgress: (share: number)
   const replayed = await replayFirings(plan, recorded, recording, (share) => onProgress(share * replayShare));
   const period = shorten(recorded, replayed.fromMs, 'the metrics begin', "the datasource's retention");
 
-  const names = new Set(replayed.tested.map(({ name }) => name));
-  const toSide = (side: keyof Sides<unknown>) => {
-    return { config: files[side].config, firings: combineFirings(recording, replayed.firings[side], names) };
-  };
+  const { firings, unreproduced } = reconcileReplay(recording, toReplay(replayed), period);
+  const toSide = (side: keyof Sides<unknown>) => ({ config: files[side].config, firings: firings[side] });
   const sides = { before: toSide('before'), after: toSide('after') };
   const onSimulated = (share: number): void => onProgress(replayShare + share * (1 - replayShare));
   const result = await new BacktestService({ period, zone, recording, sides, onProgress: onSimulated }, BUILD).run();
 
   const shortenedBy = findShortening(requested, recorded, period);
-  return { period, shortenedBy, recording: history && recording, replayed, result };
+  return { period, shortenedBy, recording: history && recording, replayed, unreproduced, result };
 }
 
 /** Returns the part of a period from `startMs` on. Throws a `UsageError` if nothing is left. */

@@ -10,6 +10,7 @@ import { compareRuleVersions, type NamedAlertingRules, type RuleVersion } from '
 import { sentLabels } from '@tocsin/evaluator/sending/alerts-to-send';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { type Firing, getAlertName, overlap, type Period } from '@tocsin/notifier/backtest/firing';
+import type { Replay } from '@tocsin/notifier/backtest/reconcile-replay';
 import type { Recording } from '@tocsin/notifier/backtest/recording';
 import type { Sides } from '@tocsin/notifier/backtest/side';
 import { HTTP_OPTIONS } from '../client/call-api';
@@ -85,6 +86,14 @@ export async function replayFirings(
     tested: replayed.tested.map((tested) => tested.rules),
     untested: [...untested, ...replayed.untested],
   };
+}
+
+/** Returns what `reconcileReplay` needs to know about the replayed rules. */
+export function toReplay({ firings, tested }: ReplayedFirings): Replay {
+  const formerNames = new Set(tested.map(({ formerName }) => formerName));
+  const deleted = tested.filter(({ name, after }) => after.length === 0 && !formerNames.has(name));
+  const toNames = (rules: readonly NamedAlertingRules[]) => new Set(rules.map(({ name }) => name));
+  return { firings, names: toNames(tested), deletedNames: toNames(deleted) };
 }
 
 /**
