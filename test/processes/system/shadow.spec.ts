@@ -122,6 +122,7 @@ describe('tocsin shadow', () => {
 
     await alertmanager.process.stop();
     await expect.poll(async () => (await shadow.report()).warnings.join()).toContain('Nothing is being compared');
+    expect(await (await fetch(`${shadow.url}/api/tocsin/v1/health`)).json()).toMatchObject({ status: 'critical' });
     await alertmanager.restart();
     await shadow.waitForComparisons();
     expect(await listAlertNames(shadow)).toEqual(['DiskFull', 'Early', 'Silenced']);

@@ -27,7 +27,7 @@ const HEALTHY: HealthFacts = {
   files: [],
   senders: [],
   listeningSinceMs: 0,
-  isShadow: false,
+  shadow: null,
   deliveries: DELIVERIES,
   redisUnavailableSinceMs: null,
   writeProblem: null,
@@ -71,7 +71,8 @@ describe('HealthReporter', () => {
       'warning',
       ['Notifications to db/slack/0 are delayed'],
     ],
-    [{ deliveries: null, isShadow: true }, 'ok', []],
+    [{ deliveries: null, shadow: { isReachable: true, checkedAt: TIME } }, 'ok', []],
+    [{ shadow: { isReachable: false, checkedAt: TIME } }, 'critical', ["The shadow can't read Alertmanager"]],
     [{ redisUnavailableSinceMs: NOW_MS }, 'warning', ['Redis is unavailable']],
     [{ writeProblem: 'the disk is full: /data' }, 'warning', ["The state can't be saved"]],
   ])('judges situation %#', (changes, status, titles) => {

@@ -4,11 +4,13 @@ import { getSenderState, type SenderRecord } from '../senders/sender';
 import { findWorstStatus } from './check-result';
 import { checkEvaluator, type EvaluatorFacts } from './evaluator-checks';
 import {
+  checkAlertmanager,
   checkConfiguration,
   checkNotifications,
   checkSenders,
   checkStorage,
   type DeliveryFacts,
+  type ShadowFacts,
 } from './notifier-checks';
 import { StatusHistories } from './status-history';
 
@@ -22,8 +24,8 @@ export interface HealthFacts {
   readonly senders: readonly SenderRecord[];
   /** When this notifier started, or last reconnected to Redis. It may have missed arrivals before then. */
   readonly listeningSinceMs: number;
-  /** A shadow sends nothing, so it can't check that notifications arrive. */
-  readonly isShadow: boolean;
+  /** Null unless the notifier is a shadow, which has no senders of its own and can't check that notifications arrive. */
+  readonly shadow: ShadowFacts | null;
   /** Null if the state can't be read. */
   readonly deliveries: DeliveryFacts | null;
   /** Null if Redis is available or isn't used. */
@@ -47,19 +49,19 @@ export class HealthReporter {
    * jump. Critical problems come first.
    */
   report(facts: HealthFacts, nowMs: number, { isInterrupted = false } = {}): Health {
-    const { evaluator, redisUnavailableSinceMs } = facts;
+    const { evaluator, shadow, redisUnavailableSinceMs } = facts;
     const reported = evaluator.kind === 'reported' ? evaluator.health : null;
     const members = withEvaluator(facts.members, reported?.member);
     const senders = this.reportSenders(facts, nowMs);
     const redisUnavailableSince =
       redisUnavailableSinceMs === null ? null : formatRfc3339Millis(redisUnavailableSinceMs);
     const ofEvaluator = checkEvaluator(evaluator);
-    const hasOtherSource = facts.isShadow || ofEvaluator.some(({ name }) => name === 'rules');
+    const hasOtherSource = ofEvaluator.some(({ name }) => name === 'rules');
     const results = [
       ...ofEvaluator,
-      ...checkSenders(senders, hasOtherSource),
+      ...(shadow === null ? checkSenders(senders, hasOtherSource) : [checkAlertmanager(shadow)]),
       checkConfiguration(members),
-      ...(facts.isShadow ? [] : [checkNotifications(facts.deliveries)]),
+      ...(shadow === null ? [checkNotifications(facts.deliveries)] : []),
       ...checkStorage(redisUnavailableSince, facts.writeProblem),
     ];
     if (!isInterrupted) {

@@ -10,7 +10,7 @@ const INSTALLATION: Awaited<ReturnType<InstallationFactsService['read']>> = {
   files: [],
   senders: [],
   listeningSinceMs: 0,
-  isShadow: false,
+  shadow: null,
   redisUnavailableSinceMs: null,
   writeProblem: null,
 };

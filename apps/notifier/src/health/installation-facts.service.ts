@@ -8,7 +8,7 @@ import { ConfigFileOptions } from '../config/config.module';
 import { ActiveConfig } from '../pipeline/active-config';
 import { SendersService } from '../senders/senders.service';
 import { AccessOptions } from '../server-urls/server-urls.module';
-import { ShadowOptions } from '../shadow/shadow-options';
+import { ShadowReports } from '../shadow/shadow.controller';
 import { listNotifierFiles } from './config-files';
 import type { HealthFacts } from './health-report';
 
@@ -18,7 +18,7 @@ export class InstallationFactsService {
   constructor(
     private readonly options: ConfigFileOptions,
     private readonly accessOptions: AccessOptions,
-    private readonly shadowOptions: ShadowOptions,
+    private readonly shadowReports: ShadowReports,
     private readonly active: ActiveConfig,
     private readonly lastReload: LastReload,
     private readonly connection: StateConnection,
@@ -37,7 +37,7 @@ export class InstallationFactsService {
     return {
       members: [...notifiers, ...evaluators.map((one) => toMember(one, 'evaluator'))],
       files: listNotifierFiles(paths, this.active.config, this.lastReload.status),
-      isShadow: this.shadowOptions.shadow !== undefined,
+      shadow: this.shadowReports.getReport(),
       senders: this.senders.list(),
       listeningSinceMs: Math.max(this.lifecycle.startedAtMs, state?.sinceMs ?? 0),
       redisUnavailableSinceMs: unavailableSinceMs(state),

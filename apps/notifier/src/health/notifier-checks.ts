@@ -1,5 +1,6 @@
 import type { FailedReload } from '@tocsin/api/reloads';
 import type { HealthText, Member, Sender } from '@tocsin/api/health';
+import type { ShadowReport } from '@tocsin/api/shadow';
 import { formatCount } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { type CheckResult, type Finding, formatNames, toPendingResult, toResult } from './check-result';
@@ -34,6 +35,18 @@ function describeLateSender({ name, lastAlertAt, heartbeat }: Omit<Sender, 'hist
   const interval = formatPrometheusDuration(heartbeat?.intervalMs ?? 0);
   const detail = ['Nothing has arrived since ', { time: lastAlertAt }, `. It usually sends every ${interval}.`];
   return { status: 'critical', title: `${name} has stopped sending`, detail, sender: name };
+}
+
+/** What a shadow knows about its connection to Alertmanager. */
+export type ShadowFacts = Pick<ShadowReport, 'isReachable' | 'checkedAt'>;
+
+/** Checks that a shadow can read Alertmanager, which takes the place of its senders. */
+export function checkAlertmanager({ isReachable, checkedAt }: ShadowFacts): CheckResult {
+  const lastRead = ['Last read ', { ago: checkedAt }];
+  if (isReachable) return toResult('senders', 'Following Alertmanager', lastRead);
+  const detail = ['Nothing has been compared since ', { time: checkedAt }, '. The report has the error.'];
+  const finding: Finding = { status: 'critical', title: "The shadow can't read Alertmanager", detail };
+  return toResult('senders', 'Alertmanager unreachable', lastRead, [finding]);
 }
 
 /** Checks that the last reload of every member succeeded. */
