@@ -26,6 +26,8 @@ export interface Replica {
 /** The state of one replica. Its parts come from consecutive requests, so they may disagree for a moment. */
 export interface Snapshot {
   readonly url: string;
+  /** When the first of these requests was sent, by the shadow's clock. */
+  readonly requestedAtMs: number;
   readonly status: ReplicaStatus;
   readonly silences: readonly Silence[];
   readonly alerts: readonly ListedAlert[];
@@ -85,9 +87,9 @@ export class AlertmanagerClient {
       requests === null ? [] : { url: replica.url, startedAtMs: status.startedAtMs, requests },
     );
     for (const { replica, status } of responding) {
-      const startMs = this.clock.nowMs();
       const snapshot = await attempt(replica, this.readSnapshot(replica, status, withGroups));
-      if (snapshot !== null) return { snapshot, counters, errorsByUrl, durationMs: this.clock.nowMs() - startMs };
+      if (snapshot === null) continue;
+      return { snapshot, counters, errorsByUrl, durationMs: this.clock.nowMs() - snapshot.requestedAtMs };
     }
     return { snapshot: null, counters, errorsByUrl, durationMs: 0 };
   }
@@ -99,6 +101,7 @@ export class AlertmanagerClient {
   }
 
   private async readSnapshot(replica: Replica, before: ReplicaStatus, withGroups: boolean): Promise<Snapshot> {
+    const requestedAtMs = this.clock.nowMs();
     const silences = await this.get(replica, '/api/v2/silences', parseSilenceList);
     const alerts = await this.get(replica, '/api/v2/alerts', parseAlerts);
     const groups = withGroups ? await this.get(replica, '/api/v2/alerts/groups', parseGroups) : null;
@@ -107,7 +110,7 @@ export class AlertmanagerClient {
     if (status.startedAtMs !== before.startedAtMs) {
       throw toError(`${replica.url} has just restarted, or is a load balancer; give each replica its own URL`);
     }
-    return { url: replica.url, status, silences, alerts, groups };
+    return { url: replica.url, requestedAtMs, status, silences, alerts, groups };
   }
 
   private readStatus(replica: Replica): Promise<ReplicaStatus> {

@@ -22,7 +22,7 @@ export function toFindingKey({ subject, alertmanager, tocsin }: Finding): string
 
 /**
  * Returns a finding for each alert in Alertmanager's groups that Tocsin routes, groups, silences, or inhibits
- * differently. `decide` returns Tocsin's decision, or null if the alert isn't firing there.
+ * differently. `decide` returns Tocsin's decision, or null if the alert can't be compared right now.
  */
 export function* compareAlerts(
   groups: readonly ListedGroup[],

@@ -6,14 +6,16 @@ import { ComparisonStore } from './comparison.store';
 
 const ALERT = { fingerprint: 'a', labels: { alertname: 'A' }, endsAtMs: 9_000 };
 
-/** Creates a comparison for a Tocsin that has one active alert, in a group of the receiver `db`. */
-function createComparison() {
+/** Creates a comparison at 1,000 ms for a Tocsin that has one alert, in a group of the receiver `db`. */
+function createComparison({ silencedUntilMs = 0 } = {}) {
   const store = new ComparisonStore(new MemoryStore(), 0);
   const service = new ComparisonService(
     store,
     { alerts: new Map([['a', ALERT]]) } as never,
     { groups: { listGroupsForAlert: () => [{ route: { receiver: 'db' }, labels: {} }] } } as never,
-    { at: () => ({ silencedBy: () => [], inhibitedBy: () => null }) } as never,
+    {
+      at: (atMs: number) => ({ silencedBy: () => (atMs < silencedUntilMs ? ['id'] : []), inhibitedBy: () => null }),
+    } as never,
     { nowMs: () => 1_000 } as never,
   );
   return { store, service };
@@ -28,7 +30,19 @@ describe('ComparisonService', () => {
   ])('reports the receivers %j in a row as %i differences', async (receivers, count) => {
     const { store, service } = createComparison();
     const alerts = [{ ...ALERT, updatedAt: '', status: { silencedBy: [], inhibitedBy: [] } }];
-    for (const name of receivers) await service.compare([{ receiver: { name }, labels: {}, alerts }]);
+    for (const name of receivers) await service.compare([{ receiver: { name }, labels: {}, alerts }], 900);
+    expect(store.differences).toHaveLength(count);
+  });
+
+  it.each([
+    ['before Alertmanager was asked', 800, 1],
+    ['while Alertmanager was responding', 950, 0],
+  ])('compares an alert whose silence ended %s', async (_, silencedUntilMs, count) => {
+    const { store, service } = createComparison({ silencedUntilMs });
+    const alerts = [{ ...ALERT, updatedAt: '', status: { silencedBy: ['id'], inhibitedBy: [] } }];
+    const groups = [{ receiver: { name: 'db' }, labels: {}, alerts }];
+    await service.compare(groups, 900);
+    await service.compare(groups, 900);
     expect(store.differences).toHaveLength(count);
   });
 

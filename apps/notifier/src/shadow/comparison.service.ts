@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
-import { isResolved } from '@tocsin/labels/alert';
+import { type Alert, isResolved } from '@tocsin/labels/alert';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { AlertStore } from '../alerts/alert-store';
 import type { InvalidAlert } from '../ingest/alerts.schema';
@@ -81,11 +81,13 @@ export class ComparisonService {
 
   /**
    * Compares the decisions about all alerts. A finding becomes a difference when the next comparison has it too,
-   * because Alertmanager's silences, alerts, and groups aren't read at the same moment.
+   * because Alertmanager's silences, alerts, and groups aren't read at the same moment. `requestedAtMs` is when the
+   * shadow began to read them.
    */
-  async compare(groups: readonly ListedGroup[]): Promise<void> {
+  async compare(groups: readonly ListedGroup[], requestedAtMs: number): Promise<void> {
     const nowMs = this.clock.nowMs();
-    const findings = await runInSlices(compareAlerts(groups, (fingerprint) => this.decide(fingerprint, nowMs)));
+    const decide = (fingerprint: string) => this.decide(fingerprint, requestedAtMs, nowMs);
+    const findings = await runInSlices(compareAlerts(groups, decide));
     const streaksByKey = new Map<string, number>();
     const confirmed: Finding[] = [];
     for (const finding of findings) {
@@ -98,15 +100,25 @@ export class ComparisonService {
     this.store.addDifferences(confirmed, nowMs);
   }
 
-  private decide(fingerprint: string, nowMs: number): Decision | null {
+  /**
+   * Returns Tocsin's decision about an alert, or null if it isn't firing. Also returns null if a silence or an inhibition
+   * began or ended after `requestedAtMs`, because Alertmanager may have responded before or after that.
+   */
+  private decide(fingerprint: string, requestedAtMs: number, nowMs: number): Decision | null {
     const alert = this.alertStore.alerts.get(fingerprint);
     if (alert === undefined || isResolved(alert, nowMs)) return null;
-    const suppression = this.suppression.at(nowMs);
+    const before = this.findSuppression(alert, requestedAtMs);
+    const current = this.findSuppression(alert, nowMs);
+    if (before.isSilenced !== current.isSilenced || before.inhibitedBy !== current.inhibitedBy) return null;
     const groups = this.active.groups.listGroupsForAlert(alert);
+    return { ...current, groups: groups.map(({ route, labels }) => ({ receiver: route.receiver, labels })) };
+  }
+
+  private findSuppression(alert: Alert, atMs: number): Omit<Decision, 'groups'> {
+    const suppression = this.suppression.at(atMs);
     return {
       isSilenced: suppression.silencedBy(alert).length > 0,
       inhibitedBy: suppression.inhibitedBy(alert)?.fingerprint ?? null,
-      groups: groups.map(({ route, labels }) => ({ receiver: route.receiver, labels })),
     };
   }
 }

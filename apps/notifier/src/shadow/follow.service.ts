@@ -9,11 +9,9 @@ import type { Poll, Snapshot } from './alertmanager.client';
 import { ComparisonService } from './comparison.service';
 import { ComparisonStore } from './comparison.store';
 import { MirrorService } from './mirror.service';
+import { getMinWaitMs } from './poll-wait';
 import { FollowedAlertmanager } from './shadow-options';
 import { buildReport } from './shadow-report';
-
-/** The wait after a poll is at least this many times as long as the poll, which limits the load on Alertmanager. */
-const WAIT_FACTOR = 10;
 
 /** Only one in this many polls reads and compares the groups, which cost Alertmanager as much as all other data. */
 const POLLS_PER_COMPARISON = 3;
@@ -23,7 +21,7 @@ const POLLS_PER_COMPARISON = 3;
 export class FollowService {
   private readonly polls: PeriodicTask;
   private pollCount = 0;
-  private lastDurationMs = 0;
+  private minWaitMs = 0;
   private isReachable = true;
   private errorsByUrl: Poll['errorsByUrl'] = new Map();
   private peers = 0;
@@ -40,7 +38,7 @@ export class FollowService {
     alertmanager.config.onNotification((integration, sent) => comparison.recordNotification(integration, sent));
     this.polls = new PeriodicTask({
       clock,
-      delayMs: () => Math.max(alertmanager.intervalMs, WAIT_FACTOR * this.lastDurationMs),
+      delayMs: () => Math.max(alertmanager.intervalMs, this.minWaitMs),
       round: () => this.poll(),
       report: { log, failed: "Cannot copy Alertmanager's state", recovered: "Alertmanager's state is copied again" },
     });
@@ -84,11 +82,12 @@ export class FollowService {
   private async apply({ snapshot, counters, errorsByUrl, durationMs }: Poll): Promise<void> {
     const wasReachable = this.isReachable;
     this.isReachable = snapshot !== null;
-    this.lastDurationMs = durationMs;
+    this.minWaitMs = getMinWaitMs(durationMs, snapshot?.alerts.length ?? 0);
     this.logOutages(errorsByUrl);
     this.comparison.recordCounters(counters);
+    const sinceLastPollMs = this.clock.nowMs() - this.store.totals.coveredToMs;
     if (snapshot === null || !wasReachable) this.store.addGap('unreachable', this.clock.nowMs());
-    if (snapshot === null) return;
+    if (snapshot === null) return this.mirror.extendAlerts(sinceLastPollMs);
     await this.copy(snapshot);
     const { rejection } = this.alertmanager.config;
     if (rejection !== null) {
@@ -96,7 +95,7 @@ export class FollowService {
       this.comparison.recordRejectedConfig(rejection);
       this.store.addGap('configuration', this.clock.nowMs());
     } else if (snapshot.groups !== null) {
-      await this.comparison.compare(snapshot.groups);
+      await this.comparison.compare(snapshot.groups, snapshot.requestedAtMs);
     }
     this.store.markChecked(this.clock.nowMs());
   }

@@ -88,6 +88,17 @@ export class MirrorService {
     this.sightingsByFingerprint = sightings;
   }
 
+  /**
+   * Postpones the end of all firing alerts. Call it while Alertmanager is unreachable: senders still refresh their
+   * alerts, but the shadow can't see that, and would count a resolved and a firing notification for every group.
+   */
+  async extendAlerts(byMs: number): Promise<void> {
+    const nowMs = this.clock.nowMs();
+    const firing = [...this.alertStore.alerts.values()].filter((alert) => !isResolved(alert, nowMs));
+    const extended = firing.map((alert) => ({ ...copyAlert(alert, alert), endsAtMs: alert.endsAtMs + byMs }));
+    await this.intake.ingest(extended, nowMs, 'Alertmanager');
+  }
+
   /** Returns the sightings of the stored alerts, to notice which ones resolved while the shadow was stopped. */
   private restoreSightings(run: ReplicaRun): Map<string, Sighting> {
     const sightings = new Map<string, Sighting>();
