@@ -117,7 +117,7 @@ describe('the number of alerts of a route', () => {
     await expect.poll(() => link.count()).toBe(2);
     await saveScreenshot(page, 'routes with alerts');
     await link.first().click();
-    await page.getByRole('button', { name: /^SlowStart/ }).waitFor();
+    await page.getByRole('button', { name: /^SlowStart · / }).waitFor();
     await expect.poll(() => page.getByRole('button', { name: /^DiskSlow/ }).count()).toBe(0);
     await saveScreenshot(page, 'alerts of a route');
   });
@@ -140,6 +140,12 @@ describe('the receivers page', () => {
       .getByRole('listitem')
       .filter({ hasText: /HighLoad.*team-1/ })
       .waitFor();
+  });
+
+  it('does not show another receiver in place of one that was removed', async () => {
+    await page.goto(`${notifier.url}/#/receivers?receiver=removed`);
+    await page.getByText("The selected receiver doesn't exist.").waitFor();
+    expect(await page.getByRole('region', { name: 'Receiver', exact: true }).count()).toBe(0);
   });
 });
 

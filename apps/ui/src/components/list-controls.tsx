@@ -28,6 +28,8 @@ export function SearchField({ label, onChange, ...input }: SearchFieldProps) {
 export interface Selection<Entry> {
   /** Undefined if no panel is open. */
   readonly selected: Entry | undefined;
+  /** Whether the URL names a row that doesn't exist, as an old link may. */
+  readonly isMissing: boolean;
   readonly select: (entry: Entry) => void;
   /** For `back` of the `Panel`. */
   readonly onBack: () => void;
@@ -55,8 +57,11 @@ export function useSelection<Entry>(
     if (isWide) changeParams(changes);
     else openOverlay(path, withParams(params, changes));
   };
+  const key = param(params, name);
+  const selected = key === '' && isWide ? byDefault : find(key);
   return {
-    selected: find(param(params, name)) ?? (isWide ? byDefault : undefined),
+    selected,
+    isMissing: key !== '' && selected === undefined,
     select,
     onBack: () => closeOverlay(path, withParams(params, { [name]: '' })),
   };

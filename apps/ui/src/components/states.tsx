@@ -38,6 +38,15 @@ export function EmptyState({ title, children }: { title: string; children?: Reac
   );
 }
 
+/** Says that the row which the URL selects doesn't exist. `noun` names the kind of row, such as `receiver`. */
+export function MissingRowWarning({ noun }: { noun: string }) {
+  return (
+    <p className={classes.stale} role="status" data-failed>
+      The selected {noun} doesn't exist. It may have been renamed or removed.
+    </p>
+  );
+}
+
 const DEFAULT_TITLE = 'Could not load data';
 
 interface LoadErrorProps {

@@ -8,7 +8,7 @@ import { changeParams, useAddress } from '../../browser/use-address';
 import { Card } from '../../components/card';
 import { SearchField, useSelection } from '../../components/list-controls';
 import { Screen } from '../../components/screen';
-import { EmptyState, NotLoaded, StaleDataWarning } from '../../components/states';
+import { EmptyState, MissingRowWarning, NotLoaded, StaleDataWarning } from '../../components/states';
 import { plural } from '../../components/texts';
 import { useReceiverStatuses } from '../../receivers/receivers.client';
 import { IS_SHADOW } from '../../shadow/shadow.client';
@@ -48,6 +48,7 @@ export default function ReceiversPage() {
   return (
     <Screen title="Receivers" state={history && <Totals history={history} />} actions={search} panel={panel}>
       <StaleDataWarning query={query} />
+      {selection.isMissing && <MissingRowWarning noun="receiver" />}
       {failedQuery.data === undefined && <NotLoaded query={failedQuery} title="Could not load failed notifications" />}
       <DeliveryProblems failed={failedQuery.data} receiversByName={receiversByName} />
       <Card>

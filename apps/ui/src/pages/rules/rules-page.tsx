@@ -7,7 +7,7 @@ import { Card, LimitedRows, ProblemRow, Rows } from '../../components/card';
 import { SearchField, useSelection } from '../../components/list-controls';
 import { NoEvaluator } from '../../components/no-evaluator';
 import { Screen } from '../../components/screen';
-import { EmptyState, NotLoaded, StaleDataWarning } from '../../components/states';
+import { EmptyState, MissingRowWarning, NotLoaded, StaleDataWarning } from '../../components/states';
 import { plural } from '../../components/texts';
 import { TimeFromNow } from '../../time/times';
 import { useFiringHistory } from './firing-history.client';
@@ -70,6 +70,7 @@ export default function RulesPage() {
       panel={selected && <RulePanel key={selected.key} entry={selected} history={history} onBack={onBack} />}
     >
       <StaleDataWarning query={query} everyMs={rulesRefreshMs(data.length)} />
+      {selection.isMissing && <MissingRowWarning noun="rule" />}
       {failing.length > 0 && <FailingRules entries={failing} onSelect={selection.select} />}
       {listed.length > 0 && (
         <Card footer={sort}>

@@ -10,7 +10,7 @@ import { Card, Cell, HeadingRow, Item, LimitedRows, ProblemRow, Row, Rows } from
 import { SearchField, type Selection, useSelection } from '../../components/list-controls';
 import { NoEvaluator } from '../../components/no-evaluator';
 import { Screen } from '../../components/screen';
-import { EmptyState, NotLoaded, StaleDataWarning } from '../../components/states';
+import { EmptyState, MissingRowWarning, NotLoaded, StaleDataWarning } from '../../components/states';
 import { StatusText } from '../../components/tones';
 import { useLastPushes } from '../../graph/metrics.client';
 import { TimeFromNow, useNow } from '../../time/times';
@@ -67,6 +67,7 @@ export default function TargetsPage() {
       panel={selected && <TargetPanel key={getTargetKey(selected)} target={selected} onBack={onBack} />}
     >
       <StaleDataWarning query={query} />
+      {selection.isMissing && <MissingRowWarning noun="target" />}
       {problems.length > 0 && (
         <Card>
           <Rows label="Problems">
