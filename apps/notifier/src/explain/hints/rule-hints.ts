@@ -25,7 +25,7 @@ export function readExpression(
 }
 
 /** Matches a template action that prints the value, but not one that only tests it or stores it. */
-const PRINTS_VALUE = /\{\{-?\s*(?![\s-]|if\b|else\b|\$\w+\s*:=)[^}]*(?:\$value|\.Value)\b/;
+const PRINTS_VALUE = /\{\{-?\s*(?![\s-]|if\b|else\b|\$\w+\s*:=)[^{}]*(?:\$value|\.Value)\b/;
 
 /** Returns hints about a rule that fires all the time, or that creates a new alert in every evaluation. */
 export function listRuleHints(expression: Expression | null, rule?: EvaluatedRule): Hint[] {
