@@ -4,7 +4,7 @@ import { getPort } from '../../support/get-port';
 /** A load balancer: each request goes to the next server, or to the one after it if that one is down. */
 export class RoundRobinProxy {
   private next = 0;
-  private readonly server = createServer((incoming, response) => this.forward(incoming, response, this.urls.length));
+  private readonly server = createServer((incoming, response) => this.forward(incoming, response, this.nextTargets()));
 
   private constructor(
     private readonly urls: readonly string[],
@@ -27,8 +27,13 @@ export class RoundRobinProxy {
     await new Promise((resolve) => this.server.close(resolve));
   }
 
-  private forward(incoming: IncomingMessage, response: ServerResponse, triesLeft: number): void {
-    const target = this.urls[this.next++ % this.urls.length];
+  /** Returns all servers, in the order in which the next request tries them. */
+  private nextTargets(): string[] {
+    const first = this.next++ % this.urls.length;
+    return [...this.urls.slice(first), ...this.urls.slice(0, first)];
+  }
+
+  private forward(incoming: IncomingMessage, response: ServerResponse, [target, ...others]: readonly string[]): void {
     const path = (incoming.url ?? '').slice(this.path.length);
     const { method = 'GET', headers } = incoming;
     const outgoing = request(`${target}${path}`, { method, headers, agent: false }, (upstream) => {
@@ -38,8 +43,8 @@ export class RoundRobinProxy {
     });
     response.on('close', () => outgoing.destroy());
     outgoing.on('error', () => {
-      if (response.headersSent || triesLeft === 1 || method !== 'GET') response.destroy();
-      else this.forward(incoming, response, triesLeft - 1);
+      if (response.headersSent || others.length === 0 || method !== 'GET') response.destroy();
+      else this.forward(incoming, response, others);
     });
     incoming.pipe(outgoing);
   }
