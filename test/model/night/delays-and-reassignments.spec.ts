@@ -166,3 +166,34 @@ describe('rule 9: anyone to whom alerts are reassigned is paged immediately', ()
     ]);
   });
 });
+
+describe('a delivered page is not sent again', () => {
+  const jumps = (minute: number, byMs: number): NightEvent => ({
+    ...at(minute),
+    kind: 'jump',
+    byMs,
+    forMs: 3 * MINUTE_MS,
+  });
+  const rejects = (minute: number, contact: string): NightEvent => ({ ...behaves(contact, 'rejects'), ...at(minute) });
+  const DAY_MS = 24 * 60 * MINUTE_MS;
+
+  it('after the clock was set back to before a reassignment', async () => {
+    const events = [acknowledges(2), reassigns(3, 'bob'), jumps(12, -DAY_MS)];
+    const lines = await play({ 0: 'bob', 30: 'carol' }, events, { groupIntervalMs: 30_000 });
+    expect(lines.filter((line) => line.endsWith('bob ntfy')).length).toBeLessThanOrEqual(5);
+  });
+
+  it('if a contact method that fails was last used while the clock was ahead', async () => {
+    const contacts = ['alice/ntfy/0', 'alice/telegram/0', 'bob/ntfy/0'];
+    const delays = { 'alice/telegram/0': 2 * DAY_MS };
+    const events = [jumps(2, DAY_MS), rejects(7, 'alice/ntfy/0'), fires(8, 'db2')];
+    const lines = await play({ 0: 'alice' }, events, { contacts, delays });
+    expect(lines.filter((line) => line.endsWith('telegram'))).toHaveLength(1);
+  });
+
+  it('if a phone call counts for it, and the other contact methods fail after an update', async () => {
+    const events = [fires(0, 'db2'), acknowledges(3.6), rejects(3.7, 'alice/ntfy/0'), rejects(3.7, 'alice/telegram/0')];
+    const lines = await play({ 0: 'alice', 3.5: 'alice' }, events);
+    expect(lines.filter((line) => line.endsWith('twilio'))).toEqual(['21:03:30 alice twilio']);
+  });
+});

@@ -4,6 +4,7 @@ import { getContactDueMs, getDelayEndMs } from './contact-timing';
 import { isRunning, type RunningFlush, toLatestPage } from './escalate';
 import { type FlushState, isDelayed, type NotificationDraft } from './flush';
 import { filterAddedAlerts } from './notify-of-changes';
+import { isLastNotificationDelivered } from './page-outcomes';
 import { findReassignedAlerts } from './reassigned-alerts';
 
 /** If another page follows within this time after a contact method's delay ends, one use counts for both pages. */
@@ -52,6 +53,7 @@ function hasShiftEnded(name: string, page: Page, { context, escalation, members 
 function countRecentUse(draft: NotificationDraft, page: Page, { members }: RunningFlush): NotificationDraft | null {
   const { lastNotified } = draft.record;
   if (lastNotified?.calledAtMs === undefined || page.firstMs === undefined) return null;
+  if (!isLastNotificationDelivered(draft.record)) return null;
   const delayEndMs = getDelayEndMs(draft.integration, page);
   const wasUsed = lastNotified.calledAtMs >= page.firstMs && lastNotified.sequence >= delayEndMs;
   const isRecent = delayEndMs <= page.atMs && page.atMs < delayEndMs + RINGING_MS;

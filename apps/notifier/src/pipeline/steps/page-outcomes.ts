@@ -76,6 +76,11 @@ export function hasFailed({ pending, lastFailed }: NotificationRecord, pagedMs: 
   return pending?.calledAtMs === undefined && (lastFailed?.sequence ?? 0) >= pagedMs;
 }
 
+/** Returns whether a contact method has accepted a notification, and hasn't given up on a later one. */
+export function isLastNotificationDelivered({ lastNotified, lastFailed }: NotificationRecord): boolean {
+  return lastNotified !== null && (lastFailed?.sequence ?? 0) <= lastNotified.sequence;
+}
+
 /**
  * Returns the alerts in `open` that a person was last told are firing and unacknowledged.
  *
@@ -84,18 +89,22 @@ export function hasFailed({ pending, lastFailed }: NotificationRecord, pagedMs: 
  */
 export function listKnownAlerts(context: Context, name: string, open: readonly StoredAlert[]): readonly StoredAlert[] {
   const records = listContacts(context, name).map(({ record }) => record);
-  const latest = Math.max(...records.map(({ lastNotified }) => lastNotified?.sequence ?? 0));
-  const record = records.find(({ lastNotified, lastFailed }) => {
-    return lastNotified?.sequence === latest && (lastFailed?.sequence ?? 0) <= latest;
-  });
+  // Times in the future were stored before the clock was set back. If they counted, no new page could ever be the
+  // latest, and the person would be paged without end.
+  const getLatestMs = (...times: (number | undefined)[]): number =>
+    Math.max(0, ...times.map((ms = 0) => (ms <= context.nowMs ? ms : 0)));
+  const getToldMs = ({ lastNotified }: NotificationRecord): number =>
+    getLatestMs(lastNotified?.sequence, lastNotified?.calledAtMs);
+  const toldMs = Math.max(...records.map(getToldMs));
+  const record = records.find((one) => getToldMs(one) === toldMs && isLastNotificationDelivered(one));
   if (record === undefined) return [];
-  const pagedMs = Math.max(...records.map(({ lastNotified }) => lastNotified?.calledAtMs ?? 0));
+  const pagedMs = getLatestMs(...records.map(({ lastNotified }) => lastNotified?.calledAtMs));
   const unknown = [
     ...filterAddedAlerts(record.lastNotified, open),
     ...findOutdatedAcknowledgements(record, { unacknowledged: open }),
     // Leave out alerts whose acknowledgement ended after the last page. The record alone can't tell, because some
     // contact methods get no acknowledgement updates.
-    ...open.filter((alert) => getAcknowledgementEndMs(context, alert) > pagedMs),
+    ...open.filter((alert) => getLatestMs(getAcknowledgementEndMs(context, alert)) > pagedMs),
     ...(record.pending?.alerts ?? []).filter((alert) => !isNotifiedAsFiring(alert)),
   ];
   const fingerprints = new Set(unknown.map(({ fingerprint }) => fingerprint));
@@ -106,7 +115,7 @@ export function listKnownAlerts(context: Context, name: string, open: readonly S
  * Returns when the acknowledgement of an open alert ended, epoch ms, or -Infinity if this firing of the alert was never
  * acknowledged.
  */
-export function getAcknowledgementEndMs(
+function getAcknowledgementEndMs(
   { acknowledgements }: Pick<FlushContext, 'acknowledgements'>,
   alert: StoredAlert,
 ): number {
