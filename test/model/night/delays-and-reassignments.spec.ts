@@ -145,6 +145,14 @@ describe('rule 9: anyone to whom alerts are reassigned is paged immediately', ()
     expect(pages.filter((line) => line.includes('bob'))).toEqual(['21:00:30 bob ntfy', `${time} bob ntfy`]);
   });
 
+  it('pages them for an alert that fired later, once they come on call', async () => {
+    const schedules = { primary: [{ person: 'bob', fromMs: 10 * MINUTE_MS, toMs: 60 * MINUTE_MS }] };
+    expect(await listPages({ 0: 'primary' }, [reassigns(2, 'bob'), fires(4, 'db2')], { schedules })).toEqual([
+      '21:02:00 bob ntfy',
+      expect.stringMatching(/^21:10:.. bob/),
+    ]);
+  });
+
   it('does not hold back a new alert', async () => {
     const pages = await listPages({ 0: 'bob' }, [acknowledges(2), reassigns(3, 'carol'), fires(4, 'db2')]);
     expect(pages).toEqual(['21:00:30 bob ntfy', '21:03:00 carol ntfy', expect.stringMatching(/^21:04:.. bob/)]);
