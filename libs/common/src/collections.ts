@@ -12,6 +12,16 @@ export function getOrAdd<Key, Value>(
   return value;
 }
 
+/**
+ * Appends `item` to the list for `key`. A new list has room for only this item, which matters for a map of many short
+ * lists: V8 gives an empty array room for 17 items at the first `push`.
+ */
+export function appendTo<Key, Item>(listsByKey: Map<Key, Item[]>, key: Key, item: Item): void {
+  const list = listsByKey.get(key);
+  if (list === undefined) listsByKey.set(key, [item]);
+  else list.push(item);
+}
+
 /** Returns a memoized version of `make`. The whole cache is cleared when it reaches `max` entries. */
 export function memoize<Input, Result>(max: number, make: (input: Input) => Result): (input: Input) => Result {
   const results = new Map<Input, Result>();

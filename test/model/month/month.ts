@@ -13,6 +13,7 @@ import { SimulatedNotifier } from '@tocsin/notifier/explain/simulation/simulated
 import type { SimulatedResponse } from '@tocsin/notifier/explain/simulation/simulation';
 import { NotifierMetrics } from '@tocsin/notifier/pipeline/notifier.metrics';
 import { buildReport } from '@tocsin/notifier/report/build-report';
+import { ReportTimeline } from '@tocsin/notifier/report/report-timeline';
 import { createPersonTest } from '@tocsin/notifier/timeline/pages';
 import type { TimelineEvent } from '@tocsin/notifier/timeline/timeline-event';
 import { TempDirectory } from '../../support/temp-directory';
@@ -80,7 +81,8 @@ export async function playMonth(episodes: readonly Episode[], config: NotifierCo
   const events: TimelineEvent[] = [];
   const observer = { needsFlushEvents: false, onEvent: events.push.bind(events), onTime: () => {} };
   await new SimulatedNotifier(config, scenario, metrics, observer).run();
-  const source = { events, beginsAtMs: null, alerts: [], isPerson: createPersonTest(config), rulesByName: new Map() };
+  const timeline = ReportTimeline.from(events, createPersonTest(config));
+  const source = { timeline, beginsAtMs: null, alerts: [], rulesByName: new Map() };
   return runToCompletion(buildReport(source, { fromMs: START_MS, toMs, zone: UTC, matchers: [] })).report;
 }
 

@@ -1,7 +1,7 @@
 // Rebuilds the periods in which alerts fired from the timeline's `received` events.
 import type { EndedAlert, ReceivedDetail } from '@tocsin/api/timeline';
-import { getOrAdd } from '@tocsin/common/collections';
-import { runToCompletion, type Sliced, sortInSlices } from '@tocsin/common/time/slices';
+import { appendTo, getOrAdd } from '@tocsin/common/collections';
+import { runToCompletion, type Sliced } from '@tocsin/common/time/slices';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import type { Firing } from './firing';
 
@@ -31,20 +31,21 @@ type End = Pick<Firing, 'endsAtMs' | 'isAbandoned' | 'hasEndedWithNoData'>;
 const MAX_LEAD_MS = 24 * 3_600_000;
 
 /**
- * Returns the firings in `events`, which are ordered oldest first.
+ * Returns the firings in `events`. Both lists are ordered oldest first.
  *
  * Only the event about an alert's end has its labels. So an alert without such an event is taken from `current`, and is
  * left out if it isn't there either, which happens if the timeline has a gap.
  */
 export function listRecordedFirings(events: readonly TimelineEvent[], current: readonly CurrentAlert[]): Firing[] {
-  return runToCompletion(collectRecordedFirings(events, current));
+  const byFingerprint = runToCompletion(collectRecordedFirings(events, current));
+  return [...byFingerprint.values()].flat().sort((a, b) => a.receivedAtMs - b.receivedAtMs);
 }
 
-/** Does the same as `listRecordedFirings`, in slices. */
+/** Does the same as `listRecordedFirings` in slices, and returns the firings by fingerprint. */
 export function* collectRecordedFirings(
   events: readonly TimelineEvent[],
   current: readonly CurrentAlert[],
-): Sliced<Firing[]> {
+): Sliced<Map<string, Firing[]>> {
   const collector = new FiringCollector((events[0]?.atMs ?? -Infinity) - MAX_LEAD_MS);
   for (const event of events) {
     if (event.kind !== 'received') continue;
@@ -55,13 +56,12 @@ export function* collectRecordedFirings(
     collector.close(alert, { endsAtMs: Infinity, isAbandoned: false });
     yield;
   }
-  return yield* sortInSlices(collector.firings, (a, b) => a.receivedAtMs - b.receivedAtMs);
+  return collector.firingsByFingerprint;
 }
 
 class FiringCollector {
-  readonly firings: Firing[] = [];
+  readonly firingsByFingerprint = new Map<string, Firing[]>();
   private readonly openByFingerprint = new Map<string, OpenFiring>();
-  private readonly lastEndMsByFingerprint = new Map<string, number>();
 
   constructor(private readonly earliestMs: number) {}
 
@@ -92,11 +92,11 @@ class FiringCollector {
     this.openByFingerprint.delete(fingerprint);
     if (arrivals.length === 0) {
       // The end of an alert can be recorded twice: when it times out, and when its sender resolves it after all.
-      const isRepeated = alert.startsAtMs <= (this.lastEndMsByFingerprint.get(fingerprint) ?? -Infinity);
+      const lastEndMs = this.firingsByFingerprint.get(fingerprint)?.at(-1)?.endsAtMs ?? -Infinity;
+      const isRepeated = alert.startsAtMs <= lastEndMs;
       if (isRepeated || alert.startsAtMs >= end.endsAtMs) return;
       arrivals.push({ atMs: Math.max(alert.startsAtMs, this.earliestMs) });
     }
-    this.lastEndMsByFingerprint.set(fingerprint, end.endsAtMs);
 
     // An alert that returned is a new firing. If the time of its timeout is unknown, that is only so if it has a later
     // start, and the earlier firing lasts until then.
@@ -114,7 +114,7 @@ class FiringCollector {
           ? end
           : { endsAtMs: timedOutAtMs, isAbandoned: true, hasEndedWithNoData: generatorURL !== '' };
       const { endsAtMs, isAbandoned, hasEndedWithNoData } = ownEnd;
-      this.firings.push({
+      appendTo(this.firingsByFingerprint, fingerprint, {
         fingerprint,
         labels,
         annotations,

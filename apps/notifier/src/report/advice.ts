@@ -1,17 +1,15 @@
 // Works out what a longer `for`, or `keep_firing_for`, would have done to the escalations of one alert.
-import { getOrAdd } from '@tocsin/common/collections';
-import { type Sliced, sortInSlices } from '@tocsin/common/time/slices';
+import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { type Firing, getAlertName } from '../backtest/firing';
-import type { Outcome } from './outcomes';
-import { compareReceived, FiringHistory, type FiringPage } from './paged-firings';
-import { listEscalations, type PastEscalation } from './past-escalations';
+import type { Outcome, Responses } from './outcomes';
+import { compareReceived, type FiringPage } from './paged-firings';
+import { divideIntoEscalations } from './past-escalations';
 import type { SilenceIndex } from './past-silences';
 
 const MINUTE_MS = 60_000;
 
 /** The extensions of `for` that the report tries. */
 const EXTENSIONS_MS = [2, 5, 10, 15].map((minutes) => minutes * MINUTE_MS);
-const SHORTEST_MS = Math.min(...EXTENSIONS_MS);
 
 /** With fewer escalations than this, it could be chance that they resolved by themselves. */
 const MIN_ESCALATIONS = 5;
@@ -25,55 +23,86 @@ export interface Replay {
   readonly acknowledgedAvoided: number;
 }
 
+interface GrowingReplay extends Replay {
+  readonly startsMs: number[];
+  acknowledgedAvoided: number;
+}
+
+/** The escalations of one alert group in which an alert name paged. */
+interface ReplayedGroup {
+  readonly alertname: string;
+  readonly outcomes: readonly Outcome[];
+  /** The usual time from an alert to its first page. */
+  readonly waitMs: number;
+}
+
 /** Returns the middle value, or the mean of the two middle ones. Null if there are no values. */
 export function findMedian(values: readonly number[]): number | null {
-  const sorted = Float64Array.from(values).sort();
+  const sorted = values.toSorted((a, b) => a - b);
   const [low, high] = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]];
   return low === undefined || high === undefined ? null : (low + high) / 2;
 }
 
 /**
- * Replays the escalations of one alert name, up to `toMs`, with each extension of `for`. The list is empty unless the
+ * Replays the escalations of one alert name with each extension of `for`. The list is empty unless the
  * alert has at least five escalations, and at least half of them resolved by themselves.
  */
 export function* replayLongerFor(
   alertname: string,
   outcomes: readonly Outcome[],
-  silences: SilenceIndex,
-  toMs: number,
+  responses: Responses,
 ): Sliced<Replay[]> {
   const autoResolved = outcomes.filter(({ isAutoResolved }) => isAutoResolved).length;
   if (outcomes.length < MIN_ESCALATIONS || autoResolved * 2 < outcomes.length) return [];
-  const isOwn = (firing: Firing): boolean => getAlertName(firing) === alertname;
-  const hasOwn = ({ firings }: FiringPage): boolean => firings.some(isOwn);
   const acknowledged = outcomes.filter(({ acknowledgedAtMs }) => acknowledgedAtMs !== null).length;
-  // Most escalations of a noisy alert are over before the shortest extension, and need no replay.
-  const outlasts = (firing: Firing): boolean => !isOwn(firing) || firing.startsAtMs + SHORTEST_MS < firing.endsAtMs;
-  const lasting = outcomes.filter(({ escalation }) => [...escalation.firings].some(outlasts));
-  const lastingGroups = new Set(lasting.map(({ escalation }) => escalation.group));
-  const waitMsByGroup = yield* measureWaits(outcomes.filter(({ escalation }) => lastingGroups.has(escalation.group)));
-  const replays: Replay[] = [];
-  for (const byMs of EXTENSIONS_MS) {
-    const firings: Firing[] = [];
-    const pages: FiringPage[] = [];
-    let acknowledgedAvoided = acknowledged;
-    for (const outcome of lasting) {
-      const delayed = Array.from(outcome.escalation.firings, (one) => (isOwn(one) ? delayFiring(one, byMs) : one));
-      const left = delayed.filter(({ receivedAtMs, endsAtMs }) => receivedAtMs < endsAtMs).sort(compareReceived);
-      const waitMs = waitMsByGroup.get(outcome.escalation.group) ?? 0;
-      const predicted = predictPages(left, outcome, silences, waitMs).filter(({ atMs }) => atMs <= toMs);
-      for (const firing of left) firings.push(firing);
-      for (const page of predicted) pages.push(page);
-      if (outcome.acknowledgedAtMs !== null && predicted.some(hasOwn)) acknowledgedAvoided--;
-      yield;
-    }
-    // Without its short firings, an escalation can fall apart into several, so the pages are divided again.
-    const remaining = (yield* divideIntoEscalations(pages, firings)).filter((escalation) =>
-      escalation.pages.some(hasOwn),
-    );
-    replays.push({ byMs, startsMs: remaining.map(({ startMs }) => startMs), acknowledgedAvoided });
+  const replays = EXTENSIONS_MS.map((byMs): GrowingReplay => ({
+    byMs,
+    startsMs: [],
+    acknowledgedAvoided: acknowledged,
+  }));
+  for (const own of splitByGroup(outcomes)) {
+    const group = { alertname, outcomes: own, waitMs: measureWaitMs(own) };
+    for (const replay of replays) yield* replayGroup(group, responses, replay);
+    yield;
   }
   return replays;
+}
+
+/** Yields the outcomes of each group, which must be next to each other. */
+function* splitByGroup(outcomes: readonly Outcome[]): Generator<Outcome[]> {
+  let start = 0;
+  for (const [index, { escalation }] of outcomes.entries()) {
+    if (outcomes[index + 1]?.escalation.group === escalation.group) continue;
+    yield outcomes.slice(start, index + 1);
+    start = index + 1;
+  }
+}
+
+/** Adds the escalations of one group that would remain to `replay`. */
+function* replayGroup(group: ReplayedGroup, { silences, toMs }: Responses, replay: GrowingReplay): Sliced<void> {
+  const isOwn = (firing: Firing): boolean => getAlertName(firing) === group.alertname;
+  const hasOwn = ({ firings }: FiringPage): boolean => firings.some(isOwn);
+  const firings: Firing[] = [];
+  const pages: FiringPage[] = [];
+  yield* forEachInSlices(group.outcomes, (outcome) => {
+    const delayed = outcome.escalation.firings.map((one) => (isOwn(one) ? delayFiring(one, replay.byMs) : one));
+    const left = delayed.filter(({ receivedAtMs, endsAtMs }) => receivedAtMs < endsAtMs).sort(compareReceived);
+    const predicted = predictPages(left, outcome, silences, group.waitMs).filter(({ atMs }) => atMs <= toMs);
+    for (const firing of left) firings.push(firing);
+    for (const page of predicted) pages.push(page);
+    if (outcome.acknowledgedAtMs !== null && predicted.some(hasOwn)) replay.acknowledgedAvoided--;
+  });
+  if (pages.length === 0) return;
+  // Without its short firings, an escalation can fall apart into several, so the pages are divided again.
+  const paged = new Set(pages.map(({ firings: [firing] }) => firing?.fingerprint));
+  const known = firings.filter(({ fingerprint }) => paged.has(fingerprint));
+  for (const escalation of yield* divideIntoEscalations(pages.sort(compareTimes), known.sort(compareReceived))) {
+    if (escalation.pages.some(hasOwn)) replay.startsMs.push(escalation.startMs);
+  }
+}
+
+function compareTimes(a: FiringPage, b: FiringPage): number {
+  return a.atMs - b.atMs;
 }
 
 function delayFiring(firing: Firing, byMs: number): Firing {
@@ -108,25 +137,16 @@ function predictPages(
   return pages;
 }
 
-function* divideIntoEscalations(pages: readonly FiringPage[], firings: readonly Firing[]): Sliced<PastEscalation[]> {
-  const history = new FiringHistory();
-  for (const firing of yield* sortInSlices(firings, compareReceived)) history.add(firing);
-  return yield* listEscalations(yield* sortInSlices(pages, (a, b) => a.atMs - b.atMs), history);
-}
-
 /**
- * Returns how long each group usually takes from an alert to its first page: `group_wait`, plus the delay of the first
+ * Returns how long a group usually takes from an alert to its first page: `group_wait`, plus the delay of the first
  * step. It is measured, because the configuration may have changed since.
  */
-function* measureWaits(outcomes: readonly Outcome[]): Sliced<Map<string, number>> {
-  const waitsByGroup = new Map<string, number[]>();
-  for (const { escalation } of outcomes) {
-    const { group, startMs, pages } = escalation;
+function measureWaitMs(outcomes: readonly Outcome[]): number {
+  const waitsMs = outcomes.map(({ escalation: { startMs, pages } }) => {
     const firstMs = pages[0]?.firings.reduce((ms, { receivedAtMs }) => Math.min(ms, receivedAtMs), startMs) ?? startMs;
-    getOrAdd(waitsByGroup, group, () => []).push(startMs - firstMs);
-    yield;
-  }
-  return new Map(Array.from(waitsByGroup, ([group, waitsMs]) => [group, findMedian(waitsMs) ?? 0]));
+    return startMs - firstMs;
+  });
+  return findMedian(waitsMs) ?? 0;
 }
 
 /**

@@ -2,8 +2,10 @@ import { runToCompletion } from '@tocsin/common/time/slices';
 import { fixedZone, UTC } from '@tocsin/go/time/zone';
 import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
 import { describe, expect, it } from 'vitest';
+import type { PersonTest } from '../timeline/pages';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import { buildReport, type ReportQuery, type ReportSource } from './build-report';
+import { ReportTimeline } from './report-timeline';
 
 /** Noon. */
 const START_MS = Date.UTC(2027, 0, 4, 12);
@@ -43,16 +45,13 @@ function silences(minute: number, matchers: string): TimelineEvent {
   return anEvent(minute, 'silence', [], { id: 's', matchers, startsAtMs: at(minute), endsAtMs: at(minute + 60) });
 }
 
-function startBuild(events: TimelineEvent[], query: Partial<ReportQuery> = {}, source: Partial<ReportSource> = {}) {
+type Settings = Partial<ReportSource> & { isPerson?: PersonTest | null };
+
+function startBuild(events: TimelineEvent[], query: Partial<ReportQuery> = {}, settings: Settings = {}) {
+  const { isPerson = () => true, ...source } = settings;
   const sorted = events.toSorted((a, b) => a.atMs - b.atMs);
-  const known = {
-    events: sorted,
-    beginsAtMs: null,
-    alerts: [],
-    isPerson: () => true,
-    rulesByName: new Map(),
-    ...source,
-  };
+  const timeline = ReportTimeline.from(sorted, isPerson);
+  const known = { timeline, beginsAtMs: null, alerts: [], rulesByName: new Map(), ...source };
   return buildReport(known, { fromMs: at(0), toMs: at(5_000), zone: UTC, matchers: [], ...query });
 }
 

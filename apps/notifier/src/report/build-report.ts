@@ -1,21 +1,20 @@
 // The report, as a pure function over the timeline. docs/reference/report.md defines its terms.
 import type { AlertAdvice, Insights, LongerFor, Report, Suggestion, TimelineGap } from '@tocsin/api/report';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { type Sliced, sortInSlices } from '@tocsin/common/time/slices';
+import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { Zone } from '@tocsin/go/time/zone';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
-import type { Period } from '../backtest/firing';
+import type { Firing, Period } from '../backtest/firing';
 import { collectRecordedFirings, type CurrentAlert } from '../backtest/recorded-firings';
 import { toGap } from '../backtest/recording';
-import { type PersonTest, toDeliveredPage } from '../timeline/pages';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import { findGapToBridgeMs, type Replay, replayLongerFor } from './advice';
-import { countByDay, countLoad, listNights, listPeople, LocalCalendar, toAlertLoad, toTotal } from './load';
-import { listOutcomes, type Outcome } from './outcomes';
-import { FiringHistory, type FiringPage, listFiringPages, type PageReader, readNotification } from './paged-firings';
+import { countByDay, listNights, listPeople, Load, LocalCalendar, toAlertLoad, toTotal } from './load';
+import { findOutcome, indexResponses, type Outcome, type Responses } from './outcomes';
+import { FiringHistory, type FiringPage, toFiringPage } from './paged-firings';
 import { listEscalations } from './past-escalations';
-import { indexSilences, type SilenceIndex } from './past-silences';
+import type { RecordedPage, ReportTimeline } from './report-timeline';
 
 /** What a client asks for. */
 export interface ReportQuery extends Period {
@@ -27,14 +26,12 @@ export interface ReportQuery extends Period {
 
 /** What a notifier knows about the past. */
 export interface ReportSource {
-  /** Oldest first. They must reach past the period, because only the event about an alert's end has its labels. */
-  readonly events: readonly TimelineEvent[];
+  /** It must reach past the period, because only the event about an alert's end has its labels. */
+  readonly timeline: ReportTimeline;
   /** When the timeline begins, in epoch ms. Null if that is before the period. */
   readonly beginsAtMs: number | null;
   /** The alerts that are firing now. */
   readonly alerts: readonly CurrentAlert[];
-  /** Null if no people are configured. The report then counts notifications instead of pages. */
-  readonly isPerson: PersonTest | null;
   /** The alerting rules. Empty without an evaluator. */
   readonly rulesByName: ReadonlyMap<string, readonly KnownRule[]>;
 }
@@ -59,17 +56,20 @@ interface Finding {
 export function* buildReport(source: ReportSource, query: ReportQuery): Sliced<BuiltReport> {
   const { toMs, zone } = query;
   const fromMs = Math.min(toMs, Math.max(query.fromMs, source.beginsAtMs ?? -Infinity));
-  const history = new FiringHistory();
-  for (const firing of yield* collectRecordedFirings(source.events, source.alerts)) {
-    if (firing.receivedAtMs <= toMs) history.add(firing);
+  const events = source.timeline.listOtherEvents();
+  const history = new FiringHistory(yield* collectRecordedFirings(events, source.alerts), toMs);
+  const responses = yield* indexResponses(events, toMs);
+  const calendar = new LocalCalendar(zone);
+  const load = new Load(query.fromMs, calendar);
+  // Finishing one group before the next is much faster than one pass over all groups for each step.
+  for (const recorded of source.timeline.pagesByGroup.values()) {
+    const pages = yield* selectPages(recorded, query, history);
+    for (const escalation of yield* listEscalations(pages, history)) {
+      yield* load.add(yield* findOutcome(escalation, responses));
+      yield;
+    }
     yield;
   }
-  const pages = yield* selectPages(source, query, history);
-  const escalations = yield* listEscalations(pages, history);
-  const silences = yield* indexSilences(source.events);
-  const outcomes = yield* listOutcomes(escalations, source.events, silences, toMs);
-  const calendar = new LocalCalendar(zone);
-  const load = yield* countLoad(outcomes, query.fromMs, calendar);
 
   const tallies = [...load.byAlertName].sort(([a, one], [b, other]) => other.pages - one.pages || (a < b ? -1 : 1));
   const alerts = [];
@@ -77,7 +77,7 @@ export function* buildReport(source: ReportSource, query: ReportQuery): Sliced<B
   for (const [alertname, tally] of tallies) {
     alerts.push(toAlertLoad(alertname, tally));
     const rules = source.rulesByName.get(alertname) ?? [];
-    const finding = yield* advise(alertname, tally.outcomes, rules, { silences, toMs });
+    const finding = yield* advise(alertname, tally.outcomes, rules, responses);
     if (finding !== null) findings.push(finding);
     yield;
   }
@@ -85,28 +85,32 @@ export function* buildReport(source: ReportSource, query: ReportQuery): Sliced<B
     ...formatPeriod({ fromMs, toMs }),
     shortenedBy: fromMs > query.fromMs ? 'timeline' : null,
     location: zone.name,
-    counts: source.isPerson === null ? 'notifications' : 'pages',
+    counts: source.timeline.isPerson === null ? 'notifications' : 'pages',
     total: toTotal(load.total),
     people: listPeople(load),
     alerts,
     advice: findings.map(({ advice }) => advice),
-    gaps: listGaps(source.events, query),
+    gaps: listGaps(events, query),
   };
   const best = findings.find(isWorthwhile);
   return { report, nights: listNights(load), suggestion: best === undefined ? null : toSuggestion(best, calendar) };
 }
 
-/** Returns the pages up to the end of the period, oldest first, each with only the alerts that the query selects. */
-function* selectPages(source: ReportSource, query: ReportQuery, history: FiringHistory): Sliced<FiringPage[]> {
-  const { events, isPerson } = source;
-  const readPage: PageReader = isPerson === null ? readNotification : (event) => toDeliveredPage(event, isPerson);
+/** Returns the pages up to the end of the period, each with only the alerts that the query selects. */
+function* selectPages(
+  pages: readonly RecordedPage[],
+  query: ReportQuery,
+  history: FiringHistory,
+): Sliced<FiringPage[]> {
+  const isSelected = ({ labels }: Firing): boolean => matchesLabels(query.matchers, labels);
   const selected: FiringPage[] = [];
-  for (const page of yield* listFiringPages(events, readPage, history)) {
-    const firings = page.firings.filter(({ labels }) => matchesLabels(query.matchers, labels));
-    if (page.atMs <= query.toMs && firings.length > 0) selected.push({ ...page, firings });
-    yield;
-  }
-  return yield* sortInSlices(selected, (a, b) => a.atMs - b.atMs);
+  yield* forEachInSlices(pages, (recorded) => {
+    if (recorded.atMs > query.toMs) return;
+    const page = toFiringPage(recorded, history);
+    const firings = page.firings.filter(isSelected);
+    if (firings.length > 0) selected.push(firings.length === page.firings.length ? page : { ...page, firings });
+  });
+  return selected;
 }
 
 /** Returns the advice for one alert name, or null if there is none. */
@@ -114,11 +118,11 @@ function* advise(
   alertname: string,
   outcomes: readonly Outcome[],
   rules: readonly KnownRule[],
-  { silences, toMs }: { silences: SilenceIndex; toMs: number },
+  responses: Responses,
 ): Sliced<Finding | null> {
   const keptMs = rules.reduce((longestMs, { keepFiringForMs }) => Math.max(longestMs, keepFiringForMs), 0);
   // With `keep_firing_for`, an alert's duration no longer shows how long its condition was true.
-  const replays = keptMs > 0 ? [] : yield* replayLongerFor(alertname, outcomes, silences, toMs);
+  const replays = keptMs > 0 ? [] : yield* replayLongerFor(alertname, outcomes, responses);
   const gapMs = findGapToBridgeMs(alertname, outcomes);
   if (replays.length === 0 && gapMs === null) return null;
   const flapping = gapMs === null ? {} : { keepFiringFor: formatPrometheusDuration(keptMs + gapMs) };

@@ -11,7 +11,7 @@ const NO_GAPS: ReadonlyMap<string, number> = new Map();
  * paged again after they returned count.
  */
 export function* measureFlapping({ pages, firings }: PastEscalation): Sliced<ReadonlyMap<string, number>> {
-  if (pages.length < 2 || firings.size < 2) return NO_GAPS;
+  if (pages.length < 2 || firings.length < 2) return NO_GAPS;
   const longestGapMsByName = new Map<string, number>();
   const paged = new Set<Firing>();
   for (const page of pages) {

@@ -1,7 +1,7 @@
 // Counts pages by person and by alert name.
 import type { AlertLoad, EscalationDay, Insights, PersonLoad, Report } from '@tocsin/api/report';
 import { getOrAdd } from '@tocsin/common/collections';
-import type { Sliced } from '@tocsin/common/time/slices';
+import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { Zone } from '@tocsin/go/time/zone';
 import { getAlertName } from '../backtest/firing';
 import { toLocalMs } from '../time-intervals/time-interval';
@@ -12,17 +12,10 @@ import type { FiringPage } from './paged-firings';
 
 /** The pages of a period, and the escalations that they belong to. */
 export interface Tally {
+  /** Those of each group are next to each other, oldest first. */
   readonly outcomes: Outcome[];
   pages: number;
   atNight: number;
-}
-
-/** All pages of a period, counted in three ways. */
-export interface Load {
-  readonly total: Tally;
-  readonly byAlertName: ReadonlyMap<string, Tally>;
-  /** The number of pages by person, and then by night. The key of the daytime is null. */
-  readonly byPerson: ReadonlyMap<string, ReadonlyMap<string | null, number>>;
 }
 
 /** The offsets of all time zones are multiples of this, so neither a date nor a night changes within such a slot. */
@@ -43,23 +36,29 @@ export class LocalCalendar {
   }
 }
 
-/** Counts the pages from `fromMs` on. An escalation that began earlier counts if it has such a page. */
-export function* countLoad(outcomes: readonly Outcome[], fromMs: number, calendar: LocalCalendar): Sliced<Load> {
-  const total = createTally();
-  const byAlertName = new Map<string, Tally>();
-  const byPerson = new Map<string, Map<string | null, number>>();
-  for (const outcome of outcomes) {
-    for (const page of outcome.escalation.pages) {
-      if (page.atMs < fromMs) continue;
-      const { night } = calendar.locate(page.atMs);
-      const pagesByNight = getOrAdd(byPerson, page.receiver, () => new Map<string | null, number>());
+/** All pages of a period, counted in three ways. */
+export class Load {
+  readonly total = createTally();
+  readonly byAlertName = new Map<string, Tally>();
+  /** The number of pages by person, and then by night. The key of the daytime is null. */
+  readonly byPerson = new Map<string, Map<string | null, number>>();
+
+  constructor(
+    private readonly fromMs: number,
+    private readonly calendar: LocalCalendar,
+  ) {}
+
+  /** Counts an escalation's pages from `fromMs` on. An escalation that began earlier counts if it has such a page. */
+  add(outcome: Outcome): Sliced<void> {
+    return forEachInSlices(outcome.escalation.pages, (page) => {
+      if (page.atMs < this.fromMs) return;
+      const { night } = this.calendar.locate(page.atMs);
+      const pagesByNight = getOrAdd(this.byPerson, page.receiver, () => new Map<string | null, number>());
       pagesByNight.set(night, (pagesByNight.get(night) ?? 0) + 1);
-      addPage(total, outcome, night);
-      for (const name of listAlertNames(page)) addPage(getOrAdd(byAlertName, name, createTally), outcome, night);
-      yield;
-    }
+      addPage(this.total, outcome, night);
+      for (const name of listAlertNames(page)) addPage(getOrAdd(this.byAlertName, name, createTally), outcome, night);
+    });
   }
-  return { total, byAlertName, byPerson };
 }
 
 function createTally(): Tally {
@@ -104,16 +103,17 @@ export function listPeople({ byPerson }: Load): PersonLoad[] {
   return people.sort((a, b) => b.pages - a.pages || a.name.localeCompare(b.name, 'en'));
 }
 
-/** Returns the nights in which each person was paged. */
+/** Returns the nights in which each person was paged, oldest first. */
 export function listNights({ byPerson }: Load): Insights['nights'] {
-  return [...byPerson].flatMap(([name, pagesByNight]) => {
+  const nights = [...byPerson].flatMap(([name, pagesByNight]) => {
     return [...pagesByNight].flatMap(([night, pages]) => (night === null ? [] : [{ name, night, pages }]));
   });
+  return nights.sort((a, b) => a.night.localeCompare(b.night, 'en') || a.name.localeCompare(b.name, 'en'));
 }
 
-/** Counts escalations by the local date on which they began. */
+/** Counts escalations by the local date on which they began, oldest first. */
 export function countByDay(startsMs: readonly number[], calendar: LocalCalendar): EscalationDay[] {
-  const starts = startsMs.map((atMs) => calendar.locate(atMs));
+  const starts = startsMs.toSorted((a, b) => a - b).map((atMs) => calendar.locate(atMs));
   return Array.from(
     Map.groupBy(starts, ({ date }) => date),
     ([date, own]) => {

@@ -1,13 +1,13 @@
 // Finds out what people did about an escalation, and how it ended.
 import type { AcknowledgementDetail } from '@tocsin/api/timeline';
 import { getOrAdd } from '@tocsin/common/collections';
-import type { Sliced } from '@tocsin/common/time/slices';
+import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { Firing } from '../backtest/firing';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import { measureFlapping } from './flapping';
 import { compareReceived, countUpTo } from './paged-firings';
 import type { PastEscalation } from './past-escalations';
-import type { SilenceIndex } from './past-silences';
+import { indexSilences, type SilenceIndex } from './past-silences';
 
 /** An escalation with its outcome at the end of the report's period. */
 export interface Outcome {
@@ -19,39 +19,48 @@ export interface Outcome {
   readonly longestGapMsByName: ReadonlyMap<string, number>;
 }
 
-/** Returns the outcome of each escalation at `toMs`. `events` must be ordered oldest first. */
-export function* listOutcomes(
-  escalations: readonly PastEscalation[],
-  events: readonly TimelineEvent[],
-  silences: SilenceIndex,
-  toMs: number,
-): Sliced<Outcome[]> {
-  const timesByFingerprint = yield* collectAcknowledgements(events);
-  const outcomes: Outcome[] = [];
-  for (const escalation of escalations) {
-    const firings = [...escalation.firings];
-    const untilMs = Math.min(escalation.endMs, toMs);
-    let firstMs = Infinity;
-    for (const { fingerprint, labels, receivedAtMs } of firings) {
-      const times = timesByFingerprint.get(fingerprint) ?? [];
-      const acknowledgedMs = times[countUpTo(times, receivedAtMs - 1, Number)] ?? Infinity;
-      const [silence] = silences.listMatching(labels, { fromMs: escalation.startMs, toMs: Math.min(untilMs, firstMs) });
-      firstMs = Math.min(firstMs, acknowledgedMs, silence?.startsAtMs ?? Infinity);
-      yield;
-    }
-    const acknowledgedAtMs = firstMs <= untilMs ? firstMs : null;
-    const isAutoResolved = acknowledgedAtMs === null && escalation.endMs <= toMs && hasResolved(firings);
-    const longestGapMsByName = yield* measureFlapping(escalation);
-    outcomes.push({ escalation, acknowledgedAtMs, isAutoResolved, longestGapMsByName });
-  }
-  return outcomes;
+/** What people did, up to the end of the report's period. */
+export interface Responses {
+  /** The times at which each alert was acknowledged, in epoch ms, oldest first. */
+  readonly acknowledgementsByFingerprint: ReadonlyMap<string, readonly number[]>;
+  readonly silences: SilenceIndex;
+  /** The end of the period, in epoch ms. */
+  readonly toMs: number;
+}
+
+/** Indexes the acknowledgements and silences in `events`, which must be ordered oldest first. */
+export function* indexResponses(events: readonly TimelineEvent[], toMs: number): Sliced<Responses> {
+  const acknowledgementsByFingerprint = yield* collectAcknowledgements(events);
+  return { acknowledgementsByFingerprint, silences: yield* indexSilences(events), toMs };
+}
+
+/** Returns the outcome of an escalation at the end of the period. */
+export function* findOutcome(escalation: PastEscalation, responses: Responses): Sliced<Outcome> {
+  const { acknowledgementsByFingerprint, silences, toMs } = responses;
+  const untilMs = Math.min(escalation.endMs, toMs);
+  let firstMs = Infinity;
+  yield* forEachInSlices(escalation.firings, ({ fingerprint, labels, receivedAtMs }) => {
+    const times = acknowledgementsByFingerprint.get(fingerprint) ?? [];
+    const acknowledgedMs = times[countUpTo(times, receivedAtMs - 1, Number)] ?? Infinity;
+    const [silence] = silences.listMatching(labels, { fromMs: escalation.startMs, toMs: Math.min(untilMs, firstMs) });
+    firstMs = Math.min(firstMs, acknowledgedMs, silence?.startsAtMs ?? Infinity);
+  });
+  const acknowledgedAtMs = firstMs <= untilMs ? firstMs : null;
+  const isAutoResolved = acknowledgedAtMs === null && escalation.endMs <= toMs && hasResolved(escalation.firings);
+  const longestGapMsByName = yield* measureFlapping(escalation);
+  return { escalation, acknowledgedAtMs, isAutoResolved, longestGapMsByName };
 }
 
 /** Returns whether the last firing of each alert resolved, as opposed to timing out with no data. */
 function hasResolved(firings: readonly Firing[]): boolean {
+  if (!firings.some(hasEndedWithNoData)) return true;
   const oldestFirst = firings.toSorted(compareReceived);
   const lastByFingerprint = new Map(oldestFirst.map((firing) => [firing.fingerprint, firing]));
-  return [...lastByFingerprint.values()].every(({ hasEndedWithNoData }) => hasEndedWithNoData !== true);
+  return ![...lastByFingerprint.values()].some(hasEndedWithNoData);
+}
+
+function hasEndedWithNoData(firing: Firing): boolean {
+  return firing.hasEndedWithNoData === true;
 }
 
 /** Returns the times at which each alert was acknowledged, by fingerprint, oldest first. */

@@ -1,8 +1,7 @@
 // Divides the pages of the past into escalations.
-import { getOrAdd } from '@tocsin/common/collections';
-import { type Sliced, sortInSlices } from '@tocsin/common/time/slices';
+import { forEachInSlices, type Sliced, sortInSlices } from '@tocsin/common/time/slices';
 import type { Firing } from '../backtest/firing';
-import { compareReceived, type FiringHistory, type FiringPage } from './paged-firings';
+import { compareReceived, type FiringHistory, type FiringPage, sortAndMergePages } from './paged-firings';
 
 /** An escalation ends when its alerts have stayed resolved for this long. */
 export const QUIET_MS = 15 * 60_000;
@@ -17,31 +16,32 @@ export interface PastEscalation {
   /** Oldest first. */
   readonly pages: readonly FiringPage[];
   /** The firings of the group's alerts while it lasted, whether or not they paged. */
-  readonly firings: ReadonlySet<Firing>;
+  readonly firings: readonly Firing[];
 }
 
-/** Returns the escalations of `pages`, which must be ordered oldest first. Those of each group are in that order, too. */
-export function* listEscalations(pages: readonly FiringPage[], history: FiringHistory): Sliced<PastEscalation[]> {
-  const pagesByGroup = new Map<string, FiringPage[]>();
-  for (const page of pages) {
-    getOrAdd(pagesByGroup, page.group, () => []).push(page);
-    yield;
-  }
-  const escalations: PastEscalation[] = [];
-  for (const ownPages of pagesByGroup.values()) {
-    const coming = (yield* listGroupFirings(ownPages, history)).reverse();
-    let current: GrowingEscalation | undefined;
-    for (const page of ownPages) {
-      if (current?.lastsUntil(page.atMs) !== true) {
-        current = new GrowingEscalation(page.group, page.atMs);
-        escalations.push(current);
-      }
-      current.addPage(page);
-      current.takeFirings(coming);
-      yield;
+/** Returns the escalations of one group, oldest first. Its pages can be in any order. */
+export function* listEscalations(groupPages: readonly FiringPage[], history: FiringHistory): Sliced<PastEscalation[]> {
+  const pages = yield* sortAndMergePages(groupPages);
+  return yield* divideIntoEscalations(pages, yield* listGroupFirings(pages, history));
+}
+
+/** Divides the pages of one group into escalations. `firings` are those of its alerts. All lists are oldest first. */
+export function* divideIntoEscalations(
+  pages: readonly FiringPage[],
+  firings: readonly Firing[],
+): Sliced<PastEscalation[]> {
+  const coming = firings.toReversed();
+  const escalations: GrowingEscalation[] = [];
+  yield* forEachInSlices(pages, (page) => {
+    let current = escalations.at(-1);
+    if (current?.lastsUntil(page.atMs) !== true) {
+      current = new GrowingEscalation(page.group, page.atMs);
+      escalations.push(current);
     }
-  }
-  return escalations;
+    current.addPage(page);
+    current.takeFirings(coming);
+  });
+  return escalations.map((escalation) => escalation.finish());
 }
 
 /**
@@ -50,10 +50,9 @@ export function* listEscalations(pages: readonly FiringPage[], history: FiringHi
  */
 function* listGroupFirings(pages: readonly FiringPage[], history: FiringHistory): Sliced<Firing[]> {
   const fingerprints = new Set<string>();
-  for (const { firings } of pages) {
+  yield* forEachInSlices(pages, ({ firings }) => {
     for (const { fingerprint } of firings) fingerprints.add(fingerprint);
-    yield;
-  }
+  });
   const firings: Firing[] = [];
   for (const fingerprint of fingerprints) {
     for (const firing of history.list(fingerprint)) firings.push(firing);
@@ -62,15 +61,21 @@ function* listGroupFirings(pages: readonly FiringPage[], history: FiringHistory)
   return fingerprints.size === 1 ? firings : yield* sortInSlices(firings, compareReceived);
 }
 
-class GrowingEscalation implements PastEscalation {
-  endMs = -Infinity;
-  readonly pages: FiringPage[] = [];
-  readonly firings = new Set<Firing>();
+class GrowingEscalation {
+  private endMs = -Infinity;
+  private readonly pages: FiringPage[] = [];
+  private readonly firings = new Set<Firing>();
 
   constructor(
-    readonly group: string,
-    readonly startMs: number,
+    private readonly group: string,
+    private readonly startMs: number,
   ) {}
+
+  /** Returns the escalation. Its lists are copies without spare room, because a report holds thousands of them. */
+  finish(): PastEscalation {
+    const { group, startMs, endMs } = this;
+    return { group, startMs, endMs, pages: [...this.pages], firings: [...this.firings] };
+  }
 
   lastsUntil(atMs: number): boolean {
     return atMs < this.endMs + QUIET_MS;

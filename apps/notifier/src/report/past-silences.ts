@@ -18,6 +18,7 @@ const ANY_LABEL = '';
 
 /** Looks up silences by a label value that they require, and by their start. */
 export class SilenceIndex {
+  private readonly all: CompiledSilence[] = [];
   private readonly byLabel = new Map<string, CompiledSilence[]>();
 
   /** Adds a silence. Silences must be added in the order of their starts. */
@@ -27,19 +28,17 @@ export class SilenceIndex {
     // Any of these keys would do. The one with the fewest silences keeps the lists short.
     const [key = ANY_LABEL] = keys.sort((a, b) => this.get(a).length - this.get(b).length);
     getOrAdd(this.byLabel, key, () => []).push(silence);
+    this.all.push(silence);
   }
 
   /** Returns the silences that match these labels and began within the period, in the order of their starts. */
   listMatching(labels: Labels, period: Period): CompiledSilence[] {
-    if (this.byLabel.size === 0) return [];
+    // No silence at all begins during most escalations.
+    const next = this.all[countUpTo(this.all, period.fromMs - 1, getStartMs)];
+    if (next === undefined || next.startsAtMs > period.toMs) return [];
     const keys = Object.entries(labels).map(([name, value]) => toLabelKey(name, value));
-    const candidates = [ANY_LABEL, ...keys].flatMap((key) => this.listStarted(key, period));
+    const candidates = [ANY_LABEL, ...keys].flatMap((key) => listStarted(this.get(key), period));
     return candidates.filter(({ matchers }) => matchesLabels(matchers, labels)).sort(compareStarts);
-  }
-
-  private listStarted(key: string, { fromMs, toMs }: Period): CompiledSilence[] {
-    const silences = this.get(key);
-    return silences.slice(countUpTo(silences, fromMs - 1, getStartMs), countUpTo(silences, toMs, getStartMs));
   }
 
   private get(key: string): readonly CompiledSilence[] {
@@ -60,6 +59,10 @@ export function* indexSilences(events: readonly TimelineEvent[]): Sliced<Silence
     yield;
   }
   return index;
+}
+
+function listStarted(silences: readonly CompiledSilence[], { fromMs, toMs }: Period): CompiledSilence[] {
+  return silences.slice(countUpTo(silences, fromMs - 1, getStartMs), countUpTo(silences, toMs, getStartMs));
 }
 
 function toLabelKey(name: string, value: string): string {

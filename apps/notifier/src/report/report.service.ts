@@ -14,6 +14,7 @@ import { createPersonTest } from '../timeline/pages';
 import { TimelineQueriesService } from '../timeline/timeline-queries.service';
 import { buildReport, type BuiltReport, type ReportQuery, type ReportSource } from './build-report';
 import { readKnownRules, RULES_PATH } from './known-rules';
+import { ReportTimeline } from './report-timeline';
 
 const KINDS: readonly TimelineKind[] = ['received', 'delivered', 'acknowledgement', 'silence', 'system'];
 
@@ -30,7 +31,7 @@ export class ReportService {
   private readonly builds = new ConcurrencyLimit(1);
 
   constructor(
-    private readonly timeline: TimelineQueriesService,
+    private readonly queries: TimelineQueriesService,
     private readonly alertStore: AlertStore,
     private readonly active: ActiveConfig,
     private readonly evaluator: EvaluatorClient,
@@ -48,20 +49,20 @@ export class ReportService {
     const stored = Object.groupBy(this.alertStore.alerts.values(), (alert) => {
       return isResolved(alert, nowMs) ? 'ended' : 'firing';
     });
-    const [{ events, oldestMs }, rules] = await Promise.all([
-      this.timeline.listSince(KINDS, fromMs - LEAD_MS, RESOLVED),
-      this.evaluator.get(RULES_PATH, EVALUATOR_TIMEOUT_MS),
-    ]);
-    // The notifiers of a cluster store their events in batches, so the timeline is only roughly ordered by time.
-    events.reverse().sort((a, b) => a.atMs - b.atMs);
+    const { config } = this.active;
+    const timeline = new ReportTimeline(config.people.length === 0 ? null : createPersonTest(config));
     // An alert's timeout is recorded in the timeline only at its group's next flush.
     const timedOut = (stored.ended ?? []).filter(({ endsAtMs, updatedAtMs }) => endsAtMs > updatedAtMs);
-    const { config } = this.active;
+    for (const event of buildTimedOutEvents('', timedOut, nowMs)) timeline.add(event);
+    const filter = { kinds: KINDS, fromMs: fromMs - LEAD_MS, exceptReason: RESOLVED };
+    const [oldestMs, rules] = await Promise.all([
+      this.queries.forEach(filter, (event) => timeline.add(event)),
+      this.evaluator.get(RULES_PATH, EVALUATOR_TIMEOUT_MS),
+    ]);
     return {
-      events: events.concat(buildTimedOutEvents('', timedOut, nowMs)),
-      beginsAtMs: oldestMs === null ? null : Math.min(oldestMs, events[0]?.atMs ?? Infinity),
+      timeline,
+      beginsAtMs: oldestMs === null ? null : Math.min(oldestMs, timeline.oldestMs),
       alerts: stored.firing ?? [],
-      isPerson: config.people.length === 0 ? null : createPersonTest(config),
       rulesByName: readKnownRules(rules),
     };
   }

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { EndedAlert, History, NotificationHistory, ReceivedDetail, TimelineKind } from '@tocsin/api/timeline';
 import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
+import { readAhead } from '@tocsin/common/time/read-ahead';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
@@ -93,28 +94,32 @@ export class TimelineQueriesService {
   history(question: HistoryQuery, nowMs: number): Promise<History> {
     return this.summaries.run(async () => {
       // Read past the end of the period, because an alert's labels are stored only in the event about its end.
-      const { events } = await this.scan({ kinds: HISTORY_KINDS, fromMs: question.fromMs }, isForHistory);
+      const { events } = await this.list({ kinds: HISTORY_KINDS, fromMs: question.fromMs }, isForHistory);
       return runInSlices(buildHistory(events, [...this.alerts.values()], question, nowMs));
     });
   }
 
-  /**
-   * Returns the events of these kinds since `fromMs`, newest first, without the notifications that were sent for
-   * `exceptReason`. `oldestMs` is set if the timeline starts later.
-   */
+  /** Returns the events of these kinds since `fromMs`, newest first. `oldestMs` is set if the timeline starts later. */
   listSince(
     kinds: readonly TimelineKind[],
     fromMs: number,
-    exceptReason?: string,
   ): Promise<{ events: TimelineEvent[]; oldestMs: number | null }> {
-    return this.summaries.run(() => this.scan({ kinds, fromMs, exceptReason }));
+    return this.summaries.run(() => this.list({ kinds, fromMs }));
+  }
+
+  /**
+   * Calls `visit` for each matching event, newest first. Returns the time at which the timeline starts, in epoch ms, or
+   * null if it is empty or starts before `filter.fromMs`.
+   */
+  forEach(filter: Partial<TimelineFilter>, visit: (event: TimelineEvent) => void): Promise<number | null> {
+    return this.summaries.run(() => this.scan(filter, visit));
   }
 
   /** Counts the notifications of the last 24 hours. */
   countNotifications(nowMs: number): Promise<NotificationHistory> {
     const fromMs = startOfHour(nowMs) - 23 * HOUR_MS;
     return this.summaries.run(async () => {
-      const { events, oldestMs } = await this.scan({ kinds: ['delivered', 'dead-letter'], fromMs });
+      const { events, oldestMs } = await this.list({ kinds: ['delivered', 'dead-letter'], fromMs });
       return {
         from: formatRfc3339Millis(oldestMs ?? fromMs),
         integrations: countNotificationsByHour(events),
@@ -142,30 +147,41 @@ export class TimelineQueriesService {
   }
 
   /** Returns the matching events, newest first. `oldestMs` is set if the timeline starts later than `fromMs`. */
-  private async scan(filter: Partial<TimelineFilter>, keeps = (_: TimelineEvent) => true) {
-    await this.timeline.flush();
-    const search = new TimelineSearch({ ...ANY_EVENT, ...filter });
+  private async list(filter: Partial<TimelineFilter>, keeps = (_: TimelineEvent) => true) {
     const events: TimelineEvent[] = [];
-    let oldestMs: number | null = null;
-    for await (const { id, keptAtMs, text } of this.batches(null)) {
-      if (search.isPast(keptAtMs)) return { events, oldestMs: null };
-      for (const { event } of search.find(id, text)) if (keeps(event)) events.push(event);
-      oldestMs = keptAtMs;
-    }
+    const oldestMs = await this.scan(filter, (event) => {
+      if (keeps(event)) events.push(event);
+    });
     return { events, oldestMs };
   }
 
-  /** Yields the stored batches, newest first, and regularly lets other work run. */
-  private async *batches(upTo: string | null, after: string | null = null): AsyncGenerator<TimelineBatch> {
-    let searched = 0;
-    for await (const page of this.store.batches(upTo, after)) {
-      for (const batch of page) {
-        yield batch;
-        searched += batch.text.length;
-        if (searched < SEARCHED_PER_TURN) continue;
-        searched = 0;
-        await nextTurn();
-      }
+  private async scan(filter: Partial<TimelineFilter>, visit: (event: TimelineEvent) => void): Promise<number | null> {
+    await this.timeline.flush();
+    const search = new TimelineSearch({ ...ANY_EVENT, ...filter });
+    let oldestMs: number | null = null;
+    for await (const { id, keptAtMs, text } of iterateBatches(readAhead(this.store.batches(null)))) {
+      if (search.isPast(keptAtMs)) return null;
+      for (const { event } of search.find(id, text)) visit(event);
+      oldestMs = keptAtMs;
+    }
+    return oldestMs;
+  }
+
+  private batches(upTo: string | null, after: string | null = null): AsyncGenerator<TimelineBatch> {
+    return iterateBatches(this.store.batches(upTo, after));
+  }
+}
+
+/** Yields each batch of a store's pages, and regularly lets other work run. */
+async function* iterateBatches(pages: AsyncIterable<readonly TimelineBatch[]>): AsyncGenerator<TimelineBatch> {
+  let searched = 0;
+  for await (const page of pages) {
+    for (const batch of page) {
+      yield batch;
+      searched += batch.text.length;
+      if (searched < SEARCHED_PER_TURN) continue;
+      searched = 0;
+      await nextTurn();
     }
   }
 }

@@ -63,7 +63,7 @@ export class TimelineSearch {
   private readonly needles: readonly string[];
   /** Finds the wanted kinds in a line. Null if any kind matches. */
   private readonly kinds: RegExp | null;
-  /** A line with this text is about a notification with the unwanted reason. Null if any reason matches. */
+  /** The start of the `detail` of a notification with the unwanted reason. Null if any reason matches. */
   private readonly unwanted: string | null;
 
   /** If `alerts` is given, only events about one of those fingerprints match. */
@@ -72,8 +72,7 @@ export class TimelineSearch {
     private readonly alerts: ReadonlySet<string> | null = null,
   ) {
     const { fingerprint, kinds, group, receiver, integration, exceptReason } = filter;
-    // Quotes inside strings are escaped, so neither a message nor a label can contain this text.
-    this.unwanted = exceptReason === undefined ? null : `"detail":{"reason":${JSON.stringify(exceptReason)}`;
+    this.unwanted = exceptReason === undefined ? null : `{"reason":${JSON.stringify(exceptReason)}`;
     this.kinds = kinds && new RegExp(`"kind":"(?:${kinds.join('|')})"`);
     this.needles = [
       ...(fingerprint === null ? [] : [JSON.stringify(fingerprint)]),
@@ -107,7 +106,10 @@ export class TimelineSearch {
   }
 
   private isUnwanted(line: string): boolean {
-    return this.unwanted !== null && line.includes(this.unwanted);
+    // Quotes inside strings are escaped, so neither a message nor a label can contain this text. The search starts at
+    // the brace, because it is several times faster for a text whose first character is rare.
+    const at = this.unwanted === null ? -1 : line.indexOf(this.unwanted);
+    return at !== -1 && line.endsWith('"detail":', at);
   }
 
   private matches(event: TimelineEvent): boolean {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runToCompletion, runInSlices, type Sliced, sortInSlices } from './slices';
+import { forEachInSlices, runToCompletion, runInSlices, type Sliced, sortInSlices } from './slices';
 
 /** Each step takes this long, in milliseconds. */
 function* work(steps: readonly number[], pass: (ms: number) => void = () => {}): Sliced<string> {
@@ -77,5 +77,15 @@ describe('sortInSlices', () => {
       compared = 0;
     }
     expect(Math.max(most, compared)).toBeLessThan(6_000);
+  });
+});
+
+describe('forEachInSlices', () => {
+  it('visits each item in order, and yields after every 16', () => {
+    const items = Array.from({ length: 40 }, (_, index) => index);
+    const visited: number[] = [];
+    const steps = forEachInSlices(items, (item) => visited.push(item));
+    expect(Array.from(steps, () => visited.length)).toEqual([16, 32]);
+    expect(visited).toEqual(items);
   });
 });

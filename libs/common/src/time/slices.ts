@@ -60,6 +60,20 @@ export class StepBudget {
   }
 }
 
+/** The number of items to visit between yields. */
+const VISITS = 16;
+
+/**
+ * Calls `visit` for each item, and yields after every 16 items. Use it if an item usually takes only microseconds,
+ * because a `yield` for each of them would take a large share of the time.
+ */
+export function* forEachInSlices<T>(items: readonly T[], visit: (item: T) => void): Sliced<void> {
+  for (let index = 0; index < items.length; index++) {
+    if (index > 0 && index % VISITS === 0) yield;
+    visit(items[index] as T);
+  }
+}
+
 /** The number of items to sort between yields. */
 const PART = 512;
 /** The number of items to merge between yields. */
