@@ -90,7 +90,7 @@ Other benchmarks: npm run bench -- BENCH [options]
   idle      CPU time of a minute without work
   commands  tocsin --version and check config, with 1 and 400 receivers; the peer is amtool
   backtest  tocsin backtest of a week with 10 000 alerts, 200 of which fire throughout; no peer
-  report    a report over 200 000 timeline events, and the slowest notification meanwhile; no peer
+  report    reports over 200 000 timeline events, and the slowest notification meanwhile; no peer
   page      the web UI in headless Chromium with 20 000 alerts and 5 000 silences, and with 2 000 routes
   templates rendering a Slack message and a mail, in the process of the benchmark: no server, no peer
   promql    parsing, printing and evaluating expressions, in the process of the benchmark; the peer is Prometheus

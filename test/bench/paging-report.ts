@@ -1,54 +1,110 @@
 import type { Report } from '@tocsin/api/report';
+import { TempDirectory } from '../support/temp-directory';
 import { startNotifier } from '../support/tocsin';
 import { sleep } from '../support/wait-for';
 import type { BenchRun } from './bench-case';
 import { batchesOf, Sender } from './load';
-import type { Values } from './report';
+import type { CaseResult, Values } from './report';
 import { SinkProcess } from './sink-process';
 
 const EVENTS = 200_000;
 
+/** Each integration leaves a decision and a delivery when an alert fires, and again when it resolves. */
+const EVENTS_PER_INTEGRATION = 4;
+
 /** The number of alerts that fire and resolve together. Each has a group of its own. */
 const WAVE = 1_000;
-
-/** Each alert leaves four events: a decision and a delivery when it fires, and again when it resolves. */
-const WAVES = EVENTS / (4 * WAVE);
 const STALL_LIMIT_MS = 60_000;
 
 /** Without a pause, the probes would keep the notifier busy and slow the report down. */
 const PROBE_PAUSE_MS = 50;
 
-const buildConfig = (sinkUrl: string): string => `
+/** A way to fill the timeline. */
+interface Scenario {
+  readonly name: string;
+  /** The people whom each alert pages, in addition to the receiver's webhook. */
+  readonly people: readonly string[];
+  /** The longer the alerts fire, the more of them the report has to replay with a longer `for`. */
+  readonly maxMinutes: number;
+  readonly goals: Values;
+}
+
+const NO_DELAY = { 'slowest notification ms': 250 };
+const TWO_SECONDS = { 'report ms': 2_000, ...NO_DELAY };
+
+/**
+ * A report's time depends mostly on the number of escalations. The typical month in the tests has 25 events for each.
+ * The first timeline has 12, and the others have 4, which is the fewest possible.
+ */
+const SCENARIOS: readonly Scenario[] = [
+  { name: 'pages for alerts of up to 20 minutes', people: ['alice', 'bob'], maxMinutes: 20, goals: TWO_SECONDS },
+  { name: 'one webhook for brief alerts', people: [], maxMinutes: 0, goals: TWO_SECONDS },
+  { name: 'worst case: one webhook for alerts of up to 20 minutes', people: [], maxMinutes: 20, goals: NO_DELAY },
+];
+
+/** The notifier under test, seen from both ends. */
+interface Rig {
+  readonly scenario: Scenario;
+  readonly sender: Sender;
+  readonly sink: SinkProcess;
+}
+
+/** Measures a report over a timeline that real notifications have filled, and how long notifications take meanwhile. */
+export const pagingReport: BenchRun = async ({ options, progress }) => {
+  const results: CaseResult[] = [];
+  for (const scenario of SCENARIOS) {
+    const name = `${EVENTS} events, ${scenario.name}`;
+    progress(name);
+    const values = await measureScenario(scenario, options.connections);
+    results.push({ name, byTarget: new Map([['tocsin', values]]), goals: { value: scenario.goals } });
+  }
+  return results;
+};
+
+async function measureScenario(scenario: Scenario, connections: number): Promise<Values> {
+  const sink = await SinkProcess.start();
+  const directory = new TempDirectory();
+  // Long events count as several entries, so the default limit would keep fewer than 200,000.
+  const flags = ['--timeline.max-entries=1000000'];
+  if (scenario.people.length > 0) {
+    flags.push(`--oncall.file=${directory.write('oncall.yml', formatOnCallFile(scenario.people, sink.url))}`);
+  }
+  const notifier = await startNotifier({ config: formatConfig(sink.url), flags, directory });
+  const rig = { scenario, sender: new Sender(notifier.url, connections), sink };
+  try {
+    const eventsPerWave = WAVE * EVENTS_PER_INTEGRATION * countIntegrations(scenario);
+    for (let wave = 0; wave * eventsPerWave < EVENTS; wave++) await playWave(wave, rig);
+    return await measureReport(rig);
+  } finally {
+    await rig.sender.close();
+    await notifier.stop();
+    await sink.stop();
+  }
+}
+
+const formatConfig = (sinkUrl: string): string => `
 route: { receiver: sink, group_by: [instance], group_wait: 0s, group_interval: 200ms }
 receivers: [{ name: sink, webhook_configs: [{ url: "${sinkUrl}" }] }]
 `;
 
-/** Measures a report over a timeline that real notifications have filled, and how long notifications take meanwhile. */
-export const pagingReport: BenchRun = async ({ options, progress }) => {
-  const name = `a report over ${EVENTS} events`;
-  progress(name);
-  const sink = await SinkProcess.start();
-  // Long events count as several entries, so the default limit would keep fewer than 200,000.
-  const notifier = await startNotifier({ config: buildConfig(sink.url), flags: ['--timeline.max-entries=1000000'] });
-  const sender = new Sender(notifier.url, options.connections);
-  try {
-    for (let wave = 0; wave < WAVES; wave++) await playWave(wave, sender, sink);
-    const byTarget = new Map([['tocsin', await measureReport(sender, sink)]]);
-    return [{ name, byTarget, goals: { value: { 'report ms': 2_000, 'slowest notification ms': 250 } } }];
-  } finally {
-    await sender.close();
-    await notifier.stop();
-    await sink.stop();
-  }
-};
+function formatOnCallFile(people: readonly string[], sinkUrl: string): string {
+  return JSON.stringify({
+    people: Object.fromEntries(people.map((name) => [name, { contacts: [{ webhook: sinkUrl }] }])),
+    escalation_policies: { sink: { steps: [{ notify: people.map((person) => ({ person })) }] } },
+  });
+}
 
-async function measureReport(sender: Sender, sink: SinkProcess): Promise<Values> {
+function countIntegrations({ people }: Scenario): number {
+  return people.length + 1;
+}
+
+async function measureReport(rig: Rig): Promise<Values> {
   const progress = { isDone: false };
-  const response = sender.get('/api/tocsin/v1/report').finally(() => (progress.isDone = true));
+  const response = rig.sender.get('/api/tocsin/v1/report').finally(() => (progress.isDone = true));
   let slowestMs = 0;
   for (let probe = 0; !progress.isDone; probe++) {
     const postedAtMs = Date.now();
-    const received = await notify([{ alertname: 'Probe', instance: `probe${probe}` }], 3_600_000, sender, sink);
+    const received = await notify([{ labels: { alertname: 'Probe', instance: `probe${probe}` } }], 3_600_000, rig);
     slowestMs = Math.max(slowestMs, ...received.map(([, atMs]) => atMs - postedAtMs));
     await sleep(PROBE_PAUSE_MS);
   }
@@ -57,20 +113,21 @@ async function measureReport(sender: Sender, sink: SinkProcess): Promise<Values>
   return { 'report ms': latencyMs, 'slowest notification ms': slowestMs, escalations: total.escalations };
 }
 
-async function playWave(wave: number, sender: Sender, sink: SinkProcess): Promise<void> {
+/** Fires and resolves a wave of alerts, which claim to have begun up to `maxMinutes` ago. */
+async function playWave(wave: number, rig: Rig): Promise<void> {
   const alerts = Array.from({ length: WAVE }, (_, n) => ({
-    alertname: `Alert${n % 40}`,
-    instance: `host${wave}-${n}`,
+    labels: { alertname: `Alert${n % 40}`, instance: `host${wave}-${n}` },
+    startsAt: new Date(Date.now() - (n / WAVE) * rig.scenario.maxMinutes * 60_000).toISOString(),
   }));
-  await notify(alerts, 3_600_000, sender, sink);
-  await notify(alerts, 0, sender, sink);
+  await notify(alerts, 3_600_000, rig);
+  await notify(alerts, 0, rig);
 }
 
-/** Posts alerts that end after `endsInMs`, and waits for a notification about each. */
-async function notify(labelSets: Record<string, string>[], endsInMs: number, sender: Sender, sink: SinkProcess) {
+/** Posts alerts that end after `endsInMs`, and waits for all notifications about them. */
+async function notify(posted: { labels: Record<string, string> }[], endsInMs: number, { scenario, sender, sink }: Rig) {
   const endsAt = new Date(Date.now() + endsInMs).toISOString();
-  const alerts = labelSets.map((labels) => ({ labels, annotations: {}, endsAt }));
+  const alerts = posted.map((alert) => ({ ...alert, annotations: {}, endsAt }));
   await sender.post(batchesOf(alerts, 64));
-  await sink.waitForCount(alerts.length, STALL_LIMIT_MS);
+  await sink.waitForCount(alerts.length * countIntegrations(scenario), STALL_LIMIT_MS);
   return sink.take();
 }
