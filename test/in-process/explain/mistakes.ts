@@ -94,7 +94,7 @@ export const MISTAKES: readonly Mistake[] = [
     what: 'A rule in Prometheus aggregates that label away',
     routes: toPager('team="db"'),
     steps: [firesFrom('min by (instance) (disk_free) < 0.1')],
-    summary: `${FIRING}, but routed only to team: the alert has no label team (routes need team="db"); min by (instance) in the alert's rule drops any label team.`,
+    summary: `${FIRING}, but routed only to team: the alert has no label team (routes need team="db"); min by (instance) in the alert's rule drops the label team if its series have it.`,
   },
   {
     what: "A target's label has replaced the metric's",
@@ -105,7 +105,7 @@ export const MISTAKES: readonly Mistake[] = [
   {
     what: 'A comparison has `bool`',
     steps: [firesFrom('disk_free < bool 0.1')],
-    summary: `${FIRING}, but its rule fires even if the comparison is false, because "< bool" returns 0 then.`,
+    summary: `${FIRING}, but its rule fires even if the comparison is false, because "< bool" returns 0 instead of dropping the series.`,
   },
   {
     what: 'An earlier route lacks `continue`',
@@ -241,7 +241,7 @@ export const MISTAKES: readonly Mistake[] = [
     what: "The inhibiting alert's rule aggregates the `equal` label away",
     sections: inhibitRule('alertname="HostDown"', 'alertname="DiskFull"', 'instance'),
     steps: [firesFrom('sum(up) == 0', { alertname: 'HostDown' })],
-    summary: `${FIRING}, but not inhibited by HostDown: rule #1 needs an equal instance, and that alert has no such label, but this one "db1"; sum(…) in that alert's rule drops any label instance.`,
+    summary: `${FIRING}, but not inhibited by HostDown: rule #1 needs an equal instance, and that alert has no such label, but this one "db1"; sum(…) in that alert's rule drops the label instance if its series have it.`,
   },
   {
     what: "An inhibition rule's source has a typo",

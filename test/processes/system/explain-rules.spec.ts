@@ -93,10 +93,13 @@ describe('the first sentence of tocsin explain', () => {
     ],
     ['Replaced', /needs team="shop", and the alert's rule replaces the metric's label with team="web"\.$/],
     ['Relabeled', /needs team="shop", and alert_relabel_configs changes team from "shop" to "web"\.$/],
-    ['EmptyTemplate', /has no label team .*; the rule's template team: \{\{ \$labels.owner }} is empty\.$/],
+    ['EmptyTemplate', /has no label team .*; the rule sets team to \{\{ \$labels.owner }}, which is empty\.$/],
     ['NeverHadTeam', /the alert has no label team \(routes need team="shop"\)\.$/],
-    ['Inhibited', /both alerts lack the label pod, .*; the metric_relabel_configs of job app drop any label pod\.$/],
-    ['ValueInLabel', /ts rule puts \$value into the label now, so each new value starts the for duration again\.$/],
+    [
+      'Inhibited',
+      /both alerts lack the label pod, .*; the metric_relabel_configs of job app drop the label pod if a metric has it\.$/,
+    ],
+    ['ValueInLabel', /ts rule puts \$value into the label now, so each new value restarts the "for" duration\.$/],
     ['Percen', /the evaluator has no rule Percen, but it has Percent\.$/],
   ])('names the mistake in the rule %s', async (name, expected) => {
     await pollExplanation(name).toMatch(expected);

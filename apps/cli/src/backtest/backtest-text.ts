@@ -106,7 +106,8 @@ function describeMissingLabels({ missingLabels }: BacktestView, literal: Literal
   if (missingLabels.length === 0) return [];
   const names = missingLabels.map(literal).join(', ');
   return [
-    `The replayed alerts lack labels that the real ones had (${names}). Only those that really fired get them back.`,
+    `The replayed alerts lack labels that the real ones had (${names}).`,
+    'Alerts that really fired get those labels from the timeline, but routes and silences may miss all others.',
     'If these are external labels, add --prometheus.config.file.',
   ];
 }
@@ -116,8 +117,8 @@ function describeUnreproduced({ unreproduced }: BacktestView, literal: Literal):
   const names = [...new Set(unreproduced.map(getAlertName))].map(literal).join(', ');
   const alerts = formatCount(unreproduced.length, 'acknowledged alert');
   return [
-    `The base's rules don't reproduce ${alerts} (${names}). The backtest keeps such alerts as recorded.`,
-    'They test your routes, but not the changed rules. Check --datasource.url and --base.',
+    `The base's rules don't reproduce ${alerts} (${names}). Check --datasource.url and --base.`,
+    'The backtest uses the recorded alerts instead, which tests your routes but not the changed rules.',
   ];
 }
 

@@ -44,7 +44,7 @@ export type ShadowFacts = Pick<ShadowReport, 'isReachable' | 'checkedAt'>;
 export function checkAlertmanager({ isReachable, checkedAt }: ShadowFacts): CheckResult {
   const lastRead = ['Last read ', { ago: checkedAt }];
   if (isReachable) return toResult('senders', 'Following Alertmanager', lastRead);
-  const detail = ['Nothing has been compared since ', { time: checkedAt }, '. The report has the error.'];
+  const detail = ['Nothing has been compared since ', { time: checkedAt }, '. Open Comparison to see the error.'];
   const finding: Finding = { status: 'critical', title: "The shadow can't read Alertmanager", detail };
   return toResult('senders', 'Alertmanager unreachable', lastRead, [finding]);
 }

@@ -76,7 +76,7 @@ function listLostInRule({ series, expression, ofRule, evaluated }: LabelStages):
 function listEmptyTemplates({ ofRule, evaluated }: LabelStages): LostLabel[] {
   return Object.entries(ofRule)
     .filter(([name, template]) => template.includes('{{') && labelValue(evaluated, name) === undefined)
-    .map(([name, template]) => ({ name, values: [], cause: `the rule's template ${name}: ${template} is empty` }));
+    .map(([name, template]) => ({ name, values: [], cause: `the rule sets ${name} to ${template}, which is empty` }));
 }
 
 function listRenamedByScrape(labels: Labels): LostLabel[] {
@@ -92,16 +92,20 @@ function listRenamedByScrape(labels: Labels): LostLabel[] {
 function guessLostLabel(name: string, { droppedByJob, series, expression, received }: LabelStages): LostLabel | null {
   if (droppedByJob.includes(name)) {
     const job = labelValue(received, 'job') ?? '';
-    return { name, values: [], cause: `the metric_relabel_configs of job ${job} drop any label ${name}` };
+    const cause = `the metric_relabel_configs of job ${job} drop the label ${name} if a metric has it`;
+    return { name, values: [], cause };
   }
   const cause = series.length === 0 ? guessDroppingOperation(expression, name, "the alert's") : null;
   return cause === null ? null : { name, values: [], cause };
 }
 
-/** Returns, for example, `sum(…) in the alert's rule drops any label team`. Null if the expression keeps the label. */
+/**
+ * Returns, for example, `sum(…) in the alert's rule drops the label team if its series have it`. Null if the expression
+ * is unknown or keeps the label, or if the label is one that rules set themselves, such as `severity`.
+ */
 export function guessDroppingOperation(expression: Expression | null, name: string, whose: string): string | null {
   const operation = expression === null || SET_BY_RULES.has(name) ? null : findDroppingOperation(expression, name);
-  return operation && `${operation} in ${whose} rule drops any label ${name}`;
+  return operation && `${operation} in ${whose} rule drops the label ${name} if its series have it`;
 }
 
 /** A list of matchers that fails only because of a lost label. */

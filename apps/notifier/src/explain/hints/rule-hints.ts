@@ -32,11 +32,12 @@ export function listRuleHints(expression: Expression | null, rule?: EvaluatedRul
   const clauses: string[] = [];
   const outermost = expression && withoutParentheses(expression);
   if (outermost?.kind === 'binary' && outermost.returnsBool) {
-    clauses.push(`its rule fires even if the comparison is false, because "${outermost.operator} bool" returns 0 then`);
+    const why = `"${outermost.operator} bool" returns 0 instead of dropping the series`;
+    clauses.push(`its rule fires even if the comparison is false, because ${why}`);
   }
   const [name] = Object.entries(rule?.labels ?? {}).find(([, template]) => PRINTS_VALUE.test(template)) ?? [];
   if (name !== undefined) {
-    const effect = rule?.duration ? 'starts the for duration again' : 'is a new alert';
+    const effect = rule?.duration ? 'restarts the "for" duration' : 'is a new alert';
     clauses.push(`its rule puts $value into the label ${name}, so each new value ${effect}`);
   }
   return clauses.map((clause) => ({ kind: 'rule', clause: [clause] }));
