@@ -22,7 +22,7 @@ export async function timeOpening(
   return { wallMs: percentile(wallMs, 50), cpuMs: percentile(cpuMs, 50) };
 }
 
-/** Returns a function that reads the CPU time of the main thread since now, in ms. Load affects it less. */
+/** Returns a function that reads the main thread's CPU time since now, in ms. It varies less than wall time. */
 async function cpuClock(opened: Page): Promise<() => Promise<number>> {
   const devTools = await opened.context().newCDPSession(opened);
   await devTools.send('Performance.enable', { timeDomain: 'threadTicks' });

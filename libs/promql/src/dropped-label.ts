@@ -13,7 +13,7 @@ export function findDroppingOperation(node: Expression, label: string): string |
   return findInOperands(node, label);
 }
 
-/** Follows the first operand that has series, because the result gets its labels from that one. */
+/** Searches the first operand that has series, because the result gets its labels from that operand. */
 function findInOperands(node: Expression, label: string): string | null {
   const operand = listOperands(node).find((one) => ['vector', 'matrix'].includes(getValueType(one)));
   return operand === undefined ? null : findDroppingOperation(operand, label);
@@ -27,6 +27,7 @@ function findInAggregation({ operator, grouping, labels, body }: Aggregation, la
 
 function findInBinaryOperation(node: BinaryOperation, label: string): string | null {
   const { operator, left, right, matching } = node;
+  // The result of `or` lacks the label only if both sides drop it.
   if (operator === 'or') return findDroppingOperation(right, label) && findDroppingOperation(left, label);
   if (matching === null || operator === 'and' || operator === 'unless') return findInOperands(node, label);
   const { by, labels, group } = matching;
@@ -41,6 +42,7 @@ function findInBinaryOperation(node: BinaryOperation, label: string): string | n
 function findInCall(node: Call, label: string): string | null {
   const { name, args } = node;
   const [first, second] = args.map(withoutParentheses);
+  // `label_replace` and `label_join` set the label that their second argument names.
   if (name.startsWith('label_') && second?.kind === 'string' && second.value === label) return null;
   if (!name.startsWith('absent')) return findInOperands(node, label);
   // The result of `absent` has only the labels that its selector sets with `=`.

@@ -13,7 +13,7 @@ export interface BacktestFindings {
   /** Null without `--notifier.url`. */
   readonly recording: Recording | null;
   readonly replayed: ReplayedFirings;
-  /** See `ReconciledFirings`. */
+  /** The acknowledged firings that the base's rules don't reproduce, oldest first. */
   readonly unreproduced: readonly Firing[];
   readonly result: BacktestResult;
 }

@@ -1,4 +1,4 @@
-// Corrects the replay of rules with what the timeline recorded, so that a flaw of the replay can't hide a lost alert.
+// Corrects the replay of rules with what the timeline recorded, so that a flaw in the replay can't hide a lost alert.
 import { getOrAdd } from '@tocsin/common/collections';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { createLabels, formatLabelSet, type Labels, labelValue } from '@tocsin/labels/label-set';
@@ -11,7 +11,7 @@ export interface Replay {
   readonly firings: Sides<readonly Firing[]>;
   /** The names of the replayed rules. */
   readonly names: ReadonlySet<string>;
-  /** The names of those that the change deletes rather than renames. */
+  /** The names of the replayed rules that the change deletes rather than renames. */
   readonly deletedNames: ReadonlySet<string>;
 }
 
@@ -51,7 +51,7 @@ function listAcknowledged({ responses, firings }: Recording, period: Period): Fi
   return firings.all.filter((firing) => acknowledged.has(firing));
 }
 
-/** Adds to replayed firings what only their recorded counterparts know. */
+/** Completes replayed firings with the labels and start times of their recorded counterparts. */
 class FiringCorrector {
   private readonly baseFiringsByRecorded = new Map<Firing, readonly Firing[]>();
 
@@ -61,8 +61,8 @@ class FiringCorrector {
   ) {}
 
   /**
-   * Returns a replayed firing with the labels that it would really have had, such as external labels. It becomes
-   * several firings if its counterparts differ in those, as the alerts of two Prometheus servers do.
+   * Returns a replayed firing with the labels that it would really have had, such as external labels. Returns
+   * several firings if its counterparts differ in those labels, as the alerts of two Prometheus servers do.
    */
   correct(firing: Firing): Firing[] {
     const correctedByLabels = new Map<string, Firing>();
@@ -75,7 +75,10 @@ class FiringCorrector {
     return correctedByLabels.size === 0 ? [firing] : [...correctedByLabels.values()];
   }
 
-  /** Adds the labels of `recorded` that the base's replay lacks too, which shows that the change didn't remove them. */
+  /**
+   * Returns the labels of `firing`, plus those that only `recorded` has. A label isn't added if the base's replay has
+   * it, because then the change has removed it.
+   */
   private addMissingLabels(firing: Firing, recorded: Firing): Labels {
     const baseFirings = getOrAdd(this.baseFiringsByRecorded, recorded, () => this.base.listCounterparts(recorded));
     const isMissing = (name: string): boolean =>

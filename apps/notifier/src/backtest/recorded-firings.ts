@@ -10,7 +10,7 @@ export type CurrentAlert = Pick<EndedAlert, 'fingerprint' | 'labels' | 'annotati
 
 /** A firing whose end has not been found yet. */
 interface OpenFiring {
-  /** There are several if the alert timed out and returned between two flushes. */
+  /** Its arrivals, oldest first. There are several if the alert timed out and returned between two flushes. */
   readonly arrivals: Arrival[];
   readonly noDataChanges: Firing['noDataChanges'][number][];
 }
@@ -18,7 +18,7 @@ interface OpenFiring {
 /** A `started` event of one alert. Times are epoch ms. */
 interface Arrival {
   readonly atMs: number;
-  /** When the alert had timed out before. Undefined if it hadn't, or if an older version recorded the event. */
+  /** When the alert's previous firing timed out. Undefined if it didn't, or if an older version recorded the event. */
   readonly timedOutAtMs?: number | undefined;
 }
 
@@ -98,8 +98,8 @@ class FiringCollector {
       arrivals.push({ atMs: Math.max(alert.startsAtMs, this.earliestMs) });
     }
 
-    // An alert that returned is a new firing. If the time of its timeout is unknown, that is only so if it has a later
-    // start, and the earlier firing lasts until then.
+    // An alert that returns after a timeout starts a new firing. If the event lacks the time of that timeout, the
+    // return counts only if the alert has a later start, and the earlier firing lasts until that start.
     const ownIndex = arrivals.findIndex(({ atMs }) => atMs >= alert.startsAtMs);
     const starts = arrivals.filter(({ timedOutAtMs }, index) => {
       return ownIndex === -1 || index <= ownIndex || timedOutAtMs !== undefined;
@@ -108,7 +108,7 @@ class FiringCollector {
       const next = starts[index + 1];
       const startsAtMs = Math.min(alert.startsAtMs, receivedAtMs);
       const timedOutAtMs = next && (next.timedOutAtMs ?? Math.min(next.atMs, alert.startsAtMs));
-      // A rule's evaluator that stops sending says nothing about the problem, so that gap must not count as flapping.
+      // If a rule engine stops sending an alert, the problem may persist, so that gap must not count as flapping.
       const ownEnd: End =
         timedOutAtMs === undefined
           ? end

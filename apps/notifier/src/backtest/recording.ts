@@ -36,7 +36,7 @@ export interface Recording {
   readonly gaps: readonly RecordingGap[];
   /** When the configuration was reloaded with a change, in epoch ms. */
   readonly changedAtMs: readonly number[];
-  /** When an override or a reload made the notifier flush all escalations, in epoch ms. That can pause an escalation. */
+  /** When an override or a reload flushed all escalations, in epoch ms. Such a flush can pause an escalation. */
   readonly rechecksAtMs: readonly number[];
 }
 

@@ -82,7 +82,7 @@ export class DatasourceClient {
     }
   }
 
-  /** Returns some of the series behind an alert, from the rule's first selector. Empty if the query fails. */
+  /** Returns the labels of some series behind an alert, from the rule's first selector. Empty if the query fails. */
   async sampleSeries(rule: EvaluatedRule, labels: Labels): Promise<Labels[]> {
     const selector = buildDataQueries(rule, labels)?.selectors[0];
     if (selector === undefined) return [];

@@ -31,7 +31,10 @@ export interface RuleFindings {
   readonly hints: readonly Hint[];
 }
 
-/** Asks the evaluator and its datasource why an alert isn't firing. A failed request only leaves facts out. */
+/**
+ * Asks the evaluator and its datasource why an alert isn't firing, or why it has the labels that it has. A failed
+ * request only leaves facts out.
+ */
 export class RuleChecksService {
   constructor(
     private readonly evaluator: Evaluator,
@@ -80,7 +83,7 @@ export class RuleChecksService {
   async checkOrigin({ alert, labels, rules, hints }: Explanation): Promise<RuleFindings> {
     const found = findRuleAlert(rules, labels);
     if (alert === null && found === null) return { lostLabels: [], hints: [] };
-    // Without an alert at the evaluator, a rule of the same name may be unrelated to the sender's.
+    // Use the evaluator's rule only if it has this alert. Otherwise, another sender may have a rule of the same name.
     const rule = found?.rule;
     const evaluated = found?.alert.evaluatedLabels ?? labels;
     const missing = [...new Set(hints.flatMap(({ missingLabels = [] }) => missingLabels))];
@@ -126,7 +129,7 @@ export class RuleChecksService {
     return { unlistedRuleFile: omissions?.ruleFile ?? null, similarRule };
   }
 
-  /** Returns the label names that the `metric_relabel_configs` of a job drop. */
+  /** Returns those of `names` that the `metric_relabel_configs` of a job drop. */
   private async listDroppedLabels(job: string | undefined, names: readonly string[]): Promise<string[]> {
     if (job === undefined) return [];
     const findOmissions = (label: string) =>

@@ -47,7 +47,8 @@ export function summarize(explanation: Explanation, deliveries: readonly Deliver
 }
 
 function chooseLeadingHint(explanation: Explanation, hints: readonly Hint[]): Hint | undefined {
-  // A mistake in the rule is also the reason that the alert stays pending.
+  // If the alert isn't firing, a mistake in its rule is the likely cause. For example, `$value` in a label keeps it
+  // pending.
   const ofRule = explanation.isFiring ? undefined : hints.find(({ kind }) => kind === 'rule');
   if (ofRule !== undefined) return ofRule;
   if (hasSurprisingState(explanation)) return undefined;

@@ -5,9 +5,10 @@ import { type NotificationRecord, openFingerprints } from '../notifications/noti
 /**
  * Returns a record without its failed notification.
  *
- * That notification may have arrived anyway, and told a person that an alert had resolved. `listKnownAlerts` relies on
- * the failure to page the person if the alert fires again. In its place, the alerts that haven't been firing since the
- * last delivery leave the `firing` list. They stay in `open`, so that a resolved notification can still be sent.
+ * The failed notification may have arrived anyway, and told a person that an alert had resolved. While the record has
+ * the failure, `listKnownAlerts` makes sure that the person is paged if that alert fires again. To keep that promise
+ * without the failure, this function removes from `firing` every alert that hasn't fired continuously since the last
+ * delivery. Those alerts stay in `open`, so that a resolved notification can still be sent.
  */
 export function clearFailure(record: NotificationRecord, alerts: AlertView, nowMs: number): NotificationRecord {
   const cleared = { ...record, lastFailed: null };

@@ -24,7 +24,7 @@ export interface HealthFacts {
   readonly senders: readonly SenderRecord[];
   /** When this notifier started, or last reconnected to Redis. It may have missed arrivals before then. */
   readonly listeningSinceMs: number;
-  /** Null unless the notifier is a shadow, which has no senders of its own and can't check that notifications arrive. */
+  /** Null unless the notifier is a shadow. A shadow has no senders, and can't check that notifications arrive. */
   readonly shadow: ShadowFacts | null;
   /** Null if the state can't be read. */
   readonly deliveries: DeliveryFacts | null;

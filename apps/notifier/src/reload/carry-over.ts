@@ -129,10 +129,11 @@ function continueContact(
 }
 
 /**
- * Builds a record without alerts which says that a contact method has delivered its person's latest page. Otherwise a
- * delayed contact method would send that page again when the new group has an open alert.
+ * Builds a record that lists no alerts, but shows that a contact method has delivered its person's latest page. Without
+ * it, a delayed contact method would send that page again when the new group has an open alert.
  *
- * Returns null if the new group has a record of its own, or several sources, whose escalations have different pages.
+ * Returns null if the contact method hasn't delivered that page, or already has a record in the new group. Also returns
+ * null if there are several source groups, because their escalations have different pages.
  */
 function keepDeliveredPage(
   key: string,

@@ -42,7 +42,7 @@ const MAX_LATE_MS = 60 * MINUTE_MS;
 /** How long it may take until a sender that was restarted under a new name sends again. */
 const MAX_REPLACEMENT_MS = 15 * MINUTE_MS;
 
-/** Who posted alerts. */
+/** The HTTP client that posted alerts. */
 export interface PostingClient {
   /** Undefined if the request has no login. */
   readonly login: string | undefined;
@@ -61,7 +61,7 @@ export function nameSender(alerts: readonly Pick<Alert, 'generatorURL'>[], { log
   if (url === null || url.host === '') return client;
   const prefix = url.pathname.endsWith('/graph') ? url.pathname.slice(0, -'/graph'.length) : '';
   const host = `${url.host}${prefix}`.slice(0, MAX_NAME_LENGTH);
-  // Kubernetes clusters that are set up alike give their Prometheus the same host name.
+  // The login tells apart the Prometheus servers of similar Kubernetes clusters, which often share a host name.
   return login === undefined ? host : `${host} (${client})`;
 }
 

@@ -26,7 +26,7 @@ export interface Replica {
 /** The state of one replica. Its parts come from consecutive requests, so they may disagree for a moment. */
 export interface Snapshot {
   readonly url: string;
-  /** When the first of these requests was sent, by the shadow's clock. */
+  /** When the first of these requests was sent, in epoch ms by the shadow's clock. */
   readonly requestedAtMs: number;
   readonly status: ReplicaStatus;
   readonly silences: readonly Silence[];

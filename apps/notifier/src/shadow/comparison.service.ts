@@ -101,8 +101,8 @@ export class ComparisonService {
   }
 
   /**
-   * Returns Tocsin's decision about an alert, or null if it isn't firing. Also returns null if a silence or an inhibition
-   * began or ended after `requestedAtMs`, because Alertmanager may have responded before or after that.
+   * Returns Tocsin's decision about an alert, or null if it isn't firing. Also returns null if a silence or an
+   * inhibition began or ended after `requestedAtMs`, because Alertmanager may have responded before or after that.
    */
   private decide(fingerprint: string, requestedAtMs: number, nowMs: number): Decision | null {
     const alert = this.alertStore.alerts.get(fingerprint);

@@ -85,6 +85,7 @@ export class FollowService {
     this.minWaitMs = getMinWaitMs(durationMs, snapshot?.alerts.length ?? 0);
     this.logOutages(errorsByUrl);
     this.comparison.recordCounters(counters);
+    // Read this before `addGap`, which advances `coveredToMs`.
     const sinceLastPollMs = this.clock.nowMs() - this.store.totals.coveredToMs;
     if (snapshot === null || !wasReachable) this.store.addGap('unreachable', this.clock.nowMs());
     if (snapshot === null) return this.mirror.extendAlerts(sinceLastPollMs);

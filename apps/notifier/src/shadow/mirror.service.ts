@@ -89,8 +89,9 @@ export class MirrorService {
   }
 
   /**
-   * Postpones the end of all firing alerts. Call it while Alertmanager is unreachable: senders still refresh their
-   * alerts, but the shadow can't see that, and would count a resolved and a firing notification for every group.
+   * Postpones the end of all firing alerts. Call it while Alertmanager is unreachable, because the shadow can't see
+   * senders refresh their alerts then. The alerts would time out and return, which would add two notifications to the
+   * count for every group.
    */
   async extendAlerts(byMs: number): Promise<void> {
     const nowMs = this.clock.nowMs();

@@ -134,7 +134,10 @@ export function buildReceivedEvents(
   ];
 }
 
-/** Adds `timedOutAtMs` to `started` events. A backtest with a shorter `group_interval` would notice these gaps. */
+/**
+ * Adds `timedOutAtMs` to the `started` events of alerts that timed out and returned between two flushes. A backtest
+ * needs it, because a shorter `group_interval` would have sent notifications about that gap.
+ */
 function withTimeouts(events: TimelineEvent[], writes: readonly AlertWrite[], nowMs: number): TimelineEvent[] {
   if (events.length === 0) return events;
   const endMsByFingerprint = new Map<string, number>();

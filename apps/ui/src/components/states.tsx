@@ -38,7 +38,7 @@ export function EmptyState({ title, children }: { title: string; children?: Reac
   );
 }
 
-/** Says that the row which the URL selects doesn't exist. `noun` names the kind of row, such as `receiver`. */
+/** Warns that the URL selects a row that doesn't exist. `noun` names the kind of row, such as `receiver`. */
 export function MissingRowWarning({ noun }: { noun: string }) {
   return (
     <p className={classes.stale} role="status" data-failed>

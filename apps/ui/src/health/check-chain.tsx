@@ -15,8 +15,8 @@ const CHECK_ICONS: Readonly<Record<CheckName, ComponentType>> = {
 };
 
 /**
- * Renders the checks side by side, along the way of an alert. Senders and storage have places of their own, but those
- * don't show that Tocsin is still waiting for a sender.
+ * Renders the checks side by side, in the order in which an alert passes them. Senders and storage are shown elsewhere,
+ * so the chain includes the `senders` check only while Tocsin is waiting for its first alert.
  */
 export function CheckChain({ checks }: { checks: readonly HealthCheck[] }) {
   const shown = checks.filter(({ name, status }) => (name === 'senders' ? status === 'pending' : name !== 'storage'));

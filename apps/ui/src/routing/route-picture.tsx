@@ -92,7 +92,7 @@ function Children({ node: { children, parent, result }, view }: BranchProps) {
   const renderFold = (run: readonly RouteNode[]) => {
     const start = children.findIndex((child) => child === run[0]);
     const results = run.flatMap((hidden) => hidden.result ?? []);
-    // The last route stays hidden when the first ones appear, so with this key, the button keeps the keyboard focus.
+    // Key the fold by its end, which stays the same when routes are revealed, so that the button keeps the focus.
     return (
       <li key={`fold ${start + run.length}`}>
         <button type="button" className={classes.others} onClick={() => setRevealedStarts([...revealedStarts, start])}>

@@ -27,7 +27,7 @@ export const HINT_KINDS = [
   'setting',
   // A matching route comes after one without `continue`, or is nested in one that doesn't match.
   'skipped route',
-  // The alert stays at a parent route, takes a route only because it lacks a label, or is misled by `continue`.
+  // The alert stays at a parent route or takes a route only because it lacks a label, or `continue` is misused.
   'no route',
   'no integrations',
   // A time interval may have been expected to mute the alert.

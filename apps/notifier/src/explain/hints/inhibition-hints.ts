@@ -92,7 +92,8 @@ function describeUnequal(name: string, rule: InhibitRule, source: StoredAlert, t
   const describe = (value: string | undefined): string => (value === undefined ? 'no such label' : quote(value));
   const values = `that alert has ${describe(sourceValue)}, but this one ${describe(targetValue)}`;
   const cause = sourceValue === undefined ? guessDroppingOperation(readExpression(source), name, "that alert's") : null;
-  return `needs an equal ${name}, and ${values}${cause === null ? '' : `; ${cause}`}`;
+  const reason = `needs an equal ${name}, and ${values}`;
+  return cause === null ? reason : `${reason}; ${cause}`;
 }
 
 /** Says why a rule lets an alert inhibit the one with these labels. */

@@ -25,13 +25,14 @@ export function listHints(
     inhibition === null
       ? findInhibitionHint(source.inhibitRules, source.alerts, explained, explained.nowMs, lostLabels)
       : explainInhibition(inhibition, labels);
-  return [
+  const hints = [
     ...(inhibitionHint === null ? [] : [inhibitionHint]),
     ...groups.flatMap(explainTimeMute),
     ...listHintsOfSilences(explained, source, lostLabels),
     ...listRouteHints(route, labels, lostLabels),
     ...listTreeHints(route, labels, source),
-  ].map((hint) => addCause(hint, lostLabels));
+  ];
+  return hints.map((hint) => addCause(hint, lostLabels));
 }
 
 /** Returns the hints about silences, which are the only ones that don't depend on the configuration. */

@@ -1,15 +1,15 @@
-// A matcher often fails although the metric has the right label, because scraping, the rule, or relabeling has dropped
-// or replaced that label on the way to the notifier.
+// A matcher often fails even though the metric has the right label, because scraping, the rule, or relabeling has
+// dropped or replaced that label on the way to the notifier.
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { formatMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
 import { listFailedMatchers } from '@tocsin/labels/matchers/near-miss';
-import { findDroppingOperation } from '@tocsin/promql/dropped-label';
 import type { Expression } from '@tocsin/promql/ast';
+import { findDroppingOperation } from '@tocsin/promql/dropped-label';
 import { sentence } from '../sentence';
 import type { Hint } from './hint';
 
-/** A label that an alert lacks or has with another value, and the reason. */
+/** A label that was dropped or changed on an alert's way to the notifier, and the cause. */
 export interface LostLabel {
   readonly name: string;
   /** The values that the label had. There are several if the rule combines series, and none if they are unknown. */
@@ -30,6 +30,7 @@ export interface LabelStages {
   readonly ofRule: Labels;
   /** The labels before `alert_relabel_configs`. */
   readonly evaluated: Labels;
+  /** The labels that the notifier received. */
   readonly received: Labels;
 }
 
@@ -88,7 +89,7 @@ function listRenamedByScrape(labels: Labels): LostLabel[] {
   });
 }
 
-/** Finds a step that would drop a label, if it is unknown whether the label was there before that step. */
+/** Finds a step that would drop a label. It's a guess, because the labels before that step are unknown. */
 function guessLostLabel(name: string, { droppedByJob, series, expression, received }: LabelStages): LostLabel | null {
   if (droppedByJob.includes(name)) {
     const job = labelValue(received, 'job') ?? '';
@@ -116,7 +117,7 @@ export interface LostMatch {
   readonly isCertain: boolean;
 }
 
-/** Checks whether the alert fails exactly one matcher, which a lost label would have satisfied. Null if it doesn't. */
+/** Explains the one matcher that an alert fails. Null if several fail, or if no lost label would have satisfied it. */
 export function findLostMatch(
   matchers: readonly Matcher[],
   labels: Labels,
@@ -130,7 +131,7 @@ export function findLostMatch(
   return { reason: `needs ${formatMatcher(failed)}, and ${lost.cause}`, isCertain: lost.values.length === 1 };
 }
 
-/** If a hint is about a missing label that the alert has lost, adds the reason. */
+/** Appends the cause to a hint if one of its `missingLabels` was lost. Returns any other hint unchanged. */
 export function addCause(hint: Hint, lostLabels: readonly LostLabel[]): Hint {
   const lost = lostLabels.find(({ name }) => hint.missingLabels?.includes(name));
   return lost === undefined ? hint : { ...hint, clause: sentence`${hint.clause}; ${lost.cause}` };

@@ -53,7 +53,7 @@ function listNearMisses({ children }: RouteTrace, labels: Labels): Hint[] {
   });
 }
 
-/** Lists the children that the alert would have matched with a label that it has lost. */
+/** Returns a hint for each child route that the alert would have matched if it hadn't lost a label. */
 function listLostRoutes(
   { children, notifies }: RouteTrace,
   labels: Labels,
@@ -64,7 +64,7 @@ function listLostRoutes(
     const lost = outcome === 'not matched' ? findLostMatch(route.matchers, labels, lostLabels) : null;
     const receiver = lost && findOtherReceiver(route);
     if (!lost || !receiver) return [];
-    // A rule that combines several teams' series, and whose alert has found another route, probably works as intended.
+    // If a rule combines several teams' series and its alert matches another route, it probably works as intended.
     const kind = lost.isCertain || notifies ? 'route' : 'note';
     return [{ kind, clause: [`not routed to ${receiver}: that route ${lost.reason}`] }];
   });

@@ -35,7 +35,8 @@ export function listRuleHints(expression: Expression | null, rule?: EvaluatedRul
     const why = `"${outermost.operator} bool" returns 0 instead of dropping the series`;
     clauses.push(`its rule fires even if the comparison is false, because ${why}`);
   }
-  const [name] = Object.entries(rule?.labels ?? {}).find(([, template]) => PRINTS_VALUE.test(template)) ?? [];
+  const templates = Object.entries(rule?.labels ?? {});
+  const [name] = templates.find(([, template]) => PRINTS_VALUE.test(template)) ?? [];
   if (name !== undefined) {
     const effect = rule?.duration ? 'restarts the "for" duration' : 'is a new alert';
     clauses.push(`its rule puts $value into the label ${name}, so each new value ${effect}`);

@@ -8,7 +8,7 @@ import type { Hint } from './hint';
 
 type TimeSource = Pick<ExplainSource, 'suppression' | 'timeIntervals'>;
 
-/** Returns hints about nesting, `continue`, and time intervals that don't mute. There is at most one of each kind. */
+/** Returns hints about nesting, `continue`, and time intervals that don't mute, at most one for each check. */
 export function listTreeHints(root: RouteTrace, labels: Labels, source: TimeSource): Hint[] {
   const paths = listNotifyingPaths(root);
   const notifying = paths.flatMap((path) => path.slice(-1));
@@ -29,7 +29,7 @@ function listNotifyingPaths(trace: RouteTrace): RouteTrace[][] {
 
 /** Finds a route that is evidently meant for the alert, but whose parent doesn't match. */
 function findNestedRoute({ route }: RouteTrace, labels: Labels): Hint | null {
-  // Routes below one for a severity are meant only for that severity.
+  // If a parent matches only on severity, its children are meant only for that severity.
   const parents = route.children.filter(isSpecific);
   const nested = parents.flatMap((parent) => parent.children.map((child) => ({ parent, child })));
   const [only, ...others] = nested.filter(({ child }) => isSpecific(child) && matchesLabels(child.matchers, labels));
@@ -51,12 +51,13 @@ function findUnusedContinue(path: readonly RouteTrace[], notifying: readonly Rou
   const [parent, last] = path.slice(-2).map(({ route }) => route);
   if (parent === undefined || !last?.continue || notifying.length > 1) return null;
   if (parent.receiver === last.receiver) return null;
-  // Any other route may continue for the sake of later routes that match other alerts.
+  // Only a catch-all or a last child is suspicious. Other routes may need `continue` for alerts that match later ones.
   const isSuspicious = last.matchers.length === 0 || parent.children.at(-1) === last;
   const why = `continue: true on the route to ${last.receiver} leads only to later routes, not back to the parent`;
   return { kind: isSuspicious ? 'no route' : 'note', clause: [`not routed to ${parent.receiver}: ${why}`] };
 }
 
+/** Returns one hint if several matching routes lead to the same receiver, and otherwise none. */
 function findRepeatedReceiver(notifying: readonly RouteTrace[]): Hint[] {
   const receivers = notifying.map(({ route }) => route.receiver);
   const repeated = receivers.find((receiver, index) => receivers.indexOf(receiver) < index);

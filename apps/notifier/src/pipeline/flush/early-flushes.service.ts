@@ -88,8 +88,8 @@ export class EarlyFlushesService {
   }
 
   /**
-   * Flushes the groups with an escalation policy, so that whoever has come on call is paged. Unlike `rememberAll`, it
-   * never moves a group's regular flush. Never throws.
+   * Schedules an immediate flush of each group with an escalation policy, so that whoever has come on call is paged.
+   * Unlike `rememberAll`, it never moves a group's regular flush. Never throws.
    */
   async flushEscalations(): Promise<void> {
     const { active, clock } = this.parts;

@@ -89,8 +89,8 @@ export function isLastNotificationDelivered({ lastNotified, lastFailed }: Notifi
  */
 export function listKnownAlerts(context: Context, name: string, open: readonly StoredAlert[]): readonly StoredAlert[] {
   const records = listContacts(context, name).map(({ record }) => record);
-  // Times in the future were stored before the clock was set back. If they counted, no new page could ever be the
-  // latest, and the person would be paged without end.
+  // Ignore times in the future, which were stored before the clock was set back. Otherwise, a new page would never be
+  // the latest, and the person would be paged again and again.
   const getLatestMs = (...times: (number | undefined)[]): number =>
     Math.max(0, ...times.map((ms = 0) => (ms <= context.nowMs ? ms : 0)));
   const getToldMs = ({ lastNotified }: NotificationRecord): number =>
