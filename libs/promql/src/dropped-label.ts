@@ -1,5 +1,5 @@
 import type { Aggregation, BinaryOperation, Call, Expression } from './ast';
-import { CHOOSING } from './expression-inputs';
+import { SELECTING_AGGREGATIONS } from './expression-inputs';
 import { getValueType, listOperands, withoutParentheses } from './expressions';
 
 /**
@@ -20,7 +20,7 @@ function findInOperands(node: Expression, label: string): string | null {
 }
 
 function findInAggregation({ operator, grouping, labels, body }: Aggregation, label: string): string | null {
-  const keepsLabel = CHOOSING.has(operator) || labels.includes(label) === (grouping === 'by');
+  const keepsLabel = SELECTING_AGGREGATIONS.has(operator) || labels.includes(label) === (grouping === 'by');
   if (keepsLabel) return findDroppingOperation(body, label);
   return labels.length === 0 ? `${operator}(…)` : `${operator} ${grouping} (${labels.join(', ')})`;
 }

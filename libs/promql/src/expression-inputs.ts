@@ -17,7 +17,7 @@ export interface ExpressionInput {
 }
 
 /** The aggregations that return some of their series unchanged. */
-export const CHOOSING: ReadonlySet<string> = new Set(['topk', 'bottomk', 'limitk', 'limit_ratio']);
+export const SELECTING_AGGREGATIONS: ReadonlySet<string> = new Set(['topk', 'bottomk', 'limitk', 'limit_ratio']);
 
 /**
  * Returns the selectors that must have data for an expression's result to be trusted. It leaves out selectors for other
@@ -59,7 +59,7 @@ function collectInputs(node: Expression, context: Omit<ExpressionInput, 'selecto
       return of(node.operand);
     case 'aggregation': {
       const { operator, grouping, labels, parameter, body } = node;
-      if (CHOOSING.has(operator)) return of(body);
+      if (SELECTING_AGGREGATIONS.has(operator)) return of(body);
       const counted = operator === 'count_values' && parameter?.kind === 'string' ? parameter.value : null;
       return of(body, (label) => label !== counted && labels.includes(label) === (grouping === 'by'));
     }

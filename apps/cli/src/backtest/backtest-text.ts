@@ -132,8 +132,8 @@ function describeShortening({ shortenedBy, from }: BacktestView, format: TimeFor
 function describeNoDifference({ lost, notTested, unreproduced, receivers, check }: BacktestView): string[] {
   if (lost.length > 0) return [];
   if (receivers.length === 0) return [NO_NOTIFICATIONS];
-  const missesPages = check !== null && check.reproduced < check.recorded;
-  const isPartial = notTested.length > 0 || unreproduced.length > 0 || missesPages;
+  const hasUnreproducedPages = check !== null && check.reproduced < check.recorded;
+  const isPartial = notTested.length > 0 || unreproduced.length > 0 || hasUnreproducedPages;
   return [isPartial ? 'What could be tested makes no difference.' : NO_DIFFERENCE];
 }
 

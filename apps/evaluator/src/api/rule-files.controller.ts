@@ -4,7 +4,7 @@ import { LastReload } from '@tocsin/config/last-reload.service';
 import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { ConfigLoader, ConfigOptions } from '../config/config.loader';
-import { listDroppingJobs, listJobsDroppingLabel } from '../config/dropped-metric';
+import { listJobsDroppingMetric, listJobsDroppingLabel } from '../config/dropping-jobs';
 import { ActiveFiles } from '../config/evaluator-files.loader';
 import { findUnlistedRuleFile } from '../config/unlisted-rule-file.loader';
 import { isRuleUrl } from '../rules/rule-texts.loader';
@@ -56,7 +56,7 @@ export class RuleFilesController {
     return {
       ruleFile: typeof alert === 'string' ? await findUnlistedRuleFile(alert, patterns, this.options.configFile) : null,
       droppingJobs: [
-        ...(typeof metric === 'string' ? listDroppingJobs(metric, jobs) : []),
+        ...(typeof metric === 'string' ? listJobsDroppingMetric(metric, jobs) : []),
         ...(typeof label === 'string' ? listJobsDroppingLabel(label, jobs) : []),
       ],
     };

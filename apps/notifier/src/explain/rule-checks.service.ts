@@ -18,7 +18,7 @@ import {
 import type { Explanation } from './explanation';
 import type { Hint } from './hints/hint';
 import { listLostLabels, type LostLabel } from './hints/lost-labels';
-import { listRuleHints, readExpression } from './hints/rule-hints';
+import { listRuleHints, parseRuleExpression } from './hints/rule-hints';
 
 /** The part of an explanation that comes from the evaluator's datasource. */
 type DataFindings = Partial<
@@ -91,8 +91,8 @@ export class RuleChecksService {
       rule?.health === 'ok' ? this.datasource.sampleSeries(rule, evaluated) : [],
       rule === undefined ? [] : this.listDroppedLabels(labelValue(labels, 'job'), missing),
     ]);
-    const expression = readExpression(alert, rule);
-    const stages = { droppedByJob, series, expression, ofRule: rule?.labels ?? {}, evaluated, received: labels };
+    const expression = parseRuleExpression(alert, rule);
+    const stages = { droppedByJob, series, expression, ruleLabels: rule?.labels ?? {}, evaluated, received: labels };
     return { lostLabels: listLostLabels(stages, missing), hints: listRuleHints(expression, rule) };
   }
 

@@ -49,8 +49,8 @@ export function summarize(explanation: Explanation, deliveries: readonly Deliver
 function chooseLeadingHint(explanation: Explanation, hints: readonly Hint[]): Hint | undefined {
   // If the alert isn't firing, a mistake in its rule is the likely cause. For example, `$value` in a label keeps it
   // pending.
-  const ofRule = explanation.isFiring ? undefined : hints.find(({ kind }) => kind === 'rule');
-  if (ofRule !== undefined) return ofRule;
+  const ruleHint = explanation.isFiring ? undefined : hints.find(({ kind }) => kind === 'rule');
+  if (ruleHint !== undefined) return ruleHint;
   if (hasSurprisingState(explanation)) return undefined;
   // If the evaluator or the timeline can say that the alert isn't firing, that is probably what the user wants to know.
   const { alert, rules, earlier } = explanation;

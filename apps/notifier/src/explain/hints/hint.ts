@@ -45,7 +45,7 @@ export interface Hint {
 }
 
 /** The part of a hint's clause that gives the reason. */
-export interface Reason {
+export interface HintReason {
   readonly text: string;
   readonly missingLabels: readonly string[];
 }
@@ -64,7 +64,7 @@ export function describeMissedExclusion(nearMiss: NearMiss): string {
  * Finds a matcher that matches only because a missing label counts as empty. All `matchers` must match. The reason is,
  * for example, `the alert has no label env, which satisfies env!="prod"`. Null if there is no such matcher.
  */
-export function findMatchOfMissingLabel(matchers: readonly Matcher[], labels: Labels): Reason | null {
+export function findMatchOfMissingLabel(matchers: readonly Matcher[], labels: Labels): HintReason | null {
   const matcher = matchers.find(({ name, value }) => value !== '' && labelValue(labels, name) === undefined);
   if (matcher === undefined) return null;
   const text = `the alert has no label ${matcher.name}, which satisfies ${formatMatcher(matcher)}`;

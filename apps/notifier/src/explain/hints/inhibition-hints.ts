@@ -12,7 +12,7 @@ import { formatNamedLabels, listDifferingLabels } from '../look-up-alert';
 import { type Sentence, sentence, type SentencePart } from '../sentence';
 import { describeNearMiss, type Hint } from './hint';
 import { findLostMatch, guessDroppingOperation, type LostLabel } from './lost-labels';
-import { readExpression } from './rule-hints';
+import { parseRuleExpression } from './rule-hints';
 
 /** The maximum number of rules to examine, because each one needs a pass over all alerts. */
 const MAX_SEARCHES = 10;
@@ -91,7 +91,8 @@ function describeUnequal(name: string, rule: InhibitRule, source: StoredAlert, t
   if (!isMistake) return null;
   const describe = (value: string | undefined): string => (value === undefined ? 'no such label' : quote(value));
   const values = `that alert has ${describe(sourceValue)}, but this one ${describe(targetValue)}`;
-  const cause = sourceValue === undefined ? guessDroppingOperation(readExpression(source), name, "that alert's") : null;
+  const cause =
+    sourceValue === undefined ? guessDroppingOperation(parseRuleExpression(source), name, "that alert's") : null;
   const reason = `needs an equal ${name}, and ${values}`;
   return cause === null ? reason : `${reason}; ${cause}`;
 }

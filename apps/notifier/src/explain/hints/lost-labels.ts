@@ -27,7 +27,7 @@ export interface LabelStages {
   /** The rule's expression. Null if it is unknown. */
   readonly expression: Expression | null;
   /** The `labels` of the rule, whose values may be templates. */
-  readonly ofRule: Labels;
+  readonly ruleLabels: Labels;
   /** The labels before `alert_relabel_configs`. */
   readonly evaluated: Labels;
   /** The labels that the notifier received. */
@@ -60,7 +60,7 @@ function listRelabeled({ evaluated, received }: LabelStages): LostLabel[] {
   });
 }
 
-function listLostInRule({ series, expression, ofRule, evaluated }: LabelStages): LostLabel[] {
+function listLostInRule({ series, expression, ruleLabels, evaluated }: LabelStages): LostLabel[] {
   const names = new Set(series.flatMap((labels) => Object.keys(labels)));
   return [...names].flatMap((name) => {
     const values = [...new Set(series.map((labels) => labelValue(labels, name) ?? ''))];
@@ -69,13 +69,13 @@ function listLostInRule({ series, expression, ofRule, evaluated }: LabelStages):
       const operation = expression && findDroppingOperation(expression, name);
       return operation ? [{ name, values, cause: `${operation} in the alert's rule drops the label ${name}` }] : [];
     }
-    if (!Object.hasOwn(ofRule, name) || values.includes(ownValue)) return [];
+    if (!Object.hasOwn(ruleLabels, name) || values.includes(ownValue)) return [];
     return [{ name, values, cause: `the alert's rule replaces the metric's label with ${name}=${quote(ownValue)}` }];
   });
 }
 
-function listEmptyTemplates({ ofRule, evaluated }: LabelStages): LostLabel[] {
-  return Object.entries(ofRule)
+function listEmptyTemplates({ ruleLabels, evaluated }: LabelStages): LostLabel[] {
+  return Object.entries(ruleLabels)
     .filter(([name, template]) => template.includes('{{') && labelValue(evaluated, name) === undefined)
     .map(([name, template]) => ({ name, values: [], cause: `the rule sets ${name} to ${template}, which is empty` }));
 }

@@ -20,14 +20,14 @@ export function listRouteHints(root: RouteTrace, labels: Labels, lostLabels: rea
   const receivers = new Set(notifying.map(({ route }) => route.receiver));
   const findOtherReceiver = (route: Route): string | undefined =>
     listReceivers(route, labels).find((receiver) => !receivers.has(receiver));
-  const lostRoutes = matched.flatMap((trace) => listLostRoutes(trace, labels, lostLabels, findOtherReceiver));
+  const lostLabelHints = matched.flatMap((trace) => listLostLabelHints(trace, labels, lostLabels, findOtherReceiver));
   const nearMisses = [
-    ...lostRoutes.filter(({ kind }) => kind !== 'note'),
+    ...lostLabelHints.filter(({ kind }) => kind !== 'note'),
     ...matched.flatMap((trace) => listNearMisses(trace, labels)),
   ];
   return [
     nearMisses,
-    lostRoutes.filter(({ kind }) => kind === 'note'),
+    lostLabelHints.filter(({ kind }) => kind === 'note'),
     matched.flatMap((trace) => findUnexpectedMatch(trace, labels) ?? []),
     notifying.flatMap(({ route }) => findGroupingMistake(route, labels) ?? []),
     notifying.flatMap(({ route }) => findLostGrouping(route, labels, lostLabels) ?? []),
@@ -54,7 +54,7 @@ function listNearMisses({ children }: RouteTrace, labels: Labels): Hint[] {
 }
 
 /** Returns a hint for each child route that the alert would have matched if it hadn't lost a label. */
-function listLostRoutes(
+function listLostLabelHints(
   { children, notifies }: RouteTrace,
   labels: Labels,
   lostLabels: readonly LostLabel[],

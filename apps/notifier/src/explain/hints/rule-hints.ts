@@ -14,7 +14,7 @@ const MAX_EXPRESSION_LENGTH = 4_096;
  * Parses the expression of an alert's rule. Without a rule, it reads the alert's `generatorURL`, which also works for
  * alerts from Prometheus. Null if the expression is unknown or isn't PromQL.
  */
-export function readExpression(
+export function parseRuleExpression(
   alert: Pick<StoredAlert, 'generatorURL'> | null,
   rule?: EvaluatedRule,
 ): Expression | null {

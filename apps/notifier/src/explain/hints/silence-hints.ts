@@ -10,7 +10,7 @@ import {
 } from '@tocsin/labels/matchers/near-miss';
 import { getSilenceState, type Silence, type SilenceMatcher } from '../../silences/silence';
 import { type Sentence, sentence } from '../sentence';
-import { describeMissedExclusion, describeNearMiss, findMatchOfMissingLabel, type Hint, type Reason } from './hint';
+import { describeMissedExclusion, describeNearMiss, findMatchOfMissingLabel, type Hint, type HintReason } from './hint';
 import { findLostMatch, type LostLabel } from './lost-labels';
 
 /** How far from now a silence may end or start and still be mentioned. It covers any mix-up of time zones. */
@@ -108,7 +108,7 @@ export function explainSilence(silence: Silence, alert: MatchedAlert): Hint {
   return { kind: 'suppression', clause: sentence`${start}, because ${why.text}`, missingLabels: why.missingLabels };
 }
 
-function findUnexpectedMatch(matchers: readonly Matcher[], alert: MatchedAlert): Reason | null {
+function findUnexpectedMatch(matchers: readonly Matcher[], alert: MatchedAlert): HintReason | null {
   const missed = findMissedExclusion(matchers, alert);
   if (missed === null) return findMatchOfMissingLabel(matchers, alert.labels);
   return { text: describeMissedExclusion(missed), missingLabels: [] };

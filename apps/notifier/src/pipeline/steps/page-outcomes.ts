@@ -91,20 +91,20 @@ export function listKnownAlerts(context: Context, name: string, open: readonly S
   const records = listContacts(context, name).map(({ record }) => record);
   // Ignore times in the future, which were stored before the clock was set back. Otherwise, a new page would never be
   // the latest, and the person would be paged again and again.
-  const getLatestMs = (...times: (number | undefined)[]): number =>
+  const getLatestPastMs = (...times: (number | undefined)[]): number =>
     Math.max(0, ...times.map((ms = 0) => (ms <= context.nowMs ? ms : 0)));
   const getToldMs = ({ lastNotified }: NotificationRecord): number =>
-    getLatestMs(lastNotified?.sequence, lastNotified?.calledAtMs);
+    getLatestPastMs(lastNotified?.sequence, lastNotified?.calledAtMs);
   const toldMs = Math.max(...records.map(getToldMs));
   const record = records.find((one) => getToldMs(one) === toldMs && isLastNotificationDelivered(one));
   if (record === undefined) return [];
-  const pagedMs = getLatestMs(...records.map(({ lastNotified }) => lastNotified?.calledAtMs));
+  const pagedMs = getLatestPastMs(...records.map(({ lastNotified }) => lastNotified?.calledAtMs));
   const unknown = [
     ...filterAddedAlerts(record.lastNotified, open),
     ...findOutdatedAcknowledgements(record, { unacknowledged: open }),
     // Leave out alerts whose acknowledgement ended after the last page. The record alone can't tell, because some
     // contact methods get no acknowledgement updates.
-    ...open.filter((alert) => getLatestMs(getAcknowledgementEndMs(context, alert)) > pagedMs),
+    ...open.filter((alert) => getLatestPastMs(getAcknowledgementEndMs(context, alert)) > pagedMs),
     ...(record.pending?.alerts ?? []).filter((alert) => !isNotifiedAsFiring(alert)),
   ];
   const fingerprints = new Set(unknown.map(({ fingerprint }) => fingerprint));

@@ -1,7 +1,7 @@
 import { compileRelabelRegex } from '@tocsin/labels/relabel/relabel-regex';
 import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import { describe, expect, it } from 'vitest';
-import { listDroppingJobs } from './dropped-metric';
+import { listJobsDroppingMetric } from './dropping-jobs';
 
 function aJob(jobName: string, action: RelabelConfig['action'], pattern: string, label = '__name__') {
   const compiled = compileRelabelRegex(pattern);
@@ -10,7 +10,7 @@ function aJob(jobName: string, action: RelabelConfig['action'], pattern: string,
   return { jobName, metricRelabelConfigs: [rule as RelabelConfig] };
 }
 
-describe('listDroppingJobs', () => {
+describe('listJobsDroppingMetric', () => {
   const plain = { jobName: 'plain', metricRelabelConfigs: [] };
 
   it.each([
@@ -20,6 +20,6 @@ describe('listDroppingJobs', () => {
     ['a keep rule beside a job that keeps everything', [aJob('app', 'keep', 'node_.*'), plain], []],
     ['a rule for another label', [aJob('app', 'keep', 'eth0', 'device')], []],
   ])('judges %s', (_, jobs, names) => {
-    expect(listDroppingJobs('go_goroutines', jobs)).toEqual(names);
+    expect(listJobsDroppingMetric('go_goroutines', jobs)).toEqual(names);
   });
 });

@@ -7,7 +7,7 @@ type Job = Pick<ScrapeConfig, 'jobName' | 'metricRelabelConfigs'>;
  * Returns the names of the jobs whose `metric_relabel_configs` drop a metric by its name. A `keep` rule drops the
  * metrics of all other jobs too, so it counts only if no job would keep the metric.
  */
-export function listDroppingJobs(metric: string, jobs: readonly Job[]): string[] {
+export function listJobsDroppingMetric(metric: string, jobs: readonly Job[]): string[] {
   const dropsWith = ({ metricRelabelConfigs }: Job, actions: readonly RelabelConfig['action'][]): boolean => {
     const byName = metricRelabelConfigs.filter(({ action, sourceLabels }) => {
       return actions.includes(action) && sourceLabels.join() === '__name__';
