@@ -3,12 +3,8 @@ import type { Clock, Timer } from '@tocsin/common/time/clock';
 import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { Instance } from '@tocsin/state/instance/instance-registry';
 import type { NotificationLog, RecordChange } from '../notifications/notification-log';
-import {
-  nextSequence,
-  type NotificationRecord,
-  openFingerprints,
-  getRecordExpiryMs,
-} from '../notifications/notification-record';
+import { nextSequence, type NotificationRecord, openFingerprints } from '../notifications/notification-record';
+import { getRecordExpiryMs } from '../notifications/record-expiry';
 import type { Timeline } from '../timeline/timeline-event';
 import type { ActiveConfig } from '../pipeline/active-config';
 import type { GroupIndex, GroupRef } from '../pipeline/groups';

@@ -3,14 +3,12 @@ import type { AlertStore, AlertWrite } from '../../alerts/alert-store';
 import { MAX_BATCH_WRITES, createSettleWrite } from '../../alerts/plan-writes';
 import type { NotificationLog } from '../../notifications/notification-log';
 import {
-  getEarliestExpiryMs,
   isNotifiedAsFiring,
   isStillDue,
-  getLatestRecordExpiryMs,
   type NotificationRecord,
   type PendingNotification,
-  getRecordExpiryMs,
 } from '../../notifications/notification-record';
+import { getEarliestExpiryMs, getLatestRecordExpiryMs, getRecordExpiryMs } from '../../notifications/record-expiry';
 import { type ActiveConfig, listGroupIntegrations } from '../active-config';
 import { MicroBatch } from './micro-batch';
 import { findAlertsLeavingGroup } from './record-transitions';

@@ -1,0 +1,45 @@
+// Decides how long the notification records of an empty group are kept.
+import type { NotificationRecord } from './notification-record';
+
+/**
+ * Returns when the records of an empty group may be deleted. Until then, they prevent a duplicate notification if the
+ * group comes back. Source: Alertmanager, `nflog` expiry.
+ */
+export function getRecordExpiryMs(nowMs: number, route: RouteIntervals): number {
+  return nowMs + 2 * Math.max(route.repeatIntervalMs, route.groupIntervalMs);
+}
+
+/**
+ * How long to keep an empty group's records if its alerts timed out with no data while acknowledged, which leaves the
+ * receiver's incident open.
+ */
+const LEFT_OPEN_MS = 30 * 24 * 3_600_000;
+
+/** How long Prometheus keeps sending an alert after it has resolved. Source: Prometheus's `resolvedRetention`. */
+const RESOLVED_RESEND_MS = 15 * 60_000;
+
+/**
+ * Returns the time until which the records of an empty group must be kept, whatever its `repeat_interval` is.
+ *
+ * After a no-data timeout, an acknowledged incident stays open at the receiver. The record must remember the
+ * acknowledgement; otherwise the next alert of the group would join that incident and page no one.
+ *
+ * If alerts resolved while they were suppressed, the receiver still has them as firing. The record must remember that
+ * while Prometheus sends them again; otherwise the resolved notification would be lost.
+ */
+export function getEarliestExpiryMs(nowMs: number, records: Iterable<NotificationRecord>): number {
+  const notifications = [...records].flatMap(({ lastNotified }) => lastNotified ?? []);
+  if (notifications.some(({ withoutData, acknowledged }) => withoutData && acknowledged)) return nowMs + LEFT_OPEN_MS;
+  if (notifications.some(({ firing }) => firing.length > 0)) return nowMs + RESOLVED_RESEND_MS;
+  return nowMs;
+}
+
+/** Returns the latest `getRecordExpiryMs` of all routes, for a group whose route is unknown. */
+export function getLatestRecordExpiryMs(nowMs: number, routes: Iterable<RouteIntervals>): number {
+  return Math.max(...Array.from(routes, (route) => getRecordExpiryMs(nowMs, route)));
+}
+
+interface RouteIntervals {
+  readonly repeatIntervalMs: number;
+  readonly groupIntervalMs: number;
+}
