@@ -1,6 +1,7 @@
 import { type INestApplication, Injectable } from '@nestjs/common';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
-import { HttpServer, type HttpServerOptions } from '@tocsin/http/server/http-server.service';
+import type { HttpServerOptions } from '@tocsin/http/server/http-server-options';
+import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { localUrl } from '@tocsin/http/server/listen-address';
 import { readOwnHosts } from '@tocsin/http/server/web-access-control.service';
 import { Platform } from '@tocsin/state/instance/platform';

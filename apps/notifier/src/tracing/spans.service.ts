@@ -1,5 +1,5 @@
 import type { ClientSpans } from '@tocsin/http/client/http-client.client';
-import type { ServerSpans } from '@tocsin/http/server/http-server.service';
+import type { ServerSpans } from '@tocsin/http/server/request-spans.handler';
 import { formatTraceparent, parseTraceparent, type Tracing } from './tracer';
 
 /**

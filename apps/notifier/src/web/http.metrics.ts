@@ -1,7 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { counter, DEFAULT_BUCKETS, gauge, histogram } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
-import type { CompletedRequest, GetLimit } from '@tocsin/http/server/http-server.service';
+import type { GetLimit } from '@tocsin/http/server/get-limit.handler';
+import type { CompletedRequest } from '@tocsin/http/server/http-server-options';
 
 /** Names, types and labels are those of Alertmanager. */
 export const httpMetrics = {

@@ -7,7 +7,8 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { Open } from './access/access.decorator';
 import { sendText } from './error.filter';
 import { HttpListeners } from './http-listeners.client';
-import { HttpServer, type HttpServerOptions } from './http-server.service';
+import type { HttpServerOptions } from './http-server-options';
+import { HttpServer } from './http-server.service';
 import { Listener } from './listener.client';
 import { RouteFlags } from './route-flags.controller';
 

@@ -6,7 +6,8 @@ import { Registry } from 'prom-client';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Open } from './access/access.decorator';
 import { HttpBaseModule } from './http-base.module';
-import { HttpServer, type TracedRequest } from './http-server.service';
+import { HttpServer } from './http-server.service';
+import type { TracedRequest } from './request-spans.handler';
 import { RouteFlags } from './route-flags.controller';
 
 const underWay = new AsyncLocalStorage<string>();

@@ -13,7 +13,8 @@ import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { Open } from './access/access.decorator';
 import { TestAuthority } from '../testing/certificates';
 import { ANONYMOUS_LIMITS } from './anonymous-connections';
-import { HttpServer, type HttpServerOptions } from './http-server.service';
+import type { HttpServerOptions } from './http-server-options';
+import { HttpServer } from './http-server.service';
 import { MIB, RouteFlags } from './route-flags.controller';
 import { openWebAccessControl } from './web-access-control.service';
 
