@@ -134,6 +134,17 @@ describe('rule 3: a change pages the current step', () => {
     expect(await listPages({ 0: 'primary', 10: 'bob' }, [fires(0)], { schedules: { primary: shifts } })).toEqual(pages);
   });
 
+  it('even if a silence ends at the very time of the handoff', async () => {
+    const primary = [
+      { person: 'alice', fromMs: 0, toMs: 6 * MINUTE_MS },
+      { person: 'carol', fromMs: 6 * MINUTE_MS, toMs: HOUR_MS },
+    ];
+    const silence: NightEvent = { ...at(0), kind: 'silence', alert: 'db2', forMs: 6 * MINUTE_MS };
+    const night = { schedules: { primary }, groupIntervalMs: 5 * MINUTE_MS };
+    const pages = await listPages({ 0: 'primary' }, [silence, fires(0), fires(0, 'db2')], night);
+    expect(pages.slice(0, 2)).toEqual(['21:00 alice: db1', expect.stringMatching(/^21:06 carol/)]);
+  });
+
   it('or starts the steps again if all have run', async () => {
     expect(await listPages({ 0: 'alice', 10: 'bob' }, [fires(0), fires(15, 'db2')])).toEqual([
       '21:00 alice: db1',

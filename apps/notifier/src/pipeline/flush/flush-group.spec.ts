@@ -1,9 +1,11 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import { describe, expect, it } from 'vitest';
 import { NO_ACKNOWLEDGEMENTS } from '../../on-call/testing/an-acknowledgement';
 import { buildRouteTree } from '../../routing/route';
 import { aNotifierConfig, aRoute } from '../../testing/a-config';
 import { NO_SUPPRESSION } from '../../testing/no-suppression';
+import { DeliveryFixture } from '../delivery/testing/delivery-fixture';
 import { getConfiguredRouteLabels } from '../groups';
 import { FlushGroupService } from './flush-group.service';
 
@@ -34,5 +36,22 @@ describe('FlushGroupService', () => {
     await clock.advance(500);
     await flushed;
     expect(lookupsMs).toEqual([500]);
+  });
+
+  it('lets an early flush wait for its time if a clock correction has made it run too soon', async () => {
+    const fixture = new DeliveryFixture({}, { resolvedWaitMs: 120_000, groupIntervalMs: 300_000 });
+    const { clock, flushQueue } = fixture;
+    const { partition } = fixture.active.config.routes;
+    await fixture.fire('a');
+    await clock.advance(1_000);
+    await fixture.work();
+    await fixture.resolve('a');
+    const early = (await flushQueue.members(partition)).filter((id) => id.includes('@'));
+    await flushQueue.bringForward([partition], { dueMs: clock.nowMs(), leaseMs: Infinity }, early);
+
+    const { claims } = await flushQueue.claim([{ partition, max: 1 }], LEASE_MS);
+    expect(claims).toHaveLength(1);
+    for (const claim of claims) await fixture.flush(claim);
+    expect(await flushQueue.dueTimes(partition, early)).toEqual([clock.nowMs() + 120_000]);
   });
 });
