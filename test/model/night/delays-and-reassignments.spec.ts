@@ -5,11 +5,8 @@ import { playNight } from './play-night';
 import { listBrokenPromises } from './promises';
 import { clockTime } from './story';
 
-/**
- * Plays a night on which `db1` fires at 21:00. Alice has ntfy, Telegram after a minute, and a phone after three. Returns
- * what was delivered, such as `21:03:30 alice twilio`.
- */
-async function play(steps: Record<number, string>, events: NightEvent[], others: Partial<Night> = {}) {
+/** Plays a night on which `db1` fires at 21:00. Alice has ntfy, Telegram after a minute, and a phone after three. */
+async function playChecked(steps: Record<number, string>, events: NightEvent[], others: Partial<Night> = {}) {
   const listed = Object.entries(steps).map(([after, name]) => ({ afterMs: Number(after) * MINUTE_MS, names: [name] }));
   const played = await playNight({
     seed: 1,
@@ -24,7 +21,13 @@ async function play(steps: Record<number, string>, events: NightEvent[], others:
     ...others,
   });
   expect(listBrokenPromises(played)).toEqual([]);
-  const delivered = played.sent.filter(({ was }) => was === 'works');
+  return played;
+}
+
+/** Returns what was delivered in such a night, such as `21:03:30 alice twilio`. */
+async function play(...night: Parameters<typeof playChecked>): Promise<string[]> {
+  const { sent } = await playChecked(...night);
+  const delivered = sent.filter(({ was }) => was === 'works');
   const lines = delivered.map(({ atMs, contact, isPage }) => {
     const time = clockTime(Math.round(atMs / 10_000) * 10_000);
     return `${time} ${contact.slice(0, -2).replace('/', ' ')}${isPage ? '' : ' update'}`;
@@ -151,6 +154,29 @@ describe('rule 9: anyone to whom alerts are reassigned is paged immediately', ()
       '21:02:00 bob ntfy',
       expect.stringMatching(/^21:10:.. bob/),
     ]);
+  });
+
+  it('pages them for such an alert even if they are also in a later step', async () => {
+    const primary = [
+      { person: 'carol', fromMs: 0, toMs: 10 * MINUTE_MS },
+      { person: 'bob', fromMs: 10 * MINUTE_MS, toMs: 60 * MINUTE_MS },
+    ];
+    const events = [reassigns(2, 'bob'), fires(4, 'db2')];
+    const pages = await listPages({ 0: 'primary', 30: 'bob' }, events, { schedules: { primary } });
+    expect(pages.filter((line) => line.includes('bob'))).toEqual(['21:02:00 bob ntfy', '21:10:00 bob ntfy']);
+  });
+
+  it('pages them at their step for an alert that fired since their page, less than a minute before', async () => {
+    expect(await listPages({ 3.25: 'bob' }, [reassigns(3, 'bob'), fires(3.2, 'db2')])).toEqual([
+      '21:03:00 bob ntfy',
+      expect.stringMatching(/^21:03:.. bob/),
+    ]);
+  });
+
+  it('does not tell them that all has resolved while a newer alert fires', async () => {
+    const events: NightEvent[] = [reassigns(2, 'bob'), fires(4, 'db2'), { ...at(6), kind: 'resolves', alert: 'db1' }];
+    const { sent } = await playChecked({ 0: 'carol' }, events);
+    expect(sent.findLast(({ person }) => person === 'bob')).toMatchObject({ firing: ['db2'], resolved: ['db1'] });
   });
 
   it('does not hold back a new alert', async () => {

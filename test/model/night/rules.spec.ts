@@ -165,6 +165,15 @@ describe('rule 4: if a step reaches no one within a minute, the next one runs im
     expect(await listPages(steps, [contactIs('alice/ntfy/0', is), fires(0)])).toEqual([`${time} bob: db1`]);
   });
 
+  it('even if its person was just paged, and has got only an update about a newer alert', async () => {
+    const breaks: NightEvent = { ...contactIs('alice/ntfy/0', 'rejects'), ...at(1) };
+    expect(await listPages({ 0: 'alice', 4.5: 'bob' }, [fires(0), breaks, fires(5.2, 'db2')])).toEqual([
+      '21:00 alice: db1',
+      '21:05 bob: db1',
+      '21:05 bob: db1, db2',
+    ]);
+  });
+
   it('even if a mail server accepts the page of someone whose phone has failed', async () => {
     const contacts = ['alice/ntfy/0', 'alice/email/0', 'bob/ntfy/0'];
     const events = [contactIs('alice/ntfy/0', 'rejects'), fires(0)];

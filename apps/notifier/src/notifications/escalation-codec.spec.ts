@@ -10,6 +10,7 @@ describe('a stored escalation', () => {
   it.each<Escalation>([
     { ...progress, pages },
     { ...progress, pages, pausedSinceMs: 800 },
+    { ...progress, pages: { alice: { ...accepted(100), unpaged: ['a'] } } },
     { ...progress, pages: { alice: { atMs: 100, outcome: null } }, unreachedMs: 160 },
   ])('is read as it was written: %#', (escalation) => {
     const stored = toStoredEscalation(escalation);

@@ -1,4 +1,4 @@
-import { fields, mapOf, nullable, oneOf, optional, type Shape, text, time } from '@tocsin/common/shape';
+import { fields, listOf, mapOf, nullable, oneOf, optional, type Shape, text, time } from '@tocsin/common/shape';
 import type { Escalation, Page, PageOutcome } from './escalation';
 
 /**
@@ -72,7 +72,14 @@ export const storedEscalation = fields<StoredEscalation>({
     fields<StoredRun>({
       startMs: time,
       step: nullable(fields<NonNullable<Escalation['step']>>({ afterMs: time, atMs: time })),
-      calls: mapOf(fields<Page>({ atMs: time, firstMs: optional(time), outcome: nullable(outcome) })),
+      calls: mapOf(
+        fields<Page>({
+          atMs: time,
+          firstMs: optional(time),
+          unpaged: optional(listOf(text)),
+          outcome: nullable(outcome),
+        }),
+      ),
       unreachedMs: optional(time),
       heldUntilMs: optional(time),
     }),

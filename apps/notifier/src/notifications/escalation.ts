@@ -1,8 +1,8 @@
 /**
  * How far the steps of an escalation policy have run for one group, and who was paged.
  *
- * It lists no alerts: `page-outcomes.ts` derives those from the notifications that each person received. An alert is
- * *open* while it fires and is neither suppressed nor acknowledged.
+ * It doesn't list the alerts that people were paged for: `page-outcomes.ts` derives those from the notifications that
+ * each person received. An alert is *open* while it fires and is neither suppressed nor acknowledged.
  *
  *   an alert is open           no alert is open          after 15 minutes
  *  ─────────────────▶ running ─────────────────▶ paused ─────────────────▶ (ended)
@@ -38,6 +38,11 @@ export interface Page {
   readonly atMs: number;
   /** When the person was first paged in this escalation, epoch ms. Absent if this is that page. */
   readonly firstMs?: number;
+  /**
+   * The fingerprints of the open alerts that the person has since heard of only through an update. Absent if there have
+   * been none.
+   */
+  readonly unpaged?: readonly string[];
   /** Null while the page is undelivered: no contact method has accepted it, and not all of them have failed. */
   readonly outcome: PageOutcome | null;
 }

@@ -38,9 +38,9 @@ export interface EscalationInput {
    */
   readonly getSendableMs: (name: string, pagedMs: number) => number;
   /**
-   * Returns how many open alerts a person has been notified of (`known`), and how many they haven't (`unknown`). New
-   * alerts that are still waiting for `group_interval` aren't counted, and those that wait for an assignee aren't
-   * `unknown`.
+   * Returns how many open alerts a person has been notified of (`known`), and how many they haven't been paged for
+   * (`unknown`). An alert that was only in an update is both. New alerts that are still waiting for `group_interval`
+   * aren't counted, and those that wait for an assignee aren't `unknown`.
    */
   readonly countKnown: (name: string) => { readonly known: number; readonly unknown: number };
   readonly repeatIntervalMs: number;
@@ -334,7 +334,7 @@ class Progress {
   }
 
   /**
-   * Returns whether there is an open alert that the person hasn't been notified of. False while their last page is
+   * Returns whether there is an open alert that the person hasn't been paged for. False while their last page is
    * undelivered, because that page will list all alerts.
    */
   hasNewAlerts(name: string): boolean {
