@@ -1,7 +1,6 @@
 import type { Sent } from './contacts';
 import type { Facts } from './facts';
-import { MINUTE_MS, type NightEvent, SECOND_MS } from './night';
-import type { Span } from './play-night';
+import { MINUTE_MS, type NightEvent, SECOND_MS, type Span } from './night';
 import { clockTime } from './story';
 
 /** How late a notifier may do anything, ms. */

@@ -1,0 +1,247 @@
+import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
+import { NO_BUILD } from '@tocsin/common/testing/no-build';
+import { createMatcher } from '@tocsin/labels/matchers/matcher';
+import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
+import { NotifierMetrics } from '@tocsin/notifier/pipeline/notifier.metrics';
+import { IntegrationRegistry } from '@tocsin/notifier/receivers/configured.integration';
+import { buildRouteTree } from '@tocsin/notifier/routing/route';
+import { anIntegration, aNotifierConfig, aRoute } from '@tocsin/notifier/testing/a-config';
+import { LEASE_MS, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
+import { randomFrom } from '../../support/random';
+import { GRACE_MS } from '../connection';
+import { ModelNotifier } from '../model-notifier';
+import type { Installation } from '../model-reloads';
+import { CallersClock } from '../ports';
+import { SharedState } from '../shared-state';
+import { SimulatedProcess, World } from '../world';
+import { Contacts } from './contacts';
+import { isPhone } from './delays-and-reassignments';
+import {
+  HOUR_MS,
+  MINUTE_MS,
+  type Night,
+  type NightRoute,
+  OWN,
+  PEOPLE,
+  ROUTES,
+  SECOND_MS,
+  type Span,
+  START_MS,
+} from './night';
+import { NightTimeline } from './night-timeline';
+import { toEscalationPolicy, toSchedule } from './policy';
+
+/** A period in which notifiers may have done nothing: after crashes and errors, and until they enter outage mode. */
+export interface Disturbance extends Span {
+  /** Null if an event says it. */
+  readonly what: string | null;
+}
+
+const NOTIFIERS = 2;
+const metrics = new NotifierMetrics(new MetricsRegistry(), NO_BUILD);
+
+/** A night with more flushes is in an endless loop. */
+const MAX_FLUSHES = 5_000;
+const RESPONSE_TIMEOUT_MS = 3 * SECOND_MS;
+/** After a crash, another process starts within this time. */
+const RESTART_MS = 6 * SECOND_MS;
+/** Until other notifiers continue the work of one that crashed, or the same one after an error. */
+const RECOVERY_MS = LEASE_MS + RESTART_MS + 2 * SECOND_MS;
+
+/** The notifiers of a night, with their shared state, their configuration, and the faults that hit them. */
+export class NightCluster {
+  readonly world: World;
+  readonly clock = new CallersClock();
+  readonly outside: SimulatedProcess;
+  readonly shared: SharedState;
+  readonly contacts: Contacts;
+  readonly timeline = new NightTimeline();
+  readonly notifiers: (ModelNotifier | null)[] = Array.from({ length: NOTIFIERS }, () => null);
+  private readonly installation: Installation = {
+    usedConfigsByHash: new Map(),
+    listRunningConfigs: () => this.notifiers.flatMap((notifier) => notifier?.active.config ?? []),
+  };
+  readonly disturbed: Disturbance[] = [];
+  /** Until when no notifier starts, epoch ms. */
+  private blackoutMs = -Infinity;
+  inFile: NightFile = { policy: 0, route: 'original' };
+  config: NotifierConfig;
+  private flushes = 0;
+  private starts = 0;
+  /** When polls can be postponed again, epoch ms. */
+  private calmMs = -Infinity;
+
+  constructor(private readonly night: Night) {
+    this.world = new World(START_MS, START_MS, randomFrom(night.seed ^ 0x5eed), false);
+    const { world } = this;
+    this.outside = new SimulatedProcess(world, 'outside');
+    this.clock.caller = this.outside;
+    this.shared = new SharedState(this.clock);
+    this.contacts = new Contacts(world);
+    this.config = buildConfig(night, this.inFile);
+    world.maxIdleMs = HOUR_MS;
+    world.isDisturbed = () => world.nowMs < this.calmMs;
+    world.onDisturbed = ({ name, isAlive, pausedUntilMs }) => {
+      const pausedMs = Math.max(0, pausedUntilMs - world.nowMs);
+      const what = !isAlive ? 'crashes' : pausedMs > 0 ? 'is paused' : 'gets an error from Redis';
+      this.disturb(pausedMs + RECOVERY_MS, `${name} ${what}`);
+    };
+    world.onCrash = ({ name }) => {
+      const index = this.notifiers.findIndex((notifier) => notifier?.process.name === name);
+      this.notifiers[index] = null;
+      this.after(Math.max(0, this.blackoutMs - world.nowMs) + world.random.integer(0, RESTART_MS), () =>
+        this.start(index),
+      );
+    };
+  }
+
+  /** Whether the notifiers were stopped because they flushed endlessly. */
+  get isLooping(): boolean {
+    return this.flushes > MAX_FLUSHES;
+  }
+
+  startAll(): void {
+    this.notifiers.forEach((_, index) => this.start(index));
+  }
+
+  /** Ends all notifiers for good. */
+  stopAll(): void {
+    this.world.onCrash = () => {};
+    this.world.onDisturbed = () => {};
+    this.crashAll();
+  }
+
+  /** Crashes all notifiers, and starts none for `forMs`. Does nothing during a Redis outage. */
+  blackOut(forMs: number): void {
+    const { world } = this;
+    if (world.isUnavailable || this.notifiers.some((one) => one?.process.isInOutageMode)) return;
+    this.blackoutMs = world.nowMs + forMs;
+    this.disturb(forMs + RECOVERY_MS, 'all notifiers are down');
+    this.crashAll();
+  }
+
+  beginRedisOutage(forMs: number): void {
+    const { world } = this;
+    world.unavailableUntilMs = world.nowMs + forMs;
+    this.disturb(Math.min(forMs, GRACE_MS) + RECOVERY_MS);
+    this.calmMs = world.nowMs + forMs;
+    this.after(forMs, () => this.disturb(RECOVERY_MS));
+  }
+
+  /** Keeps the simulation from postponing the notifiers' polls for this long. */
+  keepPolling(forMs: number): void {
+    this.calmMs = Math.max(this.calmMs, this.world.nowMs + forMs);
+  }
+
+  after(delayMs: number, run: () => void): void {
+    this.world.addTimer(this.outside, this.world.nowMs + delayMs, run);
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.after(ms, resolve));
+  }
+
+  disturb(forMs: number, what: string | null = null): void {
+    const fromMs = this.world.nowMs - START_MS;
+    this.disturbed.push({ fromMs, toMs: fromMs + forMs, what });
+    this.keepPolling(forMs);
+  }
+
+  /** Asks all notifiers, until at least one responds in time. */
+  async ask(question: (notifier: ModelNotifier) => Promise<boolean>): Promise<void> {
+    for (;;) {
+      const ready = this.notifiers.filter((notifier) => notifier?.isReady === true);
+      const late = this.sleep(RESPONSE_TIMEOUT_MS).then(() => false);
+      const answers = ready.map((notifier) => Promise.race([question(notifier!).catch(() => false), late]));
+      if ((await Promise.all(answers)).includes(true)) return;
+      await late;
+    }
+  }
+
+  /** Changes the file, and asks each notifier to reload until it has. */
+  edit(change: Partial<NightFile>): void {
+    this.inFile = { ...this.inFile, ...change };
+    this.config = buildConfig(this.night, this.inFile);
+    const reload = async (notifier: ModelNotifier): Promise<void> => {
+      while (notifier.process.isAlive && !(await notifier.reload(this.config))) await this.sleep(SECOND_MS);
+      if (this.hasDifferentIds()) await this.agreeOnIds();
+    };
+    for (const notifier of this.notifiers) if (notifier !== null) void reload(notifier);
+  }
+
+  /** Notifiers that reload at the same moment, with different pasts, can give a route different IDs. */
+  private hasDifferentIds(): boolean {
+    const configs = this.notifiers.flatMap((notifier) => notifier?.active.config ?? []);
+    const current = configs.filter(({ hash }) => hash === this.config.hash);
+    return new Set(current.map(({ routes }) => routes.partition)).size > 1;
+  }
+
+  /** Real notifiers compare their IDs every 15 seconds. */
+  private async agreeOnIds(): Promise<void> {
+    await this.sleep(15 * SECOND_MS);
+    for (const notifier of this.notifiers) void notifier?.useStoredIds();
+  }
+
+  private start(index: number): void {
+    const { world, shared, clock, night, config } = this;
+    const process = new SimulatedProcess(world, `n${index}.${++this.starts}`);
+    const integrations = night.contacts.map((key) => {
+      const [receiver = '', kind = ''] = key.split('/');
+      return anIntegration({
+        receiver,
+        kind,
+        afterMs: night.delays?.[key],
+        ...(isPhone(key) && { takesOnlyPages: true, ignoresAcknowledgements: true, sendResolved: false }),
+        notify: (notification, signal) => this.contacts.notify(process, key, notification, signal),
+      });
+    });
+    const notifier: ModelNotifier = new ModelNotifier({
+      process,
+      shared,
+      config,
+      integrations: new IntegrationRegistry(integrations),
+      metrics,
+      notifierCount: NOTIFIERS,
+      timeline: this.timeline,
+      clock,
+      onCall: () => undefined,
+      flushLoads: new WeakSet(),
+      onOutageModeChange: (isInOutageMode) => (process.isInOutageMode = isInOutageMode),
+      onPoison: () => this.disturb(POISON_INTERVAL_MS + RECOVERY_MS),
+      onFlush: (groups) => {
+        this.flushes += groups;
+        if (this.flushes > MAX_FLUSHES) notifier.isReady = false;
+      },
+      installation: this.installation,
+      retention: { intervalMs: 30 * MINUTE_MS, keptMs: 20 * MINUTE_MS },
+    });
+    this.notifiers[index] = notifier;
+    void notifier.start();
+  }
+
+  private crashAll(): void {
+    for (const notifier of this.notifiers) if (notifier !== null) this.world.crash(notifier.process);
+  }
+}
+
+/** What the configuration files say. */
+interface NightFile {
+  /** Index in `policies`, or null for no policy. */
+  readonly policy: number | null;
+  readonly route: NightRoute;
+}
+
+function buildConfig({ policies, schedules, groupIntervalMs }: Night, { policy, route }: NightFile): NotifierConfig {
+  const built = new Map(Object.entries(schedules).map(([name, shifts]) => [name, toSchedule(name, shifts)]));
+  const created = createMatcher('alertname', '!=', route === 'another matcher' ? 'none' : '');
+  if (!created.ok) throw new Error(created.error);
+  const groupBy = route === 'another group_by' ? ['alertname'] : [];
+  const child = aRoute({ receiver: OWN, groupIntervalMs, matchers: [created.matcher], groupBy });
+  return aNotifierConfig({
+    hash: (policy ?? policies.length) * ROUTES.length + ROUTES.indexOf(route),
+    routes: buildRouteTree(aRoute({ receiver: OWN, groupIntervalMs, children: [child] })),
+    people: [...PEOPLE],
+    schedules: [...built.values()],
+    escalationPolicies: new Map(policy === null ? [] : [[OWN, toEscalationPolicy(policies[policy]!, built)]]),
+  });
+}
