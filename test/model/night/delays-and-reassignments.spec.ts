@@ -112,6 +112,12 @@ describe('a delayed contact method', () => {
     ]);
   });
 
+  it('is used for a new page, even if it delivered the last one while the clock was ahead', async () => {
+    const ahead: NightEvent = { ...at(0), kind: 'jump', byMs: 6 * MINUTE_MS, forMs: 4 * MINUTE_MS };
+    const lines = await play({ 0: 'alice' }, [ahead]);
+    expect(lines.filter((line) => line.endsWith('twilio'))).toEqual(['21:03:00 alice twilio', '21:07:00 alice twilio']);
+  });
+
   it('is used immediately if only email comes before it', async () => {
     const contacts = ['alice/email/0', 'alice/twilio/0'];
     const delays = { 'alice/twilio/0': 3 * MINUTE_MS };

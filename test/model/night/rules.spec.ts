@@ -65,6 +65,15 @@ describe('rule 1: an open alert starts the steps', () => {
     expect(await listPages({ 10: 'bob' }, events)).toEqual(['21:11 bob: db1, db2']);
   });
 
+  it('continues for an alert that someone has heard of only in an update when its group is merged', async () => {
+    const edit = (minute: number, route: NightRoute): NightEvent => ({ ...at(minute), kind: 'edit', route });
+    const breaks: NightEvent = { ...contactIs('alice/ntfy/0', 'refuses'), ...at(4) };
+    // Both groups page Bob. When db2 fires again, its steps start over, and he gets an update while Alice is tried.
+    const apart = [edit(0, 'another group_by'), fires(0.1), fires(0.5, 'db2'), breaks, resolves(5, 'db2')];
+    const pages = await listPages({ 0: 'alice', 2: 'bob' }, [...apart, fires(8, 'db2'), edit(8.9, 'original')]);
+    expect(pages.filter((line) => line > '21:08')).toEqual(['21:09 bob: db1, db2']);
+  });
+
   it('waits for a first step that is not immediate', async () => {
     expect(await listPages({ 10: 'bob' }, [fires(0)])).toEqual(['21:10 bob: db1']);
   });

@@ -1,6 +1,7 @@
 import { toIntegrationName } from '@tocsin/api/timeline';
 import { getOrAdd } from '@tocsin/common/collections';
 import type { AlertView } from '../alerts/alert-store';
+import type { Page } from '../notifications/escalation';
 import type { RecordChange } from '../notifications/notification-log';
 import {
   type DeliveredNotification,
@@ -190,5 +191,19 @@ function continueEscalation(current: NotificationRecord, sources: readonly Sourc
   const [escalation] = (running.length > 0 ? running : all).toSorted((a, b) => a.startMs - b.startMs);
   if (escalation === undefined) return null;
   const sequence = Math.max(current.sequence + 1, ...records.map((record) => record.sequence));
-  return { ...current, sequence, escalation };
+  const pages = Object.entries(escalation.pages).map(([name, page]): [string, Page] => {
+    const unpaged = sources.flatMap((source) => listUnpagedAlerts(name, source));
+    return [name, unpaged.length === 0 || page.outcome?.kind !== 'accepted' ? page : { ...page, unpaged }];
+  });
+  return { ...current, sequence, escalation: { ...escalation, pages: Object.fromEntries(pages) } };
+}
+
+/**
+ * Returns the moved alerts that a source's escalation may not have paged someone for, even if they have had an update
+ * about them. Only one escalation continues, so it has to page for these alerts in place of the others.
+ */
+function listUnpagedAlerts(name: string, { records, alerts }: Source): readonly string[] {
+  const page = records.get(ESCALATION)?.escalation?.pages[name];
+  if (page?.outcome?.kind !== 'accepted') return [...alerts];
+  return (page.unpaged ?? []).filter((fingerprint) => alerts.has(fingerprint));
 }
