@@ -51,6 +51,11 @@ export function isFiringAt({ receivedAtMs, endsAtMs }: Firing, atMs: number): bo
   return atMs >= receivedAtMs && atMs <= endsAtMs;
 }
 
+/** Compares firings, so that the oldest sorts first. */
+export function compareReceived(a: Firing, b: Firing): number {
+  return a.receivedAtMs - b.receivedAtMs;
+}
+
 /** Returns the `alertname` label, or '' if there is none. */
 export function getAlertName({ labels }: Pick<Firing, 'labels'>): string {
   return labelValue(labels, 'alertname') ?? '';

@@ -3,7 +3,7 @@ import type { EndedAlert, ReceivedDetail } from '@tocsin/api/timeline';
 import { appendTo, getOrAdd } from '@tocsin/common/collections';
 import { runToCompletion, type Sliced } from '@tocsin/common/time/slices';
 import type { TimelineEvent } from '../timeline/timeline-event';
-import type { Firing } from './firing';
+import { compareReceived, type Firing } from './firing';
 
 /** An alert that is firing now. */
 export type CurrentAlert = Pick<EndedAlert, 'fingerprint' | 'labels' | 'annotations' | 'startsAtMs' | 'generatorURL'>;
@@ -37,16 +37,20 @@ const MAX_LEAD_MS = 24 * 3_600_000;
  * left out if it isn't there either, which happens if the timeline has a gap.
  */
 export function listRecordedFirings(events: readonly TimelineEvent[], current: readonly CurrentAlert[]): Firing[] {
-  const byFingerprint = runToCompletion(collectRecordedFirings(events, current));
-  return [...byFingerprint.values()].flat().sort((a, b) => a.receivedAtMs - b.receivedAtMs);
+  const byFingerprint = runToCompletion(collectRecordedFirings(events, current, events[0]?.atMs ?? -Infinity));
+  return [...byFingerprint.values()].flat().sort(compareReceived);
 }
 
-/** Does the same as `listRecordedFirings` in slices, and returns the firings by fingerprint. */
+/**
+ * Does the same as `listRecordedFirings` in slices, and returns the firings by fingerprint, oldest first. `oldestMs` is
+ * the time of the oldest event that was read, which need not be in `events`.
+ */
 export function* collectRecordedFirings(
   events: readonly TimelineEvent[],
   current: readonly CurrentAlert[],
+  oldestMs: number,
 ): Sliced<Map<string, Firing[]>> {
-  const collector = new FiringCollector((events[0]?.atMs ?? -Infinity) - MAX_LEAD_MS);
+  const collector = new FiringCollector(oldestMs - MAX_LEAD_MS);
   for (const event of events) {
     if (event.kind !== 'received') continue;
     collector.add(event);
@@ -88,8 +92,7 @@ class FiringCollector {
 
   close(alert: CurrentAlert, end: End): void {
     const { fingerprint, labels, annotations, generatorURL = '' } = alert;
-    const { arrivals, noDataChanges } = this.open(fingerprint);
-    this.openByFingerprint.delete(fingerprint);
+    const { arrivals, noDataChanges } = this.takeOpen(fingerprint, end.endsAtMs);
     if (arrivals.length === 0) {
       // The end of an alert can be recorded twice: when it times out, and when its sender resolves it after all.
       const lastEndMs = this.firingsByFingerprint.get(fingerprint)?.at(-1)?.endsAtMs ?? -Infinity;
@@ -128,6 +131,18 @@ class FiringCollector {
         replay: null,
       });
     }
+  }
+
+  /**
+   * Removes and returns what is known about an alert up to its end. Later arrivals stay open, because one notifier of a
+   * cluster can record a timeout after another has recorded the alert's return.
+   */
+  private takeOpen(fingerprint: string, endsAtMs: number): OpenFiring {
+    const open = this.open(fingerprint);
+    const laterIndex = open.arrivals.findIndex(({ atMs }) => atMs > endsAtMs);
+    if (laterIndex === -1) this.openByFingerprint.delete(fingerprint);
+    else this.openByFingerprint.set(fingerprint, { ...open, arrivals: open.arrivals.splice(laterIndex) });
+    return open;
   }
 
   private open(fingerprint: string): OpenFiring {

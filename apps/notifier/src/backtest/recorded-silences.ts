@@ -1,5 +1,6 @@
 // Rebuilds past silences from the timeline, because the notifier deletes them a few days after they expire.
 import type { SilenceDetail } from '@tocsin/api/timeline';
+import { runToCompletion, type Sliced } from '@tocsin/common/time/slices';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import type { Silence, StoredSilence } from '../silences/silence';
 import type { TimelineEvent } from '../timeline/timeline-event';
@@ -17,6 +18,15 @@ export function listRecordedSilences(
   events: readonly TimelineEvent[],
   stored: readonly PastSilence[],
 ): StoredSilence[] {
+  const byId = runToCompletion(collectRecordedSilences(events));
+  for (const silence of stored) byId.set(silence.id, silence);
+  return Array.from(byId.values(), (silence) => {
+    return { ...silence, updatedAtMs: silence.startsAtMs, annotations: {}, version: 1 };
+  });
+}
+
+/** Returns the last version of each silence in `events` (oldest first), by ID. */
+export function* collectRecordedSilences(events: readonly TimelineEvent[]): Sliced<Map<string, PastSilence>> {
   const byId = new Map<string, PastSilence>();
   for (const { kind, atMs, detail } of events) {
     if (kind !== 'silence' || typeof detail?.['matchers'] !== 'string') continue;
@@ -32,11 +42,9 @@ export function listRecordedSilences(
     const replaced = byId.get(replaces);
     if (replaced !== undefined) byId.set(replaces, { ...replaced, endsAtMs: Math.min(replaced.endsAtMs, atMs) });
     byId.set(id, { id, matcherSets: parseMatcherSets(matchers), startsAtMs, endsAtMs, createdBy, comment });
+    yield;
   }
-  for (const silence of stored) byId.set(silence.id, silence);
-  return Array.from(byId.values(), (silence) => {
-    return { ...silence, updatedAtMs: silence.startsAtMs, annotations: {}, version: 1 };
-  });
+  return byId;
 }
 
 /** Matches one set of matchers in braces. Quoted values may contain braces, too. */

@@ -1,8 +1,8 @@
 // Works out what a longer `for`, or `keep_firing_for`, would have done to the escalations of one alert.
 import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
-import { type Firing, getAlertName } from '../backtest/firing';
+import { compareReceived, type Firing, getAlertName } from '../backtest/firing';
 import type { Outcome, Responses } from './outcomes';
-import { compareReceived, type FiringPage } from './paged-firings';
+import type { FiringPage } from './paged-firings';
 import { divideIntoEscalations } from './past-escalations';
 import type { SilenceIndex } from './past-silences';
 
@@ -84,14 +84,15 @@ function* replayGroup(group: ReplayedGroup, { silences, toMs }: Responses, repla
   const hasOwn = ({ firings }: FiringPage): boolean => firings.some(isOwn);
   const firings: Firing[] = [];
   const pages: FiringPage[] = [];
-  yield* forEachInSlices(group.outcomes, (outcome) => {
+  const replayOutcome = (outcome: Outcome): void => {
     const delayed = outcome.escalation.firings.map((one) => (isOwn(one) ? delayFiring(one, replay.byMs) : one));
     const left = delayed.filter(({ receivedAtMs, endsAtMs }) => receivedAtMs < endsAtMs).sort(compareReceived);
     const predicted = predictPages(left, outcome, silences, group.waitMs).filter(({ atMs }) => atMs <= toMs);
     for (const firing of left) firings.push(firing);
     for (const page of predicted) pages.push(page);
     if (outcome.acknowledgedAtMs !== null && predicted.some(hasOwn)) replay.acknowledgedAvoided--;
-  });
+  };
+  yield* forEachInSlices(group.outcomes, replayOutcome, ({ escalation }) => escalation.firings.length);
   if (pages.length === 0) return;
   // Without its short firings, an escalation can fall apart into several, so the pages are divided again.
   const paged = new Set(pages.map(({ firings: [firing] }) => firing?.fingerprint));

@@ -1,7 +1,9 @@
+import type { EndedAlert, ReceivedDetail } from '@tocsin/api/timeline';
 import { runToCompletion } from '@tocsin/common/time/slices';
 import { fixedZone, UTC } from '@tocsin/go/time/zone';
+import type { Labels } from '@tocsin/labels/label-set';
 import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { PersonTest } from '../timeline/pages';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import { buildReport, type ReportQuery, type ReportSource } from './build-report';
@@ -57,6 +59,19 @@ function startBuild(events: TimelineEvent[], query: Partial<ReportQuery> = {}, s
 
 const build = (...args: Parameters<typeof startBuild>) => runToCompletion(startBuild(...args)).report;
 
+/** Measures the work of a report: returns how often it reads the value of a label between one yield and the next. */
+function countLabelReads(events: TimelineEvent[]): number[] {
+  const get = vi.fn(Reflect.get);
+  const watch = (alert: EndedAlert): EndedAlert => ({ ...alert, labels: new Proxy<Labels>(alert.labels, { get }) });
+  const watched = events.map((event) => {
+    const { alerts = [] } = event.detail as Partial<ReceivedDetail>;
+    return { ...event, detail: { ...event.detail, alerts: alerts.map(watch) } };
+  });
+  const totals = Array.from(startBuild(watched), () => get.mock.calls.length);
+  totals.push(get.mock.calls.length);
+  return totals.map((total, index) => total - (totals[index - 1] ?? 0));
+}
+
 describe('buildReport', () => {
   it.each<[string, TimelineEvent[], [escalations: number, acknowledged: number, autoResolved: number]]>([
     ['an alert that returns within 15 minutes', [...episode(0, 5), ...episode(19, 25)], [1, 0, 1]],
@@ -80,6 +95,19 @@ describe('buildReport', () => {
   ])('counts %s', (_, events, expected) => {
     const { escalations, acknowledged, autoResolved } = build(events).total;
     expect([escalations, acknowledged, autoResolved]).toEqual(expected);
+  });
+
+  it('finds an alert that is older than the timeline, even if there are only pages for days', () => {
+    const events = [pages(1), pages(1_000), ...fires('A', -9_000, 4_000).slice(1)];
+    expect(build(events).alerts).toMatchObject([{ alertname: 'A', escalations: 1, pages: 2, autoResolved: 1 }]);
+  });
+
+  it('finds an alert whose earlier timeout was recorded after its return', () => {
+    const lateTimeout = fires('A', 0, 10, 'not-sent-again').map((event) => ({ ...event, atMs: at(12) }));
+    // The sender gives the same start again, so the second end alone would look like a repeat of the first.
+    const returned = [anEvent(11, 'received', ['A'], { change: 'started' }), ...fires('A', 0, 90).slice(1)];
+    const events = [...lateTimeout.slice(1), ...returned, pages(60)];
+    expect(build(events).alerts).toMatchObject([{ alertname: 'A', escalations: 1 }]);
   });
 
   it('counts a page once for all contact methods, and a night once across midnight', () => {
@@ -126,15 +154,24 @@ describe('buildReport', () => {
   });
 
   it('does work in proportion to the events if many escalations overlap many silences', () => {
-    const countSteps = (size: number): number => {
+    const countReads = (size: number): number => {
       const events = Array.from({ length: size }, (_, n) => {
         const silence = silences(2, `{alertname="A",instance="other${n}"}`);
         const page = { ...pages(1, [`A/${n}`]), group: `g${n}` };
         return [...fires(`A/${n}`, 0, 60), page, { ...silence, detail: { ...silence.detail, id: `s${n}` } }];
       });
-      return [...startBuild(events.flat())].length;
+      return countLabelReads(events.flat()).reduce((sum, reads) => sum + reads);
     };
-    expect(countSteps(100)).toBeLessThan(2.5 * countSteps(50));
+    expect(countReads(100)).toBeLessThan(2.5 * countReads(50));
+  });
+
+  it('yields after each page and escalation of a large group', () => {
+    const alerts = Array.from({ length: 100 }, (_, n) => `A/${n}`);
+    const events = [0, 100, 200, 300, 400].flatMap((from) => [
+      ...alerts.flatMap((alert) => fires(alert, from, from + 20)),
+      ...[1, 2, 3, 4, 5].map((minute) => pages(from + minute, alerts)),
+    ]);
+    expect(Math.max(...countLabelReads(events))).toBeLessThan(3 * alerts.length);
   });
 
   it('names the gaps in the period, and a timeline that begins late', () => {

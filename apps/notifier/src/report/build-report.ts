@@ -57,7 +57,8 @@ export function* buildReport(source: ReportSource, query: ReportQuery): Sliced<B
   const { toMs, zone } = query;
   const fromMs = Math.min(toMs, Math.max(query.fromMs, source.beginsAtMs ?? -Infinity));
   const events = source.timeline.listOtherEvents();
-  const history = new FiringHistory(yield* collectRecordedFirings(events, source.alerts), toMs);
+  const firings = yield* collectRecordedFirings(events, source.alerts, source.timeline.oldestMs);
+  const history = new FiringHistory(firings, toMs);
   const responses = yield* indexResponses(events, toMs);
   const calendar = new LocalCalendar(zone);
   const load = new Load(query.fromMs, calendar);
@@ -104,12 +105,13 @@ function* selectPages(
 ): Sliced<FiringPage[]> {
   const isSelected = ({ labels }: Firing): boolean => matchesLabels(query.matchers, labels);
   const selected: FiringPage[] = [];
-  yield* forEachInSlices(pages, (recorded) => {
+  const select = (recorded: RecordedPage): void => {
     if (recorded.atMs > query.toMs) return;
     const page = toFiringPage(recorded, history);
     const firings = page.firings.filter(isSelected);
     if (firings.length > 0) selected.push(firings.length === page.firings.length ? page : { ...page, firings });
-  });
+  };
+  yield* forEachInSlices(pages, select, ({ fingerprints }) => fingerprints.length);
   return selected;
 }
 

@@ -1,7 +1,6 @@
 // Measures the gaps that `keep_firing_for` would have to bridge.
 import type { Sliced } from '@tocsin/common/time/slices';
-import { type Firing, getAlertName } from '../backtest/firing';
-import { compareReceived } from './paged-firings';
+import { compareReceived, type Firing, getAlertName } from '../backtest/firing';
 import { type PastEscalation, QUIET_MS } from './past-escalations';
 
 const NO_GAPS: ReadonlyMap<string, number> = new Map();

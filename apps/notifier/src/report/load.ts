@@ -8,7 +8,7 @@ import { toLocalMs } from '../time-intervals/time-interval';
 import { findNight } from '../timeline/night';
 import { findMedian } from './advice';
 import type { Outcome } from './outcomes';
-import type { FiringPage } from './paged-firings';
+import { countFirings, type FiringPage } from './paged-firings';
 
 /** The pages of a period, and the escalations that they belong to. */
 export interface Tally {
@@ -50,14 +50,15 @@ export class Load {
 
   /** Counts an escalation's pages from `fromMs` on. An escalation that began earlier counts if it has such a page. */
   add(outcome: Outcome): Sliced<void> {
-    return forEachInSlices(outcome.escalation.pages, (page) => {
+    const count = (page: FiringPage): void => {
       if (page.atMs < this.fromMs) return;
       const { night } = this.calendar.locate(page.atMs);
       const pagesByNight = getOrAdd(this.byPerson, page.receiver, () => new Map<string | null, number>());
       pagesByNight.set(night, (pagesByNight.get(night) ?? 0) + 1);
       addPage(this.total, outcome, night);
       for (const name of listAlertNames(page)) addPage(getOrAdd(this.byAlertName, name, createTally), outcome, night);
-    });
+    };
+    return forEachInSlices(outcome.escalation.pages, count, countFirings);
   }
 }
 

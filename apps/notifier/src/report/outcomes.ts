@@ -2,10 +2,10 @@
 import type { AcknowledgementDetail } from '@tocsin/api/timeline';
 import { getOrAdd } from '@tocsin/common/collections';
 import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
-import type { Firing } from '../backtest/firing';
+import { compareReceived, type Firing } from '../backtest/firing';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import { measureFlapping } from './flapping';
-import { compareReceived, countUpTo } from './paged-firings';
+import { countUpTo } from './paged-firings';
 import type { PastEscalation } from './past-escalations';
 import { indexSilences, type SilenceIndex } from './past-silences';
 
@@ -54,9 +54,12 @@ export function* findOutcome(escalation: PastEscalation, responses: Responses): 
 /** Returns whether the last firing of each alert resolved, as opposed to timing out with no data. */
 function hasResolved(firings: readonly Firing[]): boolean {
   if (!firings.some(hasEndedWithNoData)) return true;
-  const oldestFirst = firings.toSorted(compareReceived);
-  const lastByFingerprint = new Map(oldestFirst.map((firing) => [firing.fingerprint, firing]));
-  return ![...lastByFingerprint.values()].some(hasEndedWithNoData);
+  const resolved = new Set<string>();
+  for (const firing of firings.toSorted(compareReceived).reverse()) {
+    if (!hasEndedWithNoData(firing)) resolved.add(firing.fingerprint);
+    else if (!resolved.has(firing.fingerprint)) return false;
+  }
+  return true;
 }
 
 function hasEndedWithNoData(firing: Firing): boolean {

@@ -37,11 +37,6 @@ export class FiringHistory {
   }
 }
 
-/** Compares firings, so that the oldest sorts first. */
-export function compareReceived(a: Firing, b: Firing): number {
-  return a.receivedAtMs - b.receivedAtMs;
-}
-
 function getReceivedAtMs({ receivedAtMs }: Firing): number {
   return receivedAtMs;
 }
@@ -56,6 +51,11 @@ export function countUpTo<Item>(sorted: readonly Item[], atMs: number, getTimeMs
     else high = middle;
   }
   return low;
+}
+
+/** Returns the number of alerts that a page listed, which can be tens of thousands. */
+export function countFirings({ firings }: FiringPage): number {
+  return firings.length;
 }
 
 /** Looks up the firings that a page listed. */

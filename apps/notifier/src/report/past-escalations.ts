@@ -1,7 +1,7 @@
 // Divides the pages of the past into escalations.
 import { forEachInSlices, type Sliced, sortInSlices } from '@tocsin/common/time/slices';
-import type { Firing } from '../backtest/firing';
-import { compareReceived, type FiringHistory, type FiringPage, sortAndMergePages } from './paged-firings';
+import { compareReceived, type Firing } from '../backtest/firing';
+import { countFirings, type FiringHistory, type FiringPage, sortAndMergePages } from './paged-firings';
 
 /** An escalation ends when its alerts have stayed resolved for this long. */
 export const QUIET_MS = 15 * 60_000;
@@ -32,7 +32,7 @@ export function* divideIntoEscalations(
 ): Sliced<PastEscalation[]> {
   const coming = firings.toReversed();
   const escalations: GrowingEscalation[] = [];
-  yield* forEachInSlices(pages, (page) => {
+  const addPage = (page: FiringPage): void => {
     let current = escalations.at(-1);
     if (current?.lastsUntil(page.atMs) !== true) {
       current = new GrowingEscalation(page.group, page.atMs);
@@ -40,7 +40,8 @@ export function* divideIntoEscalations(
     }
     current.addPage(page);
     current.takeFirings(coming);
-  });
+  };
+  yield* forEachInSlices(pages, addPage, countFirings);
   return escalations.map((escalation) => escalation.finish());
 }
 
@@ -50,13 +51,14 @@ export function* divideIntoEscalations(
  */
 function* listGroupFirings(pages: readonly FiringPage[], history: FiringHistory): Sliced<Firing[]> {
   const fingerprints = new Set<string>();
-  yield* forEachInSlices(pages, ({ firings }) => {
+  const addFingerprints = ({ firings }: FiringPage): void => {
     for (const { fingerprint } of firings) fingerprints.add(fingerprint);
-  });
+  };
+  yield* forEachInSlices(pages, addFingerprints, countFirings);
   const firings: Firing[] = [];
-  for (const fingerprint of fingerprints) {
+  yield* forEachInSlices([...fingerprints], (fingerprint) => {
     for (const firing of history.list(fingerprint)) firings.push(firing);
-  }
+  });
   // The firings of one alert are in order already.
   return fingerprints.size === 1 ? firings : yield* sortInSlices(firings, compareReceived);
 }

@@ -4,7 +4,7 @@ import type { Sliced } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
 import { createMatcher, type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import type { Period } from '../backtest/firing';
-import { listRecordedSilences, type PastSilence } from '../backtest/recorded-silences';
+import { collectRecordedSilences, type PastSilence } from '../backtest/recorded-silences';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import { countUpTo } from './paged-firings';
 
@@ -49,7 +49,8 @@ export class SilenceIndex {
 /** Indexes the silences in `events` (oldest first) that were ever active. It leaves out invalid sets of matchers. */
 export function* indexSilences(events: readonly TimelineEvent[]): Sliced<SilenceIndex> {
   const index = new SilenceIndex();
-  for (const { startsAtMs, endsAtMs, matcherSets } of listRecordedSilences(events, []).sort(compareStarts)) {
+  const silencesById = yield* collectRecordedSilences(events);
+  for (const { startsAtMs, endsAtMs, matcherSets } of [...silencesById.values()].sort(compareStarts)) {
     if (endsAtMs <= startsAtMs) continue;
     for (const set of matcherSets) {
       const results = set.map(({ name, op, value }) => createMatcher(name, op, value));

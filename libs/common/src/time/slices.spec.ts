@@ -88,4 +88,10 @@ describe('forEachInSlices', () => {
     expect(Array.from(steps, () => visited.length)).toEqual([16, 32]);
     expect(visited).toEqual(items);
   });
+
+  it('yields sooner after large items', () => {
+    const visited: number[] = [];
+    const steps = forEachInSlices([1, 100, 8, 8, 1], (size) => visited.push(size), Number);
+    expect(Array.from(steps, () => visited.length)).toEqual([2, 4]);
+  });
 });

@@ -65,12 +65,23 @@ const VISITS = 16;
 
 /**
  * Calls `visit` for each item, and yields after every 16 items. Use it if an item usually takes only microseconds,
- * because a `yield` for each of them would take a large share of the time.
+ * because a `yield` for each of them would take a large share of the time. If some items can be much larger than
+ * others, `getSize` says how many items each one counts as.
  */
-export function* forEachInSlices<T>(items: readonly T[], visit: (item: T) => void): Sliced<void> {
+export function* forEachInSlices<T>(
+  items: readonly T[],
+  visit: (item: T) => void,
+  getSize?: (item: T) => number,
+): Sliced<void> {
+  let visited = 0;
   for (let index = 0; index < items.length; index++) {
-    if (index > 0 && index % VISITS === 0) yield;
-    visit(items[index] as T);
+    if (visited >= VISITS) {
+      visited = 0;
+      yield;
+    }
+    const item = items[index] as T;
+    visit(item);
+    visited += getSize?.(item) ?? 1;
   }
 }
 
