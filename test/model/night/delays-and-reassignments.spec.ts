@@ -118,6 +118,16 @@ describe('a delayed contact method', () => {
     expect(lines.filter((line) => line.endsWith('twilio'))).toEqual(['21:03:00 alice twilio', '21:07:00 alice twilio']);
   });
 
+  it('is told that a resolved alert is back, once it has got a page', async () => {
+    const events: NightEvent[] = [{ ...at(5), kind: 'resolves', alert: 'db1' }, fires(7, 'db1')];
+    const { sent } = await playChecked({ 0: 'alice', 4: 'bob', 30: 'carol' }, events);
+    expect(sent.findLast(({ contact }) => contact === 'alice/telegram/0')).toMatchObject({
+      firing: ['db1'],
+      isPage: false,
+    });
+    expect(sent.filter(({ contact }) => contact === 'alice/twilio/0')).toHaveLength(1);
+  });
+
   it('is used immediately if only email comes before it', async () => {
     const contacts = ['alice/email/0', 'alice/twilio/0'];
     const delays = { 'alice/twilio/0': 3 * MINUTE_MS };
