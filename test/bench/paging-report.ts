@@ -9,7 +9,7 @@ import { SinkProcess } from './sink-process';
 
 const EVENTS = 200_000;
 
-/** Each integration leaves a decision and a delivery when an alert fires, and again when it resolves. */
+/** Each integration records a decision and a delivery when an alert fires, and again when it resolves. */
 const EVENTS_PER_INTEGRATION = 4;
 
 /** The number of alerts that fire and resolve together. Each has a group of its own. */
@@ -24,8 +24,11 @@ interface Scenario {
   readonly name: string;
   /** The people whom each alert pages, in addition to the receiver's webhook. */
   readonly people: readonly string[];
-  /** The longer the alerts fire, the more of them the report has to replay with a longer `for`. */
-  readonly maxMinutes: number;
+  /**
+   * How far in the past an alert's `startsAt` can be. The older the alerts are, the more of them outlast a longer
+   * `for`, and the more work its replay takes.
+   */
+  readonly maxAgeMinutes: number;
   readonly goals: Values;
 }
 
@@ -33,16 +36,16 @@ const NO_DELAY = { 'slowest notification ms': 250 };
 const TWO_SECONDS = { 'report ms': 2_000, ...NO_DELAY };
 
 /**
- * A report's time depends mostly on the number of escalations. The typical month in the tests has 25 events for each.
- * The first timeline has 12, and the others have 4, which is the fewest possible.
+ * A report's time depends mostly on the number of escalations. The typical month in the tests has 25 events per
+ * escalation. The first scenario has 12, and the others have 4, so the same number of events makes more escalations.
  */
 const SCENARIOS: readonly Scenario[] = [
-  { name: 'pages for alerts of up to 20 minutes', people: ['alice', 'bob'], maxMinutes: 20, goals: TWO_SECONDS },
-  { name: 'one webhook for brief alerts', people: [], maxMinutes: 0, goals: TWO_SECONDS },
-  { name: 'worst case: one webhook for alerts of up to 20 minutes', people: [], maxMinutes: 20, goals: NO_DELAY },
+  { name: 'pages for alerts of up to 20 minutes', people: ['alice', 'bob'], maxAgeMinutes: 20, goals: TWO_SECONDS },
+  { name: 'one webhook for brief alerts', people: [], maxAgeMinutes: 0, goals: TWO_SECONDS },
+  { name: 'worst case: one webhook for alerts of up to 20 minutes', people: [], maxAgeMinutes: 20, goals: NO_DELAY },
 ];
 
-/** The notifier under test, seen from both ends. */
+/** A scenario, with the client that posts its alerts and the webhook server that receives its notifications. */
 interface Rig {
   readonly scenario: Scenario;
   readonly sender: Sender;
@@ -98,11 +101,12 @@ function countIntegrations({ people }: Scenario): number {
   return people.length + 1;
 }
 
+/** Requests a report, and posts one probe alert after another until the response arrives. */
 async function measureReport(rig: Rig): Promise<Values> {
-  const progress = { isDone: false };
-  const response = rig.sender.get('/api/tocsin/v1/report').finally(() => (progress.isDone = true));
+  const request = { isDone: false };
+  const response = rig.sender.get('/api/tocsin/v1/report').finally(() => (request.isDone = true));
   let slowestMs = 0;
-  for (let probe = 0; !progress.isDone; probe++) {
+  for (let probe = 0; !request.isDone; probe++) {
     const postedAtMs = Date.now();
     const received = await notify([{ labels: { alertname: 'Probe', instance: `probe${probe}` } }], 3_600_000, rig);
     slowestMs = Math.max(slowestMs, ...received.map(([, atMs]) => atMs - postedAtMs));
@@ -113,11 +117,11 @@ async function measureReport(rig: Rig): Promise<Values> {
   return { 'report ms': latencyMs, 'slowest notification ms': slowestMs, escalations: total.escalations };
 }
 
-/** Fires and resolves a wave of alerts, which claim to have begun up to `maxMinutes` ago. */
+/** Fires and resolves a wave of alerts, which claim to have begun up to `maxAgeMinutes` ago. */
 async function playWave(wave: number, rig: Rig): Promise<void> {
   const alerts = Array.from({ length: WAVE }, (_, n) => ({
     labels: { alertname: `Alert${n % 40}`, instance: `host${wave}-${n}` },
-    startsAt: new Date(Date.now() - (n / WAVE) * rig.scenario.maxMinutes * 60_000).toISOString(),
+    startsAt: new Date(Date.now() - (n / WAVE) * rig.scenario.maxAgeMinutes * 60_000).toISOString(),
   }));
   await notify(alerts, 3_600_000, rig);
   await notify(alerts, 0, rig);

@@ -5,13 +5,14 @@ import type { Outcome, Responses } from './outcomes';
 import type { FiringPage } from './paged-firings';
 import { divideIntoEscalations } from './past-escalations';
 import type { SilenceIndex } from './past-silences';
+import { findMedian } from './times';
 
 const MINUTE_MS = 60_000;
 
 /** The extensions of `for` that the report tries. */
 const EXTENSIONS_MS = [2, 5, 10, 15].map((minutes) => minutes * MINUTE_MS);
 
-/** With fewer escalations than this, it could be chance that they resolved by themselves. */
+/** Fewer escalations than this may have resolved by themselves just by chance. */
 const MIN_ESCALATIONS = 5;
 
 /** What would have happened if an alert's rule had waited `byMs` longer. */
@@ -23,12 +24,16 @@ export interface Replay {
   readonly acknowledgedAvoided: number;
 }
 
+/**
+ * A replay that is being computed. At first, all acknowledged escalations count as avoided. Each one that still pages
+ * is then subtracted.
+ */
 interface GrowingReplay extends Replay {
   readonly startsMs: number[];
   acknowledgedAvoided: number;
 }
 
-/** The escalations of one alert group in which an alert name paged. */
+/** The escalations of one alert group in which alerts with this name paged. */
 interface ReplayedGroup {
   readonly alertname: string;
   readonly outcomes: readonly Outcome[];
@@ -36,16 +41,10 @@ interface ReplayedGroup {
   readonly waitMs: number;
 }
 
-/** Returns the middle value, or the mean of the two middle ones. Null if there are no values. */
-export function findMedian(values: readonly number[]): number | null {
-  const sorted = values.toSorted((a, b) => a - b);
-  const [low, high] = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]];
-  return low === undefined || high === undefined ? null : (low + high) / 2;
-}
-
 /**
- * Replays the escalations of one alert name with each extension of `for`. The list is empty unless the
- * alert has at least five escalations, and at least half of them resolved by themselves.
+ * Replays the escalations of one alert name with each extension of `for`. The list is empty unless the alert has at
+ * least five escalations, and at least half of them resolved by themselves. The outcomes of each group must be next to
+ * each other, oldest first.
  */
 export function* replayLongerFor(
   alertname: string,
@@ -60,8 +59,8 @@ export function* replayLongerFor(
     startsMs: [],
     acknowledgedAvoided: acknowledged,
   }));
-  for (const own of splitByGroup(outcomes)) {
-    const group = { alertname, outcomes: own, waitMs: measureWaitMs(own) };
+  for (const groupOutcomes of splitByGroup(outcomes)) {
+    const group = { alertname, outcomes: groupOutcomes, waitMs: measureWaitMs(groupOutcomes) };
     for (const replay of replays) yield* replayGroup(group, responses, replay);
     yield;
   }
@@ -78,27 +77,35 @@ function* splitByGroup(outcomes: readonly Outcome[]): Generator<Outcome[]> {
   }
 }
 
-/** Adds the escalations of one group that would remain to `replay`. */
+/**
+ * Delays a group's alerts with the replayed name by `replay.byMs`, and records in `replay` the escalations in which
+ * they would still have paged. The group's other alerts keep their times.
+ */
 function* replayGroup(group: ReplayedGroup, { silences, toMs }: Responses, replay: GrowingReplay): Sliced<void> {
-  const isOwn = (firing: Firing): boolean => getAlertName(firing) === group.alertname;
-  const hasOwn = ({ firings }: FiringPage): boolean => firings.some(isOwn);
+  const hasName = (firing: Firing): boolean => getAlertName(firing) === group.alertname;
+  const listsName = ({ firings }: FiringPage): boolean => firings.some(hasName);
   const firings: Firing[] = [];
   const pages: FiringPage[] = [];
   const replayOutcome = (outcome: Outcome): void => {
-    const delayed = outcome.escalation.firings.map((one) => (isOwn(one) ? delayFiring(one, replay.byMs) : one));
-    const left = delayed.filter(({ receivedAtMs, endsAtMs }) => receivedAtMs < endsAtMs).sort(compareReceived);
-    const predicted = predictPages(left, outcome, silences, group.waitMs).filter(({ atMs }) => atMs <= toMs);
-    for (const firing of left) firings.push(firing);
+    const real = outcome.escalation.firings;
+    const delayed = real.map((firing) => (hasName(firing) ? delayFiring(firing, replay.byMs) : firing));
+    const remaining = delayed.filter(({ receivedAtMs, endsAtMs }) => receivedAtMs < endsAtMs).sort(compareReceived);
+    const predicted = predictPages(remaining, outcome, silences, group.waitMs).filter(({ atMs }) => atMs <= toMs);
+    for (const firing of remaining) firings.push(firing);
     for (const page of predicted) pages.push(page);
-    if (outcome.acknowledgedAtMs !== null && predicted.some(hasOwn)) replay.acknowledgedAvoided--;
+    if (outcome.acknowledgedAtMs !== null && predicted.some(listsName)) replay.acknowledgedAvoided--;
   };
   yield* forEachInSlices(group.outcomes, replayOutcome, ({ escalation }) => escalation.firings.length);
   if (pages.length === 0) return;
+
+  // As in the real past, only the alerts that paged are known to be in the group. A predicted page lists one alert.
+  const pagedFingerprints = new Set(pages.map((page) => page.firings[0]?.fingerprint));
+  const groupFirings = firings.filter(({ fingerprint }) => pagedFingerprints.has(fingerprint));
+  pages.sort(compareTimes);
+  groupFirings.sort(compareReceived);
   // Without its short firings, an escalation can fall apart into several, so the pages are divided again.
-  const paged = new Set(pages.map(({ firings: [firing] }) => firing?.fingerprint));
-  const known = firings.filter(({ fingerprint }) => paged.has(fingerprint));
-  for (const escalation of yield* divideIntoEscalations(pages.sort(compareTimes), known.sort(compareReceived))) {
-    if (escalation.pages.some(hasOwn)) replay.startsMs.push(escalation.startMs);
+  for (const escalation of yield* divideIntoEscalations(pages, groupFirings)) {
+    if (escalation.pages.some(listsName)) replay.startsMs.push(escalation.startMs);
   }
 }
 
@@ -106,14 +113,15 @@ function compareTimes(a: FiringPage, b: FiringPage): number {
   return a.atMs - b.atMs;
 }
 
+/** Returns the firing with a later start and the same end. It may then end before it is received. */
 function delayFiring(firing: Firing, byMs: number): Firing {
   const startsAtMs = firing.startsAtMs + byMs;
   return { ...firing, startsAtMs, receivedAtMs: Math.max(firing.receivedAtMs, startsAtMs) };
 }
 
 /**
- * Returns a page for each firing that lasts until its group's first flush. `firings` must be ordered oldest first. The
- * pages in the middle of an escalation aren't exact, which doesn't change the number of escalations.
+ * Returns a page, without a receiver, for each firing that outlasts `waitMs` and any silence. `firings` must be ordered
+ * oldest first. The pages in the middle of an escalation aren't exact, which doesn't change the number of escalations.
  */
 function predictPages(
   firings: readonly Firing[],
@@ -125,10 +133,11 @@ function predictPages(
   const pages: FiringPage[] = [];
   let flushMs = -Infinity;
   for (const firing of firings) {
+    // A firing that arrives while the group is waiting goes out with the same flush.
     if (firing.receivedAtMs > flushMs) flushMs = firing.receivedAtMs + waitMs;
     // Whatever held back the real first page, such as an inhibition, would have held back this one, too.
     let atMs = Math.max(flushMs, escalation.startMs);
-    // A silence counts as an acknowledgement, so none began before the first acknowledgement.
+    // A silence counts as an acknowledgement, so no matching silence began before `acknowledgedAtMs`.
     const period = { fromMs: Math.max(escalation.startMs, acknowledgedAtMs ?? Infinity), toMs: firing.endsAtMs };
     for (const { startsAtMs, endsAtMs } of silences.listMatching(firing.labels, period)) {
       if (startsAtMs <= atMs) atMs = Math.max(atMs, endsAtMs);
@@ -144,8 +153,9 @@ function predictPages(
  */
 function measureWaitMs(outcomes: readonly Outcome[]): number {
   const waitsMs = outcomes.map(({ escalation: { startMs, pages } }) => {
-    const firstMs = pages[0]?.firings.reduce((ms, { receivedAtMs }) => Math.min(ms, receivedAtMs), startMs) ?? startMs;
-    return startMs - firstMs;
+    let firstReceivedMs = startMs;
+    for (const { receivedAtMs } of pages[0]?.firings ?? []) firstReceivedMs = Math.min(firstReceivedMs, receivedAtMs);
+    return startMs - firstReceivedMs;
   });
   return findMedian(waitsMs) ?? 0;
 }
@@ -158,6 +168,7 @@ export function findGapToBridgeMs(alertname: string, outcomes: readonly Outcome[
   const longestMs = outcomes.reduce((ms, { longestGapMsByName }) => {
     return Math.max(ms, longestGapMsByName.get(alertname) ?? 0);
   }, 0);
+  if (longestMs === 0) return null;
   const unitMs = longestMs < MINUTE_MS ? 1_000 : MINUTE_MS;
-  return longestMs === 0 ? null : Math.ceil(longestMs / unitMs) * unitMs;
+  return Math.ceil(longestMs / unitMs) * unitMs;
 }

@@ -165,7 +165,7 @@ describe('buildReport', () => {
     expect(countReads(100)).toBeLessThan(2.5 * countReads(50));
   });
 
-  it('yields after each page and escalation of a large group', () => {
+  it('yields after each page and escalation that has many alerts', () => {
     const alerts = Array.from({ length: 100 }, (_, n) => `A/${n}`);
     const events = [0, 100, 200, 300, 400].flatMap((from) => [
       ...alerts.flatMap((alert) => fires(alert, from, from + 20)),

@@ -1,5 +1,5 @@
 // The report, as a pure function over the timeline. docs/reference/report.md defines its terms.
-import type { AlertAdvice, Insights, LongerFor, Report, Suggestion, TimelineGap } from '@tocsin/api/report';
+import type { AlertAdvice, AlertLoad, Insights, LongerFor, Report, Suggestion, TimelineGap } from '@tocsin/api/report';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
@@ -10,13 +10,13 @@ import { collectRecordedFirings, type CurrentAlert } from '../backtest/recorded-
 import { toGap } from '../backtest/recording';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import { findGapToBridgeMs, type Replay, replayLongerFor } from './advice';
-import { countByDay, listNights, listPeople, Load, LocalCalendar, toAlertLoad, toTotal } from './load';
+import { countByDay, listNights, listPeople, Load, LocalCalendar, type Tally, toAlertLoad, toTotal } from './load';
 import { findOutcome, indexResponses, type Outcome, type Responses } from './outcomes';
 import { FiringHistory, type FiringPage, toFiringPage } from './paged-firings';
 import { listEscalations } from './past-escalations';
 import type { RecordedPage, ReportTimeline } from './report-timeline';
 
-/** What a client asks for. */
+/** The period and the alerts that a report covers. */
 export interface ReportQuery extends Period {
   /** The time zone of the night. */
   readonly zone: Zone;
@@ -26,13 +26,13 @@ export interface ReportQuery extends Period {
 
 /** What a notifier knows about the past. */
 export interface ReportSource {
-  /** It must reach past the period, because only the event about an alert's end has its labels. */
+  /** The events up to now, even if the period ends earlier: only the event about an alert's end has its labels. */
   readonly timeline: ReportTimeline;
-  /** When the timeline begins, in epoch ms. Null if that is before the period. */
+  /** When the timeline begins, in epoch ms. Null if it is empty, or begins before the part that was read. */
   readonly beginsAtMs: number | null;
   /** The alerts that are firing now. */
   readonly alerts: readonly CurrentAlert[];
-  /** The alerting rules. Empty without an evaluator. */
+  /** The alerting rules. Empty if no evaluator is configured or available. */
   readonly rulesByName: ReadonlyMap<string, readonly KnownRule[]>;
 }
 
@@ -52,7 +52,7 @@ interface Finding {
   readonly rules: readonly KnownRule[];
 }
 
-/** Builds the report of a period. */
+/** Builds the report of a period. If the timeline begins during the period, so does the report. */
 export function* buildReport(source: ReportSource, query: ReportQuery): Sliced<BuiltReport> {
   const { toMs, zone } = query;
   const fromMs = Math.min(toMs, Math.max(query.fromMs, source.beginsAtMs ?? -Infinity));
@@ -62,18 +62,19 @@ export function* buildReport(source: ReportSource, query: ReportQuery): Sliced<B
   const responses = yield* indexResponses(events, toMs);
   const calendar = new LocalCalendar(zone);
   const load = new Load(query.fromMs, calendar);
-  // Finishing one group before the next is much faster than one pass over all groups for each step.
+  // Taking one group through all steps is much faster than taking all groups through one step at a time.
   for (const recorded of source.timeline.pagesByGroup.values()) {
     const pages = yield* selectPages(recorded, query, history);
     for (const escalation of yield* listEscalations(pages, history)) {
-      yield* load.add(yield* findOutcome(escalation, responses));
+      const outcome = yield* findOutcome(escalation, responses);
+      yield* load.add(outcome);
       yield;
     }
     yield;
   }
 
-  const tallies = [...load.byAlertName].sort(([a, one], [b, other]) => other.pages - one.pages || (a < b ? -1 : 1));
-  const alerts = [];
+  const tallies = [...load.byAlertName].sort(compareTallies);
+  const alerts: AlertLoad[] = [];
   const findings: Finding[] = [];
   for (const [alertname, tally] of tallies) {
     alerts.push(toAlertLoad(alertname, tally));
@@ -93,11 +94,21 @@ export function* buildReport(source: ReportSource, query: ReportQuery): Sliced<B
     advice: findings.map(({ advice }) => advice),
     gaps: listGaps(events, query),
   };
+  // The findings are ordered by pages, so this is the noisiest alert whose advice would have helped.
   const best = findings.find(isWorthwhile);
   return { report, nights: listNights(load), suggestion: best === undefined ? null : toSuggestion(best, calendar) };
 }
 
-/** Returns the pages up to the end of the period, each with only the alerts that the query selects. */
+/** Orders alert names by their pages, most first, and then by name. */
+function compareTallies([nameA, a]: [string, Tally], [nameB, b]: [string, Tally]): number {
+  if (a.pages !== b.pages) return b.pages - a.pages;
+  return nameA < nameB ? -1 : 1;
+}
+
+/**
+ * Returns the pages up to the end of the period, each with only the alerts that the query selects. Pages before the
+ * period stay, because they show when an escalation began.
+ */
 function* selectPages(
   pages: readonly RecordedPage[],
   query: ReportQuery,
@@ -109,7 +120,8 @@ function* selectPages(
     if (recorded.atMs > query.toMs) return;
     const page = toFiringPage(recorded, history);
     const firings = page.firings.filter(isSelected);
-    if (firings.length > 0) selected.push(firings.length === page.firings.length ? page : { ...page, firings });
+    if (firings.length === 0) return;
+    selected.push(firings.length === page.firings.length ? page : { ...page, firings });
   };
   yield* forEachInSlices(pages, select, ({ fingerprints }) => fingerprints.length);
   return selected;
@@ -122,12 +134,12 @@ function* advise(
   rules: readonly KnownRule[],
   responses: Responses,
 ): Sliced<Finding | null> {
-  const keptMs = rules.reduce((longestMs, { keepFiringForMs }) => Math.max(longestMs, keepFiringForMs), 0);
+  const keepFiringForMs = rules.reduce((longestMs, rule) => Math.max(longestMs, rule.keepFiringForMs), 0);
   // With `keep_firing_for`, an alert's duration no longer shows how long its condition was true.
-  const replays = keptMs > 0 ? [] : yield* replayLongerFor(alertname, outcomes, responses);
+  const replays = keepFiringForMs > 0 ? [] : yield* replayLongerFor(alertname, outcomes, responses);
   const gapMs = findGapToBridgeMs(alertname, outcomes);
   if (replays.length === 0 && gapMs === null) return null;
-  const flapping = gapMs === null ? {} : { keepFiringFor: formatPrometheusDuration(keptMs + gapMs) };
+  const flapping = gapMs === null ? {} : { keepFiringFor: formatPrometheusDuration(keepFiringForMs + gapMs) };
   return { advice: { alertname, longerFor: replays.map(toLongerFor), ...flapping }, outcomes, replays, rules };
 }
 
@@ -135,6 +147,7 @@ function toLongerFor({ byMs, startsMs, acknowledgedAvoided }: Replay): LongerFor
   return { by: formatPrometheusDuration(byMs), remaining: startsMs.length, acknowledgedAvoided };
 }
 
+/** Returns whether following the advice would have avoided a page or an escalation. */
 function isWorthwhile({ advice, outcomes, replays }: Finding): boolean {
   return advice.keepFiringFor !== undefined || replays.some(({ startsMs }) => startsMs.length < outcomes.length);
 }
@@ -145,7 +158,11 @@ function toSuggestion({ advice, outcomes, replays, rules }: Finding, calendar: L
     ...advice,
     rule: rules.length === 1 ? (rules[0] ?? null) : null,
     days: countByDay(realStartsMs, calendar),
-    replays: replays.map((one) => ({ ...toLongerFor(one), byMs: one.byMs, days: countByDay(one.startsMs, calendar) })),
+    replays: replays.map((replay) => ({
+      ...toLongerFor(replay),
+      byMs: replay.byMs,
+      days: countByDay(replay.startsMs, calendar),
+    })),
   };
 }
 

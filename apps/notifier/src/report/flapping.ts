@@ -17,17 +17,20 @@ export function* measureFlapping({ pages, firings }: PastEscalation): Sliced<Rea
     for (const firing of page.firings) paged.add(firing);
     yield;
   }
-  for (const own of Map.groupBy(firings, ({ fingerprint }) => fingerprint).values()) {
-    const [first, second] = own.filter((firing) => paged.has(firing));
+  for (const alertFirings of Map.groupBy(firings, ({ fingerprint }) => fingerprint).values()) {
+    const [first, second] = alertFirings.filter((firing) => paged.has(firing));
     if (first === undefined || second === undefined) continue;
     const name = getAlertName(first);
-    longestGapMsByName.set(name, Math.max(longestGapMsByName.get(name) ?? 0, findLongestGapMs(own)));
+    longestGapMsByName.set(name, Math.max(longestGapMsByName.get(name) ?? 0, findLongestGapMs(alertFirings)));
     yield;
   }
   return longestGapMsByName;
 }
 
-/** Returns the longest gap between the firings of one alert, or 0. A long gap, or one without data, is not flapping. */
+/**
+ * Returns the longest gap between the firings of one alert, or 0 if there is none. A gap of 15 minutes or more doesn't
+ * count, and neither does one after the alert timed out with no data.
+ */
 function findLongestGapMs(firings: readonly Firing[]): number {
   const oldestFirst = firings.toSorted(compareReceived);
   let longestMs = 0;

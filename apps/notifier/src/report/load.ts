@@ -6,13 +6,13 @@ import type { Zone } from '@tocsin/go/time/zone';
 import { getAlertName } from '../backtest/firing';
 import { toLocalMs } from '../time-intervals/time-interval';
 import { findNight } from '../timeline/night';
-import { findMedian } from './advice';
 import type { Outcome } from './outcomes';
 import { countFirings, type FiringPage } from './paged-firings';
+import { findMedian } from './times';
 
 /** The pages of a period, and the escalations that they belong to. */
 export interface Tally {
-  /** Those of each group are next to each other, oldest first. */
+  /** One for each escalation. The escalations of a group are next to each other, oldest first. */
   readonly outcomes: Outcome[];
   pages: number;
   atNight: number;
@@ -21,14 +21,21 @@ export interface Tally {
 /** The offsets of all time zones are multiples of this, so neither a date nor a night changes within such a slot. */
 const SLOT_MS = 15 * 60_000;
 
+/** Where a time falls in a time zone. Dates look like `2027-01-04`. */
+interface LocalDay {
+  readonly date: string;
+  /** The date on which the night began. Null during the day. */
+  readonly night: string | null;
+}
+
 /** The local dates and nights of a time zone. It caches them, because looking up a zone's offset is slow. */
 export class LocalCalendar {
-  private readonly bySlot = new Map<number, { date: string; night: string | null }>();
+  private readonly bySlot = new Map<number, LocalDay>();
 
   constructor(private readonly zone: Zone) {}
 
-  /** Returns the local `date` of a time, and the date on which its `night` began, which is null during the day. */
-  locate(atMs: number): { date: string; night: string | null } {
+  /** Returns the local date and the night of a time. */
+  locate(atMs: number): LocalDay {
     return getOrAdd(this.bySlot, Math.floor(atMs / SLOT_MS), () => ({
       date: new Date(toLocalMs(atMs, this.zone)).toISOString().slice(0, 10),
       night: findNight(atMs, this.zone),
@@ -36,11 +43,11 @@ export class LocalCalendar {
   }
 }
 
-/** All pages of a period, counted in three ways. */
+/** The on-call load of a period: its pages in total, by alert name, and by person. */
 export class Load {
   readonly total = createTally();
   readonly byAlertName = new Map<string, Tally>();
-  /** The number of pages by person, and then by night. The key of the daytime is null. */
+  /** The number of pages by person, and then by night. Pages during the day have the key null. */
   readonly byPerson = new Map<string, Map<string | null, number>>();
 
   constructor(
@@ -67,6 +74,7 @@ function createTally(): Tally {
 }
 
 function addPage(tally: Tally, outcome: Outcome, night: string | null): void {
+  // The pages of an escalation are counted one after another, so only the last outcome can be the same.
   if (tally.outcomes.at(-1) !== outcome) tally.outcomes.push(outcome);
   tally.pages++;
   if (night !== null) tally.atNight++;
@@ -86,6 +94,7 @@ export function toTotal({ outcomes, pages, atNight }: Tally): Report['total'] {
 /** Converts the tally of an alert name to its row. */
 export function toAlertLoad(alertname: string, tally: Tally): AlertLoad {
   const delaysMs = tally.outcomes.flatMap(({ acknowledgedAtMs, escalation }) => {
+    // An alert can be acknowledged before its first page.
     return acknowledgedAtMs === null ? [] : [Math.max(0, acknowledgedAtMs - escalation.startMs)];
   });
   const medianMs = findMedian(delaysMs);
@@ -98,7 +107,7 @@ export function toAlertLoad(alertname: string, tally: Tally): AlertLoad {
 export function listPeople({ byPerson }: Load): PersonLoad[] {
   const people = Array.from(byPerson, ([name, pagesByNight]) => {
     const pages = [...pagesByNight.values()].reduce((sum, count) => sum + count, 0);
-    const nightsWoken = pagesByNight.size - Number(pagesByNight.has(null));
+    const nightsWoken = pagesByNight.has(null) ? pagesByNight.size - 1 : pagesByNight.size;
     return { name, pages, atNight: pages - (pagesByNight.get(null) ?? 0), nightsWoken };
   });
   return people.sort((a, b) => b.pages - a.pages || a.name.localeCompare(b.name, 'en'));
@@ -115,11 +124,9 @@ export function listNights({ byPerson }: Load): Insights['nights'] {
 /** Counts escalations by the local date on which they began, oldest first. */
 export function countByDay(startsMs: readonly number[], calendar: LocalCalendar): EscalationDay[] {
   const starts = startsMs.toSorted((a, b) => a - b).map((atMs) => calendar.locate(atMs));
-  return Array.from(
-    Map.groupBy(starts, ({ date }) => date),
-    ([date, own]) => {
-      const byDay = own.filter(({ night }) => night === null).length;
-      return { date, atNight: own.length - byDay, byDay };
-    },
-  );
+  const startsByDate = Map.groupBy(starts, ({ date }) => date);
+  return Array.from(startsByDate, ([date, startsOnDate]) => {
+    const byDay = startsOnDate.filter(({ night }) => night === null).length;
+    return { date, atNight: startsOnDate.length - byDay, byDay };
+  });
 }

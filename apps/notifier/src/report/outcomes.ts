@@ -5,26 +5,27 @@ import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { compareReceived, type Firing } from '../backtest/firing';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import { measureFlapping } from './flapping';
-import { countUpTo } from './paged-firings';
 import type { PastEscalation } from './past-escalations';
 import { indexSilences, type SilenceIndex } from './past-silences';
+import { countBefore } from './times';
 
 /** An escalation with its outcome at the end of the report's period. */
 export interface Outcome {
   readonly escalation: PastEscalation;
   /** When someone first acknowledged or silenced one of its alerts, in epoch ms. Null if no one did. */
   readonly acknowledgedAtMs: number | null;
+  /** Whether all of its alerts resolved unacknowledged. An alert that timed out with no data has not resolved. */
   readonly isAutoResolved: boolean;
   /** The longest gap of the alerts that flapped in it, in ms, by alert name. */
   readonly longestGapMsByName: ReadonlyMap<string, number>;
 }
 
-/** What people did, up to the end of the report's period. */
+/** How people responded to alerts. The lists reach up to now, so their readers must ignore what follows `toMs`. */
 export interface Responses {
   /** The times at which each alert was acknowledged, in epoch ms, oldest first. */
   readonly acknowledgementsByFingerprint: ReadonlyMap<string, readonly number[]>;
   readonly silences: SilenceIndex;
-  /** The end of the period, in epoch ms. */
+  /** The end of the report's period, in epoch ms. */
   readonly toMs: number;
 }
 
@@ -38,17 +39,22 @@ export function* indexResponses(events: readonly TimelineEvent[], toMs: number):
 export function* findOutcome(escalation: PastEscalation, responses: Responses): Sliced<Outcome> {
   const { acknowledgementsByFingerprint, silences, toMs } = responses;
   const untilMs = Math.min(escalation.endMs, toMs);
-  let firstMs = Infinity;
+  let firstResponseMs = Infinity;
   yield* forEachInSlices(escalation.firings, ({ fingerprint, labels, receivedAtMs }) => {
-    const times = acknowledgementsByFingerprint.get(fingerprint) ?? [];
-    const acknowledgedMs = times[countUpTo(times, receivedAtMs - 1, Number)] ?? Infinity;
-    const [silence] = silences.listMatching(labels, { fromMs: escalation.startMs, toMs: Math.min(untilMs, firstMs) });
-    firstMs = Math.min(firstMs, acknowledgedMs, silence?.startsAtMs ?? Infinity);
+    const acknowledgedMs = findFirstSinceMs(acknowledgementsByFingerprint.get(fingerprint) ?? [], receivedAtMs);
+    const period = { fromMs: escalation.startMs, toMs: Math.min(untilMs, firstResponseMs) };
+    const [silence] = silences.listMatching(labels, period);
+    firstResponseMs = Math.min(firstResponseMs, acknowledgedMs, silence?.startsAtMs ?? Infinity);
   });
-  const acknowledgedAtMs = firstMs <= untilMs ? firstMs : null;
+  const acknowledgedAtMs = firstResponseMs <= untilMs ? firstResponseMs : null;
   const isAutoResolved = acknowledgedAtMs === null && escalation.endMs <= toMs && hasResolved(escalation.firings);
   const longestGapMsByName = yield* measureFlapping(escalation);
   return { escalation, acknowledgedAtMs, isAutoResolved, longestGapMsByName };
+}
+
+/** Returns the first of these sorted times that is at or after `fromMs`, or Infinity if there is none. */
+function findFirstSinceMs(timesMs: readonly number[], fromMs: number): number {
+  return timesMs[countBefore(timesMs, fromMs, Number)] ?? Infinity;
 }
 
 /** Returns whether the last firing of each alert resolved, as opposed to timing out with no data. */
@@ -72,6 +78,7 @@ function* collectAcknowledgements(events: readonly TimelineEvent[]): Sliced<Map<
   for (const { kind, atMs, fingerprints = [], detail = {} } of events) {
     if (kind !== 'acknowledgement') continue;
     const { action, to } = detail as Partial<AcknowledgementDetail>;
+    // An event with `to` is a reassignment, which doesn't acknowledge anything.
     if (action !== 'acknowledged' || to !== undefined) continue;
     for (const fingerprint of fingerprints) getOrAdd(timesByFingerprint, fingerprint, () => []).push(atMs);
     yield;

@@ -3,13 +3,14 @@ import { type Sliced, sortInSlices } from '@tocsin/common/time/slices';
 import type { Firing } from '../backtest/firing';
 import type { DeliveredPage } from '../timeline/pages';
 import type { RecordedPage } from './report-timeline';
+import { countUpTo } from './times';
 
 /** A page with the firings that it listed. */
 export interface FiringPage extends Omit<DeliveredPage, 'fingerprints'> {
   readonly firings: readonly Firing[];
 }
 
-/** A page can list an alert that started or ended this long from its time, such as when it is retried. */
+/** How long before or after a page's time an alert that it lists may have fired, such as when the page is retried. */
 const TOLERANCE_MS = 15 * 60_000;
 
 /** Finds the firings of an alert by time, even if it has fired thousands of times. */
@@ -20,17 +21,21 @@ export class FiringHistory {
     private readonly toMs: number,
   ) {}
 
-  /** Returns the firing that a page at this time is about, or undefined if the timeline lacks it. */
+  /**
+   * Returns the firing that a page at this time is about: the one under way, or else the next or the previous one
+   * within 15 minutes. Undefined if the timeline has none.
+   */
   findNear(fingerprint: string, atMs: number): Firing | undefined {
     const firings = this.byFingerprint.get(fingerprint) ?? [];
     const started = countUpTo(firings, atMs, getReceivedAtMs);
-    const [last, next] = [firings[started - 1], firings[started]];
+    const last = firings[started - 1];
+    const next = firings[started];
     if (last !== undefined && last.endsAtMs >= atMs) return last;
     if (next !== undefined && next.receivedAtMs <= Math.min(atMs + TOLERANCE_MS, this.toMs)) return next;
     return last !== undefined && atMs - last.endsAtMs <= TOLERANCE_MS ? last : undefined;
   }
 
-  /** Returns the firings of an alert, oldest first. */
+  /** Returns the firings of an alert that were received by `toMs`, oldest first. */
   list(fingerprint: string): readonly Firing[] {
     const firings = this.byFingerprint.get(fingerprint) ?? [];
     return firings.slice(0, countUpTo(firings, this.toMs, getReceivedAtMs));
@@ -41,18 +46,6 @@ function getReceivedAtMs({ receivedAtMs }: Firing): number {
   return receivedAtMs;
 }
 
-/** Returns how many items of a list, which is sorted by time, are at or before `atMs`. */
-export function countUpTo<Item>(sorted: readonly Item[], atMs: number, getTimeMs: (item: Item) => number): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (getTimeMs(sorted[middle] as Item) <= atMs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
 /** Returns the number of alerts that a page listed, which can be tens of thousands. */
 export function countFirings({ firings }: FiringPage): number {
   return firings.length;
@@ -61,7 +54,9 @@ export function countFirings({ firings }: FiringPage): number {
 /** Looks up the firings that a page listed. */
 export function toFiringPage(page: RecordedPage, history: FiringHistory): FiringPage {
   const { atMs, group, receiver, fingerprints } = page;
-  const firings = fingerprints.map((one) => history.findNear(one, atMs) ?? toUnknownFiring(one, page));
+  const firings = fingerprints.map((fingerprint) => {
+    return history.findNear(fingerprint, atMs) ?? toUnknownFiring(fingerprint, page);
+  });
   return { atMs, group, receiver, firings };
 }
 
@@ -78,11 +73,17 @@ export function* sortAndMergePages(pages: readonly FiringPage[]): Sliced<readonl
   return merged;
 }
 
+/** Orders the pages of one group by time, and then by receiver. Returns 0 for two deliveries of the same page. */
 function comparePages(a: FiringPage, b: FiringPage): number {
-  return a.atMs - b.atMs || Number(a.receiver > b.receiver) - Number(a.receiver < b.receiver);
+  if (a.atMs !== b.atMs) return a.atMs - b.atMs;
+  if (a.receiver === b.receiver) return 0;
+  return a.receiver < b.receiver ? -1 : 1;
 }
 
-/** Stands in for an alert whose end fell into a gap of the timeline. Only the labels of its group are known. */
+/**
+ * Returns a placeholder for an alert whose end, and with it its labels, fell into a gap of the timeline. It has the
+ * labels of its group, and ends with no data, so that its escalation doesn't count as auto-resolved.
+ */
 function toUnknownFiring(fingerprint: string, { atMs, groupLabels: labels = {} }: RecordedPage): Firing {
   const times = { startsAtMs: atMs, receivedAtMs: atMs, endsAtMs: atMs };
   const end = { isAbandoned: false, hasEndedWithNoData: true, noDataChanges: [] };

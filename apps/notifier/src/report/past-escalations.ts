@@ -30,16 +30,16 @@ export function* divideIntoEscalations(
   pages: readonly FiringPage[],
   firings: readonly Firing[],
 ): Sliced<PastEscalation[]> {
-  const coming = firings.toReversed();
-  const escalations: GrowingEscalation[] = [];
+  const unassigned = firings.toReversed();
+  const escalations: EscalationBuilder[] = [];
   const addPage = (page: FiringPage): void => {
     let current = escalations.at(-1);
     if (current?.lastsUntil(page.atMs) !== true) {
-      current = new GrowingEscalation(page.group, page.atMs);
+      current = new EscalationBuilder(page.group, page.atMs);
       escalations.push(current);
     }
     current.addPage(page);
-    current.takeFirings(coming);
+    current.takeFirings(unassigned);
   };
   yield* forEachInSlices(pages, addPage, countFirings);
   return escalations.map((escalation) => escalation.finish());
@@ -47,7 +47,7 @@ export function* divideIntoEscalations(
 
 /**
  * Returns all firings of a group's alerts, oldest first. The timeline doesn't say which alerts a group has, so they are
- * those that it has paged for at any time.
+ * those that any of these pages lists.
  */
 function* listGroupFirings(pages: readonly FiringPage[], history: FiringHistory): Sliced<Firing[]> {
   const fingerprints = new Set<string>();
@@ -63,7 +63,8 @@ function* listGroupFirings(pages: readonly FiringPage[], history: FiringHistory)
   return fingerprints.size === 1 ? firings : yield* sortInSlices(firings, compareReceived);
 }
 
-class GrowingEscalation {
+/** Collects the pages and firings of one escalation. Each firing that it gets can move its end later. */
+class EscalationBuilder {
   private endMs = -Infinity;
   private readonly pages: FiringPage[] = [];
   private readonly firings = new Set<Firing>();
@@ -73,12 +74,13 @@ class GrowingEscalation {
     private readonly startMs: number,
   ) {}
 
-  /** Returns the escalation. Its lists are copies without spare room, because a report holds thousands of them. */
+  /** Returns the escalation. Copying the lists frees their spare capacity, which adds up over thousands of them. */
   finish(): PastEscalation {
     const { group, startMs, endMs } = this;
     return { group, startMs, endMs, pages: [...this.pages], firings: [...this.firings] };
   }
 
+  /** Returns whether, at this time, its alerts have not yet stayed resolved for 15 minutes. */
   lastsUntil(atMs: number): boolean {
     return atMs < this.endMs + QUIET_MS;
   }
@@ -90,9 +92,11 @@ class GrowingEscalation {
 
   /** Removes the firings that begin before this escalation ends from `newestFirst`, and keeps those that overlap it. */
   takeFirings(newestFirst: Firing[]): void {
-    for (let next = newestFirst.at(-1); next && this.lastsUntil(next.receivedAtMs); next = newestFirst.at(-1)) {
+    let oldest = newestFirst.at(-1);
+    while (oldest !== undefined && this.lastsUntil(oldest.receivedAtMs)) {
+      if (oldest.endsAtMs > this.startMs) this.addFiring(oldest);
       newestFirst.pop();
-      if (next.endsAtMs > this.startMs) this.addFiring(next);
+      oldest = newestFirst.at(-1);
     }
   }
 

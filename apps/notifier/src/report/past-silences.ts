@@ -6,7 +6,7 @@ import { createMatcher, type Matcher, matchesLabels } from '@tocsin/labels/match
 import type { Period } from '../backtest/firing';
 import { collectRecordedSilences, type PastSilence } from '../backtest/recorded-silences';
 import type { TimelineEvent } from '../timeline/timeline-event';
-import { countUpTo } from './paged-firings';
+import { countBefore, countUpTo } from './times';
 
 /** One set of matchers of a past silence, with the silence's times in epoch ms. */
 export interface CompiledSilence extends Pick<PastSilence, 'startsAtMs' | 'endsAtMs'> {
@@ -33,8 +33,8 @@ export class SilenceIndex {
 
   /** Returns the silences that match these labels and began within the period, in the order of their starts. */
   listMatching(labels: Labels, period: Period): CompiledSilence[] {
-    // No silence at all begins during most escalations.
-    const next = this.all[countUpTo(this.all, period.fromMs - 1, getStartMs)];
+    // This is a shortcut for most escalations, during which no silence begins at all.
+    const next = this.all[countBefore(this.all, period.fromMs, getStartMs)];
     if (next === undefined || next.startsAtMs > period.toMs) return [];
     const keys = Object.entries(labels).map(([name, value]) => toLabelKey(name, value));
     const candidates = [ANY_LABEL, ...keys].flatMap((key) => listStarted(this.get(key), period));
@@ -63,7 +63,7 @@ export function* indexSilences(events: readonly TimelineEvent[]): Sliced<Silence
 }
 
 function listStarted(silences: readonly CompiledSilence[], { fromMs, toMs }: Period): CompiledSilence[] {
-  return silences.slice(countUpTo(silences, fromMs - 1, getStartMs), countUpTo(silences, toMs, getStartMs));
+  return silences.slice(countBefore(silences, fromMs, getStartMs), countUpTo(silences, toMs, getStartMs));
 }
 
 function toLabelKey(name: string, value: string): string {

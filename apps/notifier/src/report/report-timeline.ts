@@ -12,13 +12,13 @@ import type { TimelineEvent } from '../timeline/timeline-event';
 
 /** A page as one contact method or integration delivered it. */
 export interface RecordedPage extends DeliveredPage {
-  /** Undefined if the event doesn't have them. */
+  /** Used for an alert whose own labels the timeline lacks. Undefined if the event has no group labels. */
   readonly groupLabels: Labels | undefined;
 }
 
 /**
  * The part of the timeline that a report is built from. Most events are about delivered notifications. Each of those is
- * reduced to its page, or dropped, as soon as it has been read, which saves memory and garbage collection.
+ * reduced to its page, or dropped, as soon as it has been read, so that the event doesn't stay in memory.
  */
 export class ReportTimeline {
   /** By the ID of the alert group. The pages are in no particular order. */
@@ -30,7 +30,7 @@ export class ReportTimeline {
   /** `isPerson` is null if no people are configured. The report then counts notifications instead of pages. */
   constructor(readonly isPerson: PersonTest | null) {}
 
-  /** Returns the timeline of these events, which are ordered oldest first. */
+  /** Returns the timeline of these events, which must be ordered oldest first. Tests use it. */
   static from(events: readonly TimelineEvent[], isPerson: PersonTest | null): ReportTimeline {
     const timeline = new ReportTimeline(isPerson);
     for (const event of events.toReversed()) timeline.add(event);
@@ -59,8 +59,8 @@ export class ReportTimeline {
 }
 
 /**
- * Reads a notification about firing alerts as a page, for teams that have no on-call file. The update that
- * follows an acknowledgement doesn't count.
+ * Reads a notification about firing alerts as a page, for teams that have configured no people. Returns null for any
+ * other event, and for the update that follows an acknowledgement.
  */
 function readNotification(event: TimelineEvent): DeliveredPage | null {
   if (!isDeliveredNotification(event) || event.detail?.['reason'] === 'acknowledged') return null;

@@ -18,8 +18,8 @@ import { ReportTimeline } from './report-timeline';
 
 const KINDS: readonly TimelineKind[] = ['received', 'delivered', 'acknowledgement', 'silence', 'system'];
 
-/** Half of all notifications have this reason. None of them is a page, so they aren't even parsed. */
-const RESOLVED: NotifyReason = 'all alerts resolved';
+/** Up to half of all notifications have this reason. None of them is a page, so the search skips them unparsed. */
+const RESOLVED_REASON: NotifyReason = 'all alerts resolved';
 
 /** Events are read from this long before the period, for the escalations that are under way when it begins. */
 const LEAD_MS = 24 * 3_600_000;
@@ -40,28 +40,33 @@ export class ReportService {
 
   /** Builds the report of a period. If the evaluator is unavailable, the advice doesn't take the rules into account. */
   build(query: ReportQuery): Promise<BuiltReport> {
-    return this.builds.run(async () => runInSlices(buildReport(await this.load(query.fromMs), query)));
+    return this.builds.run(async () => {
+      const source = await this.readSource(query.fromMs);
+      return runInSlices(buildReport(source, query));
+    });
   }
 
-  private async load(fromMs: number): Promise<ReportSource> {
+  private async readSource(fromMs: number): Promise<ReportSource> {
     const nowMs = this.clock.nowMs();
-    // The alerts come first, so that one that ends in the meantime is in the timeline.
+    // Read the alerts before the timeline. In the other order, an alert that ends in between would be in neither.
     const stored = Object.groupBy(this.alertStore.alerts.values(), (alert) => {
       return isResolved(alert, nowMs) ? 'ended' : 'firing';
     });
     const { config } = this.active;
     const timeline = new ReportTimeline(config.people.length === 0 ? null : createPersonTest(config));
-    // An alert's timeout is recorded in the timeline only at its group's next flush.
+    // An alert that ended after its last update has timed out. The timeline records that only at its group's next
+    // flush, so add those events here.
     const timedOut = (stored.ended ?? []).filter(({ endsAtMs, updatedAtMs }) => endsAtMs > updatedAtMs);
     for (const event of buildTimedOutEvents('', timedOut, nowMs)) timeline.add(event);
-    const filter = { kinds: KINDS, fromMs: fromMs - LEAD_MS, exceptReason: RESOLVED };
-    const [oldestMs, rules] = await Promise.all([
+    const filter = { kinds: KINDS, fromMs: fromMs - LEAD_MS, exceptReason: RESOLVED_REASON };
+    const [oldestBatchMs, rules] = await Promise.all([
       this.queries.forEach(filter, (event) => timeline.add(event)),
       this.evaluator.get(RULES_PATH, EVALUATOR_TIMEOUT_MS),
     ]);
     return {
       timeline,
-      beginsAtMs: oldestMs === null ? null : Math.min(oldestMs, timeline.oldestMs),
+      // A batch is stored a little later than its events happened.
+      beginsAtMs: oldestBatchMs === null ? null : Math.min(oldestBatchMs, timeline.oldestMs),
       alerts: stored.firing ?? [],
       rulesByName: readKnownRules(rules),
     };

@@ -22,8 +22,8 @@ import {
 import type { TimelineBatch, TimelineStore } from './timeline-store';
 import type { TimelineService } from './timeline.service';
 
-/** Characters that are searched in one turn of the event loop. */
-const SEARCHED_PER_TURN = 512 * 1024;
+/** The number of characters to search before yielding to the event loop. */
+const CHARACTERS_PER_TURN = 512 * 1024;
 
 /** A filter that matches every event. */
 export const ANY_EVENT: TimelineFilter = {
@@ -57,12 +57,17 @@ export interface TimelineQueryResult {
   readonly latest: string | null;
 }
 
+/** All events that match a filter. */
+export interface ListedEvents {
+  /** Newest first. */
+  readonly events: TimelineEvent[];
+  /** When the oldest batch was stored, in epoch ms. Null if the timeline is empty or starts before `fromMs`. */
+  readonly oldestMs: number | null;
+}
+
 /** Searches and summarizes the timeline without blocking the event loop. */
 export class TimelineQueriesService {
-  /**
-   * Building the history or the notification counts loads all events into memory, so only one such request runs at a
-   * time.
-   */
+  /** Every request except `query` reads a whole period and keeps much of it in memory, so only one runs at a time. */
   private readonly summaries = new ConcurrencyLimit(1);
 
   constructor(
@@ -73,49 +78,49 @@ export class TimelineQueriesService {
   ) {}
 
   /** Returns a page of matching events. It stores this notifier's buffered events first, so that they are included. */
-  async query(question: TimelineQuery): Promise<TimelineQueryResult> {
-    const { before, after, limit, fingerprint, matchers } = question;
+  async query(query: TimelineQuery): Promise<TimelineQueryResult> {
+    const { before, after, limit, fingerprint, matchers } = query;
     await this.timeline.flush();
-    const alerts = matchers.length === 0 ? null : await this.findAlerts(matchers, question.fromMs);
-    const search = new TimelineSearch(question, alerts);
+    const alerts = matchers.length === 0 ? null : await this.findAlerts(matchers, query.fromMs);
+    const search = new TimelineSearch(query, alerts);
     const events: FoundEvent[] = [];
     let latest: string | null = null;
     for await (const { id, keptAtMs, text } of this.batches(before?.batch ?? null, after)) {
       latest ??= id;
       if (search.isPast(keptAtMs)) break;
-      for (const { cursor, event } of search.find(id, text, id === before?.batch ? before.line : Infinity)) {
+      const lines = id === before?.batch ? before.line : Infinity;
+      for (const { cursor, event } of search.find(id, text, lines)) {
         const shown = fingerprint === null ? event : narrowEventToAlert(event, fingerprint);
-        if (events.push({ cursor, event: shown }) === limit) return { events, next: cursor, latest };
+        events.push({ cursor, event: shown });
+        if (events.length === limit) return { events, next: cursor, latest };
       }
     }
     return { events, next: null, latest: latest ?? after };
   }
 
-  history(question: HistoryQuery, nowMs: number): Promise<History> {
+  /** Returns the rows of the web UI's History screen. */
+  history(query: HistoryQuery, nowMs: number): Promise<History> {
     return this.summaries.run(async () => {
       // Read past the end of the period, because an alert's labels are stored only in the event about its end.
-      const { events } = await this.list({ kinds: HISTORY_KINDS, fromMs: question.fromMs }, isForHistory);
-      return runInSlices(buildHistory(events, [...this.alerts.values()], question, nowMs));
+      const { events } = await this.list({ kinds: HISTORY_KINDS, fromMs: query.fromMs }, isForHistory);
+      return runInSlices(buildHistory(events, [...this.alerts.values()], query, nowMs));
     });
   }
 
-  /** Returns the events of these kinds since `fromMs`, newest first. `oldestMs` is set if the timeline starts later. */
-  listSince(
-    kinds: readonly TimelineKind[],
-    fromMs: number,
-  ): Promise<{ events: TimelineEvent[]; oldestMs: number | null }> {
+  /** Returns the events of these kinds since `fromMs`. */
+  listSince(kinds: readonly TimelineKind[], fromMs: number): Promise<ListedEvents> {
     return this.summaries.run(() => this.list({ kinds, fromMs }));
   }
 
   /**
-   * Calls `visit` for each matching event, newest first. Returns the time at which the timeline starts, in epoch ms, or
-   * null if it is empty or starts before `filter.fromMs`.
+   * Calls `visit` for each matching event, newest first. Returns when the oldest batch was stored, in epoch ms, or
+   * null if the timeline is empty or starts before `filter.fromMs`.
    */
   forEach(filter: Partial<TimelineFilter>, visit: (event: TimelineEvent) => void): Promise<number | null> {
     return this.summaries.run(() => this.scan(filter, visit));
   }
 
-  /** Counts the notifications of the last 24 hours. */
+  /** Counts the notifications of the current hour and the 23 hours before it. */
   countNotifications(nowMs: number): Promise<NotificationHistory> {
     const fromMs = startOfHour(nowMs) - 23 * HOUR_MS;
     return this.summaries.run(async () => {
@@ -141,25 +146,29 @@ export class TimelineQueriesService {
     const search = new TimelineSearch({ ...ANY_EVENT, kinds: ['received', 'rejected'], fromMs });
     for await (const { id, keptAtMs, text } of this.batches(null)) {
       if (search.isPast(keptAtMs)) break;
-      await runInSlices(add([...search.find(id, text)].flatMap(({ event }) => listLabeledAlerts(event))));
+      const alerts = [...search.find(id, text)].flatMap(({ event }) => listLabeledAlerts(event));
+      await runInSlices(add(alerts));
     }
     return found;
   }
 
-  /** Returns the matching events, newest first. `oldestMs` is set if the timeline starts later than `fromMs`. */
-  private async list(filter: Partial<TimelineFilter>, keeps = (_: TimelineEvent) => true) {
+  /** Returns the events that match `filter` and pass `isWanted`. */
+  private async list(filter: Partial<TimelineFilter>, isWanted = (_: TimelineEvent) => true): Promise<ListedEvents> {
     const events: TimelineEvent[] = [];
     const oldestMs = await this.scan(filter, (event) => {
-      if (keeps(event)) events.push(event);
+      if (isWanted(event)) events.push(event);
     });
     return { events, oldestMs };
   }
 
+  /** Does the work of `forEach`. The caller must already be running in `summaries`. */
   private async scan(filter: Partial<TimelineFilter>, visit: (event: TimelineEvent) => void): Promise<number | null> {
     await this.timeline.flush();
     const search = new TimelineSearch({ ...ANY_EVENT, ...filter });
     let oldestMs: number | null = null;
-    for await (const { id, keptAtMs, text } of iterateBatches(readAhead(this.store.batches(null)))) {
+    // A scan usually needs many pages, so the store reads the next one while this one is searched.
+    const pages = readAhead(this.store.batches(null));
+    for await (const { id, keptAtMs, text } of iterateBatches(pages)) {
       if (search.isPast(keptAtMs)) return null;
       for (const { event } of search.find(id, text)) visit(event);
       oldestMs = keptAtMs;
@@ -179,17 +188,18 @@ async function* iterateBatches(pages: AsyncIterable<readonly TimelineBatch[]>): 
     for (const batch of page) {
       yield batch;
       searched += batch.text.length;
-      if (searched < SEARCHED_PER_TURN) continue;
+      if (searched < CHARACTERS_PER_TURN) continue;
       searched = 0;
       await nextTurn();
     }
   }
 }
 
+/** Returns the alerts whose labels a `received` or `rejected` event has. */
 function listLabeledAlerts(event: TimelineEvent): readonly Pick<EndedAlert, 'fingerprint' | 'labels'>[] {
   if (event.kind !== 'rejected') return (event.detail as Partial<ReceivedDetail> | undefined)?.alerts ?? [];
-  return fromRejectedEvent(event).labelSets.map((labels, at) => ({
-    fingerprint: event.fingerprints?.[at] ?? '',
+  return fromRejectedEvent(event).labelSets.map((labels, index) => ({
+    fingerprint: event.fingerprints?.[index] ?? '',
     labels,
   }));
 }
