@@ -128,6 +128,13 @@ describe('a delayed contact method', () => {
     expect(sent.filter(({ contact }) => contact === 'alice/twilio/0')).toHaveLength(1);
   });
 
+  it('is not used for a later alert that has paged only the next person', async () => {
+    const events: NightEvent[] = [{ ...at(2), kind: 'resolves', alert: 'db1' }, fires(5, 'db2')];
+    const lines = await play({ 0: 'alice', 1: 'bob', 30: 'carol' }, events);
+    expect(lines).toContain('21:05:30 bob ntfy');
+    expect(lines.filter((line) => line.endsWith('twilio'))).toEqual([]);
+  });
+
   it('is used immediately if only email comes before it', async () => {
     const contacts = ['alice/email/0', 'alice/twilio/0'];
     const delays = { 'alice/twilio/0': 3 * MINUTE_MS };
