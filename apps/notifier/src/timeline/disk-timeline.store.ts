@@ -7,6 +7,7 @@ import {
   countEntries,
   EventStates,
   readEventStates,
+  splitIntoBatches,
   type TimelineBatch,
   type TimelineLimits,
   type TimelineStore,
@@ -56,16 +57,9 @@ export class DiskTimeline implements TimelineStore {
   }
 
   async append(events: readonly TimelineEvent[]): Promise<void> {
-    const { store, clock } = this.options;
-    const batch = String(this.lastKey + 1).padStart(KEY_DIGITS, '0');
-    const texts = events.filter(({ state }) => this.states.update(state, batch)).map(encodeEvent);
-    if (texts.length === 0) return;
-    const keptAtMs = Math.max(this.lastMs, clock.nowMs());
-    const value = `${keptAtMs}\n${texts.join('\n')}`;
-    this.add(batch, keptAtMs, entriesIn(texts));
-    this.table.put(batch, value);
-    this.trim(keptAtMs);
-    await waitForCommitIfPossible(store);
+    const lastKeyBefore = this.lastKey;
+    for (const batch of splitIntoBatches(events)) this.put(batch);
+    if (this.lastKey > lastKeyBefore) await waitForCommitIfPossible(this.options.store);
   }
 
   async *batches(upTo: string | null, after: string | null = null): AsyncGenerator<readonly TimelineBatch[]> {
@@ -80,6 +74,19 @@ export class DiskTimeline implements TimelineStore {
         return value === undefined ? [] : [{ id, ...decode(value) }];
       });
     }
+  }
+
+  /** Writes one batch, unless all of its events repeat a state. */
+  private put(events: readonly TimelineEvent[]): void {
+    const { clock } = this.options;
+    const batch = String(this.lastKey + 1).padStart(KEY_DIGITS, '0');
+    const texts = events.filter(({ state }) => this.states.update(state, batch)).map(encodeEvent);
+    if (texts.length === 0) return;
+    const keptAtMs = Math.max(this.lastMs, clock.nowMs());
+    const value = `${keptAtMs}\n${texts.join('\n')}`;
+    this.add(batch, keptAtMs, entriesIn(texts));
+    this.table.put(batch, value);
+    this.trim(keptAtMs);
   }
 
   private add(key: string, keptAtMs: number, entries: number): void {

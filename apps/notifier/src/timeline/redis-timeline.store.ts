@@ -6,6 +6,7 @@ import type { TimelineEvent } from './timeline-event';
 import {
   encodeEvent,
   countEntries,
+  splitIntoBatches,
   type TimelineBatch,
   type TimelineLimits,
   type TimelineStore,
@@ -37,18 +38,17 @@ export class RedisTimeline implements TimelineStore {
     const period = Math.floor(nowMs / limits.retentionMs);
     const stateHashes = [keys.timelineStates(String(period)), keys.timelineStates(String(period - 1))] as const;
     const relevant = await this.withoutUnknownResets(events, stateHashes);
-    if (relevant.length === 0) return;
-    const args = relevant.flatMap((event) => {
-      const text = encodeEvent(event);
-      return [text, countEntries(text), event.state?.key ?? '', event.state?.value ?? ''];
-    });
     const { retentionMs, maxEntries } = limits;
-    await runLua(
-      redis,
-      appendTimeline,
-      [keys.timeline(), ...stateHashes],
-      [nowMs, retentionMs, maxEntries, 2 * retentionMs, ...args],
-    );
+    const settings = [nowMs, retentionMs, maxEntries, 2 * retentionMs];
+    // The commands go through one connection, so Redis runs them in this order.
+    const writes = splitIntoBatches(relevant).map((batch) => {
+      const args = batch.flatMap((event) => {
+        const text = encodeEvent(event);
+        return [text, countEntries(text), event.state?.key ?? '', event.state?.value ?? ''];
+      });
+      return runLua(redis, appendTimeline, [keys.timeline(), ...stateHashes], [...settings, ...args]);
+    });
+    await Promise.all(writes);
   }
 
   /**

@@ -43,6 +43,12 @@ export function describeTimelineStore(name: string, open: () => Promise<Timeline
       expect(await texts(await harness.reopen())).toEqual(['4\n5', '3', '1\n2']);
     });
 
+    it('divides many events into batches of 256, in order', async () => {
+      const lines = Array.from({ length: 300 }, (_, index) => String(index));
+      await a.append(lines.map((text) => line(text)));
+      expect(await texts(b)).toEqual([lines.slice(256).join('\n'), lines.slice(0, 256).join('\n')]);
+    });
+
     it('does not store empty batches', async () => {
       await a.append([]);
       expect(await texts(a)).toEqual([]);

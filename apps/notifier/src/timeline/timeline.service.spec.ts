@@ -74,11 +74,21 @@ describe('TimelineService', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('stores full batches immediately', async () => {
-    record(...upTo(600));
+  it('stores a full batch immediately', async () => {
+    record(...upTo(256));
     await clock.advance(0);
-    expect(messages().map(({ length }) => length)).toEqual([256, 256, 88]);
-    expect(counted).toEqual({ kept: 600, dropped: 0 });
+    expect(counted).toEqual({ kept: 256, dropped: 0 });
+  });
+
+  it('keeps up with 2,000 events for each call that the store completes', async () => {
+    const append = store.append.bind(store);
+    store.append = (events) => {
+      if (store.attempts < 20) record(...upTo(2_000));
+      return append(events);
+    };
+    record(1);
+    await timeline.flush();
+    expect(counted).toEqual({ kept: 40_001, dropped: 0 });
   });
 
   it('retries after a failure without losing events, and logs the failure once', async () => {

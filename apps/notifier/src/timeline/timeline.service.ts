@@ -4,13 +4,18 @@ import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log, createFailureLog } from '@tocsin/common/log/log';
 import { Clock, type Timer } from '@tocsin/common/time/clock';
 import type { Timeline, TimelineEvent } from './timeline-event';
-import { TimelineStore } from './timeline-store';
+import { MAX_BATCH, TimelineStore } from './timeline-store';
 
 /** Maximum number of events that wait to be stored. */
 const MAX_WAITING = 8_192;
 
-/** A batch is stored when it has this many events, or after the delay. */
-const MAX_BATCH = 256;
+/**
+ * The maximum number of events that the store gets in one call. It is many batches, because a busy notifier completes
+ * few calls per second, and records thousands of events meanwhile.
+ */
+const MAX_APPEND = 4_096;
+
+/** How long events wait for a batch to fill up. */
 const FLUSH_DELAY_MS = 200;
 const RETRY_DELAY_MS = 2_000;
 
@@ -88,9 +93,9 @@ export class TimelineService implements Timeline {
     // `record` must return before the store does any work.
     await Promise.resolve();
     while (this.waiting.length > 0) {
-      const batch = this.waiting.slice(0, MAX_BATCH);
+      const events = this.waiting.slice(0, MAX_APPEND);
       try {
-        await this.store.append(batch);
+        await this.store.append(events);
       } catch (error) {
         this.isFailing = true;
         this.failure.failed('Cannot write the timeline', error);
@@ -99,8 +104,8 @@ export class TimelineService implements Timeline {
       }
       this.isFailing = false;
       this.failure.recovered('The timeline can be written again');
-      this.waiting = this.waiting.slice(batch.length);
-      this.metrics.timelineRecorded(batch.length);
+      this.waiting = this.waiting.slice(events.length);
+      this.metrics.timelineRecorded(events.length);
       if (this.waiting.length === 0) this.reportGap();
     }
   }
