@@ -60,8 +60,12 @@ export function* replayLongerFor(
     acknowledgedAvoided: acknowledged,
   }));
   for (const groupOutcomes of splitByGroup(outcomes)) {
+    // Most groups of a noisy alert have no firing that outlasts the extension, and need no replay.
+    const longestMs = groupOutcomes.reduce((ms, { longestFiringMs }) => Math.max(ms, longestFiringMs), 0);
+    const outlasted = replays.filter(({ byMs }) => byMs < longestMs);
+    if (outlasted.length === 0) continue;
     const group = { alertname, outcomes: groupOutcomes, waitMs: measureWaitMs(groupOutcomes) };
-    for (const replay of replays) yield* replayGroup(group, responses, replay);
+    for (const replay of outlasted) yield* replayGroup(group, responses, replay);
     yield;
   }
   return replays;

@@ -16,6 +16,8 @@ export interface Outcome {
   readonly acknowledgedAtMs: number | null;
   /** Whether all of its alerts resolved unacknowledged. An alert that timed out with no data has not resolved. */
   readonly isAutoResolved: boolean;
+  /** The duration of its longest firing. Infinity if an alert is still firing. */
+  readonly longestFiringMs: number;
   /** The longest gap of the alerts that flapped in it, in ms, by alert name. */
   readonly longestGapMsByName: ReadonlyMap<string, number>;
 }
@@ -49,7 +51,8 @@ export function* findOutcome(escalation: PastEscalation, responses: Responses): 
   const acknowledgedAtMs = firstResponseMs <= untilMs ? firstResponseMs : null;
   const isAutoResolved = acknowledgedAtMs === null && escalation.endMs <= toMs && hasResolved(escalation.firings);
   const longestGapMsByName = yield* measureFlapping(escalation);
-  return { escalation, acknowledgedAtMs, isAutoResolved, longestGapMsByName };
+  const longestFiringMs = escalation.firings.reduce((ms, one) => Math.max(ms, one.endsAtMs - one.startsAtMs), 0);
+  return { escalation, acknowledgedAtMs, isAutoResolved, longestFiringMs, longestGapMsByName };
 }
 
 /** Returns the first of these sorted times that is at or after `fromMs`, or Infinity if there is none. */

@@ -72,6 +72,7 @@ export function isDeliveredNotification(event: TimelineEvent): boolean {
 
 /** Returns the fingerprints of the alerts that the notification of a `delivered` event lists as firing. */
 export function listNotifiedAsFiring({ fingerprints = [], detail }: TimelineEvent): readonly string[] {
-  const resolved = new Set(detail?.['resolved'] as readonly string[] | undefined);
-  return resolved.size === 0 ? fingerprints : fingerprints.filter((fingerprint) => !resolved.has(fingerprint));
+  if (detail?.['resolved'] === undefined) return fingerprints;
+  const resolved = new Set(detail['resolved'] as readonly string[]);
+  return fingerprints.filter((fingerprint) => !resolved.has(fingerprint));
 }
