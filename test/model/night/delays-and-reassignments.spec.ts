@@ -135,6 +135,16 @@ describe('a delayed contact method', () => {
     expect(lines.filter((line) => line.endsWith('twilio'))).toEqual([]);
   });
 
+  it.each<[string, NightEvent]>([
+    ['the updates about it fail', { ...behaves('alice/ntfy/0', 'rejects'), ...at(1) }],
+    ['the first alert is silenced for a while', { ...at(2), kind: 'silence', alert: 'db1', forMs: MINUTE_MS }],
+  ])('is still used for the first alert if a later one pages the next person, and %s', async (_, event) => {
+    const contacts = ['alice/ntfy/0', 'alice/twilio/0', 'bob/ntfy/0', 'carol/ntfy/0'];
+    const delays = { 'alice/twilio/0': 5 * MINUTE_MS };
+    const lines = await play({ 0: 'alice', 1: 'bob', 30: 'carol' }, [event, fires(2, 'db2')], { contacts, delays });
+    expect(lines.filter((line) => line.endsWith('twilio'))).toEqual(['21:05:30 alice twilio']);
+  });
+
   it('is used immediately if only email comes before it', async () => {
     const contacts = ['alice/email/0', 'alice/twilio/0'];
     const delays = { 'alice/twilio/0': 3 * MINUTE_MS };

@@ -39,8 +39,9 @@ export interface Page {
   /** When the person was first paged in this escalation, epoch ms. Absent if this is that page. */
   readonly firstMs?: number;
   /**
-   * The fingerprints of the open alerts that the person has since heard of only through an update. Absent if there have
-   * been none.
+   * The fingerprints of the alerts that the person has since been notified of only in an update. They are paged for
+   * these alerts when it is their turn. An alert from this page can be listed too, for example after a failed update or
+   * a silence. Absent if there have been none.
    */
   readonly unpaged?: readonly string[];
   /** Null while the page is undelivered: no contact method has accepted it, and not all of them have failed. */

@@ -28,19 +28,19 @@ export function pageDelayedContacts(flush: FlushState): FlushState {
       nextOnCallMs = Math.min(nextOnCallMs, dueMs);
       return draft;
     }
-    if (hasShiftEnded(draft.integration.receiver, page, flush) || isOutdated(page, flush)) return draft;
+    if (hasShiftEnded(draft.integration.receiver, page, flush) || areOnlyLaterAlertsOpen(page, flush)) return draft;
     return countRecentUse(draft, page, flush) ?? toLatestPage(draft, page, flush);
   });
   return { ...flush, drafts, nextOnCallMs };
 }
 
 /**
- * Returns whether none of the alerts of a page is open anymore. The open ones came later, and the person got only an
- * update about them because it is someone else's turn.
+ * Returns whether all open alerts started after a page, and its person got only an update about them because it is
+ * someone else's turn. `Page.unpaged` alone can't tell, because it can also list alerts that were in the page.
  */
-function isOutdated(page: Page, { members }: RunningFlush): boolean {
+function areOnlyLaterAlertsOpen(page: Page, { members }: RunningFlush): boolean {
   const unpaged = new Set(page.unpaged);
-  return members.unacknowledged.every(({ fingerprint }) => unpaged.has(fingerprint));
+  return members.unacknowledged.every((alert) => alert.startsAtMs > page.atMs && unpaged.has(alert.fingerprint));
 }
 
 /**
