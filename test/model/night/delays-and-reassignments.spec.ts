@@ -181,6 +181,15 @@ describe('rule 9: anyone to whom alerts are reassigned is paged immediately', ()
     expect(pages.filter((line) => line.includes('bob'))).toEqual(['21:00:30 bob ntfy', `${time} bob ntfy`]);
   });
 
+  it('starts the steps again if an alert returns, and is acknowledged and reassigned within `group_wait`', async () => {
+    const returns: NightEvent[] = [{ ...at(2), kind: 'resolves', alert: 'db1' }, fires(5, 'db1')];
+    const events = [...returns, acknowledges(5.1), reassigns(5.2, 'carol')];
+    expect(await listPages({ 0: 'bob', 1: 'carol', 30: 'alice' }, events)).toEqual([
+      ...['21:00:30 bob ntfy', '21:01:30 carol ntfy'],
+      ...['21:05:30 carol ntfy', '21:10:10 bob ntfy', '21:11:10 carol ntfy'],
+    ]);
+  });
+
   it('pages them for an alert that fired later, once they come on call', async () => {
     const schedules = { primary: [{ person: 'bob', fromMs: 10 * MINUTE_MS, toMs: 60 * MINUTE_MS }] };
     expect(await listPages({ 0: 'primary' }, [reassigns(2, 'bob'), fires(4, 'db2')], { schedules })).toEqual([

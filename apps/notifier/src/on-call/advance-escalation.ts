@@ -45,7 +45,7 @@ export interface EscalationInput {
   readonly countKnown: (name: string) => { readonly known: number; readonly unknown: number };
   readonly repeatIntervalMs: number;
   /** The latest reassignment of open alerts to each person. */
-  readonly reassignments: readonly Pick<Reassignment, 'to' | 'atMs'>[];
+  readonly reassignments: readonly Pick<Reassignment, 'to' | 'atMs' | 'wasAcknowledged'>[];
   /** Until when all open alerts wait for their assignees to take over. Null if any alert doesn't. */
   readonly heldUntilMs: number | null;
 }
@@ -99,18 +99,28 @@ function withHold({ heldUntilMs: _, ...escalation }: Escalation, { heldUntilMs }
 }
 
 /** Rule 2: an escalation ends after a long pause, or when everything that its people were paged for is acknowledged. */
-function hasEnded(escalation: Escalation, { nowMs, open, acknowledgedMs, countKnown }: EscalationInput): boolean {
+function hasEnded(escalation: Escalation, now: EscalationInput): boolean {
+  const { nowMs, open, acknowledgedMs, countKnown } = now;
   const { startMs, step, pages, pausedSinceMs = nowMs } = escalation;
   const times = [startMs, pausedSinceMs, step?.atMs ?? 0, ...Object.values(pages).map(({ atMs }) => atMs)];
   // If the clock was set back, the stored times mean nothing.
   if (isImplausiblyInFuture(Math.max(...times), nowMs)) return true;
   if (nowMs - pausedSinceMs >= MAX_PAUSE_MS) return true;
+  if (wasReassignedDuringPause(escalation, now)) return true;
   if (acknowledgedMs < startMs) return false;
   if (open === 'none') return true;
   // If all alerts that people were paged for are acknowledged, end this escalation. The remaining alerts start a new
   // one.
   const delivered = Object.keys(pages).filter((name) => isDelivered(pages[name]));
   return delivered.length > 0 && delivered.every((name) => countKnown(name).known === 0);
+}
+
+/**
+ * Rule 9: returns whether acknowledged alerts were reassigned while the escalation was paused. Their steps must start
+ * again, even if no flush saw the acknowledgement because the group was still in `group_wait`.
+ */
+function wasReassignedDuringPause({ pausedSinceMs = Infinity }: Escalation, now: EscalationInput): boolean {
+  return now.reassignments.some(({ atMs, wasAcknowledged }) => wasAcknowledged && atMs >= pausedSinceMs);
 }
 
 function isDelivered(page: Page | undefined): boolean {
