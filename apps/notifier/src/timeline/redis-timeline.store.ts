@@ -61,7 +61,7 @@ export class RedisTimeline implements TimelineStore {
     [current, before]: readonly [string, string],
   ): Promise<readonly TimelineEvent[]> {
     const reset = new Set(events.flatMap(({ state }) => (state?.value === '' ? state.key : [])));
-    // Keep a clearing event if another event in this batch sets a value for the same key.
+    // Keep a clearing event if another of these events sets a value for the same key.
     for (const { state } of events) if (state !== undefined && state.value !== '') reset.delete(state.key);
     if (reset.size === 0) return events;
     const { redis } = this.options;

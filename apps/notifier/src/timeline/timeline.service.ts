@@ -10,8 +10,8 @@ import { MAX_BATCH, TimelineStore } from './timeline-store';
 const MAX_WAITING = 8_192;
 
 /**
- * The maximum number of events that the store gets in one call. It is many batches, because a busy notifier completes
- * few calls per second, and records thousands of events meanwhile.
+ * The maximum number of events that the store gets in one call. This is 16 batches, because a busy notifier completes
+ * only a few calls per second, and records thousands of events in that time.
  */
 const MAX_APPEND = 4_096;
 
