@@ -257,6 +257,17 @@ describe('an alert with a range', () => {
     ]);
   });
 
+  it.each([
+    ['rate(errors[10m]) > 5', 'a'],
+    ['sum by (job) (rate(errors[10m])) > 5', 'node'],
+  ])('is kept if a scrape is late while the range is still filling: %s', async (expr, name) => {
+    // At 36m, the rate is extrapolated to just above the threshold. At 37m, the last sample is too old for that.
+    const errors = '0+600x19 _x12 19200 _ 20400 _x3 22800+600x30';
+    const series = target('a', { errors, up: '1x19 _x12 1 _ 1 _x3 1x30' });
+    const sent = await ends(expr, series, { until: 50 });
+    expect(sent.at(-1)).toBe(`36m ${name} firing`);
+  });
+
   it('resolves after an outage when the range is full again', async () => {
     const series = target('a', { errors: '0+600x19 stale _x11 19200+60x30', up: '1x19 0x11 1x30' });
     expect((await ends('rate(errors[10m]) > 8', series, { until: 50 })).at(-1)).toMatch(
