@@ -83,7 +83,7 @@ describe('the web UI of a shadow', () => {
       await saveScreenshot(page, `shadow-${name}`);
     };
 
-    await page.getByRole('main').getByText('StorageNodeDown').first().click();
+    await page.locator('[data-row] [data-main]').filter({ hasText: 'StorageNodeDown' }).click();
     await expectNoChanges('alert', /would have notified/i);
     await page.goto(`${shadow.url}/#/history`);
     await expectNoChanges('history', /would have notified/i);
