@@ -4,6 +4,7 @@ import type { AuditEntries } from '@tocsin/api/access';
 import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import type { Silence } from '@tocsin/api/silences';
 import { tocsin } from '@tocsin/cli/testing/fake-server';
+import { isThorough } from '@tocsin/common/testing/random-runs';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { listAclRules, RESTORE_RULES } from '@tocsin/state/redis/needed-commands';
 import { RedisServer } from '@tocsin/state/testing/redis-server';
@@ -255,14 +256,15 @@ describe.each(STORES)('a backup of %s', (store) => {
     expect(await source.listSilences()).toEqual(['Earlier', 'Later']);
   });
 
-  it('has everything that got status 200 before it began, 50 times under load', async () => {
+  it('has everything that got status 200 before it began, each time under load', async () => {
+    const count = isThorough() ? 50 : 15;
     const { config, directory, source } = await setUp(store);
     // With Redis, another notifier confirms the writes.
     const writer = source.redis === null ? source : await Installation.start(config, source.redis);
     const confirmed = { silences: [] as string[], alerts: [] as string[] };
     const backups: { file: string; silences: string[]; alerts: string[] }[] = [];
     const keepWriting = async (names: string[], write: (name: string) => Promise<unknown>): Promise<void> => {
-      while (backups.length < 50) {
+      while (backups.length < count) {
         const name = `${names === confirmed.alerts ? 'alert' : 'silence'}-${names.length}`;
         await write(name);
         names.push(name);
@@ -270,7 +272,7 @@ describe.each(STORES)('a backup of %s', (store) => {
     };
     const keepBackingUp = async (): Promise<void> => {
       await waitFor('the first writes', () => confirmed.silences.length > 0 && confirmed.alerts.length > 0);
-      while (backups.length < 50) {
+      while (backups.length < count) {
         const file = directory.file(`backup-${backups.length}`);
         const expected = { file, silences: [...confirmed.silences], alerts: [...confirmed.alerts] };
         await source.backUp(file);
