@@ -45,8 +45,11 @@ export interface Evidence {
   readonly isLost: boolean;
   /** Whether the alert reappears when the rule, and the recording rules it depends on, are evaluated again. */
   readonly reappearsWhenRecomputed: boolean;
-  /** Whether a range selector in the expression covers a gap in the samples. */
-  readonly hasGap: boolean;
+  /**
+   * The gap in the samples that a range selector of the expression covers. It is `large` if more than half of the usual
+   * samples are missing, and null if there is none.
+   */
+  readonly gap: 'small' | 'large' | null;
   /** The current value that the expression compares with its threshold, if there is one and it is known. */
   readonly value?: number | undefined;
 }
@@ -99,7 +102,10 @@ export function decideMissingAlert(
   if (evidence.reappearsWhenRecomputed) return holdWithoutData('its data arrives or is recorded late', doubt, context);
 
   const backSinceMs = alert.doubt.backSinceMs ?? atMs;
-  if (evidence.hasGap && atMs - backSinceMs < refillMs) {
+  // The wait is limited, because a series may get fewer samples from now on. But a large gap can also mean that its
+  // source has stopped again, which shows only once the range is empty.
+  const waitMs = evidence.gap === 'large' ? 2 * refillMs : refillMs;
+  if (evidence.gap !== null && atMs - backSinceMs < waitMs) {
     const refilling = changed(alert.doubt, endingTargets, backSinceMs);
     return holdWithoutData('its data is back, but not yet complete', refilling, context);
   }

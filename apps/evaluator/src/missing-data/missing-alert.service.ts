@@ -17,7 +17,7 @@ import { withoutName } from './targets.service';
 /** A rule evaluation in which some of the rule's active alerts have dropped out of the query result. */
 export interface MissingAlertsContext {
   /** The group's evaluation. All its rules get the same object, so it serves as the key for caching their queries. */
-  readonly evaluation: CheckedEvaluation & { readonly signal: AbortSignal };
+  readonly evaluation: CheckedEvaluation & { readonly signal: AbortSignal; readonly unevaluatedMs: number };
   readonly rule: AlertingRule;
   /** The alerts that dropped out of the result, in the state that they had before this evaluation. */
   readonly missing: RuleAlerts;
@@ -227,9 +227,20 @@ function findNoDataState(state: TrackedAlert['state']): NoDataState | undefined 
  * Returns when an alert was last seen and when it went missing. If it was in the previous result, it went missing in
  * this evaluation.
  */
-function getNoDataState({ state }: TrackedAlert, { evaluation, previousMs }: MissingAlertsContext): NoDataState {
-  const sinceMs = evaluation.evaluationTimeMs;
-  return findNoDataState(state) ?? { seenMs: previousMs, sinceMs, backSinceMs: null, endingTargets: 0 };
+function getNoDataState({ state }: TrackedAlert, context: MissingAlertsContext): NoDataState {
+  const { evaluation, previousMs } = context;
+  const known = findNoDataState(state);
+  if (known === undefined) {
+    return { seenMs: previousMs, sinceMs: evaluation.evaluationTimeMs, backSinceMs: null, endingTargets: 0 };
+  }
+  // The data may have had another gap that no check has seen, so the wait for the ranges to fill starts again.
+  return known.backSinceMs !== null && followsInterruption(context) ? { ...known, backSinceMs: null } : known;
+}
+
+/** Returns whether the rule's previous evaluation was missed, failed, or had a partial result. */
+function followsInterruption({ evaluation, previousMs }: MissingAlertsContext): boolean {
+  const { group, previous, unevaluatedMs } = evaluation;
+  return unevaluatedMs >= group.intervalMs || previousMs !== previous?.evaluationTimeMs;
 }
 
 /**

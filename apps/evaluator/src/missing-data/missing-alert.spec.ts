@@ -268,6 +268,51 @@ describe('an alert with a range', () => {
     expect(sent.at(-1)).toBe(`36m ${name} firing`);
   });
 
+  describe('that has a second gap while its range is filling', () => {
+    const expr = 'rate(errors[10m]) > 8';
+    // The data is missing from 20m to 31m, and again from 36m to 59m.
+    const errors = '0+600x19 _x12 19200+600x3 _x24 36000+600x30';
+    const series = target('a', { errors, up: '1x19 _x12 1x3 _x24 1x30' });
+    const isInSecondGap = (minute: number) => minute >= 36 && minute < 62;
+    const listResolved = (changes: readonly string[]) => changes.filter((change) => change.includes('resolved'));
+
+    it('is kept if the evaluator was down', async () => {
+      const groups = [aRuleGroup({ rules: [{ expr }] })];
+      const groupsAt = (minute: number) => (isInSecondGap(minute) ? [] : groups);
+      expect(listResolved(await ends(expr, series, { groupsAt, until: 75 }))).toEqual([]);
+    });
+
+    it('is kept if the datasource was down', async () => {
+      const through = (source: Datasource): Datasource => ({
+        query: async (text, atMs, signal) =>
+          isInSecondGap(atMs / 60_000) ? { kind: 'failed', reason: 'refused' } : source.query(text, atMs, signal),
+      });
+      expect(listResolved(await ends(expr, series, { through, until: 75 }))).toEqual([]);
+    });
+
+    it('is kept if it was last seen between two long outages', async () => {
+      const twice = target('a', {
+        errors: '0+600x19 stale _x19 24000+600x2 stale _x9 31800+600x30',
+        up: '1x19 0x19 1x2 0x9 1x30',
+      });
+      const sent = await ends('rate(errors[5m]) > 5.5', twice, { until: 60 });
+      expect(sent).toContain('43m a firing');
+      expect(listResolved(sent)).toEqual([]);
+    });
+
+    it('is kept if its sender dies again soon after its return', async () => {
+      const brief = target('a', { errors: '0+600x19 _x12 19200+600x1', up: '1x19 _x12 1x1' });
+      expect(listResolved(await ends('rate(errors[5m]) > 8', brief, { until: 60 }))).toEqual([]);
+    });
+  });
+
+  it('resolves after two ranges if its series keeps getting far fewer samples', async () => {
+    const sparse = Array.from({ length: 20 }, (_, at) => `${12_000 + at} _ _`).join(' ');
+    const series = target('a', { errors: `0+600x19 ${sparse}`, up: UP });
+    const sent = await ends('rate(errors[10m]) > 8', series, { until: 70 });
+    expect(sent.at(-1)).toMatch(/^43m a resolved/);
+  });
+
   it('resolves after an outage when the range is full again', async () => {
     const series = target('a', { errors: '0+600x19 stale _x11 19200+60x30', up: '1x19 0x11 1x30' });
     expect((await ends('rate(errors[10m]) > 8', series, { until: 50 })).at(-1)).toMatch(
