@@ -62,6 +62,11 @@ export class BackgroundChecks<Result extends object | boolean> {
     return result;
   }
 
+  /** Drops the result of a check that an earlier evaluation started, because it is outdated. */
+  discard(rule: Rule): void {
+    this.lateChecksByRule.delete(rule);
+  }
+
   private keepForLater(rule: Rule, result: Promise<Result>, askedAtMs: number): void {
     const late: LateCheck<Result> = { result, isDone: false, askedAtMs };
     const markDone = () => (late.isDone = true);

@@ -29,6 +29,12 @@ export interface MissingAlertsContext {
   readonly isRuleChanged: boolean;
 }
 
+/** What a check needs to know about its evaluation. */
+interface CheckContext extends MissingAlertsContext {
+  /** Whether this is the rule's first complete result after an outage of Tocsin or the datasource. */
+  readonly followsOutage: boolean;
+}
+
 /** Decides whether alerts that dropped out of their rule's result have resolved, or merely have no data. */
 export interface MissingAlertDecider {
   /**
@@ -103,10 +109,12 @@ export class MissingAlertService implements MissingAlertDecider {
    * Decides for each missing alert whether it resolves, stays active with no data, or times out. Returns an empty map
    * if the alerts simply resolve, as in Prometheus. While a slow check is running, its alerts stay unchanged.
    */
-  async decide(missingContext: MissingAlertsContext): Promise<Verdicts> {
-    const { evaluation, rule, missing } = missingContext;
+  async decide(request: MissingAlertsContext): Promise<Verdicts> {
+    const { evaluation, rule, missing } = request;
     const inputs = this.getNoDataPolicy(rule) === 'resolve' ? null : this.getInputs(rule);
     if (inputs === null) return new Map();
+    const missingContext = { ...request, followsOutage: isFirstAfterOutage(request, inputs) };
+    if (missingContext.followsOutage) this.checks.discard(rule);
     const checked = await this.checks.run(evaluation, rule, () => this.check(missingContext, inputs));
     const lastChecked = this.lastCheckedByRule.get(rule);
     const context = { atMs: evaluation.evaluationTimeMs, graceMs: this.getGraceMs(rule) };
@@ -126,7 +134,7 @@ export class MissingAlertService implements MissingAlertDecider {
   }
 
   /** Queries the datasource about all missing alerts, in batches of alerts that went missing at about the same time. */
-  private async check(missingContext: MissingAlertsContext, inputs: RuleInputs): Promise<CheckedAlerts> {
+  private async check(missingContext: CheckContext, inputs: RuleInputs): Promise<CheckedAlerts> {
     const getSeenMs = (alert: TrackedAlert) => getNoDataState(alert, missingContext).seenMs;
     const batches = Map.groupBy(missingContext.missing, ([, { state }]) => {
       const doubt = findNoDataState(state);
@@ -145,7 +153,7 @@ export class MissingAlertService implements MissingAlertDecider {
 
   /** Checks a batch of missing alerts with shared queries. Returns a decision for each, in the order of `entries`. */
   private async decideTogether(
-    missingContext: MissingAlertsContext,
+    missingContext: CheckContext,
     inputs: RuleInputs,
     entries: readonly (readonly [string, TrackedAlert])[],
   ): Promise<Verdict[]> {
@@ -227,20 +235,23 @@ function findNoDataState(state: TrackedAlert['state']): NoDataState | undefined 
  * Returns when an alert was last seen and when it went missing. If it was in the previous result, it went missing in
  * this evaluation.
  */
-function getNoDataState({ state }: TrackedAlert, context: MissingAlertsContext): NoDataState {
-  const { evaluation, previousMs } = context;
+function getNoDataState({ state }: TrackedAlert, { evaluation, previousMs, followsOutage }: CheckContext): NoDataState {
   const known = findNoDataState(state);
   if (known === undefined) {
     return { seenMs: previousMs, sinceMs: evaluation.evaluationTimeMs, backSinceMs: null, endingTargets: 0 };
   }
   // The data may have had another gap that no check has seen, so the wait for the ranges to fill starts again.
-  return known.backSinceMs !== null && followsInterruption(context) ? { ...known, backSinceMs: null } : known;
+  return followsOutage && known.backSinceMs !== null ? { ...known, backSinceMs: null } : known;
 }
 
-/** Returns whether the rule's previous evaluation was missed, failed, or had a partial result. */
-function followsInterruption({ evaluation, previousMs }: MissingAlertsContext): boolean {
-  const { group, previous, unevaluatedMs } = evaluation;
-  return unevaluatedMs >= group.intervalMs || previousMs !== previous?.evaluationTimeMs;
+/**
+ * Returns whether the rule's latest evaluations were missed, failed, or partial for at least a quarter of its range.
+ * Neither a slow group nor an occasional error counts, because they would keep the wait for the range from ever ending.
+ */
+function isFirstAfterOutage({ evaluation, previousMs }: MissingAlertsContext, inputs: RuleInputs): boolean {
+  const { group, previous, unevaluatedMs, evaluationTimeMs } = evaluation;
+  const wasInterrupted = unevaluatedMs >= group.intervalMs || previousMs !== previous?.evaluationTimeMs;
+  return wasInterrupted && evaluationTimeMs - previousMs - group.intervalMs >= getRefillMs(inputs) / 4;
 }
 
 /**

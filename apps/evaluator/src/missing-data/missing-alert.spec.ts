@@ -306,10 +306,21 @@ describe('an alert with a range', () => {
     });
   });
 
-  it('resolves after two ranges if its series keeps getting far fewer samples', async () => {
+  it('is not held up by a series that has ended without a stale marker', async () => {
+    const series = [...target('a', { errors: '0+600x19 11400x30' }), ...target('b', { errors: '0x19' })];
+    expect(await ends('sum by (job) (rate(errors[5m])) > 5', series)).toEqual([
+      expect.stringMatching(/^2[12]m node res/),
+    ]);
+  });
+
+  it('resolves after two ranges if its series keeps getting far fewer samples, even if some queries fail', async () => {
+    const through = (source: Datasource): Datasource => ({
+      query: async (text, atMs, signal) =>
+        Math.floor(atMs / 60_000) % 7 === 6 ? { kind: 'failed', reason: 'busy' } : source.query(text, atMs, signal),
+    });
     const sparse = Array.from({ length: 20 }, (_, at) => `${12_000 + at} _ _`).join(' ');
     const series = target('a', { errors: `0+600x19 ${sparse}`, up: UP });
-    const sent = await ends('rate(errors[10m]) > 8', series, { until: 70 });
+    const sent = await ends('rate(errors[10m]) > 8', series, { through, until: 70 });
     expect(sent.at(-1)).toMatch(/^43m a resolved/);
   });
 

@@ -20,13 +20,15 @@ interface Scenario {
   /** How long each query takes that is not a rule's own. Infinity if such queries hang. */
   readonly checkQueryMs: number;
   readonly untilMinute: number;
+  /** Returns whether the evaluator is paused in this minute. By default, it never is. */
+  readonly isPaused?: (minute: number) => boolean;
 }
 
 /**
  * Evaluates a group each minute. Returns the changes that it sends, and the longest time that the query of a rule has
  * waited.
  */
-async function play({ rules, metrics, checkQueryMs, untilMinute }: Scenario) {
+async function play({ rules, metrics, checkQueryMs, untilMinute, isPaused }: Scenario) {
   const clock = new FakeClock(0);
   const series = Object.entries(metrics).map(([name, values]) => `${name}{job="node",instance="a"} ${values}`);
   const source: Datasource = new SeriesDatasource(loadSeries(series).all);
@@ -46,6 +48,10 @@ async function play({ rules, metrics, checkQueryMs, untilMinute }: Scenario) {
   const changes: string[] = [];
   const statesByName = new Map<string, string>();
   for (let minute = 0; minute <= untilMinute; minute++) {
+    if (isPaused?.(minute) === true) {
+      await clock.advance(MINUTE_MS);
+      continue;
+    }
     const atMs = minute * MINUTE_MS;
     let outcome = 'still running';
     void service.evaluate(group, atMs, NEVER).then((result) => (outcome = result));
@@ -111,6 +117,19 @@ describe('the result of a slow check', () => {
   it('keeps its reason until the next check has finished', async () => {
     const { changes } = await play({ ...slow, metrics: { mem: '90 stale', up: '1 0x20' } });
     expect(changes.at(-1)).toBe('4m Memory firing: target a is down');
+  });
+
+  // A check runs in every second minute, so one of these pauses begins while a result is waiting.
+  it.each([35, 36])('is dropped if the evaluator is paused from minute %i while a range is filling', async (from) => {
+    const { changes } = await play({
+      ...slow,
+      rules: [{ alert: 'Errors', expr: 'rate(errors[10m]) > 8' }],
+      metrics: { errors: '0+600x19 _x12 19200+600x3 _x24 36000+600x30', up: '1x19 _x12 1x3 _x24 1x30' },
+      isPaused: (minute) => minute >= from && minute < 62,
+      untilMinute: 72,
+    });
+    expect(changes.at(-1)).toBe('68m Errors firing');
+    expect(changes.filter((change) => change.includes('ended'))).toEqual([]);
   });
 
   it('does not resolve an alert that was back in the result while the check ran', async () => {
