@@ -19,7 +19,7 @@ process.exit(hasPassed ? 0 : 1);
 async function runChecks() {
   if (isLint) return [await runTargets(LINT)];
   // CI has nothing cached, and one compiler for all projects needs a third of the CPU time of one for each.
-  if (isStatic) return [await runTargets([...LINT, 'format']), await checkTypes('.'), await checkTypes('apps/ui')];
+  if (isStatic) return Promise.all([runTargets([...LINT, 'format']), checkTypes('.'), checkTypes('apps/ui')]);
   // The tests of the project `e2e` need servers.
   return [await runTargets([...LINT, 'typecheck', 'format']), await runTargets(['test'], '--exclude=e2e')];
 }
