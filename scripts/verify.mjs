@@ -1,6 +1,6 @@
 // `npm run verify`: runs all checks that need no servers through Nx, which skips those whose inputs have not changed.
-// `--static` is for CI, and leaves out the tests. `--lint` is what `npm run lint` runs. Other arguments go to Nx, such as
-// `--skip-nx-cache`.
+// `--static` is for CI: it leaves out the tests, and checks the types without Nx. `--lint` is what `npm run lint` runs.
+// Other arguments go to Nx, such as `--skip-nx-cache`.
 import { availableParallelism } from 'node:os';
 import { run } from './lib/process.mjs';
 

@@ -31,7 +31,7 @@ interface LateCheck<Result> {
  * Runs checks of a rule's data so that they do not hold up the other rules of its group.
  *
  * The next rules start immediately. A slow check continues in the background, and a later evaluation gets its result.
- * Each rule has at most one check running.
+ * A rule starts no further check until that one has finished or been discarded.
  */
 export class BackgroundChecks<Result extends object | boolean> {
   private readonly lateChecksByRule = new WeakMap<Rule, LateCheck<Result>>();
@@ -62,7 +62,7 @@ export class BackgroundChecks<Result extends object | boolean> {
     return result;
   }
 
-  /** Drops the result of a check that an earlier evaluation started, because it is outdated. */
+  /** Forgets a check that an earlier evaluation started. It may keep running, but no evaluation gets its result. */
   discard(rule: Rule): void {
     this.lateChecksByRule.delete(rule);
   }

@@ -29,10 +29,10 @@ export interface MissingAlertsContext {
   readonly isRuleChanged: boolean;
 }
 
-/** What a check needs to know about its evaluation. */
+/** The evaluation that a missing-data check belongs to. */
 interface CheckContext extends MissingAlertsContext {
   /** Whether this is the rule's first complete result after an outage of Tocsin or the datasource. */
-  readonly followsOutage: boolean;
+  readonly wasInterrupted: boolean;
 }
 
 /** Decides whether alerts that dropped out of their rule's result have resolved, or merely have no data. */
@@ -113,8 +113,8 @@ export class MissingAlertService implements MissingAlertDecider {
     const { evaluation, rule, missing } = request;
     const inputs = this.getNoDataPolicy(rule) === 'resolve' ? null : this.getInputs(rule);
     if (inputs === null) return new Map();
-    const missingContext = { ...request, followsOutage: isFirstAfterOutage(request, inputs) };
-    if (missingContext.followsOutage) this.checks.discard(rule);
+    const missingContext = { ...request, wasInterrupted: followsInterruption(request, inputs) };
+    if (missingContext.wasInterrupted) this.checks.discard(rule);
     const checked = await this.checks.run(evaluation, rule, () => this.check(missingContext, inputs));
     const lastChecked = this.lastCheckedByRule.get(rule);
     const context = { atMs: evaluation.evaluationTimeMs, graceMs: this.getGraceMs(rule) };
@@ -235,23 +235,26 @@ function findNoDataState(state: TrackedAlert['state']): NoDataState | undefined 
  * Returns when an alert was last seen and when it went missing. If it was in the previous result, it went missing in
  * this evaluation.
  */
-function getNoDataState({ state }: TrackedAlert, { evaluation, previousMs, followsOutage }: CheckContext): NoDataState {
+function getNoDataState(
+  { state }: TrackedAlert,
+  { evaluation, previousMs, wasInterrupted }: CheckContext,
+): NoDataState {
   const known = findNoDataState(state);
   if (known === undefined) {
     return { seenMs: previousMs, sinceMs: evaluation.evaluationTimeMs, backSinceMs: null, endingTargets: 0 };
   }
   // The data may have had another gap that no check has seen, so the wait for the ranges to fill starts again.
-  return followsOutage && known.backSinceMs !== null ? { ...known, backSinceMs: null } : known;
+  return wasInterrupted && known.backSinceMs !== null ? { ...known, backSinceMs: null } : known;
 }
 
 /**
  * Returns whether the rule's latest evaluations were missed, failed, or partial for at least a quarter of its range.
  * Neither a slow group nor an occasional error counts, because they would keep the wait for the range from ever ending.
  */
-function isFirstAfterOutage({ evaluation, previousMs }: MissingAlertsContext, inputs: RuleInputs): boolean {
+function followsInterruption({ evaluation, previousMs }: MissingAlertsContext, inputs: RuleInputs): boolean {
   const { group, previous, unevaluatedMs, evaluationTimeMs } = evaluation;
-  const wasInterrupted = unevaluatedMs >= group.intervalMs || previousMs !== previous?.evaluationTimeMs;
-  return wasInterrupted && evaluationTimeMs - previousMs - group.intervalMs >= getRefillMs(inputs) / 4;
+  const lacksResult = unevaluatedMs >= group.intervalMs || previousMs !== previous?.evaluationTimeMs;
+  return lacksResult && evaluationTimeMs - previousMs - group.intervalMs >= getRefillMs(inputs) / 4;
 }
 
 /**

@@ -63,10 +63,10 @@ export function* replayLongerFor(
     // Most groups of a noisy alert have no firing that outlasts the extension, and need no replay.
     const longestMs = groupOutcomes.reduce((ms, { longestFiringMs }) => Math.max(ms, longestFiringMs), 0);
     const outlasted = replays.filter(({ byMs }) => byMs < longestMs);
+    yield;
     if (outlasted.length === 0) continue;
     const group = { alertname, outcomes: groupOutcomes, waitMs: measureWaitMs(groupOutcomes) };
     for (const replay of outlasted) yield* replayGroup(group, responses, replay);
-    yield;
   }
   return replays;
 }
