@@ -6,9 +6,8 @@ const started = new Started();
 afterEach(() => started.stopAll());
 
 const CONFIG = 'route: {receiver: nobody, group_by: [alertname], group_wait: 1h}\nreceivers: [{name: nobody}]\n';
-const BATCH_SIZE = 50;
-/** These alerts have more than twice as much text as the heap can hold. */
-const MAX_ALERTS = 30_000;
+/** The test gives up after this many batches, which are more than twice as large as the heap. */
+const MAX_BATCHES = 600;
 
 function post({ url }: Tocsin, alerts: readonly object[]): Promise<Response> {
   const headers = { 'content-type': 'application/json' };
@@ -21,35 +20,44 @@ function aLargeAlert(number: number): object {
   return { labels: { alertname: 'Flood', pod: `p${number}` }, annotations };
 }
 
+/** What the notifier keeps about this alert, such as its entries in indexes, is larger than the alert's own text. */
+function aSmallAlert(number: number): object {
+  return { labels: { alertname: 'Flood', pod: `p${number}` }, annotations: { summary: `Pod ${number} is down` } };
+}
+
 async function countFiring({ url }: Tocsin, matcher: string): Promise<number> {
   const response = await fetch(`${url}/api/v2/alerts?filter=${encodeURIComponent(matcher)}`);
   return ((await response.json()) as unknown[]).length;
 }
 
-describe('a notifier whose heap is full', () => {
+describe.each([
+  { size: 'large', anAlert: aLargeAlert, batchSize: 50 },
+  { size: 'small', anAlert: aSmallAlert, batchSize: 1_000 },
+])('a notifier whose heap is full of $size alerts', ({ anAlert, batchSize }) => {
+  const aBatch = (number: number) => Array.from({ length: batchSize }, (_, at) => anAlert(number * batchSize + at));
+
   it('rejects only new alerts, raises an alert, and starts again with the same limit', async () => {
     const env = { NODE_OPTIONS: '--max-old-space-size=100' };
     const notifier = await started.add(await startNotifier({ config: CONFIG, env, startLimitMs: 120_000 }));
-    let accepted = 0;
+    let batches = 0;
     let response: Response;
     do {
-      response = await post(
-        notifier,
-        Array.from({ length: BATCH_SIZE }, (_, at) => aLargeAlert(accepted + at)),
-      );
-      if (response.ok) accepted += BATCH_SIZE;
-    } while (response.ok && accepted < MAX_ALERTS);
+      response = await post(notifier, aBatch(batches));
+    } while (response.ok && ++batches < MAX_BATCHES);
     expect([response.status, await response.json()]).toEqual([503, expect.stringContaining('low on memory')]);
-    expect(Number(response.headers.get('tocsin-rejected-alerts'))).toBe(BATCH_SIZE);
+    expect(Number(response.headers.get('tocsin-rejected-alerts'))).toBe(batchSize);
     expect(await countFiring(notifier, 'alertname="TocsinMemoryFull"')).toBe(1);
 
-    const resolved = { ...aLargeAlert(0), endsAt: new Date().toISOString() };
-    await post(notifier, [aLargeAlert(MAX_ALERTS), resolved, { labels: { alertname: 'TocsinRuleFailing' } }]);
+    // Send every alert again, as Prometheus does each minute.
+    for (let number = 0; number < batches; number++) expect((await post(notifier, aBatch(number))).status).toBe(200);
+    const accepted = batches * batchSize;
+    const resolved = { ...anAlert(0), endsAt: new Date().toISOString() };
+    await post(notifier, [anAlert(accepted), resolved, { labels: { alertname: 'TocsinRuleFailing' } }]);
     expect(await countFiring(notifier, 'pod="p0"')).toBe(0);
     expect(await countFiring(notifier, 'alertname="TocsinRuleFailing"')).toBe(1);
 
     await notifier.process.stop(30_000);
     await notifier.restart();
     expect(await countFiring(notifier, `pod=~"p1|p${accepted - 1}"`)).toBe(2);
-  }, 150_000);
+  }, 240_000);
 });

@@ -11,8 +11,17 @@ import type { AlertIntake } from './ingest-spans.service';
 import { createOwnAlert } from './own-alert';
 import type { RejectedAlertsService } from './rejected-alerts.service';
 
-/** The heap counts as full if more than this fraction of it is in use after a full garbage collection. */
-const FULL_SHARE = 0.9;
+/**
+ * The share of the heap that stays free for requests and notifications. The heap counts as full if less than all three
+ * reserves is free after a full garbage collection.
+ */
+const RESERVED_SHARE = 0.1;
+
+/** V8 can abort with this much still free, because it needs room for the survivors of the young generation. */
+const RESERVED_BYTES = 8 * 1_024 * 1_024;
+
+/** What a stored alert needs later: a third at its first refresh, and the rest when a restart extends it. */
+const RESERVED_BYTES_PER_ALERT = 384;
 
 /**
  * While the heap isn't full, it must grow by this fraction of its limit before another garbage collection is forced.
@@ -44,7 +53,7 @@ export const HEAP_FULL_REASON = 'the notifier is low on memory and only accepts 
 export interface HeapLimitParts {
   readonly heap: Heap;
   readonly intake: AlertIntake;
-  readonly alerts: Pick<AlertView, 'get'>;
+  readonly alerts: Pick<AlertView, 'get' | 'size'>;
   readonly rejectedAlerts: Pick<RejectedAlertsService, 'report'>;
   /** The `instance` label of the built-in alert. */
   readonly hostname: string;
@@ -116,8 +125,9 @@ export class HeapLimitService {
    * limit.
    */
   private isFull(): boolean {
-    const { heap, clock } = this.parts;
-    const fullBytes = heap.limitBytes * FULL_SHARE;
+    const { heap, alerts, clock } = this.parts;
+    const reservedBytes = heap.limitBytes * RESERVED_SHARE + RESERVED_BYTES + alerts.size * RESERVED_BYTES_PER_ALERT;
+    const fullBytes = heap.limitBytes - reservedBytes;
     const usedBytes = heap.readUsedBytes();
     if (usedBytes <= fullBytes) {
       this.collected = null;

@@ -9,6 +9,7 @@ import { HeapLimitService } from './heap-limit.service';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
+const MIB = 1_024 * 1_024;
 
 function aMessage(alertname: string, endsAtMs = HOUR_MS) {
   return { labels: { alertname }, annotations: {}, startsAtMs: 0, endsAtMs, generatorURL: '' };
@@ -16,17 +17,17 @@ function aMessage(alertname: string, endsAtMs = HOUR_MS) {
 
 const anAlert = (alertname: string, endsAtMs?: number): Alert => toReceivedAlert(aMessage(alertname, endsAtMs), 0, 0);
 
-/** The heap holds 1,000 bytes. Each stored alert adds `bytesPerAlert`. */
-function setUp(bytesPerAlert = 0) {
+/** The heap holds 1,000 MiB, so it is full at 892 MiB. Each stored alert adds `mibPerAlert`. */
+function setUp(mibPerAlert = 0) {
   const clock = new FakeClock(0);
-  const memory = { liveBytes: 0, garbageBytes: 0, collections: 0 };
+  const memory = { liveMib: 0, garbageMib: 0, collections: 0 };
   const stored = new Map<string, StoredAlert>();
   const rejections: Rejection[] = [];
   const service = new HeapLimitService({
     heap: {
-      limitBytes: 1_000,
-      readUsedBytes: () => memory.liveBytes + memory.garbageBytes + stored.size * bytesPerAlert,
-      collect: () => void Object.assign(memory, { garbageBytes: 0, collections: memory.collections + 1 }),
+      limitBytes: 1_000 * MIB,
+      readUsedBytes: () => (memory.liveMib + memory.garbageMib + stored.size * mibPerAlert) * MIB,
+      collect: () => void Object.assign(memory, { garbageMib: 0, collections: memory.collections + 1 }),
     },
     intake: {
       ingest: async (alerts) => {
@@ -49,7 +50,7 @@ describe('HeapLimitService', () => {
   it('rejects new alerts, but stores resolutions and built-in alerts of the same batch', async () => {
     const { memory, service, rejections, listFiring } = setUp();
     await service.ingest([anAlert('Known'), anAlert('Ending')], 0);
-    memory.liveBytes = 901;
+    memory.liveMib = 893;
     const batch = [anAlert('New'), anAlert('Known'), anAlert('Ending', 0), anAlert('TocsinRuleFailing')];
     expect(await service.ingest(batch, 0, '10.0.0.7')).toBe(1);
     expect(listFiring()).toEqual(['Known', 'TocsinRuleFailing', 'TocsinMemoryFull']);
@@ -59,7 +60,7 @@ describe('HeapLimitService', () => {
   it('does the same for a message from the queue, without failing it', async () => {
     const { clock, memory, service, listFiring } = setUp();
     await service.ingest([anAlert('Ending')], 0);
-    memory.liveBytes = 901;
+    memory.liveMib = 893;
     const processor = new AlertsProcessor(service, clock, { alertsReceived: () => undefined });
     await processor.process({ v: 1, ruleGroupId: 'g', slotMs: 0, alerts: [aMessage('New'), aMessage('Ending', 0)] });
     expect(listFiring()).toEqual(['TocsinMemoryFull']);
@@ -67,15 +68,15 @@ describe('HeapLimitService', () => {
 
   it('does not count garbage', async () => {
     const { memory, service, listFiring } = setUp();
-    Object.assign(memory, { liveBytes: 900, garbageBytes: 90 });
+    Object.assign(memory, { liveMib: 892, garbageMib: 90 });
     expect(await service.ingest([anAlert('New')], 0)).toBe(0);
     expect(listFiring()).toEqual(['New']);
   });
 
-  it.each([895, 950])('does not collect for every request while %i bytes are live', async (liveBytes) => {
+  it.each([885, 950])('does not collect for every request while %i MiB are live', async (liveMib) => {
     const { memory, service } = setUp();
     for (const name of ['A', 'B', 'C']) {
-      Object.assign(memory, { liveBytes, garbageBytes: 10 });
+      Object.assign(memory, { liveMib, garbageMib: 10 });
       await service.ingest([anAlert(name)], 0);
     }
     expect(memory.collections).toBe(1);
@@ -87,9 +88,17 @@ describe('HeapLimitService', () => {
     expect(await service.ingest(batch, 0)).toBe(3_000 - 2_048);
   });
 
+  it('reserves memory for each stored alert', async () => {
+    const { memory, service } = setUp();
+    memory.liveMib = 891;
+    const batch = Array.from({ length: 4_000 }, (_, number) => anAlert(`A${number}`));
+    // One MiB is the reserve of 2,731 alerts, and the heap is checked after every 1,024.
+    expect(await service.ingest(batch, 0)).toBe(4_000 - 3_072);
+  });
+
   it('limits alerts whose names only look built in', async () => {
     const { memory, service, listFiring } = setUp();
-    memory.liveBytes = 901;
+    memory.liveMib = 893;
     const batch = Array.from({ length: 600 }, (_, number) => anAlert(`Tocsin${number}`));
     expect(await service.ingest(batch, 0)).toBe(100);
     expect(listFiring()).toContain('TocsinMemoryFull');
@@ -97,10 +106,10 @@ describe('HeapLimitService', () => {
 
   it('keeps its alert firing while the heap is full, and resolves it five minutes later', async () => {
     const { clock, memory, service, listFiring } = setUp();
-    memory.liveBytes = 950;
+    memory.liveMib = 950;
     await clock.advance(20 * MINUTE_MS);
     expect(listFiring()).toEqual(['TocsinMemoryFull']);
-    Object.assign(memory, { liveBytes: 500, garbageBytes: 450 });
+    Object.assign(memory, { liveMib: 500, garbageMib: 450 });
     await clock.advance(MINUTE_MS);
     expect(await service.ingest([anAlert('New')], clock.nowMs())).toBe(0);
     expect(listFiring()).toEqual(['TocsinMemoryFull', 'New']);

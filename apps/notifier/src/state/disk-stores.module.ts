@@ -1,6 +1,7 @@
 import { type DynamicModule, Global, Injectable, Module } from '@nestjs/common';
 import { DiscoveryModule, DiscoveryService } from '@nestjs/core';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
+import { allowWholeHeap } from '@tocsin/common/lifecycle/heap.client';
 import { OnStart } from '@tocsin/common/lifecycle/lifecycle.service';
 import { DiskBackend } from '@tocsin/state/instance/backend.client';
 import { InstanceRegistry, SingleInstanceRegistry } from '@tocsin/state/instance/instance-registry';
@@ -94,8 +95,10 @@ class DiskConnection implements StateConnection {
     factory({
       provide: StatePorts,
       inject: [DiskBackend, RetentionOptions, DiscoveryService, OpenPorts],
-      useFactory: ({ store, clock }, { dataRetentionMs }, discovery, _ports) =>
-        openDiskPorts(store, clock, dataRetentionMs, findSharedTables(discovery)),
+      useFactory: ({ store, clock }, { dataRetentionMs }, discovery, _ports) => {
+        allowWholeHeap();
+        return openDiskPorts(store, clock, dataRetentionMs, findSharedTables(discovery));
+      },
     }),
   ],
   exports: [...portProviders, StatePorts, StateConnection, UnreadableRows],

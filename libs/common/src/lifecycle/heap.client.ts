@@ -17,25 +17,30 @@ const MIB = 1_024 * 1_024;
 const SEMI_SPACES = 3;
 const MAX_DEFAULT_SEMI_SPACE_BYTES = 64 * MIB;
 
-/** Without this flag, V8 aborts at 80% of the heap limit if garbage collection dominates, as in an alert storm. */
-const KEEP_COLLECTING_FLAG = '--no-detect-ineffective-gcs-near-heap-limit';
-
-let isHeapOpen = false;
+let isWholeHeapAllowed = false;
 
 /**
- * Runs `work` with the V8 flag from `openHeap` temporarily reset. Use it to write a compile cache: V8 only accepts
- * cached code that was created with the same flags, and the next start loads the cache before that flag is set.
+ * Sets a V8 flag that lets the process use all of its heap. By default, V8 aborts at 80% of the limit if garbage
+ * collection dominates, as it does in an alert storm and while a large state is loading.
+ */
+export function allowWholeHeap(): void {
+  setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
+  isWholeHeapAllowed = true;
+}
+
+/**
+ * Runs `work` with the V8 flag from `allowWholeHeap` temporarily reset. Use it to write a compile cache: V8 only
+ * accepts cached code that was created with the same flags, and the next start loads the cache before that flag is set.
  */
 export function runWithoutHeapFlag(work: () => void): void {
   setFlagsFromString('--detect-ineffective-gcs-near-heap-limit');
   work();
-  if (isHeapOpen) setFlagsFromString(KEEP_COLLECTING_FLAG);
+  if (isWholeHeapAllowed) allowWholeHeap();
 }
 
-/** Returns access to V8's heap: its limit, its usage, and garbage collection. Sets a V8 flag as a side effect. */
+/** Returns access to V8's heap: its limit, its usage, and garbage collection. It also calls `allowWholeHeap`. */
 export function openHeap(): Heap {
-  setFlagsFromString(KEEP_COLLECTING_FLAG);
-  isHeapOpen = true;
+  allowWholeHeap();
   const flags = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ');
   let collect: (() => void) | undefined;
   return {
