@@ -6,7 +6,7 @@ const started = new Started();
 afterEach(() => started.stopAll());
 
 const CONFIG = 'route: {receiver: nobody, group_by: [alertname], group_wait: 1h}\nreceivers: [{name: nobody}]\n';
-/** The test gives up after this many batches, which are more than twice as large as the heap. */
+/** The test gives up after this many batches, which together are more than twice as large as the heap. */
 const MAX_BATCHES = 600;
 
 function post({ url }: Tocsin, alerts: readonly object[]): Promise<Response> {

@@ -11,16 +11,16 @@ import type { AlertIntake } from './ingest-spans.service';
 import { createOwnAlert } from './own-alert';
 import type { RejectedAlertsService } from './rejected-alerts.service';
 
-/**
- * The share of the heap that stays free for requests and notifications. The heap counts as full if less than all three
- * reserves is free after a full garbage collection.
- */
+/** The share of the heap that stays free for requests and notifications. */
 const RESERVED_SHARE = 0.1;
 
 /** V8 can abort with this much still free, because it needs room for the survivors of the young generation. */
 const RESERVED_BYTES = 8 * 1_024 * 1_024;
 
-/** What a stored alert needs later: a third at its first refresh, and the rest when a restart extends it. */
+/**
+ * The memory that a stored alert needs later: about 128 bytes when it is first re-sent, and 256 when Tocsin extends its
+ * end time after downtime.
+ */
 const RESERVED_BYTES_PER_ALERT = 384;
 
 /**
@@ -121,8 +121,8 @@ export class HeapLimitService {
   }
 
   /**
-   * Returns whether the heap is full. It forces a garbage collection to confirm that, but only when usage is near the
-   * limit.
+   * Returns whether less than the sum of the three reserves is free. It forces a garbage collection to confirm that,
+   * but only when usage is near the limit.
    */
   private isFull(): boolean {
     const { heap, alerts, clock } = this.parts;

@@ -60,7 +60,7 @@ export class ApiV2Module {
     alertStore.onChange((changes) => active.groups.apply(changes));
     const intake = new IngestAlertsService(alertStore, active, clock);
     const rejectedAlerts = fakes.rejectedAlerts ?? { report: ignore };
-    const heap = { limitBytes: 1, readUsedBytes: () => 0, collect: ignore };
+    const heap = { limitBytes: Number.MAX_SAFE_INTEGER, readUsedBytes: () => 0, collect: ignore };
     const heapLimit = new HeapLimitService({
       heap,
       intake,
