@@ -1,6 +1,6 @@
 name: Release
 
-# See "Releases" in CONTRIBUTING.md.
+# See docs/contributing/releasing.md.
 on:
   push:
     tags: ['v*']

@@ -44,10 +44,18 @@ async function save({ url }: InProcessNotifier, id: string, text = 'Ask Alice fi
   return response.status;
 }
 
+describe('the first change in CONTRIBUTING.md', () => {
+  it('edits lines that exist', () => {
+    const edits = parseSteps(read('../../../CONTRIBUTING.md')).filter((step) => step.kind === 'edit');
+    expect(edits).toHaveLength(2);
+    for (const { name, before } of edits) expect(read(`../../../${name}`)).toContain(before);
+  });
+});
+
 // `new-feature.redis.spec.ts` takes such a table through the move to Redis and a Redis outage.
-describe('the feature in CONTRIBUTING.md', () => {
+describe('the feature in docs/contributing/add-a-feature.md', () => {
   it('has the same files as this test, apart from the paths of imports', () => {
-    const documented = parseSteps(read('../../../CONTRIBUTING.md')).flatMap((step) =>
+    const documented = parseSteps(read('../../../docs/contributing/add-a-feature.md')).flatMap((step) =>
       step.kind === 'file' && step.name.startsWith('notes/') ? [[step.name, step.text]] : [],
     );
     const tested = readdirSync(new URL('notes', import.meta.url)).map((name) => [
