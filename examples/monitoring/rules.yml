@@ -24,7 +24,7 @@ groups:
           documentation: docs/reference/failures.md
 
       - alert: TocsinStateUnavailable
-        # Without Redis, TocsinWorksAlone fires.
+        # Without Redis, TocsinInOutageMode fires.
         expr: tocsin_state_available{job=~".*tocsin.*"} == 0 unless tocsin_outage_mode == 1
         for: 1m
         labels: { severity: critical }
@@ -33,7 +33,7 @@ groups:
           description: Its disk is full or read-only, or Redis is not ready. /-/ready names the reason.
           documentation: docs/reference/failures.md
 
-      - alert: TocsinStateDamaged
+      - alert: TocsinStateCorrupt
         expr: tocsin_state_unreadable_rows{job=~".*tocsin.*"} > 0
         labels: { severity: warning }
         annotations:
@@ -62,7 +62,7 @@ groups:
           documentation: docs/receivers.md#handle-failed-notifications
 
       - alert: TocsinReceiverUnavailable
-        expr: tocsin_delivery_circuit_open{job=~".*tocsin.*"} > 0
+        expr: tocsin_integrations_unavailable{job=~".*tocsin.*"} > 0
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -71,7 +71,7 @@ groups:
           documentation: docs/receivers.md#handle-failed-notifications
 
       - alert: TocsinTemplateFailing
-        expr: increase(tocsin_degraded_notifications_total{job=~".*tocsin.*"}[15m]) > 0
+        expr: increase(tocsin_fallback_messages_total{job=~".*tocsin.*"}[15m]) > 0
         labels: { severity: warning }
         annotations:
           summary: A template for {{ $labels.integration }} fails, and fallback messages are sent
@@ -95,15 +95,15 @@ groups:
           description: The log and the timeline name it. It is retried once a minute. Please report the error.
           documentation: docs/receivers.md#handle-failed-notifications
 
-      - alert: TocsinOnCallUnreached
-        expr: max by (job) (tocsin_oncall_unreached{job=~".*tocsin.*"}) == 1
+      - alert: TocsinOnCallUnreachable
+        expr: max by (job) (tocsin_oncall_unreachable{job=~".*tocsin.*"}) == 1
         labels: { severity: critical }
         annotations:
           summary: Everyone on call is unreachable for an alert
           description: The list of failed notifications names the group. "tocsin receivers test" shows which contact methods work.
           documentation: docs/reference/oncall-yml.md#escalation-details
 
-      - alert: TocsinNobodyOnCall
+      - alert: TocsinNoOneOnCall
         expr: max by (job, schedule) (tocsin_oncall_uncovered{job=~".*tocsin.*"}) == 1
         labels: { severity: warning }
         annotations:
@@ -132,7 +132,7 @@ groups:
           description: Notifications may be sent twice. All notifiers need the same REDIS_URL and --redis.prefix.
           documentation: docs/reference/redis.md#requirements
 
-      - alert: TocsinWorksAlone
+      - alert: TocsinInOutageMode
         expr: tocsin_outage_mode{job=~".*tocsin.*"} == 1 or tocsin_evaluator_outage_mode{job=~".*tocsin.*"} == 1
         labels: { severity: critical }
         annotations:
@@ -253,8 +253,8 @@ groups:
     rules:
       - alert: TocsinMetricsStoreFull
         expr: >-
-          increase(tocsin_scraped_series_refused_total{job=~".*tocsin.*"}[15m]) > 0
-          or increase(tocsin_remote_write_samples_refused_total{job=~".*tocsin.*", reason="series_limit"}[15m]) > 0
+          increase(tocsin_scraped_series_dropped_total{job=~".*tocsin.*"}[15m]) > 0
+          or increase(tocsin_remote_write_samples_rejected_total{job=~".*tocsin.*", reason="series_limit"}[15m]) > 0
           or increase(tocsin_pushes_total{job=~".*tocsin.*", result="series_limit"}[15m]) > 0
         labels: { severity: critical }
         annotations:
@@ -270,7 +270,7 @@ groups:
           description: They are lost with the next restart. Free at least 128 MiB below --storage.path.
           documentation: docs/reference/metrics-store.md#when-something-fails
 
-      - alert: TocsinMetricsDamaged
+      - alert: TocsinMetricsCorrupt
         expr: >-
           prometheus_tsdb_wal_corruptions_total{job=~".*tocsin.*"} > 0
           or tocsin_pushed_groups_unreadable{job=~".*tocsin.*"} > 0

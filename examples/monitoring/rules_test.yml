@@ -10,7 +10,7 @@ tests:
       - { series: 'prometheus_config_last_reload_successful{job="tocsin", instance="a"}', values: 1x30 }
       - { series: 'tocsin_state_available{job="tocsin", instance="a"}', values: 1x30 }
       - { series: 'tocsin_outage_mode{job="tocsin", instance="a"}', values: 0x30 }
-      - { series: 'tocsin_delivery_circuit_open{job="tocsin", instance="a", integration="slack"}', values: 0x30 }
+      - { series: 'tocsin_integrations_unavailable{job="tocsin", instance="a", integration="slack"}', values: 0x30 }
       - { series: 'tocsin_flush_lateness_seconds_bucket{job="tocsin", instance="a", le="1"}', values: 0+10x30 }
       - { series: 'tocsin_flush_lateness_seconds_bucket{job="tocsin", instance="a", le="+Inf"}', values: 0+10x30 }
       - {
@@ -27,7 +27,7 @@ tests:
       - series: 'prometheus_rule_group_last_evaluation_timestamp_seconds{job="tocsin", instance="b", rule_group="r.yml;g"}'
         values: 0+60x30
       - { series: 'tocsin_oncall_uncovered{job="tocsin", instance="a", schedule="db"}', values: 0x30 }
-      - { series: 'tocsin_oncall_unreached{job="tocsin", instance="a"}', values: 0x30 }
+      - { series: 'tocsin_oncall_unreachable{job="tocsin", instance="a"}', values: 0x30 }
       # These failures happened before the test began.
       - series: 'alertmanager_notifications_failed_total{job="tocsin", instance="a", integration="slack", reason="other"}'
         values: 7x30
@@ -71,12 +71,12 @@ tests:
     input_series:
       - series: 'alertmanager_notifications_failed_total{job="tocsin", instance="a", integration="slack", reason="clientError"}'
         values: 0x9 1x30
-      - { series: 'tocsin_delivery_circuit_open{job="tocsin", instance="a", integration="slack"}', values: 0x9 2x30 }
-      - series: 'tocsin_degraded_notifications_total{job="tocsin", instance="a", integration="slack"}'
+      - { series: 'tocsin_integrations_unavailable{job="tocsin", instance="a", integration="slack"}', values: 0x9 2x30 }
+      - series: 'tocsin_fallback_messages_total{job="tocsin", instance="a", integration="slack"}'
         values: 0x9 1x30
       - { series: 'tocsin_poison_members_total{job="tocsin", instance="a", queue="deliveries"}', values: 0x9 1x30 }
       - { series: 'tocsin_timeline_dropped_total{job="tocsin", instance="a"}', values: 0x9 1x30 }
-      - { series: 'tocsin_oncall_unreached{job="tocsin", instance="a"}', values: 1x30 }
+      - { series: 'tocsin_oncall_unreachable{job="tocsin", instance="a"}', values: 1x30 }
       # Two notifiers with the same configuration.
       - { series: 'tocsin_oncall_uncovered{job="tocsin", instance="a", schedule="db"}', values: 1x30 }
       - { series: 'tocsin_oncall_uncovered{job="tocsin", instance="b", schedule="db"}', values: 1x30 }
@@ -92,8 +92,8 @@ tests:
           - { labels: '{alertname="TocsinTemplateFailing"}', value: 1 }
           - { labels: '{alertname="TocsinNotificationsLate"}', value: 1 }
           - { labels: '{alertname="TocsinWorkNeverCompletes"}', value: 1 }
-          - { labels: '{alertname="TocsinOnCallUnreached"}', value: 1 }
-          - { labels: '{alertname="TocsinNobodyOnCall"}', value: 1 }
+          - { labels: '{alertname="TocsinOnCallUnreachable"}', value: 1 }
+          - { labels: '{alertname="TocsinNoOneOnCall"}', value: 1 }
           - { labels: '{alertname="TocsinTimelineIncomplete"}', value: 1 }
     alert_rule_test:
       # More than a quarter of an hour after the last failure.
@@ -117,7 +117,7 @@ tests:
         exp_samples:
           - { labels: '{alertname="TocsinConfigurationInvalid"}', value: 2 }
           - { labels: '{alertname="TocsinStateUnavailable"}', value: 1 }
-          - { labels: '{alertname="TocsinStateDamaged"}', value: 1 }
+          - { labels: '{alertname="TocsinStateCorrupt"}', value: 1 }
           - { labels: '{alertname="TocsinClockSetBack"}', value: 2 }
 
   - name: notifiers without Redis, and with different ones
@@ -135,7 +135,7 @@ tests:
       - eval_time: 30m
         expr: count by (alertname) (ALERTS{alertstate="firing"})
         exp_samples:
-          - { labels: '{alertname="TocsinWorksAlone"}', value: 1 }
+          - { labels: '{alertname="TocsinInOutageMode"}', value: 1 }
           - { labels: '{alertname="TocsinClockSkewed"}', value: 1 }
           - { labels: '{alertname="TocsinConfigurationsDiffer"}', value: 1 }
           - { labels: '{alertname="TocsinClusterIncomplete"}', value: 2 }
@@ -232,10 +232,10 @@ tests:
   - name: a metrics store that is full, cannot write, was corrupt and crashed
     interval: 1m
     input_series:
-      - { series: 'tocsin_scraped_series_refused_total{job="tocsin"}', values: 0x9 4x30 }
-      - series: 'tocsin_remote_write_samples_refused_total{job="tocsin", reason="series_limit"}'
+      - { series: 'tocsin_scraped_series_dropped_total{job="tocsin"}', values: 0x9 4x30 }
+      - series: 'tocsin_remote_write_samples_rejected_total{job="tocsin", reason="series_limit"}'
         values: 0x9 4x30
-      - { series: 'tocsin_remote_write_samples_refused_total{job="tocsin", reason="duplicate"}', values: 0x9 4x30 }
+      - { series: 'tocsin_remote_write_samples_rejected_total{job="tocsin", reason="duplicate"}', values: 0x9 4x30 }
       - { series: 'tocsin_pushes_total{job="tocsin", result="series_limit"}', values: 0x9 4x30 }
       - { series: 'tocsin_pushes_total{job="tocsin", result="accepted"}', values: 0x9 4x30 }
       - { series: 'tocsin_store_unwritten_samples_total{job="tocsin"}', values: 0x9 4x30 }
@@ -250,5 +250,5 @@ tests:
           - { labels: '{alertname="TocsinMetricsStoreFull", reason="series_limit"}', value: 1 }
           - { labels: '{alertname="TocsinMetricsStoreFull", result="series_limit"}', value: 1 }
           - { labels: '{alertname="TocsinMetricsNotOnDisk"}', value: 1 }
-          - { labels: '{alertname="TocsinMetricsDamaged"}', value: 2 }
+          - { labels: '{alertname="TocsinMetricsCorrupt"}', value: 2 }
           - { labels: '{alertname="TocsinMetricsThreadCrashed"}', value: 1 }

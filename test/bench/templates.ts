@@ -50,7 +50,7 @@ function measure(engine: GoTemplates, count: number, make: Make): Values {
   const render = (): void => {
     const facts = new NotificationFacts(notification, 'team-platform', 'https://alerts.example.org');
     const made = renderMessage(facts, engine, make);
-    if (!made.ok || made.degraded !== null) throw new Error(made.ok ? (made.degraded ?? '') : made.error);
+    if (!made.ok || made.fallbackReason !== null) throw new Error(made.ok ? (made.fallbackReason ?? '') : made.error);
   };
   return cpuOfCalls(render);
 }

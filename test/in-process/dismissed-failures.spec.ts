@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../support/started';
 import { PagingRun } from './support/paging-run';
 
-const FAILED_PATH = '/api/tocsin/v1/dead-letters';
+const FAILED_PATH = '/api/tocsin/v1/failed-notifications';
 
 const started = new Started();
 afterEach(() => started.stopAll());
@@ -13,8 +13,8 @@ type Action = (run: PagingRun) => Promise<void>;
 const fireAgain: Action = ({ notifier }) => notifier.fire(['DiskFull'], { instance: 'db1' });
 
 const dismiss: Action = async ({ notifier }) => {
-  const { deadLetters } = (await notifier.request('GET', FAILED_PATH)) as FailedNotifications;
-  await notifier.request('DELETE', `${FAILED_PATH}/${deadLetters[0]?.id}`);
+  const { failedNotifications } = (await notifier.request('GET', FAILED_PATH)) as FailedNotifications;
+  await notifier.request('DELETE', `${FAILED_PATH}/${failedNotifications[0]?.id}`);
 };
 
 describe('a failed update that may have told the last person of a policy that an alert resolved', () => {

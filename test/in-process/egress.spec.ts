@@ -23,7 +23,7 @@ receivers:
     webhook_configs: [{ url: "http://${host}/hook" }]
 `;
 
-describe('--receiver.refuse-private-addresses', () => {
+describe('--receiver.block-private-addresses', () => {
   it.each(['http', 'grpc'])('applies to receivers and tracing over %s', async (clientType) => {
     const peer = await started.add(HttpPeer.start());
     const directory = await started.add(new TempDirectory());
@@ -33,7 +33,7 @@ describe('--receiver.refuse-private-addresses', () => {
       error: (message, fields) => void rejections.set(message, fields?.['err']),
       child: () => log,
     };
-    const made = egressPolicy({ allowedHosts: [], refusePrivate: true });
+    const made = egressPolicy({ allowedHosts: [], blockPrivate: true });
     if (!made.ok) throw new Error(made.wrong.join());
     const backend = await openBackend({
       redisUrl: null,
@@ -58,7 +58,7 @@ describe('--receiver.refuse-private-addresses', () => {
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify([anAlert({ alertname: 'a' })]),
     });
-    const failed = async () => (await fetch(`${notifier.url}/api/tocsin/v1/dead-letters`)).text();
+    const failed = async () => (await fetch(`${notifier.url}/api/tocsin/v1/failed-notifications`)).text();
     await waitFor('the failed notification', async () => (await failed()).includes('is a private address'));
     await waitFor('the refused spans', () => rejections.has('Spans could not be exported'));
     expect(rejections.get('Spans could not be exported')).toContain('127.0.0.1 is a private address');

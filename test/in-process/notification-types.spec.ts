@@ -97,7 +97,7 @@ function everyKind(name: string, services: FakeServices): object {
     webhook_configs: [
       { url: at('webhook'), send_acknowledgements: true },
       { url: at('payload'), payload: { text: '{{ .Status }}' } },
-      { url: at('payload-news'), payload: { text: '{{ .News }}' } },
+      { url: at('payload-type'), payload: { text: '{{ .NotificationType }}' } },
     ],
   };
 }
@@ -130,7 +130,7 @@ const SIGNS: Readonly<Record<string, readonly RegExp[]>> = {
   email: [TITLE, /X-Priority/],
   webhook: [/"notification_reason":"([^"]+)/],
   payload: [/"text":"(\w+)/],
-  'payload-news': [/"text":"(\w+)/],
+  'payload-type': [/"text":"(\w+)/],
 };
 
 /** The receiver and the row of a request, such as `team/slack`. */
@@ -199,7 +199,7 @@ describe('what arrives at each service', () => {
         "email: FIRING X-Priority | FIRING X-Priority | ACKNOWLEDGED | FIRING X-Priority | RESOLVED X-Priority | UNKNOWN",
         "webhook: first notification | some alerts resolved | acknowledged | not acknowledged | all alerts resolved | no data",
         "payload: firing | firing | - | - | resolved | resolved",
-        "payload-news: call | update | acknowledged | unacknowledged | resolved | unknown",
+        "payload-type: page | update | acknowledged | unacknowledged | resolved | unknown",
       ]
     `);
     // In a step of an escalation policy, only pages wake someone.

@@ -52,7 +52,7 @@ describe('a phone', () => {
     await run.passMinutes(6);
     expect(await press(run, '1')).toMatch(/^200 The alerts no longer fire/);
     expect(run.log).toEqual(['0s phone']);
-    expect(await run.notifier.request('GET', '/api/tocsin/v1/incidents')).toMatchObject({ incidents: [] });
+    expect(await run.notifier.request('GET', '/api/tocsin/v1/escalations')).toMatchObject({ escalations: [] });
   });
 
   it('reassigns to the next person with key 2, and says if no one is left', async () => {
@@ -124,7 +124,7 @@ describe('a phone with "after"', () => {
       'Notified at 12:00. alice was paged at 12:00. Phone call at 12:03. Next: bob at 12:10.',
       'Will be notified at 12:03, in 3m, if no one acknowledges (after 3m).',
     ]);
-    expect(groups[0]?.calls?.map(({ name, contact }) => contact ?? name)).toEqual(['alice', 'Phone call', 'bob']);
+    expect(groups[0]?.pages?.map(({ name, contact }) => contact ?? name)).toEqual(['alice', 'Phone call', 'bob']);
     await run.notifier.halt();
     await run.notifier.start();
     await run.passMinutes(9);

@@ -106,12 +106,12 @@ describe.each<[string, () => RedisEndpoint | null]>([
         {
           receiver: 'un/used',
           status: 'firing',
-          groupKey: expect.stringMatching(/^\{\}:\{tocsin_drill="un\/used\/[\da-f]{16}"\}$/),
-          groupLabels: { alertname: 'TocsinTest', tocsin_drill: 'DRILL' },
+          groupKey: expect.stringMatching(/^\{\}:\{tocsin_test="un\/used\/[\da-f]{16}"\}$/),
+          groupLabels: { alertname: 'TocsinTest', tocsin_test: 'TEST' },
           alerts: [
             {
-              labels: { alertname: 'TocsinTest', severity: 'page', tocsin_drill: 'DRILL' },
-              annotations: { summary: '[DRILL] Hello' },
+              labels: { alertname: 'TocsinTest', severity: 'page', tocsin_test: 'TEST' },
+              annotations: { summary: '[TEST] Hello' },
             },
           ],
         },
@@ -138,7 +138,9 @@ describe.each<[string, () => RedisEndpoint | null]>([
     it('does not change alerts, groups, failed notifications and metrics', async () => {
       expect(await get(notifier.url, '/api/v2/alerts')).toBe('[]\n');
       expect(await get(notifier.url, '/api/v2/alerts/groups')).toBe('[]\n');
-      expect(await get(notifier.url, '/api/tocsin/v1/dead-letters')).toBe('{"deadLetters":[],"next":null}');
+      expect(await get(notifier.url, '/api/tocsin/v1/failed-notifications')).toBe(
+        '{"failedNotifications":[],"next":null}',
+      );
       expect(await get(notifier.url, '/metrics')).toMatch(
         /^alertmanager_notifications_total\{integration="webhook"\} 0$/m,
       );

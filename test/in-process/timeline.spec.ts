@@ -110,7 +110,10 @@ describe('a notification that was interrupted', () => {
     await notifier.start();
     await notifier.pass(MINUTE);
     expect(run.gists).toEqual(['firing a']);
-    expect(await notifier.request('GET', '/api/tocsin/v1/dead-letters')).toEqual({ deadLetters: [], next: null });
+    expect(await notifier.request('GET', '/api/tocsin/v1/failed-notifications')).toEqual({
+      failedNotifications: [],
+      next: null,
+    });
     const lines = await timeline(run);
     expect(lines.filter((line) => / (notifier|notification to) /.test(line))).toEqual([
       '0s notifier one started',

@@ -35,8 +35,9 @@ export async function readAnswers(notifierUrl: string, evaluatorUrl: string): Pr
     silences: (await notifier('/api/v2/silences')) as unknown[],
     groups: (await notifier('/api/v2/alerts/groups')) as unknown[],
     firingGroups: ((await notifier('/api/tocsin/v1/groups')) as FiringGroups).groups,
-    failedNotifications: ((await notifier('/api/tocsin/v1/dead-letters')) as { deadLetters: { id: string }[] })
-      .deadLetters,
+    failedNotifications: (
+      (await notifier('/api/tocsin/v1/failed-notifications')) as { failedNotifications: { id: string }[] }
+    ).failedNotifications,
     silenceMatches: (await notifier('/api/tocsin/v1/silence-matches')) as Record<string, string>,
     timeline: ((await notifier('/api/tocsin/v1/timeline?limit=1000')) as { events: { id: string }[] }).events,
     overrides: ((await notifier('/api/tocsin/v1/overrides')) as { overrides: unknown[] }).overrides,

@@ -1,5 +1,3 @@
-// The API keeps the names of version 0.1.0: `told` is the last notification that was delivered, `deadLetter` is the
-// last one that failed, and `not asked` means that a route was not evaluated.
 import type { Labels } from './labels';
 import type { ResolvedBecause, TimelineEvent } from './timeline';
 
@@ -91,7 +89,7 @@ export interface ExplainedAlert {
   readonly startsAt: string;
   readonly endsAt: string;
   /** Why the firing alert has no data. Absent if it has data. */
-  readonly inDoubt?: string;
+  readonly noData?: string;
   /**
    * Why the alert resolved. `text` is human-readable, and `continuedBy` is the fingerprint of the alert that replaced
    * it after its rule's labels changed. Absent while the alert is firing.
@@ -170,10 +168,10 @@ export interface ExplainedGroup {
   } | null;
   readonly integrations: readonly ExplainedIntegration[];
   /** The people whom the escalation policy has paged, oldest first, and who is next. Absent if there are none. */
-  readonly calls?: readonly {
+  readonly pages?: readonly {
     readonly name: string;
     readonly at: string;
-    readonly state: 'called' | 'not reached' | 'next';
+    readonly state: 'paged' | 'unreachable' | 'next';
     /** Present if this is a delayed contact method of someone who was paged, such as `Phone call`. */
     readonly contact?: string;
   }[];
@@ -192,7 +190,7 @@ export interface ExplainedIntegration {
    * The last notification that the receiver accepted, or null if there is none. `firing` and `resolved` hold
    * fingerprints.
    */
-  readonly told: {
+  readonly lastNotified: {
     readonly at: string;
     readonly firing: readonly string[];
     readonly resolved: readonly string[];
@@ -211,7 +209,7 @@ export interface ExplainedIntegration {
     readonly nextAttempt: string | null;
   } | null;
   /** The last notification that failed. Null if there is none, or if it was retried or dismissed. */
-  readonly deadLetter: { readonly reason: string; readonly at: string; readonly error: string } | null;
+  readonly lastFailed: { readonly reason: string; readonly at: string; readonly error: string } | null;
   /** When the last notification is repeated if nothing changes. Null if there is nothing to repeat. */
   readonly nextRepeat: string | null;
 }

@@ -37,8 +37,6 @@ export interface Integration {
   /** The number of pending notifications across all instances, including those in flight. */
   readonly waiting: number;
   readonly inFlight: number;
-  /** Always `closed`. Only Tocsin 0.3 and earlier, which had a circuit breaker, return `open`. */
-  readonly circuit: 'closed' | 'open';
   /** The receiver asked Tocsin to make no attempt before this time. Null if attempts are not paused. */
   readonly pausedUntil: string | null;
   /** Null if this instance has made no attempt since it started. */
@@ -64,7 +62,7 @@ export interface IntegrationTest {
   /** Present if a resolved notification was sent, too. */
   readonly ended?: true;
   /** The template error that caused the fallback message to be sent. Absent if the configured message was sent. */
-  readonly degraded?: string;
+  readonly fallbackReason?: string;
   /** Only if it failed. */
   readonly error?: string;
   readonly durationMs: number;
@@ -91,11 +89,9 @@ export function describeTestResponse({ response, error }: IntegrationTest): stri
   return `${status}${redirect} ${body}`.trimEnd();
 }
 
-// The API calls failed notifications "dead letters", and has kept its field names since version 0.1.0.
-
-/** The response to `GET /api/tocsin/v1/dead-letters`. */
+/** The response to `GET /api/tocsin/v1/failed-notifications`. */
 export interface FailedNotifications {
-  readonly deadLetters: readonly FailedNotification[];
+  readonly failedNotifications: readonly FailedNotification[];
   /** The parameter `cursor` for the next page. Null if this is the last one. */
   readonly next: string | null;
 }
@@ -118,18 +114,18 @@ export interface FailedNotification {
   /** Error of the last attempt. */
   readonly error: string;
   /** When it failed, RFC 3339. */
-  readonly givenUpAt: string;
+  readonly failedAt: string;
 }
 
-/** The response to `POST /api/tocsin/v1/dead-letters/{id}/replay` and `POST …/dead-letters/replay?receiver=NAME`. */
+/** The response to `POST /api/tocsin/v1/failed-notifications/{id}/retry` and `POST …/failed-notifications/retry?receiver=NAME`. */
 export interface RetryResult {
   /** The number of failed notifications that are being retried, by flushing their alert groups right away. */
-  readonly replayed: number;
+  readonly retried: number;
   /** The number of failed notifications that are not retried, because all alerts in their groups are resolved. */
   readonly ended: number;
 }
 
-/** The response to `DELETE /api/tocsin/v1/dead-letters/{id}`. */
+/** The response to `DELETE /api/tocsin/v1/failed-notifications/{id}`. */
 export interface DismissResult {
   readonly dropped: 1;
 }
@@ -171,13 +167,13 @@ export interface Shift {
   readonly override?: string;
 }
 
-/** The response to `GET /api/tocsin/v1/incidents`: the groups whose receiver has an escalation policy. */
-export interface Incidents {
+/** The response to `GET /api/tocsin/v1/escalations`: the groups whose receiver has an escalation policy. */
+export interface Escalations {
   /**
-   * One entry per alert group, whose ID is in `group`. `called` is a sentence about who was paged and who is next,
+   * One entry per alert group, whose ID is in `group`. `summary` is a sentence about who was paged and who is next,
    * split into text and timestamps. It is empty while no escalation is in progress.
    */
-  readonly incidents: readonly { readonly group: string; readonly called: readonly (string | { time: string })[] }[];
+  readonly escalations: readonly { readonly group: string; readonly summary: readonly (string | { time: string })[] }[];
   /** The number of groups that were left out of the list. */
   readonly more: number;
 }

@@ -70,7 +70,7 @@ export interface AlertingRule extends EvaluatedRule {
    * How many of the rule's pending and firing alerts have no data, and the reason for the first. Absent if all have
    * data. Not in Prometheus's API.
    */
-  readonly inDoubt?: { readonly alerts: number; readonly reason: string };
+  readonly noData?: { readonly alerts: number; readonly reason: string };
   /** Sums up the alerts that `exclude_alerts` leaves out. Absent if there are none. Not in Prometheus's API. */
   readonly active?: ActiveAlertsSummary;
 }
@@ -179,7 +179,7 @@ export interface EvaluationStatus {
    * When the evaluator lost Redis and began to evaluate all rules itself instead of sharing them with other evaluators,
    * in RFC 3339. Absent while Redis is usable.
    */
-  readonly aloneSince?: string;
+  readonly outageSince?: string;
   /** Number of targets whose last scrape failed. Absent if there are none. */
   readonly targetsDown?: number;
 }

@@ -53,9 +53,9 @@ export interface SharedState {
    * - `starting`: it has not connected to Redis yet.
    * - `shared`: normal operation.
    * - `restoring`: it is restoring state that Redis lost.
-   * - `alone`: outage mode. Redis is unavailable, so each instance sends notifications independently.
+   * - `outage`: outage mode. Redis is unavailable, so each instance sends notifications independently.
    */
-  readonly mode: 'starting' | 'shared' | 'restoring' | 'alone';
+  readonly mode: 'starting' | 'shared' | 'restoring' | 'outage';
   /** When this mode began. */
   readonly since: string;
   /** Whether Redis responded to the last command. */

@@ -189,9 +189,9 @@ describe('a failed notification', () => {
     await tocsin.call('POST', '/api/v2/alerts', root, [{ labels }]);
     const { id } = await waitFor(
       'a failed notification',
-      async () => (await get<FailedNotifications>(`${API}/dead-letters`)).deadLetters[0],
+      async () => (await get<FailedNotifications>(`${API}/failed-notifications`)).failedNotifications[0],
     );
-    const dismiss = () => tocsin.call('DELETE', `${API}/dead-letters/${id}`, alice);
+    const dismiss = () => tocsin.call('DELETE', `${API}/failed-notifications/${id}`, alice);
     expect(await dismiss()).toMatchObject({ status: 403, text: 'You may act only on alerts with team="web".\n' });
 
     await tocsin.call('POST', '/api/v2/alerts', root, [{ labels, endsAt: new Date().toISOString() }]);
@@ -206,10 +206,14 @@ describe('the audit log', () => {
     const findFailed = () =>
       waitFor(
         'a failed notification',
-        async () => (await get<FailedNotifications>(`${API}/dead-letters`)).deadLetters[0],
+        async () => (await get<FailedNotifications>(`${API}/failed-notifications`)).failedNotifications[0],
       );
-    await tocsin.call('POST', `${API}/dead-letters/${encodeURIComponent((await findFailed()).id)}/replay`, alice);
-    await tocsin.call('DELETE', `${API}/dead-letters/${encodeURIComponent((await findFailed()).id)}`, alice);
+    await tocsin.call(
+      'POST',
+      `${API}/failed-notifications/${encodeURIComponent((await findFailed()).id)}/retry`,
+      alice,
+    );
+    await tocsin.call('DELETE', `${API}/failed-notifications/${encodeURIComponent((await findFailed()).id)}`, alice);
     await tocsin.call('POST', path, alice, { alerts });
     await tocsin.call('DELETE', path, alice);
     const id = await silence(alice, aSilence({ team: 'web' }, { comment: 'OPS-1\nforged line' }));

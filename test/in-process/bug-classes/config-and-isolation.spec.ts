@@ -76,10 +76,10 @@ describe('invalid items (AM#1150, AM#4979, GA PR#110)', () => {
     await run.notifier.fire(['a']);
     await run.notifier.pass(45_000);
     expect(run.notifications).toEqual(['10s firing a']);
-    const { deadLetters } = (await run.notifier.request('GET', '/api/tocsin/v1/dead-letters')) as {
-      deadLetters: { integration: string; error: string }[];
+    const { failedNotifications } = (await run.notifier.request('GET', '/api/tocsin/v1/failed-notifications')) as {
+      failedNotifications: { integration: string; error: string }[];
     };
-    expect(deadLetters).toEqual([
+    expect(failedNotifications).toEqual([
       expect.objectContaining({ integration: 'team/webhook/0', error: expect.stringContaining('not-there') as string }),
     ]);
   });
@@ -172,8 +172,8 @@ describe('state of another version (AM#5330)', () => {
     });
     expect(rewritten).toEqual(['notification-log', 'silences']);
     await notifier.start();
-    expect(await notifier.request('GET', '/api/tocsin/v1/dead-letters')).toMatchObject({
-      deadLetters: [{ attempts: 1 }],
+    expect(await notifier.request('GET', '/api/tocsin/v1/failed-notifications')).toMatchObject({
+      failedNotifications: [{ attempts: 1 }],
     });
     const silences = (await notifier.request('GET', '/api/v2/silences')) as { status: { state: string } }[];
     expect(silences.map(({ status }) => status.state)).toEqual(['active']);
@@ -182,6 +182,8 @@ describe('state of another version (AM#5330)', () => {
     await notifier.resolve(['notified']);
     await notifier.pass(180_000);
     expect(run.gists).toEqual(['firing notified', 'firing refused', 'resolved notified', 'firing silenced']);
-    expect(await notifier.request('GET', '/api/tocsin/v1/dead-letters')).toMatchObject({ deadLetters: [] });
+    expect(await notifier.request('GET', '/api/tocsin/v1/failed-notifications')).toMatchObject({
+      failedNotifications: [],
+    });
   });
 });

@@ -24,12 +24,12 @@ receivers:
   - { name: team, webhook_configs: [{ url: "${url}" }${more}] }
 `;
 
-interface DeadLetters {
-  readonly deadLetters: readonly { error: string; attempts: number; groupLabels: Record<string, string> }[];
+interface FailedNotifications {
+  readonly failedNotifications: readonly { error: string; attempts: number; groupLabels: Record<string, string> }[];
 }
 
-const deadLetters = async ({ notifier }: NotifierRun) =>
-  ((await notifier.request('GET', '/api/tocsin/v1/dead-letters')) as DeadLetters).deadLetters;
+const failedNotifications = async ({ notifier }: NotifierRun) =>
+  ((await notifier.request('GET', '/api/tocsin/v1/failed-notifications')) as FailedNotifications).failedNotifications;
 
 describe('receiver that is down for half an hour', () => {
   it('causes no growth of state, timers or attempts (AM#5018, GPAM PR#154, PR#160, AM#2659, AM#5182, AM#4503)', async () => {
@@ -69,9 +69,9 @@ describe('failed notification of a group that has ended', () => {
     await notifier.pass(30_000);
     await notifier.resolve(['a']);
     await notifier.pass(5 * MINUTE_MS);
-    expect(await deadLetters(run)).toMatchObject([{ groupLabels: { alertname: 'a' } }]);
+    expect(await failedNotifications(run)).toMatchObject([{ groupLabels: { alertname: 'a' } }]);
     await notifier.pass(10 * MINUTE_MS);
-    expect(await deadLetters(run)).toEqual([]);
+    expect(await failedNotifications(run)).toEqual([]);
   });
 });
 
@@ -97,14 +97,14 @@ describe('notification that the receiver does not accept (AM#311, AM#2857, AM#53
       expect(sink.arrivals.length).toBeLessThanOrEqual(most);
       // It is retried for one group interval.
       await notifier.pass(2_000);
-      const [letter, ...others] = await deadLetters(run);
+      const [letter, ...others] = await failedNotifications(run);
       expect(letter).toMatchObject({ groupLabels: { alertname: 'a' }, error: expect.stringMatching(/\S/) as string });
       expect(others).toEqual([]);
-      expect(await metric(notifier.url, 'tocsin_dead_letters')).toBe(1);
+      expect(await metric(notifier.url, 'tocsin_failed_notifications')).toBe(1);
       await sink.behave({ kind: 'accept' });
       await notifier.pass(2 * MINUTE_MS);
       expect(run.gists).toEqual(['firing a']);
-      expect(await deadLetters(run)).toEqual([]);
+      expect(await failedNotifications(run)).toEqual([]);
     },
   );
 });
@@ -117,7 +117,9 @@ describe('receiver whose quota is exhausted until tomorrow', () => {
     await notifier.fire(['a']);
     await notifier.pass(11 * MINUTE_MS);
     expect(run.attempts).toEqual(['10s firing a', '310s firing a', '610s firing a']);
-    expect(await deadLetters(run)).toMatchObject([{ error: expect.stringContaining('status code 429') as string }]);
+    expect(await failedNotifications(run)).toMatchObject([
+      { error: expect.stringContaining('status code 429') as string },
+    ]);
     expect(await metric(notifier.url, FAILED)).toBeGreaterThan(0);
     await sink.behave({ kind: 'accept' });
     await notifier.pass(5 * MINUTE_MS);

@@ -57,8 +57,10 @@ describe('secrets (AM#1479, AM#2247; VM header fixes)', () => {
     expect(tested.integrations.length).toBeGreaterThan(integrationKinds.length);
     found.push(...leaks('test notification', JSON.stringify(tested)));
     found.push(...(await apiLeaks(notifier, 'a')));
-    const deadLetters = (await notifier.request('GET', '/api/tocsin/v1/dead-letters')) as { deadLetters: unknown[] };
-    expect(deadLetters.deadLetters.length).toBeGreaterThan(integrationKinds.length);
+    const { failedNotifications } = (await notifier.request('GET', '/api/tocsin/v1/failed-notifications')) as {
+      failedNotifications: unknown[];
+    };
+    expect(failedNotifications.length).toBeGreaterThan(integrationKinds.length);
     expect(lines.some((line) => line.includes('Notify'))).toBe(true);
     found.push(...lines.flatMap((line) => leaks('log', line)));
     expect([...new Set(found)]).toEqual([]);

@@ -13,7 +13,7 @@ describe('the history', () => {
     (await notifier.request('GET', `/api/tocsin/v1/timeline/history?${query}`)) as History;
   const lines = async (run: NotifierRun, query = '') =>
     (await history(run, query)).rows.map(({ alerts, times, outcome, receivers }) => {
-      const to = receivers.map(({ name, sent, calls, problem }) => [name, sent, calls, problem?.kind].join(' ').trim());
+      const to = receivers.map(({ name, sent, pages, problem }) => [name, sent, pages, problem?.kind].join(' ').trim());
       return [`${alerts.length} ${alerts[0]?.labels['alertname']} ×${times}`, outcome, ...to.sort()].join(', ');
     });
 
@@ -21,9 +21,9 @@ describe('the history', () => {
     const run = await NotifierRun.start(started, onCallConfig);
     const first = [fires(), passes('11m'), resolves, passes('3h')];
     for (const step of [...first, fires(), passes('8m'), acknowledges(), resolves, passes('1h')]) await step(run);
-    const { rows, calls } = await history(run);
+    const { rows, pages } = await history(run);
     expect(rows).toMatchObject([{ times: 2, state: 'acknowledged', outcome: 'alice acknowledged after 8m' }]);
-    expect(calls.map(({ receiver, isReached }) => `${receiver} ${isReached}`)).toEqual([
+    expect(pages.map(({ receiver, isDelivered }) => `${receiver} ${isDelivered}`)).toEqual([
       'alice true',
       'bob true',
       'alice true',
@@ -54,7 +54,7 @@ describe('the history', () => {
       '1 DiskFull ×1, silenced by jane',
     ];
     expect(await lines(run)).toEqual([lost, joined, silenced]);
-    expect(await lines(run, 'kind=dead-letter')).toEqual([lost]);
+    expect(await lines(run, 'kind=failed')).toEqual([lost]);
     expect(await lines(run, `filter=${encodeURIComponent('{"@receiver"="team"}')}`)).toEqual([lost, joined]);
     expect(await lines(run, 'text=DB1')).toEqual([silenced]);
     expect(await lines(run, 'people=true')).toEqual([]);

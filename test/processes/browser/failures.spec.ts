@@ -94,7 +94,7 @@ describe('a schedule in which no one is on call', () => {
     await page.getByRole('button', { name: /^DbSlow.*no one is on call/ }).waitFor();
     await page.goto(`${tocsin.url}/#/receivers`);
     await page
-      .getByText(/^Failed at [^a-z]+: nobody is on call$/)
+      .getByText(/^Failed at [^a-z]+: no one is on call$/)
       .nth(1)
       .waitFor();
     expect(await page.getByRole('alert').allInnerTexts()).toEqual([

@@ -118,7 +118,7 @@ describe('the strips about the evaluator', () => {
     const { page } = await openPage(browser, 'about:blank');
     const since = new Date().toISOString();
     const jobsWithoutData = ['node', '', 'mysql', 'redis'].map((job) => ({ job, since, keptAlerts: 3 }));
-    const changes = { evaluator: { jobsWithoutData, aloneSince: since }, redisUnavailableSince: Date.parse(since) };
+    const changes = { evaluator: { jobsWithoutData, outageSince: since }, redisUnavailableSince: Date.parse(since) };
     const hello = { resumed: false, now: since, alerts: 0, groups: 0, silences: 0 };
     const events = Object.entries({ hello, changes, ready: {} }).map(
       ([name, data]) => `id: 1\nevent: ${name}\ndata: ${JSON.stringify(data)}\n\n`,

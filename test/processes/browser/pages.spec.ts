@@ -317,8 +317,8 @@ describe('the receivers page', () => {
 
   it('says if a notification could not be tried', async () => {
     const failed = { id: 'a', integration: 'team/webhook/0', groupLabels: {}, attempts: 0, error: 'maintenance' };
-    const json = { deadLetters: [{ ...failed, givenUpAt: new Date().toISOString() }], next: null };
-    await page.route('**/dead-letters?*', (route) => route.fulfill({ json }));
+    const json = { failedNotifications: [{ ...failed, failedAt: new Date().toISOString() }], next: null };
+    await page.route('**/failed-notifications?*', (route) => route.fulfill({ json }));
     await page.goto(`${notifier.url}/#/receivers`);
     await page.getByText(/^Webhook failed at .+ before an attempt could finish: maintenance$/).waitFor();
   });

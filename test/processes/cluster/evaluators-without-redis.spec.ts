@@ -40,7 +40,7 @@ async function waitForOutageMode(isInOutageMode: boolean, evaluators: readonly T
       return (await response.text()).includes('has been in outage mode') === isInOutageMode && response.ok;
     });
     const status = await get<EvaluationStatus>(evaluator, '/api/tocsin/v1/rules/status');
-    expect(status.aloneSince !== undefined).toBe(isInOutageMode);
+    expect(status.outageSince !== undefined).toBe(isInOutageMode);
     expect(await metric(evaluator.evaluatorUrl, 'tocsin_evaluator_outage_mode')).toBe(Number(isInOutageMode));
   }
 }

@@ -274,7 +274,7 @@ describe('Redis unavailable', () => {
       text: 'Redis is unavailable; this notifier will enter outage mode 60 s after its start\n',
     });
     expect((await cluster.during(postBody(notifier.url, JSON.stringify([alert('a')])))).status).toBe(503);
-    for (const path of ['dead-letters', 'incidents', 'groups']) {
+    for (const path of ['failed-notifications', 'escalations', 'groups']) {
       const response = await fetch(`${notifier.url}/api/tocsin/v1/${path}`);
       expect([response.status, await response.text()]).toEqual([503, expect.stringContaining('Redis is unavailable')]);
     }

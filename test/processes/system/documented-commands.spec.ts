@@ -86,7 +86,7 @@ describe('the commands of the documentation', () => {
     const subjects = () =>
       surroundings.emails
         .map((email) => /^Subject: (.*(\r\n .*)*)/m.exec(email)?.[1] ?? '')
-        .filter((text) => !text.includes('DRILL'));
+        .filter((text) => !text.includes('TEST'));
     await waitFor('the resolved email', () => subjects().some((text) => text.includes('RESOLVED')));
     expect(subjects()[0]).toContain('FIRING');
     expect(subjects().filter((text) => !text.includes('DiskFull'))).toEqual([]);

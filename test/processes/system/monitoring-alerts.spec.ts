@@ -14,7 +14,7 @@ const ALERTS: Record<keyof typeof SITUATIONS, readonly string[]> = {
   'a notifier that is down': ['TocsinDown'],
   'two notifiers that do not know each other': [],
   'a cluster': [],
-  'a cluster without Redis': ['TocsinWorksAlone'],
+  'a cluster without Redis': ['TocsinInOutageMode'],
 };
 
 const started = new Started();

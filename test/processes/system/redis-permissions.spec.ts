@@ -71,7 +71,7 @@ describe('the built program with limited permissions in Redis', () => {
     await waitFor('the resolved notification', () => gists().includes('resolved FromRule'));
     await sink.behave({ kind: 'status', status: 400 });
     await postAlerts(tocsin.url, [anAlert({ alertname: 'Refused', group: 'refused' })]);
-    const failed = async () => (await fetch(`${tocsin.url}/api/tocsin/v1/dead-letters`)).text();
+    const failed = async () => (await fetch(`${tocsin.url}/api/tocsin/v1/failed-notifications`)).text();
     await waitFor('the failed notification', async () => (await failed()).includes('"refused"'));
     expect((await tocsin.process.stop()).code).toBe(0);
     // Only what it can do without.

@@ -103,15 +103,15 @@ const view: Explanation = {
         {
           integration: 'pager/webhook/0',
           verdict: 'muted',
-          told: null,
+          lastNotified: null,
           pending: null,
-          deadLetter: null,
+          lastFailed: null,
           nextRepeat: null,
         },
         {
           integration: 'pager/webhook/1',
           verdict: 'first notification',
-          told: { at: '2026-01-05T11:00:30.000Z', firing: ['a', 'b'], resolved: [] },
+          lastNotified: { at: '2026-01-05T11:00:30.000Z', firing: ['a', 'b'], resolved: [] },
           pending: {
             reason: 'new alerts added',
             since: '2026-01-05T11:59:00.000Z',
@@ -120,7 +120,7 @@ const view: Explanation = {
             error: '503',
             nextAttempt: null,
           },
-          deadLetter: { reason: 'first notification', at: '2026-01-05T10:00:00.000Z', error: 'timeout' },
+          lastFailed: { reason: 'first notification', at: '2026-01-05T10:00:00.000Z', error: 'timeout' },
           nextRepeat: '2026-01-05T15:00:30.000Z',
         },
       ],

@@ -148,7 +148,7 @@ function groupLines(group: api.ExplainedGroup, formatTime: FormatTime): string[]
 
 /** Returns lines for an integration's last sent, pending, and failed notifications, which cover the whole group. */
 function integrationLines(integration: api.ExplainedIntegration, formatTime: FormatTime): string[] {
-  const { told: lastNotified, pending, deadLetter: lastFailed } = integration;
+  const { lastNotified, pending, lastFailed } = integration;
   const lines: string[] = [];
   if (lastNotified !== null) {
     const { at, firing, resolved } = lastNotified;

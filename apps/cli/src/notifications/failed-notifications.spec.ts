@@ -3,7 +3,7 @@ import { formatFailedNotifications } from './failed-notifications';
 import { stripControlCharacters } from '../command-line/text-output';
 import { FakeServer } from '../testing/fake-server';
 
-const failedNotification = (id: string, givenUpAt: string) => ({
+const failedNotification = (id: string, failedAt: string) => ({
   id,
   receiver: 'team',
   integration: 'team/webhook/0',
@@ -13,7 +13,7 @@ const failedNotification = (id: string, givenUpAt: string) => ({
   reason: 'first notification',
   attempts: 4,
   error: 'unexpected status code 503:\n busy\n',
-  givenUpAt,
+  failedAt,
 });
 
 let notifier: FakeServer;
@@ -22,21 +22,21 @@ afterEach(() => notifier.stop());
 
 const tocsin = (...argv: string[]) => notifier.tocsin(...argv);
 
-const base = '/api/tocsin/v1/dead-letters';
+const base = '/api/tocsin/v1/failed-notifications';
 
 describe('tocsin failed-notifications', () => {
   beforeEach(() => {
     notifier.responses = {
       [`GET ${base}?limit=1000&cursor=`]: {
-        deadLetters: [failedNotification('g-1', '2026-01-01T00:00:00.000Z')],
+        failedNotifications: [failedNotification('g-1', '2026-01-01T00:00:00.000Z')],
         next: 'g x/1',
       },
       [`GET ${base}?limit=1000&cursor=g%20x%2F1`]: {
-        deadLetters: [failedNotification('g-2', '2026-01-01T00:05:00.000Z')],
+        failedNotifications: [failedNotification('g-2', '2026-01-01T00:05:00.000Z')],
         next: null,
       },
-      [`POST ${base}/g-1/replay`]: { replayed: 1, ended: 0 },
-      [`POST ${base}/replay?receiver=team%20%26%20co`]: { replayed: 3, ended: 1 },
+      [`POST ${base}/g-1/retry`]: { retried: 1, ended: 0 },
+      [`POST ${base}/retry?receiver=team%20%26%20co`]: { retried: 3, ended: 1 },
       [`DELETE ${base}/g-1`]: { dropped: 1 },
     };
   });

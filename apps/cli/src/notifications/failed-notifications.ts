@@ -21,15 +21,15 @@ export const retryFailedNotifications: RunCommand = async (flags, ids, console) 
     throw new UsageError('expected either IDs or --receiver; `tocsin failed-notifications` lists the IDs');
   if (receiver === '')
     return forEachId(ids, console, async (id) => {
-      await request(flags, 'POST', `/${encodeURIComponent(id)}/replay`);
+      await request(flags, 'POST', `/${encodeURIComponent(id)}/retry`);
       console.out(`${id} queued for retry\n`);
     });
-  const { replayed, ended } = await request<RetryResult>(
+  const { retried, ended } = await request<RetryResult>(
     flags,
     'POST',
-    `/replay?receiver=${encodeURIComponent(receiver)}`,
+    `/retry?receiver=${encodeURIComponent(receiver)}`,
   );
-  console.out(`${replayed} queued for retry\n`);
+  console.out(`${retried} queued for retry\n`);
   if (ended > 0) console.out(`${ended} not retried: all alerts resolved\n`);
   return 0;
 };
@@ -46,11 +46,11 @@ export const dismissFailedNotifications: RunCommand = (flags, ids, console) =>
 /** Returns a table with one row for each failed notification, in the given order. */
 export function formatFailedNotifications(failed: readonly FailedNotification[]): string {
   if (failed.length === 0) return 'No failed notifications.\n';
-  const rows = failed.map(({ id, integration, groupLabels, attempts, error, givenUpAt }) => [
+  const rows = failed.map(({ id, integration, groupLabels, attempts, error, failedAt }) => [
     id,
     integration,
     formatLabelSet(groupLabels),
-    givenUpAt.replace(/\.\d+Z$/, 'Z'),
+    failedAt.replace(/\.\d+Z$/, 'Z'),
     String(attempts),
     error,
   ]);
@@ -63,15 +63,15 @@ async function loadAll(flags: FlagValues): Promise<FailedNotification[]> {
   for (let cursor: string | null = ''; cursor !== null;) {
     const query: string = `?limit=${PAGE_SIZE}&cursor=${encodeURIComponent(cursor)}`;
     const page: FailedNotifications = await request(flags, 'GET', query);
-    all.push(...page.deadLetters);
+    all.push(...page.failedNotifications);
     cursor = page.next;
   }
-  return all.sort((a, b) => (a.givenUpAt < b.givenUpAt ? 1 : -1));
+  return all.sort((a, b) => (a.failedAt < b.failedAt ? 1 : -1));
 }
 
 /**
  * Sends a request to the API for failed notifications, which keeps its released path. `rest` is appended to that path.
  */
 function request<Response>(flags: FlagValues, method: CliRequest['method'], rest: string): Promise<Response> {
-  return callNotifier<Response>(flags, { method, path: `/api/tocsin/v1/dead-letters${rest}` });
+  return callNotifier<Response>(flags, { method, path: `/api/tocsin/v1/failed-notifications${rest}` });
 }

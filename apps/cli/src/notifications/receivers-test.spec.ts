@@ -83,7 +83,7 @@ describe('tocsin receivers test', () => {
   it('shows resolved notifications and fallback messages', () => {
     const integrations = [
       { ...delivered, outcome: 'delivered' as const, ended: true as const },
-      { ...delivered, outcome: 'delivered' as const, degraded: 'template:\n :1' },
+      { ...delivered, outcome: 'delivered' as const, fallbackReason: 'template:\n :1' },
     ];
     expect(formatReceiverTest(stripControlCharacters({ receiver: 'team', integrations }))).toBe(
       'ok  team / a/slack/0  12 ms  delivered, resolved sent\n' +

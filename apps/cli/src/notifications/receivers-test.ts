@@ -39,10 +39,10 @@ function describeResult(tested: IntegrationTest): string {
   return response === null ? outcomeText(tested) : `${outcomeText(tested)}; response: ${response}`;
 }
 
-function outcomeText({ outcome, ended, degraded, error }: IntegrationTest): string {
+function outcomeText({ outcome, ended, fallbackReason, error }: IntegrationTest): string {
   if (outcome === 'failed') return error ?? 'failed';
   const resolvedToo = ended ? ', resolved sent' : '';
-  return degraded === undefined
+  return fallbackReason === undefined
     ? `delivered${resolvedToo}`
-    : `delivered with the fallback message${resolvedToo}: ${degraded}`;
+    : `delivered with the fallback message${resolvedToo}: ${fallbackReason}`;
 }

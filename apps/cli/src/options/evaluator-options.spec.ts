@@ -91,8 +91,8 @@ describe('readMetricsOptions', () => {
   it.each([
     [[], true],
     [['--datasource.url=http://p:9090'], false],
-    [['--datasource.url=http://p:9090', '--metrics.source=always'], true],
-    [['--metrics.source=never'], false],
+    [['--datasource.url=http://p:9090', '--metrics.store=always'], true],
+    [['--metrics.store=never'], false],
   ])('with %j, the built-in metrics store is on: %s', (argv, expected) => {
     expect(options(...argv) !== null).toBe(expected);
   });

@@ -76,7 +76,7 @@ describe('readNotifierOptions', () => {
     const { egress } = notifier(
       '--receiver.allowed-hosts=a.test,*.b.test',
       '--receiver.allowed-hosts=10.0.0.0/8',
-      '--receiver.refuse-private-addresses',
+      '--receiver.block-private-addresses',
     );
     expect(egress.refusal('x.b.test', '1.2.3.4')).toBeNull();
     expect(egress.refusal('c.test', '10.0.0.1')).toBeNull();

@@ -59,8 +59,8 @@ function ruleTable(rules: readonly ListedRule[]): string {
   if (rules.length === 0) return 'No rules.\n';
   const rows = STATES.flatMap((state) => rules.filter(({ rule }) => getRuleState(rule) === state)).map(
     ({ group, rule }) => [
-      rule.type === 'alerting' && rule.inDoubt
-        ? `${getRuleState(rule)}, ${rule.inDoubt.alerts} with no data`
+      rule.type === 'alerting' && rule.noData
+        ? `${getRuleState(rule)}, ${rule.noData.alerts} with no data`
         : getRuleState(rule),
       rule.name,
       group.name,

@@ -148,14 +148,14 @@ function summarizeAlerts(alerts: RuleAlerts): Pick<api.AlertingRule, 'active'> {
   return { active: { ...counts, since: formatRfc3339Nano(sinceMs), ...values } };
 }
 
-function toNoDataView(alerts: RuleAlerts): Pick<api.AlertingRule, 'inDoubt'> {
+function toNoDataView(alerts: RuleAlerts): Pick<api.AlertingRule, 'noData'> {
   const reasons: string[] = [];
   for (const { state, annotations } of alerts.values()) {
     const reason = labelValue(annotations, NO_DATA);
     if (reason !== undefined && state.phase !== 'resolved') reasons.push(reason);
   }
   const [reason] = reasons;
-  return reason === undefined ? {} : { inDoubt: { alerts: reasons.length, reason } };
+  return reason === undefined ? {} : { noData: { alerts: reasons.length, reason } };
 }
 
 function toRecordingView({ id, name, expr, labels }: RecordingRule, health: RuleHealth | undefined): api.RecordingRule {

@@ -59,7 +59,7 @@ export class PushServerController {
   }
 }
 
-const IS_OFF = 'the built-in metrics store is off: set --metrics.source=always';
+const IS_OFF = 'the built-in metrics store is off: set --metrics.store=always';
 
 /**
  * Forwards a request to the built-in metrics store and sends its response. Throws a `PrometheusError` if the store is

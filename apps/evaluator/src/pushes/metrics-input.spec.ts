@@ -96,6 +96,6 @@ describe('requests to the built-in metrics store', () => {
   it('fail if it is off', async () => {
     await serve({}, { metricsStore: null });
     const response = await fetch(`${api.url}/metrics/job/a`, { method: 'POST', body: 'a 1\n' });
-    expect([response.status, await response.text()]).toEqual([503, expect.stringContaining('--metrics.source=always')]);
+    expect([response.status, await response.text()]).toEqual([503, expect.stringContaining('--metrics.store=always')]);
   });
 });

@@ -43,7 +43,7 @@ describe('runRuleTest', () => {
 
   it('lets the alert about missing data fire with on_no_data: alert', async () => {
     const inputs = [series('up', '0 0 stale')];
-    expect(await firingAt({ on_no_data: 'alert' }, inputs, 5, 'TocsinRuleInDoubt')).toEqual([2, 3, 4]);
+    expect(await firingAt({ on_no_data: 'alert' }, inputs, 5, 'TocsinRuleNoData')).toEqual([2, 3, 4]);
   });
 
   it('compares labels and annotations, and passes if they are the same', async () => {

@@ -69,7 +69,7 @@ describe('system alerts', () => {
         group: { rules: [{ on_error: 'alert', labels: { severity: 'page', host: '{{ $labels.host }}' } }] },
         answer: () => ({ kind: 'failed', reason: 'unavailable' }),
       },
-      [[0, 'TocsinRuleInDoubt', [...place, 'page'].sort(), reason('unavailable')]],
+      [[0, 'TocsinRuleNoData', [...place, 'page'].sort(), reason('unavailable')]],
     ],
     [
       'has no data and on_no_data: alert',
@@ -77,7 +77,7 @@ describe('system alerts', () => {
         group: { rules: [{ on_no_data: 'alert' }] },
         answer: (expr) => (expr === 'count(up)' ? vector({ labels: {}, value: 1 }) : vector()),
       },
-      [[0, 'TocsinRuleInDoubt', place, reason('Series that the rule selects are missing.')]],
+      [[0, 'TocsinRuleNoData', place, reason('Series that the rule selects are missing.')]],
     ],
     [
       'has partial data and on_partial: alert',
@@ -85,7 +85,7 @@ describe('system alerts', () => {
         group: { rules: [{ on_partial: 'alert' }] },
         answer: (expr) => (expr === 'a' ? { ...vector(), isComplete: false } : vector({ labels: {}, value: 1 })),
       },
-      [[0, 'TocsinRuleInDoubt', place, reason('partial data')]],
+      [[0, 'TocsinRuleNoData', place, reason('partial data')]],
     ],
     [
       'has more results than its limit',

@@ -27,8 +27,8 @@ const SYSTEM_ALERTS = {
     description: '{{ $labels.reason }}',
     isDefault: true,
   },
-  TocsinRuleInDoubt: {
-    series: 'tocsin_rule_in_doubt',
+  TocsinRuleNoData: {
+    series: 'tocsin_rule_no_data',
     forMs: 0,
     summary: `${RULE} has missing or partial data; its alerts keep firing`,
     description: '{{ $labels.reason }}',

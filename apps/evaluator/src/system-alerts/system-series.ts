@@ -29,7 +29,7 @@ export function computeSystemSeries(
           return health === 'err' && !problems.some((problem) => NOT_FAILING.includes(problem));
         }),
       );
-    case 'tocsin_rule_in_doubt':
+    case 'tocsin_rule_no_data':
       return samplesOfRules(groups, (health) => describeMissingData(health) !== null, ownLabels, describeMissingData);
     case 'tocsin_rule_over_limit':
       return samplesOfRules(groups, has('limit'));

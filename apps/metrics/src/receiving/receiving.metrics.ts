@@ -5,7 +5,7 @@ import { type RequestRejections, REJECTION_REASONS } from './request-rejections'
 export const remoteWriteReceiverMetrics = {
   stored: counter('tocsin_remote_write_samples_stored_total', 'Samples received by remote write and stored.'),
   rejected: counter(
-    'tocsin_remote_write_samples_refused_total',
+    'tocsin_remote_write_samples_rejected_total',
     'Samples and native histograms received by remote write and not stored, by reason.',
     ['reason'],
   ),

@@ -36,7 +36,7 @@ export const scrapeMetrics = {
     'Scrapes that failed because of a limit for labels.',
   ),
   rejectedSeries: counter(
-    'tocsin_scraped_series_refused_total',
+    'tocsin_scraped_series_dropped_total',
     'Scraped series that were dropped because the built-in metrics store is full.',
   ),
   duplicates: counter(

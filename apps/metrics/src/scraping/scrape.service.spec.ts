@@ -190,7 +190,7 @@ describe('ScrapeService', () => {
         '1 new series of this target are not stored: ' +
         'the store is full: increase --metrics.max-series or --metrics.max-memory-bytes',
     });
-    expect(await registry.metrics()).toContain('tocsin_scraped_series_refused_total 1\n');
+    expect(await registry.metrics()).toContain('tocsin_scraped_series_dropped_total 1\n');
   });
 
   it('stores whether a target is up even if the store has been full before', async () => {

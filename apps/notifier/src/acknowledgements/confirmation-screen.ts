@@ -57,7 +57,7 @@ export function renderConfirmationScreen(
     button === undefined ? '' : form('act', button),
     link(externalUrl + toWebUiPath(alerts), ['All alerts', 'Open alert'][alerts.length] ?? 'Open alerts'),
     runbook ? link(runbook, 'Runbook') : '',
-    canUnacknowledge ? form('withdraw', 'Unacknowledge') : '',
+    canUnacknowledge ? form('unacknowledge', 'Unacknowledge') : '',
     assignees.length > 0 ? renderReassignForm(assignees) : '',
   ];
   const html = [
@@ -147,7 +147,7 @@ function getContent(state: LinkState, nowMs: number): Content {
       const canUnacknowledge = by === state.by;
       return { status: 200, title: `Already acknowledged by ${by}`, text, alerts: state.alerts, canUnacknowledge };
     }
-    case 'withdrawn': {
+    case 'unacknowledged': {
       const text = 'People are notified of these alerts again.';
       return {
         status: 200,

@@ -135,7 +135,7 @@ export class GroupsController {
   @Requires('responder', 'Unacknowledging')
   @RouteFlags({ maxBodyBytes: MAX_BODY_BYTES, needsState: true })
   @Operation({
-    id: 'withdrawAcknowledgement',
+    id: 'unacknowledge',
     summary: 'Unacknowledges the alerts of a group',
     query: { by: 'Who unacknowledges them.', of: 'Only what this person has acknowledged.' },
     body: 'Unacknowledgement',

@@ -66,7 +66,7 @@ export class LinksController {
           .send(await this.pressKey(token, form.get('Digits')));
       case 'reassign':
         return this.sendScreen(reply, await this.reassignment.reassign(token, form.get('to') || null));
-      case 'withdraw':
+      case 'unacknowledge':
         return this.sendScreen(reply, await this.actions.unacknowledge(token));
       default:
         return this.sendScreen(reply, await this.actions.act(token));

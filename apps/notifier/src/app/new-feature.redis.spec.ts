@@ -109,7 +109,7 @@ describe('a feature that only its own module declares', () => {
 
     // This server saves nothing, so it restarts empty.
     redis.signal('SIGKILL');
-    await expect.poll(getPhases, EVENTUALLY).toEqual(['alone', 'alone']);
+    await expect.poll(getPhases, EVENTUALLY).toEqual(['outage', 'outage']);
     expect([await a.delete('to delete'), await b.create('new\nnote')]).toEqual([200, 200]);
     await redis.restart();
     await expect.poll(getPhases, EVENTUALLY).toEqual(['shared', 'shared']);

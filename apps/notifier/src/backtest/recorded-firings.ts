@@ -76,8 +76,8 @@ class FiringCollector {
       for (const fingerprint of fingerprints) {
         this.open(fingerprint).arrivals.push({ atMs, timedOutAtMs: timedOutAtMs?.[fingerprint] });
       }
-    } else if (change === 'in-doubt' || change === 'data-back') {
-      const noDataChange = { atMs, reason: change === 'in-doubt' ? reason : null };
+    } else if (change === 'no-data' || change === 'data-back') {
+      const noDataChange = { atMs, reason: change === 'no-data' ? reason : null };
       for (const fingerprint of fingerprints) this.open(fingerprint).noDataChanges.push(noDataChange);
     } else if (change === 'resolved') {
       const isAbandoned = because === 'resolve-timeout' || because === 'not-sent-again';

@@ -60,7 +60,7 @@ describe('buildRecording', () => {
   });
 
   it('knows when an alert had no data', () => {
-    const lost = anEvent(120, 'received', { change: 'in-doubt', reason: 'target is down' });
+    const lost = anEvent(120, 'received', { change: 'no-data', reason: 'target is down' });
     const events = [started(100), lost, anEvent(150, 'received', { change: 'data-back' }), resolved(200, 50, 200)];
     expect(buildRecording({ ...NO_HISTORY, events }).firings.all[0]?.noDataChanges).toEqual([
       { atMs: 120, reason: 'target is down' },

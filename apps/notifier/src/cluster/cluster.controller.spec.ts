@@ -16,7 +16,7 @@ describe('clusterJson', () => {
 
   it('has the shared state with Redis', () => {
     const state = {
-      phase: 'alone',
+      phase: 'outage',
       sinceMs: 1_000,
       isAvailable: false,
       reachedAtMs: 0,
@@ -26,7 +26,7 @@ describe('clusterJson', () => {
     expect(clusterJson(registry, state, { depth: 3, oldestAgeMs: 1_500, failed: 1 })).toEqual({
       self: 'a',
       instances,
-      mode: 'alone',
+      mode: 'outage',
       since: '1970-01-01T00:00:01.000Z',
       stateAvailable: false,
       stateReachedAt: '1970-01-01T00:00:00.000Z',

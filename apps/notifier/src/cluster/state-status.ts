@@ -1,7 +1,7 @@
 /** The status of this notifier's connection to the shared state in Redis. */
 export interface StateStatus {
-  /** The phase of the connection, where `alone` means outage mode; see `StatePhase`. */
-  readonly phase: 'starting' | 'shared' | 'restoring' | 'alone';
+  /** The phase of the connection; see `StatePhase`. */
+  readonly phase: 'starting' | 'shared' | 'restoring' | 'outage';
   /** Start of this phase, epoch ms. */
   readonly sinceMs: number;
   /** Whether Redis responded to the last health check. */

@@ -31,16 +31,16 @@ export class OnCallController {
     return { people: this.active.config.people.map((name) => ({ name })) };
   }
 
-  @Get('incidents')
+  @Get('escalations')
   @Requires('viewer')
   @RouteFlags({ needsState: true })
   @Operation({
-    id: 'listIncidents',
+    id: 'listEscalations',
     summary: 'Lists the active escalations, with who was paged and who is next',
     isInternal: true,
-    response: 'Incidents',
+    response: 'Escalations',
   })
-  async incidents(): Promise<api.Incidents> {
+  async escalations(): Promise<api.Escalations> {
     const { active, clock } = this;
     const policies = active.config.escalationPolicies;
     const all = [...active.groups.groups()].flatMap(({ id, route }) => {
@@ -49,7 +49,7 @@ export class OnCallController {
     });
     const groups = all.slice(0, MAX_ESCALATIONS);
     const loaded = await this.records.load(groups.map(({ id }) => id));
-    const incidents = groups.map(({ id, route, policy }) => {
+    const escalations = groups.map(({ id, route, policy }) => {
       const nowMs = clock.nowMs();
       const records = loaded.records.get(id) ?? new Map<string, NotificationRecord>();
       const escalation = records.get(ESCALATION)?.escalation ?? null;
@@ -59,11 +59,11 @@ export class OnCallController {
       const contacts = listUpcomingContacts(escalation, { integrations, records, nowMs });
       const steps = resolveSteps(policy, nowMs);
       const text = describeOpenEscalation(escalation, steps, route.repeatIntervalMs, contacts, nowMs);
-      const called = text.map((part) =>
+      const summary = text.map((part) =>
         typeof part === 'string' ? part : 'atMs' in part ? { time: formatRfc3339Millis(part.atMs) } : '',
       );
-      return { group: id, called };
+      return { group: id, summary };
     });
-    return { incidents, more: all.length - groups.length };
+    return { escalations, more: all.length - groups.length };
   }
 }

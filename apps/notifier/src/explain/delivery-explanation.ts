@@ -152,8 +152,8 @@ function earlierText(earlier: FailedNotification['earlier'] | null): Sentence {
  * Returns a sentence on who was paged and who is next, with a leading space. It is the same for the whole group, so it
  * is returned only for the last paged integration and is empty for the others.
  */
-export function describePages({ group: { called, calls, integrations }, integration }: DeliverySubject): Sentence {
-  const names = new Set(calls.flatMap(({ name, state }) => (state === 'next' ? [] : name)));
+export function describePages({ group: { called, pages, integrations }, integration }: DeliverySubject): Sentence {
+  const names = new Set(pages.flatMap(({ name, state }) => (state === 'next' ? [] : name)));
   const last = integrations.findLast(
     ({ receiver, isOwn, isOffDuty, firstPage }) => !isOwn && !isOffDuty && firstPage === null && names.has(receiver),
   );

@@ -184,8 +184,9 @@ function explainFiringAlert(subject: DeliverySubject): DeliveryExplanation {
   return { state: 'notified', sentence: sentence`Notified ${sentText(last)}.${next}` };
 }
 
-function sentText({ atMs, degraded }: DeliveredNotification): Sentence {
-  const how = degraded === undefined ? '' : sentence`, but only with a fallback message${{ error: degraded }}`;
+function sentText({ atMs, fallbackReason }: DeliveredNotification): Sentence {
+  const how =
+    fallbackReason === undefined ? '' : sentence`, but only with a fallback message${{ error: fallbackReason }}`;
   return sentence`at ${{ atMs }}${how}`;
 }
 

@@ -98,10 +98,10 @@ function statementJson(sentence: Sentence, nowMs: number): api.ExplanationSenten
   return { sentence: formatSentence(sentence, nowMs), parts, ...(errors.size > 0 && { errors: [...errors] }) };
 }
 
-function reasonJson(alert: StoredAlert, nowMs: number): Pick<api.ExplainedAlert, 'inDoubt' | 'resolved'> {
+function reasonJson(alert: StoredAlert, nowMs: number): Pick<api.ExplainedAlert, 'noData' | 'resolved'> {
   const why = whyResolved(alert, nowMs);
-  const inDoubt = labelValue(alert.annotations, NO_DATA);
-  if (why === null) return inDoubt === undefined ? {} : { inDoubt };
+  const noData = labelValue(alert.annotations, NO_DATA);
+  if (why === null) return noData === undefined ? {} : { noData };
   const { because, continuedBy } = why;
   const successor = continuedBy && { continuedBy: fingerprint(continuedBy) };
   return { resolved: { because, text: resolvedText(alert, nowMs) ?? '', ...successor } };
@@ -120,7 +120,7 @@ function silenceJson({ id, matcherSets, createdBy, comment, startsAtMs, endsAtMs
 
 function groupJson(trace: GroupTrace): api.ExplainedGroup {
   const { group, members, timeMute, nextFlushMs, exists, integrations } = trace;
-  const calls = trace.calls.map(({ name, atMs, ...others }) => ({ name, at: formatRfc3339Millis(atMs), ...others }));
+  const pages = trace.pages.map(({ name, atMs, ...others }) => ({ name, at: formatRfc3339Millis(atMs), ...others }));
   return {
     id: group.id,
     key: group.key,
@@ -136,11 +136,11 @@ function groupJson(trace: GroupTrace): api.ExplainedGroup {
       until: timeMute.endMs === null ? null : formatRfc3339Millis(timeMute.endMs),
     },
     integrations: integrations.map(integrationJson),
-    ...(calls.length > 0 && { calls }),
+    ...(pages.length > 0 && { pages }),
   };
 }
 
-/** Converts an integration's trace to its API form, in which the last notification is named `told`. */
+/** Converts an integration's trace to its API form. */
 function integrationJson({
   key,
   verdict,
@@ -152,7 +152,7 @@ function integrationJson({
   return {
     integration: key,
     verdict,
-    told: lastNotified && {
+    lastNotified: lastNotified && {
       at: formatRfc3339Millis(lastNotified.atMs),
       firing: lastNotified.firing,
       resolved: lastNotified.resolved,
@@ -165,7 +165,7 @@ function integrationJson({
       error: pending.lastError,
       nextAttempt: nextAttemptMs === null ? null : formatRfc3339Millis(nextAttemptMs),
     },
-    deadLetter: lastFailed && {
+    lastFailed: lastFailed && {
       reason: lastFailed.reason,
       at: formatRfc3339Millis(lastFailed.atMs),
       error: lastFailed.error,

@@ -39,11 +39,11 @@ const service: Pick<FailedNotificationsService, 'list' | 'retry' | 'retryReceive
   retry: async (id) => {
     calls.push(['retry', id]);
     if (id === 'unknown-1') return null;
-    return id === 'ended-1' ? { replayed: 0, ended: 1 } : { replayed: 1, ended: 0 };
+    return id === 'ended-1' ? { retried: 0, ended: 1 } : { retried: 1, ended: 0 };
   },
   retryReceiver: async (receiver) => {
     calls.push(['retryReceiver', receiver]);
-    return { replayed: 3, ended: 1 };
+    return { retried: 3, ended: 1 };
   },
   dismiss: async (id) => {
     calls.push(['dismiss', id]);
@@ -63,7 +63,7 @@ class TestModule {}
 beforeAll(async () => {
   server = await HttpServer.create({ module: TestModule, log: nullLog });
   const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
-  url = `http://127.0.0.1:${port}/api/tocsin/v1/dead-letters`;
+  url = `http://127.0.0.1:${port}/api/tocsin/v1/failed-notifications`;
 });
 beforeEach(() => (calls = []));
 afterAll(() => server.close());
@@ -73,12 +73,12 @@ const call = async (method: string, path: string) => {
   return { status: response.status, text: await response.text() };
 };
 
-describe('/api/tocsin/v1/dead-letters', () => {
+describe('/api/tocsin/v1/failed-notifications', () => {
   it('lists failed notifications', async () => {
     const { status, text } = await call('GET', '');
     expect(status).toBe(200);
     expect(JSON.parse(text)).toEqual({
-      deadLetters: [
+      failedNotifications: [
         {
           id: '0123456789abcdef01234567-8ff3cfde',
           receiver: 'team "a"',
@@ -89,7 +89,7 @@ describe('/api/tocsin/v1/dead-letters', () => {
           reason: 'first notification',
           attempts: 4,
           error: 'unexpected status code 503: busy',
-          givenUpAt: '2026-01-01T00:00:00.000Z',
+          failedAt: '2026-01-01T00:00:00.000Z',
         },
       ],
       next: '0123 x',
@@ -102,8 +102,8 @@ describe('/api/tocsin/v1/dead-letters', () => {
   });
 
   it.each<[string, string, number, unknown, unknown[]]>([
-    ['POST', '/abc-1/replay', 200, { replayed: 1, ended: 0 }, ['retry', 'abc-1']],
-    ['POST', '/replay?receiver=team%20%22a%22', 200, { replayed: 3, ended: 1 }, ['retryReceiver', 'team "a"']],
+    ['POST', '/abc-1/retry', 200, { retried: 1, ended: 0 }, ['retry', 'abc-1']],
+    ['POST', '/retry?receiver=team%20%22a%22', 200, { retried: 3, ended: 1 }, ['retryReceiver', 'team "a"']],
     ['DELETE', '/abc-1', 200, { dropped: 1 }, ['dismiss', 'abc-1']],
   ])('responds to %s %s', async (method, path, status, body, expectedCall) => {
     const response = await call(method, path);
@@ -112,12 +112,12 @@ describe('/api/tocsin/v1/dead-letters', () => {
   });
 
   it.each([
-    ['POST', '/unknown-1/replay', 404, 'unknown failed notification "unknown-1"'],
+    ['POST', '/unknown-1/retry', 404, 'unknown failed notification "unknown-1"'],
     ['DELETE', '/unknown-1', 404, 'unknown failed notification "unknown-1"'],
-    ['POST', '/ended-1/replay', 400, 'not retried: all alerts of the group are resolved'],
-    ['POST', '/replay', 400, 'parameter receiver: expected the name of a receiver'],
-    ['POST', '/replay?receiver=a&receiver=b', 400, 'parameter receiver: given more than once'],
-    ['POST', '/replay?receivers=a', 400, 'unknown parameter receivers; available: receiver'],
+    ['POST', '/ended-1/retry', 400, 'not retried: all alerts of the group are resolved'],
+    ['POST', '/retry', 400, 'parameter receiver: expected the name of a receiver'],
+    ['POST', '/retry?receiver=a&receiver=b', 400, 'parameter receiver: given more than once'],
+    ['POST', '/retry?receivers=a', 400, 'unknown parameter receivers; available: receiver'],
     ['GET', '?limit=0', 400, "parameter limit: expected a number from 1 to 1000, got '0'"],
     ['GET', '?limit=1&limit=2', 400, 'parameter limit: given more than once'],
     ['GET', '?receiver=a', 400, 'unknown parameter receiver; available: limit, cursor'],

@@ -58,7 +58,7 @@ describe('FailedNotificationsService', () => {
 
   it('retries with the current alerts, once', async () => {
     const [id = ''] = await rejectAlerts('a');
-    expect(await fixture.failedNotifications.retry(id)).toEqual({ replayed: 1, ended: 0 });
+    expect(await fixture.failedNotifications.retry(id)).toEqual({ retried: 1, ended: 0 });
     await fixture.clock.advance(0);
     expect(fixture.summaries()).toEqual(['firing a', 'firing a']);
     expect(await ids()).toEqual([]);
@@ -79,7 +79,7 @@ describe('FailedNotificationsService', () => {
   it('sends nothing at a retry if the alert has resolved', async () => {
     const [id = ''] = await rejectAlerts('a');
     await fixture.resolve('a');
-    expect(await fixture.failedNotifications.retry(id)).toEqual({ replayed: 1, ended: 0 });
+    expect(await fixture.failedNotifications.retry(id)).toEqual({ retried: 1, ended: 0 });
     await fixture.clock.advance(20 * MINUTE_MS);
     expect(fixture.summaries()).toEqual(['firing a']);
     expect(await ids()).toEqual([]);
@@ -89,7 +89,7 @@ describe('FailedNotificationsService', () => {
     const [id = ''] = await rejectAlerts('a');
     await fixture.resolve('a');
     await fixture.clock.advance(10 * MINUTE_MS);
-    expect(await fixture.failedNotifications.retry(id)).toEqual({ replayed: 0, ended: 1 });
+    expect(await fixture.failedNotifications.retry(id)).toEqual({ retried: 0, ended: 1 });
     expect(await ids()).toEqual([id]);
     expect(await fixture.failedNotifications.dismiss(id)).toBe(true);
     expect(await ids()).toEqual([]);
@@ -116,8 +116,8 @@ describe('FailedNotificationsService', () => {
 
   it('retries all failed notifications of a receiver', async () => {
     expect(await rejectAlerts('a', 'b', 'c')).toHaveLength(3);
-    expect(await fixture.failedNotifications.retryReceiver('another')).toEqual({ replayed: 0, ended: 0 });
-    expect(await fixture.failedNotifications.retryReceiver('team')).toEqual({ replayed: 3, ended: 0 });
+    expect(await fixture.failedNotifications.retryReceiver('another')).toEqual({ retried: 0, ended: 0 });
+    expect(await fixture.failedNotifications.retryReceiver('team')).toEqual({ retried: 3, ended: 0 });
     await fixture.clock.advance(0);
     expect(fixture.summaries().slice(3).sort()).toEqual(['firing a', 'firing b', 'firing c']);
   });
@@ -140,7 +140,7 @@ describe('FailedNotificationsService', () => {
     const [first = '', second = ''] = await rejectAlerts('a', 'b');
     await fixture.failedNotifications.retry(first);
     await fixture.failedNotifications.dismiss(second);
-    const own = fixture.events.filter(({ kind }) => kind === 'dead-letter').map(({ message }) => message);
+    const own = fixture.events.filter(({ kind }) => kind === 'failed').map(({ message }) => message);
     expect(own).toEqual([
       `notification to ${NAME} failed (first notification): unexpected status code 400`,
       `notification to ${NAME} failed (first notification): unexpected status code 400`,

@@ -79,11 +79,11 @@ function event(name: string, data: string): string {
 
 /** Serializes a group as `api.Group`. */
 function groupJson(group: LiveGroup): string {
-  const { id, route, receiver, labels, mutedBy, failed, retrying, unreached, nextPageAt } = group;
+  const { id, route, receiver, labels, mutedBy, failed, retrying, unreachable, nextPageAt } = group;
   const muted = mutedBy.length === 0 ? '' : `,"mutedBy":${JSON.stringify(mutedBy)}`;
   const failures = failed.length === 0 ? '' : `,"failed":${JSON.stringify(failed)}`;
   const retries = retrying.length === 0 ? '' : `,"retrying":${JSON.stringify(retrying)}`;
-  const people = unreached === '' ? '' : `,"unreached":${JSON.stringify(unreached)}`;
+  const people = unreachable === '' ? '' : `,"unreachable":${JSON.stringify(unreachable)}`;
   const nextPage = nextPageAt === 0 ? '' : `,"nextPageAt":${nextPageAt}`;
   const policy = group.hasEscalationPolicy ? ',"hasEscalationPolicy":true' : '';
   const text = `{"id":"${id}","route":"${route}","receiver":${JSON.stringify(receiver)},"labels":${encodeLabelsJson(labels)}`;

@@ -23,7 +23,7 @@ export interface GroupFailures {
   /** Other integrations, whose notification is being retried after a failed attempt. */
   readonly retrying: readonly string[];
   /** Why the group's escalation can't page anyone, if that is so. */
-  readonly unreached?: string | undefined;
+  readonly unreachable?: string | undefined;
   /** True if a notification has failed, has been retried for `LASTING_MS`, or has no one to go to. */
   readonly isLasting: boolean;
   /** Whether any integration was notified that the alert with this fingerprint is firing. */
@@ -110,7 +110,7 @@ export class LiveFailuresService {
     const groups = new Map<string, GroupFailures>();
     for (const [id, ofGroup] of records) {
       const failures = this.summarizeFailures(ofGroup);
-      if (failures.integrations.length + failures.retrying.length > 0 || failures.unreached) groups.set(id, failures);
+      if (failures.integrations.length + failures.retrying.length > 0 || failures.unreachable) groups.set(id, failures);
     }
     return { count: next === null ? entries.length : await this.records.failedCount(), groupIds, groups };
   }
@@ -135,13 +135,19 @@ export class LiveFailuresService {
         retriedSinceMs = Math.min(retriedSinceMs, pending.decidedAtMs);
       }
     }
-    const unreached = records.get(ESCALATION)?.lastFailed;
+    const unreachable = records.get(ESCALATION)?.lastFailed;
     // If everyone on call is unreachable, the group's receiver is still notified, provided that it has integrations.
     const mayArrive = ([key, { pending }]: [string, NotificationRecord]): boolean =>
-      pending !== null || toIntegrationName(key).receiver === unreached?.receiver;
-    const goesNowhere = Boolean(unreached) && ![...records].some(mayArrive);
+      pending !== null || toIntegrationName(key).receiver === unreachable?.receiver;
+    const goesNowhere = Boolean(unreachable) && ![...records].some(mayArrive);
     const isLasting = goesNowhere || integrations.length > 0 || this.clock.nowMs() >= retriedSinceMs + LASTING_MS;
-    return { integrations, retrying, unreached: unreached?.error, isLasting, hasNotified: createNotifiedTest(records) };
+    return {
+      integrations,
+      retrying,
+      unreachable: unreachable?.error,
+      isLasting,
+      hasNotified: createNotifiedTest(records),
+    };
   }
 }
 
@@ -158,8 +164,8 @@ function createNotifiedTest(records: ReadonlyMap<string, NotificationRecord>): G
 }
 
 function toChangeKey({ count, groups }: LiveFailures): string {
-  const marks = Array.from(groups, ([id, { integrations, retrying, unreached, isLasting }]) => {
-    return [id, integrations, retrying, unreached, isLasting];
+  const marks = Array.from(groups, ([id, { integrations, retrying, unreachable, isLasting }]) => {
+    return [id, integrations, retrying, unreachable, isLasting];
   });
   return JSON.stringify([count, ...marks]);
 }

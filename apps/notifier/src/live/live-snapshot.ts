@@ -130,13 +130,24 @@ function* currentGroups(source: LiveSource): Generator<[string, LiveGroup]> {
   const { groups, escalationPolicies, suppression, failures, checks } = source;
   for (const { id, route, labels } of groups.groups()) {
     const mutedBy = intervalTexts(suppression.timeMute(route));
-    const { integrations: failed = NONE, retrying = NONE, unreached = '' } = failures.groups.get(id) ?? {};
+    const { integrations: failed = NONE, retrying = NONE, unreachable = '' } = failures.groups.get(id) ?? {};
     const nextPageAt = checks.nextPageMsByGroup.get(id) ?? 0;
     const { receiver } = route;
     const hasEscalationPolicy = escalationPolicies.has(receiver);
     yield [
       id,
-      { id, route: route.id, receiver, labels, mutedBy, failed, retrying, unreached, nextPageAt, hasEscalationPolicy },
+      {
+        id,
+        route: route.id,
+        receiver,
+        labels,
+        mutedBy,
+        failed,
+        retrying,
+        unreachable,
+        nextPageAt,
+        hasEscalationPolicy,
+      },
     ];
   }
 }
@@ -200,7 +211,7 @@ const NO_ACKNOWLEDGEMENTS: LiveAlert['acknowledgements'] = new Map();
 function isSameGroup(a: LiveGroup, b: LiveGroup): boolean {
   return (
     a.receiver === b.receiver &&
-    a.unreached === b.unreached &&
+    a.unreachable === b.unreachable &&
     a.nextPageAt === b.nextPageAt &&
     a.hasEscalationPolicy === b.hasEscalationPolicy &&
     areEqual(a.mutedBy, b.mutedBy) &&

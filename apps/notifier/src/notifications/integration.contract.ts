@@ -90,7 +90,7 @@ export function httpIntegrationContract(subject: HttpIntegrationUnderTest): void
         const peer = await startPeer(subject.success);
         const integration = subject.create(peer.origin(), secret, templates, 'broken');
         const outcome = await integration.notify(aNotification(), new AbortController().signal);
-        expect(outcome).toMatchObject({ kind: 'delivered', degraded: BROKEN });
+        expect(outcome).toMatchObject({ kind: 'delivered', fallbackReason: BROKEN });
         const sent = peer.requests
           .map(({ target, body }) => decodeURIComponent(target.replaceAll('+', ' ')) + body)
           .join();

@@ -86,7 +86,7 @@ export interface DeliveredNotification {
    */
   readonly calledAtMs?: number;
   /** The error that caused a fallback message. Absent if the configured message was sent. */
-  readonly degraded?: string;
+  readonly fallbackReason?: string;
   /** The record was imported from Alertmanager's notification log: the lists may contain its label hashes, too. */
   readonly hashing?: 'xxhash';
   /**

@@ -81,7 +81,7 @@ function describePages(escalation: Escalation, contacts: readonly UpcomingContac
 export interface PageTrace {
   readonly name: string;
   readonly atMs: number;
-  readonly state: 'called' | 'not reached' | 'next';
+  readonly state: 'paged' | 'unreachable' | 'next';
   /** Present for a delayed contact method, such as `Phone call`. */
   readonly contact?: string;
 }
@@ -94,7 +94,7 @@ export function listPages(
 ): PageTrace[] {
   if (escalation === null) return [];
   const past = sortPagesByTime(escalation).map(([name, { atMs, outcome }]): PageTrace => {
-    return { name, atMs, state: outcome?.kind === 'failed' ? 'not reached' : 'called' };
+    return { name, atMs, state: outcome?.kind === 'failed' ? 'unreachable' : 'paged' };
   });
   const coming = findNextStep(escalation, steps);
   const later = contacts.map(({ kind, name, atMs }): PageTrace => ({

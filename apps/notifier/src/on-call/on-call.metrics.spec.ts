@@ -18,7 +18,7 @@ describe('onCallMetrics', () => {
     const entries = [{ integration: ESCALATION } as FailedNotificationEntry];
     const records = { failedNotifications: async () => ({ entries, next: null }) };
     observeOnCall({ registry, active, records, clock: { nowMs: () => nowMs } });
-    expect(await registry.metrics()).toContain('tocsin_oncall_unreached 1');
+    expect(await registry.metrics()).toContain('tocsin_oncall_unreachable 1');
     const values = async () => (await registry.metrics()).match(/(?<=\{schedule=).*/g);
     expect(await values()).toEqual(['"db"} 1', '"web"} 0']);
     nowMs = 1_000;
@@ -43,7 +43,7 @@ describe('acknowledgementsMetrics', () => {
     expect(lines).toEqual([
       'tocsin_acknowledgements 3',
       'tocsin_acknowledgement_changes_total{action="acknowledged"} 1',
-      'tocsin_acknowledgement_changes_total{action="withdrawn"} 0',
+      'tocsin_acknowledgement_changes_total{action="unacknowledged"} 0',
     ]);
   });
 });

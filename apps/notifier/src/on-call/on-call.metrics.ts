@@ -8,7 +8,7 @@ import { type Schedule, findShift } from './schedule';
 
 /** The definitions of the gauges for unreachable people and for gaps in on-call schedules. */
 export const onCallMetrics = {
-  unreached: gauge('tocsin_oncall_unreached', 'Whether there is an alert for which no one on call could be paged.'),
+  unreachable: gauge('tocsin_oncall_unreachable', 'Whether there is an alert for which no one on call could be paged.'),
   uncovered: gauge('tocsin_oncall_uncovered', 'Whether no one is on call in the schedule.', ['schedule']),
 } as const;
 
@@ -26,10 +26,10 @@ const MAX_FAILED = 1_000;
 
 /** Registers the on-call gauges and updates them at each scrape. */
 export function observeOnCall({ registry, active, records, clock }: OnCallState): void {
-  const { uncovered, unreached } = registerMetrics(registry, onCallMetrics);
+  const { uncovered, unreachable } = registerMetrics(registry, onCallMetrics);
   registry.beforeScrape(async () => {
     const { entries } = await records.failedNotifications(MAX_FAILED, '');
-    unreached.set(entries.some(({ integration }) => integration === ESCALATION) ? 1 : 0);
+    unreachable.set(entries.some(({ integration }) => integration === ESCALATION) ? 1 : 0);
     uncovered.reset();
     for (const schedule of active.config.schedules) {
       uncovered.set({ schedule: schedule.name }, findShift(schedule, clock.nowMs()).person === null ? 1 : 0);
@@ -40,11 +40,9 @@ export function observeOnCall({ registry, active, records, clock }: OnCallState)
 /** The definitions of the metrics about acknowledged alerts. */
 export const acknowledgementsMetrics = {
   groups: gauge('tocsin_acknowledgements', 'Groups with acknowledged firing alerts.'),
-  changes: counter(
-    'tocsin_acknowledgement_changes_total',
-    'Times that alerts were acknowledged or unacknowledged. The action `withdrawn` means unacknowledged.',
-    ['action'],
-  ),
+  changes: counter('tocsin_acknowledgement_changes_total', 'Times that alerts were acknowledged or unacknowledged.', [
+    'action',
+  ]),
 } as const;
 
 /** Counts acknowledgements and their changes. */
@@ -54,7 +52,7 @@ export class AcknowledgementsMetrics {
 
   constructor(private readonly registry: MetricsRegistry) {
     this.metrics = registerMetrics(registry, acknowledgementsMetrics);
-    for (const action of ['acknowledged', 'withdrawn']) this.metrics.changes.inc({ action }, 0);
+    for (const action of ['acknowledged', 'unacknowledged']) this.metrics.changes.inc({ action }, 0);
   }
 
   /** Calls `count` at each scrape. */
@@ -62,7 +60,7 @@ export class AcknowledgementsMetrics {
     this.registry.beforeScrape(() => this.metrics.groups.set(count()));
   }
 
-  changed(action: 'acknowledged' | 'withdrawn'): void {
+  changed(action: 'acknowledged' | 'unacknowledged'): void {
     this.metrics.changes.inc({ action });
   }
 }

@@ -89,7 +89,7 @@ export class ReassignmentsService {
     const acknowledgements = markReassigned(current, alerts, { by, to, note }, group.members, nowMs);
     if (acknowledgements === null) return { result: { kind: 'reassigned', to } };
     const message = `reassigned to ${to} by ${by}${note && `: ${note}`}`;
-    const detail = { action: 'withdrawn', groupLabels: group.labels, by, note, to } as const;
+    const detail = { action: 'unacknowledged', groupLabels: group.labels, by, note, to } as const;
     const audited = describeAcknowledgementChange('reassign', group, alerts.length);
     return {
       write: { acknowledgements, event: toTimelineEvent(group, nowMs, alerts, message, detail) },

@@ -101,7 +101,9 @@ export const notifierMetrics = {
     'Alert groups or deliveries that are scheduled or in progress, by queue.',
     ['queue'],
   ),
-  failedPermanently: counter('tocsin_dead_letters_total', 'Notifications that failed permanently.', ['integration']),
+  failedPermanently: counter('tocsin_failed_notifications_total', 'Notifications that failed permanently.', [
+    'integration',
+  ]),
   inFlight: gauge('tocsin_deliveries_in_flight', 'Attempts to send a notification that are in progress.', [
     'integration',
   ]),
@@ -116,14 +118,15 @@ export const notifierMetrics = {
     'Times that an integration had to wait for its own rate limit or for that of the receiving service.',
     ['integration'],
   ),
-  // The name dates from Tocsin 0.3, where these failures opened a circuit breaker.
-  unavailable: gauge('tocsin_delivery_circuit_open', 'Integrations whose last ten attempts on this notifier failed.', [
+  unavailable: gauge(
+    'tocsin_integrations_unavailable',
+    'Integrations whose last ten attempts on this notifier failed.',
+    ['integration'],
+  ),
+  fallbackMessages: counter('tocsin_fallback_messages_total', 'Fallback messages sent because a template failed.', [
     'integration',
   ]),
-  degraded: counter('tocsin_degraded_notifications_total', 'Fallback messages sent because a template failed.', [
-    'integration',
-  ]),
-  failedStored: gauge('tocsin_dead_letters', 'Failed notifications that can be retried or dismissed.'),
+  failedStored: gauge('tocsin_failed_notifications', 'Failed notifications that can be retried or dismissed.'),
   unfinishedRetries: counter(
     'tocsin_poison_members_total',
     'Attempts to process an alert group or delivery that repeatedly failed to finish. Retries happen once a minute.',

@@ -120,7 +120,7 @@ describe('NotifierMetrics', () => {
         (to) => to.failedPermanently(webhook, 'clientError'),
         {
           'alertmanager_notifications_failed_total{integration="webhook",reason="clientError"}': 1,
-          'tocsin_dead_letters_total{integration="webhook"}': 1,
+          'tocsin_failed_notifications_total{integration="webhook"}': 1,
         },
       ],
       [

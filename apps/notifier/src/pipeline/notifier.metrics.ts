@@ -207,7 +207,7 @@ export class NotifierMetrics {
     for (const integration of integrationKinds) {
       const ownCounters = [
         metrics.failedPermanently,
-        metrics.degraded,
+        metrics.fallbackMessages,
         metrics.unrecorded,
         metrics.retries,
         metrics.rateLimited,

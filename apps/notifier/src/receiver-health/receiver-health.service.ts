@@ -58,7 +58,6 @@ export class ReceiverHealthService {
       sendResolved,
       waiting,
       inFlight: gate?.inFlight ?? 0,
-      circuit: 'closed',
       pausedUntil: pausedUntilMs === null ? null : formatRfc3339Millis(pausedUntilMs),
       lastAttempt: gate?.last ? attemptJson(gate.last) : null,
     };

@@ -57,12 +57,12 @@ describe('POST /api/tocsin/v1/receivers/{name}/test', () => {
         {
           integration: 'a/b/slack/0',
           durationMs: 12,
-          outcome: { kind: 'delivered', degraded: 'template: x', isResolved: true },
+          outcome: { kind: 'delivered', fallbackReason: 'template: x', isResolved: true },
         },
         {
           integration: 'a/b/slack/1',
           durationMs: 3,
-          outcome: { kind: 'delivered', degraded: null, isResolved: false },
+          outcome: { kind: 'delivered', fallbackReason: null, isResolved: false },
         },
         { integration: 'a/b/email/0', durationMs: 4, outcome: { kind: 'failed', error: 'no' } },
       ],
@@ -71,7 +71,7 @@ describe('POST /api/tocsin/v1/receivers/{name}/test', () => {
       status: 200,
       text:
         '{"receiver":"a/b","integrations":[' +
-        '{"integration":"a/b/slack/0","outcome":"delivered","ended":true,"degraded":"template: x","durationMs":12},' +
+        '{"integration":"a/b/slack/0","outcome":"delivered","ended":true,"fallbackReason":"template: x","durationMs":12},' +
         '{"integration":"a/b/slack/1","outcome":"delivered","durationMs":3},' +
         '{"integration":"a/b/email/0","outcome":"failed","error":"no","durationMs":4}]}',
       retryAfter: null,

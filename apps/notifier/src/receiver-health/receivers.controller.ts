@@ -93,12 +93,12 @@ function integrationTestJson({
 }: IntegrationTestResult): api.IntegrationTest {
   const common = { durationMs, ...(response && { response }) };
   if (outcome.kind === 'failed') return { integration, outcome: 'failed', error: outcome.error, ...common };
-  const { degraded, isResolved } = outcome;
+  const { fallbackReason, isResolved } = outcome;
   return {
     integration,
     outcome: 'delivered',
     ...(isResolved && { ended: true as const }),
-    ...(degraded !== null && { degraded }),
+    ...(fallbackReason !== null && { fallbackReason }),
     ...common,
   };
 }

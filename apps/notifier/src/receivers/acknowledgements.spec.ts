@@ -25,7 +25,7 @@ function acknowledged<T>(make: (rendering: Rendering) => T, changes: Partial<Not
   const facts = new NotificationFacts(notification, 'team', 'http://x.test');
   const result = renderMessage(facts, fakeTemplates(), make, buildAcknowledgedMessage(facts));
   if (!result.ok) throw new Error(result.error);
-  expect(result.degraded).toBeNull();
+  expect(result.fallbackReason).toBeNull();
   return result.message;
 }
 

@@ -48,7 +48,7 @@ export function buildIntegration(
     const render: Attempt['render'] = (make, renderedFacts = facts, builtIn = builtInMessage(traits, facts)) => {
       const rendered = renderMessage(renderedFacts, context.templates, make, builtIn);
       if (!rendered.ok) throw new NotSent(rejected(rendered.error));
-      templateError ??= rendered.degraded;
+      templateError ??= rendered.fallbackReason;
       return rendered.message;
     };
     const outcome = await sender
@@ -97,8 +97,10 @@ function withShortErrors(
   templateError: string | null,
 ): DeliveryOutcome {
   if (outcome.kind === 'delivered') {
-    const degraded = templateError ?? outcome.degraded;
-    return degraded === undefined ? outcome : { ...outcome, degraded: excerpt(degraded, MAX_ERROR_LENGTH) };
+    const fallbackReason = templateError ?? outcome.fallbackReason;
+    return fallbackReason === undefined
+      ? outcome
+      : { ...outcome, fallbackReason: excerpt(fallbackReason, MAX_ERROR_LENGTH) };
   }
   const message = excerpt(redact(outcome.message, actionSecrets(notification)), MAX_ERROR_LENGTH);
   if (templateError === null) return { ...outcome, message };

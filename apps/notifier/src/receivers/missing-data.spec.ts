@@ -27,7 +27,7 @@ function on(instance: string, changes: Partial<NotifiedAlert>, noData?: string):
 }
 
 const ended = { endsAtMs: END_MS };
-const inDoubt = on('db1', {}, 'target db1:9100 is down (connection refused)');
+const noData = on('db1', {}, 'target db1:9100 is down (connection refused)');
 const unknown = on('db2', ended, 'no data for one hour: nobody knows whether this goes on');
 const resolved = on('db3', { ...ended, resolution: { text: '71, threshold 80' } });
 const timedOut = on('db4', { ...ended, resolution: { text: 'its sender did not send it again', isInferred: true } });
@@ -125,7 +125,7 @@ describe('The notification that alerts timed out with no data', () => {
 
   it('says which alerts have ended how, also in earlier notifications', async () => {
     const previous = { sequence: 1, atMs: 1, firing: ['db3'], resolved: [], withoutData: { db0: 'DiskFull db0' } };
-    const alerts = [{ ...inDoubt, ...ended }, unknown, resolved, timedOut];
+    const alerts = [{ ...noData, ...ended }, unknown, resolved, timedOut];
     const { message } = JSON.parse((await received('ntfy', { alerts, previous })).replace('POST /', ''));
     expect(message.split('\n\n').slice(0, -1)).toEqual([
       'Unknown. No data (target db1:9100 is down (connection refused)): the problem may still be there\n• DiskFull db1',
@@ -149,7 +149,7 @@ describe('The notification that alerts timed out with no data', () => {
 });
 
 describe('Templates, while other alerts fire', () => {
-  const render = (templates: Templates, source: string, alerts = [inDoubt, unknown, resolved]): string => {
+  const render = (templates: Templates, source: string, alerts = [noData, unknown, resolved]): string => {
     const result = templates.of(new NotificationFacts(aNotification({ alerts }), 'team', '')).text(source);
     return result.ok ? result.text : result.error;
   };

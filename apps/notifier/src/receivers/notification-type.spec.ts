@@ -13,7 +13,10 @@ import { wantsAcknowledgements } from './webhook/webhook.schema';
 
 const go = new GoTemplates(() => 0);
 // This is the name of the file with the built-in templates.
-go.add('default.tmpl', '{{ define "a b" }}{{ template "c" . }}{{ end }}{{ define "c" }}{{ .News }}{{ end }}');
+go.add(
+  'default.tmpl',
+  '{{ define "a b" }}{{ template "c" . }}{{ end }}{{ define "c" }}{{ .NotificationType }}{{ end }}',
+);
 go.add('loop.tmpl', '{{ define "loop" }}{{ if false }}{{ template "loop" . }}{{ end }}{{ end }}');
 const handlebars = new HbsTemplates([{ name: 'own', text: '{{#if acknowledgement}}!{{/if}}' }], () => 0);
 
@@ -22,12 +25,12 @@ const taken = { ...free, fingerprint: 'b', acknowledgedBy: 'bob' };
 const acknowledgement = { by: 'bob', atMs: 1, note: 'db1: looking', untilMs: null };
 const acknowledged = { reason: 'acknowledged', alerts: [taken], acknowledgement } as const;
 
-describe('.News in templates', () => {
+describe('.NotificationType in templates', () => {
   const previous = { sequence: 1, atMs: 1, firing: ['a'], resolved: [], acknowledged: { a: 1 } };
   it.each<[string, Partial<Notification>]>([
-    ['call', { reason: 'new alerts added', alerts: [taken, free] }],
-    ['call', { reason: 'not acknowledged', loudness: 'call' }],
-    ['call', { reason: 'repeat interval elapsed', loudness: 'call' }],
+    ['page', { reason: 'new alerts added', alerts: [taken, free] }],
+    ['page', { reason: 'not acknowledged', loudness: 'call' }],
+    ['page', { reason: 'repeat interval elapsed', loudness: 'call' }],
     ['update', { reason: 'repeat interval elapsed' }],
     ['update', { reason: 'new alerts added', loudness: 'quiet' }],
     ['update', { reason: 'new alerts added', alerts: [taken] }],
@@ -38,21 +41,25 @@ describe('.News in templates', () => {
     ['unknown', { reason: 'no data', alerts: [{ ...free, endsAtMs: 1 }] }],
   ])('is %s, even with max_alerts (%#)', (text, changes) => {
     const facts = new NotificationFacts(aNotification({ alerts: [free], ...changes }), 'team', '').limitedTo(1);
-    expect(go.of(facts).text('{{ .News }}')).toEqual({ ok: true, text });
-    expect(handlebars.of(facts).text('{{news}}')).toEqual({ ok: true, text });
+    expect(go.of(facts).text('{{ .NotificationType }}')).toEqual({ ok: true, text });
+    expect(handlebars.of(facts).text('{{notificationType}}')).toEqual({ ok: true, text });
   });
 });
 
 describe('the payload of a webhook', () => {
   it.each<['go' | 'handlebars', unknown, boolean]>([
     ['go', null, false],
-    ['go', { text: '{{ .Status }} {{ .CommonLabels.reason }} example.News' }, false],
+    ['go', { text: '{{ .Status }} {{ .CommonLabels.reason }} example.NotificationType' }, false],
     ['go', { text: '{{ template "slack.default.text" . }}{{ template "loop" . }}' }, false],
     ['go', { cards: [{ text: '{{- with $.Acknowledgement }}!{{ end }}' }] }, true],
     ['go', '{{ .NotificationReason }}', false],
     ['go', { text: '{{- template "a b" . }}' }, true],
-    ['handlebars', { reason: 'news: {{commonLabels.reason}} {{eq status "news"}} {{> body}}' }, false],
-    ['handlebars', { text: '{{#each alerts}}{{@root.news}}{{/each}}' }, true],
+    [
+      'handlebars',
+      { reason: 'notificationType: {{commonLabels.reason}} {{eq status "notificationType"}} {{> body}}' },
+      false,
+    ],
+    ['handlebars', { text: '{{#each alerts}}{{@root.notificationType}}{{/each}}' }, true],
     ['handlebars', '{"reason":{{json reason}}}', false],
     ['handlebars', { text: '{{~> own}}' }, true],
   ])('in %s, %j gets acknowledgements: %s', (template_language, payload, gets) => {
@@ -62,7 +69,7 @@ describe('the payload of a webhook', () => {
 
   it.each([
     [true, null],
-    [false, '{{ .News }}'],
+    [false, '{{ .NotificationType }}'],
   ])('does not decide if send_acknowledgements is %s', (send_acknowledgements, payload) => {
     const config = configOf('webhook', { url: 'http://x.test', payload, send_acknowledgements });
     expect(wantsAcknowledgements(config, go)).toBe(send_acknowledgements);
@@ -80,7 +87,7 @@ describe('the payload of a webhook', () => {
 
 describe('a configured priority', () => {
   it.each<[string, Partial<Notification>, string]>([
-    ['quiet news in a step', { reason: 'some alerts resolved', loudness: 'quiet' }, '1'],
+    ['an update in a step', { reason: 'some alerts resolved', loudness: 'quiet' }, '1'],
     ['an acknowledgement', acknowledged, '-1'],
   ])('of Pushover is for %s: %#', (_, changes, priority) => {
     const config = configOf('pushover', { token: 't', user_key: 'u', priority: '1' });

@@ -18,7 +18,7 @@ export abstract class AccessOptions {
   abstract readonly accessFile?: string | null;
   /**
    * Where receivers and tracing may send requests. Source: `--receiver.allowed-hosts`,
-   * `--receiver.refuse-private-addresses`.
+   * `--receiver.block-private-addresses`.
    */
   abstract readonly egress: EgressPolicy;
 }

@@ -107,10 +107,10 @@ export class ShiftDeliveriesService {
     }
     const error = outcome.message;
     this.log.warn('Message about a shift failed; pages to this contact may fail too', { integration: key, err: error });
-    // The web UI of every notifier shows the contact as failing after a `dead-letter` event that has a reason.
+    // The web UI of every notifier shows the contact as failing after a `failed` event that has a reason.
     this.timeline.record({
       ...event,
-      kind: isLast ? 'dead-letter' : 'attempt',
+      kind: isLast ? 'failed' : 'attempt',
       message: `notification to ${contact} failed (${name}): ${error}`,
       detail: { ...detail, reason: name, error },
     });

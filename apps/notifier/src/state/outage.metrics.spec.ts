@@ -22,7 +22,7 @@ describe('OutageMetrics', () => {
     ['an unavailable Redis', (metrics) => metrics.stateChanged({ ...view, phase: 'shared', isAvailable: false }), 0, 0],
     [
       'a notifier in outage mode',
-      (metrics) => metrics.stateChanged({ ...view, phase: 'alone', isAvailable: false }),
+      (metrics) => metrics.stateChanged({ ...view, phase: 'outage', isAvailable: false }),
       0,
       1,
     ],

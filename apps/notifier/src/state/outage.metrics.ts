@@ -38,7 +38,7 @@ export class OutageMetrics {
 
   stateChanged({ phase, isAvailable }: StateStatus): void {
     this.metrics.available.set(isAvailable ? 1 : 0);
-    this.metrics.outageMode.set(phase === 'alone' ? 1 : 0);
+    this.metrics.outageMode.set(phase === 'outage' ? 1 : 0);
   }
 
   /** Counts notifications that were sent in outage mode. */

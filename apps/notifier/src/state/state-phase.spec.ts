@@ -19,8 +19,8 @@ const PHASES = {
   starting: { phase: 'starting', sinceMs: 0 },
   shared: { phase: 'shared', sinceMs: 0, redis, unavailableSinceMs: null, lostData: false },
   restoring: { phase: 'restoring', sinceMs: 0, redis, local },
-  alone: { phase: 'alone', sinceMs: 0, redis, local, lostData: false },
-  aloneSinceStart: { phase: 'alone', sinceMs: 0, redis: null, local, lostData: false },
+  outage: { phase: 'outage', sinceMs: 0, redis, local, lostData: false },
+  outageSinceStart: { phase: 'outage', sinceMs: 0, redis: null, local, lostData: false },
 } satisfies Record<string, StatePhase>;
 
 const FOUND = {
@@ -73,7 +73,7 @@ describe('planNextStep', () => {
 });
 
 describe('applyCheck', () => {
-  it.each(['shared', 'alone'] as const)('remembers in the phase %s that Redis lost data', (phase) => {
+  it.each(['shared', 'outage'] as const)('remembers in the phase %s that Redis lost data', (phase) => {
     const lost = check(PHASES[phase], FOUND['lost its latest writes, but no alerts']);
     expect(check(lost, FOUND['has all its data'])).toMatchObject({ lostData: true, redis });
   });

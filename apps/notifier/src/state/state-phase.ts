@@ -11,7 +11,7 @@ import type { LocalState } from './local-state.store';
  *      │                                  ▼  │                                    │ the grace period
  *      └────────────────────────────────▶ alone ◀─────────────────────────────────┘
  *
- * In `restoring`, no group is flushed and access to the state waits. `alone` is the released name of outage mode, in
+ * In `restoring`, no group is flushed and access to the state waits. `outage` is outage mode, in
  * which the notifier uses its local state.
  *
  * `planNextStep` decides, and `OutageModeService` carries it out.
@@ -43,7 +43,7 @@ export interface RestoringPhase {
 }
 
 export interface OutagePhase {
-  readonly phase: 'alone';
+  readonly phase: 'outage';
   readonly sinceMs: number;
   /** Null if Redis has been unavailable since startup. */
   readonly redis: KnownRedis | null;
@@ -97,7 +97,7 @@ export function applyCheck(state: StatePhase, check: CheckResult): StatePhase {
       const lostData = state.lostData || hasLost(state.redis, found, check.position);
       return { ...state, redis: lostData ? state.redis : found, unavailableSinceMs: null, lostData };
     }
-    case 'alone':
+    case 'outage':
       if (found === null || state.redis === null) return state;
       return { ...state, lostData: state.lostData || hasLost(state.redis, found, check.position) };
   }
@@ -156,7 +156,7 @@ export function hasLostData(state: StatePhase): boolean {
 
 /** Returns whether the notifier has waited long enough for Redis to enter outage mode. */
 export function isGraceOver(state: StatePhase, graceMs: number, nowMs: number): boolean {
-  return state.phase !== 'alone' && getWaitedMs(state, nowMs) >= graceMs;
+  return state.phase !== 'outage' && getWaitedMs(state, nowMs) >= graceMs;
 }
 
 /** Returns how long the notifier has waited for Redis in this phase, ms. See `applyCheck` for time spent suspended. */

@@ -56,15 +56,14 @@ export function notReadyBecause({ phase, isAvailable }: StateStatus, graceMs: nu
         : `Redis is unavailable; this notifier will enter outage mode after ${graceMs / 1_000} s`;
     case 'restoring':
       return 'the state is being restored to Redis';
-    case 'alone':
+    case 'outage':
       return null;
   }
 }
 
 /** Returns a note for the response of `/-/ready`, or null outside of outage mode. */
 export function readyNote({ phase, reachedAtMs }: StateStatus): string | null {
-  if (phase !== 'alone') return null;
+  if (phase !== 'outage') return null;
   const since = reachedAtMs === null ? 'since the start' : `since ${new Date(reachedAtMs).toISOString()}`;
-  // The note includes `alone` because that is the name of this mode in the API.
-  return `Redis unavailable ${since}: this notifier is in outage mode ("alone"); notifications may be duplicated`;
+  return `Redis unavailable ${since}: this notifier is in outage mode; notifications may be duplicated`;
 }

@@ -64,7 +64,7 @@ function narrowDelivered(event: TimelineEvent, count: number, fingerprint: strin
 const changeTexts: Readonly<Record<ReceivedDetail['change'], string>> = {
   started: 'firing',
   resolved: 'resolved',
-  'in-doubt': 'no data',
+  'no-data': 'no data',
   'data-back': 'has data again',
   changed: 'updated',
   ended: 'already ended when received',
@@ -112,7 +112,7 @@ export function buildReceivedEvents(
   const changed: Record<Change, Alert[]> = {
     started: [],
     resolved: [],
-    'in-doubt': [],
+    'no-data': [],
     'data-back': [],
     changed: [],
     ended: [],
@@ -123,11 +123,11 @@ export function buildReceivedEvents(
     if (!isRepeatedEnd(write, nowMs)) changed[classifyChange(write, nowMs)].push(write.alert);
   }
   const { started, resolved, changed: updated, ended } = changed;
-  const byNoDataReason = Map.groupBy(changed['in-doubt'], ({ annotations }) => annotations[NO_DATA] ?? '');
+  const byNoDataReason = Map.groupBy(changed['no-data'], ({ annotations }) => annotations[NO_DATA] ?? '');
   return [
     ...withTimeouts(buildEvents({ change: 'started' }, started, nowMs), writes, nowMs),
     ...resolvedEvents(resolved, nowMs),
-    ...Array.from(byNoDataReason).flatMap(([reason, some]) => buildEvents({ change: 'in-doubt', reason }, some, nowMs)),
+    ...Array.from(byNoDataReason).flatMap(([reason, some]) => buildEvents({ change: 'no-data', reason }, some, nowMs)),
     ...buildEvents({ change: 'data-back' }, changed['data-back'], nowMs),
     ...buildEvents({ change: 'changed' }, updated, nowMs),
     ...buildEvents({ change: 'ended' }, ended, nowMs),
@@ -193,7 +193,7 @@ function classifyChange({ expected, alert }: Extract<AlertWrite, { kind: 'store'
 function changeWhileFiring(before: Labels, after: Labels): Change {
   const noDataReason = labelValue(after, NO_DATA);
   if (noDataReason === labelValue(before, NO_DATA)) return 'changed';
-  return noDataReason === undefined ? 'data-back' : 'in-doubt';
+  return noDataReason === undefined ? 'data-back' : 'no-data';
 }
 
 function buildEvents(change: Omit<ReceivedDetail, 'alerts'>, alerts: readonly Alert[], nowMs: number): TimelineEvent[] {

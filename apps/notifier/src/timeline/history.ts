@@ -10,7 +10,7 @@ import type { TimelineEvent } from './timeline-event';
 import type { TimelineFilter } from './timeline-query';
 
 /** The kinds of timeline events from which the History screen is built. */
-export const HISTORY_KINDS = ['received', 'verdict', 'delivered', 'dead-letter', 'acknowledgement'] as const;
+export const HISTORY_KINDS = ['received', 'verdict', 'delivered', 'failed', 'acknowledgement'] as const;
 
 /**
  * A filter for the History screen. `kinds` selects alerts that have an event of one of those kinds; `received` counts
@@ -39,7 +39,7 @@ const MAX_PAGES = 1_000;
 /** Returns whether the history uses an event. It ignores test notifications and flushes that suppressed nothing. */
 export function isForHistory(event: TimelineEvent): boolean {
   if (event.kind === 'verdict') return readSuppressionText(event) !== null;
-  return event.kind === 'dead-letter' ? api.isFailedNotification(event) : !api.isTestNotification(event);
+  return event.kind === 'failed' ? api.isFailedNotification(event) : !api.isTestNotification(event);
 }
 
 /** Builds the history from `events` (newest first) and the alerts that are still `stored`. */
@@ -72,7 +72,7 @@ export function* buildHistory(
     yield;
   }
   rows.sort((a, b) => b.startsAtMs - a.startsAtMs);
-  return { rows: rows.slice(0, limit), total: rows.length, calls: listPages(collectEvents(wanted, toMs)) };
+  return { rows: rows.slice(0, limit), total: rows.length, pages: listPages(collectEvents(wanted, toMs)) };
 }
 
 /**
@@ -164,25 +164,25 @@ function summarizeReceivers(events: readonly TimelineEvent[]): api.HistoryRow['r
   return Array.from(
     Map.groupBy(notifications, ({ receiver }) => receiver ?? ''),
     ([name, own]) => {
-      const bad = own.find(({ kind, detail }) => kind === 'dead-letter' || detail?.['degraded'] !== undefined);
+      const bad = own.find(({ kind, detail }) => kind === 'failed' || detail?.['fallbackReason'] !== undefined);
       const problem =
         bad && ({ kind: bad.kind === 'delivered' ? 'fallback message' : 'failed', message: bad.message } as const);
       const sent = own.filter(({ kind }) => kind === 'delivered').length;
-      return { name, sent, calls: listPages(own).length, ...(problem && { problem }) };
+      return { name, sent, pages: listPages(own).length, ...(problem && { problem }) };
     },
   );
 }
 
 /** Lists the pages in these events, oldest first. A page to several contact methods counts once. */
-function listPages(events: readonly TimelineEvent[]): api.History['calls'] {
-  const calls = new Map<string, api.History['calls'][number]>();
+function listPages(events: readonly TimelineEvent[]): api.History['pages'] {
+  const pages = new Map<string, api.History['pages'][number]>();
   for (const { kind, group, receiver = '', detail = {} } of events) {
     const atMs = detail['calledAtMs'];
     if (typeof atMs !== 'number') continue;
     const key = `${atMs} ${group} ${receiver}`;
-    calls.set(key, { receiver, atMs, isReached: kind === 'delivered' || calls.get(key)?.isReached === true });
+    pages.set(key, { receiver, atMs, isDelivered: kind === 'delivered' || pages.get(key)?.isDelivered === true });
   }
-  return [...calls.values()].slice(0, MAX_PAGES).reverse();
+  return [...pages.values()].slice(0, MAX_PAGES).reverse();
 }
 
 /** Returns the distinct events of these alerts up to `toMs`, newest first. */

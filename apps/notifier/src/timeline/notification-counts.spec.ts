@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { TimelineEvent } from './timeline-event';
 import { HOUR_MS, countNotificationsByHour as count } from './timeline-query';
 
-const event = (atMs: number, kind: 'delivered' | 'dead-letter', detail: object = {}): TimelineEvent => ({
+const event = (atMs: number, kind: 'delivered' | 'failed', detail: object = {}): TimelineEvent => ({
   atMs,
   kind,
   integration: 'team/slack/0',
@@ -14,7 +14,7 @@ describe('notificationCounts', () => {
   it('counts notifications by hour, even if their events are not in order', () => {
     const events = [
       event(2 * HOUR_MS, 'delivered'),
-      event(HOUR_MS + 1, 'dead-letter', { attempts: 5 }),
+      event(HOUR_MS + 1, 'failed', { attempts: 5 }),
       event(2 * HOUR_MS + 5, 'delivered', { attempts: 3 }),
       event(HOUR_MS - 1, 'delivered'),
     ];
@@ -35,24 +35,24 @@ describe('notificationCounts', () => {
   it('has the template error of the last fallback message', () => {
     const [counts] = count([
       event(30, 'delivered'),
-      event(20, 'delivered', { degraded: 'newer error' }),
-      event(10, 'delivered', { degraded: 'older error' }),
+      event(20, 'delivered', { fallbackReason: 'newer error' }),
+      event(10, 'delivered', { fallbackReason: 'older error' }),
     ]);
     expect(counts?.fallback).toEqual({ sent: 2, at: '1970-01-01T00:00:00.020Z', error: 'newer error' });
   });
 
   it('has the error of the last notification if it failed', () => {
     const message = 'notification to team by slack failed (first notification): status 403: no (really): never';
-    const [counts] = count([{ ...event(20, 'dead-letter'), message }, event(10, 'delivered')]);
+    const [counts] = count([{ ...event(20, 'failed'), message }, event(10, 'delivered')]);
     expect(counts?.last).toMatchObject({ outcome: 'failed', error: 'status 403: no (really): never' });
   });
 
   it('ignores failed notifications that were dismissed', () => {
-    expect(count([event(0, 'dead-letter', { reason: undefined })])).toEqual([]);
+    expect(count([event(0, 'failed', { reason: undefined })])).toEqual([]);
   });
 
   it('takes a test notification as the last delivery, without counting it', () => {
-    const [counts] = count([event(20, 'delivered', { drill: true }), event(10, 'dead-letter')]);
+    const [counts] = count([event(20, 'delivered', { isTest: true }), event(10, 'failed')]);
     expect(counts).toMatchObject({ hours: [{ sent: 0, failed: 1 }], last: { outcome: 'delivered' } });
   });
 });

@@ -139,12 +139,12 @@ export function startOfHour(ms: number): number {
 export function countNotificationsByHour(events: readonly TimelineEvent[]): IntegrationHistory[] {
   const outcomesByIntegration = Map.groupBy(events.filter(isOutcome), ({ integration }) => integration ?? '');
   return Array.from(outcomesByIntegration, ([integration, own]) => {
-    const degraded = own.filter((one) => one.detail?.['degraded'] !== undefined && !isTestNotification(one));
-    const last = degraded[0] && {
-      at: formatRfc3339Millis(degraded[0].atMs),
-      error: String(degraded[0].detail?.['degraded']),
+    const fallbacks = own.filter((one) => one.detail?.['fallbackReason'] !== undefined && !isTestNotification(one));
+    const last = fallbacks[0] && {
+      at: formatRfc3339Millis(fallbacks[0].atMs),
+      error: String(fallbacks[0].detail?.['fallbackReason']),
     };
-    return { integration, ...summarizeOutcomes(own), fallback: last ? { sent: degraded.length, ...last } : null };
+    return { integration, ...summarizeOutcomes(own), fallback: last ? { sent: fallbacks.length, ...last } : null };
   });
 }
 

@@ -18,7 +18,7 @@ const KINDS: Readonly<Record<TimelineKind, true>> = {
   verdict: true,
   attempt: true,
   delivered: true,
-  'dead-letter': true,
+  failed: true,
   acknowledgement: true,
   silence: true,
   config: true,

@@ -71,7 +71,7 @@ function Row({ row, text, openAlert, getAddress = formatAlertAddress }: Props & 
   const [isOpen, setOpen] = useState(false);
   const duration = endsAtMs === null ? <TimeFromNow ms={startsAtMs} /> : formatShortDuration(endsAtMs - startsAtMs);
   // If people were paged, list only them and the receivers that had a problem, and omit the team's chat channels.
-  const named = receivers.filter(({ calls, problem }) => calls > 0 || problem || receivers.every((one) => !one.calls));
+  const named = receivers.filter(({ pages, problem }) => pages > 0 || problem || receivers.every((one) => !one.pages));
   // List people in the order they were paged. Put "not notified" last, so it doesn't seem to apply to other names.
   named.reverse().sort((a, b) => Number(a.sent === 0) - Number(b.sent === 0));
   const Head = total === 1 ? 'a' : 'button';
@@ -104,14 +104,14 @@ function Row({ row, text, openAlert, getAddress = formatAlertAddress }: Props & 
   );
 }
 
-function receiverText({ name, sent, calls, problem }: HistoryRow['receivers'][number], index: number) {
-  const Name = calls > 0 ? 'b' : 'span';
+function receiverText({ name, sent, pages, problem }: HistoryRow['receivers'][number], index: number) {
+  const Name = pages > 0 ? 'b' : 'span';
   return (
     <span key={name} title={problem?.message}>
       {index === 0 && IS_SHADOW && 'would have notified '}
       {index > 0 && (sent === 0 ? ' · ' : ', ')}
       {sent === 0 ? <b className="error">{name} not notified</b> : <Name>{name}</Name>}
-      {(calls > 0 ? calls > 1 : sent > 5) && ` (${calls || sent}×)`}
+      {(pages > 0 ? pages > 1 : sent > 5) && ` (${pages || sent}×)`}
       {sent > 0 && problem && <span className="error"> ({problem.kind})</span>}
     </span>
   );

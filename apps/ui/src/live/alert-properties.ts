@@ -16,7 +16,7 @@ export function listRouteIds({ groups: ids }: Alert, groups: ReadonlyMap<string,
 
 /** Returns whether a notification for the group has failed, is being retried, or found no one to page. */
 export function hasFailure(group: Group | undefined): group is Group {
-  return group?.failed !== undefined || group?.retrying !== undefined || group?.unreached !== undefined;
+  return group?.failed !== undefined || group?.retrying !== undefined || group?.unreachable !== undefined;
 }
 
 /** Returns why an alert has no data, such as "target db1:9100 is down", or undefined if its data is arriving. */

@@ -6,7 +6,7 @@ const failed = { at: '2026-01-01T03:00:00Z', outcome: 'failed', error: '403' } a
 const deliveredAt = (time: string) => ({ at: `2026-01-01T${time}:00Z`, outcome: 'delivered' }) as const;
 
 function aReceiver(...attempts: Integration['lastAttempt'][]): Receiver {
-  const idle = { kind: 'ntfy', sendResolved: true, waiting: 0, inFlight: 0, circuit: 'closed' } as const;
+  const idle = { kind: 'ntfy', sendResolved: true, waiting: 0, inFlight: 0 } as const;
   const integrations = attempts.map((lastAttempt, index) => {
     return { ...idle, integration: `alice/ntfy/${index}`, pausedUntil: null, lastAttempt };
   });

@@ -42,7 +42,7 @@ describe('tellStory', () => {
         acknowledges(95, 'bob', 'Sorry'),
         acknowledges(95, 'bob', 'Sorry'),
         notifies(95, 'bob/ntfy/0'),
-        acknowledges(97, 'bob', '', { action: 'withdrawn', to: 'dave' }),
+        acknowledges(97, 'bob', '', { action: 'unacknowledged', to: 'dave' }),
         changes(99, 'resolved', { because: 'no-result', alerts: [{ endsAtMs: toMs(99), reason: '0.6, threshold 5' }] }),
         notifies(100, 'chat/slack/0', { resolved: ['f'] }),
       ),

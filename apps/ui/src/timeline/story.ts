@@ -107,7 +107,7 @@ class StoryTeller {
     const why = reason ?? alerts[0]?.reason;
     const rest = why === undefined ? {} : { detail: toSentence(why) };
     if (change === 'started') this.push(atMs, 'firing', 'Started firing');
-    else if (change === 'in-doubt') this.push(atMs, 'no data', 'No data', rest);
+    else if (change === 'no-data') this.push(atMs, 'no data', 'No data', rest);
     else if (change === 'data-back') this.push(atMs, 'waiting', 'Has data again');
     else if (change === 'ended') this.push(atMs, 'waiting', 'Had already ended', { action: 'when it arrived' });
     else if (change === 'resolved') this.addEnd(because, atMs, rest);

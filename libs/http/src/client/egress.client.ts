@@ -15,7 +15,7 @@ export interface EgressRules {
    */
   readonly allowedHosts: readonly string[];
   /** Whether to block loopback, private, and cloud metadata addresses that `allowedHosts` doesn't list explicitly. */
-  readonly refusePrivate: boolean;
+  readonly blockPrivate: boolean;
 }
 
 /** Source: IANA special-purpose address registries, and the metadata addresses of clouds. */
@@ -58,7 +58,7 @@ export function egressPolicy(rules: EgressRules): { ok: true; policy: EgressPoli
     const address = rawAddress ?? (isIP(host) === 0 ? null : host);
     if (address !== null && has(allowed, address)) return null;
     if (isListed && !names.some((name) => matches(name, host))) return `${host} is not an allowed host`;
-    if (!rules.refusePrivate || address === null || !has(forbidden, address)) return null;
+    if (!rules.blockPrivate || address === null || !has(forbidden, address)) return null;
     return address === host ? `${host} is a private address` : `${host} resolves to the private address ${address}`;
   };
   return { ok: true, policy: { refusal } };

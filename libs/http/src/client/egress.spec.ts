@@ -5,7 +5,7 @@ import { egressPolicy, type EgressRules, getEmbeddedIpv4, restrictLookup, select
 import { NO_PROXY_CONFIG } from './http-config';
 
 const policyOf = (rules: Partial<EgressRules>) => {
-  const made = egressPolicy({ allowedHosts: [], refusePrivate: false, ...rules });
+  const made = egressPolicy({ allowedHosts: [], blockPrivate: false, ...rules });
   if (!made.ok) throw new Error(made.wrong.join());
   return made.policy;
 };
@@ -36,7 +36,7 @@ describe('allowed hosts', () => {
 
   it('returns invalid entries', () => {
     const allowedHosts = ['ok.test', 'http://x.test', '10.0.0.0/33', '10.0.0', '*', '', 'a b'];
-    expect(egressPolicy({ allowedHosts, refusePrivate: false })).toEqual({
+    expect(egressPolicy({ allowedHosts, blockPrivate: false })).toEqual({
       ok: false,
       wrong: ['http://x.test', '10.0.0.0/33', '10.0.0', '*', '', 'a b'],
     });
@@ -47,7 +47,7 @@ describe('private addresses', () => {
   it.each(['127.0.0.1', '10.0.0.1', '172.31.255.255', '192.168.1.1', '169.254.169.254', '100.64.0.1', '0.0.0.0'])(
     'refuses %s',
     (address) => {
-      const policy = policyOf({ refusePrivate: true });
+      const policy = policyOf({ blockPrivate: true });
       expect(policy.refusal(address, null)).toBe(`${address} is a private address`);
       expect(policy.refusal('x.test', address)).toBe(`x.test resolves to the private address ${address}`);
       expect(policy.refusal('x.test', `::ffff:${address}`)).toContain('private address');
@@ -67,11 +67,11 @@ describe('private addresses', () => {
     ['64:ff9b::10.0.0.1'],
     ['2002:a9fe:a9fe::1'],
   ])('rejects %s', (address) => {
-    expect(policyOf({ refusePrivate: true }).refusal('x.test', address)).toContain('private address');
+    expect(policyOf({ blockPrivate: true }).refusal('x.test', address)).toContain('private address');
   });
 
   it('allows public addresses, and private ones in allowed ranges', () => {
-    const policy = policyOf({ refusePrivate: true, allowedHosts: ['x.test', '10.0.0.0/8'] });
+    const policy = policyOf({ blockPrivate: true, allowedHosts: ['x.test', '10.0.0.0/8'] });
     expect(policy.refusal('x.test', '1.2.3.4')).toBeNull();
     expect(policy.refusal('x.test', '64:ff9b::1.2.3.4')).toBeNull();
     expect(policy.refusal('y.test', '64:ff9b::10.1.1.1')).toBeNull();
@@ -108,7 +108,7 @@ describe('restrictLookup', () => {
         null,
         (answers.shift() ?? []).map((address) => ({ address, family: 4 })),
       );
-    const within = restrictLookup(policyOf({ refusePrivate: true }), lookup);
+    const within = restrictLookup(policyOf({ blockPrivate: true }), lookup);
     const found = () =>
       new Promise((resolve) =>
         within('x.test', { all: true }, (error, addresses) => resolve(error?.message ?? addresses)),

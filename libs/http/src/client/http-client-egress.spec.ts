@@ -22,11 +22,11 @@ describe('HttpClient with an egress policy', () => {
 
   function client(
     allowedHosts: string[],
-    refusePrivate: boolean,
+    blockPrivate: boolean,
     config: Partial<HttpConfig> = {},
     environment = {},
   ): HttpClient {
-    const made = egressPolicy({ allowedHosts, refusePrivate });
+    const made = egressPolicy({ allowedHosts, blockPrivate });
     if (!made.ok) throw new Error(made.wrong.join());
     const options = { userAgent: 'test', clock: machineClock, environment, egress: made.policy };
     const opened = new HttpClient({ ...DEFAULT_HTTP_CONFIG, ...config }, options);
@@ -39,8 +39,8 @@ describe('HttpClient with an egress policy', () => {
     ['an allowed address', ['127.0.0.0/8'], true, '127.0.0.1'],
     ['a name with an allowed address', ['127.0.0.0/8', '::1'], true, 'localhost'],
     ['anything without rules', [], false, '127.0.0.1'],
-  ])('sends to %s', async (_, allowed, refusePrivate, host) => {
-    expect(await client(allowed, refusePrivate).post(peer.origin(host), {})).toMatchObject({ status: 200 });
+  ])('sends to %s', async (_, allowed, blockPrivate, host) => {
+    expect(await client(allowed, blockPrivate).post(peer.origin(host), {})).toMatchObject({ status: 200 });
   });
 
   it.each([
@@ -48,8 +48,8 @@ describe('HttpClient with an egress policy', () => {
     ['another address', ['hooks.test'], false, '127.0.0.1', '127.0.0.1 is not an allowed host'],
     ['a private address', [], true, '127.0.0.1', '127.0.0.1 is a private address'],
     ['a name with a private address', ['localhost'], true, 'localhost', 'localhost resolves to the private address '],
-  ])('does not send to %s', async (_, allowed, refusePrivate, host, reason) => {
-    const result = await client(allowed, refusePrivate).post(peer.origin(host), {});
+  ])('does not send to %s', async (_, allowed, blockPrivate, host, reason) => {
+    const result = await client(allowed, blockPrivate).post(peer.origin(host), {});
     expect(result).toMatchObject({
       kind: 'error',
       code: 'refused',

@@ -25,8 +25,8 @@ describe('buildTestNotification', () => {
     expect(rest).toEqual({
       reason: 'first notification',
       sequence: nowMs,
-      groupKey: expect.stringMatching(/^\{\}:\{tocsin_drill="team\/[\da-f]{16}"\}$/),
-      groupLabels: { alertname: 'TocsinTest', tocsin_drill: 'DRILL' },
+      groupKey: expect.stringMatching(/^\{\}:\{tocsin_test="team\/[\da-f]{16}"\}$/),
+      groupLabels: { alertname: 'TocsinTest', tocsin_test: 'TEST' },
       routeLabels: {},
       receiverData: {},
       previous: null,
@@ -34,10 +34,10 @@ describe('buildTestNotification', () => {
     expect(alerts).toEqual([
       aNotifiedAlert({
         fingerprint: expect.stringMatching(/^[\da-f]{16}$/),
-        labels: { alertname: 'TocsinTest', tocsin_drill: 'DRILL' },
+        labels: { alertname: 'TocsinTest', tocsin_test: 'TEST' },
         annotations: {
-          summary: '[DRILL] Test of receiver team',
-          tocsin_drill: 'This is a test notification. No action is needed.',
+          summary: '[TEST] Test of receiver team',
+          tocsin_test: 'This is a test notification. No action is needed.',
         },
         startsAtMs: nowMs,
         endsAtMs: 0,
@@ -47,13 +47,13 @@ describe('buildTestNotification', () => {
   });
 
   it('uses the given labels, but keeps the mark', () => {
-    const labels = { alertname: 'X', severity: 'page', tocsin_drill: 'no' };
-    expect(build({ labels }).alerts[0]?.labels).toEqual({ alertname: 'X', severity: 'page', tocsin_drill: 'DRILL' });
+    const labels = { alertname: 'X', severity: 'page', tocsin_test: 'no' };
+    expect(build({ labels }).alerts[0]?.labels).toEqual({ alertname: 'X', severity: 'page', tocsin_test: 'TEST' });
   });
 
   it.each([
-    ['Disk is full', '[DRILL] Disk is full'],
-    ['[DRILL] Disk is full', '[DRILL] Disk is full'],
+    ['Disk is full', '[TEST] Disk is full'],
+    ['[TEST] Disk is full', '[TEST] Disk is full'],
   ])('turns the summary %j into %j', (summary, expected) => {
     expect(build({ annotations: { summary, b: 'c' } }).alerts[0]?.annotations).toMatchObject({
       summary: expected,

@@ -17,9 +17,9 @@ export interface TestRequest {
 }
 
 /** Label and annotation of test notifications. Receivers may depend on them: keep their names and values. */
-const MARK = 'tocsin_drill';
-const MARK_VALUE = 'DRILL';
-const SUMMARY_PREFIX = '[DRILL]';
+const MARK = 'tocsin_test';
+const MARK_VALUE = 'TEST';
+const SUMMARY_PREFIX = '[TEST]';
 const EXPLANATION = 'This is a test notification. No action is needed.';
 
 /** How long the alert of a resolved test notification was firing, ms. */

@@ -55,17 +55,17 @@ describe('TestNotificationsService', () => {
   it('tests all integrations of a receiver and records the results', async () => {
     const service = serviceWith([
       integration(),
-      integration({ kind: 'slack', notify: async () => ({ kind: 'delivered', degraded: 'template: x' }) }),
+      integration({ kind: 'slack', notify: async () => ({ kind: 'delivered', fallbackReason: 'template: x' }) }),
       integration({ kind: 'email', notify: async () => ({ kind: 'retryable', reason: 'other', message: 'no mail' }) }),
       integration({ kind: 'pagerduty', notify: async () => ({ kind: 'delivered', receiverData: { a: 1 } }) }),
     ]);
     expect(await service.send('team', request)).toEqual({
       kind: 'done',
       integrations: [
-        ['team/webhook/0', { kind: 'delivered', degraded: null, isResolved: false }],
-        ['team/slack/0', { kind: 'delivered', degraded: 'template: x', isResolved: false }],
+        ['team/webhook/0', { kind: 'delivered', fallbackReason: null, isResolved: false }],
+        ['team/slack/0', { kind: 'delivered', fallbackReason: 'template: x', isResolved: false }],
         ['team/email/0', { kind: 'failed', error: 'no mail' }],
-        ['team/pagerduty/0', { kind: 'delivered', degraded: null, isResolved: true }],
+        ['team/pagerduty/0', { kind: 'delivered', fallbackReason: null, isResolved: true }],
       ].map(([key, outcome]) => ({ integration: key, durationMs: 0, outcome })),
     });
     expect(events.map(({ kind, message }) => `${kind} ${message}`).sort()).toEqual([
@@ -74,7 +74,7 @@ describe('TestNotificationsService', () => {
       'delivered test notification to team by slack delivered, fallback message sent: template: x',
       'delivered test notification to team by webhook delivered',
     ]);
-    expect(events.every(({ group, detail }) => group === undefined && detail?.['drill'] === true)).toBe(true);
+    expect(events.every(({ group, detail }) => group === undefined && detail?.['isTest'] === true)).toBe(true);
   });
 
   it('resolves the incident that it opened', async () => {

@@ -37,10 +37,10 @@ export interface IntegrationTestResult {
   readonly response?: ReceiverResponse;
   readonly outcome:
     /**
-     * `degraded` is the template error if a fallback message was sent. `isResolved` is true if a resolved notification
+     * `fallbackReason` is the template error if a fallback message was sent. `isResolved` is true if a resolved notification
      * was sent too.
      */
-    | { readonly kind: 'delivered'; readonly degraded: string | null; readonly isResolved: boolean }
+    | { readonly kind: 'delivered'; readonly fallbackReason: string | null; readonly isResolved: boolean }
     | { readonly kind: 'failed'; readonly error: string };
 }
 
@@ -125,13 +125,14 @@ export class TestNotificationsService {
   private async test(integration: Integration, notification: Notification, isResolved: boolean): Promise<TestOutcome> {
     const { outcome: first, response } = await this.attempt(integration, notification);
     if (first.kind !== 'delivered') return toFailure(first.message, response);
-    if (!isResolved) return { outcome: { kind: 'delivered', degraded: first.degraded ?? null, isResolved }, response };
+    if (!isResolved)
+      return { outcome: { kind: 'delivered', fallbackReason: first.fallbackReason ?? null, isResolved }, response };
     const resolved = buildResolvedNotification(notification, first.receiverData ?? {}, this.clock.nowMs());
     const { outcome: second, response: secondResponse } = await this.attempt(integration, resolved);
     if (second.kind !== 'delivered')
       return toFailure(`resolved notification failed: ${second.message}`, secondResponse);
     return {
-      outcome: { kind: 'delivered', degraded: first.degraded ?? second.degraded ?? null, isResolved },
+      outcome: { kind: 'delivered', fallbackReason: first.fallbackReason ?? second.fallbackReason ?? null, isResolved },
       response,
     };
   }
@@ -162,7 +163,7 @@ export class TestNotificationsService {
     { integration, outcome, durationMs }: IntegrationTestResult,
   ): void {
     this.log.info('Receiver tested', { integration, outcome: outcome.kind, durationMs });
-    const degraded = outcome.kind === 'delivered' ? outcome.degraded : null;
+    const fallbackReason = outcome.kind === 'delivered' ? outcome.fallbackReason : null;
     this.timeline.record({
       atMs: this.clock.nowMs(),
       kind: outcome.kind === 'delivered' ? 'delivered' : 'attempt',
@@ -171,15 +172,14 @@ export class TestNotificationsService {
       receiver,
       integration,
       message: `test notification to ${describeIntegration(integration)} ${outcomeText(outcome)}`,
-      // `drill` marks events of test notifications since version 0.1.0.
-      detail: { drill: true, durationMs, ...(degraded !== null && { degraded }) },
+      detail: { isTest: true, durationMs, ...(fallbackReason !== null && { fallbackReason }) },
     });
   }
 }
 
 function outcomeText(outcome: IntegrationTestResult['outcome']): string {
   if (outcome.kind === 'failed') return `failed: ${outcome.error}`;
-  return outcome.degraded === null ? 'delivered' : `delivered, fallback message sent: ${outcome.degraded}`;
+  return outcome.fallbackReason === null ? 'delivered' : `delivered, fallback message sent: ${outcome.fallbackReason}`;
 }
 
 /** Returns the names of a receiver's integrations, such as `slack/0`. */

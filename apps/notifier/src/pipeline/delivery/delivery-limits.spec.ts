@@ -61,7 +61,7 @@ describe('DeliverDueService, limits', () => {
     await fixture.fire('a', 'b', 'c', 'd');
     await fixture.clock.advance(90_000);
     expect(fixture.times()).toEqual([1_000, 21_000, 41_000, 61_000]);
-    expect(await fixture.metric('tocsin_dead_letters_total{integration="webhook"}')).toBe(0);
+    expect(await fixture.metric('tocsin_failed_notifications_total{integration="webhook"}')).toBe(0);
   });
 
   it('does not count them as failed either if an earlier notification has', async () => {
@@ -72,7 +72,7 @@ describe('DeliverDueService, limits', () => {
     fixture.answer = async () => DELIVERED;
     await fixture.clock.advance(60_000);
     expect(fixture.times()).toEqual([1_000, 21_000, 41_000, 61_000]);
-    expect(await fixture.metric('tocsin_dead_letters_total{integration="webhook"}')).toBe(2);
+    expect(await fixture.metric('tocsin_failed_notifications_total{integration="webhook"}')).toBe(2);
   });
 
   it('limits the rate of attempts', async () => {
@@ -166,7 +166,7 @@ describe('DeliverDueService, without a timeout', () => {
     await fixture.fire('a');
     await fixture.clock.advance(400_000);
     expect(fixture.times()).toEqual([1_000, 301_000]);
-    expect(await fixture.metric('tocsin_dead_letters_total{integration="webhook"}')).toBe(1);
+    expect(await fixture.metric('tocsin_failed_notifications_total{integration="webhook"}')).toBe(1);
   });
 
   it('aborts a request after group_interval even if `retry_for` is longer', async () => {

@@ -41,8 +41,8 @@ export class DeliveryReportService {
     private readonly log: Log,
   ) {}
 
-  /** Reports a delivery of `alerts`. `degraded` is the template error if a fallback message was sent, or else null. */
-  delivered(delivery: Delivery, alerts: readonly NotifiedAlert[], degraded: string | null, nowMs: number): void {
+  /** Reports a delivery of `alerts`. `fallbackReason` is the template error if a fallback message was sent, or else null. */
+  delivered(delivery: Delivery, alerts: readonly NotifiedAlert[], fallbackReason: string | null, nowMs: number): void {
     const { integration, pending, previous } = delivery;
     const attempts = pending.attempts + 1;
     const firing = alerts.filter(isNotifiedAsFiring);
@@ -56,16 +56,22 @@ export class DeliveryReportService {
     const message = `${verb} ${describeIntegration(integration.key)} (${reason}): ${formatAlertCounts(firing.length, resolved.length, noData.length)}`;
     const sent = { ...delivery, pending: { ...pending, alerts } };
     const detail = { attempts, ...(resolved.length > 0 && { resolved }), ...(noData.length > 0 && { noData }) };
-    if (degraded === null) {
+    if (fallbackReason === null) {
       this.templateErrors.delete(integration.key);
       this.record(sent, nowMs, 'delivered', message, detail);
       return;
     }
-    this.metrics.all.degraded.inc({ integration: integration.kind });
-    if (isNew(this.templateErrors, integration, degraded)) {
-      this.log.error('Template failed, fallback message sent', { ...toLogFields(delivery, attempts), err: degraded });
+    this.metrics.all.fallbackMessages.inc({ integration: integration.kind });
+    if (isNew(this.templateErrors, integration, fallbackReason)) {
+      this.log.error('Template failed, fallback message sent', {
+        ...toLogFields(delivery, attempts),
+        err: fallbackReason,
+      });
     }
-    this.record(sent, nowMs, 'delivered', `${message}, fallback message sent: ${degraded}`, { ...detail, degraded });
+    this.record(sent, nowMs, 'delivered', `${message}, fallback message sent: ${fallbackReason}`, {
+      ...detail,
+      fallbackReason,
+    });
   }
 
   attemptFailed(delivery: Delivery, outcome: Exclude<DeliveryOutcome, { kind: 'delivered' }>, nowMs: number): void {
@@ -116,7 +122,7 @@ export class DeliveryReportService {
     const level = isNew(this.permanentFailures, integration, reason) ? 'error' : 'debug';
     this.log[level]('Notify for alerts failed', { ...toLogFields(delivery, attempts), err: error });
     const message = `notification to ${describeIntegration(integration.key)} failed (${pending.reason}): ${error}`;
-    this.record(delivery, nowMs, 'dead-letter', message, { attempts, failure: reason });
+    this.record(delivery, nowMs, 'failed', message, { attempts, failure: reason });
   }
 
   /** Warns that a redirect may have discarded a delivered notification, at most once an hour for each integration. */

@@ -62,32 +62,32 @@ describe('DeliveryReportService', () => {
     await fixture.clock.advance(30_000);
     expect(fixture.times()).toEqual([1_000, 6_000, 11_000]);
     expect(await fixture.metric('alertmanager_notification_requests_failed_total{integration="webhook"}')).toBe(0);
-    expect(fixture.events.filter(({ kind }) => kind === 'attempt' || kind === 'dead-letter')).toEqual([]);
+    expect(fixture.events.filter(({ kind }) => kind === 'attempt' || kind === 'failed')).toEqual([]);
     expect(fixture.events.filter(({ message }) => message.includes('rate limit: too many'))).toHaveLength(1);
   });
 
   it('reports fallback messages to metrics and timeline, and logs each new reason once', async () => {
     begin({}, { groupIntervalMs: 60_000, repeatIntervalMs: 3_600_000 });
-    let degraded: string | undefined = 'template: :1:3: it is broken';
-    fixture.answer = async () => ({ kind: 'delivered', ...(degraded !== undefined && { degraded }) });
+    let fallbackReason: string | undefined = 'template: :1:3: it is broken';
+    fixture.answer = async () => ({ kind: 'delivered', ...(fallbackReason !== undefined && { fallbackReason }) });
     await fixture.fire('a');
     await fixture.fire('b');
     await fixture.clock.advance(2_000);
-    expect(await fixture.metric('tocsin_degraded_notifications_total{integration="webhook"}')).toBe(2);
+    expect(await fixture.metric('tocsin_fallback_messages_total{integration="webhook"}')).toBe(2);
     expect(fixture.events.filter(({ kind }) => kind === 'delivered')).toMatchObject([
-      { message: expect.stringContaining('fallback message sent: template: :1:3'), detail: { degraded } },
-      { detail: { degraded } },
+      { message: expect.stringContaining('fallback message sent: template: :1:3'), detail: { fallbackReason } },
+      { detail: { fallbackReason } },
     ]);
     const errors = (): unknown[] => fixture.logged.filter(({ level }) => level === 'error');
-    expect(errors()).toMatchObject([{ fields: { err: degraded } }]);
+    expect(errors()).toMatchObject([{ fields: { err: fallbackReason } }]);
 
-    degraded = undefined;
+    fallbackReason = undefined;
     await fixture.fire('c');
     await fixture.clock.advance(2_000);
-    degraded = 'template: :1:3: it is broken';
+    fallbackReason = 'template: :1:3: it is broken';
     await fixture.fire('d');
     await fixture.clock.advance(2_000);
     expect(errors()).toHaveLength(2);
-    expect(await fixture.metric('tocsin_degraded_notifications_total{integration="webhook"}')).toBe(3);
+    expect(await fixture.metric('tocsin_fallback_messages_total{integration="webhook"}')).toBe(3);
   });
 });

@@ -52,9 +52,9 @@ describe('EmailSender', () => {
     [['127.0.0.0/8'], true, { kind: 'delivered' }],
     [['mail.test'], false, { kind: 'rejected', message: 'localhost is not an allowed host' }],
     [[], true, { kind: 'rejected', message: expect.stringMatching(/^localhost resolves to the private address .*$/) }],
-  ])('sends only to allowed hosts %j, private addresses blocked: %s', async (allowedHosts, refusePrivate, outcome) => {
+  ])('sends only to allowed hosts %j, private addresses blocked: %s', async (allowedHosts, blockPrivate, outcome) => {
     const peer = await peerWith();
-    const egress = egressPolicy({ allowedHosts, refusePrivate });
+    const egress = egressPolicy({ allowedHosts, blockPrivate });
     if (!egress.ok) throw new Error(egress.wrong.join());
     const smarthost = `localhost:${peer.port}`;
     const integration = integrationTo(peer.port, { smarthost }, { egress: egress.policy });
@@ -77,7 +77,7 @@ describe('EmailSender', () => {
   it('sends a fallback message if a template fails', async () => {
     const peer = await peerWith();
     const outcome = await notify(integrationTo(peer.port, { html: '{{ broken }}' }));
-    expect(outcome).toEqual({ kind: 'delivered', degraded: BROKEN });
+    expect(outcome).toEqual({ kind: 'delivered', fallbackReason: BROKEN });
     expect(peer.only.text).toContain('Subject: [FIRING:1] DiskFull');
     expect(peer.only.text).toContain('it is broken');
     expect(peer.only.text).not.toContain('text/html');

@@ -28,7 +28,7 @@ function serverAt(port: number, own: Partial<SmtpServer> = {}): SmtpServer {
 }
 
 function policyOf(...allowedHosts: string[]) {
-  const result = egressPolicy({ allowedHosts, refusePrivate: false });
+  const result = egressPolicy({ allowedHosts, blockPrivate: false });
   if (!result.ok) throw new Error(result.wrong.join());
   return result.policy;
 }

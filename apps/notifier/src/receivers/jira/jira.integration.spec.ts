@@ -78,7 +78,8 @@ describe('sending to jira', () => {
     };
     expect(await notify('firing', { priority: 'Urgent', labels: ['ops'] })).toEqual({
       kind: 'delivered',
-      degraded: 'the issue lacks fields that Jira rejected: priority: The priority selected is invalid.; labels: no',
+      fallbackReason:
+        'the issue lacks fields that Jira rejected: priority: The priority selected is invalid.; labels: no',
     });
     expect(requested()).toEqual(['POST search', 'POST issue', 'POST issue']);
     const { fields } = bodyOf(2);

@@ -71,7 +71,7 @@ class Jira {
       if (rest === null) throw error;
       await this.write(method, path, rest);
       const errors = [...error.fieldErrors].map((pair) => pair.join(': ')).join('; ');
-      return { kind: 'delivered', degraded: `the issue lacks fields that Jira rejected: ${errors}` };
+      return { kind: 'delivered', fallbackReason: `the issue lacks fields that Jira rejected: ${errors}` };
     }
   }
 

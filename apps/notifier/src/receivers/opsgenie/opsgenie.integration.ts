@@ -52,15 +52,15 @@ export interface OpsgenieRequest {
  * `opsgenie`.
  */
 export function buildOpsgenieRequests(config: OpsgenieConfig, rendering: Rendering): readonly OpsgenieRequest[] {
-  const { keyHash: alias, news, suppression, unacknowledgedNote, notification } = rendering.facts;
+  const { keyHash: alias, type, suppression, unacknowledgedNote, notification } = rendering.facts;
   const alertUrl = (path: string): string =>
     joinUrl(config.apiUrl, `v2/alerts/${alias}/${path}`, { identifierType: 'alias' });
   const action = (path: string, body: object): OpsgenieRequest => ({ method: 'POST', url: alertUrl(path), body });
   const source = renderField(rendering, config.source, RULES.source);
-  if (news === 'unknown') {
+  if (type === 'unknown') {
     return [action('notes', { source, note: renderField(rendering, config.note, RULES.note, 'body') })];
   }
-  if (news === 'resolved') return [action('close', { source, note: omitEmpty(suppression) })];
+  if (type === 'resolved') return [action('close', { source, note: omitEmpty(suppression) })];
   if (notification.acknowledgement !== undefined) {
     const user = truncateRunes(notification.acknowledgement.by, MAX_USER);
     const note = truncateRunes(rendering.facts.acknowledgement, RULES.note.max);

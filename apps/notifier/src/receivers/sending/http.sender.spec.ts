@@ -127,7 +127,7 @@ describe('HttpSender', () => {
   });
 
   it('does not send to hosts that are not allowed', async () => {
-    const egress = egressPolicy({ allowedHosts: ['hooks.test'], refusePrivate: false });
+    const egress = egressPolicy({ allowedHosts: ['hooks.test'], blockPrivate: false });
     const outcome = await notify({}, egress.ok ? { egress: egress.policy } : {});
     expect(outcome).toMatchObject({
       kind: 'rejected',

@@ -112,7 +112,7 @@ describe('SnsSender', () => {
   );
 
   it('sends a fallback message if a template fails', async () => {
-    expect(await notify(built({ message: '{{ broken }}' }))).toEqual({ kind: 'delivered', degraded: BROKEN });
+    expect(await notify(built({ message: '{{ broken }}' }))).toEqual({ kind: 'delivered', fallbackReason: BROKEN });
     expect(formOf(peer.only)).toMatchObject({
       Subject: '[FIRING:1] DiskFull',
       Message: expect.stringContaining('it is broken'),

@@ -104,7 +104,7 @@ describe('sending to telegram', () => {
       expect(await integration.notify(aNotification(), signal)).toEqual({
         kind: 'delivered',
         ...kept,
-        degraded: `Telegram rejected the markup: ${description}`,
+        fallbackReason: `Telegram rejected the markup: ${description}`,
       });
       const [first, second] = sent();
       expect(peer.requests).toHaveLength(2);

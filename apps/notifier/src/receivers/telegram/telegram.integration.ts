@@ -44,7 +44,7 @@ export async function send(config: TelegramConfig, attempt: HttpAttempt): Promis
   // Store the message ID, so that an acknowledgement can reply to it. Even a truncated response contains the ID.
   const [, id] = /"message_id":\s*(\d+)/.exec(last.body) ?? [];
   const alarm = id !== undefined && attempt.facts.hasConfiguredTone && { receiverData: { messageId: Number(id) } };
-  return { ...outcome, ...alarm, ...(rejectedMarkup !== null && { degraded: rejectedMarkup }) };
+  return { ...outcome, ...alarm, ...(rejectedMarkup !== null && { fallbackReason: rejectedMarkup }) };
 }
 
 /** Telegram's limit on the visible characters of a message, as in Alertmanager. */
@@ -64,8 +64,8 @@ export function buildTelegramMessage(
   rejectedMarkup: string | null = null,
 ): Map<string, string> {
   const { text, parseMode } = renderText(config, rendering, rejectedMarkup);
-  const { notification, isQuiet, news } = rendering.facts;
-  const alarmId = news === 'acknowledged' ? notification.receiverData['messageId'] : undefined;
+  const { notification, isQuiet, type } = rendering.facts;
+  const alarmId = type === 'acknowledged' ? notification.receiverData['messageId'] : undefined;
   const reply = { message_id: alarmId, allow_sending_without_reply: true };
   const parameters = {
     chat_id: chatId,

@@ -93,7 +93,7 @@ const METHODS: Parameters<typeof structType<TemplateData>>[2] = {
   GroupReceiver: textMethod(({ facts, receiver }) => (facts ? quoteMeta(facts.groupReceiver) : receiver)),
   GroupFilter: textMethod(({ groupLabels }) => formatLabelMatchers(groupLabels)),
   State: textMethod(({ facts, status }) => facts?.state ?? status),
-  News: textMethod(({ facts, status }) => facts?.news ?? (status === 'resolved' ? status : 'call')),
+  NotificationType: textMethod(({ facts, status }) => facts?.type ?? (status === 'resolved' ? status : 'page')),
   Suppression: textMethod(({ facts }) => facts?.suppression),
   Acknowledgement: textMethod(({ facts }) => facts?.acknowledgement),
   Notes: textMethod(({ facts }) => facts && formatNoteParagraphs(facts.alerts).join('\n')),

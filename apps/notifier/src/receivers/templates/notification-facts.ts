@@ -13,10 +13,10 @@ import { listAlertNames } from './alert-texts';
 export type AlertStatus = 'firing' | 'resolved' | 'unknown';
 
 /**
- * The type of a notification, which templates see as `.News`. `call` is a page, `unacknowledged` means that an
+ * The type of a notification, which templates see as `.NotificationType`. `unacknowledged` means that an
  * acknowledgement no longer applies, and `unknown` means that the alerts timed out with no data.
  */
-export type NotificationType = 'call' | 'update' | 'acknowledged' | 'unacknowledged' | 'resolved' | 'unknown';
+export type NotificationType = 'page' | 'update' | 'acknowledged' | 'unacknowledged' | 'resolved' | 'unknown';
 
 /**
  * A notification together with the values that messages and templates derive from it, such as its status, color, and
@@ -58,8 +58,8 @@ export class NotificationFacts {
   }
 
   /** The type of the notification, such as a page, an update, or an acknowledgement. See `NotificationType`. */
-  get news(): NotificationType {
-    if (this.whole !== undefined) return this.whole.news;
+  get type(): NotificationType {
+    if (this.whole !== undefined) return this.whole.type;
     const { reason, loudness, previous } = this.notification;
     if (this.isAcknowledgement) return 'acknowledged';
     if (this.status === 'resolved') return this.state === 'unknown' ? 'unknown' : 'resolved';
@@ -70,7 +70,7 @@ export class NotificationFacts {
     // Later steps of an escalation policy also page with the reason `not acknowledged`.
     if (!hasNew && (wasUnacknowledged || (reason === 'not acknowledged' && loudness !== 'call')))
       return 'unacknowledged';
-    return loudness === 'call' || (hasNew && !this.isQuiet) ? 'call' : 'update';
+    return loudness === 'call' || (hasNew && !this.isQuiet) ? 'page' : 'update';
   }
 
   private get isAcknowledgement(): boolean {

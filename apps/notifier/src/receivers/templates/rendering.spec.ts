@@ -30,7 +30,7 @@ describe('renderMessage', () => {
   it('renders the configured message', () => {
     expect(render(message('is {{ .Status }}', 'red'))).toEqual({
       ok: true,
-      degraded: null,
+      fallbackReason: null,
       message: {
         url: 'http://x.test/firing',
         title: 'is firing',
@@ -45,7 +45,7 @@ describe('renderMessage', () => {
     const made = render(message('{{ broken }}', 'red'));
     expect(made).toMatchObject({
       ok: true,
-      degraded: BROKEN,
+      fallbackReason: BROKEN,
       message: { url: 'http://x.test/firing', title: '[FIRING:1] DiskFull', color: 'red' },
     });
     const { html } = (made.ok && made.message) as { html: string };
@@ -65,7 +65,7 @@ describe('renderMessage', () => {
   it('renders only required values if several attempts did not finish', () => {
     const made = render(message('{{ .Status }}', 'is {{ .Status }}'), { useFallback: true });
     expect(made).toMatchObject({
-      degraded: 'several attempts did not finish',
+      fallbackReason: 'several attempts did not finish',
       message: { url: 'http://x.test/firing', title: '[FIRING:1] DiskFull', color: '', extra: undefined },
     });
   });
@@ -78,7 +78,7 @@ describe('renderMessage', () => {
   };
 
   it.each([
-    ['a message without templates', {}, 'title', { degraded: null, message: 'title' }],
+    ['a message without templates', {}, 'title', { fallbackReason: null, message: 'title' }],
     [
       'a message that is a fallback message from the start',
       { useFallback: true as const },
@@ -89,7 +89,7 @@ describe('renderMessage', () => {
       'a message with templates, which becomes a fallback message',
       {},
       '{{ .Status }}',
-      { degraded: 'cannot create the template data: too many alerts', message: FALLBACK },
+      { fallbackReason: 'cannot create the template data: too many alerts', message: FALLBACK },
     ],
   ])('does not need template data for %s', (_, overrides, title, expected) => {
     const facts = aNotificationFacts(overrides);
@@ -110,7 +110,7 @@ describe('renderMessage', () => {
       if (rendering.fallback === null) throw new TypeError('a bug');
       return rendering.text('{{ .Status }}', 'subject');
     };
-    expect(render(make)).toMatchObject({ ok: true, message: FALLBACK, degraded: 'a bug' });
+    expect(render(make)).toMatchObject({ ok: true, message: FALLBACK, fallbackReason: 'a bug' });
   });
 });
 

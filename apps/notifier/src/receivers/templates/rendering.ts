@@ -18,8 +18,8 @@ const GREY = '#808080';
 
 /** A rendered message, or the error if not even the fallback message could be built. */
 export type RenderResult<T> =
-  /** `degraded` is the error that caused a fallback message, or null if the configured templates worked. */
-  | { readonly ok: true; readonly message: T; readonly degraded: string | null }
+  /** `fallbackReason` is the error that caused a fallback message, or null if the configured templates worked. */
+  | { readonly ok: true; readonly message: T; readonly fallbackReason: string | null }
   /** Even the fallback message failed. */
   | { readonly ok: false; readonly error: string };
 
@@ -36,9 +36,9 @@ export function renderMessage<T>(
   // Preparing the template data is expensive for large groups, so it only happens when the first template needs it.
   let created: TemplateRun | undefined;
   const run = (): TemplateRun => (created ??= runOrFailing(templates, facts));
-  const makeWith = (fallback: FallbackMessage | null, degraded: string | null): RenderResult<T> => {
+  const makeWith = (fallback: FallbackMessage | null, fallbackReason: string | null): RenderResult<T> => {
     try {
-      return { ok: true, message: make(new Rendering(facts, fallback, run)), degraded };
+      return { ok: true, message: make(new Rendering(facts, fallback, run)), fallbackReason };
     } catch (error) {
       return { ok: false, error: describeError(error) };
     }

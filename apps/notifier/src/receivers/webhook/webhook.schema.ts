@@ -70,13 +70,14 @@ export const webhook = integrationSettings({
 export type WebhookConfig = ConfigOf<typeof webhook>;
 
 /**
- * Patterns for each template language. `news` matches a use of the template fields that report acknowledgements, and
+ * Patterns for each template language. `acknowledgement` matches a use of the template fields that report acknowledgements, and
  * `call` captures the name of a called template.
  */
 const SYNTAX = {
-  go: { news: /\.(?:Acknowledgement|News)\b/, call: /\btemplate\s+["`]([^"`]+)/g },
+  go: { acknowledgement: /\.(?:Acknowledgement|NotificationType)\b/, call: /\btemplate\s+["`]([^"`]+)/g },
   handlebars: {
-    news: /(?<![\w"'-]|(?:labels|Labels|annotations|Annotations)\.)(?:acknowledgement|news)(?![\w-])/,
+    acknowledgement:
+      /(?<![\w"'-]|(?:labels|Labels|annotations|Annotations)\.)(?:acknowledgement|notificationType)(?![\w-])/,
     call: /^[~#]*>\s*["'[]?([^\s"'\]~]+)/g,
   },
 };
@@ -92,12 +93,12 @@ const SYNTAX = {
 export function wantsAcknowledgements(config: WebhookConfig, templates: Templates): boolean {
   const { sendAcknowledgements, payload, templateLanguage } = config;
   if (sendAcknowledgements !== null) return sendAcknowledgements;
-  const { news, call } = SYNTAX[templateLanguage];
+  const { acknowledgement, call } = SYNTAX[templateLanguage];
   // The loop adds the templates that are called, and then visits them, too.
   const texts = new Set(textsIn(payload));
   for (const text of texts) {
     for (const [, action = ''] of text.matchAll(/\{\{([^{}]*)\}\}/g)) {
-      if (news.test(action)) return true;
+      if (acknowledgement.test(action)) return true;
       for (const [, name = ''] of action.matchAll(call)) texts.add(templates.ownText?.(name) ?? '');
     }
   }

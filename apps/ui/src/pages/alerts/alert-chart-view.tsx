@@ -109,12 +109,7 @@ function Axis({ chart, nowMs, toPosition }: { chart: Period; nowMs: number; toPo
   );
 }
 
-const EVENT_KINDS = [
-  'delivered',
-  'dead-letter',
-  'verdict',
-  'acknowledgement',
-] as const satisfies readonly TimelineKind[];
+const EVENT_KINDS = ['delivered', 'failed', 'verdict', 'acknowledgement'] as const satisfies readonly TimelineKind[];
 
 /**
  * Returns the alert's timeline events, newest first, including older ones that only the chart shows. Each kind is

@@ -98,7 +98,7 @@ describe('buildAlertChart', () => {
     const events = [
       change(98, 'acknowledged'),
       change(102, 'acknowledged'),
-      change(105, 'withdrawn'),
+      change(105, 'unacknowledged'),
       change(110, 'acknowledged', { untilMs }),
       change(120, 'acknowledged', { untilMs: 999 * MINUTE_MS }),
     ];
@@ -124,10 +124,10 @@ describe('buildAlertChart', () => {
       sending(101, 'attempt', 'team/webhook/0', 1),
       sending(102, 'delivered', 'team/webhook/0', 1),
       sending(103, 'attempt', 'team/webhook/1', 1),
-      sending(104, 'dead-letter', 'team/webhook/1', 1, { reason: 'first notification' }),
+      sending(104, 'failed', 'team/webhook/1', 1, { reason: 'first notification' }),
       sending(105, 'attempt', 'pager/pagerduty/0', 2),
       // Someone dismissed the failed notification.
-      sending(106, 'dead-letter', 'team/webhook/1', 1),
+      sending(106, 'failed', 'team/webhook/1', 1),
     ];
     expect(rowsOf({ events })).toEqual({
       Alert: 'firing 100-130',

@@ -185,18 +185,18 @@ function CollapsedSection({ title, summary, isInitiallyOpen = false, children }:
   );
 }
 
-const PAGE_STATE_TEXTS = { called: 'Paged', 'not reached': 'Unreachable', next: 'Next, if no one acknowledges' };
+const PAGE_STATE_TEXTS = { paged: 'Paged', unreachable: 'Unreachable', next: 'Next, if no one acknowledges' };
 
 /** Lists who was paged and who is next. Renders nothing if there is no escalation or this alert is suppressed. */
 function PagedPeople({ alert }: { alert: Alert }) {
   const { groups = [], answers = [] } = useExplanation(alert.labels).data ?? {};
   const own = groups.filter(({ id }) => answers.some(({ group, state }) => group === id && state !== 'suppressed'));
-  const calls = own.flatMap((group) => group.calls ?? []);
-  if (calls.length === 0) return null;
+  const pages = own.flatMap((group) => group.pages ?? []);
+  if (pages.length === 0) return null;
   return (
     <section className={classes.pages}>
       <h3>Who was paged</h3>
-      {calls.map(({ name, at, state, contact }, index) => (
+      {pages.map(({ name, at, state, contact }, index) => (
         <div key={index} data-state={state}>
           <b>{name}</b> <ClockTime ms={Date.parse(at)} />{' '}
           <span>{contact === undefined ? PAGE_STATE_TEXTS[state] : `${contact}, if no one acknowledges`}</span>
@@ -209,7 +209,7 @@ function PagedPeople({ alert }: { alert: Alert }) {
 /** Tells what happened to the alert and, if it is firing, who is paged next. */
 function Story({ fingerprint, alert }: Pick<Props, 'fingerprint' | 'alert'>) {
   const { groups = [] } = useExplanation(alert?.labels ?? {}).data ?? {};
-  const next = groups.flatMap(({ calls = [] }) => calls.filter(({ state }) => state === 'next'));
+  const next = groups.flatMap(({ pages = [] }) => pages.filter(({ state }) => state === 'next'));
   const upcoming = next.map(({ name, at }): StoryEntry => {
     return { atMs: Date.parse(at), kind: 'waiting', subject: name, action: 'is paged unless someone acknowledges' };
   });

@@ -1,4 +1,4 @@
-import { type Alert, NOBODY_ON_CALL } from '@tocsin/api/live-events';
+import { type Alert, NO_ONE_ON_CALL } from '@tocsin/api/live-events';
 import { isUntilResolved } from '@tocsin/api/silences';
 import { toIntegrationName } from '@tocsin/api/timeline';
 import { type ComponentProps, memo, useMemo } from 'react';
@@ -166,9 +166,9 @@ function States({ section, alerts, inactivity, nextPageMs }: StatesProps) {
   const own = ids.filter((id) => alerts.length > 1 || first.groups.includes(id)).map((id) => all.get(id));
   const groups = own.filter(hasFailure);
   const failed = groups.flatMap((group) => group.failed ?? []);
-  const unreached = new Set(failed.map((key) => toIntegrationName(key).receiver));
-  const failure = failed.length > 0 ? `${[...unreached].join(', ')} not notified` : 'not delivered yet';
-  const isInGap = groups.some((group) => group.unreached === NOBODY_ON_CALL);
+  const unreachable = new Set(failed.map((key) => toIntegrationName(key).receiver));
+  const failure = failed.length > 0 ? `${[...unreachable].join(', ')} not notified` : 'not delivered yet';
+  const isInGap = groups.some((group) => group.unreachable === NO_ONE_ON_CALL);
   const noDataReasons = alerts.flatMap((alert) => getNoDataReason(alert) ?? []);
   const lastPushed = useLastPushed(first.labels);
   const inactiveCount = alerts.filter(({ fingerprint }) => section.inactive.has(fingerprint)).length;

@@ -44,7 +44,7 @@ export default function HistoryPage() {
   const isUnused = terms.length > matchers.length + Number(!!text) + Number(!!failed);
   const endAt = (ms: number | null): void => changeParams({ until: timeText(ms), night: '' });
   const period = { from: timeText(fromMs), to: timeText(toMs) };
-  const query = { ...period, kind: failed ? 'dead-letter' : '', people, text: text?.text ?? '' };
+  const query = { ...period, kind: failed ? 'failed' : '', people, text: text?.text ?? '' };
   const { data } = useHistory({ query, matchers });
   // Rejected alerts have labels, but no receivers or notifications.
   const showsRejected = !people && terms.every(isOnLabel);
@@ -87,7 +87,7 @@ export default function HistoryPage() {
       <p className={classes.period}>{periodText}</p>
       {showsRejected && <RejectedAlerts query={{ ...period, filter }} />}
       <Card>
-        {data && <PagesChart calls={data.calls} fromMs={fromMs} toMs={toMs ?? nowMs + HOUR_MS} />}
+        {data && <PagesChart pages={data.pages} fromMs={fromMs} toMs={toMs ?? nowMs + HOUR_MS} />}
         <HistoryList query={query} matchers={matchers} openAlert={openAlert} getAddress={getAddress} />
       </Card>
       {data && (

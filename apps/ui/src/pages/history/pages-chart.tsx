@@ -9,24 +9,24 @@ import classes from './history-page.module.css';
 const HOUR_MS = 3_600_000;
 
 /** Charts the pages in a period, with a line for each person and a dot for each page. A failed page is a ring. */
-export function PagesChart({ calls, fromMs, toMs }: Pick<History, 'calls'> & { fromMs: number; toMs: number }) {
+export function PagesChart({ pages, fromMs, toMs }: Pick<History, 'pages'> & { fromMs: number; toMs: number }) {
   const { zone } = useSettings();
   const people = usePeople();
-  if (calls.length === 0) return null;
+  if (pages.length === 0) return null;
   const at = (ms: number) => ({ left: `${(100 * (ms - fromMs)) / (toMs - fromMs)}%` });
   const stepMs = Math.round((toMs - fromMs) / 7 / HOUR_MS) * HOUR_MS;
   const ticks = [1, 2, 3, 4, 5, 6].map((step) => fromMs + step * stepMs);
   return (
     <section className={classes.pages} aria-label="Pages by person">
-      {Array.from(new Set(calls.map(({ receiver }) => receiver)), (name) => {
-        const own = calls.filter(({ receiver }) => receiver === name);
-        const count = own.filter(({ isReached }) => isReached).length;
+      {Array.from(new Set(pages.map(({ receiver }) => receiver)), (name) => {
+        const own = pages.filter(({ receiver }) => receiver === name);
+        const count = own.filter(({ isDelivered }) => isDelivered).length;
         return (
           <Fragment key={name}>
             <Person name={name} />
             <span className={classes.track} data-person={getPersonColor(people, name)} aria-hidden>
-              {own.map(({ atMs, isReached }, index) => (
-                <i key={index} style={at(atMs)} title={formatClockTime(atMs, toMs, zone)} data-failed={!isReached} />
+              {own.map(({ atMs, isDelivered }, index) => (
+                <i key={index} style={at(atMs)} title={formatClockTime(atMs, toMs, zone)} data-failed={!isDelivered} />
               ))}
             </span>
             <span className="dimmed">{count === 0 ? 'unreachable' : `${count} ${plural(count, 'page')}`}</span>

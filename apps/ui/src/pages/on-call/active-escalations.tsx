@@ -1,4 +1,4 @@
-import type { Incidents } from '@tocsin/api/receivers';
+import type { Escalations } from '@tocsin/api/receivers';
 import { useMemo } from 'react';
 import { useApi } from '../../api/request.client';
 import { formatAlertAddress } from '../../browser/address';
@@ -16,7 +16,7 @@ const REFRESH_MS = 10_000;
 
 /** Loads the escalations, and keeps them up to date. */
 export function useEscalations() {
-  return useApi<Incidents>('tocsin/v1/incidents', { refetchInterval: REFRESH_MS });
+  return useApi<Escalations>('tocsin/v1/escalations', { refetchInterval: REFRESH_MS });
 }
 
 /** Lists the alert groups for which people are being paged, or renders nothing if there are none. */
@@ -38,12 +38,12 @@ export function ActiveEscalations() {
   );
 }
 
-function EscalationRow({ group: { labels, receiver }, called, alerts, people }: ActiveEscalation) {
+function EscalationRow({ group: { labels, receiver }, summary, alerts, people }: ActiveEscalation) {
   const names = new Set(alerts.map((alert) => getLabel(alert.labels, 'alertname')));
   const places = Object.values(labels).filter((value) => !names.has(value));
   const only = alerts.length === 1 ? alerts[0] : undefined;
   const isAcknowledged = people.length > 0;
-  const progress = called.map((part, at) =>
+  const progress = summary.map((part, at) =>
     typeof part === 'string' ? part : <ClockTime key={at} ms={Date.parse(part.time)} />,
   );
   return (

@@ -42,7 +42,7 @@ describe('listActiveEscalations', () => {
     };
     const taken = (group: string) => alert(group, { acknowledgements: { [group]: { by: 'bob', at: 1 } } });
     const open = listActiveEscalations(
-      { incidents: ids.map((group) => ({ group, called: [] })), more: 0 },
+      { escalations: ids.map((group) => ({ group, summary: [] })), more: 0 },
       {
         groups: new Map(ids.map((id) => [id, { id, route: '', receiver: 'db', labels: {} }])),
         alerts: [taken('taken'), taken('partly'), alert('partly'), alert('silenced', { silencedBy: ['1'] })],

@@ -1,5 +1,5 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
-import type { Incidents, Schedule } from '@tocsin/api/receivers';
+import type { Escalations, Schedule } from '@tocsin/api/receivers';
 import { getInactiveReason } from '../../live/alert-properties';
 import type { Snapshot } from '../../live/snapshot';
 import { formatDayAndTime } from '../../time/days';
@@ -50,7 +50,7 @@ export function describeHandoff(next: Shift | undefined, nowMs: number, zone: Zo
 /** An alert group for which an escalation policy is paging people, or which someone has acknowledged. */
 export interface ActiveEscalation {
   readonly group: Group;
-  readonly called: Incidents['incidents'][number]['called'];
+  readonly summary: Escalations['escalations'][number]['summary'];
   /** The group's alerts that are not suppressed. There is at least one. */
   readonly alerts: readonly Alert[];
   /** The people who acknowledged the alerts. Empty unless all of the alerts are acknowledged. */
@@ -59,16 +59,16 @@ export interface ActiveEscalation {
 
 /** Joins the API's escalations with the live alerts, and lists the unacknowledged ones first. */
 export function listActiveEscalations(
-  { incidents }: Incidents,
+  { escalations }: Escalations,
   live: Pick<Snapshot, 'alerts' | 'groups'>,
 ): ActiveEscalation[] {
-  const open = incidents.flatMap(({ group: id, called }) => {
+  const open = escalations.flatMap(({ group: id, summary }) => {
     const group = live.groups.get(id);
     const inactivity = (alert: Alert) => getInactiveReason(alert, live.groups, [id]);
     const alerts = live.alerts.filter((alert) => alert.groups.includes(id) && typeof inactivity(alert) !== 'string');
     if (group === undefined || group.mutedBy !== undefined || alerts.length === 0) return [];
     const names = alerts.map(inactivity).flatMap((one) => (one !== null && typeof one === 'object' ? [one.by] : []));
-    return [{ group, called, alerts, people: names.length === alerts.length ? [...new Set(names)] : [] }];
+    return [{ group, summary, alerts, people: names.length === alerts.length ? [...new Set(names)] : [] }];
   });
   return open.sort((a, b) => Math.sign(a.people.length) - Math.sign(b.people.length));
 }

@@ -19,7 +19,7 @@ import {
 import { ClockTime } from '../../time/times';
 
 const MAX_FAILED = 200;
-export const FAILED_PATH = `tocsin/v1/dead-letters?limit=${MAX_FAILED}`;
+export const FAILED_PATH = `tocsin/v1/failed-notifications?limit=${MAX_FAILED}`;
 
 interface Props {
   /** Undefined if they couldn't be loaded. */
@@ -31,7 +31,7 @@ interface Props {
 export function DeliveryProblems({ failed, receiversByName }: Props) {
   const { alerts, isLoaded } = useLive();
   const firingGroups = useMemo(() => new Set(alerts.flatMap(({ groups }) => groups)), [alerts]);
-  const notifications = failed?.deadLetters ?? [];
+  const notifications = failed?.failedNotifications ?? [];
   const hasEnded = ({ group }: FailedNotification): boolean => isLoaded && !firingGroups.has(group);
   const renderFailed = (one: FailedNotification) => (
     <FailedRow
@@ -121,17 +121,17 @@ interface FailedRowProps {
 }
 
 function FailedRow({ notification, receiver, hasEnded }: FailedRowProps) {
-  const { id, integration, group, groupLabels, attempts, error, givenUpAt } = notification;
+  const { id, integration, group, groupLabels, attempts, error, failedAt } = notification;
   const { mayRespond, mayActOn } = useAccess();
   const { alerts } = useLive();
   const members = useMemo(() => alerts.filter(({ groups }) => groups.includes(group)), [alerts, group]);
   const mayDismiss = members.length === 0 ? mayRespond : mayActOn(members);
   const queryClient = useQueryClient();
-  const path = `tocsin/v1/dead-letters/${encodeURIComponent(id)}`;
+  const path = `tocsin/v1/failed-notifications/${encodeURIComponent(id)}`;
   const mutation = useMutation({
     // A retry notifies the receiver of the group's current alerts, not of those from when it failed.
     mutationFn: (action: 'retry' | 'dismiss') =>
-      action === 'retry' ? requestChange(`${path}/replay`, 'POST') : requestChange(path, 'DELETE'),
+      action === 'retry' ? requestChange(`${path}/retry`, 'POST') : requestChange(path, 'DELETE'),
     onSuccess: () => queryClient.invalidateQueries({ queryKey: [FAILED_PATH] }),
   });
   const { isPending, mutate } = mutation;
@@ -144,7 +144,7 @@ function FailedRow({ notification, receiver, hasEnded }: FailedRowProps) {
   const accessibleName = [integration, ...Object.values(groupLabels)].join(', ');
   const detail = (
     <>
-      {name === '' ? 'Failed' : `${formatIntegration(integration)} failed`} at <ClockTime ms={Date.parse(givenUpAt)} />
+      {name === '' ? 'Failed' : `${formatIntegration(integration)} failed`} at <ClockTime ms={Date.parse(failedAt)} />
       {name === '' ? '' : ` ${attemptsText}`}: {error}
       {mutation.error && (
         <span className="error" role="alert">

@@ -93,16 +93,18 @@ export function ReceiverPanel({ receiver, receiversByName, onBack }: Props) {
 }
 
 function TestResult({ result }: { result: IntegrationTest }) {
-  const { integration, outcome, degraded, error = 'unknown error', durationMs } = result;
+  const { integration, outcome, fallbackReason, error = 'unknown error', durationMs } = result;
   const details = `${formatIntegration(integration)}, ${Math.round(durationMs)} ms`;
   const response = describeTestResponse(result);
   const isDelivered = outcome === 'delivered';
-  const deliveredTone = degraded === undefined ? 'good' : 'warning';
+  const deliveredTone = fallbackReason === undefined ? 'good' : 'warning';
   return (
     <Note tone={isDelivered ? deliveredTone : 'critical'}>
       {!isDelivered && `Failed (${details}): ${error}`}
-      {isDelivered && degraded === undefined && `Delivered (${details})`}
-      {isDelivered && degraded !== undefined && `Delivered with the fallback message (${details}): ${degraded}`}
+      {isDelivered && fallbackReason === undefined && `Delivered (${details})`}
+      {isDelivered &&
+        fallbackReason !== undefined &&
+        `Delivered with the fallback message (${details}): ${fallbackReason}`}
       {response !== null && <div className="dimmed">Response: {response}</div>}
     </Note>
   );
@@ -180,7 +182,7 @@ function IntegrationRow({ integration }: { integration: IntegrationStatus }) {
 const MAX_RECENT = 8;
 
 function RecentNotifications({ name }: { name: string }) {
-  const query = useTimeline({ receiver: name, kind: 'delivered,dead-letter' }, MAX_RECENT);
+  const query = useTimeline({ receiver: name, kind: 'delivered,failed' }, MAX_RECENT);
   const events = query.data?.pages[0]?.events.filter(
     (event) => event.kind === 'delivered' || isFailedNotification(event),
   );

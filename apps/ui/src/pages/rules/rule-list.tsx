@@ -143,7 +143,7 @@ function RuleRow({ entry, history, selection, sorting }: ListContext & { entry: 
 }
 
 function Value({ rule }: { rule: AlertingRule }) {
-  if (rule.inDoubt === undefined) return <b>{formatWorstValue(rule)}</b>;
+  if (rule.noData === undefined) return <b>{formatWorstValue(rule)}</b>;
   return (
     <span title={describeNoData(rule)}>
       <StatusText tone="warning" icon={<NoDataIcon />}>

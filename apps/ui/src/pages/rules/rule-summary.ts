@@ -34,8 +34,8 @@ export function formatWorstValue({ query, active }: AlertingRule): string | null
 
 /** Says how many of the rule's alerts have no data and why, or returns '' if there are none. */
 export function describeNoData(rule: Rule): string {
-  if (rule.type !== 'alerting' || rule.inDoubt === undefined) return '';
-  const { alerts, reason } = rule.inDoubt;
+  if (rule.type !== 'alerting' || rule.noData === undefined) return '';
+  const { alerts, reason } = rule.noData;
   return `No data for ${alerts} ${plural(alerts, 'alert')}${alerts > 1 ? ', for example' : ''}: ${reason}`;
 }
 

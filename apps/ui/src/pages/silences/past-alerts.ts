@@ -16,7 +16,7 @@ export function sumPastAlerts(rows: readonly Pick<HistoryRow, 'alerts' | 'total'
     const name = alerts[0]?.labels['alertname'] ?? '(no name)';
     const before = byName.get(name) ?? { name, instances: [], alerts: 0, pages: 0 };
     const instances = new Set([...before.instances, ...alerts.flatMap(({ labels }) => labels['instance'] ?? [])]);
-    const pages = receivers.reduce((sum, { calls }) => sum + calls, before.pages);
+    const pages = receivers.reduce((sum, { pages }) => sum + pages, before.pages);
     byName.set(name, { name, instances: [...instances].sort(), alerts: before.alerts + total, pages });
   }
   return [...byName.values()].sort((a, b) => b.alerts - a.alerts);

@@ -71,7 +71,7 @@ function StorageState({ cluster, isSaving }: { cluster: Cluster; isSaving: boole
   }
   const { mode, stateAvailable, replicaLag } = cluster;
   if (!stateAvailable) return <StatusText tone="warning">Unavailable</StatusText>;
-  if (mode !== 'shared') return <StatusText tone="warning">{mode === 'alone' ? 'Outage mode' : 'Loading'}</StatusText>;
+  if (mode !== 'shared') return <StatusText tone="warning">{mode === 'outage' ? 'Outage mode' : 'Loading'}</StatusText>;
   return <StatusText tone="good">{replicaLag > 0 ? `${replicaLag} changes behind` : 'Connected'}</StatusText>;
 }
 

@@ -1,4 +1,4 @@
---[[ forgetDeadLetters-N: removes names of failed notifications whose records have expired or no longer have one.
+--[[ forgetFailedNotifications-N: removes names of failed notifications whose records have expired or no longer have one.
   KEYS  1 sorted set of names   then for each name: hash integration -> "revision record"
   ARGV  for each name: integration, name ]]
 for i = 2, #KEYS do
