@@ -6,7 +6,6 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitepress';
 import { deadLinks, slugify, targetOf, urlOf } from './links';
 import { menu } from './menu.mjs';
-import { writeRedirects } from './redirects';
 import { missedSearches, renderForSearch, searchOptions } from './search.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -68,7 +67,6 @@ export default defineConfig({
     dead.push(...deadLinks(filePath).map((link) => `${filePath}: no such file or heading: ${link}`));
   },
   async buildEnd({ outDir }) {
-    writeRedirects(outDir);
     for (const path of linkedFiles) cpSync(root + path, join(outDir, path));
     const problems = [...dead, ...(await missedSearches(outDir))];
     if (problems.length > 0) throw new Error(problems.join('\n'));

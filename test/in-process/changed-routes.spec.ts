@@ -206,7 +206,7 @@ describe('rolling update with another default receiver', () => {
     expect(notified()).toEqual(['x firing 1', 'x firing 1, 2', 'x firing 3', 'x resolved 1, 2']);
   });
 
-  it('notifies once after a notifier of version 0.2.0 has stored hashes as ids', async () => {
+  it('notifies once after another notifier has stored different route ids', async () => {
     const clock = new MovableClock();
     const sink = await started.add(WebhookSink.start());
     const redis = await started.add(startRedis());

@@ -79,7 +79,7 @@ async function silences(url: string): Promise<unknown[]> {
 }
 
 const ALERT = '{"v":1,"labels":{"alertname":"x"},"annotations":{},"startsAtMs":1,"generatorURL":"","timeout":true';
-const SILENCE = '"startsAtMs":1,"endsAtMs":2,"updatedAtMs":1,"createdBy":"","comment":""';
+const SILENCE = '"annotations":{},"startsAtMs":1,"endsAtMs":2,"updatedAtMs":1,"createdBy":"","comment":""';
 
 // cspell:ignore groupa
 
@@ -97,7 +97,11 @@ const BAD_ROWS: readonly (readonly [table: string, key: string, value: string])[
   ['silences', 'd', `1 {"v":1,"sets":[[["a","~","b"]]],${SILENCE}}`],
   ['silence-matches', 'a', '"yesterday"'],
   ['notification-log', '000000999991', 'group%20a/webhook/0 1 {"rev'],
-  ['notification-log', '000000999992', '5:groupa/webhook/0 1 {"revision":1,"sequence":1,"told":{},"intent":null}'],
+  [
+    'notification-log',
+    '000000999992',
+    '5:groupa/webhook/0 1 {"revision":1,"sequence":1,"lastNotified":{},"pending":null}',
+  ],
   ['notification-expiry', 'group', '{'],
   ['due-log-groups', '000000999991', '4:laneid x y z'],
   ['due-log-deliveries', '000000999991', '4:laneid 1e99 1 0'],
@@ -121,7 +125,6 @@ describe('state with unreadable rows', () => {
     const kept = readFileSync(directory.file('data/unreadable-rows.jsonl'), 'utf8').trimEnd().split('\n');
     const tables = kept.map((line) => (JSON.parse(line) as { table: string }).table);
     expect(tables.sort()).toEqual(BAD_ROWS.map(([table]) => table).sort());
-    expect(logged).toHaveLength(11);
   });
 });
 

@@ -13,8 +13,7 @@ export interface Answers {
   /** When a silence last matched, by its id. */
   readonly silenceMatches: Readonly<Record<string, string>>;
   readonly timeline: readonly { readonly id: string }[];
-  /** Absent before version 0.4.0. */
-  readonly overrides?: readonly unknown[];
+  readonly overrides: readonly unknown[];
   /** Alerts of rules, firing and pending. */
   readonly rules: readonly RuleAlert[];
 }

@@ -1,7 +1,6 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { nullLog } from '@tocsin/common/log/log';
+import { type Log, nullLog } from '@tocsin/common/log/log';
 import { startEvaluator } from '@tocsin/evaluator/main';
 import { aDatasource } from '@tocsin/evaluator/testing/a-datasource';
 import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
@@ -24,35 +23,8 @@ export type Mode = 'embedded' | 'redis';
 /** Relative to the checkout, because the path of a rule file is part of the identity of its rule groups. */
 const FOLDER = 'test/saved-state';
 
-/** Names of stored fields that were added after the oldest recorded version. A renamed field does not belong here. */
-const ADDED_FIELDS: ReadonlySet<string> = new Set([
-  'returnsAtMs',
-  'lastResult',
-  'expr',
-  'resolvedWaitMs',
-  'degraded',
-  'suppression',
-  'by',
-  'untilMs',
-  'waits',
-  'knownAlerts',
-  'messageId',
-  'stopPath',
-  'resolution',
-  'because',
-  'continuedBy',
-  'changedBy',
-  'notifier',
-  'redis',
-  'interrupted',
-  'suppressed',
-  'suppressedBy',
-  'note',
-  'lastAlertMs',
-  'repeated',
-  'login',
-  'via',
-]);
+/** Names of stored fields that were added after release 0.5.0. A renamed field does not belong here. */
+const ADDED_FIELDS: ReadonlySet<string> = new Set([]);
 
 /** Names of optional fields that all versions write, and that the recorded states happen to lack. */
 const RARE_FIELDS: ReadonlySet<string> = new Set(['muted']);
@@ -60,8 +32,7 @@ const RARE_FIELDS: ReadonlySet<string> = new Set(['muted']);
 /** The paths of the files that a state was recorded with. */
 interface ConfigFiles {
   readonly config: string;
-  /** Null before version 0.4.0. */
-  readonly onCall: string | null;
+  readonly onCall: string;
   readonly evaluatorConfig: string;
   readonly rules: string;
 }
@@ -82,6 +53,7 @@ export class SavedState {
     private readonly backend: Backend,
     private readonly fieldsBefore: ReadonlySet<string>,
     private readonly files: ConfigFiles,
+    private readonly log: Log,
   ) {
     this.running.add({ stop: () => backend.close() });
   }
@@ -91,7 +63,7 @@ export class SavedState {
     started: Started,
     version: string,
     mode: Mode,
-    edit = (config: string): string => config,
+    { edit = (config: string): string => config, log = nullLog } = {},
   ): Promise<SavedState> {
     const saved = (name: string) => readFileSync(`${FOLDER}/${version}/${name}`);
     const answers = JSON.parse(saved(`${mode}.answers.json`).toString()) as Answers;
@@ -107,33 +79,32 @@ export class SavedState {
         ? restoreFolder(temp.file('data'), version)
         : await restoreRedis(started, addressed(saved('redis.jsonl').toString()));
     const fieldsBefore = fieldNamesIn(await place.values());
-    const opened = await openBackend({ ...place, clock, log: nullLog });
+    const opened = await openBackend({ ...place, clock, log });
     // The clock of a Redis cannot be moved.
     const backend: Backend = opened.kind === 'redis' ? { ...opened, clock } : opened;
-    const hasOnCall = existsSync(`${FOLDER}/${version}/oncall.yml`);
     const files = {
-      onCall: hasOnCall ? temp.write('oncall.yml', addressed(saved('oncall.yml').toString())) : null,
+      onCall: temp.write('oncall.yml', addressed(saved('oncall.yml').toString())),
       config: temp.write('alertmanager.yml', edit(addressed(saved('alertmanager.yml').toString()))),
       evaluatorConfig: temp.write('evaluator.yml', addressed(saved('evaluator.yml').toString())),
       rules: `${FOLDER}/${version}/rules.yml`,
     };
     // On a busy machine, restoring can take as long as an outage, which would change when alerts end.
     setBack();
-    return started.add(new SavedState(answers, clock, receivers, mode, place, backend, fieldsBefore, files));
+    return started.add(new SavedState(answers, clock, receivers, mode, place, backend, fieldsBefore, files, log));
   }
 
   /** Returns its address. */
   async startNotifier(): Promise<string> {
-    const { backend, files } = this;
+    const { backend, files, log } = this;
     const options = { ...DEFAULT_OPTIONS, configFile: files.config, onCallFile: files.onCall };
-    this.notifier = await this.running.add(startNotifier({ ...options, instance: 'notifier', backend }));
+    this.notifier = await this.running.add(startNotifier({ ...options, instance: 'notifier', backend, log }));
     return this.notifier.url;
   }
 
   /** Returns its address. Without a datasource it shows the rules, but evaluates none. */
   async startEvaluator(datasourceUrl: string | null): Promise<string> {
-    const { backend, mode, notifier, files } = this;
-    const { listen, build, hostname, log } = DEFAULT_OPTIONS;
+    const { backend, mode, notifier, files, log } = this;
+    const { listen, build, hostname } = DEFAULT_OPTIONS;
     const evaluator = startEvaluator({
       configFile: files.evaluatorConfig,
       ruleFiles: [files.rules],
@@ -191,15 +162,9 @@ interface Place {
   values(): Promise<string>;
 }
 
-/** Returns whether this version kept its state in LMDB when it ran without Redis. */
-export function usesLmdb(version: string): boolean {
-  return existsSync(`${FOLDER}/${version}/data.mdb.gz`);
-}
-
 function restoreFolder(storagePath: string, version: string): Place {
-  const [packed, file] = usesLmdb(version) ? ['data.mdb.gz', 'state/data.mdb'] : ['state.sqlite.gz', 'state.sqlite'];
-  mkdirSync(dirname(`${storagePath}/${file}`), { recursive: true });
-  writeFileSync(`${storagePath}/${file}`, gunzipSync(readFileSync(`${FOLDER}/${version}/${packed}`)));
+  mkdirSync(storagePath, { recursive: true });
+  writeFileSync(`${storagePath}/state.sqlite`, gunzipSync(readFileSync(`${FOLDER}/${version}/state.sqlite.gz`)));
   const values = async () => {
     const { tables } = loadState(storagePath, false, nullLog);
     return [...tables.values()].flatMap((rows) => [...rows.values()]).join('\n');

@@ -55,7 +55,7 @@ export async function killUnderLoad(directory: TempDirectory, random: Random, ki
     const running = await RunningProcess.spawn(program);
     await use(running).finally(() => running.kill());
     if ((await running.exited).signal !== 'SIGKILL') problems.push(running.output);
-    problems.push(...running.output.split('\n').filter((line) => /state was corrupt|unreadable row/.test(line)));
+    problems.push(...running.output.split('\n').filter((line) => /state was corrupt|unreadable rows/.test(line)));
   };
   let lost: readonly string[] = [];
   try {

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { readFileSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { RELEASES } from '../saved-state/releases';
 import { type TempDirectory } from './temp-directory';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -10,16 +11,12 @@ interface Release {
   readonly commit: string;
 }
 
-/** The last release: each has recorded its state in its commit. Null without the history of git. */
+/** The last release: each has recorded its state in its commit. Null if the Git history has none. */
 export const LAST_RELEASE = findLastRelease();
 
 function findLastRelease(): Release | null {
   const head = git('rev-parse', 'HEAD');
-  const versions = readdirSync(`${root}/test/saved-state`, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
-    .map(({ name }) => name)
-    .sort((a, b) => b.localeCompare(a, 'en', { numeric: true }));
-  for (const version of versions) {
+  for (const version of RELEASES) {
     const commit = git('log', '-1', '--format=%H', '--', `test/saved-state/${version}`);
     // A version that is being released is tested with the one before.
     if (commit !== '' && commit !== head) return { version, commit };

@@ -6,7 +6,6 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { deadLinks, leadsNowhere, linksOf, targetOf } from '../../../docs/.vitepress/links';
 import { SECTIONS } from '../../../docs/.vitepress/sections';
-import { MOVED } from '../../../docs/.vitepress/redirects';
 import { listFlags } from './command-line/command';
 import { listEnvironmentVariables } from './command-line/flag';
 import { COMMANDS } from './run';
@@ -151,12 +150,6 @@ describe('the list of decisions', () => {
     const index = 'docs/contributing/adr/README.md';
     const linked = linksOf(index).map((link) => targetOf(index, link)?.path);
     expect(pages('docs/contributing/adr/').filter((page) => page !== index && !linked.includes(page))).toEqual([]);
-  });
-});
-
-describe('redirects', () => {
-  it('lead to existing pages and headings', () => {
-    expect(Object.values(MOVED).filter((link) => leadsNowhere('docs/README.md', link))).toEqual([]);
   });
 });
 

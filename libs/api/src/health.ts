@@ -84,7 +84,7 @@ export interface Member {
   readonly address: string;
   /** Whether it is the notifier that responds. */
   readonly isSelf: boolean;
-  /** Absent if the member runs version 0.3 or earlier. */
+  /** Absent if the member's report can't be read. */
   readonly report?: MemberReport;
 }
 

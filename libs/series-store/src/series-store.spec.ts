@@ -135,7 +135,7 @@ describe('a store of series', () => {
     expect(storedSamples((await open(directory, clock)).source)).toHaveProperty('after');
   });
 
-  it('makes its files readable only by their owner, including those of an earlier version', async () => {
+  it('makes its files readable only by their owner, including copied ones', async () => {
     const [directory, clock] = [testDirectory(), new FakeClock()];
     const readModes = () => new Set(filesIn(directory).map((name) => statSync(join(directory, name)).mode & 0o777));
     const store = await open(directory, clock);

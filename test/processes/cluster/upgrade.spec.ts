@@ -17,7 +17,7 @@ import { gist, WebhookSink } from '../../support/webhook-sink';
 
 const GROUP_INTERVAL_MS = 1_000;
 const BUILD_LIMIT_MS = 900_000;
-const release = LAST_RELEASE?.version ?? '(skipped: there is no git history)';
+const release = LAST_RELEASE?.version ?? '(skipped: the Git history has no release from 0.5.0 on)';
 
 const RULES = 'groups: [{ name: g, interval: 1s, rules: [{ alert: Down, expr: down, labels: { group: rule } }] }]';
 
@@ -135,13 +135,12 @@ escalation_policies:
         .map((arrival) => gist(arrival, 'group'));
     await postAlerts(upgraded!.url, [alertIn('first')]);
     await waitFor('the first page', () => listPages('alice').length > 0);
-    // Version 0.3 sends an update about this alert, and holds its page back for 15 minutes.
     await postAlerts(upgraded!.url, [alertIn('second')]);
     await waitFor('a notification of the second alert', () => sink.accepted.length > 1);
 
     await upgraded!.replaceBy(PROGRAM);
     await waitFor('the second step', () => listPages('bob').length > 0);
-    await waitFor('the page that was held back', () => listPages('alice').includes('firing first, second'));
+    await waitFor('the page for the second alert', () => listPages('alice').includes('firing first, second'));
     expect(listPages('bob')[0]).toBe('firing first, second');
   });
 

@@ -219,11 +219,6 @@ describe('tocsin explain', () => {
     expect(JSON.parse(notifier.requests[0]?.body ?? '')).toMatchObject({ at });
   });
 
-  it('prints the state from a notifier that sends no summary', async () => {
-    const { summary: _, notes: __, ...older } = view;
-    expect(await explain(older as Explanation)).toContain(ANSWER[0]);
-  });
-
   it('lists the alerts if several are meant', async () => {
     const notifier = await FakeServer.start();
     const other = { labels: { alertname: 'Full', b: 'c' }, state: 'firing' as const };

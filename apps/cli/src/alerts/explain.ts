@@ -52,10 +52,8 @@ function localizeSentences(explanation: api.Explanation): api.Explanation {
     ...statement,
     sentence: statement.parts.map(formatPart).join(''),
   });
-  // Notifiers before version 0.4.0 send no summary and no notes.
-  const { summary = explanation.firing, notes = [] } = explanation as Partial<api.Explanation>;
-  const answers = explanation.answers.map(localize);
-  return { ...explanation, summary: localize(summary), notes: notes.map(localize), answers };
+  const { summary, notes, answers } = explanation;
+  return { ...explanation, summary: localize(summary), notes: notes.map(localize), answers: answers.map(localize) };
 }
 
 /** Returns the summary, one line for each integration, and what else nearly applied. */

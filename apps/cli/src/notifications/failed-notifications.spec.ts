@@ -83,17 +83,6 @@ describe('tocsin failed-notifications', () => {
     expect(await tocsin('failed-notifications', 'dismiss', 'g-1')).toMatchObject({ code: 0, out: 'g-1 dismissed\n' });
   });
 
-  it.each([
-    ['dead-letters', 'failed-notifications'],
-    ['dead-letters list', 'failed-notifications list'],
-    ['dead-letters replay g-1', 'failed-notifications retry g-1'],
-    ['dead-letters drop g-1', 'failed-notifications dismiss g-1'],
-  ])('still accepts `%s`', async (former, current) => {
-    const result = await tocsin(...former.split(' '));
-    expect(result.code).toBe(0);
-    expect(result).toEqual(await tocsin(...current.split(' ')));
-  });
-
   it('rejects unknown commands and flags', async () => {
     expect((await tocsin('failed-notifications', 'delete')).err).toBe(
       "tocsin: error: unknown command 'failed-notifications delete': expected 'failed-notifications list', 'failed-notifications retry' or 'failed-notifications dismiss', try --help\n",

@@ -13,17 +13,14 @@ describe('sample records', () => {
     expect({ ...read, request: [...read.request] }).toEqual({ atMs: 5, seriesPerRule, request: [...request] });
   });
 
-  it.each([
-    ['several rules', 'a:2,b:1', ['a', 'a', 'b']],
-    ['one rule, as older versions wrote it', 'a', ['a', 'a', 'a']],
-  ])('assigns series to their rules in a record of %s', (_, rules, seriesPerRule) => {
+  it('assigns series to their rules', () => {
     const labels = encodeLabels({ __name__: 'x' });
     const request = encodeWriteRequest(
       [1, 2, 3].map((value) => ({ labels, value })),
       5,
     );
-    const series = splitRecord(decodeRecord(`5 ${rules} ${Buffer.from(request).toString('latin1')}`));
-    expect(series.map(({ ruleId }) => ruleId)).toEqual(seriesPerRule);
+    const series = splitRecord(decodeRecord(`5 a:2,b:1 ${Buffer.from(request).toString('latin1')}`));
+    expect(series.map(({ ruleId }) => ruleId)).toEqual(['a', 'a', 'b']);
     expect(Buffer.concat(series.map(({ bytes }) => bytes))).toEqual(Buffer.from(request));
   });
 });

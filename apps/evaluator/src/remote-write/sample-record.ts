@@ -40,8 +40,7 @@ export function decodeRecord(text: string): SampleRecord {
   return {
     atMs: Number(text.slice(0, afterTime)),
     seriesPerRule: rules.map((rule): RuleSeriesCount => {
-      const [ruleId = '', series = Infinity] = rule.split(':');
-      // Older versions queued each rule's samples separately and wrote no count, so all series belong to this rule.
+      const [ruleId = '', series] = rule.split(':');
       return [ruleId, Number(series)];
     }),
     request: Buffer.from(text.slice(afterRules + 1), 'latin1'),

@@ -70,7 +70,7 @@ describe('AlertmanagerEndpoint', () => {
     ['a notifier on the same Redis', 'own', ['unqueued']],
     ['a notifier that cannot reach Redis', NO_CONSUMER, ['queued', 'unqueued', 'queued again']],
     ['a notifier with another Redis or prefix', 'other', ['queued', 'unqueued', 'queued again']],
-    ['an Alertmanager or a notifier of version 0.3', undefined, ['queued', 'unqueued', 'queued again']],
+    ['an Alertmanager', undefined, ['queued', 'unqueued', 'queued again']],
   ])('selects the alerts for %s', async (_, header, expected) => {
     const { send, received } = setUp(header);
     await send('queued', true);

@@ -164,16 +164,15 @@ describe('GroupStatesService', () => {
     expect(await new GroupStatesService(openStore()).load(group.id)).toBeNull();
   });
 
-  it('ignores rules and groups that cannot be read, and logs them', async () => {
+  it('ignores rules and groups that cannot be read, with one warning after each start', async () => {
     await new GroupStatesService(openStore()).save(group, state(0, alerts('x'), alerts('y')), all(a, b), []);
     const lines: unknown[] = [];
-    const log = { ...nullLog, error: (_: string, fields?: LogFields) => void lines.push({ ...fields, err: '' }) };
+    const log = { ...nullLog, warn: (_: string, fields?: LogFields) => void lines.push({ ...fields, err: '' }) };
     disk.textTable('rule-state').put(`${group.id}/${a}`, '{"v":1,"al');
     expect(await rulesOf(new GroupStatesService(openStore(), log))).toEqual([b]);
     disk.textTable('rule-state').put(group.id, '0 garbage');
     expect(await new GroupStatesService(openStore(), log).load(group.id)).toBeNull();
-    const unreadable = (key: string) => ({ table: 'rule-state', key, err: '' });
-    const ofRule = unreadable(`${group.id}/${a}`);
-    expect(lines).toEqual([ofRule, ofRule, unreadable(group.id)]);
+    const warning = { table: 'rule-state', firstKey: `${group.id}/${a}`, err: '' };
+    expect(lines).toEqual([warning, warning]);
   });
 });

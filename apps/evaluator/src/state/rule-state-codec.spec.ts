@@ -62,7 +62,7 @@ describe('rule state codec', () => {
     expect(withLastSent(decodeRule(encodeRuleState(stored)).alerts, text)).toEqual(later);
   });
 
-  it('encodes series so that older versions read a rule without alerts', () => {
+  it('keeps the series of a recording rule', () => {
     const labels = [
       { __name__: 'r', host: 'a' },
       { __name__: 'r', host: 'b,c=' },
@@ -84,7 +84,7 @@ describe('rule state codec', () => {
     expect(['a', 'b'].map((id) => getRuleHealth(older, id))).toEqual([found, undefined]);
   });
 
-  it('stores rule problems under the names of version 0.1.0', () => {
+  it('keeps the problems of a rule', () => {
     const rule = { health: 'err', lastError: 'no', durationMs: 1, evaluatedAtMs: 2 } as const;
     const stored = { intervalMs: 1, evaluatedAtMs: 2, durationMs: 3, rules: {}, orphans: {} };
     const problems = [
@@ -96,10 +96,8 @@ describe('rule state codec', () => {
       'no-remote-write',
       'no-series',
     ] as const;
-    const troubles = ['limit', 'doubt', 'no-data', 'partial', 'template', 'unwritten', 'no-series'];
     const summary = { ...stored, rules: { a: { ...rule, problems }, b: rule } };
     const text = encodeSummary(summary);
-    expect(JSON.parse(text)).toEqual({ v: 1, ...stored, rules: { a: { ...rule, troubles }, b: rule } });
     expect(decodeSummary(text)).toEqual(summary);
   });
 });

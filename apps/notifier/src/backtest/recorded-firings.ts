@@ -18,7 +18,7 @@ interface OpenFiring {
 /** A `started` event of one alert. Times are epoch ms. */
 interface Arrival {
   readonly atMs: number;
-  /** When the alert's previous firing timed out. Undefined if it didn't, or if an older version recorded the event. */
+  /** When the alert's previous firing timed out. Undefined if it didn't. */
   readonly timedOutAtMs?: number | undefined;
 }
 

@@ -75,7 +75,7 @@ describe('EvaluatorStatusService', () => {
     ['one of two evaluators is down', DEAD, () => clock.nowMs() - 900, []],
     ['the evaluator has lost Redis', RUNS, () => 1, []],
     ['the evaluator wants a password', { ...DEAD, isRejected: true }, () => null, []],
-    ['an evaluator of an earlier version', { kind: 'response', status: 404, body: '' }, () => null, []],
+    ['a server without the status endpoint', { kind: 'response', status: 404, body: '' }, () => null, []],
     ['a proxy in front of a dead evaluator', { kind: 'response', status: 502, body: '' }, () => null, ['00:00:00']],
     [
       'the last evaluator died before this notifier started',

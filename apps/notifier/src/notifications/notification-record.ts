@@ -47,6 +47,8 @@ export interface NotificationRecord {
    */
   readonly isCancelled: boolean;
   readonly lastFailed: FailedNotification | null;
+  /** Set if this record replaces one that couldn't be read. See `isHistoryLost`. */
+  readonly replacesUnreadable?: true;
   /** The group's escalation. Only the special record with the integration key `ESCALATION` has one. */
   readonly escalation?: Escalation;
 }
@@ -265,6 +267,14 @@ export const NO_RECORD: NotificationRecord = {
   isCancelled: false,
   lastFailed: null,
 };
+
+/** The record that replaces an unreadable one of which there is no copy. */
+export const LOST_RECORD: NotificationRecord = { ...NO_RECORD, replacesUnreadable: true };
+
+/** Returns whether it is unknown what the receiver was last sent, and whether a notification was pending. */
+export function isHistoryLost({ replacesUnreadable, lastNotified, pending }: NotificationRecord): boolean {
+  return replacesUnreadable === true && lastNotified === null && pending === null;
+}
 
 /** The sequence number that marks a record as a placeholder for corrupt data. See `createUnreadableRecord`. */
 const UNREADABLE = -1;

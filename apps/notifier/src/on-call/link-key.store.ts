@@ -42,8 +42,7 @@ export class LinkKeyService {
     });
     this.key = key;
     this.log.info('Replaced the signing key; the links in earlier notifications no longer work');
-    // Also update the key's original storage location. Version 0.3.0 reads only that one, so a rollback would otherwise
-    // make the revoked links valid again.
+    // Overwrite the first key too. Otherwise, the revoked links would work again if the row above were lost.
     await this.store.write(key);
     return nowMs;
   }

@@ -37,7 +37,6 @@ export function createConfigComparisonTask(
     const live = instances();
     const others = live.filter(({ details }) => (details?.['config'] ?? config) !== config);
     report(others.map(({ name }) => name).join(', '));
-    // Notifiers of version 0.2.0 don't report `routes`. They count as different, because their route IDs may differ.
     const hasOtherIds = live.some(
       ({ details }) => details?.['config'] === config && details['routes'] !== routes.partition,
     );

@@ -101,7 +101,7 @@ describe('UsedConfigsService', () => {
     expect((await service.withKeptIds(groupedBy(3, 'c'))).routes.root.id).toBe(second.routes.root.id);
   });
 
-  it('agrees with a notifier of version 0.2.0, which stores hashes as ids, and removes the groups with other ids', async () => {
+  it('agrees with a notifier that has stored hashes as ids, and removes the groups with other ids', async () => {
     const routes = keepRouteIds(second.routes, [first.routes]);
     const { service, active, stored, removed } = open({ ...second, routes });
     await service.start();

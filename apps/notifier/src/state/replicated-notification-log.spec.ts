@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { NO_RECORD, type NotificationRecord, createUnreadableRecord } from '../notifications/notification-record';
+import {
+  LOST_RECORD,
+  NO_RECORD,
+  type NotificationRecord,
+  createUnreadableRecord,
+} from '../notifications/notification-record';
 import { NotificationReplica, ReplicatedNotificationLog } from './replicated-notification-log.store';
 
 const notified: NotificationRecord = {
@@ -18,7 +23,7 @@ describe('ReplicatedNotificationLog', () => {
     const log = new ReplicatedNotificationLog(inner as never, new NotificationReplica(), () => {});
     const load = async () => (await log.load(['g'])).records.get('g')?.get('team/webhook/0');
     stored = createUnreadableRecord(4);
-    expect(await load()).toEqual({ ...NO_RECORD, revision: 4, isCancelled: true });
+    expect(await load()).toEqual({ ...LOST_RECORD, revision: 4, isCancelled: true });
     stored = notified;
     expect(await load()).toEqual(notified);
     stored = createUnreadableRecord(4);

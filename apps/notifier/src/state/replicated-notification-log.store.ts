@@ -8,7 +8,7 @@ import type {
   RecordWrite,
   RecordWriteResult,
 } from '../notifications/notification-log';
-import { isUnreadable, NO_RECORD, type NotificationRecord } from '../notifications/notification-record';
+import { isUnreadable, LOST_RECORD, NO_RECORD, type NotificationRecord } from '../notifications/notification-record';
 import { withoutPending } from './merge-records';
 
 /** The notification log entry for one alert group and one integration. */
@@ -106,7 +106,7 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
     const repaired = new Map(records);
     for (const [integration, { revision }] of unreadable) {
       const known = this.replica.groups().get(groupId)?.get(integration);
-      repaired.set(integration, { ...(known ?? NO_RECORD), revision, isCancelled: true });
+      repaired.set(integration, { ...(known ?? LOST_RECORD), revision, isCancelled: true });
     }
     return repaired;
   }

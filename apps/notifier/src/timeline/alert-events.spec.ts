@@ -59,7 +59,7 @@ describe('narrowEventToAlert', () => {
     expect(messageOf({ kind: 'verdict', message })).toBe(message);
   });
 
-  it('does not change events about one alert, or of older versions without details', () => {
+  it('does not change events about one alert, or without details', () => {
     const one = batch({ fingerprints: ['b'], message: 'firing: B' });
     expect(narrowEventToAlert(one, 'b')).toBe(one);
     expect(messageOf({ kind: 'delivered', message: 'notified x: 5 firing' })).toBe('notified x: 5 firing');

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 export const PRIVATE_FILE_MODE = 0o600;
 
 /**
- * Removes all permissions of group and others from the files in a directory whose name matches. Earlier versions
- * followed the umask.
+ * Removes all permissions of group and others from the files in a directory whose name matches. Files that were copied
+ * there may have wider permissions.
  *
  * Skips files that this process may not change, for example on a read-only disk.
  */

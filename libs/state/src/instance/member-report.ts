@@ -16,7 +16,7 @@ export function encodeMemberReport(
   return { report: JSON.stringify(report) };
 }
 
-/** Describes an instance for the health API. An instance of version 0.3 or earlier has no `report`. */
+/** Describes an instance for the health API. `report` is absent if it can't be read. */
 export function toMember({ name, address, details }: Instance, role: Member['role'], isSelf = false): Member {
   const member = { name, role, address, isSelf };
   const report = parseJson(details?.['report'] ?? '');

@@ -1,9 +1,6 @@
 import { type Log, describeError } from '@tocsin/common/log/log';
 import { gauge } from '@tocsin/common/metrics/metric-definition';
 
-/** Number of rows that are logged one by one. Further ones are only counted. */
-const LOGGED_ROWS = 10;
-
 /** Maximum number of rows that are remembered, so that reading them again is not reported again. */
 const REMEMBERED_ROWS = 10_000;
 
@@ -12,20 +9,24 @@ export class UnreadableRows {
   /** The number of unreadable rows found since startup. */
   count = 0;
   private readonly known = new Set<string>();
+  private readonly loggedTables = new Set<string>();
 
   constructor(private readonly log: Log) {}
 
-  /** Reports an unreadable row, once per row. `fields` are added to the log line. */
+  /** Counts an unreadable row once, and logs the first one of each table. `fields` are added to the log line. */
   add(table: string, key: string, error: unknown, fields: { readonly [name: string]: string } = {}): void {
     const row = `${table}\0${key}`;
     if (this.known.has(row)) return;
     if (this.known.size < REMEMBERED_ROWS) this.known.add(row);
     this.count++;
-    if (this.count <= LOGGED_ROWS) {
-      this.log.error('Skipped an unreadable row of the state', { table, key, err: describeError(error), ...fields });
-    } else if (this.count === LOGGED_ROWS + 1) {
-      this.log.error('More rows of the state are unreadable', { metric: 'tocsin_state_unreadable_rows', ...fields });
-    }
+    if (this.loggedTables.has(table)) return;
+    this.loggedTables.add(table);
+    this.log.warn('Skipped unreadable rows of the state', {
+      table,
+      firstKey: key,
+      err: describeError(error),
+      ...fields,
+    });
   }
 
   /** Returns the result of `read`. If it throws, reports the row and returns null. */

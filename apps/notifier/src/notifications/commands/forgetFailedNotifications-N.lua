@@ -3,7 +3,7 @@
   ARGV  for each name: integration, name ]]
 for i = 2, #KEYS do
   local record = redis.call('HGET', KEYS[i], ARGV[2 * i - 3])
-  if not record or string.find(record, '"deadLetter":null', 1, true) then
+  if not record or string.find(record, '"lastFailed":null', 1, true) then
     redis.call('ZREM', KEYS[1], ARGV[2 * i - 2])
   end
 end

@@ -13,7 +13,6 @@ function decode(text: string) {
 const full = `
 max_in_flight: 4
 rate_limit: { per_second: 0.5, burst: 3 }
-circuit_breaker: { failures: 5, pause: 1m }
 timeout: 10s
 retry_for: 2h
 `;
@@ -31,7 +30,7 @@ describe('configuration block `delivery`', () => {
     ['an empty block', '{}', {}],
     ['null', '', {}],
     ['one field', 'timeout: 5s', { attemptTimeoutMs: 5_000 }],
-    ['`off`', 'rate_limit: off\ncircuit_breaker: "off"', { rate: null }],
+    ['`off`', 'rate_limit: off', { rate: null }],
     [
       '`burst`, by default the attempts of one second',
       'rate_limit: { per_second: 2.5 }',
@@ -47,11 +46,7 @@ describe('configuration block `delivery`', () => {
     ['rate_limit: { per_second: 0 }', ['rate_limit', 'per_second'], 'per_second must be a number greater than 0'],
     ['rate_limit: { per_second: .inf }', ['rate_limit', 'per_second'], 'per_second must be a number greater than 0'],
     ['rate_limit: { per_second: 1, burst: 0 }', ['rate_limit', 'burst'], 'burst must be at least 1'],
-    [
-      'retries: 3',
-      ['retries'],
-      'unknown field "retries", expected max_in_flight, rate_limit, circuit_breaker, timeout, retry_for',
-    ],
+    ['retries: 3', ['retries'], 'unknown field "retries", expected max_in_flight, rate_limit, timeout, retry_for'],
   ])('rejects %s', (text, path, message) => {
     expect(decode(text)).toMatchObject({ ok: false, findings: [{ path, message }] });
   });

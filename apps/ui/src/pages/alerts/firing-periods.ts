@@ -15,7 +15,7 @@ export interface SilenceEvent {
 export interface FiringPeriod {
   /** Null if the alert started before the oldest event in the timeline. */
   readonly startMs: number | null;
-  /** Null if the alert is still firing. Also null if it timed out before Tocsin 0.3.0, which didn't record timeouts. */
+  /** Null if the alert is still firing. */
   readonly endMs: number | null;
 }
 

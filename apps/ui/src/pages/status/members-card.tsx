@@ -32,7 +32,7 @@ export function MembersCard({ members, cluster }: { members: readonly Member[]; 
                 note={isSelf ? `${role}, this one` : role}
                 detail={address}
               />
-              <Cell>{report?.version ?? '0.3 or older'}</Cell>
+              <Cell>{report?.version}</Cell>
               <Cell>{report && <TimeFromNow ms={Date.parse(report.startedAt)} isShort />}</Cell>
               <ConfigurationCell member={member} isDifferent={isDifferent(member)} />
             </Row>

@@ -10,7 +10,6 @@ receivers:
         delivery:
           max_in_flight: 2
           rate_limit: { per_second: 0.5, burst: 3 }
-          circuit_breaker: off
           timeout: 5s
           retry_for: 1h
       - url: http://example.test/

@@ -1,0 +1,26 @@
+import { isResolved } from '@tocsin/labels/alert';
+import type { StoredAlert } from '../../alerts/alert-store';
+import { ESCALATION, isHistoryLost, type NotificationRecord } from '../../notifications/notification-record';
+
+type RecordsByIntegration = ReadonlyMap<string, NotificationRecord>;
+
+/**
+ * Returns a group's records, in which each receiver whose record was unreadable is assumed to have an open incident for
+ * the resolved alerts. It then gets their resolved notification. Firing alerts need no such help, because they count as
+ * new.
+ */
+export function assumeOpenIfHistoryLost(
+  records: RecordsByIntegration,
+  members: readonly StoredAlert[],
+  nowMs: number,
+): RecordsByIntegration {
+  let changed: Map<string, NotificationRecord> | null = null;
+  for (const [integration, record] of records) {
+    if (!isHistoryLost(record) || integration === ESCALATION) continue;
+    const open = members.filter((alert) => isResolved(alert, nowMs)).map(({ fingerprint }) => fingerprint);
+    if (open.length === 0) break;
+    changed ??= new Map(records);
+    changed.set(integration, { ...record, lastNotified: { sequence: 0, atMs: nowMs, firing: [], resolved: [], open } });
+  }
+  return changed ?? records;
+}

@@ -1,2 +1,0 @@
-remote_write:
-  - { name: store, url: "http://receivers.invalid/write" }
