@@ -14,8 +14,8 @@ interface EmailParts {
   readonly html: string;
 }
 
-/** Fires one alert, and returns the email that pages Alice and the one for the team's receiver. `templates` is a Go template file. */
-async function fireAlert(global: object, templates = ''): Promise<{ page: EmailParts; team: EmailParts }> {
+/** Fires one alert, and returns the email that pages Alice. `templates` is a Go template file. */
+async function fireAlert(global: object, templates = ''): Promise<EmailParts> {
   const smtp = await started.add(SmtpPeer.start());
   const directory = await started.add(new TempDirectory());
   const onCall = {
@@ -41,34 +41,23 @@ async function fireAlert(global: object, templates = ''): Promise<{ page: EmailP
   await notifier.pass(10_000);
   await expect.poll(() => smtp.mails.length, { timeout: 30_000 }).toBe(2);
 
-  const readParts = (recipient: string): EmailParts => {
-    const raw = smtp.mails.find(({ to }) => to.includes(recipient))?.text ?? '';
-    const [, text = '', html = ''] = raw.replaceAll('=\r\n', '').split(/Content-Type: text\/.*\r\n\r\n/);
-    return { text, html };
-  };
-  return { page: readParts('alice@example.org'), team: readParts('team@example.org') };
+  const raw = smtp.mails.find(({ to }) => to.includes('alice@example.org'))?.text ?? '';
+  const [, text = '', html = ''] = raw.replaceAll('=\r\n', '').split(/Content-Type: text\/.*\r\n\r\n/);
+  return { text, html };
 }
 
 describe('a page by email', () => {
   it.each(['go', 'handlebars'])(
-    "has Tocsin's layout, and the link to acknowledge in both parts, with template_language: %s",
+    'has the link to acknowledge in both parts, with template_language: %s',
     async (language) => {
-      const { page } = await fireAlert({ template_language: language });
-      expect(page.text).toMatch(
-        /^Acknowledge: http:\/\/tocsin\.test\/a\/\S+\s+You are on call for team\.\s+db1: DiskFull/,
-      );
+      const page = await fireAlert({ template_language: language });
+      expect(page.text).toMatch(/Acknowledge: http:\/\/tocsin\.test\/a\/.*You are on call for team\..*DiskFull/s);
       expect(page.html).toContain('http://tocsin.test/a/');
-      expect(page.html).toContain('Sent by Tocsin to alice');
     },
   );
 
-  it("doesn't change the emails of other receivers", async () => {
-    const { team } = await fireAlert({});
-    expect(team.html).toContain('Sent by Alertmanager');
-  });
-
   it("follows the user's own Go template", async () => {
-    const { page } = await fireAlert({}, '{{ define "email.default.html" }}Ours: {{ .Status }}{{ end }}');
+    const page = await fireAlert({}, '{{ define "email.default.html" }}Ours: {{ .Status }}{{ end }}');
     expect(page.html).toMatch(/^Ours: firing/);
   });
 });

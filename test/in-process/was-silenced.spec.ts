@@ -13,7 +13,7 @@ route: { receiver: team, group_by: [job], group_wait: 10s, group_interval: 1m, r
 receivers:
   - name: team
     template_language: handlebars
-    webhook_configs: [{ url: "${url}", payload: { groupLabels: { job: db }, text: '{{> body}}' } }]
+    webhook_configs: [{ url: "${url}", payload: { groupLabels: { job: db }, text: '{{wasSilenced}}' } }]
 `;
 
 /** Fires `names`, of which `A` is silenced for two minutes. Returns the body of each notification. */
@@ -27,7 +27,7 @@ async function fireDuringSilence({ notifier, sink }: NotifierRun, names: readonl
 describe('the first notification after a silence', () => {
   it('says who silenced the alert, and the reminder does not', async () => {
     const bodies = await fireDuringSilence(await NotifierRun.start(started, config), ['A']);
-    expect(bodies.map((body) => body.includes(`${NOTE} (time zone: UTC)\\n`))).toEqual([true, false]);
+    expect(bodies.map((body) => body.includes(`${NOTE} (time zone: UTC)`))).toEqual([true, false]);
   });
 
   it('names the alert if others in the group were not silenced', async () => {

@@ -4,7 +4,6 @@ import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright-core';
-import { messageImages } from './message-images.mjs';
 
 const PROGRAM = process.env.TOCSIN_PROGRAM ?? fileURLToPath(new URL('../../../bin/tocsin', import.meta.url));
 const DIRECTORY = fileURLToPath(new URL('../../../docs/images/', import.meta.url));
@@ -75,26 +74,20 @@ function hideDemoDirectory() {
   while (texts.nextNode()) texts.currentNode.data = texts.currentNode.data.replace(/\/\S{0,200}tocsin-demo-\w+\//, '');
 }
 
-async function takeImage(browser, url, { name, width = 1280, height = 100, scale = 1, address, html, prepare }) {
+async function takeImage(browser, url, { name, width = 1280, height, scale = 1, address, prepare }) {
   const looks = { colorScheme: 'light', reducedMotion: 'reduce', timezoneId: TIME_ZONE, locale: 'en-GB' };
   const page = await browser.newPage({ ...looks, viewport: { width, height } });
-  if (html === undefined) {
-    await page.addInitScript(setUp);
-    await page.goto(`${url}/#/${address}`);
-    await page.getByTitle(/^\d+ problems?$/).waitFor({ state: 'attached' });
-    await prepare?.(page);
-    await page.mouse.move(0, 0);
-    // Charts and explanations load after the rest of the page.
-    if (name === 'alerts') await page.getByRole('region', { name: 'Filter by severity' }).waitFor();
-    if (/^(alert|alert-phone|rules|query)$/.test(name)) await page.locator('canvas').waitFor();
-    await page.waitForTimeout(3_000);
-    await page.getByText('Loading …').first().waitFor({ state: 'detached' });
-    await page.evaluate(hideDemoDirectory);
-  } else {
-    await page.setContent(html);
-    height = await page.evaluate(() => document.documentElement.scrollHeight);
-    await page.setViewportSize({ width, height });
-  }
+  await page.addInitScript(setUp);
+  await page.goto(`${url}/#/${address}`);
+  await page.getByTitle(/^\d+ problems?$/).waitFor({ state: 'attached' });
+  await prepare?.(page);
+  await page.mouse.move(0, 0);
+  // Charts and explanations load after the rest of the page.
+  if (name === 'alerts') await page.getByRole('region', { name: 'Filter by severity' }).waitFor();
+  if (/^(alert|alert-phone|rules|query)$/.test(name)) await page.locator('canvas').waitFor();
+  await page.waitForTimeout(3_000);
+  await page.getByText('Loading …').first().waitFor({ state: 'detached' });
+  await page.evaluate(hideDemoDirectory);
   const devTools = await page.context().newCDPSession(page);
   const clip = { x: 0, y: 0, width, height, scale };
   const { data } = await devTools.send('Page.captureScreenshot', { format: 'webp', quality: QUALITY, clip });
@@ -106,7 +99,7 @@ const url = await startDemo();
 const executablePath = process.env.TOCSIN_TEST_CHROMIUM ?? '/usr/bin/chromium';
 const browser = await chromium.launch({ executablePath, args: ['--disable-gpu'] });
 const names = process.argv.slice(2);
-for (const image of [...(await pageImages(url)), ...(await messageImages(url))]) {
+for (const image of await pageImages(url)) {
   if (names.length === 0 || names.includes(image.name)) await takeImage(browser, url, image);
 }
 await browser.close();

@@ -7,7 +7,6 @@ import { importSender } from '../receivers/integration-kinds';
 import { toSectionKey } from '../receivers/receiver.schema';
 import type { OutgoingContext } from '../receivers/sending/sender';
 import type { NotifierConfig } from './notifier-config';
-import { applyPageLayout } from './page-layout';
 
 /** The error code for an integration that can't be built, for example because a certificate file is missing. */
 const RECEIVER_UNUSABLE = 'receivers.unusable';
@@ -31,8 +30,7 @@ export async function buildIntegrations(
   const errors: string[] = [];
   const unusable = new Map<string, string>();
   for (const { name, integrations } of receivers) {
-    for (const configured of integrations) {
-      const integration = applyPageLayout(configured, name, config);
+    for (const integration of integrations) {
       const context = { ...outgoing, templates: templates[integration.config.templateLanguage] };
       const { kind, index } = integration;
       const sender = await importSender(kind);

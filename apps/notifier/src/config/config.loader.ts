@@ -154,9 +154,7 @@ async function readTexts(text: string, directory: string, options: ConfigOptions
   return { ok: true, config: { ...config, lint }, warnings };
 }
 
-function usesHandlebars({ global, receivers, people }: ConfigFile): boolean {
-  // Emails to people from the on-call file use a Handlebars layout; see `applyPageLayout`.
-  if (receivers.some(({ name, entries }) => entries.email.length > 0 && people.includes(name))) return true;
+function usesHandlebars({ global, receivers }: ConfigFile): boolean {
   return [global.template_language, ...receivers.map(({ templateLanguage }) => templateLanguage)].includes(
     'handlebars',
   );

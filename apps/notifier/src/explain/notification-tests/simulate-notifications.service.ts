@@ -1,6 +1,5 @@
 import { listTemplates } from '../../config/lint-templates';
 import type { NotifierConfig } from '../../config/notifier-config';
-import { applyPageLayout } from '../../config/page-layout';
 import { integrationKey } from '../../notifications/integration';
 import { isNotifiedAsFiring } from '../../notifications/notification-record';
 import type { NotifierMetrics } from '../../pipeline/notifier.metrics';
@@ -46,9 +45,8 @@ export function messageTexts(
   { integration: key, notification }: Pick<SimulatedNotification, 'integration' | 'notification'>,
 ): string[] {
   for (const { name, integrations } of config.receivers) {
-    const configured = integrations.find(({ kind, index }) => integrationKey(name, kind, index) === key);
-    if (configured === undefined) continue;
-    const integration = applyPageLayout(configured, name, config);
+    const integration = integrations.find(({ kind, index }) => integrationKey(name, kind, index) === key);
+    if (integration === undefined) continue;
     const run = config.templates[integration.config.templateLanguage].of(
       new NotificationFacts(notification, name, SIMULATED_URL),
     );

@@ -19,12 +19,6 @@ import { type ConfigOf, integrationSettings } from '../settings/integration-sett
 /** The default of `html`. */
 export const DEFAULT_EMAIL_HTML = '{{ template "email.default.html" . }}';
 
-/**
- * The default of an email's `text` setting for receivers that use Handlebars. With Go templates, the default is empty,
- * as in Alertmanager.
- */
-export const HANDLEBARS_EMAIL_TEXT = '{{> email.default.text}}';
-
 /** Source: Alertmanager configuration, `email_config`. */
 export const email = integrationSettings({
   name: 'email',
@@ -67,8 +61,6 @@ export const email = integrationSettings({
     oauth2:
       own.oauth2 ??
       (hasEither(own, 'authPassword') || hasEither(own, 'authSecret') ? null : (global.smtp_oauth2 ?? global.oauth2)),
-    // Unlike the Go default, the default Handlebars email has its own text part.
-    text: own.text === '' && global.template_language === 'handlebars' ? HANDLEBARS_EMAIL_TEXT : own.text,
     from: firstSet(own.from, global.smtp_from),
     hello: firstSet(own.hello, global.smtp_hello),
     smarthost: firstSet(own.smarthost, global.smtp_smarthost),

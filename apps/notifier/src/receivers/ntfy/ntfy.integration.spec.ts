@@ -11,7 +11,6 @@ import {
   manyAlerts,
 } from '../../notifications/integration.contract';
 import { GoTemplates } from '../templates/go-templates';
-import { HbsTemplates } from '../templates/handlebars/hbs-templates';
 import type { Templates } from '../templates/templates';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../testing/built-integration';
@@ -273,10 +272,8 @@ describe('buildNtfyMessage', () => {
   });
 });
 
-describe.each([
-  ['Go', new GoTemplates(() => nowMs)],
-  ['Handlebars', new HbsTemplates([], () => nowMs)],
-])('the built-in message for ntfy (%s)', (_, templates) => {
+describe('the built-in priority, tags, and size for ntfy', () => {
+  const templates = new GoTemplates(() => nowMs);
   const defaults = { priority: '{{ template "ntfy.default.priority" . }}' };
   const withSeverity = (...severities: string[]): Partial<Notification> => ({
     alerts: severities.map((severity) => aNotifiedAlert({ labels: { alertname: 'DiskFull', severity } })),
@@ -304,7 +301,7 @@ describe.each([
   it('says that there are 10 000 alerts', () => {
     const message = renderMessageText(defaults, { alerts: manyAlerts() }, templates);
     expect(message.title).toContain('[FIRING:10000] DiskFull');
-    expect(message.message).toMatch(/host-0 .*(?:10000 alerts in all|and 9980 more)/s);
+    expect(message.message).toMatch(/host-0 .*10000 alerts in all/s);
     published(message);
   });
 });

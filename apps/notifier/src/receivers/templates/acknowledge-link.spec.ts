@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { aNotification } from '../../notifications/integration.contract';
 import { getBuiltInTemplates } from './go-templates';
-import { HbsTemplates } from './handlebars/hbs-templates';
 import { NotificationFacts } from './notification-facts';
 
 const links = { acknowledge: 'http://tocsin.test/a/acknowledge', silence: 'http://tocsin.test/a/silence' };
@@ -23,18 +22,10 @@ const TEMPLATES = [
 ];
 
 describe('the link to acknowledge', () => {
-  const languages = [
-    ['Go', getBuiltInTemplates().go, (name: string) => `{{ template "${name}" . }}`],
-    ['Handlebars', new HbsTemplates([], () => 0), (name: string) => `{{> ${name}}}`],
-  ] as const;
-  const rows = languages.flatMap(([language, templates, call]) =>
-    TEMPLATES.map((name) => [name, language, templates, call(name)] as const),
-  );
-
-  it.each(rows)('is in the built-in text %s in %s', (_, __, templates, source) => {
+  it.each(TEMPLATES)('is in the built-in text %s', (name) => {
     const textWith = (notification: object): string => {
       const facts = new NotificationFacts(aNotification(notification), 'team', 'http://tocsin.test');
-      const result = templates.of(facts).text(source);
+      const result = getBuiltInTemplates().go.of(facts).text(`{{ template "${name}" . }}`);
       return result.ok ? result.text : result.error;
     };
     expect(textWith({ links })).toContain(links.acknowledge);

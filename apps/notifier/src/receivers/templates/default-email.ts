@@ -6,7 +6,7 @@ import { NO_DATA } from '@tocsin/labels/alert';
  */
 export const WITHOUT_NO_DATA = `Remove (stringSlice "${NO_DATA}")`;
 
-export const FONT = "font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif";
+const FONT = "font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif";
 const LINK = 'color:#1a6fb5';
 const CELL = `${FONT};font-size:14px;line-height:1.6`;
 
@@ -62,23 +62,19 @@ const BUTTON =
 
 const BOTH = '{{ if and .Alerts.Firing .Alerts.Resolved }}<tr><td style="padding:0 0 20px"><hr></td></tr>{{ end }}';
 
-/** Returns the opening HTML that the emails of both template languages share, up to the first table row. */
-export const buildEmailStart = (title: string, style: string, radiusPx: number): string => `<!DOCTYPE html>
+const PAGE = `
+<!DOCTYPE html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
-<title>${title}</title>
-<style>${style}</style>
+<title>{{ template "__subject" . }}</title>
+<style>${STYLE}</style>
 </head>
 <body style="margin:0;background:#f3f4f6">
 <table class="page" role="presentation" width="100%" cellpadding="0" cellspacing="0" style="background:#f3f4f6"><tr><td align="center">
-<table class="sheet" role="presentation" width="600" cellpadding="0" cellspacing="0" style="width:600px;max-width:100%;margin:20px 0;background:#ffffff;border:1px solid #dfe2e6;border-radius:${radiusPx}px">`;
-export const EMAIL_END = '</td></tr></table>\n</body>\n</html>\n';
-
-const PAGE = `
-${buildEmailStart('{{ template "__subject" . }}', STYLE, 4)}
+<table class="sheet" role="presentation" width="600" cellpadding="0" cellspacing="0" style="width:600px;max-width:100%;margin:20px 0;background:#ffffff;border:1px solid #dfe2e6;border-radius:4px">
 <tr>{{ if .Alerts.Firing }}${banner('#c8401f')}{{ else if .Suppression }}${banner('#6b7280')}{{ else }}${banner('#3f7d20')}{{ end }}</tr>
 <tr><td class="pad" style="padding:30px">
 <table role="presentation" width="100%" cellpadding="0" cellspacing="0">
@@ -86,7 +82,10 @@ ${row(BUTTON)}{{ with or .Suppression .Acknowledgement }}${row('<strong>{{ . }}<
 </td></tr>
 </table>
 <p class="foot" style="${FONT};font-size:12px;padding:0 0 20px"><a href="{{ .ExternalURL }}" style="color:#6b7280">Sent by {{ template "__alertmanager" . }}</a></p>
-${EMAIL_END}`;
+</td></tr></table>
+</body>
+</html>
+`;
 
 /** The HTML part of emails. It has the same content as in Alertmanager, with a layout for phones and dark mode. */
 export const EMAIL_TEMPLATES: Readonly<Record<string, string>> = {

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { aNotification, aNotifiedAlert } from '../../notifications/integration.contract';
 import { GoTemplates } from './go-templates';
-import { HbsTemplates } from './handlebars/hbs-templates';
 import { NotificationFacts, describeSuppressionNote } from './notification-facts';
 
 const untilMs = Date.UTC(2026, 1, 3, 14, 30);
@@ -37,10 +36,9 @@ const BODIES = [
   'wechat.default.message',
 ];
 
-describe.each([
-  ['Go', new GoTemplates(() => untilMs), (name: string) => `{{ template "${name}" . }}`],
-  ['Handlebars', new HbsTemplates([], () => untilMs), (name: string) => `{{> ${name}}}`],
-] as const)('built-in templates (%s)', (_, templates, call) => {
+describe('built-in templates', () => {
+  const templates = new GoTemplates(() => untilMs);
+  const call = (name: string) => `{{ template "${name}" . }}`;
   const alerts = [aNotifiedAlert({ endsAtMs: untilMs - 60_000, muted: true })];
   const render = (name: string, more: object) => {
     const facts = new NotificationFacts(aNotification({ alerts, ...more }), 'team', 'http://tocsin.test');

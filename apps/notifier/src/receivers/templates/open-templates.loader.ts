@@ -84,7 +84,7 @@ export async function buildTemplates(
   if (usesHandlebars || hbsFiles.length > 0) {
     const { HbsTemplates } = await import('./handlebars/hbs-templates');
     const named = hbsFiles.map(({ name, text }) => ({ name: name.replace(HANDLEBARS, ''), text }));
-    const loaded = (handlebars = new HbsTemplates(named, nowMs));
+    const loaded = (handlebars = new HbsTemplates(named, nowMs, go));
     errors.push(...hbsFiles.flatMap(({ at, name, text }) => errorAt(at, loaded.syntaxError(text, name))));
   }
   return errors.length > 0 ? { ok: false, errors } : { ok: true, templates: { go, handlebars }, files };
@@ -94,7 +94,10 @@ export async function buildTemplates(
 export async function withHandlebars(library: TemplateLibrary): Promise<TemplateLibrary> {
   if (library.handlebars !== NO_HANDLEBARS) return library;
   const { HbsTemplates } = await import('./handlebars/hbs-templates');
-  return getOrAdd(librariesWithHandlebars, library, () => ({ ...library, handlebars: new HbsTemplates([], nowMs) }));
+  return getOrAdd(librariesWithHandlebars, library, () => ({
+    ...library,
+    handlebars: new HbsTemplates([], nowMs, library.go),
+  }));
 }
 
 /**

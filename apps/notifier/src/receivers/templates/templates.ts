@@ -38,10 +38,10 @@ export interface TemplateRun {
   /** Like Go's `html/template`. */
   html(source: string): Rendered;
   /**
-   * Renders a template in `payload`, `details`, or `fields` to a typed value. If an engine lacks this method, the
-   * rendered text is parsed as YAML.
+   * Renders a template in `payload`, `details`, or `fields` to a typed value. If an engine lacks this method or
+   * it returns null, the rendered text is parsed as YAML.
    */
-  value?(source: string): RenderedValue;
+  value?(source: string): RenderedValue | null;
 }
 
 /** The typed result of a template, such as a number or a map, or the template's error. */

@@ -1,8 +1,10 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { Notification } from '../../../notifications/integration';
 import { aNotification, aNotifiedAlert } from '../../../notifications/integration.contract';
+import { getBuiltInTemplates } from '../go-templates';
 import { NotificationFacts } from '../notification-facts';
-import type { Rendered } from '../templates';
+import { renderMessage } from '../rendering';
+import type { Rendered, Templates } from '../templates';
 import type { HbsPartial } from './hbs-defaults';
 import { HbsTemplates } from './hbs-templates';
 
@@ -106,10 +108,22 @@ describe('HbsTemplates', () => {
     expect(rendering.html('{{> p}}')).toEqual({ ok: true, text: '&lt;&amp;&quot;' });
   });
 
-  it('uses files as partials, which can replace built-in ones', () => {
-    const files = [{ name: 'slack.default.title', text: 'own: {{> subject}}' }];
-    expect(toText('{{ template "slack.default.title" . }}', { files })).toBe('own: [FIRING:1] DiskFull: a');
-    expect(toText('{{> slack.default.title}}', { files })).toBe('own: [FIRING:1] DiskFull: a');
+  it('uses files as partials, which can replace the default of a setting', () => {
+    const files = [{ name: 'slack.default.title', text: 'own: {{title}}' }];
+    expect(toText('{{ template "slack.default.title" . }}', { files })).toBe('own: DiskFull: a');
+    expect(toText('{{> slack.default.title}}', { files })).toBe('own: DiskFull: a');
+  });
+
+  it.each([
+    ['{{ template "slack.default.title" . }}', '[FIRING:1] DiskFull (a)'],
+    ['{{ if eq .Status "firing" }}red{{ else }}green{{ end }}', 'red'],
+  ])('renders the default %s with Go', (source, text) => expect(toText(source)).toBe(text));
+
+  it('gives defaults the same types as Go does', () => {
+    const facts = new NotificationFacts(aNotification(), 'team', '');
+    const details = { count: '{{ .Alerts.Firing | len }}', firing: '{{ .Alerts.Firing | toJson }}' };
+    const render = (templates: Templates) => renderMessage(facts, templates, (rendering) => rendering.value(details));
+    expect(render(new HbsTemplates([], () => NOW))).toEqual(render(getBuiltInTemplates().go));
   });
 
   it.each([
@@ -204,106 +218,12 @@ describe('HbsTemplates', () => {
     });
   });
 
-  it('has an empty line between sections, and a link at the end', () => {
-    const alerts = [
-      aNotifiedAlert(),
-      aNotifiedAlert({ endsAtMs: NOW, labels: { alertname: 'Gone' }, annotations: {} }),
-    ];
-    expect(toText('{{ template "email.default.text" . }}', { alerts })).toBe(
-      [
-        'New (1)',
-        '',
-        'a: Disk is full (for 1h 2m)',
-        '',
-        'Resolved (1)',
-        '',
-        'Was: Gone (resolved after 1h 2m)',
-        '',
-        'http://tocsin.test/#/alerts?receiver=team',
-      ].join('\n'),
-    );
+  it.each(['javascript:alert(1)', 'data:text/html,x', ''])('omits the link to the source %j', (generatorURL) => {
+    const alerts = [aNotifiedAlert({ generatorURL })];
+    expect(toText('{{#each alerts}}[{{links.source}}]{{/each}}', { alerts })).toBe('[]');
   });
 
-  it.each(['email.default.html', 'slack.default.text', 'msteams.default.text', 'email.default.text'])(
-    '%s contains all alerts and links',
-    (name) => {
-      const alerts = [
-        aNotifiedAlert(),
-        aNotifiedAlert({ endsAtMs: NOW, labels: { alertname: 'Gone' }, annotations: {} }),
-      ];
-      const text = toText(`{{ template "${name}" . }}`, { alerts });
-      expect(text).toContain('Disk is full');
-      expect(text).toContain('Gone');
-      expect(text).toContain('Resolved');
-      expect(text).toContain('http://tocsin.test');
-    },
-  );
-
-  describe('with unsafe values in alerts', () => {
-    const alert = (generatorURL: string, annotations: Readonly<Record<string, string>> = {}) =>
-      aNotifiedAlert({ generatorURL, labels: { alertname: 'A', path: '/(x)' }, annotations });
-    const markdown = ['msteams.default.text', 'msteamsv2.default.text', 'discord.default.message'].concat(
-      'mattermost.default.text',
-      'rocketchat.default.text',
-      'webex.default.message',
-    );
-
-    it.each(['javascript:alert(1)', 'data:text/html,x', ''])('omits the link to the source %j', (url) => {
-      const alerts = [alert(url)];
-      expect(toText('{{#each alerts}}[{{links.source}}]{{/each}}', { alerts })).toBe('[]');
-      for (const name of [...markdown, 'slack.default.text', 'email.default.html']) {
-        const text = toText(`{{ template "${name}" . }}`, { alerts, form: 'html' });
-        expect(text, name).toContain('Silence');
-        expect(text, name).not.toMatch(/source|javascript:|data:/i);
-      }
-    });
-
-    it.each([
-      ['javascript:alert(1)', null],
-      ['https://wiki.test/a b', 'https://wiki.test/a%20b'],
-    ])('has for the runbook %j in emails the link %j', (runbook, link) => {
-      const alerts = [alert('', { runbook_url: runbook })];
-      const html = toText('{{ template "email.default.html" . }}', { alerts, form: 'html' });
-      expect(/<a href="([^"]*)" [^>]*>Runbook</.exec(html)?.[1] ?? null).toBe(link);
-    });
-
-    it('disables mentions in Slack', () => {
-      const bad = '<!channel> & <@U1>';
-      const fields = ['title', 'titlelink', 'username', 'fallback', 'color', 'text', 'pretext', 'footer'];
-      for (const annotations of [{ summary: bad }, {}]) {
-        const alerts = [
-          aNotifiedAlert({ labels: { alertname: bad }, annotations, generatorURL: 'http://p/?a=<!here>&b=|' }),
-        ];
-        for (const field of fields) {
-          const text = toText(`{{ template "slack.default.${field}" . }}`, { alerts, groupLabels: { alertname: bad } });
-          expect(text, field).not.toMatch(/<[!@]/);
-        }
-        const text = toText('{{ template "slack.default.text" . }}', { alerts });
-        expect(text).toContain('*&lt;!channel&gt; &amp; &lt;@U1&gt;* (for');
-        expect(text).toContain('<http://p/?a=%3C!here%3E&amp;b=%7C|Source>');
-      }
-      const title = toText('{{ template "slack.default.title" . }}', { groupLabels: { alertname: bad } });
-      expect(title).toBe('[FIRING:1] &lt;!channel&gt; &amp; &lt;@U1&gt;');
-    });
-
-    it.each([...markdown, 'mattermost.default.title', 'discord.default.title', 'rocketchat.default.title'])(
-      '%s disables mentions',
-      (name) => {
-        const bad = '@everyone @here,<@123> <@&4> a@b.example';
-        const data = {
-          alerts: [aNotifiedAlert({ labels: { alertname: bad }, annotations: { summary: bad } })],
-          groupLabels: { alertname: bad },
-        };
-        const text = toText(`{{ template "${name}" . }}`, data);
-        expect(text).toContain('@\u200beveryone @\u200bhere,\\<@\u200b123\\> \\<@\u200b&4\\> a@b.example');
-      },
-    );
-
-    it.each(markdown)('%s has valid links', (name) => {
-      const text = toText(`{{ template "${name}" . }}`, { alerts: [alert('http://p/graph?q=sum(a) > 1')] });
-      expect(text).toContain('[Source](http://p/graph?q=sum%28a%29%20%3E%201)');
-      const silence = /\[Silence\]\(([^)]*)\)/.exec(text)?.[1];
-      expect(silence).toMatch(/&silence=1$/);
-    });
+  it.each(['markdownText', 'teamsText'])('disables mentions with %s', (helper) => {
+    expect(toText(`{{${helper} "@everyone <@123> a@b.example"}}`)).toBe('@\u200beveryone \\<@\u200b123\\> a@b.example');
   });
 });

@@ -2,11 +2,12 @@ import { memoize } from '@tocsin/common/collections';
 import Handlebars from 'handlebars';
 import { toNotificationFacts } from '../examples';
 import type { TemplateData } from '../go-template-data';
+import { getBuiltInTemplates } from '../go-templates';
 import { NotificationFacts } from '../notification-facts';
 import { readJsonValue } from '../render-value';
 import type { Rendered, TemplateForm, TemplateRun, Templates } from '../templates';
 import { type HbsData, toHbsData } from './hbs-data';
-import { HBS_DEFAULTS, HBS_SOURCE_BY_GO_DEFAULT, type HbsPartial } from './hbs-defaults';
+import { type HbsPartial, toHandlebarsSource, WEBHOOK_PAYLOAD } from './hbs-defaults';
 import {
   wrapHelper,
   hbsErrorText,
@@ -36,11 +37,11 @@ export class HbsTemplates implements Templates {
   constructor(
     private readonly files: readonly HbsPartial[],
     private readonly nowMs: () => number,
+    /** Renders the settings that still have their default. */
+    private readonly go: Templates = getBuiltInTemplates().go,
   ) {
     const own = files.map(({ name, text }) => ({ name, text: withoutLastLineBreak(text), srcName: `${name}.hbs` }));
-    // Handlebars normally drops lines that contain only a block tag. Keep that for the user's files, but turn it off
-    // for built-in templates, in which every line break is intentional.
-    const partials = [...HBS_DEFAULTS.map((one) => ({ ...one, ignoreStandalone: true })), ...own];
+    const partials = [WEBHOOK_PAYLOAD, ...own];
     this.engines = { text: this.engineWith(partials, 'text'), html: this.engineWith(partials, 'html') };
   }
 
@@ -52,8 +53,8 @@ export class HbsTemplates implements Templates {
     limitBlocks(engine, this.execution);
     limitPartials(engine, this.execution);
     useHbsCompiler(engine, this.execution);
-    for (const { name, text, ignoreStandalone = false, srcName = name } of partials) {
-      const options = { ...this.options(form), ignoreStandalone, srcName };
+    for (const { name, text, srcName = name } of partials) {
+      const options = { ...this.options(form), srcName };
       engine.registerPartial(name, engine.compile(text, options));
     }
     return engine;
@@ -70,12 +71,20 @@ export class HbsTemplates implements Templates {
   }
 
   of(facts: NotificationFacts): TemplateRun {
-    return this.runOn(facts, (source, form) => this.compiled[form](source));
+    return this.runOn(
+      facts,
+      (source, form) => this.compiled[form](source),
+      () => this.go.of(facts),
+    );
   }
 
   once(input: NotificationFacts | TemplateData): TemplateRun {
     const facts = input instanceof NotificationFacts ? input : toNotificationFacts(input);
-    const run = this.runOn(facts, (source, form) => this.compile(source, form));
+    const run = this.runOn(
+      facts,
+      (source, form) => this.compile(source, form),
+      () => this.go.once(input),
+    );
     const limited =
       (form: TemplateForm) =>
       (source: string): Rendered => {
@@ -89,14 +98,25 @@ export class HbsTemplates implements Templates {
     return this.files.findLast((file) => file.name === name)?.text;
   }
 
-  private runOn(facts: NotificationFacts, compiled: (source: string, form: TemplateForm) => Run): TemplateRun {
+  private runOn(
+    facts: NotificationFacts,
+    compiled: (source: string, form: TemplateForm) => Run,
+    prepareGo: () => TemplateRun,
+  ): TemplateRun {
     const data = toHbsData(facts, this.nowMs());
-    const render = (source: string, form: TemplateForm): Rendered => this.execute(compiled(source, form), data, source);
+    let goRun: TemplateRun | undefined;
+    const render = (setting: string, form: TemplateForm): Rendered => {
+      const source = toHandlebarsSource(setting, this.files);
+      if (source !== null) return this.execute(compiled(source, form), data, source);
+      goRun ??= prepareGo();
+      return goRun[form](setting);
+    };
     return {
       text: (source) => render(source, 'text'),
       html: (source) => render(source, 'html'),
       value: (source) => {
         if (!source.includes('{{')) return { ok: true, value: readJsonValue(source) };
+        if (toHandlebarsSource(source, this.files) === null) return null;
         const rendered = render(source, 'text');
         return rendered.ok ? { ok: true, value: valueOf(rendered.text, this.execution) } : rendered;
       },
@@ -118,7 +138,7 @@ export class HbsTemplates implements Templates {
    * Compiles a template lazily. Handlebars parses it on the first run, so the returned function throws syntax errors.
    */
   private compile(source: string, form: TemplateForm): Run {
-    const template = this.engines[form].compile<HbsData>(toHandlebars(source), this.options(form));
+    const template = this.engines[form].compile<HbsData>(source, this.options(form));
     return (data) => template(data, NO_PROTOTYPES);
   }
 
@@ -182,14 +202,3 @@ const NO_PROTOTYPES = {
   allowProtoMethodsByDefault: false,
   allowCallsToHelperMissing: false,
 };
-
-/**
- * Translates a setting's default value, which is always written as a Go template, to Handlebars. Any other source is
- * returned unchanged.
- */
-function toHandlebars(source: string): string {
-  const replacement = HBS_SOURCE_BY_GO_DEFAULT.get(source);
-  if (replacement !== undefined) return replacement;
-  const name = /^\{\{ ?template "([^"]+)" \. ?\}\}$/.exec(source)?.[1];
-  return name === undefined ? source : `{{> [${name}]}}`;
-}
