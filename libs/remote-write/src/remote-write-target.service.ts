@@ -1,4 +1,5 @@
 import { type Log, createFailureLog } from '@tocsin/common/log/log';
+import { getBackoffMs } from '@tocsin/common/time/backoff';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { pause } from '@tocsin/common/time/slices';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
@@ -135,7 +136,7 @@ export class RemoteWriteTarget {
   }
 
   private async writePart(part: readonly EncodedSeries[], { maySend, stopping, cancelling }: WriteLimits) {
-    let pauseMs = 0;
+    let failures = 0;
     while (!this.isClosed && !stopping.aborted && maySend()) {
       const { queue } = this.current;
       // Samples age while requests fail.
@@ -155,7 +156,8 @@ export class RemoteWriteTarget {
       this.problem = outcome.reason;
       this.failure.failed('Remote write failed, will retry', outcome.reason);
       this.metrics.retried(this.current, series.length);
-      pauseMs = Math.min(Math.max(2 * pauseMs, queue.minBackoffMs), queue.maxBackoffMs);
+      failures++;
+      const pauseMs = getBackoffMs(failures, { firstMs: queue.minBackoffMs, maxMs: queue.maxBackoffMs });
       await sleep(this.clock, Math.max(pauseMs, outcome.retryAfterMs ?? 0), stopping);
     }
     return null;

@@ -2,6 +2,7 @@ import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { parseJson } from '@tocsin/common/json';
 import { describeError } from '@tocsin/common/log/log';
+import { getBackoffMs } from '@tocsin/common/time/backoff';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import type { HttpClient } from '@tocsin/http/client/http-client.client';
 import { type ApiStatus, readResourceEvent, readResourceList, type Resource, toResourceKey } from './resource-event';
@@ -163,7 +164,8 @@ export class ResourceWatch {
     const { clock, pauseMs = 1_000, onHealth } = this.options;
     if (this.stopping.signal.aborted) return null;
     onHealth(reason);
-    await sleep(clock, Math.min(MAX_PAUSE_MS, pauseMs * 2 ** this.failures++), this.stopping.signal);
+    this.failures++;
+    await sleep(clock, getBackoffMs(this.failures, { firstMs: pauseMs, maxMs: MAX_PAUSE_MS }), this.stopping.signal);
     return null;
   }
 

@@ -1,12 +1,11 @@
 import { describeError } from '../log/log';
+import { type Backoff, getBackoffMs } from '../time/backoff';
 import type { Clock, Timer } from '../time/clock';
 
 /** The result of a failed configuration reload. `error` is a message for the operator. */
 export type ReloadFailure = { readonly ok: false; readonly error: string };
 
-/** The delay before the first retry of a failed reload. It doubles after each further failure. */
-const FIRST_PAUSE_MS = 5_000;
-const MAX_PAUSE_MS = 5 * 60_000;
+const RETRY_BACKOFF: Backoff = { firstMs: 5_000, maxMs: 5 * 60_000 };
 
 /** Runs configuration reloads one at a time, and retries failed ones with exponential backoff on request. */
 export class ConfigReloader<Result extends { readonly ok: boolean }> {
@@ -40,15 +39,15 @@ export class ConfigReloader<Result extends { readonly ok: boolean }> {
    * it for changes that Tocsin detects by itself, where no operator would retry.
    */
   reloadUntilDone(): Promise<Result | ReloadFailure> {
-    return this.reloadOrRepeat(FIRST_PAUSE_MS);
+    return this.reloadOrRepeat(0);
   }
 
-  /** Schedules a reload after `pauseMs`, and retries with backoff until one succeeds. */
-  repeatLater(pauseMs = FIRST_PAUSE_MS): void {
+  /** Schedules a reload after this many failed ones in a row, and retries with backoff until one succeeds. */
+  repeatLater(failures = 1): void {
     this.repetition?.cancel();
     if (this.isStopped) return;
-    this.repetition = this.clock.setTimer(pauseMs, () => {
-      void this.reloadOrRepeat(Math.min(2 * pauseMs, MAX_PAUSE_MS));
+    this.repetition = this.clock.setTimer(getBackoffMs(failures, RETRY_BACKOFF), () => {
+      void this.reloadOrRepeat(failures);
     });
   }
 
@@ -59,9 +58,9 @@ export class ConfigReloader<Result extends { readonly ok: boolean }> {
     await this.running?.catch(() => undefined);
   }
 
-  private async reloadOrRepeat(pauseMs: number): Promise<Result | ReloadFailure> {
+  private async reloadOrRepeat(earlierFailures: number): Promise<Result | ReloadFailure> {
     const result = await this.reload().catch((error: unknown) => ({ ok: false as const, error: describeError(error) }));
-    if (!result.ok) this.repeatLater(pauseMs);
+    if (!result.ok) this.repeatLater(earlierFailures + 1);
     return result;
   }
 

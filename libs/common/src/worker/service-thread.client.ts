@@ -1,4 +1,5 @@
 import { type Log, describeError } from '../log/log';
+import { type Backoff, getBackoffMs } from '../time/backoff';
 import { type Clock, resultWithin, type Timer } from '../time/clock';
 import type { CallResult, Calls, Methods } from './channel.client';
 import { Thread } from './worker-thread.client';
@@ -19,9 +20,8 @@ export interface ServiceThreadOptions {
   readonly onRestart: () => void;
 }
 
-/** The shortest delay before a restart. It doubles each time the thread crashes soon after starting. */
-const MIN_PAUSE_MS = 1_000;
-const MAX_PAUSE_MS = 60_000;
+/** The delay before a restart. It doubles each time the thread crashes soon after starting. */
+const RESTART_BACKOFF: Backoff = { firstMs: 1_000, maxMs: 60_000 };
 
 /** A thread that ran at least this long is restarted immediately. */
 const STABLE_MS = 60_000;
@@ -33,7 +33,7 @@ export class ServiceThread<Served extends Methods> {
   private thread: Thread | null = null;
   private isServing = false;
   private isStopping = false;
-  private pauseMs = 0;
+  private earlyCrashes = 0;
   private restart: Timer | null = null;
 
   constructor(private readonly options: ServiceThreadOptions) {}
@@ -79,13 +79,14 @@ export class ServiceThread<Served extends Methods> {
     if (this.isStopping) return;
     const { name, log, onCrash, onRestart, clock } = this.options;
     onCrash();
-    this.pauseMs = ranMs >= STABLE_MS ? 0 : Math.min(Math.max(this.pauseMs * 2, MIN_PAUSE_MS), MAX_PAUSE_MS);
+    this.earlyCrashes = ranMs >= STABLE_MS ? 0 : this.earlyCrashes + 1;
+    const waitMs = getBackoffMs(this.earlyCrashes, RESTART_BACKOFF);
     log.error('Thread ended unexpectedly, starting it again', {
       thread: name,
       err: describeError(error),
-      waitMs: this.pauseMs,
+      waitMs,
     });
-    this.restart = clock.setTimer(this.pauseMs, () => {
+    this.restart = clock.setTimer(waitMs, () => {
       this.start().then(
         () => {
           log.info('Thread started again', { thread: name });

@@ -1,4 +1,5 @@
 import { type Log, createLoggedAttempt, createFailureLog } from '@tocsin/common/log/log';
+import { type Backoff, getBackoffMs } from '@tocsin/common/time/backoff';
 import { type Clock, type Timer, getMsUntilNextSecond } from '@tocsin/common/time/clock';
 import { MAX_AHEAD_MS } from '@tocsin/common/time/set-back';
 import {
@@ -44,9 +45,8 @@ export interface DueRunnerOptions {
   readonly log: Log;
 }
 
-/** The delay after a failed attempt to fetch work from the queue, ms. It doubles up to `MAX_RETRY_MS`. */
-const FIRST_RETRY_MS = 100;
-const MAX_RETRY_MS = 2_000;
+/** The delay after a failed attempt to fetch work from the queue. */
+const RETRY_BACKOFF: Backoff = { firstMs: 100, maxMs: 2_000 };
 /**
  * The interval between checks for due times that are too far in the future. Setting the clock back also triggers one.
  */
@@ -144,7 +144,8 @@ export class DueRunner {
       return Math.min(nextDueMs, nowMs + getMsUntilNextSecond(nowMs));
     } catch (error) {
       this.claimFailure.failed('Could not claim due work', error);
-      return clock.nowMs() + Math.min(FIRST_RETRY_MS * 2 ** this.failures++, MAX_RETRY_MS);
+      this.failures++;
+      return clock.nowMs() + getBackoffMs(this.failures, RETRY_BACKOFF);
     }
   }
 

@@ -10,7 +10,7 @@ import {
   applyDelivery,
   applyFailure,
   findAlertsLeavingGroup,
-  getBackoffMs,
+  getRetryDelayMs,
   getDeliveryDueMs,
   decideDeliveryStep,
 } from './record-transitions';
@@ -325,14 +325,14 @@ describe('applyFailure', () => {
   });
 });
 
-describe('getBackoffMs', () => {
+describe('getRetryDelayMs', () => {
   it.each([
     [1, 0, 250],
     [1, 0.5, 500],
     [2, 0.5, 750],
     [30, 0.5, 60_000],
   ])('is, after attempt %i with jitter %d, %i ms', (attempts, jitter, ms) =>
-    expect(getBackoffMs(attempts, jitter)).toBe(ms),
+    expect(getRetryDelayMs(attempts, jitter)).toBe(ms),
   );
 });
 
