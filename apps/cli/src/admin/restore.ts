@@ -11,7 +11,7 @@ import { createNotifierWriters } from '@tocsin/notifier/backup/restore-notifier.
 import { openRestorePorts } from '@tocsin/notifier/backup/restore-ports.store';
 import { replaceDiskState } from '@tocsin/state/backup/replace-directory.store';
 import { checkSnapshot, type SnapshotSummary, writeEntries } from '@tocsin/state/backup/snapshot-stream.client';
-import { hasState } from '@tocsin/state/disk/load-state.service';
+import { hasState } from '@tocsin/state/disk/state-file.store';
 import { type Backend, type BackendOptions, openBackend } from '@tocsin/state/instance/backend.client';
 import { toDisplayRedisUrl } from '@tocsin/state/redis/redis-url';
 import { type RunCommand, UsageError } from '../command-line/command';

@@ -90,13 +90,8 @@ async function start(instance: string, folder: string, redisUrl: string | null) 
 const EVENTUALLY = { timeout: 60_000 };
 
 describe('a feature that only its own module declares', () => {
-  it('keeps its rows across a restart, the move to Redis, and an outage in which Redis loses its data', async () => {
+  it('keeps its rows across an outage in which Redis loses its data', async () => {
     const folder = testDirectory();
-    const first = await start('a', folder, null);
-    expect([await first.create('kept'), await first.create('to delete')]).toEqual([200, 200]);
-    expect([await first.create(1), await first.delete('unknown')]).toEqual([400, 404]);
-    await first.stop();
-
     const redis = await RedisServer.start();
     onTestFinished(() => redis.stop());
     const a = await start('a', folder, redis.url);
@@ -105,6 +100,8 @@ describe('a feature that only its own module declares', () => {
     onTestFinished(b.stop);
     const getPhases = () => [a.phase(), b.phase()];
     const listBoth = () => Promise.all([a.list(), b.list()]);
+    expect([await a.create('kept'), await a.create('to delete')]).toEqual([200, 200]);
+    expect([await a.create(1), await a.delete('unknown')]).toEqual([400, 404]);
     await expect.poll(b.list, EVENTUALLY).toEqual(['kept', 'to delete']);
 
     // This server saves nothing, so it restarts empty.

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { hasState } from '@tocsin/state/disk/load-state.service';
+import { hasState } from '@tocsin/state/disk/state-file.store';
 import type { Backend } from '@tocsin/state/instance/backend.client';
 import { Platform } from '@tocsin/state/instance/platform';
 import { DiskText, createRedisText, type StoredText } from '@tocsin/state/values/stored-text.store';
@@ -8,18 +8,19 @@ import { StatePorts } from '../state/state-ports';
 import { Timeline } from '../timeline/timeline-event';
 import { ImportAlertmanagerService } from './import-alertmanager.service';
 import { PeerSilencesClient } from './peer-silences.client';
-import { StorageOptions, ImportNotifierService } from './import-notifier.service';
 
-/**
- * Imports what an Alertmanager, or a notifier without Redis, has stored in `--storage.path`. Each is imported only
- * once.
- */
+/** The flag that names the directory from which Alertmanager's state is imported. */
+export abstract class StorageOptions {
+  /** The directory that may contain the state of an Alertmanager. Null if there is none. Source: `--storage.path`. */
+  abstract readonly storagePath: string | null;
+}
+
+/** Imports what an Alertmanager has stored in `--storage.path`, only once. */
 @Injectable()
 export class ImportStateService {
   constructor(
     private readonly options: StorageOptions,
     private readonly platform: Platform,
-    private readonly importNotifier: ImportNotifierService,
     private readonly target: StatePorts,
     private readonly active: ActiveConfig,
     private readonly timeline: Timeline,
@@ -28,19 +29,13 @@ export class ImportStateService {
 
   async run(): Promise<void> {
     const { storagePath } = this.options;
-    if (storagePath === null) return this.importAlertmanager(null);
-    // If a notifier without Redis has used this directory, import only its state, which already includes any
-    // Alertmanager files that it found there.
-    const isFromNotifier = this.platform.backend.kind === 'redis' && hasState(storagePath);
-    await (isFromNotifier ? this.importNotifier.run(storagePath) : this.importAlertmanager(storagePath));
-  }
-
-  private async importAlertmanager(folder: string | null): Promise<void> {
     const { backend, log } = this.platform;
+    // If Tocsin has used the directory without Redis, Alertmanager's files in it are out of date.
+    const isOutdated = backend.kind === 'redis' && storagePath !== null && hasState(storagePath);
     const { alertStore, silences, records } = this.target;
     const { config, integrations } = this.active;
     const service = new ImportAlertmanagerService({
-      folder,
+      folder: isOutdated ? null : storagePath,
       peers: this.peers,
       progress: openProgress(backend),
       isUnused: () => alertStore.alerts.size === 0 && silences.size === 0,

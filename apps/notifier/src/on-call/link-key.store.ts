@@ -47,12 +47,6 @@ export class LinkKeyService {
     return nowMs;
   }
 
-  /** Adopts the key of another store so that earlier links stay valid, unless this store already has a key. */
-  async continueFrom(other: Pick<StoredText, 'keepFirst'>): Promise<void> {
-    this.key = await other.keepFirst(this.newKey());
-    await this.read();
-  }
-
   /** Reads the key, creating it if there is none. Never throws; without a key, notifications have no links. */
   async read(): Promise<void> {
     this.readAtMs = this.clock.nowMs();

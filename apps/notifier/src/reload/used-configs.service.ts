@@ -158,7 +158,7 @@ type RoutedConfig = Pick<NotifierConfig, 'hash' | 'routes'>;
  * each route takes its ID from `running`, another stored configuration, or `retired`, in that order. Throws if the
  * store can't be read.
  */
-export async function loadRoutesWithKeptIds(
+async function loadRoutesWithKeptIds(
   store: Pick<UsedConfigs, 'all'>,
   { hash, routes }: RoutedConfig,
   running?: RoutedConfig,

@@ -34,7 +34,7 @@ export function trackChangedRows(tables: RowTables, clock: Clock): ChangedRows {
 }
 
 /**
- * Merges the tables of a notifier that ran without Redis into the shared tables.
+ * Merges the tables of a notifier that was in outage mode into the shared tables.
  *
  * Of two versions of a row, the one that was changed last wins. A deletion applies to the version that was deleted and
  * to older ones, so a change that the deleting notifier never saw survives.

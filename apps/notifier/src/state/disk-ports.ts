@@ -1,7 +1,6 @@
 import { type Clock } from '@tocsin/common/time/clock';
 import { type DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
-import { DiskText } from '@tocsin/state/values/stored-text.store';
 import { DiskAlertStore } from '../alerts/disk-alert.store';
 import { DiskLiveness } from '../alerts/liveness.store';
 import { DiskNotificationLog } from '../notifications/disk-notification-log.store';
@@ -34,9 +33,4 @@ export function openDiskPorts(
     deliveryQueue,
     liveness: new DiskLiveness(store),
   };
-}
-
-/** Returns the marker that is `done` once the state in this directory has been imported into Redis. */
-export function openMovedToRedisMarker(store: DiskStore): DiskText {
-  return new DiskText(store, 'moved-in', 'to-redis');
 }

@@ -2,7 +2,6 @@ import { type DynamicModule, Global, Injectable, Module } from '@nestjs/common';
 import { DiscoveryModule, DiscoveryService } from '@nestjs/core';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { allowWholeHeap } from '@tocsin/common/lifecycle/heap.client';
-import { OnStart } from '@tocsin/common/lifecycle/lifecycle.service';
 import { DiskBackend } from '@tocsin/state/instance/backend.client';
 import { InstanceRegistry, SingleInstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { Platform } from '@tocsin/state/instance/platform';
@@ -12,7 +11,7 @@ import { DiskNotificationLog } from '../notifications/disk-notification-log.stor
 import { RetentionOptions } from '../shared-rows/retention-options';
 import { findSharedTables } from '../shared-rows/shared-table.provider';
 import { OpenPorts, WebModule } from '../web/web.module';
-import { openMovedToRedisMarker, openDiskPorts } from './disk-ports';
+import { openDiskPorts } from './disk-ports';
 import { InstanceDetailsService } from './instance-details.service';
 import { OutageMetrics } from './outage.metrics';
 import { portProviders } from './ports.provider';
@@ -30,14 +29,6 @@ class DiskConnection implements StateConnection {
     metrics: OutageMetrics,
   ) {
     metrics.observeDisk(backend.store);
-  }
-
-  @OnStart('stores')
-  warnIfMoved(): void {
-    if (!openMovedToRedisMarker(this.backend.store).remove()) return;
-    this.platform.log.warn('Starting without alerts and silences: they were moved to Redis', {
-      hint: 'set REDIS_URL to continue there, or import the silences with "tocsin silence import"',
-    });
   }
 
   status(): null {

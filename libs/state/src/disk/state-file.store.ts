@@ -39,6 +39,12 @@ export function getStateFilePath(directory: string): string {
   return join(directory, 'state.sqlite');
 }
 
+/** Returns whether a store has written to this directory. */
+export function hasState(directory: string): boolean {
+  const file = getStateFilePath(directory);
+  return existsSync(file) || existsSync(`${file}-wal`);
+}
+
 /** A connection to the file of a store. Its methods block while the disk works, and throw if it fails. */
 export class StateFile {
   private readonly statements;
