@@ -12,7 +12,7 @@ import { type Random, seededRandom } from '../support/random';
 import { Started } from '../support/started';
 import { TempDirectory } from '../support/temp-directory';
 import { waitFor } from '../support/wait-for';
-import { gist, WebhookSink } from '../support/webhook-sink';
+import { WebhookSink } from '../support/webhook-sink';
 import { MovableClock } from './support/movable-clock';
 
 const started = new Started();
@@ -143,23 +143,6 @@ describe('a corrupt state file', () => {
     expect(await metric(url, 'tocsin_state_unreadable_rows')).toBeGreaterThan(0);
     await postAlerts(url, [anAlert({ alertname: 'new' })]);
     await waitFor('the new notification', () => sink.accepted.length > 1);
-  });
-
-  it('whose first page is lost loses no silence, repeats no notification, and resolves what was notified', async () => {
-    await writeState();
-    writeFileSync(file(), readFileSync(file()).fill(0, 0, 4_096));
-    const { url } = await started.add(await start('data'));
-    expect(await fetchStatuses(url)).toEqual(ALL_OK);
-    expect(logged).toHaveLength(1);
-    expect(await metric(url, 'tocsin_state_unreadable_rows')).toBeGreaterThan(0);
-    expect(await silences(url)).toHaveLength(1);
-    // As senders do.
-    await postAlerts(url, [anAlert({ alertname: 'kept' }), anAlert({ alertname: 'silenced' })]);
-    await postAlerts(url, [anAlert({ alertname: 'new' })]);
-    await waitFor('the new notification', () => sink.accepted.length > 1);
-    await postAlerts(url, [anAlert({ alertname: 'kept' }, { startsAtMs: Date.now() - 1_000, endsAtMs: Date.now() })]);
-    await waitFor('the resolved notification', () => sink.accepted.length > 2);
-    expect(sink.accepted.map((arrival) => gist(arrival))).toEqual(['firing kept', 'firing new', 'resolved kept']);
   });
 
   it('never prevents the start, whatever is corrupt', async () => {

@@ -4,16 +4,13 @@ import { type LogFields, nullLog } from '@tocsin/common/log/log';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { testDirectory } from '@tocsin/common/testing/test-directory';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { FaultyDisk } from '../testing/faulty-disk';
 import { DiskStore } from './disk-store.client';
-import { createStateFile, getStateFilePath } from './state-file.store';
+import { createStateFile, getStateFilePath, StateFile } from './state-file.store';
 
 const PAGE = 4_096;
 const ROWS = 502;
-
-/** More than fit on one page. */
-const MAX_ROWS_OF_PAGE = 40;
 
 const getRows = (store: DiskStore) =>
   new Map(Array.from(store.textTable('a').entries(), ({ key, value }) => [key, value]));
@@ -58,47 +55,34 @@ async function start(path: string, disk = new FaultyDisk()) {
 }
 
 describe('a corrupt state file', () => {
-  const DAMAGES: readonly [name: string, damage: (bytes: Buffer) => Buffer, maxLost: number][] = [
-    ['an overwritten page', withoutText('row 250 '), MAX_ROWS_OF_PAGE],
-    ['an overwritten long value', withoutText('longlong'), MAX_ROWS_OF_PAGE],
-    ['an overwritten first page', (bytes) => overwritten(bytes, 0), 0],
-    ['overwritten roots of table and index', (bytes) => overwritten(bytes, 0, 3), 0],
-    ['a header that forbids writing', (bytes) => bytes.fill(9, 18, 19), 0],
-    ['a missing end', (bytes) => bytes.subarray(0, 12 * PAGE + 100), ROWS - 100],
-    ['only garbage', (bytes) => overwritten(bytes, 0, 1_000), ROWS],
-    ['no content', () => Buffer.alloc(0), ROWS],
-  ];
-
-  it.each(DAMAGES)('with %s is replaced by one with the other rows, and kept', async (_, damage, maxLost) => {
-    const { closed, rows } = await writeState();
+  it.each<[string, (bytes: Buffer) => Buffer]>([
+    ['an overwritten page', withoutText('row 250 ')],
+    ['an overwritten long value', withoutText('longlong')],
+    ['an overwritten first page', (bytes) => overwritten(bytes, 0)],
+    ['a header that forbids writing', (bytes) => bytes.fill(9, 18, 19)],
+    ['a missing end', (bytes) => bytes.subarray(0, 12 * PAGE + 100)],
+    ['no content', () => Buffer.alloc(0)],
+  ])('with %s is reported once, set aside, and replaced by an empty one', async (_, damage) => {
+    const { closed } = await writeState();
     const file = getStateFilePath(closed);
     change(file, damage);
-    const damaged = readFileSync(file);
-    const first = await start(closed);
-    expect(first.rows.size).toBeGreaterThanOrEqual(ROWS - maxLost);
-    expect([...first.rows].filter(([key, value]) => rows.get(key) !== value)).toEqual([]);
-    expect(first.logged).toEqual([expect.objectContaining({ rows: first.rows.size, damaged: `${file}.damaged` })]);
-    expect([first.isWritten, first.lost > 0]).toEqual([true, true]);
-    expect(readFileSync(`${file}.damaged`).equals(damaged)).toBe(true);
-    expect(await start(closed)).toEqual({ rows: first.rows, lost: 0, logged: [], isWritten: true });
-  });
-
-  it('is reported with the number of lost rows of each table', async () => {
-    const { closed } = await writeState();
-    change(getStateFilePath(closed), withoutText('row 250 '));
-    const { rows, lost, logged } = await start(closed);
-    expect(lost).toBe(ROWS - rows.size);
-    expect(logged).toEqual([expect.objectContaining({ lost, tables: `a: ${lost}` })]);
+    const corrupt = readFileSync(file);
+    const logged = [{ file: `${file}.corrupt`, hint: expect.stringContaining('tocsin restore') }];
+    expect(await start(closed)).toMatchObject({ rows: new Map(), lost: 1, logged, isWritten: true });
+    expect(readFileSync(`${file}.corrupt`).equals(corrupt)).toBe(true);
+    expect(await start(closed)).toEqual({ rows: new Map(), lost: 0, logged: [], isWritten: true });
   });
 
   it.each([
-    ['overwritten', (file: string) => change(file, (bytes) => overwritten(bytes, 0, 1_000))],
     ['emptied', (file: string) => writeFileSync(file, '')],
     ['removed', (file: string) => rmSync(file)],
-  ])('that was %s gets the rows of its write-ahead log', async (_, damage) => {
-    const { killed, rows } = await writeState();
-    damage(getStateFilePath(killed));
-    expect((await start(killed)).rows).toEqual(rows);
+  ])('that was %s has its write-ahead log set aside', async (_, damage) => {
+    const { killed } = await writeState();
+    const file = getStateFilePath(killed);
+    const log = readFileSync(`${file}-wal`);
+    damage(file);
+    expect(await start(killed)).toMatchObject({ rows: new Map(), lost: 1, isWritten: true });
+    expect(readFileSync(`${file}.corrupt-wal`).equals(log)).toBe(true);
   });
 
   it.each([0, 2])(
@@ -108,18 +92,19 @@ describe('a corrupt state file', () => {
       change(`${getStateFilePath(killed)}-wal`, (bytes) => overwritten(bytes, part));
       const { rows, isWritten, lost, logged } = await start(killed);
       expect([rows.size, rows.get('7')?.slice(0, 5), isWritten]).toEqual([1_500, 'old 7', true]);
-      expect([lost, logged]).toMatchObject([1, [{ err: expect.stringContaining('write-ahead log is corrupt') }]]);
+      expect([lost, logged]).toMatchObject([1, [{ file: getStateFilePath(killed) }]]);
     },
   );
 
-  it.each(['isFull', 'isReadOnly'])('is read but stays as it is if the disk %s', async (fault) => {
-    const { closed, rows } = await writeState();
+  it('stays as it is on a read-only disk', async () => {
+    const { closed } = await writeState();
     change(getStateFilePath(closed), (bytes) => overwritten(bytes, 0));
-    expect(await start(closed, new FaultyDisk({ [fault]: true }))).toMatchObject({ rows, isWritten: false });
-    expect(await start(closed)).toMatchObject({ rows, isWritten: true });
+    const files = readdirSync(closed);
+    expect(await start(closed, new FaultyDisk({ isReadOnly: true }))).toMatchObject({ lost: 1, isWritten: false });
+    expect(readdirSync(closed)).toEqual(files);
   });
 
-  it.each([0, 1, 2, 3])('is repaired if the process ended after step %i of the repair', async (last) => {
+  it.each([1, 2, 3])('is replaced if the process ended after step %i of the replacement', async (last) => {
     const { killed, rows } = await writeState();
     const file = getStateFilePath(killed);
     writeFileSync(file, '');
@@ -127,15 +112,15 @@ describe('a corrupt state file', () => {
     const steps = [
       () => writeFileSync(`${file}.unfinished`, 'half'),
       () => createStateFile(file, writes),
-      () => renameSync(file, `${file}.damaged`),
-      () => renameSync(`${file}-wal`, `${file}.damaged-wal`),
+      () => renameSync(file, `${file}.corrupt`),
+      () => renameSync(`${file}-wal`, `${file}.corrupt-wal`),
     ];
     for (const step of steps.slice(0, last + 1)) step();
     expect(await start(killed)).toMatchObject({ rows, isWritten: true });
-    expect(readdirSync(killed)).toEqual(['lock', 'state.sqlite', 'state.sqlite.damaged', 'state.sqlite.damaged-wal']);
+    expect(readdirSync(killed)).toEqual(['lock', 'state.sqlite', 'state.sqlite.corrupt', 'state.sqlite.corrupt-wal']);
   });
 
-  it('is opened and written, and loses at most the rows of one page, whichever byte or page is corrupt', async () => {
+  it('is opened and written, and never loses many rows silently, whichever byte or page is corrupt', async () => {
     const { closed, rows } = await writeState();
     const clean = readFileSync(getStateFilePath(closed));
     // Most headers are in the first bytes of a page.
@@ -148,7 +133,8 @@ describe('a corrupt state file', () => {
       const after = await start(path);
       expect(after.isWritten).toBe(true);
       const missing = [...rows].filter(([key, value]) => after.rows.get(key) !== value);
-      expect(missing.length).toBeLessThanOrEqual(MAX_ROWS_OF_PAGE);
+      // SQLite doesn't notice changed letters within one row.
+      if (after.lost === 0) expect(missing.length).toBeLessThanOrEqual(1);
     });
     await fc.assert(property, { numRuns: randomRuns(300) });
   });
@@ -169,6 +155,15 @@ describe('a sound state file', () => {
     const { killed, rows } = await writeState();
     expect(await start(killed, new FaultyDisk({ isReadOnly: true }))).toMatchObject({ rows, lost: 0 });
     expect(existsSync(`${getStateFilePath(killed)}-wal`)).toBe(true);
+  });
+
+  it('is not mistaken for corrupt if the disk is full', async () => {
+    const { killed, rows } = await writeState();
+    const open = vi.spyOn(StateFile, 'open').mockImplementation(() => {
+      throw Object.assign(new Error('database or disk is full'), { errcode: 13 });
+    });
+    onTestFinished(() => open.mockRestore());
+    expect(await start(killed)).toMatchObject({ rows, lost: 0, logged: [] });
   });
 
   it('can be read by other programs, and is not mistaken for corrupt while one has it open', async () => {

@@ -78,7 +78,7 @@ export class DiskStore extends MemoryStore {
 
   private constructor(
     private readonly path: string,
-    { tables, lost }: LoadedState,
+    { tables, hasLostRows }: LoadedState,
     private readonly packed: PackedRows,
     private readonly writer: ReturnType<Disk['writer']>,
     /** Null if the disk is read-only. */
@@ -86,7 +86,7 @@ export class DiskStore extends MemoryStore {
     private readonly log: Log,
   ) {
     super(tables, log);
-    this.unreadable.addLost(lost);
+    if (hasLostRows) this.unreadable.addLost(1);
     this.failure = createFailureLog(log);
     if (lock !== null) return;
     this.phase = { kind: 'stopped', reason: READ_ONLY };
@@ -97,8 +97,8 @@ export class DiskStore extends MemoryStore {
    * Opens or creates a storage directory. Throws `STORAGE_IN_USE` if another process has it, or else
    * `STORAGE_UNUSABLE`.
    *
-   * On a read-only disk, it loads the state and keeps changes in memory. A corrupt file is replaced with a new one that
-   * has all readable rows.
+   * On a read-only disk, it loads the state and keeps changes in memory. A corrupt file is set aside, and the store
+   * starts empty.
    */
   static async open(path: string, log: Log = nullLog, disk = REAL_DISK): Promise<DiskStore> {
     let lock: DirectoryLock | null = null;
@@ -115,16 +115,8 @@ export class DiskStore extends MemoryStore {
       makeFilesPrivate(path, STATE_FILES);
       const packed = new PackedRows();
       const state = loadState(path, lock === null, log, packed);
-      const store = new DiskStore(
-        path,
-        state,
-        packed,
-        disk.writer(getStateFilePath(path), state.needsNewFile),
-        lock,
-        log,
-      );
-      if (state.needsNewFile) await store.writeAll();
-      return store;
+      const writer = disk.writer(getStateFilePath(path), state.needsNewFile);
+      return new DiskStore(path, state, packed, writer, lock, log);
     } catch (cause) {
       await lock?.release();
       if (cause instanceof AppError) throw cause;
@@ -195,11 +187,6 @@ export class DiskStore extends MemoryStore {
     const file = join(this.path, UNREADABLE_ROWS);
     const isKept = this.lock !== null && keep(file, { table, key, text, err: describeError(error) });
     this.unreadable.add(table, key, error, isKept ? { kept: file } : {});
-  }
-
-  private async writeAll(): Promise<void> {
-    for (const [table, rows] of this.tables) for (const [key, value] of rows) this.write([table, key, value]);
-    await waitForCommitIfPossible(this);
   }
 
   private async read(table: string, keys: readonly string[]): Promise<readonly (string | undefined)[]> {

@@ -1,11 +1,11 @@
 import { appendFileSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as Sqlite from 'node:sqlite';
+import { pathToFileURL } from 'node:url';
 import { Tables, type Write } from './disk-table';
 import type { PackedRows } from './packed-rows.store';
 import { PRIVATE_FILE_MODE } from './private-files.store';
 
-/** All state is in one table, so that each row can be identified even if the B-tree pages above it are corrupt. */
 const SCHEMA = 'CREATE TABLE state (table_name TEXT, key TEXT, value TEXT, UNIQUE (table_name, key))';
 
 const PUT = 'INSERT INTO state VALUES (?, ?, ?) ON CONFLICT (table_name, key) DO UPDATE SET value = excluded.value';
@@ -15,10 +15,9 @@ const GET = 'SELECT value FROM state WHERE table_name = ? AND key = ?';
 /**
  * - `locking_mode` must come first. Then SQLite needs no file for shared memory, which could not be created on a full
  *   disk.
- * - `secure_delete` overwrites free pages. Otherwise, repairing a corrupt file would bring deleted rows back.
  * - The cache is small (KiB), because the operating system has one, too.
  */
-const SETTINGS = 'PRAGMA locking_mode = EXCLUSIVE; PRAGMA secure_delete = ON; PRAGMA cache_size = -1024';
+const SETTINGS = 'PRAGMA locking_mode = EXCLUSIVE; PRAGMA cache_size = -1024';
 
 /** Commits don't wait for fsync. A checkpoint runs after 4,000 pages (16 MB) of write-ahead log. */
 const WITH_LOG = 'PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 4000';
@@ -28,7 +27,9 @@ const WITHOUT_LOG = 'PRAGMA journal_mode = MEMORY; PRAGMA synchronous = OFF';
 
 /** Result codes of SQLite. */
 const BUSY = 5;
+const IO_ERROR = 10;
 const FULL = 13;
+const CANNOT_OPEN = 14;
 
 /** The error message for a store whose files another program has replaced. Only a restart fixes this. */
 export const FILES_REPLACED =
@@ -61,7 +62,18 @@ export class StateFile {
 
   static open(file: string, setup = WITH_LOG): StateFile {
     finishReplacing(file);
-    const database = new (sqlite().DatabaseSync)(file);
+    return StateFile.connect(new (sqlite().DatabaseSync)(file), setup);
+  }
+
+  /** Opens the file and its write-ahead log without creating, changing, or locking anything. */
+  static openReadOnly(file: string): StateFile {
+    const url = pathToFileURL(file);
+    // SQLite would create a missing log unless the file is `immutable`, which in turn ignores an existing log.
+    url.search = existsSync(`${file}-wal`) ? 'vfs=unix-none' : 'immutable=1';
+    return StateFile.connect(new (sqlite().DatabaseSync)(url, { readOnly: true }), '');
+  }
+
+  private static connect(database: Sqlite.DatabaseSync, setup: string): StateFile {
     try {
       database.exec(`${SETTINGS}; ${setup}`);
       return new StateFile(database);
@@ -71,13 +83,15 @@ export class StateFile {
     }
   }
 
+  /** Throws if a corrupt header has made the file read-only, which only a write reveals. */
+  checkWritable(): void {
+    this.database.exec('DELETE FROM state WHERE false');
+  }
+
   /** Returns all rows except those that `packed` takes. Throws if SQLite finds any corruption. */
   readAll(packed?: PackedRows): Tables {
-    const { database } = this;
-    const [found] = Object.values(database.prepare('PRAGMA integrity_check(1)').get() ?? {});
+    const [found] = Object.values(this.database.prepare('PRAGMA integrity_check(1)').get() ?? {});
     if (found !== 'ok') throw new Error(String(found));
-    // A corrupt header can make the file read-only, which only a write reveals.
-    database.exec('DELETE FROM state WHERE false');
     const tables = new Tables();
     for (const row of this.rows()) {
       const [table, key, value] = row;
@@ -161,15 +175,22 @@ export function createStateFile(file: string, rows: Iterable<Write>): void {
   }
 }
 
-/** Moves a pending new file into place, and keeps the old one as `.damaged`. After a crash, the next call continues. */
+/** Moves a pending new file into place, and sets the old one aside. After a crash, the next call continues. */
 export function finishReplacing(file: string): void {
   if (!existsSync(`${file}.new`)) return;
-  if (existsSync(file)) {
-    rmSync(`${file}.damaged-wal`, { force: true });
-    renameSync(file, `${file}.damaged`);
-  }
-  if (existsSync(`${file}-wal`)) renameSync(`${file}-wal`, `${file}.damaged-wal`);
+  setAside(file);
   renameSync(`${file}.new`, file);
+}
+
+/** Renames the file and its write-ahead log, if they exist, replacing any set aside before. Returns the new path. */
+export function setAside(file: string): string {
+  const kept = `${file}.corrupt`;
+  if (existsSync(file)) {
+    rmSync(`${kept}-wal`, { force: true });
+    renameSync(file, kept);
+  }
+  if (existsSync(`${file}-wal`)) renameSync(`${file}-wal`, `${kept}-wal`);
+  return kept;
 }
 
 /**
@@ -193,7 +214,17 @@ export function isDiskFull(error: unknown): boolean {
 
 /** Returns whether the error means that another program has the file open. */
 export function isBusy(error: unknown): boolean {
-  return ((error as { errcode?: number }).errcode ?? 0) % 256 === BUSY;
+  return getResultCode(error) === BUSY;
+}
+
+/** Returns whether the error comes from the disk rather than from the contents of the file. */
+export function isDiskFault(error: unknown): boolean {
+  return [IO_ERROR, FULL, CANNOT_OPEN].includes(getResultCode(error));
+}
+
+/** Returns SQLite's primary result code, or 0 for any other error. */
+function getResultCode(error: unknown): number {
+  return ((error as { errcode?: number }).errcode ?? 0) % 256;
 }
 
 /** Loads `node:sqlite` without the "experimental" warning of early Node.js 24 versions, which users can't act on. */

@@ -17,7 +17,9 @@ describe('openBackend with Redis', () => {
       const options = { redisUrl: redis.url, redisPrefix: 'test', storagePath, clock: machineClock };
       const backend = await openBackend({ ...options, log: { ...nullLog, warn } });
       await backend.close();
-      return warn.mock.calls.filter(([message]) => message.startsWith('Ignoring')).map(([, fields]) => fields?.['file']);
+      return warn.mock.calls
+        .filter(([message]) => message.startsWith('Ignoring'))
+        .map(([, fields]) => fields?.['file']);
     };
     expect(await listIgnoredFiles()).toEqual([]);
 
