@@ -22,4 +22,12 @@ describe('--dispatch.start-delay', () => {
     await notifier.pass(5 * MINUTE_MS);
     expect(run.notifications).toEqual(['120s firing Other']);
   });
+
+  it('counts from the start of the process', async () => {
+    const options = { dispatchStartDelayMs: 2 * MINUTE_MS, getUptimeMs: () => 45_000 };
+    const run = await NotifierRun.start(started, config, options);
+    await run.notifier.fire(['Other']);
+    await run.notifier.pass(2 * MINUTE_MS);
+    expect(run.notifications).toEqual(['75s firing Other']);
+  });
 });

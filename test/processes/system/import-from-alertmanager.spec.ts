@@ -1,11 +1,11 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { metric, postAlerts } from '../../support/alertmanager-api';
-import { anAlert, toResolved } from '../../support/alerts';
+import { anAlert } from '../../support/alerts';
 import { webhookConfig } from '../../support/configs';
 import { RunningProcess } from '../../support/process';
 import { Started } from '../../support/started';
 import { startNotifier } from '../../support/tocsin';
-import { sleep, waitFor } from '../../support/wait-for';
+import { waitFor } from '../../support/wait-for';
 import { gist, WebhookSink } from '../../support/webhook-sink';
 
 const started = new Started();
@@ -55,13 +55,13 @@ describe('import from a real Alertmanager', () => {
 
     await tocsin.restart();
     await postAlerts(tocsin.url, [...notified, silenced]);
-    await sleep(3 * GROUP_INTERVAL_MS);
-    expect(sink.ofGroup(group)).toHaveLength(sentBefore);
     expect(await silenceIds(tocsin.url)).toEqual([silenceId]);
 
-    await postAlerts(tocsin.url, toResolved(notified.slice(1)));
-    await waitFor('the resolved notification', () => sink.ofGroup(group).length > sentBefore);
-    expect(last()).toBe('firing a; resolved b');
+    // During the hold, a notification lists an older alert only if the imported log says that it was notified.
+    await postAlerts(tocsin.url, [anAlert({ alertname: 'c', group })]);
+    await waitFor('the notification of a new alert', () => sink.ofGroup(group).length > sentBefore);
+    expect(sink.ofGroup(group)).toHaveLength(sentBefore + 1);
+    expect(last()).toBe('firing a, b, c');
   });
 });
 

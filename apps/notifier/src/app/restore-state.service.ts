@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { DowntimeRecoveryService } from '../alerts/downtime-recovery.service';
 import { StateConnection } from '../cluster/state-connection';
+import { ImportHoldService } from '../import/import-hold.service';
 import { ImportStateService } from '../import/import-state.service';
 import { LinkKeyService } from '../on-call/link-key.store';
 import { EarlyFlushesService } from '../pipeline/flush/early-flushes.service';
@@ -20,6 +21,7 @@ import { StartAnnouncementService } from './start-announcement.service';
 export class RestoreStateService {
   constructor(
     private readonly importState: ImportStateService,
+    private readonly importHold: ImportHoldService,
     private readonly linkKey: LinkKeyService,
     private readonly configSync: ConfigSyncService,
     private readonly timers: GroupTimersService,
@@ -40,6 +42,7 @@ export class RestoreStateService {
     await this.timers.start();
     await this.earlyFlushes.rememberAll();
     await this.downtimeRecovery.start();
+    await this.importHold.restartIfInterrupted(this.downtimeRecovery.downtimeSinceMs);
     this.readiness.stateRestored();
     await this.announcement.announce(this.downtimeRecovery.downtimeSinceMs);
   }

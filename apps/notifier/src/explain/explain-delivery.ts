@@ -324,6 +324,8 @@ function timerText({ timer, group: { route } }: GroupTrace): string {
       return 'the acknowledgement of another alert times out then';
     case 'escalation':
       return 'the next escalation step runs then';
+    case 'import':
+      return 'alerts that began before the import from Alertmanager are held back until then';
   }
 }
 

@@ -15,6 +15,7 @@ import { EndedOnArrivalService } from '../ingest/ended-on-arrival.service';
 import { IngestModule } from '../ingest/ingest.module';
 import { RejectedAlertsService } from '../ingest/rejected-alerts.service';
 import { DeliveryQueue, FlushQueue } from '../notifications/due-queues';
+import { ImportHoldStore } from '../notifications/import-hold';
 import { NotificationLog } from '../notifications/notification-log';
 import { AcknowledgementStore } from '../on-call/acknowledgement';
 import { OnCallModule } from '../on-call/on-call.module';
@@ -49,6 +50,7 @@ class InjectedParts implements ExplainParts {
     readonly suppression: CurrentSuppression,
     readonly silences: SilenceStore,
     readonly acknowledgements: AcknowledgementStore,
+    readonly importHolds: ImportHoldStore,
     readonly reportedEnds: ReportedEnds,
     readonly endedOnArrival: EndedOnArrivalService,
     readonly rejectedAlerts: RejectedAlertsService,

@@ -96,6 +96,7 @@ beforeEach(() => {
     suppression,
     silences,
     acknowledgements: new Map(),
+    importHolds: new Map(),
     reportedEnds: new ReportedEnds(),
     endedOnArrival: new Map(),
     rejectedAlerts: { listRecent: () => [] },

@@ -9,6 +9,7 @@ import type { RouteTree } from '../routing/route';
 import type { Silence } from '../silences/silence';
 import type { SilenceStore } from '../silences/silence-store';
 import type { Timeline } from '../timeline/timeline-event';
+import type { ImportHoldService } from './import-hold.service';
 import type { PeerSilencesClient } from './peer-silences.client';
 import { planRecords, unexpiredSilences } from './plan-import';
 import { readNflogSnapshot, readSilenceSnapshot } from './snapshot';
@@ -26,6 +27,7 @@ export interface ImportOptions {
   readonly progress: StoredText;
   /** Whether the installation has no alerts and silences yet. */
   readonly isUnused: () => boolean;
+  readonly hold: Pick<ImportHoldService, 'start'>;
   readonly silences: SilenceStore;
   readonly records: NotificationLog;
   readonly routes: RouteTree;
@@ -78,6 +80,7 @@ export class ImportAlertmanagerService {
         log.warn('Alertmanager files not imported: there are alerts or silences already', { directory: folder });
       } else {
         await progress.write('begun');
+        await this.options.hold.start();
         this.report(await this.importFiles(files));
       }
       // Files that could not be opened are tried again at the next start.
@@ -103,6 +106,7 @@ export class ImportAlertmanagerService {
       });
       return;
     }
+    await this.options.hold.start();
     const nowMs = clock.nowMs();
     const missing = result.silences.filter(({ id, endsAtMs }) => endsAtMs > nowMs && silences.get(id) === undefined);
     const count = await this.writeInBatches(missing);

@@ -65,6 +65,7 @@ describe('ImportAlertmanagerService', () => {
       folder,
       progress: new DiskText(store, 'moved-in', 'state'),
       isUnused: () => isUnused,
+      hold: { start: async () => {} },
       silences,
       records: records(),
       routes: tree,

@@ -7,6 +7,7 @@ import { ActiveConfig } from '../pipeline/active-config';
 import { StatePorts } from '../state/state-ports';
 import { Timeline } from '../timeline/timeline-event';
 import { ImportAlertmanagerService } from './import-alertmanager.service';
+import { ImportHoldService } from './import-hold.service';
 import { PeerSilencesClient } from './peer-silences.client';
 
 /** The flag that names the directory from which Alertmanager's state is imported. */
@@ -25,6 +26,7 @@ export class ImportStateService {
     private readonly active: ActiveConfig,
     private readonly timeline: Timeline,
     private readonly peers: PeerSilencesClient,
+    private readonly hold: ImportHoldService,
   ) {}
 
   async run(): Promise<void> {
@@ -39,6 +41,7 @@ export class ImportStateService {
       peers: this.peers,
       progress: openProgress(backend),
       isUnused: () => alertStore.alerts.size === 0 && silences.size === 0,
+      hold: this.hold,
       silences,
       records,
       routes: config.routes,

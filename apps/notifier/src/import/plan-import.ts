@@ -74,6 +74,7 @@ function toRecordChange(
     firing,
     resolved,
     hashing: 'xxhash',
+    awaited: firing,
     ...(hasData && { receiverData }),
   };
   return { integration, expectedRevision: 0, record: { ...NO_RECORD, sequence: nowMs, lastNotified } };

@@ -91,6 +91,8 @@ export interface DeliveredNotification {
   readonly fallbackReason?: string;
   /** The record was imported from Alertmanager's notification log: the lists may contain its label hashes, too. */
   readonly hashing?: 'xxhash';
+  /** The label hashes in `firing` that come from Alertmanager's notification log. Their alerts may not have arrived. */
+  readonly awaited?: readonly string[];
   /**
    * When the backup was taken from which this was restored, epoch ms. The receiver may have been notified again since.
    */
@@ -178,7 +180,7 @@ export interface SuppressionNote {
   readonly untilMs: number | null;
 }
 
-/** Alerts of the group that are not in the notification, because they are suppressed. */
+/** Alerts of the group that are not in the notification, because they are suppressed or awaited. */
 export interface WithheldAlerts {
   readonly firing: boolean;
   /**
@@ -186,6 +188,8 @@ export interface WithheldAlerts {
    * `on_muted: close`, which keeps its own list.
    */
   readonly open?: readonly string[];
+  /** During an `ImportHold`, the label hashes of the alerts that Alertmanager had notified and that haven't arrived. */
+  readonly awaited?: readonly string[];
   /**
    * The suppressed alerts that have resolved. As in Alertmanager, they leave the group once the notification is
    * delivered, and are never sent as resolved.

@@ -18,8 +18,10 @@ import { NotifierMetrics } from './notifier.metrics';
 
 /** The command-line settings of the dispatcher. */
 export abstract class DispatchOptions {
-  /** The delay before the first notifications after a start, ms. Source: `--dispatch.start-delay`. */
+  /** How long after the start of the process the first notifications are sent, ms. Source: `--dispatch.start-delay`. */
   abstract readonly dispatchStartDelayMs: number;
+  /** Returns how long the process has been running, in whole ms. */
+  abstract readonly getUptimeMs: () => number;
 }
 
 /** The maximum number of groups that are flushed concurrently. */
@@ -42,7 +44,7 @@ export class RunnerSupervisor {
     private readonly timeline: Timeline,
     private readonly clock: Clock,
   ) {
-    this.isStartDelayOver = createStartDelay(options.dispatchStartDelayMs);
+    this.isStartDelayOver = createStartDelay(options);
   }
 
   mayClaim(): boolean {
@@ -146,14 +148,14 @@ export class DeliveryRunner {
 }
 
 /**
- * Returns a function that says whether the start delay is over. The delay begins when that function is first called.
- * Before then, the clock isn't synchronized with Redis and may be hours ahead. The delay restarts if the clock is set
- * back.
+ * Returns a function that says whether the start delay is over. As in Alertmanager, it counts from the start of the
+ * process. Its end is computed at the first call, because the clock isn't synchronized with Redis before then, and again
+ * if the clock is set back.
  */
-function createStartDelay(delayMs: number): (nowMs: number) => boolean {
+function createStartDelay({ dispatchStartDelayMs: delayMs, getUptimeMs }: DispatchOptions): (nowMs: number) => boolean {
   let endMs: number | null = null;
   return (nowMs) => {
-    if (endMs === null || isImplausiblyInFuture(endMs, nowMs, delayMs)) endMs = nowMs + delayMs;
+    if (endMs === null || isImplausiblyInFuture(endMs, nowMs, delayMs)) endMs = nowMs - getUptimeMs() + delayMs;
     return nowMs >= endMs;
   };
 }

@@ -7,11 +7,13 @@ import { AlertsModule } from '../alerts/alerts.module';
 import { ReportedEnds } from '../alerts/reported-ends';
 import { StateConnection } from '../cluster/state-connection';
 import { DeliveryQueue, FlushQueue } from '../notifications/due-queues';
+import { IMPORT_HOLD, ImportHoldStore } from '../notifications/import-hold';
 import { NotificationLog } from '../notifications/notification-log';
 import { AcknowledgementStore } from '../on-call/acknowledgement';
 import { OnCallModule } from '../on-call/on-call.module';
 import { ServerUrls } from '../server-urls/server-urls';
 import { ServerUrlsModule } from '../server-urls/server-urls.module';
+import { sharedTable } from '../shared-rows/shared-table.provider';
 import { LastMatchesService } from '../silences/last-matches.service';
 import { SilenceLookup } from '../silences/silence-lookup';
 import { SilenceStore } from '../silences/silence-store';
@@ -54,6 +56,7 @@ class InjectedParts implements DispatchParts, DispatchState {
     readonly flushQueue: FlushQueue,
     readonly deliveryQueue: DeliveryQueue,
     readonly silences: SilenceLookup,
+    readonly importHolds: ImportHoldStore,
     readonly lastMatches: LastMatchesService,
     readonly metrics: NotifierMetrics,
     readonly timeline: Timeline,
@@ -76,6 +79,7 @@ class InjectedParts implements DispatchParts, DispatchState {
 
 /** The services that other modules may inject. */
 const exported = [
+  sharedTable(ImportHoldStore, IMPORT_HOLD),
   factory({ provide: CurrentSuppression, inject: [Dispatch], useFactory: ({ suppression }) => suppression }),
   factory({ provide: EarlyFlushesService, inject: [Dispatch], useFactory: ({ earlyFlushes }) => earlyFlushes }),
   factory({ provide: ReportedEnds, inject: [Dispatch], useFactory: ({ reportedEnds }) => reportedEnds }),

@@ -19,6 +19,7 @@ export const DEFAULT_OPTIONS: Omit<NotifierOptions, 'configFile' | 'instance' | 
   logSilences: false,
   perAlertnameLimit: null,
   dispatchStartDelayMs: 0,
+  getUptimeMs: () => 0,
   restartTimersOnReload: false,
   getConcurrency: 8,
   webTimeoutMs: null,

@@ -25,6 +25,7 @@ describe('FlushGroupService', () => {
       } as never,
       flushQueue: { complete: async () => [] } as never,
       acknowledgements: NO_ACKNOWLEDGEMENTS,
+      importHolds: new Map(),
       earlyFlushes: { remember: () => undefined },
       routeLabelsOf: getConfiguredRouteLabels,
       heldBackUntilMs: () => -Infinity,
