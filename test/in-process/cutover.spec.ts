@@ -150,7 +150,8 @@ describe('the hold after an import from Alertmanager', () => {
     await cluster.during(importer!.halt());
     await cluster.during(importer!.resume(cluster.place, { storagePath }));
     await cluster.during(importer!.halt());
-    const toAlert = (name: string, startsAtMs: number) => anAlert(toLabels(name), { startsAtMs, endsAtMs: nowMs + HOUR_MS });
+    const toAlert = (name: string, startsAtMs: number) =>
+      anAlert(toLabels(name), { startsAtMs, endsAtMs: nowMs + HOUR_MS });
     const alerts = [toAlert('Inhibited', nowMs - HOUR_MS), toAlert('New', cluster.clock.nowMs())];
     await cluster.during(postAlerts(other!.url, alerts));
     await cluster.until('a notification', () => cluster.sink.accepted.length > 0);

@@ -27,6 +27,8 @@ export const HTTP_OPTIONS: HttpClientOptions = {
 
 /** An HTTP request that a CLI command sends to a notifier or an evaluator. */
 export interface CliRequest {
+  /** A field that a notifier's response always has, so that the JSON of another server isn't mistaken for one. */
+  readonly field?: string;
   readonly method: 'GET' | 'POST' | 'DELETE';
   /** The path and optional query string, which are appended to the server's URL. */
   readonly path: string;
@@ -58,7 +60,8 @@ const MAX_RESPONSE_BYTES = 1024 * 1024 * 1024;
 /** Calls the notifier at `--notifier.url`; returns its JSON response. */
 export async function callNotifier<Response>(flags: FlagValues, call: CliRequest): Promise<Response> {
   const response = parseJson(await callServer(flags, call));
-  if (response === undefined) throw new UsageError(`${flags.text('notifier.url')} is not a Tocsin notifier`);
+  const isExpected = call.field === undefined ? response !== undefined : Object.hasOwn(response ?? {}, call.field);
+  if (!isExpected) throw new UsageError(`${flags.text('notifier.url')} is not a Tocsin notifier`);
   return response as Response;
 }
 

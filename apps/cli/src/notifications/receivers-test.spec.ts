@@ -1,7 +1,10 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { formatReceiverTest } from './receivers-test';
 import { stripControlCharacters } from '../command-line/text-output';
-import { FakeServer } from '../testing/fake-server';
+import { FakeServer, tocsin } from '../testing/fake-server';
 
 let notifier: FakeServer;
 beforeEach(async () => (notifier = await FakeServer.start('unknown receiver "x"')));
@@ -13,11 +16,62 @@ const failed = { integration: 'team / a/email/0', outcome: 'failed', error: 'no\
 const bodies = () => notifier.requests.map(({ body }) => JSON.parse(body) as unknown);
 const test = (...argv: string[]) => notifier.tocsin('receivers', 'test', ...argv);
 
+describe('tocsin receivers test --config.file', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'tocsin-receivers-test-'));
+  afterAll(() => rmSync(directory, { recursive: true }));
+
+  /** The fake server is the webhook here. */
+  function testLocally(...argv: string[]) {
+    const config = `
+route: { receiver: team, routes: [{ receiver: elsewhere }] }
+receivers:
+  - { name: team, webhook_configs: [{ url: '${notifier.url}/hook' }] }
+  - { name: gone, webhook_configs: [{ url: '${notifier.url}/gone' }] }
+  - { name: empty }
+  - name: elsewhere
+    webhook_configs: [{ url: 'https://example.com', http_config: { tls_config: { ca_file: missing.pem } } }]
+`;
+    writeFileSync(join(directory, 'alertmanager.yml'), config);
+    writeFileSync(
+      join(directory, 'oncall.yml'),
+      `people: { ann: { contacts: [{ webhook: '${notifier.url}/hook' }] } }`,
+    );
+    notifier.responses = { 'POST /hook': '' };
+    return tocsin('receivers', 'test', `--config.file=${join(directory, 'alertmanager.yml')}`, ...argv);
+  }
+
+  it('sends without a notifier, even if the certificate of another receiver is missing', async () => {
+    const result = await testLocally('team', '--label=a=b');
+    expect(result).toEqual({ code: 0, out: expect.stringMatching(/^ok +team\/webhook\/0 /), err: '' });
+    expect(bodies()).toMatchObject([{ receiver: 'team', commonLabels: { a: 'b', alertname: 'TocsinTest' } }]);
+  });
+
+  it('sends to a person of the on-call file', async () => {
+    expect(await testLocally('ann', `--oncall.file=${join(directory, 'oncall.yml')}`)).toMatchObject({ code: 0 });
+    expect(bodies()).toMatchObject([{ receiver: 'ann' }]);
+  });
+
+  it.each([
+    ['gone', 'FAIL  gone/webhook/0'],
+    ['empty', 'receiver "empty" has no integrations'],
+    ['teams', 'unknown receiver "teams"'],
+    ['elsewhere', 'missing.pem'],
+  ])('exits with 1 for the receiver %s', async (name, message) => {
+    const { code, out, err } = await testLocally(name);
+    expect([code, out + err]).toEqual([1, expect.stringContaining(message)]);
+  });
+});
+
 describe('tocsin receivers test', () => {
   it('sends a test notification, and exits with 0 if all are delivered', async () => {
     notifier.responses = { [path]: { receiver: 'team / a', integrations: [delivered] } };
     expect(await test('team / a')).toEqual({ code: 0, out: 'ok  team / a/slack/0  12 ms  delivered\n', err: '' });
-    expect(bodies()).toEqual([{ annotations: {}, status: 'firing' }]);
+    expect(bodies()).toEqual([{ labels: {}, annotations: {}, status: 'firing', integration: null, resolve: null }]);
+  });
+
+  it('does not mistake the JSON of another server for a result', async () => {
+    notifier.responses = { [path]: {} };
+    expect(await test('team / a')).toMatchObject({ code: 1, err: expect.stringContaining('is not a Tocsin notifier') });
   });
 
   it('exits with 1 if one integration fails', async () => {

@@ -1,23 +1,32 @@
 import { describeTestResponse, type ReceiverTest, type IntegrationTest } from '@tocsin/api/receivers';
+import type { TestRequest } from '@tocsin/notifier/explain/test-notifications/test-notification';
 import { callNotifier } from '../client/call-api';
 import { parsePairs } from '../command-line/arguments';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { formatOutput, formatTable } from '../command-line/text-output';
+import { loadLocalConfig, rejectAddedFiles } from '../options/local-config';
 
+/** Runs `tocsin receivers test`. A running notifier sends the notification, unless a configuration file is given. */
 export const testReceiver: RunCommand = async (flags, args, console) => {
   const [name = '', unexpected] = args;
   if (unexpected !== undefined) throw new UsageError(`unexpected ${unexpected}: expected one receiver`);
-  const labels = parsePairs(flags.texts('label'), 'labels');
-  const integration = flags.text('integration');
-  const body = {
-    ...(Object.keys(labels).length > 0 && { labels }),
+  const configFile = flags.text('config.file');
+  if (configFile === '') rejectAddedFiles(flags);
+  const request: TestRequest = {
+    labels: parsePairs(flags.texts('label'), 'labels'),
     annotations: parsePairs(flags.texts('annotation'), 'annotations'),
     status: flags.isOn('resolved') ? 'resolved' : 'firing',
-    ...(integration !== '' && { integration }),
-    ...(flags.isSet('resolve') && { resolve: flags.isOn('resolve') }),
+    integration: flags.text('integration') || null,
+    resolve: flags.isSet('resolve') ? flags.isOn('resolve') : null,
   };
-  const path = `/api/tocsin/v1/receivers/${encodeURIComponent(name)}/test`;
-  const tested = await callNotifier<ReceiverTest>(flags, { method: 'POST', path, body });
+  let tested: ReceiverTest;
+  if (configFile === '') {
+    const path = `/api/tocsin/v1/receivers/${encodeURIComponent(name)}/test`;
+    tested = await callNotifier<ReceiverTest>(flags, { method: 'POST', path, body: request, field: 'integrations' });
+  } else {
+    const { testReceiverLocally } = await import('./test-receiver-locally');
+    tested = await testReceiverLocally(await loadLocalConfig(configFile, flags), name, request);
+  }
   console.out(formatOutput(flags, tested, formatReceiverTest));
   return tested.integrations.every(({ outcome }) => outcome === 'delivered') ? 0 : 1;
 };

@@ -33,6 +33,7 @@ describe('planRecords', () => {
         firing: ['0000000000000001'],
         resolved: ['0000000000000002'],
         hashing: 'xxhash',
+        awaited: ['0000000000000001'],
       },
       pending: null,
       isCancelled: false,

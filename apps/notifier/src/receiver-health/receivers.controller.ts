@@ -8,10 +8,8 @@ import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import * as z from 'zod';
 import { labelSet } from '../explain/request-fields.schema';
-import {
-  type IntegrationTestResult,
-  TestNotificationsService,
-} from '../explain/test-notifications/test-notifications.service';
+import { TestNotificationsService } from '../explain/test-notifications/test-notifications.service';
+import { describeUnknownIntegration, toIntegrationTestJson } from '../explain/test-notifications/test-result-json';
 import { BodyPipe, type Parsed } from '../requests/request.pipe';
 import { ReceiverHealthService } from './receiver-health.service';
 
@@ -66,7 +64,7 @@ export class ReceiversController {
       case 'unknown receiver':
         throw new ProblemError({ kind: 'not-found', message: `unknown receiver ${quote(name)}` });
       case 'unknown integration':
-        throw badRequest(unknownIntegration(name, request.integration, result.known));
+        throw badRequest(describeUnknownIntegration(name, request.integration, result.known));
       case 'rate limited':
         throw new ProblemError({
           kind: 'too-soon',
@@ -75,30 +73,7 @@ export class ReceiversController {
         });
       case 'done':
         await this.audit.record(caller, { action: 'test', id: name, summary: `sent a test notification to ${name}` });
-        return { receiver: name, integrations: result.integrations.map(integrationTestJson) };
+        return { receiver: name, integrations: result.integrations.map(toIntegrationTestJson) };
     }
   }
-}
-
-function unknownIntegration(receiver: string, integration: string | null, known: readonly string[]): string {
-  if (known.length === 0) return `receiver ${quote(receiver)} has no integrations`;
-  return `receiver ${quote(receiver)} has no integration ${quote(integration ?? '')}; available: ${known.join(', ')}`;
-}
-
-function integrationTestJson({
-  integration,
-  outcome,
-  durationMs,
-  response,
-}: IntegrationTestResult): api.IntegrationTest {
-  const common = { durationMs, ...(response && { response }) };
-  if (outcome.kind === 'failed') return { integration, outcome: 'failed', error: outcome.error, ...common };
-  const { fallbackReason, isResolved } = outcome;
-  return {
-    integration,
-    outcome: 'delivered',
-    ...(isResolved && { ended: true as const }),
-    ...(fallbackReason !== null && { fallbackReason }),
-    ...common,
-  };
 }

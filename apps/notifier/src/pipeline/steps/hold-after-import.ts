@@ -61,5 +61,7 @@ export function getNextHoldCheckMs(hold: ImportHold, { groupWaitMs, groupInterva
  */
 export const keepAwaitedAlerts = forEachDraft((draft, { context }) => {
   const awaited = context.awaitedByIntegration?.get(draft.integration.key);
-  return awaited === undefined ? draft : { ...draft, withheld: { ended: [], ...draft.withheld, firing: true, awaited } };
+  return awaited === undefined
+    ? draft
+    : { ...draft, withheld: { ended: [], ...draft.withheld, firing: true, awaited } };
 });
