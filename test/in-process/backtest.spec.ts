@@ -290,9 +290,37 @@ LOST: these alerts were acknowledged, would still fire, and would notify nobody
     expect(code).toBe(0);
   });
 
-  it('says so if there are no notifications to compare', async () => {
-    const { out } = await backtest({}, { 'oncall.file': '' });
-    expect(out).toContain('Neither side notifies anyone');
+  it('is inconclusive without the on-call file, and says so', async () => {
+    const { code, out } = await backtest({ 'team="gone"': 'team="db"' }, { 'oncall.file': '' });
+    expect(out).toMatch(/INCONCLUSIVE: .*\n +Backup +it paged people, but the base has none; add --oncall.file\n/);
+    expect(code).toBe(4);
+  });
+
+  it('is inconclusive without a timeline if the base notifies no one', async () => {
+    const { code, out } = await backtest({}, { 'oncall.file': '', 'notifier.url': '', output: 'markdown' });
+    expect(out).toMatch(/\*\*Inconclusive:.*\n\n- `DiskFull`: the base notifies no one/);
+    expect(code).toBe(4);
+  });
+
+  it.each<[string, Change, string[]]>([
+    ['its route', { 'group_wait: 1h': 'group_wait: 2h' }, ['DiskFull']],
+    ['its escalation policy', { 'after: 10m': 'after: 11m' }, ['DiskFull']],
+    ['its rule', { 'disk_free < 10': 'disk_free < 9' }, ['DiskFull']],
+    ['its inhibition', { 'receivers:': 'inhibit_rules: [{ target_matchers: [team=db] }]\nreceivers:' }, ['DiskFull']],
+    ['only other alerts', { 'routes: [': 'routes: [{ matchers: [team=web], group_wait: 40s }, ' }, []],
+  ])('checks whether a page that the base lacks matters for a change to %s', async (_, change, names) => {
+    const { code, view } = await backtestJson(
+      change,
+      {},
+      { 'team="gone"], receiver: blackhole': 'team="db"], group_wait: 1h' },
+    );
+    expect(view.inconclusive.map(({ alertname }) => alertname)).toEqual(names);
+    expect(code).toBe(names.length > 0 ? 4 : 0);
+  });
+
+  it('exits with 0 if nothing fired, and says that nothing was compared', async () => {
+    const { code, out } = await backtest({ 'team="gone"': 'team="db"' }, { to: iso(1) });
+    expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('nothing was compared') });
   });
 
   it('names the labels that only the recorded alerts of a replayed rule have', async () => {
@@ -324,9 +352,9 @@ LOST: these alerts were acknowledged, would still fire, and would notify nobody
 
     it('says that the change to its rule is untested', async () => {
       const { code, out } = await backtest(change, {}, onBoth);
-      expect(out).toContain("The base's rules don't reproduce 1 acknowledged alert (DiskFull).");
+      expect(out).toContain("DiskFull  the base's rule doesn't reproduce it; check --datasource.url and --base");
       expect(out).toContain('What could be tested makes no difference.');
-      expect(code).toBe(0);
+      expect(code).toBe(4);
     });
 
     it.each<[string, Change, number]>([
@@ -361,7 +389,7 @@ LOST: these alerts were acknowledged, would still fire, and would notify nobody
   });
 
   it.each<[string, Change, string, string, number]>([
-    ['whose series have no data', { 'cpu > 90': 'cpus > 90' }, 'HighCpu', 'no series for cpus', 0],
+    ['whose series have no data', { 'cpu > 90': 'cpus > 90' }, 'HighCpu', 'no series for cpus', 4],
     ['that reads a changed recording rule', { 'sum(errors)': 'max(errors)' }, 'ManyErrors', 'rule job:errors', 0],
     ['whose query fails', { 'cpu > 90': 'cpu * on () cpu' }, 'HighCpu', 'it failed: .*duplicate series', 1],
   ])('lists a rule %s as not tested, and keeps its recorded alerts', async (_, change, alertname, reason, exitCode) => {

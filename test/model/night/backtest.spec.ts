@@ -124,9 +124,7 @@ describe('a backtest of a random night', () => {
       });
       expectSamePages(simulated.before, played.before, 'before');
       expectSamePages(simulated.after, played.after, 'after');
-      expect
-        .soft([result.recordedPages, result.reproducedPages])
-        .toEqual([simulated.before.length, simulated.before.length]);
+      expect.soft([result.recordedPages.length, result.unreproducedPages]).toEqual([simulated.before.length, []]);
     }
   });
 });

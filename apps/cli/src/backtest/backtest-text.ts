@@ -2,7 +2,6 @@
 import { formatCount } from '@tocsin/common/format-count';
 import { quote } from '@tocsin/go/text/quote';
 import type { AlertRow, ReceiverRow } from '@tocsin/notifier/backtest/comparison';
-import { getAlertName } from '@tocsin/notifier/backtest/firing';
 import type { Sides } from '@tocsin/notifier/backtest/side';
 import { formatMarkdownTable, shortenList, toCode } from '../command-line/markdown';
 import {
@@ -19,7 +18,8 @@ import type { BacktestView } from './backtest-view';
 type Literal = (text: string) => string;
 
 const NO_DIFFERENCE = 'The change makes no difference to the numbers of alerts, pages, and notifications.';
-const NO_NOTIFICATIONS = 'Neither side notifies anyone in this period, so there is nothing to compare.';
+const NO_NOTIFICATIONS = 'Neither side notifies anyone in this period, so nothing was compared.';
+const INCONCLUSIVE = "the backtest can't tell what the change does to these alerts";
 const LOST = 'these alerts were acknowledged, would still fire, and would notify nobody';
 
 /** Formats a backtest for a terminal. */
@@ -29,6 +29,7 @@ export function formatBacktest(view: BacktestView, format: TimeFormat): string {
     return formatTable([header.map((title) => title.toUpperCase()), ...rows]);
   });
   const untested = view.notTested.map(({ alertname, reason }) => [`  ${alertname}`, reason]);
+  const unexamined = view.inconclusive.map(({ alertname, reason }) => [`  ${alertname}`, reason]);
   const lost = view.lost.flatMap((alert) => [
     [`  ${formatTime(alert.startsAt, format)}`, `${formatAlert(alert)}  ${describeAcknowledgement(alert, plain)}`],
     ['', alert.reason],
@@ -38,6 +39,7 @@ export function formatBacktest(view: BacktestView, format: TimeFormat): string {
     ...(tables.length > 0 ? tables : [toLines(describeNoDifference(view))]),
     toLines(describeUpperBound(view)),
     untested.length > 0 ? `NOT TESTED: the effect of these rules is unknown\n${formatTable(untested)}` : '',
+    unexamined.length > 0 ? `INCONCLUSIVE: ${INCONCLUSIVE}\n${formatTable(unexamined)}` : '',
     lost.length > 0 ? `LOST: ${LOST}\n${formatTable(lost)}` : '',
   ];
   return blocks.filter((block) => block !== '').join('\n');
@@ -47,6 +49,7 @@ export function formatBacktest(view: BacktestView, format: TimeFormat): string {
 export function formatBacktestMarkdown(view: BacktestView, format: TimeFormat): string {
   const tables = listTables(view, toCode).map(formatMarkdownTable);
   const untested = view.notTested.map(({ alertname, reason }) => `- ${toCode(alertname)}: ${toCode(reason)}`);
+  const unexamined = view.inconclusive.map(({ alertname, reason }) => `- ${toCode(alertname)}: ${reason}`);
   const lost = view.lost.map((alert) => {
     const what = `${formatTime(alert.startsAt, format)} ${toCode(formatAlert(alert))}`;
     return `- ${what}, ${describeAcknowledgement(alert, toCode)}; ${toCode(alert.reason)}`;
@@ -55,6 +58,7 @@ export function formatBacktestMarkdown(view: BacktestView, format: TimeFormat): 
     '### Tocsin backtest\n',
     ...listSummary(view, format, toCode).map((line) => `${line}\n`),
     lost.length > 0 ? `**Lost:** ${LOST}.\n\n${toLines(shortenList(lost))}` : '',
+    unexamined.length > 0 ? `**Inconclusive:** ${INCONCLUSIVE}.\n\n${toLines(shortenList(unexamined))}` : '',
     ...(tables.length > 0 ? tables : [toLines(describeNoDifference(view))]),
     toLines(describeUpperBound(view)),
     untested.length > 0
@@ -69,7 +73,6 @@ function listSummary(view: BacktestView, format: TimeFormat, literal: Literal): 
     `${describePeriod(view, format)}: ${formatCount(view.fired, 'alert')}.${describeRules(view)}`,
     ...describeCheck(view, format),
     ...describeMissingLabels(view, literal),
-    ...describeUnreproduced(view, literal),
     ...describeShortening(view, format),
     ...view.gaps.map((gap) => describeGap(gap, format)),
   ];
@@ -97,7 +100,7 @@ function describeCheck({ check }: BacktestView, format: TimeFormat): string[] {
   const lastReload = reloads.at(-1);
   const cause =
     lastReload === undefined
-      ? 'Either --base differs from what was running, a file such as --oncall.file is not given, or pages were late.'
+      ? 'Either the base differs from what was running, or pages were late.'
       : `The configuration was last reloaded on ${formatTime(lastReload, format)}; --base may not match the time before.`;
   return [line, cause];
 }
@@ -112,16 +115,6 @@ function describeMissingLabels({ missingLabels }: BacktestView, literal: Literal
   ];
 }
 
-function describeUnreproduced({ unreproduced }: BacktestView, literal: Literal): string[] {
-  if (unreproduced.length === 0) return [];
-  const names = [...new Set(unreproduced.map(getAlertName))].map(literal).join(', ');
-  const alerts = formatCount(unreproduced.length, 'acknowledged alert');
-  return [
-    `The base's rules don't reproduce ${alerts} (${names}). Check --datasource.url and --base.`,
-    'The backtest uses the recorded alerts instead, which tests your routes but not the changed rules.',
-  ];
-}
-
 function describeShortening({ shortenedBy, from }: BacktestView, format: TimeFormat): string[] {
   if (shortenedBy === null) return [];
   if (shortenedBy === 'timeline') return [describeLateTimeline(from, format)];
@@ -129,11 +122,11 @@ function describeShortening({ shortenedBy, from }: BacktestView, format: TimeFor
   return [`The metrics begin ${start} --metrics.retention (in Prometheus, --storage.tsdb.retention.time).`];
 }
 
-function describeNoDifference({ lost, notTested, unreproduced, receivers, check }: BacktestView): string[] {
+function describeNoDifference({ lost, notTested, inconclusive, receivers, check }: BacktestView): string[] {
   if (lost.length > 0) return [];
   if (receivers.length === 0) return [NO_NOTIFICATIONS];
   const hasUnreproducedPages = check !== null && check.reproduced < check.recorded;
-  const isPartial = notTested.length > 0 || unreproduced.length > 0 || hasUnreproducedPages;
+  const isPartial = notTested.length > 0 || inconclusive.length > 0 || hasUnreproducedPages;
   return [isPartial ? 'What could be tested makes no difference.' : NO_DIFFERENCE];
 }
 

@@ -3,6 +3,7 @@ import type { BacktestResult } from '@tocsin/notifier/backtest/backtest.service'
 import type { AlertRow } from '@tocsin/notifier/backtest/comparison';
 import { type Firing, getAlertName, type Period } from '@tocsin/notifier/backtest/firing';
 import type { Recording } from '@tocsin/notifier/backtest/recording';
+import { listUnexaminedAlerts } from '@tocsin/notifier/backtest/unexamined-alerts';
 import type { ReplayedFirings } from './replay-firings';
 
 /** The findings of a backtest, before they are formatted. */
@@ -40,14 +41,22 @@ export function toBacktestView({ period, shortenedBy, recording, replayed, unrep
     missingLabels: listMissingLabels(recording?.firings.all ?? [], replayed.firings.before),
     unreproduced: unreproduced.map(({ labels, startsAtMs }) => ({ labels, startsAt: formatRfc3339Millis(startsAtMs) })),
     check: recording && {
-      recorded: result.recordedPages,
-      reproduced: result.reproducedPages,
+      recorded: result.recordedPages.length,
+      reproduced: result.recordedPages.length - result.unreproducedPages.length,
       reloads: reloadsMs.map((atMs) => formatRfc3339Millis(atMs)),
     },
     gaps: gaps.map((gap) => ({ ...formatPeriod(gap), reason: gap.reason })),
     receivers: result.receivers,
     alerts: [...tested, ...quiet.map(toQuietRow)],
     notTested: replayed.untested.map(({ name, reason, hasFailed }) => ({ alertname: name, reason, failed: hasFailed })),
+    inconclusive: listUnexaminedAlerts({
+      ...result,
+      period,
+      recording,
+      changedNames: new Set(changedRules),
+      untestedNames,
+      unreproducedFirings: unreproduced,
+    }),
     lost: result.lost.map(({ labels, startsAtMs, ...others }) => {
       return { labels, startsAt: formatRfc3339Millis(startsAtMs), ...others };
     }),

@@ -6,7 +6,7 @@ import type { Period } from '@tocsin/notifier/backtest/firing';
 import { reconcileReplay } from '@tocsin/notifier/backtest/reconcile-replay';
 import { buildRecording, NO_HISTORY, type NotifierHistory } from '@tocsin/notifier/backtest/recording';
 import { mapSides, type Sides } from '@tocsin/notifier/backtest/side';
-import { type RunCommand, UsageError } from '../command-line/command';
+import { INCONCLUSIVE_EXIT_CODE, type RunCommand, UsageError } from '../command-line/command';
 import { readPeriod, readZone } from '../command-line/period';
 import { createProgressBar, createProgressLog } from '../command-line/progress-bar';
 import { formatOutput } from '../command-line/text-output';
@@ -53,7 +53,8 @@ export const backtest: RunCommand = async (flags, ruleFiles, console) => {
   const format = flags.text('output') === 'markdown' ? formatBacktestMarkdown : formatBacktest;
   console.out(formatOutput(flags, view, (shown) => format(shown, { zone, endsNow: requested.toMs === nowMs })));
   if (view.notTested.some(({ failed }) => failed)) return 1;
-  return view.lost.length > 0 ? LOST_EXIT_CODE : 0;
+  if (view.lost.length > 0) return LOST_EXIT_CODE;
+  return view.inconclusive.length > 0 ? INCONCLUSIVE_EXIT_CODE : 0;
 };
 
 async function runBacktest(request: BacktestRequest, onProgress: (share: number) => void): Promise<BacktestFindings> {

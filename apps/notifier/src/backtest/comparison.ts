@@ -12,9 +12,10 @@ import { mapSides, type Sides, type SimulatedSide } from './side';
 export interface Comparison {
   /** The number of times that an alert started firing before the change. */
   readonly fired: number;
-  readonly recordedPages: number;
-  /** How many of the recorded pages the simulation of the base has, too. */
-  readonly reproducedPages: number;
+  /** The pages that were really sent within the period, oldest first. */
+  readonly recordedPages: readonly DeliveredPage[];
+  /** The recorded pages that the simulation of the base doesn't have, oldest first. */
+  readonly unreproducedPages: readonly DeliveredPage[];
   readonly receivers: readonly ReceiverRow[];
   readonly alerts: readonly AlertRow[];
 }
@@ -72,8 +73,8 @@ export function compareSides(input: ComparisonInput): Comparison {
   const recorded = allRecorded.filter(({ atMs }) => isWithin(atMs, period));
   return {
     fired: [...outcomes.before.firingsByName.values()].flat().length,
-    recordedPages: recorded.length,
-    reproducedPages: countReproduced(recorded, outcomes.before.pages),
+    recordedPages: recorded,
+    unreproducedPages: listUnreproduced(recorded, outcomes.before.pages),
     receivers: listReceiverRows(outcomes, input.zone),
     alerts: listAlertRows(outcomes, input),
   };
@@ -104,22 +105,31 @@ function toOutcome(side: SimulatedSide, period: Period): Outcome {
 }
 
 /**
- * Counts the recorded pages for which the simulation has a page to the same receiver at about the same time. Groups and
- * fingerprints aren't compared, because a reload can preserve group IDs and a replay can lack external labels.
+ * Returns the recorded pages for which the simulation has no page to the same receiver at about the same time. Pages
+ * about the same alerts are paired first. The alerts don't have to agree, because a replay can lack external labels.
  */
-function countReproduced(recorded: readonly DeliveredPage[], simulated: readonly DeliveredPage[]): number {
+function listUnreproduced(recorded: readonly DeliveredPage[], simulated: readonly DeliveredPage[]): DeliveredPage[] {
+  const toAlertsKey = ({ receiver, fingerprints }: DeliveredPage) => `${fingerprints.toSorted().join()} ${receiver}`;
+  const rest = removePairs({ recorded, simulated }, toAlertsKey);
+  return removePairs(rest, ({ receiver }) => receiver).recorded;
+}
+
+/** Removes the pairs of a recorded and a simulated page that have the same key and about the same time. */
+function removePairs(
+  { recorded, simulated }: Record<'recorded' | 'simulated', readonly DeliveredPage[]>,
+  toKey: (page: DeliveredPage) => string,
+): Record<'recorded' | 'simulated', DeliveredPage[]> {
   // The lists are newest first, so that the oldest page that is still unmatched can be taken from the end.
-  const unmatchedByReceiver = Map.groupBy(simulated.toReversed(), ({ receiver }) => receiver);
-  let count = 0;
-  for (const { receiver, atMs } of recorded) {
-    const unmatched = getOrAdd(unmatchedByReceiver, receiver, () => []);
+  const unmatchedByKey = Map.groupBy(simulated.toReversed(), toKey);
+  const paired = new Set<DeliveredPage | undefined>();
+  for (const page of recorded) {
+    const unmatched = getOrAdd(unmatchedByKey, toKey(page), () => []);
     const getOldestMs = (): number => unmatched.at(-1)?.atMs ?? Infinity;
-    while (getOldestMs() < atMs - TOLERANCE_MS) unmatched.pop();
-    if (getOldestMs() > atMs + TOLERANCE_MS) continue;
-    unmatched.pop();
-    count++;
+    while (getOldestMs() < page.atMs - TOLERANCE_MS) unmatched.pop();
+    if (getOldestMs() <= page.atMs + TOLERANCE_MS) paired.add(page).add(unmatched.pop());
   }
-  return count;
+  const isUnpaired = (page: DeliveredPage): boolean => !paired.has(page);
+  return { recorded: recorded.filter(isUnpaired), simulated: simulated.filter(isUnpaired) };
 }
 
 function listReceiverRows(outcomes: Sides<Outcome>, zone: Zone): ReceiverRow[] {
