@@ -103,7 +103,7 @@ To follow the calendar, add to the schedule:
     ['attendees with mailto', [anEvent('On call', 4, 11, 'ATTENDEE;CN=A:mailto:a.archer@example.com', 'ATTENDEE:x@y')]],
     ["Opsgenie's summaries", [anEvent('ALICE Archer (user) is on call for schedule: Bobcats', 4, 11)]],
     ['canceled events', [anEvent('alice', 4, 11), anEvent('nobody', 4, 18, 'STATUS:CANCELLED')]],
-    ['overlapping events', [anEvent('bob', 4, 18), anEvent('alice', 4, 11)]],
+    ['overlapping events of one person', [anEvent('alice', 4, 8), anEvent('alice', 6, 11)]],
     ['past events that name no one', [anEvent('Zoe', 1, 4), anEvent('alice', 4, 11)]],
     [
       'times without a zone',
@@ -120,6 +120,24 @@ To follow the calendar, add to the schedule:
       err: '',
       out: expect.stringMatching(/0 differences\n$/),
     });
+  });
+
+  const withSecondPerson = aCalendar(anEvent('bob', 4, 18), anEvent('alice', 4, 11));
+
+  it('names a second person on call, whom Tocsin would not page', async () => {
+    const { code, out } = await check(withSecondPerson);
+    expect(out).toMatch(/1 difference\n.*calendar: alice, bob +schedule: alice\n.*would not page bob when/s);
+    expect(out).not.toContain('overrides');
+    expect(code).toBe(1);
+  });
+
+  it.each([
+    ['the same step', '{ notify: [schedule: db, schedule: second] }', 0],
+    ['a later step', '{ notify: [schedule: db] }, { after: 5m, notify: [schedule: second] }', 1],
+  ])('compares a second person with a schedule in %s', async (_, steps, code) => {
+    const second = '  second: { location: UTC, rotations: [{ people: [bob], start: 2027-01-01 09:00 }] }';
+    const file = `${WEEKLY}\n${second}\nescalation_policies: { db: { steps: [${steps}] } }`;
+    expect(await check(withSecondPerson, [], file)).toMatchObject({ code, err: '' });
   });
 
   const twoWeeks = aCalendar(anEvent('alice Müller', 4, 11), anEvent('bob', 11, 18));

@@ -40,8 +40,10 @@ export const checkSchedule: RunCommand = async (flags, [name, file, ...others], 
   const calendar = assignPeople(events, names, schedule.zone);
   const lastEndMs = calendar.reduce((latestMs, { endMs }) => Math.max(latestMs, endMs), fromMs);
   const toMs = Math.min(lastEndMs, fromMs + YEAR_MS);
-  const differences = compareSchedule(schedule, calendar, fromMs, toMs);
-  const json = differences.map(({ startMs, endMs, ...people }) => {
+  const allSteps = [...config.escalationPolicies.values()].flatMap((policy) => policy.steps);
+  const steps = allSteps.filter(({ schedules }) => schedules.some((one) => one.name === name));
+  const differences = compareSchedule(schedule, steps, calendar, fromMs, toMs);
+  const json = differences.map(({ startMs, endMs, dropped: _, ...people }) => {
     return { from: formatRfc3339Millis(startMs), until: formatRfc3339Millis(endMs), ...people };
   });
   const toText = (): string => formatComparison({ schedule, calendar, differences, fromMs, toMs });

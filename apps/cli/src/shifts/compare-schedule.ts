@@ -1,5 +1,6 @@
 import { runToCompletion } from '@tocsin/common/time/slices';
-import { listShifts, type Schedule } from '@tocsin/notifier/on-call/schedule';
+import type { EscalationStep } from '@tocsin/notifier/on-call/escalation-policy';
+import { findPersonOnCall, listShifts, type Schedule } from '@tocsin/notifier/on-call/schedule';
 import { findShiftIndex } from '@tocsin/notifier/on-call/shift';
 
 /** A shift of the calendar. Times are epoch ms, and the end is exclusive. */
@@ -9,7 +10,7 @@ export interface CalendarShift {
   readonly endMs: number;
 }
 
-/** A period in which the schedule's person is none of the calendar's. Times are epoch ms. */
+/** A period in which Tocsin would page other people than the calendar names. Times are epoch ms. */
 export interface Difference {
   readonly startMs: number;
   readonly endMs: number;
@@ -17,17 +18,27 @@ export interface Difference {
   readonly calendar: readonly string[];
   /** Null during a gap. */
   readonly schedule: string | null;
+  /** The people of the calendar whom Tocsin wouldn't page, in alphabetical order. */
+  readonly dropped: readonly string[];
 }
 
-/** Returns where a schedule differs from a calendar between two times, in order. `calendar` is ordered by start. */
+/**
+ * Returns where a schedule differs from a calendar between two times, in order. `calendar` is ordered by start.
+ *
+ * `steps` are the escalation steps that notify the schedule. A second person in the calendar is a difference unless all
+ * of them page that person too.
+ */
 export function compareSchedule(
   schedule: Schedule,
+  steps: readonly EscalationStep[],
   calendar: readonly CalendarShift[],
   fromMs: number,
   toMs: number,
 ): Difference[] {
   const shifts = runToCompletion(listShifts(schedule, fromMs, toMs));
-  const edges = [...shifts, ...calendar].flatMap(({ startMs, endMs }) => [startMs, endMs]);
+  const others = [...new Set(steps.flatMap(({ schedules }) => schedules))].filter((other) => other !== schedule);
+  const otherShifts = others.flatMap((other) => runToCompletion(listShifts(other, fromMs, toMs)));
+  const edges = [...shifts, ...otherShifts, ...calendar].flatMap(({ startMs, endMs }) => [startMs, endMs]);
   const ends = [...new Set(edges)].filter((atMs) => atMs > fromMs && atMs <= toMs).sort((a, b) => a - b);
   const differences: Difference[] = [];
   let startMs = fromMs;
@@ -39,18 +50,30 @@ export function compareSchedule(
     running = [...running, ...calendar.slice(firstStarted, next)].filter((shift) => shift.endMs >= endMs);
     const people = [...new Set(running.map(({ person }) => person))].sort();
     const person = shifts[findShiftIndex(shifts, startMs)]?.person ?? null;
-    const isSame = person === null ? people.length === 0 : people.includes(person);
-    if (!isSame) append(differences, { startMs, endMs, calendar: people, schedule: person });
+    const dropped = people.filter((name) => name !== person && !isPagedByAll(steps, name, startMs));
+    const period = { startMs, endMs, calendar: people, schedule: person, dropped };
+    if (hasWrongPerson(period) || dropped.length > 0) append(differences, period);
     startMs = endMs;
   }
   return differences;
 }
 
+/** Returns whether the schedule's person is none of the calendar's, or only one of the two has a gap. */
+export function hasWrongPerson({ calendar, schedule }: Difference): boolean {
+  return schedule === null ? calendar.length > 0 : !calendar.includes(schedule);
+}
+
+function isPagedByAll(steps: readonly EscalationStep[], person: string, atMs: number): boolean {
+  const isPagedBy = ({ people, schedules }: EscalationStep): boolean =>
+    people.includes(person) || schedules.some((schedule) => findPersonOnCall(schedule, atMs) === person);
+  return steps.length > 0 && steps.every(isPagedBy);
+}
+
 /** Adds a difference to the list, or extends the last one if the new one continues it. */
 function append(differences: Difference[], added: Difference): void {
   const last = differences.at(-1);
-  const isContinued =
-    last?.endMs === added.startMs && last.schedule === added.schedule && last.calendar.join() === added.calendar.join();
+  const toKey = ({ schedule, calendar, dropped }: Difference): string => JSON.stringify([schedule, calendar, dropped]);
+  const isContinued = last?.endMs === added.startMs && toKey(last) === toKey(added);
   if (isContinued) differences[differences.length - 1] = { ...last, endMs: added.endMs };
   else differences.push(added);
 }

@@ -4,7 +4,7 @@ import { formatInZone, localToEpochMs, type Schedule } from '@tocsin/notifier/on
 import { formatShiftTime, formatZonedShiftTime } from '@tocsin/notifier/on-call/shift-time';
 import { toLocalMs } from '@tocsin/notifier/time-intervals/time-interval';
 import { formatTable } from '../command-line/text-output';
-import type { CalendarShift, Difference } from './compare-schedule';
+import { type CalendarShift, type Difference, hasWrongPerson } from './compare-schedule';
 
 /** The result of `tocsin check schedule`. Times are epoch ms. */
 export interface Comparison {
@@ -24,7 +24,7 @@ export function formatComparison(comparison: Comparison): string {
   const counts = `${formatCount(calendar.length, 'shift')}, ${formatCount(differences.length, 'difference')}`;
   const summary = `Compared until ${formatZonedShiftTime(toMs, schedule.zone)}: ${counts}\n`;
   if (differences.length === 0) return summary;
-  const differentMs = differences.reduce((sum, { startMs, endMs }) => sum + endMs - startMs, 0);
+  const differentMs = differences.filter(hasWrongPerson).reduce((sum, { startMs, endMs }) => sum + endMs - startMs, 0);
   const isRotationWrong = differentMs > (toMs - fromMs) / 2;
   const shown = isRotationWrong ? differences.slice(0, MAX_EXAMPLES) : differences;
   const more = differences.length > shown.length ? `  and ${differences.length - shown.length} more\n` : '';
@@ -53,7 +53,7 @@ function formatFirstShifts({ schedule, calendar }: Comparison): string {
 
 /** Returns the overrides to paste, and a paragraph for each kind of difference that an override can't remove. */
 function formatAdvice({ schedule: { zone, overrides }, differences }: Comparison): string[] {
-  const lines = differences.flatMap((difference) => formatOverride(difference, zone) ?? []);
+  const lines = differences.filter(hasWrongPerson).flatMap((difference) => formatOverride(difference, zone) ?? []);
   const paragraphs = [];
   if (lines.length > 0) {
     paragraphs.push(`To follow the calendar, add to the schedule:\n    overrides:\n${lines.join('')}`);
@@ -63,6 +63,13 @@ function formatAdvice({ schedule: { zone, overrides }, differences }: Comparison
   }
   if (differences.some(({ calendar }) => calendar.length === 0)) {
     paragraphs.push('An override cannot leave a gap. To have one, limit the rotation with active_time_intervals.\n');
+  }
+  const secondPeople = new Set(differences.flatMap(({ calendar, dropped }) => (calendar.length > 1 ? dropped : [])));
+  if (secondPeople.size > 0) {
+    const problem = `A schedule has one person on call at a time, so Tocsin would not page ${[...secondPeople].join(', ')}`;
+    paragraphs.push(
+      `${problem} when shifts overlap.\nTo page several people, add a second schedule to the same step.\n`,
+    );
   }
   const isAmbiguous = (atMs: number): boolean => localToEpochMs(toLocalMs(atMs, zone), zone) !== atMs;
   if (differences.some(({ startMs, endMs }) => isAmbiguous(startMs) || isAmbiguous(endMs))) {
