@@ -2,8 +2,12 @@
 export interface ShadowReport {
   /** The URL of each replica, without credentials. */
   readonly alertmanagers: readonly string[];
-  /** When the shadow first started with this storage directory, RFC 3339. */
+  /** When the report began, RFC 3339: at the first start, or at the last change of the configuration. */
   readonly since: string;
+  /** Whether a change of the configuration has made the report start over. */
+  readonly isSinceConfigChange: boolean;
+  /** Whether any alert has been compared since then. If not, the lack of differences proves nothing. */
+  readonly hasCompared: boolean;
   /** When the shadow last read Alertmanager, RFC 3339. */
   readonly checkedAt: string;
   /** Whether any replica responded to the last poll. If not, the shadow's alerts and silences may be out of date. */

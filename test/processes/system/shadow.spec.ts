@@ -133,21 +133,25 @@ describe('tocsin shadow', () => {
     await postAlerts(alertmanager.url, toResolved([diskFull]));
     await expectCount(2);
 
+    expect(await shadow.report()).toMatchObject({ alerts: 3, differences: [], gaps: [{ reason: 'unreachable' }] });
+
     alertmanager.writeConfig(printConfig(sink.url, 'receiver: db, group_by: [team]'));
     await post(`${alertmanager.url}/-/reload`, {});
+    await expect.poll(async () => (await shadow.report()).isSinceConfigChange).toBe(true);
     await postAlerts(alertmanager.url, [anAlert({ alertname: 'Slow', team: 'db' })]);
-    await expectCount(3);
+    await expectCount(1);
     const before = await shadow.waitForComparisons();
-    expect(before).toMatchObject({ alerts: 4, differences: [], warnings: [], gaps: [{ reason: 'unreachable' }] });
+    expect(before).toMatchObject({ alerts: 3, differences: [], warnings: [], gaps: [] });
     expect(sink.accepted).toHaveLength(4);
     expect(readStorage(shadow) + shadow.process.output).not.toContain('CANARY');
 
     await shadow.process.kill();
     await shadow.startProcess();
     const after = await shadow.report();
-    expect(after).toMatchObject({ since: before.since, alerts: 4, notifications: before.notifications });
-    expect(after.gaps.map(({ reason }) => reason)).toEqual(['unreachable', 'stopped']);
-    expect((await runProgram('shadow', 'report', `--notifier.url=${shadow.url}`)).code).toBe(0);
+    expect(after).toMatchObject({ since: before.since, alerts: 3, notifications: before.notifications });
+    expect(after.gaps.map(({ reason }) => reason)).toEqual(['stopped']);
+    const report = await runProgram('shadow', 'report', `--notifier.url=${shadow.url}`);
+    expect(report).toMatchObject({ code: 0, out: expect.stringContaining('when the configuration last changed') });
   });
 
   it('follows the second replica while the first is down, and recommends a file for "group_by: []"', async () => {
@@ -221,15 +225,17 @@ describe('tocsin shadow', () => {
     const invalid = valid.replace('receiver: web', 'receiver: "socks5://me:CANARY@example.com"');
     const { server, setConfig } = await startFakeAlertmanager(invalid, [{ name: 'a' }, { name: 'b' }]);
     const shadow = await started.add(Shadow.start([server.url]));
-    expect((await shadow.report()).warnings.join()).toContain('rejects the configuration');
+    const rejected = await shadow.report();
+    expect(rejected.warnings.join()).toContain('rejects the configuration');
+    expect(rejected.differences).toMatchObject([{ kind: 'configuration', alertmanager: 'loaded' }]);
+    expect(JSON.stringify(rejected)).not.toContain('CANARY');
 
-    setConfig(`${valid}pigeons: true\n`);
-    await expect.poll(async () => (await shadow.report()).differences).toHaveLength(2);
     setConfig(valid);
 
     const report = await shadow.waitForComparisons();
-    const difference = { kind: 'configuration', subject: 'the configuration', alertmanager: 'loaded' };
-    expect(report.differences).toMatchObject([difference, difference]);
+    expect(report.differences).toEqual([]);
+    const printed = await runProgram('shadow', 'report', `--notifier.url=${shadow.url}`);
+    expect(printed).toMatchObject({ code: 4, out: expect.stringContaining('no alert has been compared yet') });
     expect(report.warnings.join()).toContain('counts are too low, because it has 2 peers');
     expect(report.warnings.join()).not.toContain('rejects the configuration');
     expect(readStorage(shadow) + shadow.process.output).not.toContain('CANARY');

@@ -81,6 +81,7 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
     // Ansible would try each Python that it finds.
     ['ansible-playbook ', 'ansible-playbook -e ansible_python_interpreter={{ansible_playbook_python}} '],
     // Only so that the test need not wait for minutes.
+    [/^tocsin (status|shadow report)$/gm, 'tocsin $1 || [ $? = 4 ]'],
     ['_interval: 15s', '_interval: 2s'],
     ['route:\n  receiver: me\n', 'route:\n  receiver: me\n  group_wait: 1s\n  group_interval: 3s\n'],
   ];

@@ -24,7 +24,7 @@ export const SHADOW_COMMANDS: readonly Command[] = [
     name: 'shadow report',
     args: null,
     summary: 'Shows where a shadow differs from its Alertmanager.',
-    details: 'The exit code is 1 if there is a difference.',
+    details: 'The exit code is 1 if there is a difference, and 4 if no alert has been compared yet.',
     sections: singleSection(outputFlag(), ...notifierFlags('URL of the shadow').map(withShadowPort)),
     load: async () => (await import('./shadow-report')).shadowReport,
   },

@@ -1,31 +1,40 @@
 import type { ShadowDifference, ShadowReport } from '@tocsin/api/shadow';
 import { callNotifier } from '../client/call-api';
-import type { RunCommand } from '../command-line/command';
+import { INCONCLUSIVE_EXIT_CODE, type RunCommand } from '../command-line/command';
 import { formatOutput, formatTable, formatUtcTime } from '../command-line/text-output';
 
 const LIMITS = 'Counts are approximate. Message texts are not compared, and receivers are not tested.';
 
 /** Runs `tocsin shadow report`. The exit code is 1 if there is a difference; the counts don't affect it. */
 export const shadowReport: RunCommand = async (flags, _args, console) => {
-  const report = await callNotifier<ShadowReport>(flags, { method: 'GET', path: '/api/tocsin/v1/shadow' });
+  const report = await callNotifier<ShadowReport>(flags, {
+    method: 'GET',
+    path: '/api/tocsin/v1/shadow',
+    field: 'differences',
+  });
   console.out(formatOutput(flags, report, formatReport));
-  return report.differences.length > 0 ? 1 : 0;
+  if (report.differences.length > 0) return 1;
+  return report.hasCompared ? 0 : INCONCLUSIVE_EXIT_CODE;
 };
 
 function formatReport(report: ShadowReport): string {
   const { alertmanagers, since, alerts, notComparedSeconds, differences, omittedDifferences, warnings } = report;
-  const following = `Following ${alertmanagers.join(', ')} since ${formatUtcTime(since)}`;
+  const cause = report.isSinceConfigChange ? ', when the configuration last changed' : '';
+  const following = `Following ${alertmanagers.join(', ')} since ${formatUtcTime(since)}${cause}`;
   const counts = Object.entries(report.notifications).map(([kind, { alertmanager, tocsin }]) => [
     kind,
     String(alertmanager),
     String(tocsin),
   ]);
   const omitted = omittedDifferences > 0 ? ` (the last ${differences.length} are listed)` : '';
+  const isInconclusive = !report.hasCompared && differences.length === 0;
   const lines = [
     `${following}: ${alerts} ${alerts === 1 ? 'alert' : 'alerts'}, ${notComparedSeconds} s not compared.`,
     '',
     formatTable([['Integration', 'Alertmanager sent', 'Tocsin would have sent'], ...counts]),
-    `Differences: ${differences.length + omittedDifferences}${omitted}`,
+    isInconclusive
+      ? 'Inconclusive: no alert has been compared yet.'
+      : `Differences: ${differences.length + omittedDifferences}${omitted}`,
     ...differences.flatMap(formatDifference),
     '',
     ...warnings.map((warning) => `Warning: ${warning}`),

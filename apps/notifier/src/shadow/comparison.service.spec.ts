@@ -9,16 +9,20 @@ const ALERT = { fingerprint: 'a', labels: { alertname: 'A' }, endsAtMs: 9_000 };
 /** Creates a comparison at 1,000 ms for a Tocsin that has one alert, in a group of the receiver `db`. */
 function createComparison({ silencedUntilMs = 0 } = {}) {
   const store = new ComparisonStore(new MemoryStore(), 0);
+  const active = {
+    config: { hash: 1 },
+    groups: { listGroupsForAlert: () => [{ route: { receiver: 'db' }, labels: {} }] },
+  };
   const service = new ComparisonService(
     store,
     { alerts: new Map([['a', ALERT]]) } as never,
-    { groups: { listGroupsForAlert: () => [{ route: { receiver: 'db' }, labels: {} }] } } as never,
+    active as never,
     {
       at: (atMs: number) => ({ silencedBy: () => (atMs < silencedUntilMs ? ['id'] : []), inhibitedBy: () => null }),
     } as never,
     { nowMs: () => 1_000 } as never,
   );
-  return { store, service };
+  return { store, service, active };
 }
 
 describe('ComparisonService', () => {
@@ -44,6 +48,36 @@ describe('ComparisonService', () => {
     await service.compare(groups, 900);
     await service.compare(groups, 900);
     expect(store.differences).toHaveLength(count);
+  });
+
+  it('counts from the last change of the configuration, and finds a difference that remains again', async () => {
+    const { store, service, active } = createComparison();
+    const alerts = [{ ...ALERT, updatedAt: '', status: { silencedBy: [], inhibitedBy: [] } }];
+    const poll = async (reportedText: string) => {
+      service.recordConfig({ reportedText, rejection: null });
+      await service.compare([{ receiver: { name: 'web' }, labels: {}, alerts }], 900);
+      return [store.differences.length, store.totals.hasCompared ?? false];
+    };
+    expect([await poll('old'), await poll('old')]).toEqual([
+      [0, false],
+      [1, true],
+    ]);
+    expect(store.totals.sinceMs).toBe(0);
+
+    expect([await poll('new'), await poll('new')]).toEqual([
+      [0, false],
+      [1, true],
+    ]);
+    expect(store.totals).toMatchObject({ sinceMs: 1_000, isSinceConfigChange: true, alerts: 1 });
+
+    active.config.hash = 2;
+    expect(await poll('new')).toEqual([0, false]);
+  });
+
+  it('has compared nothing while Alertmanager has no alerts', async () => {
+    const { store, service } = createComparison();
+    await service.compare([], 900);
+    expect(store.totals.hasCompared).toBeUndefined();
   });
 
   it('reports a notification that Alertmanager never sends', () => {

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
@@ -14,6 +15,7 @@ import { compareAlerts, type Decision, type Finding, toFindingKey } from './comp
 import { ComparisonStore } from './comparison.store';
 import { countDelivered, isAlertmanagerReason, isCatchingUp } from './count-notifications';
 import type { AlertChanges } from './mirror.service';
+import type { ShadowConfigService } from './shadow-config.service';
 
 /** How many comparisons in a row must have a finding before it is reported. */
 const CONFIRMING_STREAK = 2;
@@ -27,6 +29,8 @@ export class ComparisonService {
   private earlyAlerts: Set<string> | null = null;
   /** For each finding of the last comparison, the number of consecutive comparisons that have found it. */
   private streaksByKey = new Map<string, number>();
+  /** Whether a comparison has had any alert to compare since the start, or since the configuration changed. */
+  private hasSeenAlerts = false;
 
   constructor(
     private readonly store: ComparisonStore,
@@ -36,6 +40,20 @@ export class ComparisonService {
     private readonly clock: Clock,
   ) {
     this.startedAtMs = clock.nowMs();
+  }
+
+  /**
+   * Starts the report over if the configuration has changed on either side, because the change may have cured its
+   * differences. Those that remain are found again.
+   */
+  recordConfig({ reportedText, rejection }: Pick<ShadowConfigService, 'reportedText' | 'rejection'>): void {
+    const nowMs = this.clock.nowMs();
+    const reportedHash = createHash('sha256').update(reportedText).digest('hex');
+    const loadedHash = rejection === null ? this.active.config.hash : 'rejected';
+    if (!this.store.useConfig(`${reportedHash} ${loadedHash}`, nowMs)) return;
+    this.streaksByKey = new Map();
+    this.hasSeenAlerts = false;
+    this.store.addAlerts([...this.alertStore.alerts.values()].filter((alert) => !isResolved(alert, nowMs)).length);
   }
 
   /** Counts the alerts that have started, and reports those that Tocsin rejects. */
@@ -98,6 +116,10 @@ export class ComparisonService {
     }
     this.streaksByKey = streaksByKey;
     this.store.addDifferences(confirmed, nowMs);
+    if (!groups.some(({ alerts }) => alerts.length > 0)) return;
+    // The findings of the first comparison aren't in the report yet, so it would look as if there were none.
+    if (findings.length === 0 || this.hasSeenAlerts) this.store.markCompared();
+    this.hasSeenAlerts = true;
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { ShadowCounts, ShadowDifference, ShadowGap } from '@tocsin/api/shadow';
-import { count, fields, labels, listOf, mapOf, number, oneOf, optional, text, time } from '@tocsin/common/shape';
+import { count, fields, flag, labels, listOf, mapOf, number, oneOf, optional, text, time } from '@tocsin/common/shape';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { DiskTable, TableStore } from '@tocsin/state/disk/disk-table';
 import { type Finding, toFindingKey } from './compare-alerts';
@@ -7,6 +7,12 @@ import { type Finding, toFindingKey } from './compare-alerts';
 /** The figures of a shadow's report. */
 export interface Totals {
   readonly sinceMs: number;
+  /** Identifies the configuration that the figures are about. Absent until the first poll. */
+  readonly configKey?: string | undefined;
+  /** Set if `sinceMs` is the time of a change of the configuration. */
+  readonly isSinceConfigChange?: boolean | undefined;
+  /** Set once an alert has been compared. */
+  readonly hasCompared?: boolean | undefined;
   /** When Alertmanager last responded. */
   readonly checkedAtMs: number;
   /** The time up to which every moment counts either as compared or as a gap. */
@@ -24,6 +30,9 @@ const KEY = 'all';
 
 const totalsShape = fields<Totals>({
   sinceMs: time,
+  configKey: optional(text),
+  isSinceConfigChange: optional(flag),
+  hasCompared: optional(flag),
   checkedAtMs: time,
   coveredToMs: time,
   alerts: count,
@@ -56,6 +65,21 @@ export class ComparisonStore {
     this.differencesTable = store.table('shadow-differences', listOf(differenceShape));
     this.totals = this.totalsTable.get(KEY) ?? createTotals(nowMs);
     this.differences = this.differencesTable.get(KEY) ?? [];
+  }
+
+  /** Records which configuration is being compared. If it has changed, discards all findings and returns true. */
+  useConfig(configKey: string, nowMs: number): boolean {
+    const known = this.totals.configKey;
+    if (known === undefined) this.update({ configKey });
+    if (known === undefined || known === configKey) return false;
+    this.differences = [];
+    this.differencesTable.put(KEY, this.differences);
+    this.update({ ...createTotals(nowMs), configKey, isSinceConfigChange: true, hasCompared: false });
+    return true;
+  }
+
+  markCompared(): void {
+    if (this.totals.hasCompared !== true) this.update({ hasCompared: true });
   }
 
   addAlerts(started: number): void {

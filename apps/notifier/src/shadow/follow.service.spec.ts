@@ -41,7 +41,7 @@ async function startShadow() {
     intervalMs: 5_000,
     takeFirstPoll: () => aPoll([{ fingerprint: fingerprint(LABELS), labels: LABELS, updatedAt, endsAt }]),
   };
-  const comparison = { recordCounters: () => {}, recordAlerts: () => {} };
+  const comparison = { recordConfig: () => {}, recordCounters: () => {}, recordAlerts: () => {} };
   const store = new ComparisonStore(new MemoryStore(), clock.nowMs());
   await new FollowService(
     alertmanager as never,

@@ -109,6 +109,7 @@ export class FollowService {
       config.reportedText = snapshot.status.config;
       await this.reloader.reload();
     }
+    this.comparison.recordConfig(config);
     await this.mirror.copySilences(snapshot.silences);
     await this.mirror.copyAlerts(snapshot, (changes) => this.comparison.recordAlerts(changes));
   }

@@ -25,6 +25,8 @@ export function buildReport(
   return {
     alertmanagers: status.urls,
     since: formatRfc3339Millis(totals.sinceMs),
+    isSinceConfigChange: totals.isSinceConfigChange ?? false,
+    hasCompared: totals.hasCompared ?? false,
     checkedAt: formatRfc3339Millis(totals.checkedAtMs),
     isReachable: status.isReachable,
     alerts: totals.alerts,

@@ -29,7 +29,8 @@ export default function ComparisonPage() {
   const hosts = report.alertmanagers.map((url) => url.replace(/^https?:\/\//, '')).join(', ');
   const state = (
     <>
-      Following {hosts} since <ClockTime ms={Date.parse(report.since)} />, last checked{' '}
+      Following {hosts} since <ClockTime ms={Date.parse(report.since)} />
+      {report.isSinceConfigChange && ', when the configuration changed'}, last checked{' '}
       <TimeFromNow ms={Date.parse(report.checkedAt)} /> ago
     </>
   );
@@ -85,12 +86,12 @@ function Verdict({ report }: { report: ShadowReport }) {
       </div>
     );
   }
-  // Without alerts, there is no proof yet, so the verdict isn't green.
-  const hasAlerts = report.alerts > 0;
+  // Until an alert has been compared, there is no proof, so the verdict isn't green.
+  const { hasCompared } = report;
   return (
-    <div className={classes.verdict} data-tone={hasAlerts ? 'good' : 'plain'}>
-      {hasAlerts ? <CheckIcon /> : <ClockIcon />}
-      <h2>{hasAlerts ? `No differences in ${alerts}` : 'No alerts to compare yet'}</h2>
+    <div className={classes.verdict} data-tone={hasCompared ? 'good' : 'plain'}>
+      {hasCompared ? <CheckIcon /> : <ClockIcon />}
+      <h2>{hasCompared ? `No differences in ${alerts}` : 'No alerts compared yet'}</h2>
       <p>The shadow compares receivers, groups, silencing, and inhibition.</p>
     </div>
   );
@@ -151,7 +152,7 @@ function Bar({ sender, count, highest }: { sender: keyof ShadowCounts; count: nu
 function NotCompared({ gaps }: Pick<ShadowReport, 'gaps'>) {
   const advice = (
     <>
-      Run <code>tocsin receivers test</code> before you switch.
+      Run <code>tocsin receivers test --config.file=FILE NAME</code> before you switch.
     </>
   );
   return (
