@@ -37,10 +37,10 @@ async function sendHeartbeats(notifier: Notifier, intervalMs: number): Promise<v
 }
 
 describe('the health checks', () => {
-  it('pass on a new notifier, and make tocsin status fail after a broken reload', async () => {
+  it('are pending on a new notifier, and make tocsin status fail after a broken reload', async () => {
     const notifier = await started.add(InProcessNotifier.start(CONFIG, new MovableClock()));
     const status = () => tocsin('status', `--notifier.url=${notifier.url}`);
-    expect(await status()).toMatchObject({ code: 0, out: expect.stringMatching(/^senders +pending +None yet/m) });
+    expect(await status()).toMatchObject({ code: 4, out: expect.stringMatching(/^senders +pending +None yet/m) });
     await send(notifier, 'BackupFailed', 'backup');
     expect(await status()).toMatchObject({ code: 0, out: expect.stringMatching(/^Monitoring is working\.\n\n/) });
 

@@ -169,7 +169,10 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing &
         JSON.stringify({ apiVersion: 'v1', kind: 'List', items: render(values) }),
       );
       expect(await tocsin('check', 'config', file)).toMatchObject({ code: 0 });
-      expect(await tocsin('check', 'rules', file)).toMatchObject({ code: 0 });
+      // Not all values give rules, and the command fails if it finds none.
+      expect(await tocsin('check', 'rules', file, `${CHART}/../../../examples/quickstart/rules.yml`)).toMatchObject({
+        code: 0,
+      });
     });
   });
 

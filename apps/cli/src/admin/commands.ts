@@ -16,7 +16,8 @@ export const ADMIN_COMMANDS: readonly Command[] = [
     name: 'status',
     args: null,
     summary: 'Checks that monitoring works: targets, rules, senders, configuration, and notifications.',
-    details: 'These are the checks that the web UI shows. The exit code is 1 if one of them fails.',
+    details:
+      'These are the checks that the web UI shows. The exit code is 1 if one of them fails, and 4 if one has no result yet.',
     sections: singleSection(...notifierFlags(), outputFlag()),
     load: async () => (await import('./status')).status,
   },

@@ -1,7 +1,7 @@
 import { type CheckStatus, type Health, type HealthText, isFailing, type Sender } from '@tocsin/api/health';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { callNotifier } from '../client/call-api';
-import type { RunCommand } from '../command-line/command';
+import { INCONCLUSIVE_EXIT_CODE, type RunCommand } from '../command-line/command';
 import { formatLocalTime } from '../command-line/local-time';
 import { formatOutput, formatTable } from '../command-line/text-output';
 
@@ -19,11 +19,12 @@ const RESULTS: Readonly<Record<CheckStatus, string>> = {
   critical: 'FAILED',
 };
 
-/** Runs `tocsin status`, which prints the notifier's health checks. Returns 1 if one of them fails. */
+/** Runs `tocsin status`, which prints the notifier's health checks. Returns 0 only if all of them pass. */
 export const status: RunCommand = async (flags, _args, console) => {
-  const health = await callNotifier<Health>(flags, { method: 'GET', path: '/api/tocsin/v1/health' });
+  const health = await callNotifier<Health>(flags, { method: 'GET', path: '/api/tocsin/v1/health', field: 'checks' });
   console.out(formatOutput(flags, health, (printable) => formatHealth(printable, Date.now())));
-  return isFailing(health.status) ? 1 : 0;
+  if (isFailing(health.status)) return 1;
+  return health.status === 'ok' ? 0 : INCONCLUSIVE_EXIT_CODE;
 };
 
 /** Formats the verdict, the problems, the files that weren't reloaded, a table of the checks, and a table of the senders. */

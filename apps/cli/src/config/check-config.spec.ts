@@ -17,6 +17,14 @@ describe('tocsin check config', () => {
     });
   });
 
+  it('fails if it was given an on-call file, but no configuration to check it with', async () => {
+    const file = join(folder, 'prometheus.yml');
+    writeFileSync(file, 'scrape_configs: []\n');
+    const result = await tocsin('check', 'config', file, '--oncall.file=missing.yml');
+    expect(result).toMatchObject({ code: 1, err: expect.stringContaining('--oncall.file was not checked') });
+    expect(await tocsinWith({ TOCSIN_ONCALL_FILE: 'missing.yml' }, 'check', 'config', file)).toMatchObject({ code: 0 });
+  });
+
   it('also checks the files that TOCSIN_ONCALL_FILE and TOCSIN_EXTENSIONS_FILE name, as a notifier reads them', async () => {
     const file = join(folder, 'alertmanager.yml');
     const added = join(folder, 'added.yml');

@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { nullLog, describeError } from '@tocsin/common/log/log';
 import { formatFindings } from '@tocsin/config/yaml-document';
 import type { LoadedConfig } from '@tocsin/notifier/config/config.loader';
-import type { Console, RunCommand } from '../command-line/command';
+import { type Console, type RunCommand, UsageError } from '../command-line/command';
 import { describeInput, readInput, STANDARD_INPUT } from '../command-line/read-input';
 import { readEnabledFeatures } from '../options/features';
 import { readConfigOptions } from '../options/local-config';
@@ -28,6 +28,7 @@ export const checkConfig: RunCommand = async (flags, files, console) => {
     lookbackMs: flags.durationMs('query.lookback-delta'),
   } as const;
   let invalid = 0;
+  let hasNotifierConfig = false;
   for (const file of files) {
     const name = describeInput(file);
     // The standard input can be read only once.
@@ -53,6 +54,7 @@ export const checkConfig: RunCommand = async (flags, files, console) => {
     }
     const configs = await loadConfigs(() => reading, dirname(file), options);
     const { flagErrors, prometheusConfigs, accessFiles } = await readChartParts(text);
+    hasNotifierConfig ||= configs.length > 0;
     const isEmpty = configs.length + prometheusConfigs.length === 0;
     if (isEmpty) {
       console.out(`Checking '${name}'  FAILED\n\n`);
@@ -67,8 +69,12 @@ export const checkConfig: RunCommand = async (flags, files, console) => {
     for (const access of accessFiles) if (!(await checkAccessFile('access.yaml', access, console))) isValid = false;
     if (!isValid) invalid++;
   }
-  if (invalid > 0) console.err(`tocsin: error: failed to validate ${invalid} file(s)\n`);
-  return invalid > 0 ? 1 : 0;
+  if (invalid > 0) throw new UsageError(`failed to validate ${invalid} file(s)`);
+  const added = ['oncall.file', 'extensions.file'].find((flag) => flags.isOnCommandLine(flag));
+  if (added !== undefined && !hasNotifierConfig) {
+    throw new UsageError(`--${added} was not checked; add the alertmanager.yml that it belongs to`);
+  }
+  return 0;
 };
 
 /**

@@ -24,6 +24,24 @@ function rules(...texts: readonly string[]): string {
 }
 
 describe('tocsin check rules', () => {
+  it.each(['', 'groups: []', 'apiVersion: v1\nkind: Service'])(
+    'fails for %j, unless another file has rules',
+    async (text) => {
+      const file = write('none.yml', text);
+      const result = await tocsin('check', 'rules', file);
+      expect(result).toMatchObject({ code: 1, err: expect.stringContaining('found no rules to check') });
+      expect(await tocsin('check', 'rules', file, write('r.yml', rules('alert: A, expr: up')))).toMatchObject({
+        code: 0,
+      });
+    },
+  );
+
+  it('fails if it cannot ask the datasource for unknown series', async () => {
+    const flags = ['--lint=unknown-series', '--datasource.url=http://127.0.0.1:1'];
+    const result = await tocsin('check', 'rules', write('r.yml', rules('alert: A, expr: up')), ...flags);
+    expect(result).toMatchObject({ code: 1, err: expect.stringContaining('cannot check series for up') });
+  });
+
   it('reports duplicate rules as promtool does, and fails only with --lint-fatal', async () => {
     const file = write('r.yml', rules('alert: A, expr: up, labels: {a: b}', 'alert: A, expr: up == 0, labels: {a: b}'));
     const err =

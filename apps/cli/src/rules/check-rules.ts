@@ -26,7 +26,7 @@ import { readDatasourceOptions } from '../options/datasource-options';
 
 /**
  * Runs `tocsin check rules`, with promtool's output and exit codes: 1 for errors, 3 for lint errors with
- * `--lint-fatal`.
+ * `--lint-fatal`. Unlike promtool, it fails if none of the files has a rule.
  */
 export const checkRules: RunCommand = async (flags, files, console) => {
   const datasource = await openDatasource(flags);
@@ -43,7 +43,8 @@ export const checkRules: RunCommand = async (flags, files, console) => {
         datasource === null && flags.isSet('metrics.retention') ? flags.durationMs('metrics.retention') : Infinity,
       console,
     });
-    if (outcome === 'invalid') return 1;
+    if (outcome === 'no rules') console.err('tocsin: error: found no rules to check\n');
+    if (outcome === 'invalid' || outcome === 'no rules') return 1;
     return outcome === 'lint errors' && flags.isOn('lint-fatal') ? 3 : 0;
   } finally {
     await datasource?.close();
@@ -72,7 +73,7 @@ export interface RuleChecks {
   readonly console: Console;
 }
 
-export type CheckOutcome = 'valid' | 'lint errors' | 'invalid';
+export type CheckOutcome = 'valid' | 'lint errors' | 'invalid' | 'no rules';
 
 /** Checks rule files, or standard input if there are none, and prints the results. Returns the worst outcome. */
 export async function checkRuleFiles(files: readonly string[], checks: RuleChecks): Promise<CheckOutcome> {
@@ -83,14 +84,18 @@ export async function checkRuleFiles(files: readonly string[], checks: RuleCheck
     console.out(`Checking ${describeInput(file)}\n`);
     const checked = await checkOne(file, checks);
     if (checked.problems.length > 0) console.err(`  FAILED:\n${checked.problems.map((line) => `${line}\n`).join('')}`);
-    else console.out(`  SUCCESS: ${checked.rules.length} rules found\n`);
+    else if (checked.rules.length > 0 || files.length > 1)
+      console.out(`  SUCCESS: ${checked.rules.length} rules found\n`);
     console.out('\n');
     all.push(...checked.rules);
     if (checked.outcome !== 'valid' && outcome !== 'invalid') outcome = checked.outcome;
   }
+  if (outcome === 'valid' && all.length === 0) return 'no rules';
   const lintErrors = lints.has('duplicates-across-files') ? findDuplicatesAcrossFiles(all) : [];
   if (datasource !== null && lints.has('unknown-series')) {
-    lintErrors.push(...(await findUnknownSeries(all, datasource, Date.now())));
+    const { problems, hasFailed } = await findUnknownSeries(all, datasource, Date.now());
+    lintErrors.push(...problems);
+    if (hasFailed) outcome = 'invalid';
   }
   if (lintErrors.length === 0) return outcome;
   console.err(`All files\n  FAILED:\n${lintErrors.map((text) => `lint error ${text}\n`).join('')}`);

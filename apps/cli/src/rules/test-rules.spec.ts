@@ -75,6 +75,10 @@ describe('tocsin test rules', () => {
     const file = write('test.yml', fileWith(test('right', 'a'), test('wrong', 'b')));
     expect((await tocsin('test', 'rules', '--run=rig', '--run=x', file)).code).toBe(0);
     expect((await tocsin('test', 'rules', '--run=ong$', file)).code).toBe(1);
+    expect(await tocsin('test', 'rules', '--run=x', file)).toMatchObject({
+      code: 1,
+      err: 'tocsin: error: no test matches --run\n',
+    });
     expect((await tocsin('test', 'rules', '--run=(', file)).err).toContain('--run: error parsing regexp');
   });
 
@@ -105,7 +109,7 @@ describe('tocsin test rules', () => {
 
   it('accepts unknown fields of rule files only with --ignore-unknown-fields', async () => {
     write('rules.yml', 'groups: [{name: g, owner: me}]');
-    const file = write('test.yml', 'rule_files: [rules.yml]\ntests: [{name: x}]');
+    const file = write('test.yml', 'rule_files: [rules.yml]\ntests: [{promql_expr_test: [{expr: up}]}]');
     expect((await tocsin('test', 'rules', file)).err).toContain('unknown field "owner"');
     expect((await tocsin('test', 'rules', '--ignore-unknown-fields', file)).code).toBe(0);
   });
@@ -128,19 +132,23 @@ describe('tocsin test rules', () => {
     expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining(error) });
   });
 
-  it('warns of rule files without rules, because no alert fires in their tests', async () => {
-    write('rules.yml', 'apiVersion: v1\nkind: Service');
-    const file = write('test.yml', 'rule_files: [rules.yml]\ntests: [{alert_rule_test: [{alertname: Down}]}]');
-    const warning = `  WARNING: ${folder}/rules.yml: 1:1: the resources in this file contain no rules\n`;
-    expect(await tocsin('test', 'rules', file)).toMatchObject({ code: 0, err: warning });
+  it.each([
+    ['', 'the file has no tests'],
+    ['rule_files: [rules.yml]\ntests: [{name: x}]', 'no test has alert_rule_test'],
+    ['rule_files: [none*.yml]\ntests: [{promql_expr_test: [{expr: "job:up"}]}]', 'rule_files matches no file'],
+    ['rule_files: [rules.yml]\ntests: [{alert_rule_test: [{alertname: Other}]}]', 'none of the tested alerts: Other'],
+    ['rule_files: [service.yml]\ntests: [{alert_rule_test: [{alertname: Down}]}]', 'file contain no rules'],
+    ['tests: [{exp_notifications: [{receiver: pager}]}]', 'there are no rules to test'],
+  ])('fails for %j, which tests nothing', async (text, message) => {
+    write('service.yml', 'apiVersion: v1\nkind: Service');
+    const { code, out, err } = await tocsin('test', 'rules', write('test.yml', text));
+    expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining(message) });
+    expect(out).not.toContain('SUCCESS');
   });
 
-  it('warns of patterns without files', async () => {
-    const { code, err } = await tocsin(
-      'test',
-      'rules',
-      write('test.yml', 'rule_files: [none*.yml]\ntests: [{name: x}]'),
-    );
+  it('warns of a pattern without files if another one has the rules', async () => {
+    const file = write('test.yml', fileWith(test('right', 'a')).replace('[rules.yml]', '[rules.yml, none*.yml]'));
+    const { code, err } = await tocsin('test', 'rules', file);
     expect({ code, err }).toEqual({ code: 0, err: `  WARNING: no file match pattern ${folder}/none*.yml\n` });
   });
 });

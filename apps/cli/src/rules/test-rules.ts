@@ -6,6 +6,7 @@ import type { RuleTest, RuleTestFile } from '@tocsin/evaluator/rule-tests/rule-t
 import { runRuleTest } from '@tocsin/evaluator/rule-tests/run-rule-test.service';
 import type { ExpressionLanguage } from '@tocsin/evaluator/rules/check-rule-file';
 import type { LoadedRules } from '@tocsin/evaluator/rules/parse-rule-files';
+import type { RuleGroup } from '@tocsin/evaluator/rules/rule-group';
 import { loadRuleTemplates } from '@tocsin/evaluator/rules/rule-texts.loader';
 import { matchString } from '@tocsin/go/text/regex';
 import { HTTP_OPTIONS } from '../client/call-api';
@@ -14,7 +15,7 @@ import type { FlagValues } from '../command-line/parse-flags';
 import { type JunitSuite, formatJunitReport } from './junit-report';
 import { type NotificationTester, openNotificationTester } from './test-rule-notifications';
 
-/** Runs `tocsin test rules`, with the output and exit codes of `promtool test rules`. */
+/** Runs `tocsin test rules`, with the output and exit codes of `promtool test rules`. Unlike promtool, it fails if it has tested nothing. */
 export const testRules: RunCommand = async (flags, files, console) => {
   for (const pattern of flags.texts('run')) {
     const compiled = matchString(pattern, '');
@@ -27,7 +28,7 @@ export const testRules: RunCommand = async (flags, files, console) => {
     const suite = await testFile(file, flags, console);
     suites.push(suite);
     const errors = [...(suite.error === null ? [] : [suite.error]), ...suite.cases.flatMap(({ failures }) => failures)];
-    if (errors.length === 0) console.out('  SUCCESS\n');
+    if (errors.length === 0) console.out(suite.cases.length > 0 ? '  SUCCESS\n' : '  SKIPPED: no test matches --run\n');
     else {
       hasFailed = true;
       console.err('  FAILED:\n');
@@ -40,7 +41,9 @@ export const testRules: RunCommand = async (flags, files, console) => {
   }
   const junitFile = flags.text('junit');
   if (junitFile !== '') await writeFile(junitFile, formatJunitReport(suites));
-  return hasFailed ? 1 : 0;
+  if (hasFailed) return 1;
+  if (suites.every(({ cases }) => cases.length === 0)) throw new UsageError('no test matches --run');
+  return 0;
 };
 
 async function testFile(path: string, flags: FlagValues, console: Console): Promise<JunitSuite> {
@@ -50,17 +53,38 @@ async function testFile(path: string, flags: FlagValues, console: Console): Prom
   if (!loaded.ok) return { ...suite, error: loaded.error };
   const { file, ruleFiles, unmatched } = loaded;
   for (const pattern of unmatched) console.err(`  WARNING: no file match pattern ${pattern}\n`);
+  if (file.tests.length === 0) return { ...suite, error: 'the file has no tests' };
   const names = flags.texts('run');
   const tests = file.tests.filter(({ name }) => names.length === 0 || names.some((pattern) => isMatch(pattern, name)));
   if (tests.length === 0) return suite;
   const rules = await loadRules(ruleFiles, file, flags);
   for (const warning of rules.ok ? rules.warnings : []) console.err(`  WARNING: ${warning}\n`);
+  const error = rules.ok ? explainEmptyRun(file, ruleFiles, rules.groups) : null;
+  if (error !== null) return { ...suite, error };
   const notifications = await openNotificationTester(path, file, flags);
   const cases = [];
   for (const test of tests) {
     cases.push({ name: test.title, failures: await runTest(test, file, rules, notifications, flags, console) });
   }
   return { ...suite, cases };
+}
+
+/** Returns why the tests of a file would pass without examining anything, or null if they examine something. */
+function explainEmptyRun(
+  { tests, ruleFiles: patterns }: RuleTestFile,
+  ruleFiles: readonly string[],
+  groups: readonly RuleGroup[],
+): string | null {
+  if (patterns.length > 0 && ruleFiles.length === 0) return 'rule_files matches no file';
+  if (tests.some(({ expressions }) => expressions.length > 0)) return null;
+  const rules = groups.flatMap((group) => group.rules);
+  if (tests.some(({ notifications }) => notifications.length > 0))
+    return rules.length > 0 ? null : 'there are no rules to test';
+  const tested = new Set(tests.flatMap(({ alerts }) => alerts.map(({ alertname }) => alertname)));
+  if (tested.size === 0) return 'no test has alert_rule_test, promql_expr_test, or exp_notifications';
+  return rules.some(({ name }) => tested.has(name))
+    ? null
+    : `rule_files has none of the tested alerts: ${[...tested].join(', ')}`;
 }
 
 function isMatch(pattern: string, text: string): boolean {

@@ -80,6 +80,9 @@ export function parseRouteTests(content: unknown): ParsedRouteTests {
     if (Object.keys(fields.expect).length === 0) {
       errors.push({ path: ['tests', index, 'expect'], message: 'expected receivers, groups or notifications' });
     }
+    if (fields.alerts.length === 0) {
+      errors.push({ path: ['tests', index, 'alerts'], message: 'expected at least one alert' });
+    }
     const built = buildScenario(fields, startMs);
     if (!built.ok) {
       errors.push(...built.errors.map(({ path, message }) => ({ path: ['tests', index, ...path], message })));

@@ -75,7 +75,9 @@ describe('findDifferences', () => {
 });
 
 describe('parseRouteTests', () => {
-  const test = (fields: object) => ({ tests: [{ name: 'x', expect: { receivers: [] }, ...fields }] });
+  const test = (fields: object) => ({
+    tests: [{ name: 'x', alerts: [{ labels: a }], expect: { receivers: [] }, ...fields }],
+  });
 
   it.each([
     ['no tests', { tests: [] }, 'tests: expected at least one test'],
@@ -83,6 +85,7 @@ describe('parseRouteTests', () => {
     ['an unknown field of a test', test({ alert: [] }), 'tests[0].alert: unknown field'],
     ['the field start instead of at', test({ start: '2026-01-05T12:00:00Z' }), 'tests[0].start: unknown field'],
     ['an unknown expectation', test({ expect: { receiver: [] } }), 'tests[0].expect.receiver: unknown field'],
+    ['no alerts', test({ alerts: [] }), 'tests[0].alerts: expected at least one alert'],
     ['no expectation', test({ expect: {} }), 'tests[0].expect: expected receivers, groups or notifications'],
     [
       'a time after the end of the test',
