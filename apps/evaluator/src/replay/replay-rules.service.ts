@@ -1,6 +1,7 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { sleep } from '@tocsin/common/time/clock';
+import { stepThroughTime } from '@tocsin/common/time/progress';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
@@ -106,11 +107,8 @@ export class ReplayRulesService {
 
   private listEvaluationTimes(group: RuleGroup): number[] {
     const { fromMs, toMs } = this.options;
-    const schedule = getSchedule(group);
-    const times: number[] = [];
-    for (let atMs = getNextEvaluationTime(schedule, fromMs - 1); atMs <= toMs; atMs += group.intervalMs)
-      times.push(atMs);
-    return times;
+    const firstMs = getNextEvaluationTime(getSchedule(group), fromMs - 1);
+    return [...stepThroughTime(firstMs, toMs + 1, group.intervalMs)];
   }
 
   /** Evaluates rule by rule for a period, so that later rules can read the recorded series. */

@@ -1,5 +1,6 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import type { Clock } from '@tocsin/common/time/clock';
+import { stepThroughTime } from '@tocsin/common/time/progress';
 import { NO_EXTRAS, type QueryExtras } from '../datasource/datasource';
 import type { DatasourceServers } from '../datasource/datasource-servers.client';
 import { RangeDatasource } from './range-datasource.client';
@@ -57,7 +58,7 @@ export class SeriesHistory {
     const source = new RangeDatasource(this.servers, windowMs, this.clock);
     source.advanceTo(span.toMs);
     const query = `count(last_over_time(${selector}[${windowMs / 1_000}s]))`;
-    for (let endMs = span.fromMs + windowMs; endMs - windowMs < span.toMs; endMs += windowMs) {
+    for (const endMs of stepThroughTime(span.fromMs + windowMs, span.toMs + windowMs, windowMs)) {
       const result = await source.query(query, endMs, this.signal, extras);
       if (result.kind === 'failed') return { ok: false, error: result.reason };
       if (result.samples.length > 0) return { ok: true, atMs: endMs };

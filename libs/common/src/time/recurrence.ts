@@ -2,6 +2,7 @@ import type { Labels } from '@tocsin/api/labels';
 import { REPEAT, REPEAT_LOCATION, REPEAT_UNTIL } from '@tocsin/api/silences';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { checkCron, checkTimeZone, CronSchedule } from './cron-schedule';
+import { ProgressCheck } from './progress';
 import { formatPrometheusDuration } from './prometheus-duration';
 
 /** How many occurrences `checkLength` looks at. */
@@ -24,9 +25,11 @@ export class Recurrence {
   /** Returns the first `count` starts later than `afterMs`, or fewer if the series ends. */
   listStarts(afterMs: number, count: number): number[] {
     const starts: number[] = [];
+    const progress = new ProgressCheck('the schedule of a recurring silence');
     while (starts.length < count) {
       const startMs = this.findStartMs(starts.at(-1) ?? afterMs);
       if (startMs === null) break;
+      progress.step(startMs);
       starts.push(startMs);
     }
     return starts;

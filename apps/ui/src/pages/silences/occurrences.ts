@@ -1,4 +1,5 @@
 import { getSeriesKey, hasSchedule, type Silence } from '@tocsin/api/silences';
+import { ProgressCheck } from '@tocsin/common/time/progress';
 import { parseRecurrence, type Recurrence } from '@tocsin/common/time/recurrence';
 import { getSilenceState } from './filter-silences';
 
@@ -27,8 +28,10 @@ export class Occurrences {
   /** Returns the occurrences that begin before `untilMs`, except those within `gapMs` of the previous one returned. */
   sample(untilMs: number, gapMs: number): Period[] {
     const periods: Period[] = [];
+    const progress = new ProgressCheck('the schedule of a recurring silence');
     let startMs: number | null = this.first.startMs;
     while (startMs !== null && startMs < untilMs) {
+      progress.step(startMs);
       periods.push(this.toPeriod(startMs));
       startMs = this.recurrence.findStartMs(startMs + gapMs - 1);
     }
