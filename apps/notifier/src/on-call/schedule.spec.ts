@@ -86,6 +86,31 @@ rotations: [{people: [alice, bob, carol], start: 2024-01-01 09:00, shift: 5h, ac
     }
   });
 
+  it('counts the shifts since its start in slices, and only once', () => {
+    let reads = 0;
+    const workdays = {
+      ...ALWAYS,
+      get weekdays() {
+        reads++;
+        return [{ begin: 1, end: 5 }];
+      },
+    };
+    const read = scheduleOf('rotations: [{people: [alice, bob, carol], start: 2016-01-04 09:00, shift: 1d}]');
+    const old = { ...read, rotations: read.rotations.map((rotation) => ({ ...rotation, active: [workdays] })) };
+    const nowMs = Date.parse('2026-01-05T12:00:00Z');
+    let mostInOneSlice = 0;
+    const work = listShifts(old, nowMs, nowMs + 1);
+    for (let isDone = false; !isDone; reads = 0) {
+      isDone = work.next().done === true;
+      mostInOneSlice = Math.max(mostInOneSlice, reads);
+    }
+    expect(mostInOneSlice).toBeLessThan(10);
+    // Someone asks about the past, and then a flush needs the present again.
+    findPersonOnCall(old, Date.parse('2016-02-01T12:00:00Z'));
+    findPersonOnCall(old, nowMs);
+    expect(reads).toBeLessThan(10);
+  });
+
   it('has one change when clocks show its time twice or never', () => {
     const daily = (start: string) =>
       `location: Europe/Berlin\nrotations: [{people: [alice, bob], shift: 1d, start: ${start} 02:30}]`;

@@ -2,6 +2,9 @@ import { loadZone, UTC, type Zone } from '@tocsin/go/time/zone';
 import type { TimeMute } from '../notifications/suppression';
 import type { Route } from '../routing/route';
 
+const MINUTE_MS = 60_000;
+const DAY_MS = 24 * 60 * MINUTE_MS;
+
 /** A range of integers that includes both ends. */
 export interface Range {
   readonly begin: number;
@@ -31,15 +34,37 @@ export type TimeIntervals = ReadonlyMap<string, readonly TimeInterval[]>;
 
 /** Returns whether the time matches every field of the interval that is set. */
 export function containsTime(interval: TimeInterval, nowMs: number): boolean {
-  const { times, weekdays, daysOfMonth, months, years, location } = interval;
-  const time = new Date(toLocalMs(nowMs, getZone(location)));
-  const minute = time.getUTCHours() * 60 + time.getUTCMinutes();
+  const localMs = toLocalMs(nowMs, getZone(interval.location));
+  const minute = (localMs - Math.floor(localMs / DAY_MS) * DAY_MS) / MINUTE_MS;
+  const isInTimes = isInOne(interval.times, ({ begin, end }) => minute >= begin && minute < end);
+  return isInTimes && containsDate(interval, toLocalDate(localMs));
+}
+
+/** A day in the calendar, with the same numbers as in `TimeInterval`. */
+export interface LocalDate {
+  readonly year: number;
+  readonly month: number;
+  readonly day: number;
+  readonly weekday: number;
+  readonly daysInMonth: number;
+}
+
+/** Returns the day of a local time (see `toLocalMs`). */
+export function toLocalDate(localMs: number): LocalDate {
+  const date = new Date(localMs);
+  const year = date.getUTCFullYear();
+  const month = date.getUTCMonth() + 1;
+  const daysInMonth = new Date(Date.UTC(year, month, 0)).getUTCDate();
+  return { year, month, day: date.getUTCDate(), weekday: date.getUTCDay(), daysInMonth };
+}
+
+/** Returns whether the day matches every field of the interval that is set, apart from `times`. */
+export function containsDate({ weekdays, daysOfMonth, months, years }: TimeInterval, date: LocalDate): boolean {
   return (
-    isInOne(times, ({ begin, end }) => minute >= begin && minute < end) &&
-    isInOne(daysOfMonth, (range) => containsDay(range, time)) &&
-    isInOne(months, containing(time.getUTCMonth() + 1)) &&
-    isInOne(weekdays, (range) => containsWeekday(range, time.getUTCDay())) &&
-    isInOne(years, containing(time.getUTCFullYear()))
+    isInOne(months, containing(date.month)) &&
+    isInOne(daysOfMonth, (range) => containsDay(range, date)) &&
+    isInOne(weekdays, (range) => containsWeekday(range, date.weekday)) &&
+    isInOne(years, containing(date.year))
   );
 }
 
@@ -60,10 +85,9 @@ function containsWeekday({ begin, end }: Range, day: number): boolean {
 }
 
 /** Negative days count from the end of the month. */
-function containsDay({ begin, end }: Range, time: Date): boolean {
-  const length = new Date(Date.UTC(time.getUTCFullYear(), time.getUTCMonth() + 1, 0)).getUTCDate();
-  const inMonth = (day: number): number => (day < 0 ? length + day + 1 : day);
-  return time.getUTCDate() >= inMonth(begin) && time.getUTCDate() <= inMonth(end);
+function containsDay({ begin, end }: Range, { day, daysInMonth }: LocalDate): boolean {
+  const inMonth = (number: number): number => (number < 0 ? daysInMonth + number + 1 : number);
+  return day >= inMonth(begin) && day <= inMonth(end);
 }
 
 /**
@@ -103,5 +127,10 @@ export function getZone(location: string | null): Zone {
  * Converts epoch ms to local time: ms since 1970-01-01 00:00 on the zone's wall clock, where every day has 24 hours.
  */
 export function toLocalMs(atMs: number, zone: Zone): number {
-  return atMs + zone.at(Math.floor(atMs / 1000)).offsetSec * 1000;
+  return atMs + getOffsetMs(atMs, zone);
+}
+
+/** Returns how far the zone's clocks are ahead of UTC at a time in epoch ms. */
+export function getOffsetMs(atMs: number, zone: Zone): number {
+  return zone.at(Math.floor(atMs / 1000)).offsetSec * 1000;
 }
