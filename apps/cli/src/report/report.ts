@@ -1,6 +1,6 @@
 import type { Report } from '@tocsin/api/report';
 import { machineClock } from '@tocsin/common/time/clock';
-import { loadZone, type Zone } from '@tocsin/go/time/zone';
+import { toIanaName } from '@tocsin/go/time/zone';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { callNotifier } from '../client/call-api';
 import { parseMatcherArguments } from '../command-line/arguments';
@@ -24,11 +24,3 @@ export const report: RunCommand = async (flags, args, console) => {
   console.out(formatOutput(flags, result, (shown) => format(shown, { zone, endsNow: toMs >= nowMs })));
   return 0;
 };
-
-/** Returns a zone's name. `Local` becomes this machine's zone, because the notifier would read it as its own. */
-function toIanaName({ name }: Zone): string {
-  if (name !== 'Local') return name;
-  // The name is undefined or unknown if `TZ` is invalid. Local time is UTC then.
-  const own = (new Intl.DateTimeFormat().resolvedOptions().timeZone as string | undefined) ?? 'UTC';
-  return loadZone(own).ok ? own : 'UTC';
-}

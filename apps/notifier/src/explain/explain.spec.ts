@@ -6,6 +6,7 @@ import { SimulatedClock } from '@tocsin/common/time/simulated-clock';
 import { runToCompletion } from '@tocsin/common/time/slices';
 import { FileSnapshot } from '@tocsin/config/file-snapshot.loader';
 import { LastReload } from '@tocsin/config/last-reload.service';
+import { LOCAL, toIanaName } from '@tocsin/go/time/zone';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
@@ -23,6 +24,7 @@ import { anAlertWith } from '../testing/an-alert';
 import { describeFiringState } from './alert-sentences';
 import { explainDelivery } from './explain-delivery';
 import { ExplainService } from './explain.service';
+import { listDeliveries } from './list-deliveries';
 import { RuleChecksService } from './rule-checks.service';
 import { formatSentence } from './sentence';
 import { createRecordingIntegrations } from './simulation/simulated-notifier.service';
@@ -35,6 +37,7 @@ route:
   routes:
     - matchers: [team="db"]
       receiver: db
+      mute_time_intervals: [june]
     - matchers: [severity="critical"]
       receiver: pager
       group_wait: 10s
@@ -51,6 +54,8 @@ inhibit_rules:
     target_matchers: [severity="warning"]
     equal: [cluster]
 time_intervals:
+  - name: june
+    time_intervals: [{months: [june], location: Local}]
   - name: night
     time_intervals: [{times: [{start_time: "22:00", end_time: "24:00"}]}]
 receivers:
@@ -68,6 +73,8 @@ let pipeline: SimulatedPipeline;
 let silences: Map<string, StoredSilence>;
 let lookup: SilenceLookup;
 let service: ExplainService;
+/** Runs once, during the next request to the evaluator. */
+let whileEvaluatorResponds: (() => Promise<void>) | null = null;
 
 beforeEach(() => {
   const checked = runToCompletion(checkConfig(configText, 'fallback'));
@@ -87,7 +94,14 @@ beforeEach(() => {
     log: nullLog,
     random: () => 0,
   });
-  const evaluator = { get: async () => ({ kind: 'no evaluator' as const }) };
+  const evaluator = {
+    get: async () => {
+      const run = whileEvaluatorResponds;
+      whileEvaluatorResponds = null;
+      await run?.();
+      return { kind: 'no evaluator' as const };
+    },
+  };
   const suppression = new CurrentSuppression(pipeline.active, lookup, pipeline.alertStore.alerts);
   const unavailable = () => Promise.reject(new Error('Redis is unavailable'));
   service = new ExplainService({
@@ -272,6 +286,56 @@ describe('ExplainService', () => {
     expect((await answersAt(critical, atNight + 2 * 3_600_000))[1]).toBe(
       'If it still fires then, a notification will be sent at 00:00.',
     );
+  });
+
+  it('finds the end of a silence that applies now, for a time after it', async () => {
+    await receive(warning);
+    const endsAtMs = startMs + 600_000;
+    const silence: StoredSilence = {
+      id: 's1',
+      matcherSets: [[{ name: 'alertname', op: '=', value: 'Slow' }]],
+      startsAtMs: startMs,
+      endsAtMs,
+      updatedAtMs: startMs,
+      createdBy: 'alice',
+      comment: '',
+      annotations: {},
+      version: 1,
+    };
+    silences.set(silence.id, silence);
+    lookup.apply([{ id: silence.id, before: null, after: silence }], startMs);
+    for (const atMs of [endsAtMs - 1, endsAtMs, endsAtMs + 1]) {
+      const { later } = await service.explain(warning, atMs);
+      expect([...(later?.unsuppressedMs.values() ?? [])]).toEqual([atMs < endsAtMs ? null : endsAtMs]);
+    }
+  });
+
+  it('uses the time of a flush that ran while it was waiting for the evaluator', async () => {
+    await receive(critical);
+    whileEvaluatorResponds = () => advance(10_000);
+    const { nowMs, groups } = await service.explain(critical, null);
+    expect(groups[0]?.integrations[0]?.record.lastNotified).not.toBeNull();
+    expect(nowMs).toBe(clock.nowMs());
+  });
+
+  it('uses the time of the last flush if the clock is slightly behind it', async () => {
+    await receive(critical);
+    await advance(10_000);
+    clock.set(startMs + 6_000);
+    expect(await service.explain(critical, null)).toMatchObject({ nowMs: startMs + 10_000, later: null });
+  });
+
+  it('looks at most a year ahead', async () => {
+    const atMs = startMs + 366 * 24 * 3_600_000;
+    expect((await service.explain(critical, atMs)).nowMs).toBe(atMs);
+    await expect(service.explain(critical, atMs + 1)).rejects.toThrow('at most a year from now');
+  });
+
+  it('says when a mute ends if its interval has `location: Local`', async () => {
+    const explanation = await service.explain({ alertname: 'x', team: 'db' }, new Date(2026, 5, 30, 12).getTime());
+    const [group] = explanation.groups;
+    expect(group?.timeMute).toMatchObject({ timeZones: [toIanaName(LOCAL)], endMs: new Date(2026, 6, 1).getTime() });
+    expect(() => listDeliveries(explanation)).not.toThrow();
   });
 
   it('treats an alert as resolved from its end, even if the timeline cannot be read', async () => {

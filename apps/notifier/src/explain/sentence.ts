@@ -1,4 +1,5 @@
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { getZone, toLocalMs } from '../time-intervals/time-interval';
 
 /** A sentence in parts, so that each client can show times in its own time zone and link to alerts and silences. */
 export type Sentence = readonly SentencePart[];
@@ -58,8 +59,8 @@ export function formatSentence(parts: Sentence, nowMs: number): string {
 
 /** Formats a time in a zone, such as `14:00 in Europe/Berlin`. */
 export function formatZonedTime(ms: number, timeZone: string): string {
-  const format = new Intl.DateTimeFormat('en-GB', { timeZone, hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
-  return `${format.format(ms)} in ${timeZone}`;
+  const local = new Date(toLocalMs(ms, getZone(timeZone)));
+  return `${local.toISOString().slice(-13, -8)} in ${timeZone}`;
 }
 
 /** Formats the absolute value of a duration, rounded to at most two units: `9s`, `4m30s`, `1h59m`, `2d3h`. */

@@ -147,6 +147,16 @@ export const LOCAL: Zone = {
 };
 let local: Zone | null = null;
 
+/**
+ * Returns a name of the zone that means the same to `Intl` and on another machine. `Local` becomes this process's IANA
+ * name, or `UTC` if it has none.
+ */
+export function toIanaName({ name }: Zone): string {
+  if (name !== 'Local') return name;
+  const own = getProcessZoneName();
+  return own !== undefined && loadZone(own).ok ? own : 'UTC';
+}
+
 /** Returns the process's IANA zone name. Despite Intl's types, it is undefined for a `TZ` such as `CST-8`. */
 function getProcessZoneName(): string | undefined {
   return new Intl.DateTimeFormat().resolvedOptions().timeZone;
