@@ -200,13 +200,17 @@ To follow the calendar, add to the schedule:
           return { ...one, schedule: 'db', person: one.person ?? '' };
         });
       const endMs = NOW_MS + 13 * 7 * 24 * 60 * MINUTE_MS;
-      expect((await check(formatCalendar('db', list(NOW_MS, endMs), NOW_MS), [], schedule)).code).toBe(0);
+      expect((await check(runToCompletion(formatCalendar('db', list(NOW_MS, endMs), NOW_MS)), [], schedule)).code).toBe(
+        0,
+      );
 
       const fromMs = NOW_MS + change.start * MINUTE_MS;
       const toMs = fromMs + change.length * MINUTE_MS;
       const replace = (person: string): string => people[(people.indexOf(person) + change.by) % people.length]!;
       const changed = list(fromMs, toMs).map((one) => ({ ...one, person: replace(one.person) }));
-      const calendar = formatCalendar('db', [...list(NOW_MS, fromMs), ...changed, ...list(toMs, endMs)], NOW_MS);
+      const calendar = runToCompletion(
+        formatCalendar('db', [...list(NOW_MS, fromMs), ...changed, ...list(toMs, endMs)], NOW_MS),
+      );
       const { code, out } = await check(calendar, [], schedule);
       expect(code).toBe(1);
       const pasted = `${schedule}\n${out.slice(out.indexOf('    overrides:'))}`;

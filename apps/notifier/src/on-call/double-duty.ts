@@ -34,7 +34,7 @@ export function* findDoubleDuties(
   toMs: number,
 ): Sliced<DoubleDuty[]> {
   const shiftsBySchedule = new Map<Schedule, readonly Shift[]>();
-  const duties: DoubleDuty[] = [];
+  const dutiesByEntry: DoubleDuty[][] = [];
   for (const [policy, { steps }] of policies) {
     if (steps.length < 2) continue;
     const entries: StepEntry[] = [];
@@ -49,9 +49,12 @@ export function* findDoubleDuties(
         entries.push({ step: at + 1, schedule, shifts: known });
       }
     }
-    duties.push(...entries.flatMap((earlier) => entries.flatMap((later) => compareEntries(policy, earlier, later))));
+    for (const earlier of entries) {
+      dutiesByEntry.push(entries.flatMap((later) => compareEntries(policy, earlier, later)));
+      yield;
+    }
   }
-  return duties.sort((a, b) => a.startMs - b.startMs);
+  return dutiesByEntry.flat().sort((a, b) => a.startMs - b.startMs);
 }
 
 function findOnlyPerson({ people }: EscalationStep): string | null {

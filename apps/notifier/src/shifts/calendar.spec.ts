@@ -1,18 +1,26 @@
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { formatCalendar } from './calendar';
 
 describe('formatCalendar', () => {
   it('escapes names, and folds lines at 75 bytes without splitting a character', () => {
     const shift = { schedule: `a,b;c\\d\r\nEND:${'ü🔥'.repeat(30)}`, person: 'bob', startMs: 0, endMs: 60_000 };
-    const text = formatCalendar('On call', [shift], 0);
+    const text = runToCompletion(formatCalendar('On call', [shift], 0));
     const lines = text.split('\r\n');
     expect(lines.filter((line) => Buffer.byteLength(line) > 75 || !line.isWellFormed())).toEqual([]);
     expect(text.replaceAll('\r\n ', '')).toContain(`for a\\,b\\;c\\\\d  END:${'ü🔥'.repeat(30)}\r\n`);
   });
 
   it('leaves out a shift that lasted less than a second', () => {
-    expect(formatCalendar('On call', [{ schedule: 'db', person: 'bob', startMs: 1, endMs: 9 }], 0)).not.toContain(
-      'VEVENT',
-    );
+    expect(
+      runToCompletion(formatCalendar('On call', [{ schedule: 'db', person: 'bob', startMs: 1, endMs: 9 }], 0)),
+    ).not.toContain('VEVENT');
+  });
+});
+
+describe('formatCalendar with many shifts', () => {
+  it('can be interrupted', () => {
+    const shifts = Array.from({ length: 1_000 }, () => ({ schedule: 'db', person: 'bob', startMs: 0, endMs: 60_000 }));
+    expect([...formatCalendar('On call', shifts, 0)].length).toBeGreaterThan(10);
   });
 });

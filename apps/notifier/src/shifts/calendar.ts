@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { Shift } from '../on-call/shift';
 
 /** A shift with someone on call, and the name of its schedule. */
@@ -11,16 +12,20 @@ export interface CalendarShift extends Pick<Shift, 'startMs' | 'endMs'> {
 const MAX_LINE_BYTES = 75;
 
 /** Formats shifts as an iCalendar file with one event for each shift, in UTC. Source: RFC 5545. */
-export function formatCalendar(name: string, shifts: readonly CalendarShift[], nowMs: number): string {
-  const lines = [
+export function* formatCalendar(name: string, shifts: readonly CalendarShift[], nowMs: number): Sliced<string> {
+  const header = [
     'BEGIN:VCALENDAR',
     'VERSION:2.0',
     'PRODID:-//Tocsin//On-call shifts//EN',
     `X-WR-CALNAME:${escapeText(name)}`,
     'REFRESH-INTERVAL;VALUE=DURATION:PT1H',
-    ...shifts.flatMap((shift) => formatEvent(shift, nowMs)),
-    'END:VCALENDAR',
   ];
+  const events: string[] = [];
+  yield* forEachInSlices(shifts, (shift) => events.push(joinLines(formatEvent(shift, nowMs))));
+  return joinLines(header) + events.join('') + joinLines(['END:VCALENDAR']);
+}
+
+function joinLines(lines: readonly string[]): string {
   return lines.map((line) => `${foldLine(line)}\r\n`).join('');
 }
 

@@ -3,7 +3,7 @@ import type { Sliced } from '@tocsin/common/time/slices';
 import { describeDoubleDuty, findDoubleDuties } from '../on-call/double-duty';
 import { applyOverrides, type LiveOverride, type OnCallConfig } from '../on-call/live-override';
 import { listShifts, type Schedule } from '../on-call/schedule';
-import { joinShiftsByPerson, listOverlaps } from '../on-call/shift';
+import { findShiftIndex, joinShiftsByPerson, listOverlaps } from '../on-call/shift';
 import { describeUnknownName } from '../on-call/unknown-name';
 
 /** When an override ends: at a time in epoch ms, or a duration after its start. */
@@ -156,13 +156,17 @@ function* listWarnings(
   fromMs: number,
   toMs: number,
 ): Sliced<string[]> {
-  const changed = new Set(changes.map(({ schedule }) => schedule));
+  const changesBySchedule = Map.groupBy(changes, ({ schedule }) => schedule);
   const affected = [...escalationPolicies].filter(([, { steps }]) =>
-    steps.some(({ schedules }) => schedules.some((schedule) => changed.has(schedule))),
+    steps.some(({ schedules }) => schedules.some((schedule) => changesBySchedule.has(schedule))),
   );
   const duties = yield* findDoubleDuties(new Map(affected), fromMs, toMs);
   const caused = duties.filter((duty) =>
-    changes.some((change) => isOverlapping(change, duty) && duty.schedules.includes(change.schedule)),
+    duty.schedules.some((schedule) => {
+      const own = changesBySchedule.get(schedule) ?? [];
+      const next = own[findShiftIndex(own, duty.startMs)];
+      return next !== undefined && isOverlapping(next, duty);
+    }),
   );
   return [...new Set(caused.map(describeDoubleDuty))];
 }

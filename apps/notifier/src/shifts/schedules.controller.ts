@@ -1,7 +1,9 @@
 import { Controller, Get, NotFoundException, Query, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
 import { Clock } from '@tocsin/common/time/clock';
+import { pause, runInSlices } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { toIanaName } from '@tocsin/go/time/zone';
 import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { badRequest } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
@@ -68,9 +70,13 @@ export class SchedulesController {
     const nowMs = this.clock.nowMs();
     const getPeriod = (schedule: Schedule): Period => resolvePeriod(query, schedule, nowMs);
     const listed = await this.shifts.list(this.active.config.schedules, getPeriod, nowMs);
-    return {
-      schedules: listed.map((one) => toScheduleJson(one, getPeriod(one.schedule), query.until === null, nowMs)),
-    };
+    const schedules: api.Schedule[] = [];
+    for (const one of listed) {
+      schedules.push(toScheduleJson(one, getPeriod(one.schedule), query.until === null, nowMs));
+      // A year of hourly shifts takes a moment for each schedule.
+      await pause();
+    }
+    return { schedules };
   }
 
   @Get('calendar.ics')
@@ -102,7 +108,8 @@ export class SchedulesController {
       .flatMap(toCalendarShifts)
       .filter(({ person }) => query.person === null || person === query.person);
     const name = ['On call', query.person, query.schedule].filter((part) => part !== null).join(': ');
-    await reply.type('text/calendar; charset=utf-8').send(formatCalendar(name, events, nowMs));
+    const calendar = await runInSlices(formatCalendar(name, events, nowMs));
+    await reply.type('text/calendar; charset=utf-8').send(calendar);
   }
 }
 
@@ -122,17 +129,6 @@ function resolvePeriod(query: Parsed<typeof schedulesQuery>, schedule: Schedule,
   return { fromMs, toMs };
 }
 
-let localZoneName: string | undefined;
-
-/**
- * Returns the IANA name of this process's time zone, because `Local` means nothing to a client in another zone. The
- * lookup is lazy because it loads ICU's data.
- */
-function getLocalZoneName(): string {
-  localZoneName ??= new Intl.DateTimeFormat().resolvedOptions().timeZone;
-  return localZoneName;
-}
-
 /** Clips the shifts to the period. With `isOpenEnded`, the shift that reaches the end of the period has no `until`. */
 function toScheduleJson(
   { schedule, shifts }: ScheduleShifts,
@@ -143,7 +139,7 @@ function toScheduleJson(
   const sinceMs = findShift(schedule, nowMs).startMs;
   return {
     name: schedule.name,
-    location: schedule.zone.name === 'Local' ? getLocalZoneName() : schedule.zone.name,
+    location: toIanaName(schedule.zone),
     ...(sinceMs !== -Infinity && { currentSince: formatRfc3339Millis(sinceMs) }),
     shifts: shifts.map(({ person, startMs, endMs, override }) => ({
       person,

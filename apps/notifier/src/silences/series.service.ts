@@ -3,6 +3,7 @@ import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
+import { runInSlices } from '@tocsin/common/time/slices';
 import { retryConflicts } from '../shared-rows/change-rows.service';
 import { Timeline } from '../timeline/timeline-event';
 import { buildSilenceEvent } from './change-silence';
@@ -52,7 +53,7 @@ export class SeriesService {
   async continueAll(): Promise<void> {
     await retryConflicts('a recurring silence', async () => {
       const nowMs = this.clock.nowMs();
-      const handoffs = planHandoffs(this.store, nowMs);
+      const handoffs = await runInSlices(planHandoffs(this.store, nowMs));
       if (handoffs.length === 0) return 'done';
       const result = await this.store.write(handoffs.flatMap(({ writes }) => writes));
       if (result === 'written') for (const handoff of handoffs) this.report(handoff, nowMs);

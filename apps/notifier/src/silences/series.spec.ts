@@ -5,6 +5,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { DiskRowStore } from '../shared-rows/disk-row.store';
 import { NO_TIMELINE } from '../timeline/timeline-event';
 import type { SilenceDraft } from './change-silence';
+import { planHandoffs } from './series';
 import { SeriesService } from './series.service';
 import { getSilenceState, type Silence } from './silence';
 import { describeSavedSilence } from './silence-audit';
@@ -195,5 +196,12 @@ describe('access control for a recurring silence', () => {
 
   it('names the schedule in the audit log', () => {
     expect(describeSavedSilence(series, '').summary).toContain('repeating "0 2 * * *" in UTC');
+  });
+});
+
+describe('planHandoffs', () => {
+  it('can be interrupted between two series that begin at the same time', async () => {
+    for (const comment of ['a', 'b', 'c']) await post({ comment });
+    expect([...planHandoffs(store, at('01 02:00'))]).toHaveLength(2);
   });
 });

@@ -8,6 +8,7 @@ import {
   SOURCE,
 } from '@tocsin/api/silences';
 import { parseRecurrence } from '@tocsin/common/time/recurrence';
+import type { Sliced } from '@tocsin/common/time/slices';
 import type { SilenceDraft, SilencePlan } from './change-silence';
 import type { Silence, StoredSilence } from './silence';
 import type { SilenceView, SilenceWrite } from './silence-store';
@@ -99,11 +100,18 @@ export interface Handoff {
  * No written value comes from the clock, so notifiers that have lost Redis write the same rows. The rows also keep the
  * time of the series' last edit, so that a person's change wins when the notifiers merge them.
  */
-export function planHandoffs(silences: SilenceView, nowMs: number): Handoff[] {
+export function* planHandoffs(silences: SilenceView, nowMs: number): Sliced<Handoff[]> {
   const scheduled: StoredSilence[] = [];
   for (const silence of silences.values()) if (hasSchedule(silence)) scheduled.push(silence);
   const rowsBySeries = Map.groupBy(scheduled, ({ id }) => getSeriesKey(id));
-  return [...rowsBySeries.values()].flatMap((rows) => planHandoff(rows, silences, nowMs) ?? []);
+  const handoffs: Handoff[] = [];
+  for (const rows of rowsBySeries.values()) {
+    // Each handoff takes milliseconds, and thousands of series may begin at the same time.
+    if (handoffs.length > 0) yield;
+    const handoff = planHandoff(rows, silences, nowMs);
+    if (handoff !== null) handoffs.push(handoff);
+  }
+  return handoffs;
 }
 
 function planHandoff(rows: readonly StoredSilence[], silences: SilenceView, nowMs: number): Handoff | null {
