@@ -45,6 +45,11 @@ interface EvaluatedRule {
   readonly health: 'ok' | 'err' | 'unknown';
   /** Absent if the last evaluation succeeded. */
   readonly lastError?: string;
+  /**
+   * Up to three warnings that the datasource returned with the last result. Absent if there were none. Not in
+   * Prometheus's API.
+   */
+  readonly warnings?: readonly string[];
   /** How long the last evaluation took, in seconds. */
   readonly evaluationTime: number;
   /** `0001-01-01T00:00:00Z` if the rule has never been evaluated. */

@@ -17,6 +17,8 @@ const RULE_FILE = 'test/in-process/explain/rules.yml';
 /** A notifier and an evaluator in one process and in simulated time, as in `tocsin standalone`. */
 export class EvaluatorRun {
   metrics: Metrics = 'disk is not full';
+  /** The warnings that come with each result. */
+  warnings: string[] = [];
   /** The state of the scrape targets. Null if there are none. */
   targets: TargetsHealth | null = null;
   /** How the notifier reaches the evaluator. */
@@ -102,7 +104,7 @@ export class EvaluatorRun {
           const labels = isFound ? [{ instance: 'db1' }] : [];
           const values = new Float64Array(labels.length).fill(0.05);
           const value = { type: 'vector' as const, timeMs: atMs, labels, values };
-          return { ok: true as const, value, annotations: { warnings: [], infos: [] } };
+          return { ok: true as const, value, annotations: { warnings: this.warnings, infos: [] } };
         };
         return {
           kind: 'done',

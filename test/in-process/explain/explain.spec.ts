@@ -119,6 +119,14 @@ describe('the explanation for "Is it firing?"', () => {
     const { firing, answers } = await explain(run.notifier);
     expect([firing, ...answers].map(shown)).toEqual([situation.firing, situation.notified]);
   });
+
+  it("adds the datasource's latest warnings", async () => {
+    const run = await EvaluatorRun.start(started);
+    run.warnings = ['a store is down'];
+    await play(run, { metrics: [['disk is not full', 1]] });
+    const { notes } = await explain(run.notifier);
+    expect(notes.map(shown)).toEqual(['Its rule got a warning from the datasource: a store is down']);
+  });
 });
 
 describe('the explanation for "Is it firing?" after a change of its rule', () => {

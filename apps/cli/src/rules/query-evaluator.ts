@@ -68,7 +68,24 @@ function ruleTable(rules: readonly ListedRule[]): string {
       rule.lastError ?? rule.query,
     ],
   );
-  return formatTable([['STATE', 'RULE', 'GROUP', 'DURATION', 'ERROR OR EXPRESSION'], ...rows]);
+  return formatTable([['STATE', 'RULE', 'GROUP', 'DURATION', 'ERROR OR EXPRESSION'], ...rows]) + formatWarnings(rules);
+}
+
+/** The most rules that one warning names. */
+const MAX_NAMED_RULES = 3;
+
+/** Returns a line for each distinct warning of the datasource, which often gives the same warning for all rules. */
+function formatWarnings(rules: readonly ListedRule[]): string {
+  const warned = rules.flatMap(({ rule: { name, warnings = [] } }) => warnings.map((warning) => ({ name, warning })));
+  const lines = Array.from(
+    Map.groupBy(warned, ({ warning }) => warning),
+    ([warning, affected]) => {
+      const names = affected.slice(0, MAX_NAMED_RULES).map(({ name }) => name);
+      const more = affected.length > names.length ? ` and ${affected.length - names.length} more` : '';
+      return `Warning from the datasource for ${names.join(', ')}${more}: ${warning}\n`;
+    },
+  );
+  return lines.length === 0 ? '' : `\n${lines.join('')}`;
 }
 
 function evaluationsText({ group, rule, evaluations }: EvaluatedRule): string {

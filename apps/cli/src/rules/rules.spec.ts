@@ -35,6 +35,20 @@ describe('tocsin rules', () => {
     ]);
   });
 
+  it('list shows each warning of the datasource once, with its rules', async () => {
+    const warned = ['A', 'B', 'C', 'D', 'E'].map((name) => {
+      return rule(name, name, { ...alerting, warnings: ['a store is down', ...(name === 'E' ? ['odd'] : [])] });
+    });
+    evaluator.responses['GET /api/v1/rules?exclude_alerts=true'] = success({ groups: [{ ...group, rules: warned }] });
+    const { out } = await evaluator.tocsin('rules', 'list');
+    expect(out.split('\n').slice(6)).toEqual([
+      '',
+      'Warning from the datasource for A, B, C and 2 more: a store is down',
+      'Warning from the datasource for E: odd',
+      '',
+    ]);
+  });
+
   it('evaluations shows the last evaluations of rules', async () => {
     const named = (name: string) => `GET /api/v1/rules?exclude_alerts=true&rule_name%5B%5D=${name}`;
     evaluator.responses = {

@@ -164,10 +164,11 @@ function toRecordingView({ id, name, expr, labels }: RecordingRule, health: Rule
 
 function toHealthView(
   health: RuleHealth | undefined,
-): Pick<api.Rule, 'health' | 'lastError' | 'evaluationTime' | 'lastEvaluation'> {
+): Pick<api.Rule, 'health' | 'lastError' | 'warnings' | 'evaluationTime' | 'lastEvaluation'> {
   return {
     health: health?.health ?? 'unknown',
     ...(health?.lastError && { lastError: health.lastError }),
+    ...(health?.warnings && { warnings: health.warnings }),
     evaluationTime: (health?.durationMs ?? 0) / 1000,
     lastEvaluation: formatRfc3339Nano(health?.evaluatedAtMs ?? GO_ZERO_TIME_MS),
   };

@@ -4,7 +4,7 @@ import { serveTasks } from '@tocsin/common/worker/serve.processor';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';
 import { formatHistogram, type NativeHistogram } from '@tocsin/promql/native-histogram';
-import type { DatasourceResult } from '../datasource/datasource';
+import { type DatasourceResult, EMPTY_RESULT, mayLackSeries } from '../datasource/datasource';
 import { createTrialEvaluator } from '../evaluation/evaluate-rule.service';
 import type { EvaluatedRule } from '../evaluation/evaluation';
 import { parseRuleFile } from '../rules/parse-rule-files';
@@ -65,14 +65,14 @@ async function tryRule({ entry, atMs, external }: TryRuleTask, call: CallMain): 
 
 /** Builds the API response, with at most `MAX_SHOWN` samples, alerts, or series. */
 function toTriedRuleView(rule: Rule, result: DatasourceResult, outcome: EvaluatedRule, atMs: number): api.TriedRule {
-  const vector = result.kind === 'vector' ? result : { samples: [], warnings: [], infos: [], isComplete: true };
-  const { samples, warnings, infos = [], isComplete } = vector;
+  const vector = result.kind === 'vector' ? result : EMPTY_RESULT;
+  const { samples, warnings, infos = [] } = vector;
   return {
     time: formatRfc3339Nano(atMs),
     query: rule.expr,
     sampleCount: samples.length,
     samples: samples.slice(0, MAX_SHOWN).map(({ labels, value }) => ({ labels, value: valueText(value) })),
-    isComplete,
+    isComplete: !mayLackSeries(vector),
     warnings: [...warnings, ...infos],
     ...(outcome.error !== null && { error: outcome.error }),
     evaluationTime: outcome.durationMs / 1000,

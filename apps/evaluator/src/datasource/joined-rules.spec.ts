@@ -75,14 +75,22 @@ describe('PrometheusClient.queryAll', () => {
   });
 
   it.each([
-    ['is partial', { ...found(), isPartial: true }],
-    ['has a warning of a store', { ...found(), warnings: ['a store is unavailable'] }],
-  ])('leaves all rules to separate queries if the result %s, and tries again next time', async (_, answer) => {
-    const { client, queries } = await start(() => answer);
-    for (const count of [1, 2]) {
-      expect(await client.queryAll(rules('a', 'b'), 0, signal)).toEqual([null, null]);
-      expect(queries).toHaveLength(count);
-    }
+    ['is partial', { isPartial: true }],
+    ['has a warning about a store', { warnings: ['a store is unavailable'] }],
+  ])('keeps joining if the result %s, and passes that on to every rule', async (_, remarks) => {
+    const { client, queries } = await start(() => ({ ...found({ __tocsin_rule__: '1' }), ...remarks }));
+    const results = await client.queryAll(rules('a', 'b'), 0, signal);
+    expect(results.map(samplesOf)).toEqual([[], [{}]]);
+    expect(results).toMatchObject([remarks, remarks]);
+    expect(queries).toHaveLength(1);
+  });
+
+  it('queries a rule separately if it causes a PromQL warning, so that no other rule gets the warning', async () => {
+    const warnings = ['PromQL warning: quantile value should be between 0 and 1'];
+    const { client, evaluate } = await start((query) => ({ ...found(), ...(query.includes('odd') && { warnings }) }));
+    const all = rules('a', 'odd', 'c');
+    expect(await evaluate(all)).toEqual([3]);
+    expect(await client.queryAll(all, 0, signal)).toEqual([EMPTY_RESULT, null, EMPTY_RESULT]);
   });
 
   it('stops joining if the label of a rule is missing in the result', async () => {

@@ -92,22 +92,13 @@ describe('parseQueryResponse', () => {
   });
 
   it.each([
-    ['without warnings', {}, true],
-    [
-      'with a remark on the query itself',
-      { warnings: ['PromQL warning: quantile value should be between 0 and 1'] },
-      true,
-    ],
-    [
-      'with more such remarks than are listed',
-      { warnings: ['PromQL warning: bucket label "le" is missing', '7 more warning annotations omitted'] },
-      true,
-    ],
-    ['with a warning that a store did not answer', { warnings: ['No StoreAPIs matched for this query'] }, false],
-    ['with isPartial: true', { isPartial: true }, false],
-    ['with isPartial: false', { isPartial: false }, true],
-  ])('knows whether a result %s is complete', (_, more, isComplete) => {
-    expect(parseQueryResponse(success(vector(), more))).toMatchObject({ isComplete });
+    ['without warnings', {}, { warnings: [] }],
+    ['with a warning', { warnings: ['no store matched'] }, { warnings: ['no store matched'] }],
+    ['with isPartial: true', { isPartial: true }, { warnings: [expect.stringContaining('partial')], isPartial: true }],
+    ['with isPartial: false', { isPartial: false }, { warnings: [] }],
+  ])('treats a result %s as complete', (_, more, remarks) => {
+    const expected = { kind: 'vector', samples: [], isComplete: true, ...remarks };
+    expect(parseQueryResponse(success(vector(), more))).toEqual(expected);
   });
 
   it('returns infos and the number of series that were read', () => {

@@ -69,7 +69,7 @@ export class DataCheckService {
   private async checkSeries(evaluation: GroupEvaluation, rule: Rule, expr: string): Promise<boolean> {
     const { group, signal } = evaluation;
     const counted = await this.query(expr, getQueryTimeMs(evaluation), signal, group.queryExtras);
-    // If the query failed or was partial, assume that the series exist.
+    // If the query failed or its result is incomplete, assume that the series exist.
     const hasSeries = counted.kind === 'failed' || !counted.isComplete || counted.samples.length > 0;
     if (hasSeries) this.rulesWithoutSeries.delete(rule);
     else this.rulesWithoutSeries.add(rule);

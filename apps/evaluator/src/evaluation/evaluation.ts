@@ -4,7 +4,7 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { fnv1a64Hex } from '@tocsin/labels/fingerprint';
 import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import type { AlertMessage } from '@tocsin/state/queue/alerts.queue';
-import type { Datasource, DatasourceResult, QueryVector } from '../datasource/datasource';
+import { type Datasource, type DatasourceResult, EMPTY_RESULT, type QueryVector } from '../datasource/datasource';
 import type { EvaluatorMetrics } from '../metrics/evaluator.metrics';
 import type { MissingAlertDecider } from '../missing-data/missing-alert.service';
 import type { SeriesSample, SeriesWriter } from '../recording/series-writer';
@@ -40,7 +40,7 @@ export interface GroupEvaluation {
 export interface EvaluatedRule {
   readonly alerts: RuleAlerts;
   readonly series: RecordedSeries;
-  /** False if the rule may have further alerts, because its result is unknown or partial. */
+  /** False if the rule may have further alerts, because its result is unknown or incomplete. */
   readonly isComplete: boolean;
   /** Which part of the state must be saved: `all` of it, only the `last-sent` times of alerts, or nothing (null). */
   readonly changed: 'all' | 'last-sent' | null;
@@ -49,6 +49,8 @@ export interface EvaluatedRule {
   readonly samplesToWrite: readonly SeriesSample[];
   readonly error: string | null;
   readonly problems: readonly RuleProblem[];
+  /** The warnings that came with the query result. */
+  readonly warnings: readonly string[];
   /** The alerts that keep firing because their job sends no data, counted by job. See `RuleHealth`. */
   readonly kept?: RuleHealth['kept'];
   readonly lastResult?: RuleHealth['lastResult'];
@@ -123,16 +125,14 @@ interface InterpretedResult {
   readonly problem: Extract<RuleProblem, 'query-failed' | 'partial'> | null;
 }
 
-const EMPTY: QueryVector = { kind: 'vector', samples: [], isComplete: true, warnings: [] };
-
-/** Applies a rule's `on_error` and `on_partial` settings to a failed or partial query result. */
+/** Applies a rule's `on_error` and `on_partial` settings to a failed or incomplete query result. */
 export function interpretResult(
   result: DatasourceResult,
   { onError, onPartial }: MissingDataPolicies,
 ): InterpretedResult {
   if (result.kind === 'failed') {
     return {
-      result: onError === 'resolve' ? EMPTY : null,
+      result: onError === 'resolve' ? EMPTY_RESULT : null,
       error: result.reason,
       problem: onError === 'alert' ? 'query-failed' : null,
     };

@@ -1,3 +1,4 @@
+import { excerpt } from '@tocsin/http/client/http-result';
 import type { Rule, RuleGroup } from '../rules/rule-group';
 import type { RuleAlerts } from '../state/alert-state';
 import type { ChangedRules, GroupState } from '../state/group-states.service';
@@ -5,6 +6,10 @@ import type { RestoredAlerts } from '../state/restored-alerts';
 import { type GroupSummary, type QuietRules, type RuleHealth, wasEvaluated } from '../state/rule-state-codec';
 import type { EvaluatedRule, EvaluatedRules } from './evaluation';
 import type { RemovedRules } from './removed-rules.service';
+
+/** The summary is saved after every evaluation, so it keeps only this many warnings of a rule, cut to this length. */
+const MAX_WARNINGS = 3;
+const MAX_WARNING_LENGTH = 300;
 
 /** The facts about a group evaluation that `summarizeEvaluation` needs besides the results of the rules. */
 export interface EvaluationResult {
@@ -88,7 +93,7 @@ function collectHealth(
   writeErrors: ReadonlyMap<string, string> = new Map(),
 ): Record<string, RuleHealth> {
   const health: Record<string, RuleHealth> = {};
-  for (const [{ id }, { error, durationMs, evaluatedAtMs, problems, kept, lastResult }] of evaluated) {
+  for (const [{ id }, { error, durationMs, evaluatedAtMs, problems, warnings, kept, lastResult }] of evaluated) {
     const lastError = error ?? writeErrors.get(id) ?? null;
     health[id] = {
       health: lastError === null ? 'ok' : 'err',
@@ -96,11 +101,16 @@ function collectHealth(
       durationMs,
       evaluatedAtMs,
       ...(problems.length > 0 && { problems }),
+      ...(warnings.length > 0 && { warnings: shortenWarnings(warnings) }),
       ...(kept && { kept }),
       ...(lastResult && { lastResult }),
     };
   }
   return health;
+}
+
+function shortenWarnings(warnings: readonly string[]): string[] {
+  return [...new Set(warnings)].slice(0, MAX_WARNINGS).map((warning) => excerpt(warning, MAX_WARNING_LENGTH));
 }
 
 /** Lists the rules that were skipped because of an empty result, and divides the group's remaining time among them. */

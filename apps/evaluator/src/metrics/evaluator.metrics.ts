@@ -94,7 +94,7 @@ export const evaluatorMetrics = {
   ),
   incomplete: counter(
     'tocsin_rule_evaluations_incomplete_total',
-    'Rule evaluations with partial data, in which missing alerts were kept. With the built-in metrics store, this happens after each start.',
+    'Rule evaluations with partial data, which the built-in metrics store has after each start.',
     ['rule_group'],
   ),
   alertsSent: counter(

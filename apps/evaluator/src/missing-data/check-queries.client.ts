@@ -4,7 +4,7 @@ import type { ScrapeFailure } from '@tocsin/promql-engine/metrics-store';
 import type { Datasource, QueryExtras, Sample } from '../datasource/datasource';
 import type { RemovedJobs } from './scrape-pools.service';
 
-/** Thrown when a query of a missing-data check fails or returns partial data. */
+/** Thrown when a query of a missing-data check fails, or the built-in metrics store is still starting. */
 export class CheckQueryError extends Error {}
 
 /** The datasource that checks of missing data query, and what is known about its removed jobs. */
@@ -39,7 +39,7 @@ export class CheckQueries {
 
   /**
    * Runs a query, or returns no series for null. Rejects with `CheckQueryError` if the query fails or its result is
-   * partial.
+   * incomplete.
    */
   async ask(expression: string | null, atMs = this.atMs): Promise<SeriesByLabels> {
     if (expression === null) return NO_SAMPLES;

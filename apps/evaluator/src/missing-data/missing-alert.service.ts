@@ -27,6 +27,8 @@ export interface MissingAlertsContext {
   readonly previousMs: number;
   /** Whether the rule's expression has been edited since that result. */
   readonly isRuleChanged: boolean;
+  /** Set if the datasource marked the result as partial. */
+  readonly isPartial: true | undefined;
 }
 
 /** The evaluation that a missing-data check belongs to. */
@@ -111,8 +113,10 @@ export class MissingAlertService implements MissingAlertDecider {
    */
   async decide(request: MissingAlertsContext): Promise<Verdicts> {
     const { evaluation, rule, missing } = request;
-    const inputs = this.getNoDataPolicy(rule) === 'resolve' ? null : this.getInputs(rule);
-    if (inputs === null) return new Map();
+    // A rule that selects no series has no data to lose.
+    if (this.getNoDataPolicy(rule) === 'resolve' || rule.reads?.length === 0) return new Map();
+    const inputs = this.getInputs(rule);
+    if (inputs === null) return this.decideWithoutCheck({ ...request, wasInterrupted: false });
     const missingContext = { ...request, wasInterrupted: followsInterruption(request, inputs) };
     if (missingContext.wasInterrupted) this.checks.discard(rule);
     const checked = await this.checks.run(evaluation, rule, () => this.check(missingContext, inputs));
@@ -130,6 +134,20 @@ export class MissingAlertService implements MissingAlertDecider {
     const holdsAny = [...verdicts.values()].some(({ kind }) => kind === 'doubt');
     if (!holdsAny) this.lastCheckedByRule.delete(rule);
     else if (checked !== null) this.lastCheckedByRule.set(rule, checked);
+    return verdicts;
+  }
+
+  /** Decides for a rule that can't be analyzed. Its alerts resolve, except for firing ones if the result is partial. */
+  private decideWithoutCheck(missingContext: CheckContext): Verdicts {
+    const { evaluation, rule, missing, isPartial } = missingContext;
+    const verdicts = new Map<string, Verdict>();
+    if (!isPartial) return verdicts;
+    const context = { atMs: evaluation.evaluationTimeMs, graceMs: this.getGraceMs(rule) };
+    for (const [key, alert] of missing) {
+      if (alert.state.phase !== 'firing') continue;
+      const doubt = getNoDataState(alert, missingContext);
+      verdicts.set(key, holdWithoutData("the datasource's response is partial", doubt, context));
+    }
     return verdicts;
   }
 
@@ -248,7 +266,7 @@ function getNoDataState(
 }
 
 /**
- * Returns whether the rule's latest evaluations were missed, failed, or partial for at least a quarter of its range.
+ * Returns whether the rule's latest evaluations were missed, failed, or incomplete for at least a quarter of its range.
  * Neither a slow group nor an occasional error counts, because they would keep the wait for the range from ever ending.
  */
 function followsInterruption({ evaluation, previousMs }: MissingAlertsContext, inputs: RuleInputs): boolean {

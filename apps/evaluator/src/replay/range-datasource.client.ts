@@ -65,7 +65,7 @@ export class RangeDatasource implements Datasource {
       const response = await this.request(expr, range, signal, extras);
       const results = toStepResults(response, range);
       const [first] = results;
-      const isGood = first.kind === 'vector' && first.isComplete;
+      const isGood = first.kind === 'vector';
       if (!isGood && range.count > 1) {
         length = Math.ceil(range.count / GROWTH);
         continue;
@@ -101,8 +101,9 @@ function toStepResults(response: ServerResult, range: Steps): Results {
   if (response.kind !== 'success' || range.count === 1) return [toInstantResult(response)];
   const matrix = parseRangeResponse(response.body, range);
   if (matrix.kind === 'failed') return [matrix];
-  const { steps, isComplete, warnings } = matrix;
+  const { steps, remarks } = matrix;
   const [first = [], ...others] = steps;
-  const toResult = (samples: (typeof steps)[number]) => ({ kind: 'vector', samples, isComplete, warnings }) as const;
+  const toResult = (samples: (typeof steps)[number]) =>
+    ({ kind: 'vector', samples, isComplete: true, ...remarks }) as const;
   return [toResult(first), ...others.map(toResult)];
 }

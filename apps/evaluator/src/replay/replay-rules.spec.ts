@@ -114,13 +114,17 @@ describe('ReplayRulesService', () => {
       expect(failures).toEqual([expect.objectContaining({ reason: 'many-to-many', count: 1 })]);
       expect(peer.requests.length).toBeLessThan(20);
     });
-
-    it('only this result is incomplete, so alerts resolve afterwards', async () => {
-      answerAtMinute30((usual) => ({ ...usual, warnings: ['store x: unavailable'] }));
-      const { episodes } = await replay(aRuleGroup({ rules: [{ ...rule, expr: 'up == 0', forMs: 0 }] }), hour);
-      expect(episodes).toMatchObject([{ firedAtMs: 2 * MINUTE, resolvedAtMs: 5 * MINUTE }]);
-    });
   });
+
+  it.each([{ warnings: ['store x: unavailable'] }, { isPartial: true }])(
+    'resolves alerts and needs no more queries if every response has %j',
+    async (remarks) => {
+      peer.answer = (request, response) => response.end(JSON.stringify({ ...(answer(request) as object), ...remarks }));
+      const { episodes } = await replay(aRuleGroup({ rules: [{ alert: 'Down', expr: 'up == 0' }] }));
+      expect(episodes).toMatchObject([{ firedAtMs: 2 * MINUTE, resolvedAtMs: 5 * MINUTE }]);
+      expect(peer.requests).toHaveLength(4);
+    },
+  );
 
   it('queries a rule that always fails once for each evaluation', async () => {
     const { failures } = await replay(aRuleGroup({ rules: [{ alert: 'A', expr: 'broken' }] }));

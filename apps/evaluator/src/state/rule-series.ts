@@ -26,7 +26,7 @@ export interface RecordContext {
   readonly atMs: number;
   /** Maximum number of series; 0 is unlimited. */
   readonly limit: number;
-  /** False if the query result is partial. Series that are missing from it then get no stale marker. */
+  /** See `QueryVector`. Series that are missing from an incomplete result get no stale marker. */
   readonly isComplete: boolean;
 }
 

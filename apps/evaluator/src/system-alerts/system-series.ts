@@ -72,7 +72,7 @@ function has(problem: RuleProblem): (health: RuleHealth) => boolean {
 function describeMissingData({ problems = [], lastError }: RuleHealth): string | null {
   if (problems.includes('query-failed')) return lastError;
   if (problems.includes('no-data')) return 'Series that the rule selects are missing.';
-  return problems.includes('partial') ? 'The datasource returned partial data.' : null;
+  return problems.includes('partial') ? 'The built-in metrics store is starting, and has only partial data.' : null;
 }
 
 function samplesOfRules(

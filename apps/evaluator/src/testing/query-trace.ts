@@ -3,7 +3,7 @@ import { vector } from '../datasource/fake-datasource';
 
 const MINUTE = 60_000;
 
-/** The result of a query at each minute: `#` one series, `.` empty, `!` failed, `?` partial. */
+/** The result of a query at each minute: `#` one series, `.` empty, `!` failed, `?` incomplete. */
 export function queryTrace(text: string): (expr: string, atMs: number) => DatasourceResult {
   return (_, atMs) => {
     switch (text[atMs / MINUTE]) {
@@ -12,7 +12,7 @@ export function queryTrace(text: string): (expr: string, atMs: number) => Dataso
       case '!':
         return { kind: 'failed', reason: 'datasource unavailable' };
       case '?':
-        return { kind: 'vector', samples: [], isComplete: false, warnings: ['a shard is unavailable'] };
+        return { kind: 'vector', samples: [], isComplete: false, warnings: [] };
       default:
         return vector();
     }

@@ -59,6 +59,12 @@ export function describeRuleProblem({ data, pendingPeriods, nowMs }: Explanation
   return periods === null ? [partial] : sentence`${periods}, and ${partial}`;
 }
 
+/** Returns a sentence for each distinct warning that the datasource returned when the alert's rules last ran. */
+export function describeRuleWarnings({ rules }: Explanation): Sentence[] {
+  const warnings = rules.kind === 'rules' ? rules.rules.flatMap((rule) => rule.warnings ?? []) : [];
+  return Array.from(new Set(warnings), (warning) => [`Its rule got a warning from the datasource: ${warning}`]);
+}
+
 function addRejection(state: Sentence, { alert, rejection }: Explanation): Sentence {
   if (rejection === null) return state;
   const details = sentence`at ${{ atMs: rejection.atMs }} ${describeRejection(rejection)}`;

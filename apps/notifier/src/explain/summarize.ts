@@ -1,6 +1,6 @@
 import { getFiringSinceMs } from '@tocsin/labels/alert';
 import { resolvedText } from '../alerts/why-resolved';
-import { describeFiringState, describeRuleProblem, hasSurprisingState } from './alert-sentences';
+import { describeFiringState, describeRuleProblem, describeRuleWarnings, hasSurprisingState } from './alert-sentences';
 import type { Explanation } from './explanation';
 import { describeStaleConfigs } from './hints/config-hints';
 import { type Hint, HINT_KINDS } from './hints/hint';
@@ -29,10 +29,11 @@ const MISTAKES: ReadonlySet<Hint['kind']> = new Set(['route', 'silence', 'inhibi
 export function summarize(explanation: Explanation, deliveries: readonly Delivery[]): Summary {
   const { configs, earlier, matching, nowMs } = explanation;
   const stale = configs === null ? [] : describeStaleConfigs(configs, earlier === null ? null : nowMs);
+  const warnings = describeRuleWarnings(explanation);
   if (matching.length > 0) {
     const problem = describeRuleProblem(explanation);
     const notes = problem === null ? stale : [...stale, sentence`Not firing, but ${problem}.`];
-    return { lead: describeFiringState(explanation), notes };
+    return { lead: describeFiringState(explanation), notes: [...notes, ...warnings] };
   }
   const hints = [...explanation.hints, ...listDeliveryHints(deliveries)];
   hints.sort((a, b) => HINT_KINDS.indexOf(a.kind) - HINT_KINDS.indexOf(b.kind));
@@ -43,7 +44,7 @@ export function summarize(explanation: Explanation, deliveries: readonly Deliver
     const loaded = sentence`The configuration was loaded again at ${{ atMs: earlier.reloadedAtMs }}`;
     notes.push(sentence`${loaded}, so the routes and rules may have been different.`);
   }
-  return { lead: joinSentences([...stale, state], ' '), notes };
+  return { lead: joinSentences([...stale, state], ' '), notes: [...notes, ...warnings] };
 }
 
 function chooseLeadingHint(explanation: Explanation, hints: readonly Hint[]): Hint | undefined {

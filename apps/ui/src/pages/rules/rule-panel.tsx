@@ -54,6 +54,11 @@ export function RulePanel({ entry, history, onBack }: Props) {
         )}
       </div>
       {rule.lastError && <Note tone="critical">{rule.lastError}</Note>}
+      {rule.warnings?.map((warning) => (
+        <Note key={warning} tone="warning">
+          Warning from the datasource: {warning}
+        </Note>
+      ))}
       {noData !== '' && (
         <Note tone="warning" icon={<NoDataIcon />}>
           {noData}

@@ -13,7 +13,7 @@ import { TimeFromNow } from '../../time/times';
 import { useFiringHistory } from './firing-history.client';
 import { RuleList } from './rule-list';
 import { RulePanel } from './rule-panel';
-import { filterRules, type RuleEntry, sortings, statusFilters } from './rules';
+import { filterRules, groupByWarning, type RuleEntry, type RuleWarning, sortings, statusFilters } from './rules';
 import { rulesQuery, rulesRefreshMs } from './rules.client';
 
 /** With more firing alerts than this, reading a day of `ALERTS` would burden the datasource. */
@@ -61,6 +61,7 @@ export default function RulesPage() {
   );
   const failing = entries.filter(({ status }) => status === 'failing');
   const listed = sorting === 'urgent' ? entries.slice(failing.length) : entries;
+  const warnings = groupByWarning(entries);
   const { selected, onBack } = selection;
   return (
     <Screen
@@ -72,6 +73,7 @@ export default function RulesPage() {
       <StaleDataWarning query={query} everyMs={rulesRefreshMs(data.length)} />
       {selection.isMissing && <MissingRowWarning noun="rule" />}
       {failing.length > 0 && <FailingRules entries={failing} onSelect={selection.select} />}
+      {warnings.length > 0 && <DatasourceWarnings warnings={warnings} onSelect={selection.select} />}
       {listed.length > 0 && (
         <Card footer={sort}>
           <RuleList entries={listed} sorting={sorting} history={history} selection={selection} />
@@ -102,6 +104,32 @@ function Totals({ entries }: { entries: readonly RuleEntry[] }) {
         </>
       )}
     </>
+  );
+}
+
+interface DatasourceWarningsProps {
+  readonly warnings: readonly RuleWarning[];
+  readonly onSelect: (entry: RuleEntry) => void;
+}
+
+function DatasourceWarnings({ warnings, onSelect }: DatasourceWarningsProps) {
+  return (
+    <Card>
+      <Rows label="Warnings">
+        <LimitedRows entries={warnings} limit={3}>
+          {({ text, first, count }) => (
+            <ProblemRow
+              key={text}
+              tone="warning"
+              title="Warning from the datasource"
+              note={count === 1 ? first.rule.name : `${count.toLocaleString('en')} rules`}
+              detail={text}
+              onSelect={() => onSelect(first)}
+            />
+          )}
+        </LimitedRows>
+      </Rows>
+    </Card>
   );
 }
 

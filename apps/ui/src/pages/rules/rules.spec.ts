@@ -5,6 +5,7 @@ import {
   formatRuleAddress,
   countFailingRules,
   filterRules,
+  groupByWarning,
   listRuleEntries,
   getRuleStatus,
   formatSeconds,
@@ -112,4 +113,14 @@ describe('formatSeconds', () => {
     [0.0042, '4 ms'],
     [1.26, '1.3 s'],
   ])('formats %s seconds as %s', (seconds, text) => expect(formatSeconds(seconds)).toBe(text));
+});
+
+describe('groupByWarning', () => {
+  it('lists each warning once, with its first rule and the number of rules', () => {
+    const rules = [rule('A'), rule('B', { warnings: ['down'] }), rule('C', { warnings: ['down', 'odd'] })];
+    expect(groupByWarning(listRuleEntries([group('g', rules)]))).toMatchObject([
+      { text: 'down', first: { rule: { name: 'B' } }, count: 2 },
+      { text: 'odd', first: { rule: { name: 'C' } }, count: 1 },
+    ]);
+  });
 });

@@ -111,6 +111,25 @@ export function filterRules(
   return found;
 }
 
+/** A warning from the datasource, with the number of rules that got it and the first of them. */
+export interface RuleWarning {
+  readonly text: string;
+  readonly first: RuleEntry;
+  readonly count: number;
+}
+
+/** Lists each distinct warning once, because a datasource often gives the same warning for all rules. */
+export function groupByWarning(entries: readonly RuleEntry[]): RuleWarning[] {
+  const warningsByText = new Map<string, RuleWarning>();
+  for (const entry of entries) {
+    for (const text of entry.rule.warnings ?? []) {
+      const { first = entry, count = 0 } = warningsByText.get(text) ?? {};
+      warningsByText.set(text, { text, first, count: count + 1 });
+    }
+  }
+  return [...warningsByText.values()];
+}
+
 /** Formats a short duration as `4 ms` or `1.3 s`. */
 export function formatSeconds(seconds: number): string {
   if (seconds >= 1) return `${seconds.toFixed(1)} s`;
