@@ -109,10 +109,11 @@ export function getQueryTimeMs({ group, evaluationTimeMs }: GroupEvaluation): nu
 
 /** Collects the times, external labels, and relabeling rules that are needed to send an evaluation's alerts. */
 export function toSendContext(
-  { evaluationTimeMs, group: { intervalMs } }: Pick<GroupEvaluation, 'group' | 'evaluationTimeMs'>,
+  { evaluationTimeMs, group, previous }: Pick<GroupEvaluation, 'group' | 'evaluationTimeMs' | 'previous'>,
   { settings: { resendDelayMs }, external, relabelConfigs }: RuleEvaluationParts,
 ): SendContext {
-  return { evaluationTimeMs, intervalMs, resendDelayMs, external: external(), relabelConfigs: relabelConfigs() };
+  const intervals = { intervalMs: group.intervalMs, previousIntervalMs: previous?.summary.intervalMs };
+  return { evaluationTimeMs, ...intervals, resendDelayMs, external: external(), relabelConfigs: relabelConfigs() };
 }
 
 /** A query result after the rule's policies for missing data were applied. */

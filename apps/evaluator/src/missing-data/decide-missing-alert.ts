@@ -161,7 +161,8 @@ export function holdUntilChecked(doubt: NoDataState, last: Verdict | undefined, 
   const isOverdue = context.atMs - doubt.sinceMs >= USUAL_DELAY_MS;
   const verdict = holdWithoutData(isOverdue ? 'its data has not been checked yet' : null, doubt, context);
   const hasReason = last?.kind === 'doubt' && last.text !== null;
-  return verdict.kind === 'doubt' && hasReason ? { ...last, doubt } : verdict;
+  if (verdict.kind !== 'doubt') return verdict;
+  return { ...(hasReason ? last : verdict), doubt, isBeingChecked: true };
 }
 
 /** Returns the decision that an alert has timed out, because it had no data for the whole grace period. */

@@ -45,6 +45,7 @@ function setUp(consumerHeader?: string) {
   );
   return {
     clock,
+    endpoint,
     server,
     requests,
     received: () => requests.flat().map(({ labels }) => labels['host'] ?? labels['alertname']),
@@ -84,6 +85,15 @@ describe('AlertmanagerEndpoint', () => {
     await send('A', true);
     await send('B', true);
     expect(requests).toMatchObject([[], [{ evaluatedAtMs: 0 }], [{ evaluatedAtMs: MINUTE_MS }]]);
+  });
+
+  it("keeps an alert's own evaluation time", async () => {
+    const { clock, endpoint, requests } = setUp();
+    const sent = message(MINUTE_MS, 'A');
+    const alerts = sent.alerts.map((alert) => ({ ...alert, evaluatedAtMs: 7 }));
+    endpoint.add(toWaitingAlerts({ ...sent, alerts }, false, 0));
+    await clock.advance(MINUTE_MS);
+    expect(requests.flat()).toMatchObject([{ evaluatedAtMs: 7 }]);
   });
 
   it.each([400, 404, 500])('sends alerts to a server that responds to the empty list with %i', async (status) => {

@@ -66,13 +66,14 @@ export type Verdict =
   | { readonly kind: 'over'; readonly resolution: Resolution }
   /**
    * The alert has no data. `text` is the reason to show, or null if the gap is still too short to mention. `silentJob`
-   * is set if the alert's whole job sends no data.
+   * is set if the alert's whole job sends no data. `isBeingChecked` is set if the check has no result yet.
    */
   | {
       readonly kind: 'doubt';
       readonly doubt: NoDataState;
       readonly text: string | null;
       readonly silentJob?: SilentJob;
+      readonly isBeingChecked?: true;
     }
   /** The alert has had no data for the whole grace period. It times out, although the problem may still exist. */
   | { readonly kind: 'expired'; readonly text: string };
@@ -120,6 +121,11 @@ export interface TrackedAlert {
   readonly annotationSource: AnnotationSource | null;
   readonly value: number;
   readonly state: Exclude<AlertState, Inactive>;
+  /**
+   * The evaluation time since which the alert has been waiting for its missing-data check, if it is. Not stored,
+   * because a check ends with its process.
+   */
+  readonly checkStartedMs?: number | undefined;
 }
 
 /** The alerts of a rule by `toLabelsKey`. */
