@@ -64,6 +64,7 @@ describe('the pages for users', () => {
       'collector.filesystem.mount-points-exclude',
       'push.disable-consistency-check',
       'push.enable-utf8-names',
+      'query.partial-response',
       'query.replica-label',
       'web.enable-remote-write-receiver',
     ];
