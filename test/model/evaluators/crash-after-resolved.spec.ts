@@ -27,7 +27,7 @@ interface Scenario {
 }
 
 /**
- * Lets an evaluator die between sending alerts and saving their state, and another one repeat that evaluation and go on.
+ * Lets an evaluator die between sending alerts and saving their state, and another one repeat that evaluation.
  * Returns the changes of the alert in the messages, which is what Alertmanager would see, and in Tocsin's notifier.
  */
 async function play({ mem, up, intervalMs, checkQueryMs, diesAtMs }: Scenario) {
@@ -45,7 +45,7 @@ async function play({ mem, up, intervalMs, checkQueryMs, diesAtMs }: Scenario) {
   const parts = { clock, disk: memoryStore(), resendDelayMs: 1, onNoData: null, groups: () => [group] };
   const first = anEvaluator({ ...parts, datasource: fast });
   const { sender } = first;
-  const second = anEvaluator({ ...parts, datasource: slow, sender });
+  let second: typeof first | undefined;
 
   let hasDied = false;
   const save = first.states.save.bind(first.states);
@@ -56,7 +56,10 @@ async function play({ mem, up, intervalMs, checkQueryMs, diesAtMs }: Scenario) {
   };
   const evaluate = async (atMs: number): Promise<void> => {
     if (!hasDied) await first.service.evaluate(group, atMs, NEVER);
-    if (hasDied) await second.service.evaluate(group, atMs, NEVER);
+    if (!hasDied) return;
+    // An evaluator reads the disk when it starts.
+    second ??= anEvaluator({ ...parts, datasource: slow, sender });
+    await second.service.evaluate(group, atMs, NEVER);
   };
   const passUntil = async (untilMs: number): Promise<void> => {
     do await settle();

@@ -77,7 +77,7 @@ describe.each([
 });
 
 describe('an alert of a MetricsQL rule', () => {
-  /** `trace` has the result of each minute: `#` the series, `.` empty, `w` empty with a warning, `p` empty and partial. */
+  /** `trace` has the result of each minute: `#` the series, `.` empty, `w` only a warning, `p` only `isPartial`. */
   async function play(trace: string, rule: RuleText = {}) {
     const results = { '#': vector({ instance: 'a' }), '.': vector(), w: WARNED, p: PARTIAL };
     const through = (): Datasource => ({
