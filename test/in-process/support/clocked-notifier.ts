@@ -5,11 +5,11 @@ import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { NotifierOptions } from '@tocsin/notifier/app/notifier-options';
 import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
 import { DEFAULT_OPTIONS } from '@tocsin/notifier/testing/default-options';
-import { DiskLineLog } from '@tocsin/state/disk/disk-line-log';
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { TempDirectory } from '../../support/temp-directory';
+import { StoredDueQueue } from './stored-due-queue';
 
 /** Maximum number of checks whether a notifier is idle; one per ms while it waits for the network. */
 const MAX_CHECKS = 20_000;
@@ -31,6 +31,7 @@ export interface PostedAlert {
  *  idle. It keeps its state when it is stopped and started again. */
 export class ClockedNotifier {
   private readonly directory = new TempDirectory();
+  private readonly dueQueues = [new StoredDueQueue('due-log-groups'), new StoredDueQueue('due-log-deliveries')];
   private running: RunningNotifier | null = null;
   /** The number of deliveries that the test leaves without a response. The notifier counts as idle in spite of them. */
   pendingDeliveries = 0;
@@ -185,15 +186,9 @@ export class ClockedNotifier {
   /** `idle`: no group or delivery is due or in progress. `waiting`: something is due, and nothing is in progress. */
   private readActivity(): 'idle' | 'waiting' | 'busy' {
     const nowMs = this.seen.nowMs();
-    let isDue = false;
-    let inProgress = 0;
-    for (const table of ['due-log-groups', 'due-log-deliveries']) {
-      for (const text of new Map(new DiskLineLog(this.store, table, () => null).load()).values()) {
-        const [dueMs = 0, , unfinished = 0] = text.split(' ').map(Number);
-        if (unfinished > 0) inProgress++;
-        else isDue ||= dueMs <= nowMs;
-      }
-    }
+    const work = this.dueQueues.flatMap((queue) => queue.read(this.store));
+    const inProgress = work.filter(({ isInProgress }) => isInProgress).length;
+    const isDue = work.some(({ dueMs, isInProgress }) => !isInProgress && dueMs <= nowMs);
     if (inProgress > this.pendingDeliveries) return 'busy';
     return isDue ? 'waiting' : 'idle';
   }
