@@ -1,18 +1,27 @@
 // `npm test [-- FILTERS]` sets everything up and runs the quick suites, or the files of any suite that match a filter.
-// Its last line is `N passed, N failed[, N skipped]`. `--rest` runs the long suites. `--all` runs every suite with new
-// seeds, then the quick ones on each newer Node.js version. In CI, a program that can't be downloaded fails the run.
-import { chmodSync, mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
+// `-t PATTERN` selects tests by name. `--rest` runs the long suites. `--all` runs every suite with new seeds, then the
+// quick ones on each newer Node.js version. The last line is `N passed, N failed[, N skipped]`. In CI, a program that
+// can't be downloaded fails the run.
+import { chmodSync, mkdtempSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { root, run } from './lib/process.mjs';
+import { parseArgs } from 'node:util';
+import { fail, root, run } from './lib/process.mjs';
 import { providePrograms } from './lib/programs.mjs';
+import { showProgress } from './lib/progress.mjs';
 import { killProcessesWith, startRedis } from './lib/servers.mjs';
 import { build } from './lib/setup.mjs';
-import { TestResults } from './lib/test-results.mjs';
+import { formatRerunCommand, formatTestName, TestResults } from './lib/test-results.mjs';
+import { TIMED_WORKERS } from './lib/test-workers.mjs';
+
+const VITEST = 'node_modules/.bin/vitest';
 
 /** Projects of `vitest.config.ts`. */
 const QUICK = ['together'];
 const LONG = ['long', 'timed'];
+
+/** The timed tests mostly wait, but need the CPU without delay. The other long tests use what they leave over. */
+const REST_LANES = [{ projects: ['timed'] }, { projects: ['long'], isBackground: true }];
 
 /** The supported Node.js LTS versions other than the one in package.json. */
 const NODE_VERSIONS = ['26'];
@@ -26,10 +35,11 @@ const MAY_BE_FLAKY = /^test\/processes\/(?!system\/crash-recovery|cluster\/(?!up
 /** If more files than this fail, they probably have a common cause, so none is retried. */
 const MAX_RETRIED_FILES = 5;
 
-const args = process.argv.slice(2);
-const filters = args.filter((arg) => !arg.startsWith('--'));
-const isAll = args.includes('--all');
-const isRest = args.includes('--rest');
+/** A common cause can fail thousands of tests, so only the first ones get a command that runs them alone. */
+const MAX_LISTED_FAILURES = 20;
+
+const { values: flags, positionals: filters } = parseCommandLine();
+const { all: isAll, rest: isRest } = flags;
 const hasLongTests = isAll || isRest || filters.length > 0;
 
 const [{ env: programs, advice, leftOut }] = await Promise.all([providePrograms({ filters, hasLongTests }), build()]);
@@ -53,22 +63,54 @@ process.on('exit', () => {
 });
 
 const projects = isRest ? LONG : hasLongTests ? [...QUICK, ...LONG] : QUICK;
-const chosen = projects.flatMap((name) => ['--project', name]);
+const report = await runTests(isRest && filters.length === 0 ? REST_LANES : [{ projects }], filters);
+if (flags.report !== undefined) writeFileSync(flags.report, JSON.stringify(report));
 
-const results = await runTests(filters);
+const results = new TestResults(report);
 const retriedFiles = results.failedFiles.filter((file) => MAY_BE_FLAKY.test(file));
 if (retriedFiles.length <= MAX_RETRIED_FILES) {
   for (const file of retriedFiles) {
     console.log(`\nRunning ${file} again, alone`);
-    results.addSecondRun(file, await runTests([file]));
+    results.addRetry(file, new TestResults(await runTests([{ projects }], [file])));
   }
 }
-for (const name of results.flaky) console.log(`Flaky: ${name} failed, then passed alone`);
+printRetries(results.retries);
+printFailures(results.failures);
 const failedVersions = isAll ? await testNodeVersions() : [];
 for (const version of failedVersions) console.log(`Failed: the quick tests on Node.js ${version}`);
 const notTested = advice ? await reportLeftOut() : 0;
 const { passed, failed, skipped } = results.counts;
 finish({ passed, failed: failed + failedVersions.length, skipped: skipped + notTested });
+
+function parseCommandLine() {
+  const options = {
+    all: { type: 'boolean', default: false },
+    rest: { type: 'boolean', default: false },
+    name: { type: 'string', short: 't' },
+    // The file to which the results are written as JSON, for `.ci/run`.
+    report: { type: 'string' },
+  };
+  try {
+    return parseArgs({ options, allowPositionals: true });
+  } catch (error) {
+    return fail(`${error.message}\nUsage: npm test -- [PART_OF_A_PATH …] [-t NAME_PATTERN]`);
+  }
+}
+
+function printRetries(retries) {
+  if (retries.length > 0) console.log('\nRetried. A test that fails by chance is a bug, so please report or fix it:');
+  for (const { failure, hasPassed } of retries) {
+    console.log(`  ${formatTestName(failure)}: ${hasPassed ? 'passed at the second run' : 'its file failed again'}`);
+  }
+}
+
+function printFailures(failures) {
+  const script = isAll ? 'npm run test:all' : isRest ? 'npm run test:rest' : 'npm test';
+  for (const failure of failures.slice(0, MAX_LISTED_FAILURES)) {
+    console.log(`\nFailed: ${formatTestName(failure)}\n  ${formatRerunCommand(script, failure)}`);
+  }
+  if (failures.length > MAX_LISTED_FAILURES) console.log(`\n${failures.length - MAX_LISTED_FAILURES} more failed.`);
+}
 
 /** Returns the versions on which the quick tests fail. npm has a package with each version of Node.js. */
 async function testNodeVersions() {
@@ -84,24 +126,52 @@ async function testNodeVersions() {
   return failedOn;
 }
 
-async function runTests(files) {
-  const report = join(scratch, 'report.json');
-  rmSync(report, { force: true });
-  const reporters = ['--reporter=default', '--reporter=./scripts/lib/test-results.mjs'];
-  const options = { show: true, env: { ...env, TOCSIN_TEST_REPORT: report, TOCSIN_TEST_LEFT_OUT: leftOut.join(' ') } };
-  const { code } = await vitest(['run', ...reporters, ...chosen, ...files], options);
-  return new TestResults(readJson(report), code);
+/**
+ * Runs one Vitest process for each lane, all at the same time, and returns their combined `TestReport`.
+ *
+ * @param {{ projects: string[], isBackground?: boolean }[]} lanes A background lane runs with a lower CPU priority.
+ * @param {string[]} files Parts of paths. Without any, all files of the projects run.
+ */
+async function runTests(lanes, files) {
+  const directories = lanes.map(() => mkdtempSync(join(scratch, 'lane-')));
+  const done = showProgress(() => {
+    const counts = directories.map((directory) => readJson(join(directory, 'progress.json')) ?? [0, 0]);
+    const [ended, all] = counts.reduce((sum, count) => [sum[0] + count[0], sum[1] + count[1]]);
+    return all === 0 ? 'Running the tests' : `Running the tests: ${ended} of ${all} files done`;
+  });
+  const reports = await Promise.all(lanes.map((lane, index) => runLane(lane, files, directories[index])));
+  done('Ran the tests');
+  return { files: reports.flatMap(({ files }) => files), hasOtherErrors: reports.some((one) => one.hasOtherErrors) };
 }
 
-function vitest(vitestArgs, options) {
-  return run('node_modules/.bin/vitest', vitestArgs, { env, ...options });
+async function runLane({ projects, isBackground = false }, files, directory) {
+  const names = flags.name === undefined ? [] : [`--testNamePattern=${flags.name}`];
+  const vitestArgs = ['run', '--reporter=./scripts/lib/test-reporter.mjs', ...selectProjects(projects), ...names];
+  const laneEnv = {
+    ...env,
+    TOCSIN_TEST_REPORT: join(directory, 'report.json'),
+    TOCSIN_TEST_PROGRESS: join(directory, 'progress.json'),
+    TOCSIN_TEST_PORT_RANGE: `${process.pid + (isBackground ? TIMED_WORKERS : 0)}`,
+    TOCSIN_TEST_LEFT_OUT: leftOut.join(' '),
+  };
+  const [command, ...args] = [...(isBackground ? ['nice', '-n', '10'] : []), VITEST, ...vitestArgs, ...files];
+  const { code } = await run(command, args, { show: true, env: laneEnv });
+  const report = readJson(laneEnv.TOCSIN_TEST_REPORT) ?? { files: [], hasOtherErrors: true };
+  // Vitest can fail without a failing test, as when no file matches.
+  const isUnexplained = code !== 0 && !report.files.some(({ isFailed }) => isFailed);
+  return isUnexplained ? { ...report, hasOtherErrors: true } : report;
+}
+
+function selectProjects(names) {
+  return names.map((name) => `--project=${name}`);
 }
 
 /** Names the files of this run that need a missing program, and returns the number of their tests. */
 async function reportLeftOut() {
   const asked = leftOut.filter((file) => filters.length === 0 || filters.some((filter) => file.includes(filter)));
   const listFile = join(scratch, 'list.json');
-  if (asked.length > 0) await vitest(['list', ...chosen, `--json=${listFile}`, ...asked]);
+  if (asked.length > 0)
+    await run(VITEST, ['list', ...selectProjects(projects), `--json=${listFile}`, ...asked], { env });
   const files = readJson(listFile)?.map(({ file }) => `  ${file.replace(root, '')}`) ?? asked;
   const lines = [...new Set(files.sort())];
   console.log(`\nNOT TESTED, because programs are missing:\n${lines.join('\n')}\n\n${advice}`);

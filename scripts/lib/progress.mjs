@@ -4,7 +4,7 @@
 const running = new Set();
 
 /**
- * Shows a task and the seconds that pass: in one line of a terminal, and otherwise in a new line every five seconds.
+ * Shows a task and the seconds that pass: in one line of a terminal, and otherwise in a new line every 20 seconds.
  *
  * @param {string | (() => string)} task A function is called for each update.
  * @returns {(result: string) => void} Ends the task and prints its result.
@@ -24,7 +24,7 @@ export function showProgress(task) {
 
   running.add(describe);
   update();
-  const timer = setInterval(update, stdout.isTTY ? 1_000 : 5_000);
+  const timer = setInterval(update, stdout.isTTY ? 1_000 : 20_000);
   return (result) => {
     clearInterval(timer);
     running.delete(describe);

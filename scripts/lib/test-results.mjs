@@ -1,66 +1,71 @@
 // Collects the results of a test run, and merges in the results of files that are retried.
-import { writeFileSync } from 'node:fs';
 
-/** @typedef {{ name: string, isFailed: boolean, tests: { name: string, state: string }[] }} TestFile */
-
-/** A Vitest reporter that writes each test's result, and errors outside of tests, to the file in TOCSIN_TEST_REPORT. */
-export default class TestReporter {
-  onTestRunEnd(modules, unhandledErrors) {
-    // For an unhandled error, Vitest records which file was running at the time.
-    const blamed = new Set(unhandledErrors.map((error) => error.VITEST_TEST_PATH));
-    const files = modules.map((module) => ({
-      name: module.relativeModuleId,
-      isFailed: module.state() === 'failed' || blamed.has(module.moduleId),
-      tests: [...module.children.allTests()].map((test) => ({ name: test.fullName, state: test.result().state })),
-    }));
-    const hasOtherErrors = [...blamed].some((path) => !modules.some(({ moduleId }) => moduleId === path));
-    writeFileSync(process.env.TOCSIN_TEST_REPORT, JSON.stringify({ files, hasOtherErrors }));
-  }
-}
+/**
+ * @typedef {{ name: string, isFailed: boolean, durationMs: number, tests: { titles: string[], state: string }[] }} TestFile
+ * @typedef {{ files: TestFile[], hasOtherErrors: boolean }} TestReport
+ * @typedef {object} Result
+ * @property {string | null} file Null for a failure of the run itself, such as a worker that crashed.
+ * @property {string[]} titles Empty if the file failed outside its tests.
+ * @property {string} state Vitest's state, such as `passed`, `failed`, or `skipped`.
+ */
 
 export class TestResults {
-  /** Tests and files that failed in the first run and passed in the second. */
-  flaky = [];
-  /** The state of each test by name, such as `passed`. A file that failed without a failing test also has an entry. */
-  #states = new Map();
-  #failedFiles = new Set();
+  /** @type {Result[]} */
+  #results = [];
+  /** @type {{ failure: Result, hasPassed: boolean }[]} The failures that got a second run. */
+  retries = [];
 
-  /**
-   * @param {{ files: TestFile[], hasOtherErrors: boolean } | null} report Null if the run didn't finish.
-   * @param {number} code Vitest's exit status, which can be nonzero without a failing test, as when no test matches.
-   */
-  constructor(report, code) {
-    for (const { name: file, isFailed, tests } of report?.files ?? []) {
-      // Append the index, because two tests may have the same name.
-      tests.forEach(({ name, state }, index) => this.#states.set(`${file} > ${name} #${index}`, state));
-      if (isFailed) this.#failedFiles.add(file);
-      if (isFailed && !tests.some(({ state }) => state === 'failed')) this.#states.set(file, 'failed');
+  /** @param {TestReport} report */
+  constructor({ files, hasOtherErrors }) {
+    for (const { name: file, isFailed, tests } of files) {
+      this.#results.push(...tests.map((test) => ({ file, ...test })));
+      if (isFailed && !tests.some(hasFailed)) this.#results.push({ file, titles: [], state: 'failed' });
     }
-    const isUnexplained = code !== 0 && this.#failedFiles.size === 0;
-    if (report === null || report.hasOtherErrors || isUnexplained) this.#states.set('the run itself', 'failed');
+    const hasRunNothing = !this.#results.some(({ state }) => state === 'passed' || state === 'failed');
+    if (hasOtherErrors || hasRunNothing) this.#results.push({ file: null, titles: [], state: 'failed' });
+  }
+
+  get failures() {
+    return this.#results.filter(hasFailed);
   }
 
   get failedFiles() {
-    return [...this.#failedFiles];
+    return [...new Set(this.failures.flatMap(({ file }) => file ?? []))];
   }
 
-  /** Merges in the retry of a file. Tests that failed before and passed now count as passed, and as flaky. */
-  addSecondRun(file, second) {
-    for (const [name, state] of second.#states) {
-      const first = this.#states.get(name);
-      if (state !== 'passed' || first === 'passed') continue;
-      if (first === 'failed') this.flaky.push(name.replace(/ #\d+$/, ''));
-      this.#states.set(name, 'passed');
-    }
-    if (this.#states.get(file) !== 'failed' || second.#failedFiles.has(file)) return;
-    this.flaky.push(file);
-    this.#states.delete(file);
+  /** Records the retry of a file. If the whole file passed this time, its results replace those of the first run. */
+  addRetry(file, second) {
+    const hasPassed = second.failures.length === 0;
+    for (const failure of this.failures) if (failure.file === file) this.retries.push({ failure, hasPassed });
+    if (hasPassed) this.#results = [...this.#results.filter((result) => result.file !== file), ...second.#results];
   }
 
   get counts() {
-    const states = [...this.#states.values()];
-    const passed = states.filter((state) => state === 'passed').length;
-    const failed = states.filter((state) => state === 'failed').length;
-    return { passed, failed, skipped: states.length - passed - failed };
+    const passed = this.#results.filter(({ state }) => state === 'passed').length;
+    const failed = this.failures.length;
+    return { passed, failed, skipped: this.#results.length - passed - failed };
   }
+}
+
+function hasFailed({ state }) {
+  return state === 'failed';
+}
+
+/** Returns the name of a result as Vitest prints it, such as `a.spec.ts > parse > rejects an empty text`. */
+export function formatTestName({ file, titles }) {
+  return [file ?? 'the run itself, outside any test file', ...titles].join(' > ');
+}
+
+/**
+ * Returns the shell command that runs only this test, or its whole file if the failure was outside a test.
+ *
+ * @param {string} script The command of the run, such as `npm test`. It decides how many random cases a test tries.
+ * @param {Result} result
+ */
+export function formatRerunCommand(script, { file, titles }) {
+  if (file === null) return script;
+  if (titles.length === 0) return `${script} -- ${file}`;
+  // Vitest matches a regular expression against the titles, joined by spaces.
+  const pattern = titles.join(' ').replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+  return `${script} -- ${file} -t '^${pattern.replaceAll('\n', '\\n').replaceAll("'", "'\\''")}$'`;
 }

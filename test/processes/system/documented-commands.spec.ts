@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { Reader, ROOT, startsServer } from '../../support/documentation/reader';
 import { parseSteps, type Step } from '../../support/documentation/steps';
 import { startSurroundings, type Surroundings } from '../../support/documentation/surroundings';
+import { LOCK_LIMIT_MS, lockQuickStart } from '../../support/quick-start-lock';
 import { Started } from '../../support/started';
 import { waitFor } from '../../support/wait-for';
 
@@ -71,9 +72,10 @@ let surroundings: Surroundings;
 let reader: Reader;
 
 beforeAll(async () => {
+  await started.add(lockQuickStart());
   surroundings = await startSurroundings(started);
   reader = await started.add(Reader.create(surroundings.standIns));
-});
+}, LOCK_LIMIT_MS);
 afterAll(() => started.stopAll());
 
 describe('the commands of the documentation', () => {

@@ -9,11 +9,14 @@ const FIRST = 12_000;
 const RANGES = 20;
 const COUNT = 500;
 
+/** `scripts/test.mjs` chooses the first range if it runs two Vitest processes at the same time. */
+const firstRange = Number(process.env['TOCSIN_TEST_PORT_RANGE'] ?? process.ppid);
+
 /**
  * Each worker of a run has its own range. Otherwise one could take the port of a server that another one starts or
  * restarts.
  */
-const range = (process.ppid + Number(process.env['VITEST_POOL_ID'] ?? process.pid)) % RANGES;
+const range = (firstRange + Number(process.env['VITEST_POOL_ID'] ?? process.pid)) % RANGES;
 
 /** Workers of two concurrent runs may share a range, so consecutive process IDs start far apart in it. */
 let next = process.pid * 309;

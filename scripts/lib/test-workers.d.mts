@@ -1,0 +1,2 @@
+export const TEST_WORKERS: number;
+export const TIMED_WORKERS: number;
