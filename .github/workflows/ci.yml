@@ -13,19 +13,40 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  test:
+  static:
+    runs-on: ubuntu-latest
+    container: node:24-bookworm
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+      # The checkout belongs to another user than the container's.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run static
+
+  quick:
     runs-on: ubuntu-latest
     # The tests compare with Debian's Prometheus and Alertmanager, which they download.
     container:
       image: node:24-bookworm
-      # The tests of the packages mount file systems. Without an init process, killed servers would remain as zombies.
+      # Without an init process, killed servers would remain as zombies.
+      options: --init
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run quick
+
+  long:
+    runs-on: ubuntu-latest
+    container:
+      image: node:24-bookworm
+      # The tests of the packages mount file systems.
       options: --privileged --init
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
         # A test builds the last release.
         with: { fetch-depth: 0 }
-      # The checkout belongs to another user than the container's.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # Otherwise the chart's tests would build Helm from source.
       - uses: azure/setup-helm@v4
@@ -34,7 +55,7 @@ jobs:
         with: { go-version: stable, cache: false }
       # Tests need Java for its push clients, and debootstrap to install the packages on an empty Debian.
       - run: apt-get update && apt-get install -y default-jdk-headless maven debootstrap iproute2
-      - run: .ci/run
+      - run: .ci/run long
       # These tests need root, Helm, or conda-forge, so `.ci/run` leaves them out.
       - uses: mamba-org/setup-micromamba@v2
         with: { init-shell: none, micromamba-binary-path: /usr/local/bin/micromamba }
