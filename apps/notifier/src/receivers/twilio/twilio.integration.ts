@@ -1,6 +1,7 @@
 import { labelValue } from '@tocsin/labels/label-set';
 import type { DeliveryOutcome } from '../../notifications/delivery';
-import { joinErrorProperties, RETRY_429, toOutcomeByStatus } from '../sending/http-outcome';
+import { findErrorInBody, getStringProperty, joinErrorProperties, parseJsonObject, RETRY_429, toOutcomeByStatus } from '../sending/http-outcome';
+import { checkAcceptedForPerson } from '../sending/person-outcome';
 import { loadSetting } from '../sending/secret-file.loader';
 import type { HttpAttempt } from '../sending/sender';
 import { buildGroupTitle } from '../templates/fallback-message';
@@ -23,9 +24,19 @@ export async function send(config: TwilioConfig, attempt: HttpAttempt): Promise<
     body: new URLSearchParams({ To: to, From: from, Twiml: buildCallTwiml(attempt.facts) }).toString(),
     secrets: [token, credentials],
   });
-  return toOutcomeByStatus(result, attempt.nowMs(), RETRY_429, ({ body }) =>
-    joinErrorProperties(body, ['message'], ''),
+  return (
+    checkAcceptedForPerson(attempt, result, findCallError) ??
+    toOutcomeByStatus(result, attempt.nowMs(), RETRY_429, ({ body }) => joinErrorProperties(body, ['message'], ''))
   );
+}
+
+/** The statuses of a call that has ended without anyone picking up. Source: Twilio's Call resource. */
+const UNANSWERED: ReadonlySet<string> = new Set(['busy', 'canceled', 'failed', 'no-answer']);
+
+/** Returns why a 2xx response means that the phone won't ring, or null if it doesn't say so. */
+function findCallError(body: string): string | null {
+  const status = getStringProperty(parseJsonObject(body) ?? {}, 'status');
+  return UNANSWERED.has(status) ? `the call has the status ${status}` : findErrorInBody(body);
 }
 
 /**
