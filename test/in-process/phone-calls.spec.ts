@@ -55,6 +55,20 @@ describe('a phone', () => {
     expect(await run.notifier.request('GET', '/api/tocsin/v1/escalations')).toMatchObject({ escalations: [] });
   });
 
+  it.each([
+    ['timed out with no data', { tocsin_no_data: 'target db1:9100 is down' }],
+    ['was not sent again', {}],
+  ])('says that the problem may go on if the alert %s', async (_, annotations) => {
+    const run = await PagingRun.start(started, onlyPhone);
+    await run.notifier.request('POST', '/api/v2/alerts', [{ labels: { alertname: 'DiskFull' }, annotations }]);
+    const noData = /^200 Tocsin has no data for these alerts\. The problem may go on/;
+    // The second time, the alert has left the store.
+    for (const minutes of [6, 10]) {
+      await run.passMinutes(minutes);
+      expect([await press(run, '1'), await press(run, '2')]).toEqual(Array(2).fill(expect.stringMatching(noData)));
+    }
+  });
+
   it('reassigns to the next person with key 2, and says if no one is left', async () => {
     const run = await PagingRun.start(started, onlyPhone);
     await run.notifier.fire(['DiskFull']);

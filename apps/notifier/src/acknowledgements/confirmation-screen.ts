@@ -31,6 +31,12 @@ export interface ConfirmationScreenContext {
 const MAX_ALERTS = 5;
 const MAX_LINKED = 100;
 
+/** The status if a link had no effect on a problem that may go on. With 200, ntfy would dismiss the notification. */
+const NOTHING_CHANGED = 409;
+
+const NO_DATA_TEXT = 'The problem may go on, so check it yourself. Nothing was changed.';
+const LOCAL_CHANGE_TEXT = 'Redis is unavailable, so other notifiers may still page people.';
+
 const BUTTONS: Readonly<Record<LinkedAction, string>> = { acknowledge: 'Acknowledge', silence: 'Silence for 1 h' };
 
 /**
@@ -130,12 +136,12 @@ function getContent(state: LinkState, nowMs: number): Content {
     case 'refused':
       return { status: 400, title: 'Not possible', text: state.message };
     case 'resolved':
-      // This avoids the word "resolved", because the alerts may have timed out with no data.
-      return { status: 200, title: 'The alerts no longer fire', text: 'There is nothing to acknowledge or silence.' };
+      return { status: 200, title: 'The alerts no longer fire', text: 'They have resolved, so there is nothing to do.' };
+    case 'no data':
+      return { status: NOTHING_CHANGED, title: 'Tocsin has no data for these alerts', text: NO_DATA_TEXT };
     case 'outdated': {
       const text = 'Alerts are firing that this notification does not cover. Use the latest one, or open the alerts.';
-      // With status 200, ntfy would dismiss the notification as if the action had worked.
-      return { status: 409, title: 'Nothing changed: this notification is out of date', text };
+      return { status: NOTHING_CHANGED, title: 'Nothing changed: this notification is out of date', text };
     }
     case 'silenced':
       return { status: 200, title: 'Already silenced', text: '', alerts: state.alerts };
@@ -173,17 +179,22 @@ function getContent(state: LinkState, nowMs: number): Content {
     case 'done': {
       const { by, alerts } = state;
       if (state.action === 'silence') {
-        const text = `By ${by}, until ${formatUtcMinute(state.untilMs)}. Only these alerts:`;
+        const warning = state.isLocal ? ` ${LOCAL_CHANGE_TEXT}` : '';
+        const text = `By ${by}, until ${formatUtcMinute(state.untilMs)}.${warning} Only these alerts:`;
         return { status: 200, title: 'Silenced for 1 h', text, alerts };
       }
-      const text = state.areSuppressed
-        ? 'The alerts are silenced, inhibited, or muted, so no one gets an update for now.'
-        : 'Everyone who was notified gets an update. No one else will be paged.';
+      const text = describeAcknowledgedEffect(state);
       const lasts = state.untilMs && formatPrometheusDuration(Math.round((state.untilMs - nowMs) / 60_000) * 60_000);
       const end = lasts && !state.areSuppressed ? ` If the alerts still fire in ${lasts}, Tocsin pages again.` : '';
       return { status: 200, title: `Acknowledged by ${by}`, text: text + end, alerts, canUnacknowledge: true };
     }
   }
+}
+
+function describeAcknowledgedEffect({ isLocal, areSuppressed }: Record<'isLocal' | 'areSuppressed', boolean>): string {
+  if (isLocal) return LOCAL_CHANGE_TEXT;
+  if (areSuppressed) return 'The alerts are silenced, inhibited, or muted, so no one gets an update for now.';
+  return 'Everyone who was notified gets an update. No one else will be paged.';
 }
 
 /** Lists the alerts, such as `DiskFull db1, DiskFull db2 and 3 more`. */

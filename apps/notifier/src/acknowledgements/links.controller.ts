@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { Body, Controller, Get, Head, Param, Post, Query, Req, Res } from '@nestjs/common';
+import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { Open } from '@tocsin/http/server/access/access.decorator';
 import { KIB, MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
@@ -18,6 +19,8 @@ import { formatChatReply, formatSpokenReply, renderConfirmationScreen } from './
 const MAX_LOADING_GRAPHS = 2;
 const MAX_SPOKEN_LENGTH = 1_000;
 
+const KEY_FAILED = 'Tocsin has no data at the moment. The problem may go on, and your key may have had no effect.';
+
 /**
  * Serves the links in notifications at `/a/TOKEN`. Email scanners open links, so only POST changes anything. `/a/slack`
  * and `/a/telegram` receive button presses from those chats, and Twilio posts the keys of a phone call to `?do=key`.
@@ -33,6 +36,7 @@ export class LinksController {
     private readonly datasource: DatasourceClient,
     private readonly urls: ServerUrls,
     private readonly clock: Clock,
+    private readonly log: Log,
   ) {}
 
   @Get(':token')
@@ -79,7 +83,14 @@ export class LinksController {
     if (key !== KEYS.acknowledge && key !== KEYS.reassign) {
       return buildTwiml({ speech: `Nothing was changed. ${KEY_PROMPT}`, times: 3, keyUrl });
     }
-    const state = await (key === KEYS.acknowledge ? this.actions.act(token) : this.reassignment.reassign(token, null));
+    let state: LinkState;
+    try {
+      state = await (key === KEYS.acknowledge ? this.actions.act(token) : this.reassignment.reassign(token, null));
+    } catch (error) {
+      // After an error status, Twilio would hang up without telling the person what happened.
+      this.log.warn('Cannot handle the key of a phone call; the call offers the keys again', { err: error });
+      return buildTwiml({ speech: `${KEY_FAILED} ${KEY_PROMPT}`, times: 3, keyUrl });
+    }
     const speech = toSpeech(formatSpokenReply(state, this.clock.nowMs()), MAX_SPOKEN_LENGTH);
     if (state.kind !== 'not reassigned') return buildTwiml({ speech, times: 1, keyUrl: null });
     return buildTwiml({ speech: `${speech} Press ${KEYS.acknowledge} to acknowledge.`, times: 1, keyUrl });

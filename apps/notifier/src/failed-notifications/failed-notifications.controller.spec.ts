@@ -114,7 +114,7 @@ describe('/api/tocsin/v1/failed-notifications', () => {
   it.each([
     ['POST', '/unknown-1/retry', 404, 'unknown failed notification "unknown-1"'],
     ['DELETE', '/unknown-1', 404, 'unknown failed notification "unknown-1"'],
-    ['POST', '/ended-1/retry', 400, 'not retried: all alerts of the group are resolved'],
+    ['POST', '/ended-1/retry', 400, 'not retried: all alerts of the group have ended'],
     ['POST', '/retry', 400, 'parameter receiver: expected the name of a receiver'],
     ['POST', '/retry?receiver=a&receiver=b', 400, 'parameter receiver: given more than once'],
     ['POST', '/retry?receivers=a', 400, 'unknown parameter receivers; available: receiver'],

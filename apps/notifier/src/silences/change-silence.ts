@@ -170,7 +170,7 @@ function describeAction(action: SilenceAction, silence: Silence, matchers: strin
   if (action.kind === 'created') return `silence ${matchers} ${created}`;
   if (action.kind === 'replaced')
     return `silence ${matchers} ${created} (replaces ${action.replaces}${by && `, changed${by}`})`;
-  const why = action.kind === 'expired' && action.because === 'resolved' ? ', because its alerts have resolved' : '';
+  const why = action.kind === 'expired' && action.because === 'resolved' ? ', because its alerts have ended' : '';
   return `silence ${matchers} ${action.kind}${by}${why} (${created})`;
 }
 

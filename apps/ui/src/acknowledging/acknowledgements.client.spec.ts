@@ -47,7 +47,7 @@ describe('acknowledgeAlerts', () => {
 
   it('says why nothing was acknowledged', async () => {
     const acknowledge = (...groups: string[]) => acknowledgeAlerts({ groups, alerts: [alertIn('1', ...groups)] }, body);
-    await expect(acknowledge('resolved-1', 'resolved-2')).rejects.toThrow('These alerts have resolved.');
+    await expect(acknowledge('resolved-1', 'resolved-2')).rejects.toThrow('the problem may go on');
     await expect(acknowledge('resolved', 'taken')).rejects.toThrow('already acknowledged by omar');
   });
 });

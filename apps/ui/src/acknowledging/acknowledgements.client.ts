@@ -11,6 +11,9 @@ import { mapConcurrently, requestChange, RequestError } from '../api/request.cli
 import { rememberUserName, getUserName } from '../browser/local-storage.client';
 import type { Snapshot } from '../live/snapshot';
 
+/** A 404 doesn't say whether the alerts resolved or timed out with no data. */
+const ALERTS_ENDED = 'Tocsin has no current data for these alerts, and the problem may go on. See History for how they ended.';
+
 /** The alerts to acknowledge, and the IDs of the alert groups in which to acknowledge them. */
 export interface AcknowledgeTarget {
   readonly groups: readonly string[];
@@ -25,7 +28,7 @@ export interface Acknowledged extends AcknowledgeTarget {
 
 /**
  * Acknowledges the alerts, with one request for each group.
- * Throws if all of them have resolved, or if someone else already acknowledged them and `body.replace` is false.
+ * Throws if all of them have ended, or if someone else already acknowledged them and `body.replace` is false.
  */
 export async function acknowledgeAlerts(
   target: AcknowledgeTarget,
@@ -38,7 +41,7 @@ export async function acknowledgeAlerts(
     return result === null ? [] : [{ id, ...result }];
   });
   const firing = results.flat();
-  if (firing.length === 0) throw new Error('These alerts have resolved.');
+  if (firing.length === 0) throw new Error(ALERTS_ENDED);
   const acknowledged = firing.filter(({ kept }) => kept !== true);
   const by = acknowledged[0]?.by;
   if (by === undefined) throw new Error(`already acknowledged by ${firing[0]?.by}`);
@@ -46,7 +49,7 @@ export async function acknowledgeAlerts(
   return { by, groups: ids, alerts: target.alerts.filter(({ groups }) => groups.some((id) => ids.includes(id))) };
 }
 
-/** Reassigns the alerts, with one request for each group. Returns who is paged. Throws if all of them have resolved. */
+/** Reassigns the alerts, with one request for each group. Returns who is paged. Throws if all of them have ended. */
 export async function reassignAlerts(
   target: AcknowledgeTarget,
   body: Omit<NewReassignment, 'alerts'> & { readonly by: string },
@@ -57,7 +60,7 @@ export async function reassignAlerts(
     return ignoreNotFound(requestChange<Reassigned>(path, 'POST', { ...body, alerts }));
   });
   const assignees = new Set(results.flatMap((result) => result?.to ?? []));
-  if (assignees.size === 0) throw new Error('These alerts have resolved.');
+  if (assignees.size === 0) throw new Error(ALERTS_ENDED);
   return [...assignees];
 }
 
@@ -98,7 +101,7 @@ function listAlertsByGroup({
   return groups.map((id) => ({ id, alerts: fingerprintsIn(id) })).filter((group) => group.alerts.length > 0);
 }
 
-/** Returns null for a 404, which means that the alerts resolved and the group or its acknowledgement is gone. */
+/** Returns null for a 404, which means that the alerts ended and the group or its acknowledgement is gone. */
 async function ignoreNotFound<Result>(result: Promise<Result>): Promise<Result | null> {
   try {
     return await result;

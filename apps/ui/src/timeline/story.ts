@@ -4,6 +4,7 @@ import {
   getEventTimeMs,
   getFailureReason,
   isFailedNotification,
+  isRealResolution,
   type ReceivedDetail,
   type SuppressionDetail,
   type TimelineEvent,
@@ -115,7 +116,7 @@ class StoryTeller {
 
   /** Adds the end of the alert. It is called resolved only if the problem is known to be over. */
   private addEnd(because: ReceivedDetail['because'], atMs: number, rest: Partial<StoryEntry>): void {
-    const isResolved = because === undefined || because === 'sender' || because === 'no-result';
+    const isResolved = isRealResolution(because ?? 'sender');
     const otherEnd = because === 'no-data' ? 'Timed out' : 'Ended';
     const subject = isResolved ? 'Resolved' : otherEnd;
     // Each of the alert's groups records a timeout.

@@ -11,7 +11,7 @@ import { useNewestEvents, useTimeline } from '../../timeline/use-timeline';
 import { buildAlertChart, chooseAxisTicks, type ChartRow, listSilencedSpans } from './alert-chart';
 import classes from './alert-chart.module.css';
 import { listSilencesDuring } from './firing-periods';
-import { useAlertEnd, useAlertingRule, useEndReason, useFiringPeriods } from './use-alert-history';
+import { mayProblemGoOn, useAlertEnd, useAlertingRule, useEndReason, useFiringPeriods } from './use-alert-history';
 
 const REFRESH_MS = 5_000;
 const MAX_TICKS = 5;
@@ -26,7 +26,7 @@ export function AlertChart({ alert, isResolved }: { alert: Alert; isResolved: bo
   const { data: recorded } = useFiringPeriods(fingerprint, isResolved);
   const pendingMs = (useAlertingRule(alert)?.duration ?? 0) * 1_000;
   const endsAtMs = useAlertEnd(alert, isResolved);
-  const isEndUnknown = useEndReason(alert, isResolved)?.kind === 'no data';
+  const isEndUnknown = mayProblemGoOn(useEndReason(alert, isResolved));
   const silencesOfAlert = listSilencesDuring(
     { startMs: startsAt, endMs: endsAtMs ?? nowMs },
     labels,

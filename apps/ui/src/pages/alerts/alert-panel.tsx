@@ -123,7 +123,7 @@ export function AlertPanel(props: Props) {
         </ActionIcon>
       </div>
       <div className={classes.body}>
-        {!shown && (ended === undefined ? <Loading /> : <p>This alert is not firing, and there is no record of it.</p>)}
+        {!shown && (ended === undefined ? <Loading /> : <p>Tocsin has no data for this alert. If you were paged for it, the problem may go on.</p>)}
         {shown && (
           <>
             <p className="dimmed">{text && [...text.places, ...text.affected].join(' · ')}</p>

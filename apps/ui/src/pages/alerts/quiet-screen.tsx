@@ -39,13 +39,20 @@ const VERDICTS: Readonly<Record<CheckStatus, { icon: ReactNode; title: string; t
   },
 };
 
+const WITHOUT_REDIS = {
+  icon: <BlindIcon />,
+  title: 'Alert status unknown',
+  text: 'Without Redis, this notifier has no data from the others. A problem that you were paged for may go on.',
+};
+
 /**
  * Renders the Alerts screen while nothing is firing: the proof that monitoring works, or the reasons why it doesn't.
  * `heartbeats` are the alerts that always fire, such as Watchdog.
  */
 export default function QuietScreen({ heartbeats }: { heartbeats: readonly Alert[] }) {
   const { data: health, error } = useHealth();
-  const isConnected = useLive().connection.phase !== 'disconnected';
+  const { connection, redisUnavailableSince } = useLive();
+  const isConnected = connection.phase !== 'disconnected';
   const history = useApi<History>('tocsin/v1/timeline/history?limit=20', { refetchInterval: HISTORY_REFRESH_MS });
   const ended = listEnded(history.data?.rows ?? []);
   const [last] = ended;
@@ -64,17 +71,18 @@ export default function QuietScreen({ heartbeats }: { heartbeats: readonly Alert
   if (IS_SHADOW) return <QuietShadow state={state} />;
   if (health === undefined) return <Loading />;
   const { status, checks, problems, senders } = health;
-  const { icon, title, text } = VERDICTS[status];
+  const { icon, title, text } = redisUnavailableSince === null ? VERDICTS[status] : WITHOUT_REDIS;
   return (
     <Screen title="Alerts" state={state} panel={<QuietPanel />}>
       <Card>
         <div role={isFailing(status) ? 'alert' : undefined}>
           <Verdict status={status} icon={icon} title={title}>
             {text}
-            {status === 'ok' && last !== undefined && (
+            {last !== undefined && (status === 'ok' || last.state === 'no data') && (
               <>
                 {' '}
-                The last alert ended <TimeFromNow ms={last.endsAtMs} isShort /> ago.
+                The last alert ended <TimeFromNow ms={last.endsAtMs} isShort /> ago
+                {last.state === 'no data' && ' with no data, so its problem may go on'}.
               </>
             )}
           </Verdict>
@@ -160,8 +168,7 @@ function RecentlyEnded({ rows }: { rows: readonly EndedRow[] }) {
     </a>
   );
   return (
-    // An alert that timed out with no data hasn't resolved.
-    <Card title={rows.every(({ state }) => state !== 'no data') ? 'Recently resolved' : 'Recently ended'} action={link}>
+    <Card title="Recently ended" action={link}>
       <Rows columns="minmax(0, 17rem) minmax(6rem, 1fr) 6.5rem">
         {rows.map(({ alerts: [alert], outcome, endsAtMs }) => {
           if (alert === undefined) return null;

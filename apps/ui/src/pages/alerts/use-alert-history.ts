@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import type { Alert } from '@tocsin/api/live-events';
 import type { AlertingRule, Rules } from '@tocsin/api/rules';
-import type { EndedAlert, ReceivedDetail, TimelinePage } from '@tocsin/api/timeline';
+import { type EndedAlert, isInferredEnd, type ReceivedDetail, type TimelinePage } from '@tocsin/api/timeline';
 import { request } from '../../api/request.client';
 import { extractExpression } from '../../components/links';
 import { useExplanation } from '../../explain/explain-alert';
@@ -40,13 +40,13 @@ export function useAlertEnd({ fingerprint, labels }: Alert, isResolved: boolean)
 }
 
 /**
- * Returns why the alert ended, or null if it is firing or its sender gave no reason. For the kind `no data`, `text` is
- * the alert's `tocsin_no_data` annotation.
+ * Returns why the alert ended, or null if it is firing or its sender resolved it. For the kind `no data`, `text` is
+ * the alert's `tocsin_no_data` annotation. The kind is `unknown` as long as there is no record of the end.
  */
 export function useEndReason(
   alert: Alert,
   isResolved: boolean,
-): { readonly kind: 'resolved' | 'no data'; readonly text: string } | null {
+): { readonly kind: 'resolved' | 'no data' | 'unknown'; readonly text: string } | null {
   const known = useExplanation(alert.labels).data?.alert?.resolved;
   const ended = useEndedAlert(alert.fingerprint, isResolved);
   if (!isResolved || known?.because === 'sender') return null;
@@ -54,7 +54,13 @@ export function useEndReason(
   // While the timeline is loading, use the last live alert, so that an alert with no data doesn't look resolved.
   const noData = getNoDataReason(ended ?? alert);
   if (noData !== undefined) return { kind: 'no data', text: noData };
-  return ended?.reason === undefined ? null : { kind: 'resolved', text: ended.reason };
+  if (!ended) return { kind: 'unknown', text: 'Tocsin has no data on how this alert ended' };
+  return ended.reason === undefined ? null : { kind: 'resolved', text: ended.reason };
+}
+
+/** Returns whether a result of `useEndReason` is an end other than a real resolution. */
+export function mayProblemGoOn(end: ReturnType<typeof useEndReason>): boolean {
+  return end !== null && (end.kind !== 'resolved' || isInferredEnd(end.text));
 }
 
 /** Fetches the alert's firing periods and all silence events from the timeline. */

@@ -160,7 +160,7 @@ function FailedRow({ notification, receiver, hasEnded }: FailedRowProps) {
     <ProblemRow
       tone={hasEnded && !cannotBePaged ? 'warning' : 'critical'}
       title={title}
-      note={[subject, hasEnded ? 'no longer firing' : ''].filter((part) => part !== '').join(' · ')}
+      note={[subject, hasEnded ? 'alerts ended' : ''].filter((part) => part !== '').join(' · ')}
       detail={detail}
     >
       {mayRespond && !hasEnded && (
