@@ -2,12 +2,15 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { nullLog } from '@tocsin/common/log/log';
+import { type WireField, wireFile, wireMessage } from '@tocsin/common/protobuf/testing/wire-bytes';
+import { compress } from '@tocsin/common/snappy/snappy';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { type Clock, machineClock } from '@tocsin/common/time/clock';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { RemoteStore } from '@tocsin/remote-write/testing/remote-store';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { side } from './formats/testing/native-histograms';
 import { METRICS_START_FAILED, type RunningMetrics, startMetrics } from './main';
 import { defaultOptions } from './testing/default-options';
 import type { MetricsOptions } from './thread/metrics-options';
@@ -57,6 +60,32 @@ describe('startMetrics', () => {
     const { queryAll } = await start({ directory });
     const found = { ok: true, value: { values: Float64Array.of(7) } };
     expect(await queryAll(['a'], Date.now(), never)).toMatchObject({ value: [{ result: found }] });
+  });
+
+  it('reports rules on a native histogram that it got in any way, even after a restart', async () => {
+    const delimited = { 'content-type': 'application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited' };
+    const toFamily = (name: string) => Buffer.from(wireFile([[[1, name], [3, 4], [4, [[7, [[1, 3], ...side(12, [1, 3])]]]]]])); // prettier-ignore
+    const target = await HttpPeer.start((_, response) => response.writeHead(200, delimited).end(toFamily('scraped')));
+    onTestFinished(() => target.stop());
+    const [directory, configFile] = [testDirectory(), join(testDirectory(), 'prometheus.yml')];
+    const job = `job_name: a, scrape_interval: 200ms, static_configs: [{targets: ['127.0.0.1:${target.port}']}]`;
+    writeFileSync(configFile, `scrape_configs: [{${job}}]`);
+    const first = await start({ directory, configFile });
+    const post = (path: string, headers: Record<string, string>, body: Uint8Array) =>
+      first.handle({ ...request(path), method: 'POST', headers, body: new Uint8Array(body) }, never);
+    const write = (proto: string, fields: WireField[]) =>
+      post('/api/v1/write', { 'content-type': `application/x-protobuf;proto=${proto}` }, compress(wireMessage(fields)));
+    const histogram: WireField[] = [[1, 3], ...side(11, [1, 3]), [15, Date.now()]];
+    await post('/metrics/job/a', delimited, toFamily('pushed'));
+    await write('prometheus.WriteRequest', [[1, [[1, [[1, '__name__'], [2, 'v1']]], [4, histogram]]]]); // prettier-ignore
+    await write('io.prometheus.write.v2.Request', [[4, ''], [4, '__name__'], [4, 'v2'], [5, [[1, Uint8Array.of(1, 2)], [3, histogram]]]]); // prettier-ignore
+    const names = ['scraped', 'pushed', 'v1', 'v2'];
+    const remedies = (name: string) => expect.stringMatching(`${name}_bucket.*less accurate.*Prometheus as the datasource`);
+    const reported = { value: names.map((name) => ({ result: { ruleError: remedies(name) } })) };
+    await expect.poll(() => first.queryAll(names, Date.now(), never), { timeout: 20_000 }).toMatchObject(reported);
+    await first.stop();
+    const { queryAll } = await start({ directory });
+    expect(await queryAll(names, Date.now(), never)).toMatchObject(reported);
   });
 
   it('does not start if another process uses the directory', async () => {

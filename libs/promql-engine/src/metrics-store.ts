@@ -46,7 +46,8 @@ export interface MetricsStore {
 
 /** The result of a rule's expression. */
 export interface RuleResult {
-  readonly result: QueryResult;
+  /** `ruleError` says why the expression can't work as intended with this store, even though it has a result. */
+  readonly result: QueryResult & { readonly ruleError?: string };
   readonly durationMs: number;
   /** Whether series may be missing, because some targets have not been scraped twice since the start. */
   readonly isPartial: boolean;

@@ -133,6 +133,18 @@ describe('series of rules', () => {
     ]);
   });
 
+  it('are written, but their rules are unhealthy, if the datasource reports an error for the rule', async () => {
+    const writer = new FakeSeriesWriter();
+    const { service, states, datasource } = anEvaluator({ writer });
+    datasource.answer = () => ({ ...vector({ labels: {}, value: 1 }), ruleError: 'x selects nothing' });
+    const group = aRuleGroup({ rules: [{ record: 'r' }, { alert: 'A' }] });
+    await service.evaluate(group, 0, never);
+    const names = writer.batches.flatMap(({ rules }) => rules.map(({ samples }) => samples[0]?.labels['__name__']));
+    expect(names).toEqual(['r', 'ALERTS']);
+    const unhealthy = { health: 'err', lastError: 'x selects nothing' };
+    expect(Object.values((await states.load(group.id))?.summary.rules ?? {})).toMatchObject([unhealthy, unhealthy]);
+  });
+
   it('fail only their own rule if writing throws', async () => {
     const writer = new FakeSeriesWriter();
     const write = writer.write.bind(writer);

@@ -14,22 +14,12 @@ describe('findHistogramProblem', () => {
     ['histogram_count(sum(rate(x[5m]))) < 1', 'use x_count'],
     ['histogram_avg(rate(x[5m]))', 'use rate(x_sum[5m]) / rate(x_count[5m])'],
     ['up and histogram_stddev(x) > 1', 'use histogram_quantile with x_bucket'],
-    ['histogram_quantile(0.9, rate(x[5m]))', 'use sum by (le) (rate(x_bucket[5m]))'],
-    ['histogram_quantile(0.9, sum by (le) (rate(x[5m])))', 'rate(x_bucket[5m])'],
-    ['histogram_quantile(0.9, sum by (job) (rate(x_bucket[5m])))', 'sum by (le) (rate(x_bucket[5m]))'],
-    ['histogram_quantile(0.9, sum without (le) (x:rate5m))', 'needs a native histogram'],
-    ['histogram_fraction(0, 1, x_seconds)', 'x_seconds_bucket'],
     ['histogram_sum(x) or histogram_sum(y)', 'use x_sum'],
     ['rate(x_bucket{le="1"}[5m]) / rate(x_count[5m])', 'write le="1.0"'],
   ])('says what to write instead of %s', (text, advice) => expect(checkSelector(text)).toContain(advice));
 
   it.each([
-    'histogram_quantile(0.9, sum by (le, job) (rate(x_bucket[5m])))',
-    'histogram_quantile(0.9, sum without (job) (rate(x_bucket[5m])))',
-    'histogram_quantile(0.9, job:x:rate5m)',
-    'histogram_quantile(0.9, recorded_rates)',
-    'histogram_quantile(0.9, rate({__name__=~"x.*"}[5m]))',
-    'histogram_quantile(0.9, label_replace(rate(x[5m]), "le", "$1", "bound", "(.*)"))',
+    'histogram_quantile(0.9, rate(x_seconds[5m]))',
     'histogram_count(rate(x[5m])) or rate(x_count[5m])',
     'up unless histogram_count(x)',
     'absent(histogram_count(x))',

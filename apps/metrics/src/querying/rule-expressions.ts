@@ -1,7 +1,10 @@
 import { memoize } from '@tocsin/common/collections';
+import type { Sliced } from '@tocsin/common/time/slices';
 import { ALL_FEATURES } from '@tocsin/promql/features';
 import { parseExpression } from '@tocsin/promql/parse-expression';
-import { type Evaluation, startInstant } from '@tocsin/promql-engine/evaluate-query';
+import { startInstant } from '@tocsin/promql-engine/evaluate-query';
+import type { RuleResult } from '@tocsin/promql-engine/metrics-store';
+import { findConvertedHistogramError } from './converted-histograms';
 import type { QueryContext } from './query-context';
 
 /** The most parsed expressions to cache, which is enough for all rules of a large installation. */
@@ -20,9 +23,12 @@ export class RuleExpressions {
     isCached: boolean,
     atMs: number,
     { source, options }: Pick<QueryContext, 'source' | 'options'>,
-  ): Evaluation {
+  ): Sliced<RuleResult['result']> {
     const parsed = isCached ? this.parse(text) : parseExpression(text, ALL_FEATURES);
     if (!parsed.ok) return { ok: false, reason: 'invalid', error: parsed.error };
-    return yield* startInstant({ text, expression: parsed.expression }, source, atMs, options);
+    const { expression } = parsed;
+    const result = yield* startInstant({ text, expression }, source, atMs, options);
+    const ruleError = findConvertedHistogramError(expression, source, atMs - (options.lookbackMs ?? 0), atMs);
+    return ruleError === null ? result : { ...result, ruleError };
   }
 }

@@ -274,7 +274,7 @@ type PackedResult = RuleResult | null;
 /** Replaces a fast, empty rule result with null, to make it cheaper to send to the main thread. */
 export function packResult(whole: RuleResult): PackedResult {
   const { result, durationMs, isPartial } = whole;
-  if (durationMs > 0 || isPartial || !result.ok) return whole;
+  if (durationMs > 0 || isPartial || !result.ok || result.ruleError !== undefined) return whole;
   if (result.value.type !== 'vector' || result.value.labels.length > 0) return whole;
   const { warnings, infos } = result.annotations;
   return warnings.length + infos.length === 0 ? null : whole;
