@@ -9,12 +9,20 @@ import type { MetricsStore } from '@tocsin/promql-engine/metrics-store';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { DatasourceService } from '../datasource/datasource.service';
 import { PrometheusError } from '../web/envelope.sender';
-import { METRICS_INPUT } from '../web/paths';
+import { isOtlpPath, METRICS_INPUT } from '../web/paths';
 import { PrometheusErrorFilter } from '../web/prometheus-api.decorator';
 import { findPushPermission, isWipePath } from './push-permission';
 
 /** The same limit applies to the decompressed body. Source: Prometheus, remote write. */
 const MAX_METRICS_BYTES = 32 * MIB;
+
+const NO_OTLP: ApiResponse = {
+  status: 404,
+  headers: { 'content-type': 'text/plain; charset=utf-8' },
+  body:
+    "OTLP is not supported; send Prometheus remote write to /api/v1/write, for example with the OpenTelemetry Collector's " +
+    'prometheusremotewrite exporter, or send OTLP to a Prometheus and set it as --datasource.url\n',
+};
 
 /**
  * Forwards pushes and remote writes to the built-in metrics store, which does all validation. See
@@ -32,6 +40,7 @@ export class MetricsInputController {
   @Permit(findPushPermission)
   @RouteFlags({ hasRawBody: true, maxBodyBytes: MAX_METRICS_BYTES })
   async write(@Caller() caller: Identity, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+    if (isOtlpPath(getRequestPath(request))) return sendResponse(reply, NO_OTLP);
     const response = await askMetricsStore(this.datasource.metricsStore, request);
     if (response.status === 202 && isWipePath(getRequestPath(request))) {
       await this.audit.record(caller, { action: 'wipe', summary: 'deleted all pushed metrics' });
