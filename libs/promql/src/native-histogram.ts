@@ -6,6 +6,13 @@ export interface NativeHistogram {
   readonly sum: number;
   /** In ascending order. */
   readonly buckets: readonly HistogramBucket[];
+  /**
+   * Set if the histogram is known to have custom buckets, which the query API doesn't say. It lists finite bounds that
+   * the histogram may have besides those of `buckets`.
+   */
+  readonly customBounds?: readonly number[];
+  /** Set if the counts are known to go up and down, as in the result of `rate`. The query API doesn't say that either. */
+  readonly isGauge?: true;
 }
 
 /** A bucket of a native histogram. `hasLower` and `hasUpper` say whether it includes each bound. */

@@ -1,10 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { HistogramBucket } from '@tocsin/promql/native-histogram';
-import { toExponentialBuckets } from './histogram-message';
+import { WireMessage } from '@tocsin/common/protobuf/wire-message';
+import type { HistogramBucket, NativeHistogram } from '@tocsin/promql/native-histogram';
+import { encodeHistogram, toExponentialBuckets } from './histogram-message';
 
 function bucket(lower: number, upper: number, count = 1): HistogramBucket {
   return { lower, upper, hasLower: lower <= 0, hasUpper: upper >= 0, count };
+}
+
+function customBucket(lower: number, upper: number, count = 1): HistogramBucket {
+  return { lower, upper, hasLower: lower === -Infinity, hasUpper: true, count };
 }
 
 const of = (...buckets: readonly HistogramBucket[]) => toExponentialBuckets({ count: 1, sum: 1, buckets });
@@ -49,8 +54,35 @@ describe('toExponentialBuckets', () => {
     ['custom bounds', [bucket(0.1, 0.25), bucket(0.25, 0.5)]],
     ['a custom upper bound', [bucket(-Infinity, 0.1)]],
     ['a single bucket for all numbers', [bucket(-Infinity, Infinity)]],
+    ['negative buckets that include their upper bound', [customBucket(-2, -1)]],
+    ['a bucket around zero without its lower bound', [customBucket(-1, 1)]],
     ['an asymmetric bucket around zero', [bucket(-1, 3)]],
   ])('returns null for %s', (_, buckets) => {
     expect(of(...buckets)).toBeNull();
+  });
+});
+
+describe('encodeHistogram', () => {
+  /** Returns the fields as they are on the wire, where a schema `s` below 0 is `-2s - 1` and an offset `o` is `2o`. */
+  function encode(histogram: Omit<NativeHistogram, 'count' | 'sum'>) {
+    const message = WireMessage.parse(encodeHistogram({ count: 6, sum: 1, ...histogram }, 1));
+    const spans = message.messages(11).map((span) => [Number(span.integer(1)) / 2, Number(span.integer(2))]);
+    const [schema, hint] = [4, 14].map((field) => Number(message.integer(field)));
+    return { isCustom: schema === 105, hint, spans, counts: message.doubles(13), bounds: message.doubles(16) };
+  }
+
+  it('writes custom buckets with their bounds', () => {
+    const buckets = [customBucket(-Infinity, 0.1, 1), customBucket(0.25, 0.5, 2), customBucket(0.5, Infinity, 3)];
+    const spans = [[0, 1], [1, 2]]; // prettier-ignore
+    expect(encode({ buckets })).toEqual({ isCustom: true, hint: 0, spans, counts: [1, 2, 3], bounds: [0.1, 0.25, 0.5] });
+  });
+
+  it('adds the bounds of empty custom buckets, unless they would split a bucket', () => {
+    const encoded = encode({ buckets: [customBucket(0.5, 1, 6)], customBounds: [5, 0.75, 0.1] });
+    expect(encoded).toMatchObject({ isCustom: true, spans: [[2, 1]], bounds: [0.1, 0.5, 1, 5] });
+  });
+
+  it('writes the gauge hint', () => {
+    expect(encode({ buckets: [bucket(0.5, 1)], isGauge: true })).toMatchObject({ isCustom: false, hint: 3 });
   });
 });

@@ -9,24 +9,61 @@ const ZERO_THRESHOLD = 0x29;
 const ZERO_COUNT = 0x39;
 const NEGATIVE = { spans: 0x42, counts: 0x52 };
 const POSITIVE = { spans: 0x5a, counts: 0x6a };
+const RESET_HINT = 0x70;
 const TIMESTAMP = 0x78;
+const CUSTOM_VALUES = 0x82;
 const OFFSET = 0x08;
 const LENGTH = 0x10;
 
-/** Encodes a `prometheus.Histogram`. Throws unless its buckets are exponential, the only kind in remote write 1.0. */
+const GAUGE_HINT = 3;
+const CUSTOM_SCHEMA = -53;
+
+/** Encodes a `prometheus.Histogram`. Its buckets are custom if it says so, or if no exponential schema fits. */
 export function encodeHistogram(histogram: NativeHistogram, atMs: number): Uint8Array {
-  const buckets = toExponentialBuckets(histogram);
-  if (buckets === null) throw new Error('native histogram without exponential buckets');
+  const exponential = histogram.customBounds === undefined ? toExponentialBuckets(histogram) : null;
   return Buffer.concat([
     encodeDoubleField(COUNT, histogram.count),
     encodeDoubleField(SUM, histogram.sum),
+    ...(exponential === null ? encodeCustomBuckets(histogram) : encodeExponentialBuckets(exponential)),
+    ...(histogram.isGauge ? [encodeIntegerField(RESET_HINT, GAUGE_HINT)] : []),
+    encodeIntegerField(TIMESTAMP, atMs),
+  ]);
+}
+
+function encodeExponentialBuckets(buckets: ExponentialBuckets): Uint8Array[] {
+  return [
     encodeIntegerField(SCHEMA, zigzag(buckets.schema)),
     encodeDoubleField(ZERO_THRESHOLD, buckets.zeroThreshold),
     encodeDoubleField(ZERO_COUNT, buckets.zeroCount),
     ...side(NEGATIVE, buckets.negative),
     ...side(POSITIVE, buckets.positive),
-    encodeIntegerField(TIMESTAMP, atMs),
-  ]);
+  ];
+}
+
+/** A custom bucket's index is that of its upper bound. The bucket after the last bound ends at infinity. */
+function encodeCustomBuckets({ buckets, customBounds = [] }: NativeHistogram): Uint8Array[] {
+  const splitsBucket = (bound: number): boolean => buckets.some(({ lower, upper }) => lower < bound && bound < upper);
+  const bounds = [...new Set([...listFiniteBounds(buckets), ...customBounds.filter((bound) => !splitsBucket(bound))])];
+  bounds.sort((a, b) => a - b);
+  const indexByBound = new Map(bounds.map((bound, index) => [bound, index]));
+  const counts = buckets.map(({ upper, count }) => [indexByBound.get(upper) ?? bounds.length, count] as const);
+  return [
+    encodeIntegerField(SCHEMA, zigzag(CUSTOM_SCHEMA)),
+    encodeDoubleField(ZERO_COUNT, 0),
+    ...side(POSITIVE, counts),
+    encodeDoubles(CUSTOM_VALUES, bounds),
+  ];
+}
+
+/** Lists the lower and upper bound of each bucket, except for infinite ones. Adjacent buckets repeat a bound. */
+export function listFiniteBounds(buckets: readonly HistogramBucket[]): number[] {
+  return buckets.flatMap(({ lower, upper }) => [lower, upper]).filter(Number.isFinite);
+}
+
+function encodeDoubles(tag: number, values: readonly number[]): Uint8Array {
+  const bytes = Buffer.alloc(values.length * 8);
+  values.forEach((value, at) => bytes.writeDoubleLE(value, at * 8));
+  return encodeBytesField(tag, bytes);
 }
 
 function side(tags: typeof NEGATIVE, counts: readonly IndexedBucketCount[]): Uint8Array[] {
@@ -39,8 +76,6 @@ function side(tags: typeof NEGATIVE, counts: readonly IndexedBucketCount[]): Uin
     else spans.push({ offset: number - next, length: 1 });
     next = number + 1;
   }
-  const numbers = new DataView(new ArrayBuffer(counts.length * 8));
-  counts.forEach(([, count], at) => numbers.setFloat64(at * 8, count, true));
   return [
     ...spans.map(({ offset, length }) => {
       return encodeBytesField(
@@ -48,7 +83,7 @@ function side(tags: typeof NEGATIVE, counts: readonly IndexedBucketCount[]): Uin
         Buffer.concat([encodeIntegerField(OFFSET, zigzag(offset)), encodeIntegerField(LENGTH, length)]),
       );
     }),
-    encodeBytesField(tags.counts, new Uint8Array(numbers.buffer)),
+    encodeDoubles(tags.counts, counts.map(([, count]) => count)),
   ];
 }
 
@@ -73,19 +108,20 @@ export interface ExponentialBuckets {
   readonly positive: readonly IndexedBucketCount[];
 }
 
-/** A bucket of an exponential histogram: its index, and its count of observations. */
+/** A bucket of a histogram: its index, and its count of observations. */
 export type IndexedBucketCount = readonly [number: number, count: number];
 
 /**
  * Infers a histogram's schema and bucket indexes from its bounds, which are all that the query API returns. Null if no
- * schema fits, as with custom buckets.
+ * schema fits. Custom buckets may fit by chance, if their bounds are powers of two.
  */
 export function toExponentialBuckets({ buckets }: NativeHistogram): ExponentialBuckets | null {
-  const zero = buckets.find(({ lower, upper }) => lower === -upper);
+  // Custom buckets always include their upper bound and not their lower one, even at and below zero.
+  const zero = buckets.find(({ lower, upper, hasLower }) => lower === -upper && hasLower);
   const zeroThreshold = zero?.upper ?? 0;
   const others = buckets.filter((bucket) => bucket !== zero);
   const positive = others.filter(({ lower }) => lower >= 0);
-  const negative = others.filter(({ upper }) => upper <= 0).map(mirrored);
+  const negative = others.filter(({ upper, hasUpper }) => upper <= 0 && !hasUpper).map(mirrored);
   if (zeroThreshold === Infinity || positive.length + negative.length < others.length) return null;
   // If several schemas fit, prefer the highest resolution, so that summing this histogram with others loses no detail.
   for (let schema = FINEST_SCHEMA; schema >= COARSEST_SCHEMA; schema--) {

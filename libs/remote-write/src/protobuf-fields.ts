@@ -12,8 +12,12 @@ export function encodeBytesField(tag: number, content: Uint8Array): Uint8Array {
 
 /** Encodes a varint field with a non-negative integer. */
 export function encodeIntegerField(tag: number, value: number): Uint8Array {
-  const bytes = [tag];
+  return Uint8Array.from([...encodeVarint(tag), ...encodeVarint(value)]);
+}
+
+function encodeVarint(value: number): number[] {
+  const bytes: number[] = [];
   let rest = value;
   for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) bytes.push((rest % 0x80) | 0x80);
-  return Uint8Array.from([...bytes, rest]);
+  return [...bytes, rest];
 }

@@ -16,7 +16,7 @@ const TEXT = 0x12;
 const VALUE = 0x09;
 const TIMESTAMP = 0x10;
 
-/** A value to send. `stale` is a stale marker, and histograms must have exponential buckets. */
+/** A value to send. `stale` is a stale marker. */
 export type SampleValue = number | NativeHistogram | 'stale';
 
 /**

@@ -116,7 +116,7 @@ describe('series of rules', () => {
     expect(datasource.seen).toEqual([]);
   });
 
-  it('include native histograms, except those with custom buckets', async () => {
+  it('include native histograms, also with custom buckets', async () => {
     const writer = new FakeSeriesWriter();
     const { service, states, datasource } = anEvaluator({ writer });
     const histogram = (upper: number) => {
@@ -127,10 +127,11 @@ describe('series of rules', () => {
       vector({ labels: { host: 'a' }, value: histogram(2) }, { labels: { host: 'b' }, value: histogram(7) });
     const group = aRuleGroup({ rules: [{ record: 'r' }] });
     await service.evaluate(group, 0, never);
-    expect(writer.batches[0]?.rules[0]?.samples).toMatchObject([{ labels: { host: 'a' }, value: histogram(2) }]);
-    expect(Object.values((await states.load(group.id))?.summary.rules ?? {})).toMatchObject([
-      { lastError: 'native histograms with custom buckets are not supported by remote write 1.0 and were dropped' },
+    expect(writer.batches[0]?.rules[0]?.samples).toMatchObject([
+      { labels: { host: 'a' }, value: histogram(2) },
+      { labels: { host: 'b' }, value: { ...histogram(7), customBounds: [1, 7] } },
     ]);
+    expect(Object.values((await states.load(group.id))?.summary.rules ?? {})).toMatchObject([{ health: 'ok' }]);
   });
 
   it('are written, but their rules are unhealthy, if the datasource reports an error for the rule', async () => {
