@@ -63,7 +63,9 @@ describe('startMetrics', () => {
   });
 
   it('reports rules on a native histogram that it got in any way, even after a restart', async () => {
-    const delimited = { 'content-type': 'application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited' };
+    const delimited = {
+      'content-type': 'application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited',
+    };
     const toFamily = (name: string) => Buffer.from(wireFile([[[1, name], [3, 4], [4, [[7, [[1, 3], ...side(12, [1, 3])]]]]]])); // prettier-ignore
     const target = await HttpPeer.start((_, response) => response.writeHead(200, delimited).end(toFamily('scraped')));
     onTestFinished(() => target.stop());
@@ -80,7 +82,8 @@ describe('startMetrics', () => {
     await write('prometheus.WriteRequest', [[1, [[1, [[1, '__name__'], [2, 'v1']]], [4, histogram]]]]); // prettier-ignore
     await write('io.prometheus.write.v2.Request', [[4, ''], [4, '__name__'], [4, 'v2'], [5, [[1, Uint8Array.of(1, 2)], [3, histogram]]]]); // prettier-ignore
     const names = ['scraped', 'pushed', 'v1', 'v2'];
-    const remedies = (name: string) => expect.stringMatching(`${name}_bucket.*less accurate.*Prometheus as the datasource`);
+    const remedies = (name: string) =>
+      expect.stringMatching(`${name}_bucket.*less accurate.*Prometheus as the datasource`);
     const reported = { value: names.map((name) => ({ result: { ruleError: remedies(name) } })) };
     await expect.poll(() => first.queryAll(names, Date.now(), never), { timeout: 20_000 }).toMatchObject(reported);
     await first.stop();

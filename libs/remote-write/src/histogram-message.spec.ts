@@ -74,7 +74,13 @@ describe('encodeHistogram', () => {
   it('writes custom buckets with their bounds', () => {
     const buckets = [customBucket(-Infinity, 0.1, 1), customBucket(0.25, 0.5, 2), customBucket(0.5, Infinity, 3)];
     const spans = [[0, 1], [1, 2]]; // prettier-ignore
-    expect(encode({ buckets })).toEqual({ isCustom: true, hint: 0, spans, counts: [1, 2, 3], bounds: [0.1, 0.25, 0.5] });
+    expect(encode({ buckets })).toEqual({
+      isCustom: true,
+      hint: 0,
+      spans,
+      counts: [1, 2, 3],
+      bounds: [0.1, 0.25, 0.5],
+    });
   });
 
   it('adds the bounds of empty custom buckets, unless they would split a bucket', () => {

@@ -83,7 +83,10 @@ function side(tags: typeof NEGATIVE, counts: readonly IndexedBucketCount[]): Uin
         Buffer.concat([encodeIntegerField(OFFSET, zigzag(offset)), encodeIntegerField(LENGTH, length)]),
       );
     }),
-    encodeDoubles(tags.counts, counts.map(([, count]) => count)),
+    encodeDoubles(
+      tags.counts,
+      counts.map(([, count]) => count),
+    ),
   ];
 }
 

@@ -44,13 +44,16 @@ describe('requests to the built-in metrics store', () => {
     expect(Buffer.from(seen[0]!.body)).toEqual(bytes);
   });
 
-  it.each(['/v1/metrics', '/api/v1/otlp/v1/metrics'])('get a 404 that says what to use instead of OTLP at %s', async (path) => {
-    await serve();
-    const headers = { 'Content-Type': 'application/x-protobuf' };
-    const response = await fetch(api.url + path, { method: 'POST', headers, body: bytes });
-    expect([response.status, seen]).toEqual([404, []]);
-    expect(await response.text()).toMatch(/^OTLP is not supported; .*remote write to \/api\/v1\/write/);
-  });
+  it.each(['/v1/metrics', '/api/v1/otlp/v1/metrics'])(
+    'get a 404 that says what to use instead of OTLP at %s',
+    async (path) => {
+      await serve();
+      const headers = { 'Content-Type': 'application/x-protobuf' };
+      const response = await fetch(api.url + path, { method: 'POST', headers, body: bytes });
+      expect([response.status, seen]).toEqual([404, []]);
+      expect(await response.text()).toMatch(/^OTLP is not supported; .*remote write to \/api\/v1\/write/);
+    },
+  );
 
   it('may have chunked bodies of several MiB', async () => {
     await serve();

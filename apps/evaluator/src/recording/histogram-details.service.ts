@@ -11,7 +11,9 @@ import { type BucketKind, classifyBuckets, classifyByVariance, producesGauges } 
 /** Runs an instant query at the time of the rule's evaluation. */
 type Query = (expr: string) => Promise<DatasourceResult>;
 
-type HistogramSample = Sample & { readonly value: NativeHistogram };
+interface HistogramSample extends Sample {
+  readonly value: NativeHistogram;
+}
 
 /** What earlier evaluations have revealed about a rule's histograms. */
 interface KnownDetails {

@@ -136,7 +136,11 @@ function getContent(state: LinkState, nowMs: number): Content {
     case 'refused':
       return { status: 400, title: 'Not possible', text: state.message };
     case 'resolved':
-      return { status: 200, title: 'The alerts no longer fire', text: 'They have resolved, so there is nothing to do.' };
+      return {
+        status: 200,
+        title: 'The alerts no longer fire',
+        text: 'They have resolved, so there is nothing to do.',
+      };
     case 'no data':
       return { status: NOTHING_CHANGED, title: 'Tocsin has no data for these alerts', text: NO_DATA_TEXT };
     case 'outdated': {

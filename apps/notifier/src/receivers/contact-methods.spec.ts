@@ -11,9 +11,17 @@ const TOKEN = 'secret-token';
 const METHODS = {
   ntfy: (url) => builtIntegration('ntfy', { api_url: url, topic: 'alice' }),
   phone: (url) =>
-    builtIntegration('twilio', { api_url: url, account_sid: 'AC1', auth_token: TOKEN, from: '+12025550100', to: '+12025550123' }),
+    builtIntegration('twilio', {
+      api_url: url,
+      account_sid: 'AC1',
+      auth_token: TOKEN,
+      from: '+12025550100',
+      to: '+12025550123',
+    }),
   pushover: (url) =>
-    builtWithSender('pushover', { token: TOKEN, user_key: 'alice' }, (config, attempt) => sendToPushover(config, attempt, url)),
+    builtWithSender('pushover', { token: TOKEN, user_key: 'alice' }, (config, attempt) =>
+      sendToPushover(config, attempt, url),
+    ),
   slack: (url) => builtIntegration('slack', { api_url: url, channel: 'U1' }),
   telegram: (url) => builtIntegration('telegram', { api_url: url, bot_token: TOKEN, chat_id: 1 }),
   webhook: (url) => builtIntegration('webhook', { url }),
@@ -68,7 +76,10 @@ describe('a response with status 200', () => {
   it.each(Object.keys(METHODS) as Method[])('fails a page by %s if a redirect dropped the body', async (method) => {
     peer.answer = ({ target }, response) =>
       target === '/login' ? response.end(ACCEPTED[method]) : response.writeHead(302, { location: '/login' }).end();
-    expect(await pagePerson(method)).toMatchObject({ kind: 'rejected', message: expect.stringContaining('redirected') });
+    expect(await pagePerson(method)).toMatchObject({
+      kind: 'rejected',
+      message: expect.stringContaining('redirected'),
+    });
     expect(await notifyReceiver(method)).toMatchObject({ kind: 'delivered' });
   });
 

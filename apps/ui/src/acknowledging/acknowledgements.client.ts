@@ -12,7 +12,8 @@ import { rememberUserName, getUserName } from '../browser/local-storage.client';
 import type { Snapshot } from '../live/snapshot';
 
 /** A 404 doesn't say whether the alerts resolved or timed out with no data. */
-const ALERTS_ENDED = 'Tocsin has no current data for these alerts, and the problem may go on. See History for how they ended.';
+const ALERTS_ENDED =
+  'Tocsin has no current data for these alerts, and the problem may go on. See History for how they ended.';
 
 /** The alerts to acknowledge, and the IDs of the alert groups in which to acknowledge them. */
 export interface AcknowledgeTarget {

@@ -1,6 +1,13 @@
 import { labelValue } from '@tocsin/labels/label-set';
 import type { DeliveryOutcome } from '../../notifications/delivery';
-import { findErrorInBody, getStringProperty, joinErrorProperties, parseJsonObject, RETRY_429, toOutcomeByStatus } from '../sending/http-outcome';
+import {
+  findErrorInBody,
+  getStringProperty,
+  joinErrorProperties,
+  parseJsonObject,
+  RETRY_429,
+  toOutcomeByStatus,
+} from '../sending/http-outcome';
 import { checkAcceptedForPerson } from '../sending/person-outcome';
 import { loadSetting } from '../sending/secret-file.loader';
 import type { HttpAttempt } from '../sending/sender';

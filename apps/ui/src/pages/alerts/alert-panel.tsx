@@ -123,7 +123,12 @@ export function AlertPanel(props: Props) {
         </ActionIcon>
       </div>
       <div className={classes.body}>
-        {!shown && (ended === undefined ? <Loading /> : <p>Tocsin has no data for this alert. If you were paged for it, the problem may go on.</p>)}
+        {!shown &&
+          (ended === undefined ? (
+            <Loading />
+          ) : (
+            <p>Tocsin has no data for this alert. If you were paged for it, the problem may go on.</p>
+          ))}
         {shown && (
           <>
             <p className="dimmed">{text && [...text.places, ...text.affected].join(' · ')}</p>
