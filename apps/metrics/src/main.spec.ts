@@ -66,7 +66,8 @@ describe('startMetrics', () => {
     const delimited = {
       'content-type': 'application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited',
     };
-    const toFamily = (name: string) => Buffer.from(wireFile([[[1, name], [3, 4], [4, [[7, [[1, 3], ...side(12, [1, 3])]]]]]])); // prettier-ignore
+    const metric: WireField = [4, [[7, [[1, 3], ...side(12, [1, 3])]]]]; // prettier-ignore
+    const toFamily = (name: string) => Buffer.from(wireFile([[[1, name], [3, 4], metric]])); // prettier-ignore
     const target = await HttpPeer.start((_, response) => response.writeHead(200, delimited).end(toFamily('scraped')));
     onTestFinished(() => target.stop());
     const [directory, configFile] = [testDirectory(), join(testDirectory(), 'prometheus.yml')];
@@ -79,8 +80,10 @@ describe('startMetrics', () => {
       post('/api/v1/write', { 'content-type': `application/x-protobuf;proto=${proto}` }, compress(wireMessage(fields)));
     const histogram: WireField[] = [[1, 3], ...side(11, [1, 3]), [15, Date.now()]];
     await post('/metrics/job/a', delimited, toFamily('pushed'));
-    await write('prometheus.WriteRequest', [[1, [[1, [[1, '__name__'], [2, 'v1']]], [4, histogram]]]]); // prettier-ignore
-    await write('io.prometheus.write.v2.Request', [[4, ''], [4, '__name__'], [4, 'v2'], [5, [[1, Uint8Array.of(1, 2)], [3, histogram]]]]); // prettier-ignore
+    const seriesV1: WireField = [1, [[1, [[1, '__name__'], [2, 'v1']]], [4, histogram]]]; // prettier-ignore
+    await write('prometheus.WriteRequest', [seriesV1]);
+    const seriesV2: WireField = [5, [[1, Uint8Array.of(1, 2)], [3, histogram]]]; // prettier-ignore
+    await write('io.prometheus.write.v2.Request', [[4, ''], [4, '__name__'], [4, 'v2'], seriesV2]); // prettier-ignore
     const names = ['scraped', 'pushed', 'v1', 'v2'];
     const remedies = (name: string) =>
       expect.stringMatching(`${name}_bucket.*less accurate.*Prometheus as the datasource`);

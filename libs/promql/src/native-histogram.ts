@@ -11,7 +11,7 @@ export interface NativeHistogram {
    * the histogram may have besides those of `buckets`.
    */
   readonly customBounds?: readonly number[];
-  /** Set if the counts are known to go up and down, as in the result of `rate`. The query API doesn't say that either. */
+  /** Set if the counts are known to go up and down, as in the result of `rate`. The query API omits that, too. */
   readonly isGauge?: true;
 }
 

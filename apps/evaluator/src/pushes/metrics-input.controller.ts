@@ -20,8 +20,8 @@ const NO_OTLP: ApiResponse = {
   status: 404,
   headers: { 'content-type': 'text/plain; charset=utf-8' },
   body:
-    "OTLP is not supported; send Prometheus remote write to /api/v1/write, for example with the OpenTelemetry Collector's " +
-    'prometheusremotewrite exporter, or send OTLP to a Prometheus and set it as --datasource.url\n',
+    'OTLP is not supported; send metrics by Prometheus remote write to /api/v1/write, for example through the ' +
+    'OpenTelemetry Collector, or send OTLP to a Prometheus and set that as --datasource.url\n',
 };
 
 /**

@@ -3,7 +3,7 @@ import { listOperands } from '@tocsin/promql/expressions';
 import type { NativeHistogram } from '@tocsin/promql/native-histogram';
 import { toExponentialBuckets } from '@tocsin/remote-write/histogram-message';
 
-/** What a histogram's bounds reveal about its buckets. Powers of two are `ambiguous`, because they can be either kind. */
+/** What a histogram's bounds reveal about its buckets. Powers of two are `ambiguous`: they fit both kinds. */
 export type BucketKind = 'custom' | 'exponential' | 'ambiguous' | 'empty';
 
 /** Returns the kind of a histogram's buckets, as far as their bounds tell. */

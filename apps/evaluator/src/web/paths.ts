@@ -1,4 +1,4 @@
-/** The paths to which OpenTelemetry exporters send metrics: the default, and those of Prometheus, Mimir, and VictoriaMetrics. */
+/** The OTLP paths for metrics: the default, and those of Prometheus, Mimir, and VictoriaMetrics. */
 const OTLP = ['v1/metrics', 'api/v1/otlp/v1/metrics', 'otlp/v1/metrics', 'opentelemetry/v1/metrics'];
 
 /**

@@ -6,8 +6,8 @@ import { getLiteralValues, type SeriesSource } from '@tocsin/promql-engine/serie
 const CLASSIC_SUFFIXES = ['_bucket', '_count', '_sum'];
 
 /**
- * Returns an error for a rule that selects a histogram in its native form `x`, which the store holds only as `x_bucket`,
- * `x_count`, and `x_sum`. Returns null for any other rule, also if a selector finds floats named `x` since `fromMs`.
+ * Returns an error for a rule that selects a histogram in its native form `x`, which the store holds only as
+ * `x_bucket`, `x_count`, and `x_sum`. Returns null otherwise. A selector is fine if it finds floats since `fromMs`.
  *
  * The stored series are the only record of a conversion, so the result is the same after a restart or relabeling.
  */
