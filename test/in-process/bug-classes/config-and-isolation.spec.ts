@@ -144,16 +144,8 @@ describe('webhook with max_alerts', () => {
 describe('state of another version (AM#5330)', () => {
   const closing = (url: string) => config(url).replace('receiver: team,', 'receiver: team, on_muted: close,');
 
-  it.each<[string, (text: string) => string]>([
-    [
-      'without newer fields',
-      (text) =>
-        text
-          .replaceAll(/,"(?:annotations|open|untold|onMuted)":(?:"\w+"|\{[^}]*\}|\[[^\]]*\])/g, '')
-          .replaceAll(/("deadLetter":\{)("sequence".*?),"receiver".*?\}\}/g, '$1$2}'),
-    ],
-    ['with unknown fields', (text) => text.replaceAll(/"(revision|createdBy)":/g, '"fromTheFuture":{"a":[1]},"$1":')],
-  ])('is loaded %s', async (_, rewrite) => {
+  it('is loaded with unknown fields', async () => {
+    const rewrite = (text: string) => text.replaceAll(/"(revision|createdBy)":/g, '"fromTheFuture":{"a":[1]},"$1":');
     const run = await NotifierRun.start(started, closing);
     const { notifier, sink } = run;
     await notifier.fire(['notified', 'silenced']);

@@ -64,7 +64,7 @@ describe('The stream of notifications', () => {
         ['g', 'h'],
       ]);
     const [[, fields] = ['', []]] = await redis.admin.xrange(redis.keys.deliveredNotifications(), '-', '+');
-    expect(fields.join()).toContain('"intent":null');
+    expect(fields.join()).toContain('"pending":null');
     await Promise.all([a.follower.stop(), b.follower.stop()]);
   });
 
