@@ -26,7 +26,8 @@ const MOMENTS = {
   'records are loaded': (text) => text.includes('notification-records') && !text.includes('failed-notifications'),
   'a pending notification is written': (text) => text.includes('failed-notifications') && text.includes('"pending":{'),
   'deliveries are claimed': (text) => text.includes('due-counter:deliveries') && !text.includes('failed-notifications'),
-  'a delivered notification is written': (text) => text.includes('failed-notifications') && text.includes('"pending":null'),
+  'a delivered notification is written': (text) =>
+    text.includes('failed-notifications') && text.includes('"pending":null'),
   'alerts leave their group': (text) => text.includes('alert-change-marks') && !text.includes('"labels"'),
   'a group is removed': (text) => text.includes('due-meta:groups') && !text.includes('due-counter:groups'),
 } satisfies Record<string, (text: string) => boolean>;

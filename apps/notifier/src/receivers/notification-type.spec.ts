@@ -56,7 +56,10 @@ describe('the payload of a webhook', () => {
     ['go', { text: '{{- template "a b" . }}' }, true],
     [
       'handlebars',
-      { reason: 'notificationType: {{commonLabels.reason}} {{eq status "notificationType"}} {{> webhook.default.payload}}' },
+      {
+        reason:
+          'notificationType: {{commonLabels.reason}} {{eq status "notificationType"}} {{> webhook.default.payload}}',
+      },
       false,
     ],
     ['handlebars', { text: '{{#each alerts}}{{@root.notificationType}}{{/each}}' }, true],
