@@ -56,7 +56,7 @@ describe('eight windows of a browser, which opens six connections to a server', 
 });
 
 describe('a link to an alert that has resolved', () => {
-  it('works after failed requests', async () => {
+  it('waits for Retry after two lost requests, and then works', async () => {
     const gone = alertNamed('Gone');
     await postAlerts(notifier.url, [gone]);
     const fingerprint = await fingerprintOf('Gone');
@@ -65,6 +65,9 @@ describe('a link to an alert that has resolved', () => {
     // The web UI always retries a request once.
     await page.route('**/timeline?kind=received*', (route) => route.abort(), { times: 2 });
     await page.goto(`${notifier.url}/#/alerts?alert=${fingerprint}`);
+    await page.getByText("Part of this screen isn't updating").waitFor();
+    await saveScreenshot(page, 'two lost requests');
+    await page.getByRole('button', { name: 'Retry' }).click();
     await panel(page).getByRole('heading', { name: 'Gone', exact: true }).waitFor();
     await panel(page).getByText('Resolved').first().waitFor();
     await page.context().close();

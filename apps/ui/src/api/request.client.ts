@@ -25,6 +25,9 @@ export class RequestError extends Error {
 /** The error for a request that got no response. The server may still have processed the request. */
 export class NoResponseError extends Error {}
 
+/** How long to wait for any response. It is above the 60 seconds that the notifier waits for its evaluator. */
+const RESPONSE_TIMEOUT_MS = 65_000;
+
 /**
  * Sends a request to the notifier and returns the parsed JSON, or null for an empty body. `path` is relative to `api/`,
  * such as `v2/status`. Throws a `RequestError` or a `NoResponseError` with a message for the user.
@@ -35,6 +38,11 @@ export async function request<Result>(
 ): Promise<Result> {
   let response: Response;
   let text: string;
+  const abort = new AbortController();
+  const forwardAbort = (): void => abort.abort(signal?.reason);
+  if (signal?.aborted) forwardAbort();
+  signal?.addEventListener('abort', forwardAbort);
+  const timeout = setTimeout(() => abort.abort(new NoResponseError('The request timed out.')), RESPONSE_TIMEOUT_MS);
   try {
     response = await fetch(apiUrl(path), {
       method,
@@ -46,12 +54,14 @@ export async function request<Result>(
         ...(body !== undefined && { 'content-type': 'application/json' }),
       },
       ...(body !== undefined && { body: JSON.stringify(body) }),
-      ...(signal && { signal }),
+      signal: abort.signal,
     });
     text = await response.text();
-  } catch (error) {
-    if (signal?.aborted) throw error;
-    throw new NoResponseError('The notifier is unreachable.');
+  } catch {
+    throw abort.signal.aborted ? abort.signal.reason : new NoResponseError('The notifier is unreachable.');
+  } finally {
+    clearTimeout(timeout);
+    signal?.removeEventListener('abort', forwardAbort);
   }
   if (!response.ok) throw new RequestError(describeErrorResponse(response, text), response.status);
   return (text === '' ? null : JSON.parse(text)) as Result;
@@ -62,7 +72,7 @@ export function useApi<Result>(path: string, options: Partial<UseQueryOptions<Re
   return useQuery({ queryKey: [path], queryFn: ({ signal }) => request<Result>(path, { signal }), ...options });
 }
 
-/** Write requests need their own timeout, because browsers can wait for minutes on a bad connection. */
+/** Write requests have a shorter timeout, because someone is waiting to see whether they worked. */
 const CHANGE_TIMEOUT_MS = 20_000;
 
 let handleRequestTimeout: (sentAtMs: number) => void = () => undefined;

@@ -5,6 +5,7 @@ import { RequestError } from '../api/request.client';
 import { live } from '../live/use-live';
 import { ClockTime, TimeFromNow, useNow } from '../time/times';
 import classes from './states.module.css';
+import { useOwnRetryButton, useRetry } from './use-retry';
 
 /** Returns whether the component has been mounted for at least `ms`. */
 export function useIsAfter(ms: number): boolean {
@@ -61,9 +62,11 @@ interface LoadErrorProps {
 /** Renders the error of a failed request with a retry button. */
 export function LoadError({ title = DEFAULT_TITLE, error, sinceMs, retry, retryText = 'Retry' }: LoadErrorProps) {
   const [isRetrying, setRetrying] = useState(false);
+  const retryLostRequests = useRetry();
+  useOwnRetryButton();
   const press = async (): Promise<void> => {
     setRetrying(true);
-    await retry();
+    await retryLostRequests(retry);
     setRetrying(false);
   };
   return (
@@ -119,6 +122,7 @@ interface StaleDataWarningProps {
 /** Warns when a refresh is overdue. */
 export function StaleDataWarning({ query, everyMs = 10_000 }: StaleDataWarningProps) {
   const { error, dataUpdatedAt, isFetching, refetch } = query;
+  const retryLostRequests = useRetry();
   const updatedMs = dataUpdatedAt + live.get().clockOffsetMs;
   const isFresh = useNow(5_000) - updatedMs < everyMs + GRACE_MS;
   // `dataUpdatedAt` is 0 while the previous query's data is shown as a placeholder.
@@ -128,7 +132,7 @@ export function StaleDataWarning({ query, everyMs = 10_000 }: StaleDataWarningPr
       <span>
         Last updated <TimeFromNow ms={updatedMs} /> ago. {error?.message}
       </span>
-      <Button size="compact-xs" variant="default" onClick={() => void refetch()}>
+      <Button size="compact-xs" variant="default" onClick={() => void retryLostRequests(refetch)}>
         Refresh
       </Button>
     </p>

@@ -12,6 +12,7 @@ import { SeriesLabels } from '../../components/label-list';
 import { NoEvaluator } from '../../components/no-evaluator';
 import { Screen } from '../../components/screen';
 import { EmptyState, NotLoaded, StaleDataWarning } from '../../components/states';
+import { useRetry } from '../../components/use-retry';
 import { DEFAULT_RANGE, parseRangeMs, RANGES, createTimeRange } from '../../graph/chart-data';
 import { LazyGraph } from '../../graph/lazy-graph';
 import { type MetricsResult, queryAt, queryRange, useLastPushes } from '../../graph/metrics.client';
@@ -27,12 +28,13 @@ const REFRESH_MS = 15_000;
 export default function QueryPage() {
   const { params } = useAddress();
   const queries = useQueryClient();
+  const retry = useRetry();
   const expr = param(params, 'expr');
   const isTable = param(params, 'view') === 'table';
   const change = (changes: Record<string, string>): void => navigate(['query'], withParams(params, changes));
   const run = (text: string): void => {
     if (text.trim() !== '') rememberQuery(text);
-    if (text === expr) void queries.invalidateQueries({ queryKey: ['metrics'] });
+    if (text === expr) void retry(() => queries.invalidateQueries({ queryKey: ['metrics'] }));
     else change({ expr: text });
   };
   const controls = (
