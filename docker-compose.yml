@@ -10,6 +10,8 @@ x-tocsin: &tocsin
   # `notifier-1` builds this image for all services.
   pull_policy: never
   restart: unless-stopped
+  # Tocsin's watchdog may have to kill a stuck process, which Linux doesn't allow for process 1.
+  init: true
   # Tocsin takes up to 25 seconds to shut down gracefully, and Docker's default is 10.
   stop_grace_period: 30s
 

@@ -24,6 +24,7 @@ interface Service {
   image: string;
   build?: string;
   pull_policy?: string;
+  init?: boolean;
   stop_grace_period?: string;
   command: string[];
   environment?: Record<string, string>;
@@ -53,6 +54,10 @@ describe('docker-compose.yml', () => {
   it('builds the image once, and looks for it nowhere else', () => {
     const policies = tocsinServices.map(([, { build = 'no build', pull_policy }]) => `${build} ${pull_policy}`);
     expect(policies.sort()).toEqual(['. build', ...Array.from({ length: 4 }, () => 'no build never')]);
+  });
+
+  it.each(tocsinServices)('does not run %s as process 1, which the watchdog could not kill', (_, { init }) => {
+    expect(init).toBe(true);
   });
 
   it.each(tocsinServices)('gives %s more time to stop than it needs', (_, { stop_grace_period = '10s' }) => {

@@ -1,6 +1,6 @@
 import { pino } from 'pino';
-import { inspect } from 'node:util';
 import { type Log, type LogLevel, createLog, stringifyErrors } from './log';
+import { toLogfmtLine } from './logfmt';
 
 export interface LoggerOptions {
   readonly level: LogLevel;
@@ -43,17 +43,4 @@ function findCaller(sourceOf: SourceOf): string {
   Error.stackTraceLimit = stackTraceLimit;
   const [, file = 'unknown', line = '0'] = /(?<![^/\\\s(])([^/\\\s(]+):(\d+):\d+\)?$/.exec(traced.stack) ?? [];
   return sourceOf(file, line) ?? `${file}:${line}`;
-}
-
-function toLogfmtLine(json: string): string {
-  const { time, level, source, msg, ...fields } = JSON.parse(json) as Record<string, unknown>;
-  const pairs = Object.entries({ time, level, source, msg, ...fields }).map(
-    ([key, value]) => `${key}=${logfmtValue(value)}`,
-  );
-  return `${pairs.join(' ')}\n`;
-}
-
-function logfmtValue(value: unknown): string {
-  const text = typeof value === 'string' ? value : typeof value === 'object' ? JSON.stringify(value) : inspect(value);
-  return text === '' || /[\s"=\\]|[^\x21-\x7e]/.test(text) ? JSON.stringify(text) : text;
 }
