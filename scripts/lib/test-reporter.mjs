@@ -34,7 +34,12 @@ export default class TestReporter extends MinimalReporter {
       durationMs: Math.round(module.diagnostic().duration),
       tests: [...module.children.allTests()].map((test) => ({ titles: listTitles(test), state: test.result().state })),
     }));
-    const hasOtherErrors = [...blamed].some((path) => !modules.some(({ moduleId }) => moduleId === path));
+    const isOutsideFiles = [...blamed].some((path) => !modules.some(({ moduleId }) => moduleId === path));
+    // This fails the run even if the file passes when it's retried. `each-file.setup.ts` has the message.
+    const hasProgramError = modules.some((module) =>
+      module.errors().some(({ message }) => message.includes('had an unhandled error')),
+    );
+    const hasOtherErrors = isOutsideFiles || hasProgramError;
     writeFileSync(process.env.TOCSIN_TEST_REPORT, JSON.stringify({ files, hasOtherErrors }));
   }
 

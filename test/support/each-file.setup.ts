@@ -1,6 +1,7 @@
 import { testSeed } from '@tocsin/common/testing/random-runs';
 import fc from 'fast-check';
 import { afterAll, expect } from 'vitest';
+import { takeUnhandledErrorLines } from './process';
 
 // A property that fails prints the seed.
 fc.configureGlobal({ seed: testSeed() });
@@ -12,4 +13,9 @@ afterAll(() => {
   const isReal = globalThis.setTimeout === setTimeout;
   globalThis.setTimeout = setTimeout;
   expect(isReal, 'this file left a fake `setTimeout` behind').toBe(true);
+});
+
+/** Vitest fails on an unhandled rejection in this process. The built program survives one, and only logs it. */
+afterAll(() => {
+  expect(takeUnhandledErrorLines(), 'a program that this file started had an unhandled error').toEqual([]);
 });

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { UNHANDLED_ERROR_MESSAGE } from '@tocsin/common/errors/unhandled-errors';
 import { removeFakeTimeFiles } from './fake-time';
 import { cpuSeconds, memoryUse, type MemoryUse } from './process-usage';
 import { waitFor } from './wait-for';
@@ -24,6 +25,13 @@ const LISTENING = /msg="Listening on".*? address=(\S+)/g;
 
 /** Maximum length of the kept output. The oldest part is dropped. */
 const KEPT_OUTPUT = 1_000_000;
+
+const unhandledErrorLines: string[] = [];
+
+/** Returns the log lines about unhandled errors that any started program has printed since the last call. */
+export function takeUnhandledErrorLines(): string[] {
+  return unhandledErrorLines.splice(0);
+}
 
 const alive = new Set<RunningProcess>();
 process.once('exit', () => alive.forEach((running) => running.signal('SIGKILL')));
@@ -146,6 +154,7 @@ export class RunningProcess {
     this.text = this.text + chunk;
     const complete = this.text.slice(before, this.text.lastIndexOf('\n') + 1);
     for (const [, address] of complete.matchAll(LISTENING)) if (address) this.addresses.push(address);
+    unhandledErrorLines.push(...complete.split('\n').filter((line) => line.includes(UNHANDLED_ERROR_MESSAGE)));
     if (this.text.length > KEPT_OUTPUT) this.text = this.text.slice(-KEPT_OUTPUT / 2);
   }
 }

@@ -30,7 +30,7 @@ export interface Health {
 export type CheckStatus = 'ok' | 'pending' | 'warning' | 'critical';
 
 /** The part of monitoring that a check covers. */
-export type CheckName = 'targets' | 'rules' | 'senders' | 'configuration' | 'notifications' | 'storage';
+export type CheckName = 'targets' | 'rules' | 'senders' | 'configuration' | 'notifications' | 'storage' | 'processes';
 
 /** A text in parts. Clients show `time` as a time of day, and `ago` as an age such as `4s ago`. */
 export type HealthText = readonly (string | { readonly time: string } | { readonly ago: string })[];
@@ -95,6 +95,8 @@ export interface MemberReport {
   readonly version: string;
   readonly startedAt: string;
   readonly reload: ReloadStatus;
+  /** The number of unhandled errors since the start, after which the member needs a restart. Absent if it is 0. */
+  readonly unhandledErrors?: number;
 }
 
 /** A file whose content is in effect. */

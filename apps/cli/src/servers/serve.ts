@@ -4,6 +4,8 @@ import { type Console } from '../command-line/command';
 export interface RunningServer {
   /** Finishes running work; throws if some of it had to be aborted. */
   stop(): Promise<void>;
+  /** Called when all servers have started. */
+  onAllStarted?(): void;
   /** Called before any server is stopped. */
   onStopSignal?(signal: string): void;
   /** Reloads files, and logs errors in them. */
@@ -61,6 +63,7 @@ export async function serve(
   };
   const stopped = start(onStarted, stopping.signal).then(
     async () => {
+      for (const server of servers) server.onAllStarted?.();
       await firstSignal;
       return stopAll(servers, console);
     },

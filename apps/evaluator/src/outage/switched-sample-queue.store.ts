@@ -1,3 +1,4 @@
+import { callListeners } from '@tocsin/common/errors/isolate';
 import type { AddedRecord, SampleAddition, QueuedRecord, SampleQueue, SentRecords } from '../remote-write/sample-queue';
 import type { OutageModeService } from './outage-mode.service';
 
@@ -17,7 +18,7 @@ export class SwitchedSampleQueue implements SampleQueue {
       if ((await this.local.oldest(remote, groupId, 1)).length > 0) continue;
       // Reset the listeners' "sent up to" sequence number to 0. The numbers from the Redis queue are higher than those
       // in memory, so the new samples would otherwise count as already sent.
-      for (const listener of this.listeners) listener({ remote, groupId, through: 0, rejections: [] });
+      callListeners(this.listeners, { remote, groupId, through: 0, rejections: [] });
     }
     return this.local.add(additions);
   }

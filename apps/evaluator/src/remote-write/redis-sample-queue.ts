@@ -1,3 +1,4 @@
+import { callListeners } from '@tocsin/common/errors/isolate';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import { toArmArgs, dueSnippets } from '@tocsin/state/due-queue/redis-due-queue';
@@ -122,6 +123,6 @@ export class RedisSampleQueue implements SampleQueue {
   private readonly onMessage = (message: string): void => {
     const { refusals: rejections, ...records } = JSON.parse(message) as SentMessage;
     const sent = { ...records, rejections };
-    for (const listener of this.listeners) listener(sent);
+    callListeners(this.listeners, sent);
   };
 }

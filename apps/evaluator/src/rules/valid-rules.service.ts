@@ -1,6 +1,6 @@
 import { type Log, createFailureLog } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
-import { PeriodicTask } from '@tocsin/common/time/periodic-task';
+import { IGNORE_FAILURES, PeriodicTask } from '@tocsin/common/time/periodic-task';
 import type { StoredMap } from '@tocsin/state/values/stored-map.store';
 
 /** Texts by the name of their rule file or resource. */
@@ -33,7 +33,12 @@ export class ValidRulesService {
     log: Log,
   ) {
     this.failure = createFailureLog(log);
-    this.checks = new PeriodicTask({ clock, delayMs: () => CHECK_INTERVAL_MS, round: () => this.saveIfLost() });
+    this.checks = new PeriodicTask({
+      clock,
+      delayMs: () => CHECK_INTERVAL_MS,
+      round: () => this.saveIfLost(),
+      report: IGNORE_FAILURES,
+    });
   }
 
   /** The last valid texts of files or resources. */

@@ -1,4 +1,6 @@
+import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { encodeMemberReport } from '@tocsin/state/instance/member-report';
 import { describe, expect, it } from 'vitest';
 import type { DatasourceResult } from '../datasource/datasource';
 import { vector } from '../datasource/fake-datasource';
@@ -127,6 +129,26 @@ describe('system alerts', () => {
     groups.push(aRuleGroup({ intervalMs: 30 * MINUTE }));
     for (let minute = 501; minute <= 530; minute++) await evaluate(minute);
     expect(sender.sent).toEqual([]);
+  });
+
+  it('report each host with an evaluator that had an unhandled error, until its restart', async () => {
+    const anInstance = (hostname: string, errors: number) => {
+      const build = { version: '0.5.0' } as BuildInfo;
+      const details = encodeMemberReport({ hostname, build }, 0, { loadedAt: '' }, errors);
+      return { name: hostname, address: '', details };
+    };
+    const self = anInstance('a', 0);
+    let others = [anInstance('b', 1), anInstance('b', 2)];
+    const { clock, service, sender } = anEvaluator({ instances: { self, live: () => [self, ...others] } });
+    await service.evaluate(system, 0, never);
+    others = [anInstance('b', 0)];
+    clock.set(MINUTE);
+    await service.evaluate(system, MINUTE, never);
+    const labels = { alertname: 'TocsinNeedsRestart', component: 'evaluator', instance: 'b' };
+    expect(sender.messages.flatMap(({ alerts }) => alerts)).toMatchObject([
+      { labels, annotations: { summary: 'The evaluator on b needs a restart' } },
+      { labels, endsAtMs: MINUTE },
+    ]);
   });
 
   it('can be selected by name', () => {

@@ -1,5 +1,7 @@
 import { describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
+import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import { listHostsToRestart } from '@tocsin/state/instance/member-report';
 import { type Datasource, type DatasourceResult, EMPTY_RESULT } from '../datasource/datasource';
 import type { SilentJobsService } from '../missing-data/silent-jobs.service';
 import type { RuleGroup } from '../rules/rule-group';
@@ -19,6 +21,8 @@ export class SystemDatasource implements Datasource {
     private readonly states: GroupStatesService,
     /** Null if there is no datasource. */
     private readonly silentJobs: SilentJobsService | null,
+    /** Null outside of a server. */
+    private readonly instances: InstanceRegistry | null,
     private readonly clock: Clock,
   ) {
     this.updateSince(groups());
@@ -28,12 +32,21 @@ export class SystemDatasource implements Datasource {
     const name = SYSTEM_SERIES_NAMES.find((one) => one === expr);
     if (name === undefined) return { kind: 'failed', reason: `unknown series: ${expr}` };
     if (name === 'tocsin_datasource_without_data') return this.silentJobs?.query(atMs, signal) ?? EMPTY_RESULT;
+    if (name === 'tocsin_needs_restart') return this.queryHostsToRestart();
     try {
       if (this.last?.atMs !== atMs) this.last = { atMs, groups: await this.knownGroups() };
     } catch (error) {
       return { kind: 'failed', reason: `cannot read rule states: ${describeError(error)}` };
     }
     const samples = computeSystemSeries(name, this.last.groups, this.clock.nowMs());
+    return { kind: 'vector', samples, isComplete: true, warnings: [] };
+  }
+
+  /** Covers all evaluators of a cluster, because only one of them evaluates the built-in alerts. */
+  private queryHostsToRestart(): DatasourceResult {
+    const samples = listHostsToRestart(this.instances?.live() ?? []).map((instance) => {
+      return { labels: { component: 'evaluator', instance, severity: 'warning' }, value: 1 };
+    });
     return { kind: 'vector', samples, isComplete: true, warnings: [] };
   }
 

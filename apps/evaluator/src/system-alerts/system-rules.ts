@@ -1,4 +1,5 @@
 import { quote } from '@tocsin/go/text/quote';
+import { describeRestartAlert } from '@tocsin/state/instance/member-report';
 import { createTemplates } from '../rules/compile-rules';
 import { type AlertingRule, createEmptyGroup, type RuleGroup, createRuleIds } from '../rules/rule-group';
 import { RuleTemplates } from '../rules/rule-template';
@@ -18,7 +19,7 @@ const MINUTE = 60_000;
 const RULE = 'Rule {{ $labels.rule }} in {{ $labels.rule_group }}';
 const GROUP = 'Rule group {{ $labels.rule_group }}';
 
-/** The built-in alerts about rules, by name. They are documented in `docs/reference/alerts.md`. */
+/** The built-in alerts of the evaluator, by name. They are documented in `docs/reference/alerts.md`. */
 const SYSTEM_ALERTS = {
   TocsinRuleFailing: {
     series: 'tocsin_rule_failing',
@@ -71,6 +72,12 @@ const SYSTEM_ALERTS = {
     summary: 'No data from job {{ $labels.job }}',
     description:
       'The "up" series of this job have stopped, but its targets were not removed. Check the Prometheus or agent that sends its metrics.',
+    isDefault: true,
+  },
+  TocsinNeedsRestart: {
+    series: 'tocsin_needs_restart',
+    forMs: 0,
+    ...describeRestartAlert('evaluator', '{{ $labels.instance }}'),
     isDefault: true,
   },
 } as const satisfies Readonly<Record<string, SystemAlert>>;

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_IN_USE } from '@tocsin/common/errors/disk.errors';
 import { describeError } from '@tocsin/common/log/log';
-import { PeriodicTask } from '@tocsin/common/time/periodic-task';
+import { IGNORE_FAILURES, PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { listKeys, rejectRunningInstances } from '@tocsin/state/backup/redis-installation.client';
 import type { RedisBackend } from '@tocsin/state/instance/backend.client';
 import { RedisEpoch } from '../state/redis-epoch.store';
@@ -38,6 +38,7 @@ export async function replaceRedisState(backend: RedisBackend, fill: () => Promi
     clock,
     delayMs: () => RENEW_INTERVAL_MS,
     round: async () => void (await take()),
+    report: IGNORE_FAILURES,
   });
   renewals.start();
   try {

@@ -1,7 +1,7 @@
 import { HEALTHY_EVALUATOR_STATUS, type EvaluatorStatus } from '@tocsin/api/live-events';
 import type { EvaluationStatus } from '@tocsin/api/rules';
 import type { Clock } from '@tocsin/common/time/clock';
-import { PeriodicTask } from '@tocsin/common/time/periodic-task';
+import { IGNORE_FAILURES, PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { INSTANCE_TTL_MS } from '@tocsin/state/instance/instance-registry';
@@ -42,7 +42,8 @@ export class EvaluatorStatusService {
     const { clock } = parts;
     const round = () =>
       hasPassed(CHECK_INTERVAL_MS, this.checkedAtMs, clock.nowMs()) ? this.update(false) : undefined;
-    this.checks = new PeriodicTask({ clock, delayMs: () => CHECK_INTERVAL_MS, round });
+    // An evaluator in this process throws while it stops.
+    this.checks = new PeriodicTask({ clock, delayMs: () => CHECK_INTERVAL_MS, round, report: IGNORE_FAILURES });
   }
 
   start(): void {

@@ -7,6 +7,7 @@ import {
   checkAlertmanager,
   checkConfiguration,
   checkNotifications,
+  checkProcesses,
   checkSenders,
   checkStorage,
   type DeliveryFacts,
@@ -63,6 +64,7 @@ export class HealthReporter {
       checkConfiguration(members),
       ...(shadow === null ? [checkNotifications(facts.deliveries)] : []),
       ...checkStorage(redisUnavailableSince, facts.writeProblem),
+      ...checkProcesses(members),
     ];
     if (!isInterrupted) {
       for (const { name, status } of results) this.checkHistories.record(name, status, nowMs);

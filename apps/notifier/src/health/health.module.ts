@@ -6,6 +6,7 @@ import { StateConnection } from '../cluster/state-connection';
 import { ConfigModule } from '../config/config.module';
 import { EvaluatorClient } from '../evaluator/evaluator.client';
 import { EvaluatorModule } from '../evaluator/evaluator.module';
+import { IngestModule } from '../ingest/ingest.module';
 import { DispatchModule } from '../pipeline/dispatch.module';
 import { SendersModule } from '../senders/senders.module';
 import { TimelineModule } from '../timeline/timeline.module';
@@ -15,17 +16,19 @@ import { EvaluatorStatusService } from './evaluator-status.service';
 import { HealthController } from './health.controller';
 import { HealthService } from './health.service';
 import { InstallationFactsService } from './installation-facts.service';
+import { RestartAlertService } from './restart-alert.service';
 import { UnloadedChangesService } from './unloaded-changes.service';
 
 /** Checks whether monitoring works, from the targets to the notifications. */
 @Module({
-  imports: [ConfigModule, DispatchModule, EvaluatorModule, SendersModule, TimelineModule],
+  imports: [ConfigModule, DispatchModule, EvaluatorModule, IngestModule, SendersModule, TimelineModule],
   controllers: [HealthController],
   providers: [
     DeliveryFactsService,
     EvaluatorFactsService,
     HealthService,
     InstallationFactsService,
+    RestartAlertService,
     UnloadedChangesService,
     factory({
       provide: EvaluatorStatusService,

@@ -123,3 +123,17 @@ export function checkStorage(redisUnavailableSince: string | null, writeProblem:
   const finding: Finding = { status: 'warning', title: "The state can't be saved", detail };
   return [toResult('storage', 'Not saved', ['State is kept in memory only'], [finding])];
 }
+
+/** Checks that no member has had an unhandled error. Returns a result only if one has. */
+export function checkProcesses(members: readonly Member[]): CheckResult[] {
+  const affected = members.flatMap(({ role, report }) => {
+    return report?.unhandledErrors ? [{ name: `${role} ${report.hostname}`, errors: report.unhandledErrors }] : [];
+  });
+  if (affected.length === 0) return [];
+  const total = affected.reduce((sum, { errors }) => sum + errors, 0);
+  const errors = formatCount(total, 'unhandled error');
+  const names = formatNames(affected.map(({ name }) => name));
+  const detail = [`Background work may have stopped after ${errors}. Save the log, and restart ${names}.`];
+  const finding: Finding = { status: 'warning', title: 'Tocsin needs a restart', detail };
+  return [toResult('processes', 'Restart needed', [errors], [finding])];
+}

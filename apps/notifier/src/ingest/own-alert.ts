@@ -1,5 +1,26 @@
-import type { Alert } from '@tocsin/labels/alert';
+import { type Alert, isResolved } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
+import type { AlertView } from '../alerts/alert-store';
+
+/** How long an alert keeps firing after its last refresh, for example if the notifier has stopped. */
+const LIFETIME_MS = 10 * 60_000;
+
+/**
+ * Returns the alert that fires, extends, or resolves the notifier's own alert with these labels. `annotations` is null
+ * if the problem is over. Returns null if there is nothing to change.
+ */
+export function planOwnAlert(
+  labels: Alert['labels'],
+  annotations: Alert['annotations'] | null,
+  alerts: Pick<AlertView, 'get'>,
+  nowMs: number,
+): Alert | null {
+  const stored = alerts.get(fingerprint(labels));
+  const firing = stored === undefined || isResolved(stored, nowMs) ? null : stored;
+  if (annotations === null) return firing && createOwnAlert({ ...firing, endsAtMs: nowMs }, nowMs);
+  const startsAtMs = firing?.startsAtMs ?? nowMs;
+  return createOwnAlert({ labels, annotations, startsAtMs, endsAtMs: nowMs + LIFETIME_MS }, nowMs);
+}
 
 /** Creates an alert that the notifier raises about itself. A start in the future is moved to `nowMs`. */
 export function createOwnAlert(

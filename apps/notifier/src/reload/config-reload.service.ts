@@ -1,3 +1,4 @@
+import { callListeners } from '@tocsin/common/errors/isolate';
 import { ConfigReloader } from '@tocsin/common/lifecycle/config-reloader.service';
 import { type Log, describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
@@ -109,7 +110,7 @@ export class ConfigReloadService {
     }
     loaded.applyAccessFile?.();
     void old.integrations.close();
-    for (const listener of this.listeners) listener();
+    callListeners(this.listeners);
     const replaced: ReplacedConfig = {
       hash: old.config.hash,
       partition: old.config.routes.partition,

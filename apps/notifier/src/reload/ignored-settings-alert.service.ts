@@ -4,19 +4,14 @@ import { createLoggedAttempt, Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { formatFindings } from '@tocsin/config/yaml-document';
-import { isResolved } from '@tocsin/labels/alert';
-import { fingerprint } from '@tocsin/labels/fingerprint';
 import { Platform } from '@tocsin/state/instance/platform';
 import { AlertStore } from '../alerts/alert-store';
 import type { LintFinding } from '../config/notifier-config';
 import { AlertIntake } from '../ingest/ingest-spans.service';
-import { createOwnAlert } from '../ingest/own-alert';
+import { planOwnAlert } from '../ingest/own-alert';
 import { ActiveConfig } from '../pipeline/active-config';
 
 const REFRESH_INTERVAL_MS = 60_000;
-
-/** How long the alert keeps firing after its last refresh, for example if the notifier has stopped. */
-const ALERT_LIFETIME_MS = 10 * 60_000;
 
 /** The number of settings that the alert's description lists. */
 const MAX_LISTED = 5;
@@ -59,16 +54,10 @@ export class IgnoredSettingsAlertService {
     const { hostname } = this.platform;
     const nowMs = this.clock.nowMs();
     const labels = { alertname: 'TocsinSettingsIgnored', instance: hostname, severity: 'warning' };
-    const stored = this.alertStore.alerts.get(fingerprint(labels));
-    const firing = stored === undefined || isResolved(stored, nowMs) ? null : stored;
     const ignored = this.active.config.lint.filter(({ code }) => code === 'setting-ignored');
-    const isNeeded = ignored.length > 0;
-    if (!isNeeded && firing === null) return;
-    const annotations = !isNeeded && firing !== null ? firing.annotations : describeIgnored(hostname, ignored);
-    const startsAtMs = firing?.startsAtMs ?? nowMs;
-    const endsAtMs = isNeeded ? nowMs + ALERT_LIFETIME_MS : nowMs;
-    const alert = createOwnAlert({ labels, annotations, startsAtMs, endsAtMs }, nowMs);
-    await this.attempt(() => this.intake.ingest([alert], nowMs, 'the notifier'));
+    const annotations = ignored.length > 0 ? describeIgnored(hostname, ignored) : null;
+    const alert = planOwnAlert(labels, annotations, this.alertStore.alerts, nowMs);
+    if (alert !== null) await this.attempt(() => this.intake.ingest([alert], nowMs, 'the notifier'));
   }
 }
 

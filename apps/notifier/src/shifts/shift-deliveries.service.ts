@@ -52,7 +52,7 @@ export class ShiftDeliveriesService {
     if (config.peopleWithoutHandoffMessage.includes(person)) return;
     for (const contact of integrations.listForReceiver(person).filter(takesShiftMessages)) {
       const notification = buildShiftNotification(message, contact, this.clock.nowMs());
-      void this.deliver({ kind: message.kind, person, key: contact.key, notification }, 0);
+      this.startDelivery({ kind: message.kind, person, key: contact.key, notification }, 0);
     }
   }
 
@@ -61,6 +61,12 @@ export class ShiftDeliveriesService {
     this.isStopped = true;
     for (const timer of this.retries) timer.cancel();
     this.attempts.cancelAll();
+  }
+
+  private startDelivery(delivery: ShiftDelivery, failures: number): void {
+    this.deliver(delivery, failures).catch((error: unknown) => {
+      this.log.error('Cannot record a message about a shift', { integration: delivery.key, err: error });
+    });
   }
 
   private async deliver(delivery: ShiftDelivery, failures: number): Promise<void> {
@@ -73,7 +79,7 @@ export class ShiftDeliveriesService {
     if (delayMs === undefined) return;
     const timer = this.clock.setTimer(delayMs, () => {
       this.retries.delete(timer);
-      void this.deliver(delivery, failures + 1);
+      this.startDelivery(delivery, failures + 1);
     });
     this.retries.add(timer);
   }

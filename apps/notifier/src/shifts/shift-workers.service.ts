@@ -24,7 +24,12 @@ export class ShiftWorkersService {
     clock: Clock,
     log: Log,
   ) {
-    this.checks = new PeriodicTask({ clock, delayMs: () => handoffs.getCheckDelayMs(), round: () => handoffs.check() });
+    this.checks = new PeriodicTask({
+      clock,
+      delayMs: () => handoffs.getCheckDelayMs(),
+      round: () => handoffs.check(),
+      report: { log, failed: 'Cannot find the next handoff; retrying', recovered: 'Found the next handoff' },
+    });
     this.cleanup = new PeriodicTask({
       clock,
       delayMs: () => retention.maintenanceIntervalMs,

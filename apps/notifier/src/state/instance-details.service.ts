@@ -18,7 +18,8 @@ export class InstanceDetailsService {
   /** Returns the hashes of the configuration and the routes, the version, and the outcome of the last reload. */
   read(): Readonly<Record<string, string>> {
     const { hash, routes } = this.active.config;
-    const report = encodeMemberReport(this.platform, this.lifecycle.startedAtMs, this.lastReload.status);
+    const errors = this.platform.unhandledErrors?.count ?? 0;
+    const report = encodeMemberReport(this.platform, this.lifecycle.startedAtMs, this.lastReload.status, errors);
     return { config: String(hash), routes: routes.partition, ...report };
   }
 }

@@ -1,3 +1,4 @@
+import { callListeners } from '@tocsin/common/errors/isolate';
 import { describeRedisProblem } from '@tocsin/common/errors/redis-unreachable';
 import { type Clock, sleep, type Timer } from '@tocsin/common/time/clock';
 import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
@@ -105,7 +106,7 @@ export class StateSwitch {
     if (before === ports) return;
     this.ports = ports;
     this.switches++;
-    for (const listener of this.listeners) listener(before, ports);
+    callListeners(this.listeners, before, ports);
   }
 
   onSwitch(listener: (before: StatePorts, after: StatePorts) => void): void {

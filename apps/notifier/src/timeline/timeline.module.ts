@@ -1,4 +1,5 @@
 import { Module } from '@nestjs/common';
+import { callIsolated } from '@tocsin/common/errors/isolate';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { Platform } from '@tocsin/state/instance/platform';
 import { AlertStore } from '../alerts/alert-store';
@@ -23,7 +24,7 @@ export abstract class TimelineOptions {
   controllers: [TimelineController],
   providers: [
     TimelineService,
-    { provide: Timeline, useExisting: TimelineService },
+    factory({ provide: Timeline, inject: [TimelineService], useFactory: isolateTimeline }),
     factory({ provide: TimelineStore, inject: [Platform, TimelineOptions], useFactory: openTimelineStore }),
     factory({
       provide: TimelineQueriesService,
@@ -34,6 +35,11 @@ export abstract class TimelineOptions {
   exports: [Timeline, TimelineQueriesService],
 })
 export class TimelineModule {}
+
+/** Keeps an exception in the timeline from reaching the ingest, flush, or delivery that records an event. */
+function isolateTimeline(timeline: Timeline): Timeline {
+  return { record: (event) => callIsolated(() => timeline.record(event)) };
+}
 
 function openTimelineStore({ backend }: Platform, options: TimelineOptions): TimelineStore {
   const { clock } = backend;

@@ -16,7 +16,9 @@ export function Navigation({ current, onHelp }: { current: string; onHelp: () =>
   const critical = useMemo(() => active.filter(({ labels }) => getSeverity(labels) === 'critical').length, [active]);
   const failingRules = useMemo(() => countFailingRules(alerts), [alerts]);
   const { targetsDown = 0 } = evaluator;
-  const statusProblems = failedChecks.filter(({ check }) => check === 'configuration' || check === 'senders').length;
+  const statusProblems = failedChecks.filter(({ check }) =>
+    ['configuration', 'senders', 'processes'].includes(check),
+  ).length;
   const problems = failedNotifications + failingRules + targetsDown + statusProblems;
   const { data: report } = useShadowReport();
   const differences = report === undefined ? 0 : countDifferences(report);

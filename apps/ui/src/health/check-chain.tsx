@@ -12,14 +12,17 @@ const CHECK_ICONS: Readonly<Record<CheckName, ComponentType>> = {
   configuration: FileIcon,
   notifications: SendIcon,
   storage: ServerIcon,
+  processes: ServerIcon,
 };
 
 /**
- * Renders the checks side by side, in the order in which an alert passes them. Senders and storage are shown elsewhere,
- * so the chain includes the `senders` check only while Tocsin is waiting for its first alert.
+ * Renders the checks side by side, in the order in which an alert passes them. Senders, storage and processes are
+ * shown elsewhere, so the chain includes the `senders` check only while Tocsin is waiting for its first alert.
  */
 export function CheckChain({ checks }: { checks: readonly HealthCheck[] }) {
-  const shown = checks.filter(({ name, status }) => (name === 'senders' ? status === 'pending' : name !== 'storage'));
+  const shown = checks.filter(({ name, status }) =>
+    name === 'senders' ? status === 'pending' : name !== 'storage' && name !== 'processes',
+  );
   return (
     <ol className={classes.chain} aria-label="Checks">
       {shown.map(({ name, status, summary, detail, history }, index) => {

@@ -16,6 +16,7 @@ export const CHECKS: Readonly<Record<CheckName, { title: string; href: string; l
   configuration: { title: 'Configuration', href: '#/status', linkText: 'Show error' },
   notifications: { title: 'Notifications', href: '#/receivers', linkText: 'Show receivers' },
   storage: { title: 'Storage', href: '#/status', linkText: 'Show status' },
+  processes: { title: 'Processes', href: '#/status', linkText: 'Show status' },
 };
 
 /**

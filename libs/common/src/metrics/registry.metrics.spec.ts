@@ -1,11 +1,13 @@
 import { Gauge } from 'prom-client';
 import { describe, expect, it } from 'vitest';
 import { toMetricDocRow, documentedMetrics } from '../testing/metrics-doc';
-import { joinMetrics, MetricsRegistry, scrapeMetrics } from './registry.metrics';
+import { errorMetrics, joinMetrics, MetricsRegistry, scrapeMetrics } from './registry.metrics';
 
 describe('scrapeMetrics', () => {
   it('are all documented, and no others', () => {
-    expect(documentedMetrics('Every application')).toEqual(Object.values(scrapeMetrics).map(toMetricDocRow));
+    expect(documentedMetrics('Every application')).toEqual(
+      Object.values({ ...scrapeMetrics, ...errorMetrics }).map(toMetricDocRow),
+    );
   });
 
   it('count previous scrapes, as in Go', async () => {

@@ -104,6 +104,11 @@ export const scrapeMetrics = {
   inFlight: gauge('promhttp_metric_handler_requests_in_flight', 'Scrapes in progress, including this one.'),
 } as const;
 
+/** The metric of `UnhandledErrors`. */
+export const errorMetrics = {
+  unhandled: counter('tocsin_unhandled_errors_total', 'Unhandled errors in background work. Above 0, restart Tocsin.'),
+} as const;
+
 /** Merges several texts in the exposition format, keeping one `HELP` and `TYPE` line per metric family. */
 export function joinMetrics(texts: readonly string[]): string {
   const families = new Map<string, string>();

@@ -1,5 +1,6 @@
 import { lookup as dnsLookup } from 'node:dns';
 import { type LookupFunction, setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
+import { callListeners } from '../errors/isolate';
 
 type LookupCallback = Parameters<LookupFunction>[2];
 
@@ -46,7 +47,7 @@ export function limitLookups(lookup: LookupFunction): LookupFunction {
         running--;
         if (error?.code === 'EAI_AGAIN') timedOutHosts.add(host);
         else timedOutHosts.delete(host);
-        for (const notify of callbacks) notify(error, ...result);
+        callListeners(callbacks, error, ...result);
         startNext();
       });
     const added = { host, start, callbacks };

@@ -1,3 +1,4 @@
+import { callIsolated } from '../errors/isolate';
 import { type Log, describeError } from '../log/log';
 import { type Backoff, getBackoffMs } from '../time/backoff';
 import { type Clock, resultWithin, type Timer } from '../time/clock';
@@ -78,7 +79,7 @@ export class ServiceThread<Served extends Methods> {
   private crashed(error: unknown, ranMs: number): void {
     if (this.isStopping) return;
     const { name, log, onCrash, onRestart, clock } = this.options;
-    onCrash();
+    callIsolated(onCrash);
     this.earlyCrashes = ranMs >= STABLE_MS ? 0 : this.earlyCrashes + 1;
     const waitMs = getBackoffMs(this.earlyCrashes, RESTART_BACKOFF);
     log.error('Thread ended unexpectedly, starting it again', {

@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import { callListeners } from '@tocsin/common/errors/isolate';
 
 /**
  * The end-of-request callbacks for each connection's pipelined requests. They share one `close` listener, because Node
@@ -35,6 +36,6 @@ function getCallbacks(socket: Socket): Set<() => void> {
   if (known !== undefined) return known;
   const callbacks = new Set<() => void>();
   callbacksBySocket.set(socket, callbacks);
-  socket.once('close', () => callbacks.forEach((callback) => callback()));
+  socket.once('close', () => callListeners(callbacks));
   return callbacks;
 }

@@ -1,3 +1,4 @@
+import { callIsolated } from '@tocsin/common/errors/isolate';
 import type { Log } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
@@ -121,8 +122,8 @@ class FollowedTargets {
       const isChanged = JSON.stringify(groups) !== JSON.stringify(this.groups);
       this.groups = groups;
       this.hasLookedUp = true;
-      if (this.source.hasFailed) this.on.onFailure();
-      if (isChanged) this.on.onChange();
+      if (this.source.hasFailed) callIsolated(() => this.on.onFailure());
+      if (isChanged) callIsolated(() => this.on.onChange());
       await sleep(this.clock, this.intervalMs, this.wake.signal);
       if (this.wake.signal.aborted) await sleep(this.clock, BATCH_MS, this.stopping.signal);
     }

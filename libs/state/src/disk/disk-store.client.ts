@@ -2,6 +2,7 @@ import { appendFileSync, existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_FULL, STORAGE_UNUSABLE, STORAGE_WRITE_FAILED } from '@tocsin/common/errors/disk.errors';
+import { callListeners } from '@tocsin/common/errors/isolate';
 import { type Log, type LogFields, nullLog, createFailureLog, describeError } from '@tocsin/common/log/log';
 import {
   waitForCommitIfPossible,
@@ -280,7 +281,7 @@ class DeferredWrites {
     this.timer = null;
     const writes = [...this.writes];
     this.writes.clear();
-    for (const write of writes) write();
+    callListeners(writes);
   }
 }
 

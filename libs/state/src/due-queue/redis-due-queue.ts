@@ -1,4 +1,5 @@
 import { getOrAdd } from '@tocsin/common/collections';
+import { callListeners } from '@tocsin/common/errors/isolate';
 import type { Clock } from '@tocsin/common/time/clock';
 import { type LuaCommand, createLuaCommand, runLua } from '../redis/lua-command.loader';
 import type { RedisConnection } from '../redis/redis-connection.client';
@@ -231,7 +232,7 @@ export class RedisDueQueue implements DueQueue {
 
   private notify(partition: string, dueMs: number): void {
     this.firstDue.add(partition, dueMs);
-    for (const listener of this.listeners) listener(partition, dueMs);
+    callListeners(this.listeners, partition, dueMs);
   }
 
   private run(command: LuaCommand, keys: readonly string[], args: readonly (string | number)[]): Promise<unknown> {

@@ -5,22 +5,49 @@ import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { Instance } from './instance-registry';
 import type { Platform } from './platform';
 
-/** Returns the entry of `Instance.details` with which an instance tells the others its version and last reload. */
+/** Returns the entry of `Instance.details` with which an instance tells the others its version and its problems. */
 export function encodeMemberReport(
   { hostname, build }: Pick<Platform, 'hostname' | 'build'>,
   startedAtMs: number,
   reload: ReloadStatus,
+  unhandledErrors: number,
 ): { readonly report: string } {
   const startedAt = formatRfc3339Millis(startedAtMs);
-  const report: MemberReport = { hostname, version: build.version, startedAt, reload };
+  const report: MemberReport = {
+    hostname,
+    version: build.version,
+    startedAt,
+    reload,
+    ...(unhandledErrors > 0 && { unhandledErrors }),
+  };
   return { report: JSON.stringify(report) };
 }
 
 /** Describes an instance for the health API. `report` is absent if it can't be read. */
-export function toMember({ name, address, details }: Instance, role: Member['role'], isSelf = false): Member {
-  const member = { name, role, address, isSelf };
+export function toMember(instance: Instance, role: Member['role'], isSelf = false): Member {
+  const member = { name: instance.name, role, address: instance.address, isSelf };
+  const report = decodeMemberReport(instance);
+  return report === null ? member : { ...member, report };
+}
+
+/** Returns the host names of the instances that have had an unhandled error, each once. */
+export function listHostsToRestart(instances: readonly Instance[]): string[] {
+  const reports = instances.flatMap((instance) => decodeMemberReport(instance) ?? []);
+  const affected = reports.filter(({ unhandledErrors = 0 }) => unhandledErrors > 0);
+  return [...new Set(affected.map(({ hostname }) => hostname))];
+}
+
+/** Returns the annotations of the built-in alert `TocsinNeedsRestart`. */
+export function describeRestartAlert(role: Member['role'], hostname: string): { summary: string; description: string } {
+  return {
+    summary: `The ${role} on ${hostname} needs a restart`,
+    description: 'Background work may have stopped. Save the log lines with "Unhandled error", and restart Tocsin.',
+  };
+}
+
+function decodeMemberReport({ details }: Instance): MemberReport | null {
   const report = parseJson(details?.['report'] ?? '');
-  return isMemberReport(report) ? { ...member, report } : member;
+  return isMemberReport(report) ? report : null;
 }
 
 function isMemberReport(value: unknown): value is MemberReport {

@@ -1,4 +1,5 @@
 import { getOrAdd } from '@tocsin/common/collections';
+import { callListeners } from '@tocsin/common/errors/isolate';
 import { isRedisCommandDenied, describeConnectionError } from '@tocsin/common/errors/redis-unreachable';
 import type { Log } from '@tocsin/common/log/log';
 import type { RedisClient } from './lua-command.loader';
@@ -94,7 +95,7 @@ export class RedisConnection {
     const client = this.connect({ maxRetriesPerRequest: null, autoResubscribe: false });
     client.on('ready', () => void this.subscribeAgain(client));
     client.on('message', (channel: string, message: string) => {
-      for (const listener of this.listeners.get(channel) ?? []) listener(message);
+      callListeners(this.listeners.get(channel) ?? [], message);
     });
     return client;
   }
@@ -126,7 +127,7 @@ export class RedisConnection {
   private errorHandler(): (error: Error) => 2 | false {
     let searchedAtMs = -Infinity;
     return (error) => {
-      if (isRedisCommandDenied(error)) for (const listener of this.forbiddenListeners) listener();
+      if (isRedisCommandDenied(error)) callListeners(this.forbiddenListeners);
       // After a failover the old master may still be reachable, but read-only.
       const nowMs = performance.now();
       if (!error.message.startsWith('READONLY') || nowMs < searchedAtMs + MASTER_SEARCH_MS) return false;

@@ -20,7 +20,8 @@ export class MicroBatch<Item, Result> {
     this.waiting = [];
     for (let start = 0; start < all.length; start += this.max) {
       const batch = all.slice(start, start + this.max);
-      this.run(batch.map(({ item }) => item)).then(
+      const run = async () => this.run(batch.map(({ item }) => item));
+      run().then(
         (results) => batch.forEach(({ resolve }, index) => resolve(results?.[index] as Result)),
         (error: unknown) => batch.forEach(({ reject }) => reject(error)),
       );

@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { isIPv4 } from 'node:net';
 import { setNewest } from '@tocsin/common/collections';
 import { AppError } from '@tocsin/common/errors/app-error';
+import { callListeners } from '@tocsin/common/errors/isolate';
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { getClientAddress } from '../rejected-request';
@@ -163,7 +164,7 @@ export class AccessFile {
   }
 
   private notifyListeners(): void {
-    for (const listener of this.listeners) listener();
+    callListeners(this.listeners);
   }
 
   private read(): LoadedAccessConfig {
