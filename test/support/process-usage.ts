@@ -9,6 +9,12 @@ export function cpuSeconds(pid: number): number {
   return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
 }
 
+/** Returns the user and system CPU time that the main thread of a process has used so far, in seconds. */
+export function mainThreadCpuSeconds(pid: number): number {
+  const fields = readStat(`${pid}/task/${pid}`);
+  return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
+}
+
 /** Returns the CPU time of the children of a process that have exited, in seconds. */
 export function childCpuSeconds(pid: number): number {
   const fields = readStat(pid);
@@ -16,7 +22,7 @@ export function childCpuSeconds(pid: number): number {
 }
 
 /** Returns the fields of /proc/<pid>/stat after the program's name, which may contain spaces. */
-function readStat(pid: number): string[] {
+function readStat(pid: number | string): string[] {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
