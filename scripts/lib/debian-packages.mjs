@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { run } from './process.mjs';
-import { CACHE, findProgram, quote, UNPACKED, writeWrapper } from './program-cache.mjs';
+import { CACHE, quote, UNPACKED, writeWrapper } from './program-cache.mjs';
 import { showProgress } from './progress.mjs';
 
 /** Debian's Alertmanager and amtool read their default templates from this directory, and have no flag to change it. */
@@ -124,7 +124,7 @@ function addCommands(commands) {
   const libraries = globSync('{usr/,}lib/*-linux-*{,/pulseaudio}', { cwd: UNPACKED }).map(
     (path) => `${UNPACKED}/${path}`,
   );
-  for (const command of commands.filter((name) => findProgram(name) === undefined)) {
+  for (const command of commands) {
     let program = `${UNPACKED}/usr/${command === 'nginx' ? 'sbin' : 'bin'}/${command}`;
     const setup = libraries.length > 0 ? [`export LD_LIBRARY_PATH=${quote(libraries.join(':'))}`] : [];
     if (command === 'chromium-headless-shell') {

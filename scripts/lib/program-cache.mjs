@@ -11,10 +11,18 @@ export const BIN = `${CACHE}bin`;
 /** The directory into which Debian packages are unpacked, as if it were `/`. */
 export const UNPACKED = `${CACHE}unpacked`;
 
+/** The directory with a link to the expected version of each peer. It comes first on the tests' PATH. */
+export const PINNED = `${CACHE}pinned`;
+
+/** Returns all paths of a command, first those on the PATH, and then the one in the cache. */
+export function listPrograms(command) {
+  const directories = [...(process.env.PATH ?? '').split(delimiter), BIN];
+  return directories.map((directory) => join(directory, command)).filter((path) => existsSync(path));
+}
+
 /** Returns the path of a command on the PATH or in the cache, or undefined if it is in neither. */
 export function findProgram(command) {
-  const directories = [...(process.env.PATH ?? '').split(delimiter), BIN];
-  return directories.map((directory) => join(directory, command)).find((path) => existsSync(path));
+  return listPrograms(command)[0];
 }
 
 /** Returns whether the system or the cache has a file. The pattern is a glob without a leading slash. */

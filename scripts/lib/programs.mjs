@@ -4,7 +4,17 @@ import { homedir } from 'node:os';
 import { delimiter } from 'node:path';
 import { downloadDebianPackages } from './debian-packages.mjs';
 import { root, run } from './process.mjs';
-import { BIN, CACHE, findProgram, hasPackageFile, UNPACKED, writeWrapper } from './program-cache.mjs';
+import {
+  BIN,
+  CACHE,
+  findProgram,
+  hasPackageFile,
+  listPrograms,
+  PINNED,
+  UNPACKED,
+  writeWrapper,
+} from './program-cache.mjs';
+import { findVersion, linkCommand } from './program-versions.mjs';
 import { showProgress } from './progress.mjs';
 
 /** The Chromium commands in order of preference. The headless shell needs less than half the CPU time. */
@@ -17,6 +27,8 @@ const usesPeer = (helper, command) => new RegExp(`support/${helper}'|^test/proce
  * @property {string} name
  * @property {string[]} packages Debian's packages. apt adds the dependencies that the system lacks.
  * @property {string[]} commands The commands that tests run from the PATH.
+ * @property {string} [version] The major and minor version whose behavior the tests expect. Other versions count as
+ *   missing. By default, any version will do.
  * @property {() => boolean} [isPresent] By default, a program is present if all its commands are.
  * @property {RegExp} usedBy Detects the test files that need the program. It is matched against `PATH\nCONTENT`.
  * @property {boolean} [isForLongTests] True if no quick test uses it.
@@ -43,12 +55,14 @@ export const PROGRAMS = [
     name: 'Prometheus',
     packages: ['prometheus'],
     commands: ['prometheus', 'promtool'],
+    version: '2.42',
     usedBy: usesPeer('(prometheus|documentation/surroundings)', 'promtool'),
   },
   {
     name: 'Alertmanager',
     packages: ['prometheus-alertmanager'],
     commands: ['prometheus-alertmanager', 'amtool'],
+    version: '0.25',
     usedBy: usesPeer('(alertmanager|amtool)', '(amtool|prometheus-alertmanager)'),
   },
   {
@@ -113,12 +127,14 @@ export const PROGRAMS = [
 export async function providePrograms(testRun) {
   useValkeyAsRedis();
   const wanted = selectPrograms(testRun).filter(isMissing);
-  if (wanted.length > 0 && hasCommand('apt-get')) await downloadDebianPackages(wanted);
+  const downloadable = wanted.filter((program) => !hasDownloadedOtherVersion(program));
+  if (downloadable.length > 0 && hasCommand('apt-get')) await downloadDebianPackages(downloadable);
   if (isMissing(REDIS) && hasCommand('micromamba')) await downloadRedisFromCondaForge();
 
+  if (!acceptsAnyVersion()) pinVersions(PROGRAMS, PINNED);
   const env = {
-    // The cache comes last, so that the machine's own programs win.
-    PATH: `${process.env.PATH}${delimiter}${BIN}`,
+    // The downloads come last, so that the machine's own programs win unless they have the wrong version.
+    PATH: [...(acceptsAnyVersion() ? [] : [PINNED]), process.env.PATH, BIN].join(delimiter),
     TOCSIN_TEST_UNPACKED: UNPACKED,
     TOCSIN_TEST_CHROMIUM: CHROMIUM.map(findProgram).find(Boolean),
   };
@@ -144,12 +160,30 @@ export function listTestFiles(programs) {
   });
 }
 
+/** Links the commands of each program that has a `version` into the directory, if that version is available. */
+export function pinVersions(programs, directory) {
+  for (const { commands, version } of programs) {
+    if (version === undefined) continue;
+    for (const command of commands) linkCommand(directory, command, findVersion(listPrograms(command), version));
+  }
+}
+
+function acceptsAnyVersion() {
+  return process.env.TOCSIN_TEST_ANY_VERSION === '1';
+}
+
+/** Returns whether downloading this missing program again would be futile, because apt has another version of it. */
+function hasDownloadedOtherVersion({ commands, version }) {
+  return version !== undefined && commands.every((command) => existsSync(`${BIN}/${command}`));
+}
+
 function hasCommand(name) {
   return findProgram(name) !== undefined;
 }
 
-function isMissing({ commands, isPresent = () => commands.every(hasCommand) }) {
-  return !isPresent();
+function isMissing({ commands, version, isPresent = () => commands.every(hasCommand) }) {
+  if (version === undefined || acceptsAnyVersion()) return !isPresent();
+  return commands.some((command) => findVersion(listPrograms(command), version) === undefined);
 }
 
 /** Some distributions have Valkey instead of Redis. Tests start it under Redis' names. */
@@ -182,12 +216,12 @@ async function downloadRedisFromCondaForge() {
 }
 
 function describeMissing(programs) {
-  const lines = programs.map(({ name, commands, packages }) => {
+  const lines = programs.map(({ name, version, commands, packages }) => {
     const onPath = commands.length === 0 ? '' : `${commands.join(', ')} on the PATH; `;
-    return `  ${name} (${onPath}Debian's package is ${packages[0]})`;
+    return `  ${version === undefined ? name : `${name} ${version}`} (${onPath}Debian's package is ${packages[0]})`;
   });
   const advice = [
-    "Install them with your system's package manager, or run the tests on Debian, where they are downloaded.",
+    "Install them with your system's package manager, or run the tests on Debian 12, where they are downloaded.",
   ];
   if (programs.includes(REDIS)) advice.push('With micromamba on the PATH, Redis is downloaded on any system.');
   return ['Tests need these programs, which could not be downloaded:', ...lines, ...advice].join('\n');

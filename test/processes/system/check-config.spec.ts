@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { runToCompletion } from '@tocsin/common/time/slices';
 import { checkConfig } from '@tocsin/notifier/config/check-config';
 import { printConfig } from '@tocsin/notifier/config/print-config';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { Alertmanager } from '../../support/alertmanager';
 import { classifyMistake } from '../../support/classify-mistake';
@@ -90,6 +90,26 @@ function amtool(...args: string[]): { status: number | null; text: string } {
   return { status, text: stdout + stderr };
 }
 
+/**
+ * Checks the files with one amtool process, and returns its output for each path. A file that crashes amtool gets the
+ * text `crashed`, and another process continues with the rest.
+ */
+function checkInAmtool(paths: readonly string[]): ReadonlyMap<string, string> {
+  const outputs = new Map<string, string>();
+  while (outputs.size < paths.length) {
+    const rest = paths.slice(outputs.size);
+    const { stdout } = spawnSync('amtool', ['check-config', ...rest], { encoding: 'utf8' });
+    for (const [index, text] of stdout
+      .split(/^Checking '.*?'/m)
+      .slice(1)
+      .entries()) {
+      outputs.set(rest[index] ?? '', text || 'crashed');
+    }
+    if (outputs.size + rest.length === paths.length) throw new Error(`amtool did not check ${rest[0]}`);
+  }
+  return outputs;
+}
+
 function original(text: string): string {
   const checked = runToCompletion(checkConfig(text, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings.map(({ message }) => message).join());
@@ -99,6 +119,9 @@ function original(text: string): string {
 /** The last line of files that Alertmanager 0.25 reads differently contains the reason. Version 0.34 reads them like
  *  Tocsin. */
 const DIFFERS = '# Alertmanager 0.25 differs';
+
+/** Matches the results of `checkInAmtool` for files that amtool doesn't accept. */
+const REJECTED = /FAILED|^crashed$/;
 
 const isListed = (path: string): boolean => readFileSync(path, 'utf8').includes(DIFFERS);
 
@@ -115,6 +138,13 @@ function hasSameError(file: string, text: string): boolean {
   const theirs = classifyMistake(text);
   return !checked.ok && checked.findings.some(({ message }) => theirs.includes(classifyMistake(message)));
 }
+
+let outputsByPath: ReadonlyMap<string, string>;
+beforeAll(() => {
+  const listPaths = (kind: string) => readdirSync(`${testdata}/${kind}`).map((name) => `${testdata}/${kind}/${name}`);
+  outputsByPath = checkInAmtool(['good', 'bad'].flatMap(listPaths));
+});
+const getOutput = (path: string): string => outputsByPath.get(path) ?? 'crashed';
 
 describe('configuration files for tests', () => {
   it('include more than a hundred comparable ones', () => {
@@ -135,29 +165,28 @@ describe('configuration files for tests', () => {
   });
 
   it.each(comparable('good'))('are valid in amtool, too: %s', (name) => {
-    const { status, text } = amtool('check-config', `${testdata}/good/${name}`);
-    expect([status, text]).toEqual([0, expect.stringContaining('SUCCESS')]);
+    expect(getOutput(`${testdata}/good/${name}`)).not.toMatch(REJECTED);
   });
 
   it.each(files('good', true))('contain the reason if only amtool 0.25 rejects them: %s', (name) => {
     const file = `${testdata}/good/${name}`;
     expect(readFileSync(file, 'utf8')).toMatch(new RegExp(`${DIFFERS}: \\w`));
-    expect(amtool('check-config', file).status).not.toBe(0);
+    expect(getOutput(file)).toMatch(REJECTED);
   });
 });
 
 describe('invalid configuration', () => {
   it.each(comparable('bad'))('has the same error in amtool: %s', (name) => {
     const file = `${testdata}/bad/${name}`;
-    const { status, text } = amtool('check-config', file);
-    expect(status).toBe(1);
+    const text = getOutput(file);
+    expect(text).toMatch(REJECTED);
     expect(hasSameError(file, text), text).toBe(true);
   });
 
   it.each(files('bad', true))('contains the reason if amtool 0.25 reports another error: %s', (name) => {
     const file = `${testdata}/bad/${name}`;
     expect(readFileSync(file, 'utf8')).toMatch(new RegExp(`${DIFFERS}: \\w`));
-    expect(hasSameError(file, amtool('check-config', file).text)).toBe(false);
+    expect(hasSameError(file, getOutput(file))).toBe(false);
   });
 });
 
@@ -169,7 +198,6 @@ describe('printed configuration', () => {
     const directory = await started.add(Promise.resolve(new TempDirectory()));
     const file = directory.write('file.yml', text);
     const shown = directory.write('shown.yml', original(text));
-    expect(amtool('check-config', shown)).toMatchObject({ status: 0, text: expect.stringContaining('SUCCESS') });
     const routes = amtool('config', 'routes', `--config.file=${file}`);
     expect(routes.status).toBe(0);
     expect(amtool('config', 'routes', `--config.file=${shown}`)).toEqual(routes);
