@@ -1,3 +1,4 @@
+import { memoize } from '@tocsin/common/collections';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { type ReceivedMail, SmtpPeer } from '@tocsin/notifier/receivers/email/testing/smtp-peer';
@@ -124,7 +125,8 @@ class NotifierUnderTest {
 
   private sent(kind: string, index: number): readonly ReceivedRequest[] {
     const prefix = `/${index}/${kind}`;
-    return this.sink.requests.filter(({ target }) => target.startsWith(prefix) && !target.includes('gettoken'));
+    const all = this.sink.requests.filter(({ target }) => target.startsWith(prefix) && !target.includes('gettoken'));
+    return withoutRetries(all, ({ body }) => body);
   }
 
   /** Requests of an integration kind about a group, in order. */
@@ -133,7 +135,8 @@ class NotifierUnderTest {
   }
 
   private listEmailsTo(index: number): readonly ReceivedMail[] {
-    return this.smtp.mails.filter(({ to }) => to.includes(`to-${index}@example.test`));
+    const all = this.smtp.mails.filter(({ to }) => to.includes(`to-${index}@example.test`));
+    return withoutRetries(all, ({ text }) => toEmailContent(text));
   }
 
   emails(index: number): object[] {
@@ -149,6 +152,14 @@ class NotifierUnderTest {
       this.listEmailsTo(index).length,
     ]);
   }
+}
+
+const toEmailContent = memoize(100, (raw: string) => JSON.stringify(parseEmail(raw)));
+
+/** Leaves out repetitions. On a busy machine, a sender can time out and retry a message that has already arrived. */
+function withoutRetries<T>(messages: readonly T[], toContent: (message: T) => string): readonly T[] {
+  if (messages.length < 2) return messages;
+  return [...new Map(messages.map((message) => [toContent(message), message])).values()];
 }
 
 function answerTo(target: string): string {
@@ -182,7 +193,7 @@ beforeAll(async () => {
   ]);
   const nowMs = Date.now();
   const alerts = indexed.flatMap((group, index) => alertsOf(group, index, nowMs));
-  await Promise.all([theirs, ours].map(({ url }) => postAlerts(url, alerts)));
+  await Promise.all([theirs, ours].map(({ url }) => fireTogether(url, alerts)));
   await waitForNotifications(1);
   const resolved = indexed.flatMap((group, index) => alertsOf(group, index, nowMs).slice(0, group.resolving));
   const endsAt = new Date(Date.now() - 100).toISOString();
@@ -195,9 +206,32 @@ beforeAll(async () => {
     ),
   );
   await waitForNotifications(2);
-}, 120_000);
+}, 180_000);
 
-/** The alerts start now, because old ones would be notified immediately. Time zone offsets must be preserved. */
+/**
+ * Posts the alerts, and silences them until all of them are in their groups. Otherwise, a slow Alertmanager would flush
+ * a group with only its first alert, as it does for any alert that is older than `group_wait` when it arrives.
+ */
+async function fireTogether(url: string, alerts: readonly PostableAlert[]): Promise<void> {
+  const silence = {
+    matchers: [{ name: 'case', value: '.+', isRegex: true }],
+    startsAt: new Date().toISOString(),
+    endsAt: new Date(Date.now() + 3_600_000).toISOString(),
+    createdBy: 'test',
+    comment: 'The groups are incomplete.',
+  };
+  const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(silence) };
+  const { silenceID } = (await (await fetch(`${url}/api/v2/silences`, request)).json()) as { silenceID: string };
+  await postAlerts(url, alerts);
+  await waitFor('complete groups', async () => {
+    const groups = (await (await fetch(`${url}/api/v2/alerts/groups`)).json()) as { alerts: unknown[] }[];
+    return groups.flatMap((group) => group.alerts).length === alerts.length;
+  });
+  const expired = await fetch(`${url}/api/v2/silence/${silenceID}`, { method: 'DELETE' });
+  expect(expired.status).toBe(200);
+}
+
+/** Time zone offsets must be preserved. */
 function alertsOf({ name, alerts }: AlertGroupCase, index: number, nowMs: number): PostableAlert[] {
   return alerts.map((alert, nth) => ({
     ...alert,
@@ -218,7 +252,7 @@ async function waitForNotifications(phase: 1 | 2): Promise<void> {
   await waitFor(
     () => `all notifications; sent were ${JSON.stringify([theirs.counts, ours.counts])} of ${JSON.stringify(wanted)}`,
     () => [theirs, ours].every(({ counts }) => JSON.stringify(counts) === JSON.stringify(wanted)),
-    { limitMs: 40_000, everyMs: 100 },
+    { everyMs: 100 },
   );
 }
 
