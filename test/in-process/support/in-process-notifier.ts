@@ -7,6 +7,8 @@ import { DEFAULT_OPTIONS } from '@tocsin/notifier/testing/default-options';
 import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
 import type { RedisEndpoint } from '../../support/redis';
 import { TempDirectory } from '../../support/temp-directory';
+import { waitFor } from '../../support/wait-for';
+import { MovableClock } from './movable-clock';
 
 /** A complete notifier in the test's process, so that its clock can be moved. It keeps its state over `halt` and
  *  `resume`. */
@@ -73,6 +75,14 @@ export class InProcessNotifier<C extends Clock = Clock> {
       backend: this.backend.kind === 'redis' ? { ...this.backend, clock } : this.backend,
       ...options,
     });
+    // `startNotifier` returns early if Redis hasn't responded within two seconds, which happens on a busy machine. A
+    // test with a simulated clock has to move that clock itself for the start to go on.
+    if (redis !== null && clock instanceof MovableClock) {
+      await waitFor(
+        'the notifier to load its state',
+        async () => (await fetch(`${this.url}/api/v2/status`)).status !== 503,
+      );
+    }
   }
 
   /** Time of the last heartbeat; 0: none. */
