@@ -1,10 +1,11 @@
 // `npm run verify`: runs all checks that need no servers through Nx, which skips those whose inputs have not changed.
-// `--static` is for CI: it leaves out the tests, and checks the types without Nx. `--lint` is what `npm run lint` runs.
+// `--static` is for CI, and leaves out the tests. `--lint` is what `npm run lint` runs.
 // Other arguments go to Nx, such as `--skip-nx-cache`.
 import { availableParallelism } from 'node:os';
 import { run } from './lib/process.mjs';
 
 const LINT = ['lint', 'spelling', 'imports', 'packages'];
+const NATIVE_TSC = 'node_modules/typescript-native/bin/tsc';
 
 const args = process.argv.slice(2);
 const isLint = args.includes('--lint');
@@ -18,15 +19,17 @@ process.exit(hasPassed ? 0 : 1);
 /** Returns the exit codes of the checks. */
 async function runChecks() {
   if (isLint) return [await runTargets(LINT)];
-  // CI has nothing cached, and one compiler for all projects needs a third of the CPU time of one for each.
-  if (isStatic) return Promise.all([runTargets([...LINT, 'format']), checkTypes('.'), checkTypes('apps/ui')]);
+  const codes = await Promise.all([runTargets([...LINT, 'format']), checkTypes('.'), checkTypes('apps/ui')]);
   // The tests of the project `e2e` need servers.
-  return [await runTargets([...LINT, 'typecheck', 'format']), await runTargets(['test'], '--exclude=e2e')];
+  return isStatic ? codes : [...codes, await runTargets(['test'], '--exclude=e2e')];
 }
 
-/** Checks all files that the tsconfig.json in a directory includes. */
+/**
+ * Checks all files that the tsconfig.json in a directory includes, with TypeScript's native compiler, which needs a
+ * quarter of the CPU time. ESLint and the `typecheck` target of a single project still need the API of version 6.
+ */
 async function checkTypes(directory) {
-  const { code } = await run('node_modules/.bin/tsc', ['--noEmit', '--project', directory], { show: true });
+  const { code } = await run(process.execPath, [NATIVE_TSC, '--noEmit', '--project', directory], { show: true });
   return code;
 }
 
