@@ -9,6 +9,7 @@ import { loadState } from '@tocsin/state/disk/load-state.service';
 import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
 import { Redis } from 'ioredis';
 import { MovableClock } from '../in-process/support/movable-clock';
+import { waitForApi } from '../support/alertmanager-api';
 import { startRedis } from '../support/redis';
 import { Started } from '../support/started';
 import { TempDirectory } from '../support/temp-directory';
@@ -98,6 +99,7 @@ export class SavedState {
     const { backend, files, log } = this;
     const options = { ...DEFAULT_OPTIONS, configFile: files.config, onCallFile: files.onCall };
     this.notifier = await this.running.add(startNotifier({ ...options, instance: 'notifier', backend, log }));
+    await waitForApi(this.notifier.url);
     return this.notifier.url;
   }
 

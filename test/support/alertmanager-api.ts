@@ -1,4 +1,5 @@
 import { type PostableAlert } from './alerts';
+import { waitFor } from './wait-for';
 
 export interface GettableAlert {
   labels: Record<string, string>;
@@ -34,4 +35,12 @@ export async function metric(url: string, series: string): Promise<number | null
   const response = await fetch(`${url}/metrics`);
   const line = (await response.text()).split('\n').find((text) => text.startsWith(`${series} `));
   return line === undefined ? null : Number(line.slice(series.length + 1));
+}
+
+/**
+ * Waits until a notifier serves its API. `startNotifier` returns before that if Redis hasn't responded within two
+ * seconds, which happens on a busy machine.
+ */
+export async function waitForApi(url: string): Promise<void> {
+  await waitFor('the notifier to load its state', async () => (await fetch(`${url}/api/v2/status`)).status !== 503);
 }

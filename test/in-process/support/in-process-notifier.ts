@@ -5,9 +5,9 @@ import type { NotifierOptions } from '@tocsin/notifier/app/notifier-options';
 import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
 import { DEFAULT_OPTIONS } from '@tocsin/notifier/testing/default-options';
 import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
+import { waitForApi } from '../../support/alertmanager-api';
 import type { RedisEndpoint } from '../../support/redis';
 import { TempDirectory } from '../../support/temp-directory';
-import { waitFor } from '../../support/wait-for';
 import { MovableClock } from './movable-clock';
 
 /** A complete notifier in the test's process, so that its clock can be moved. It keeps its state over `halt` and
@@ -75,14 +75,8 @@ export class InProcessNotifier<C extends Clock = Clock> {
       backend: this.backend.kind === 'redis' ? { ...this.backend, clock } : this.backend,
       ...options,
     });
-    // `startNotifier` returns early if Redis hasn't responded within two seconds, which happens on a busy machine. A
-    // test with a simulated clock has to move that clock itself for the start to go on.
-    if (redis !== null && clock instanceof MovableClock) {
-      await waitFor(
-        'the notifier to load its state',
-        async () => (await fetch(`${this.url}/api/v2/status`)).status !== 503,
-      );
-    }
+    // With a simulated clock, the start only goes on while the test moves that clock.
+    if (redis !== null && clock instanceof MovableClock) await waitForApi(this.url);
   }
 
   /** Time of the last heartbeat; 0: none. */
