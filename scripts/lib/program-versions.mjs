@@ -1,7 +1,6 @@
 // Selects the versions of the peers whose behavior the tests expect, whatever else is on the PATH (ADR 33).
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { mkdirSync, realpathSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 
 /**
  * Returns the first of the programs that has this version, or undefined if none does.
@@ -23,6 +22,7 @@ export function linkCommand(directory, command, program) {
   mkdirSync(directory, { recursive: true });
   // Another test run may be using the link, so replace it in one step.
   const draft = `${link}.${process.pid}`;
-  symlinkSync(resolve(program), draft);
+  // In a nested run, the program is this very link, so link to its target.
+  symlinkSync(realpathSync(program), draft);
   renameSync(draft, link);
 }

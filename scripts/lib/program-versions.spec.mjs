@@ -22,6 +22,9 @@ describe('pinVersions', () => {
     const others = [installPeer('0.34.1'), installPeer('0.250.0')];
     vi.stubEnv('PATH', [...others, installPeer('0.25.0')].join(delimiter));
     pinVersions(programs, pinned);
+    // A nested run has the links on its PATH.
+    vi.stubEnv('PATH', pinned);
+    pinVersions(programs, pinned);
     expect(execFileSync(`${pinned}/peer`, { encoding: 'utf8' })).toContain('version 0.25.0');
 
     vi.stubEnv('PATH', others.join(delimiter));
