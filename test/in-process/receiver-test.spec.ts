@@ -1,4 +1,5 @@
 import { createServer } from 'node:http';
+import { tocsin } from '@tocsin/cli/testing/fake-server';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { getPort } from '../support/get-port';
 import { type RedisEndpoint, startRedis, type TestRedis } from '../support/redis';
@@ -179,5 +180,15 @@ describe('template rendering by the API', () => {
       200,
       expect.stringMatching(/^\{"text":"\[FIRING:2\] .*at http:\/\/localhost:\d+"\}$/),
     ]);
+  });
+});
+
+describe('tocsin receivers test', () => {
+  it('needs no flags to make a notifier send a test notification', async () => {
+    const sink = await started.add(Sink.start());
+    const notifier = await started.add(InProcessNotifier.start(config(sink.url), new MovableClock()));
+    const result = await tocsin('receivers', 'test', 'used', `--notifier.url=${notifier.url}`);
+    expect(result).toMatchObject({ code: 0, err: '' });
+    expect(sink.requests).toMatchObject([{ path: '/used', body: { commonLabels: { alertname: 'TocsinTest' } } }]);
   });
 });

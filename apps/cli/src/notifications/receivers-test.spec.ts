@@ -66,7 +66,7 @@ describe('tocsin receivers test', () => {
   it('sends a test notification, and exits with 0 if all are delivered', async () => {
     notifier.responses = { [path]: { receiver: 'team / a', integrations: [delivered] } };
     expect(await test('team / a')).toEqual({ code: 0, out: 'ok  team / a/slack/0  12 ms  delivered\n', err: '' });
-    expect(bodies()).toEqual([{ labels: {}, annotations: {}, status: 'firing', integration: null, resolve: null }]);
+    expect(bodies()).toEqual([{ annotations: {}, status: 'firing', integration: null, resolve: null }]);
   });
 
   it('does not mistake the JSON of another server for a result', async () => {

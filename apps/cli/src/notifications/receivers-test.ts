@@ -22,7 +22,9 @@ export const testReceiver: RunCommand = async (flags, args, console) => {
   let tested: ReceiverTest;
   if (configFile === '') {
     const path = `/api/tocsin/v1/receivers/${encodeURIComponent(name)}/test`;
-    tested = await callNotifier<ReceiverTest>(flags, { method: 'POST', path, body: request, field: 'integrations' });
+    // The API rejects an empty set of labels.
+    const body = { ...request, labels: Object.keys(request.labels).length > 0 ? request.labels : undefined };
+    tested = await callNotifier<ReceiverTest>(flags, { method: 'POST', path, body, field: 'integrations' });
   } else {
     const { testReceiverLocally } = await import('./test-receiver-locally');
     tested = await testReceiverLocally(await loadLocalConfig(configFile, flags), name, request);
