@@ -91,6 +91,22 @@ describe('if the queries that check the data of rules hang', () => {
     expect(played).toEqual({ changes: ['1m Disk firing'], longestRuleWaitMs: 0 });
   });
 
+  it('the alert is resent as usual once its own query fails, so that its notifications are repeated', async () => {
+    const clock = new FakeClock(0);
+    const source: Datasource = new SeriesDatasource(loadSeries(['mem{job="node",instance="a"} 90 70x9']).all);
+    const query: Datasource['query'] = async (expr, atMs, signal) => {
+      if (expr !== MEMORY.expr) await sleep(clock, Infinity);
+      return atMs > MINUTE_MS ? { kind: 'failed', reason: 'unavailable' } : source.query(expr, atMs, signal);
+    };
+    const group = aRuleGroup({ rules: [MEMORY] });
+    const { service, sender } = anEvaluator({ clock, datasource: { query }, onNoData: null, groups: () => [group] });
+    for (let minute = 0; minute <= 6; minute++) {
+      await Promise.all([service.evaluate(group, minute * MINUTE_MS, NEVER), clock.advance(MINUTE_MS)]);
+    }
+    const datesMs = sender.messages.flatMap(({ alerts, slotMs }) => alerts.map((one) => one.evaluatedAtMs ?? slotMs));
+    expect(datesMs.map((atMs) => atMs / MINUTE_MS)).toEqual([0, 2, 4, 6]);
+  });
+
   it('the alert has no data, and times out after an hour', async () => {
     const { changes } = await play({
       rules: [MEMORY],
