@@ -93,6 +93,14 @@ describe('the hold after an import from Alertmanager', () => {
     expect(run.notifications).toEqual(['21s firing A, New']);
   });
 
+  it("does not hold back the heartbeat of a dead man's switch", async () => {
+    const { run, resend, passTo } = await cutOver();
+    await resend(1, 'Inhibited');
+    await resend(15, 'Watchdog');
+    await passTo(60);
+    expect(run.notifications).toEqual(['21s firing Watchdog']);
+  });
+
   it('does not lose an older alert that the notification of a new one leaves out', async () => {
     const { run, resend, fire, passTo } = await cutOver();
     await resend(1, 'Missed');

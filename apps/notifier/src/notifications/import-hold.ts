@@ -1,5 +1,7 @@
+import { isHeartbeatName } from '@tocsin/api/health';
 import { fields, parseStored, time } from '@tocsin/common/shape';
 import { hasPassed } from '@tocsin/common/time/set-back';
+import type { Alert } from '@tocsin/labels/alert';
 import { type RowKind, RowStore, type RowView } from '../shared-rows/row-store';
 
 /**
@@ -51,7 +53,7 @@ export function getHoldEndMs({ sinceMs }: ImportHold): number {
   return sinceMs + IMPORT_HOLD_MS;
 }
 
-/** Returns whether the hold applies to an alert. */
-export function isHeldBack(alert: { readonly startsAtMs: number }, hold: ImportHold): boolean {
-  return alert.startsAtMs < hold.importedAtMs;
+/** Returns whether the hold applies to an alert. A heartbeat is exempt, because its silence would page someone. */
+export function isHeldBack({ startsAtMs, labels }: Pick<Alert, 'startsAtMs' | 'labels'>, hold: ImportHold): boolean {
+  return startsAtMs < hold.importedAtMs && !isHeartbeatName(labels['alertname'] ?? '');
 }

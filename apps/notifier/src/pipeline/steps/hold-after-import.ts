@@ -15,7 +15,7 @@ const MIN_CHECK_INTERVAL_MS = 1_000;
  * Returns the context with which a group is flushed during a hold, or null if the whole flush must wait. Returns
  * `context` itself if the hold doesn't affect the group.
  *
- * Only an alert that began after the import causes a flush. Its notification also lists the older alerts that were
+ * Only an alert that isn't held back causes a flush. Its notification also lists the older alerts that were
  * already notified and still fire. Without a firing alert it waits too, because it would resolve the whole group.
  */
 export function applyImportHold(context: FlushContext, hold: ImportHold): FlushContext | null {
