@@ -10,8 +10,8 @@ export type EvaluatorFacts =
   | { readonly kind: 'unavailable'; readonly since: string }
   /** The request failed just now, as it does during a restart. */
   | { readonly kind: 'no response'; readonly reason: string }
-  /** An evaluator is running, but the notifier doesn't have its URL, or its version is too old to report. */
-  | { readonly kind: 'running'; readonly hint: string }
+  /** An evaluator is running, but the notifier doesn't have its URL, or has that of another server. */
+  | { readonly kind: 'running' }
   | { readonly kind: 'reported'; readonly health: EvaluatorHealth };
 
 /** Checks the targets and the rules. Leaves out either check if there is nothing to check. */
@@ -31,7 +31,7 @@ export function checkEvaluator(facts: EvaluatorFacts): CheckResult[] {
       return [toResult('rules', 'Unknown', ['No report from the evaluator'], [finding])];
     }
     case 'running':
-      return [toResult('rules', 'Evaluator is running', [facts.hint])];
+      return [toPendingResult('rules', 'Not checked', ["Set --evaluator.url to the evaluator's address"])];
     case 'reported': {
       const { targets, rules } = facts.health;
       const targetResults = targets !== null && targets.total > 0 ? [checkTargets(targets)] : [];

@@ -26,12 +26,8 @@ export class EvaluatorFactsService {
       .catch(() => ({ kind: 'failed', reason: 'the evaluator is stopping' }) as const);
     const parsed = readResponseData<EvaluatorHealth>(response);
     if (parsed.kind === 'data') return { kind: 'reported', health: parsed.data };
-    if (response.kind === 'response' && response.status === 404) {
-      return { kind: 'running', hint: 'Upgrade it to check targets and rules' };
-    }
-    if (parsed.kind === 'no evaluator' && hasLiveEvaluator) {
-      return { kind: 'running', hint: 'Set --evaluator.url to check targets and rules' };
-    }
+    const isOtherServer = response.kind === 'response' && response.status === 404;
+    if (isOtherServer || (parsed.kind === 'no evaluator' && hasLiveEvaluator)) return { kind: 'running' };
     const since = this.status.unavailableSince;
     if (since !== undefined) return { kind: 'unavailable', since };
     if (parsed.kind === 'failed') return { kind: 'no response', reason: parsed.reason };

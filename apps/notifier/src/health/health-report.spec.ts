@@ -48,6 +48,7 @@ describe('HealthReporter', () => {
     [{ evaluator: reported({}, { pending: 9, evaluatedAt: null }) }, 'pending', []],
     [{ deliveries: null }, 'pending', []],
     [{ evaluator: { kind: 'none' } }, 'pending', []],
+    [{ evaluator: { kind: 'running' } }, 'pending', []],
     [{ evaluator: reported({}, { total: 0 }) }, 'pending', []],
     [{ senders: [SILENT] }, 'critical', ['eu has stopped sending']],
     [{ senders: [SILENT], redisUnavailableSinceMs: 0 }, 'warning', ['Redis is unavailable']],
