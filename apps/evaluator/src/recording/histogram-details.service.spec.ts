@@ -1,3 +1,5 @@
+import { ALL_FEATURES } from '@tocsin/promql/features';
+import { parseExpression } from '@tocsin/promql/parse-expression';
 import { describe, expect, it } from 'vitest';
 import type { DatasourceResult, Sample } from '../datasource/datasource';
 import type { RecordingRule } from '../rules/rule-group';
@@ -46,7 +48,7 @@ describe('HistogramDetailsService', () => {
     const { restore, queries } = aRule('sum(x)', aResult([exponential], warnings));
     await restore(exponential);
     expect((await restore(exponential))[0]?.isGauge).toBe(isGauge);
-    expect(queries).toEqual(['rate((sum(x))[2ms:1ms])']);
+    expect(queries).toEqual(['rate((sum(x)\n)[2ms:1ms])']);
   });
 
   it('tells custom from exponential buckets by the variance if their bounds are powers of two', async () => {
@@ -57,7 +59,13 @@ describe('HistogramDetailsService', () => {
     const { restore, queries } = aRule('rate(x[1m])', aResult(variances));
     const restored = await restore(aHistogram('custom', [0.5, 1]), aHistogram('exponential', [0.5, 1]));
     expect(restored.map((value) => value?.customBounds)).toEqual([[0.5, 1], undefined]);
-    expect(queries).toEqual(['histogram_stdvar(rate(x[1m]))']);
+    expect(queries).toEqual(['histogram_stdvar(rate(x[1m])\n)']);
+  });
+
+  it('sends valid queries for an expression that ends with a comment', async () => {
+    const { restore, queries } = aRule('sum(x) # All hosts');
+    await restore(aHistogram('a', [0.5, 1]));
+    expect(queries.map((query) => parseExpression(query, ALL_FEATURES).ok)).toEqual([true, true]);
   });
 
   it('keeps such buckets exponential on a Prometheus that is too old for custom ones', async () => {

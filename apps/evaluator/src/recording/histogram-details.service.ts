@@ -57,7 +57,7 @@ async function findGaugeHint({ expr }: RecordingRule, query: Query): Promise<boo
   if (!parsed.ok) return false;
   if (producesGauges(parsed.expression)) return true;
   // The selected series may be gauges themselves. Prometheus reveals that only in a warning about `rate`.
-  const result = await query(`rate((${expr})[2ms:1ms])`);
+  const result = await query(`rate(${enclose(expr)}[2ms:1ms])`);
   if (result.kind === 'failed' || result.samples.length === 0) return null;
   return result.warnings.some((warning) => warning.includes('native histogram metric is not a counter'));
 }
@@ -71,7 +71,7 @@ async function classify(
   const kinds = new Map(histograms.map((sample) => [sample, classifyBuckets(sample.value)]));
   const ambiguous = histograms.filter((sample) => kinds.get(sample) === 'ambiguous');
   if (ambiguous.length === 0) return kinds;
-  const result = await query(`histogram_stdvar(${expr})`);
+  const result = await query(`histogram_stdvar${enclose(expr)}`);
   if (result.kind === 'failed') return kinds;
   const variancesByKey = new Map(result.samples.map((sample) => [toKey(sample), sample.value]));
   for (const sample of ambiguous) {
@@ -94,6 +94,11 @@ function collectCustomBounds(
   if (custom === undefined) return samplesByKind.has('exponential') ? null : before;
   const bounds = new Set([...(before ?? []), ...custom.flatMap(({ value }) => listFiniteBounds(value.buckets))]);
   return bounds.size > MAX_BOUNDS ? [] : [...bounds];
+}
+
+/** Puts an expression in parentheses. The line break ends a comment on its last line. */
+function enclose(expr: string): string {
+  return `(${expr}\n)`;
 }
 
 function isHistogram(sample: Sample): sample is HistogramSample {
