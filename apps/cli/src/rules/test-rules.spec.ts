@@ -146,6 +146,12 @@ describe('tocsin test rules', () => {
     expect(out).not.toContain('SUCCESS');
   });
 
+  it('warns of a tested alert that no rule has', async () => {
+    const text = 'rule_files: [rules.yml]\ntests: [{alert_rule_test: [{alertname: Down}, {alertname: Other}]}]';
+    const { code, err } = await tocsin('test', 'rules', write('test.yml', text));
+    expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining('has no alert named Other') });
+  });
+
   it('warns of a pattern without files if another one has the rules', async () => {
     const file = write('test.yml', fileWith(test('right', 'a')).replace('[rules.yml]', '[rules.yml, none*.yml]'));
     const { code, err } = await tocsin('test', 'rules', file);

@@ -61,6 +61,9 @@ async function testFile(path: string, flags: FlagValues, console: Console): Prom
   for (const warning of rules.ok ? rules.warnings : []) console.err(`  WARNING: ${warning}\n`);
   const error = rules.ok ? explainEmptyRun(file, ruleFiles, rules.groups) : null;
   if (error !== null) return { ...suite, error };
+  for (const name of rules.ok ? listUnknownAlerts(tests, rules.groups) : []) {
+    console.err(`  WARNING: rule_files has no alert named ${name}, so a test that expects none always passes\n`);
+  }
   const notifications = await openNotificationTester(path, file, flags);
   const cases = [];
   for (const test of tests) {
@@ -85,6 +88,13 @@ function explainEmptyRun(
   return rules.some(({ name }) => tested.has(name))
     ? null
     : `rule_files has none of the tested alerts: ${[...tested].join(', ')}`;
+}
+
+/** Lists the tested alert names that no rule has. As in promtool, they don't fail a test that expects no alerts. */
+function listUnknownAlerts(tests: readonly RuleTest[], groups: readonly RuleGroup[]): string[] {
+  const known = new Set(groups.flatMap(({ rules }) => rules.map(({ name }) => name)));
+  const tested = new Set(tests.flatMap(({ alerts }) => alerts.map(({ alertname }) => alertname)));
+  return [...tested].filter((name) => !known.has(name));
 }
 
 function isMatch(pattern: string, text: string): boolean {
