@@ -83,6 +83,8 @@ export interface RuleEvaluationParts {
   readonly external: () => ExternalSettings;
   /** `alert_relabel_configs` as of the last reload. */
   readonly relabelConfigs: () => readonly RelabelConfig[];
+  /** The configured groups, as of the last reload. */
+  readonly groups: () => readonly RuleGroup[];
   readonly settings: RuleSettings;
   readonly metrics: EvaluatorMetrics;
   readonly clock: Clock;
@@ -95,8 +97,6 @@ export interface EvaluationParts extends RuleEvaluationParts {
   readonly sender: AlertSender;
   /** Null if the series of rules are not stored. */
   readonly writer: () => SeriesWriter | null;
-  /** The configured groups, as of the last reload. */
-  readonly groups: () => readonly RuleGroup[];
   /** How far to look back for alerts of rules without stored state, ms; 0 restores nothing. */
   readonly restoreToleranceMs: number;
   readonly history: EvaluationHistory;
