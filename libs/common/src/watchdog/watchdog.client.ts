@@ -1,19 +1,15 @@
+import { getHeapStatistics } from 'node:v8';
 import type { Worker } from 'node:worker_threads';
 import type { Log } from '../log/log';
 import type { LoggerOptions } from '../log/logger';
 import { getMsUntilNextSecond, machineClock } from '../time/clock';
 import { PeriodicTask } from '../time/periodic-task';
+import { getAllowanceMs } from './allowance';
 import { openThreadStat, readCpuMs } from './cpu-time.client';
 import { STOPPED, type WatchdogMessage } from './watchdog.processor';
 
 /** How much CPU time the main thread may use without returning to its event loop. */
 const DEFAULT_LIMIT_MS = 20_000;
-
-/**
- * During startup, the limit grows by this multiple of the CPU time used so far. Restoring the alerts blocks the thread
- * for about four times as long as reading them did, however large the state and however slow the machine is.
- */
-const STARTUP_FACTOR = 10;
 
 /** A running watchdog. */
 export interface Watchdog {
@@ -47,7 +43,7 @@ export function startWatchdog(options: WatchdogOptions): Watchdog {
 
   const writeHeartbeat = (): void => {
     const cpuMs = readCpuMs(statFile);
-    const allowanceMs = isStarting ? STARTUP_FACTOR * cpuMs : 0;
+    const allowanceMs = getAllowanceMs({ isStarting, cpuMs, heapBytes: getHeapStatistics().used_heap_size });
     Atomics.store(heartbeat, 0, BigInt(cpuMs + allowanceMs));
   };
   const sendHeartbeat = (): void => {

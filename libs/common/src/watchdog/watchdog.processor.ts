@@ -10,8 +10,8 @@ import { readCpuMs } from './cpu-time.client';
 /** The message that tells a thread to call `watchMainThread`. */
 export interface WatchdogMessage {
   /**
-   * Shared memory with one number: the main thread's CPU time at its last heartbeat in ms, plus any allowance for
-   * startup, or `STOPPED`.
+   * Shared memory with one number: the main thread's CPU time at its last heartbeat in ms, plus the result of
+   * `getAllowanceMs`, or `STOPPED`.
    */
   readonly heartbeat: BigInt64Array;
   /** The main thread's result of `openThreadStat`. */

@@ -12,8 +12,6 @@ const start = useProgram(`
   const [scenario, logFormat] = process.argv.slice(2);
   const startThread = () => new Worker(new URL(${JSON.stringify(getWorkerUrl('disk-writer'))}));
   let thread = startThread();
-  // This stands for reading a large state.
-  if (scenario === 'starting') while (process.threadCpuUsage().user < 0.2e6);
   const watchdog = startWatchdog({ getThread: () => thread, log: nullLog, logFormat, limitMs: 50 });
 
   const waitForOtherThreadToWork = () => {
@@ -38,12 +36,8 @@ const start = useProgram(`
       waitForOtherThreadToWork();
       process.exit(0);
     },
-    starting: () => {
-      while (process.threadCpuUsage().user < 1.8e6);
-      process.exit(0);
-    },
   };
-  if (scenario !== 'starting') watchdog.endStartup();
+  watchdog.endStartup();
   scenarios[scenario]();
 `);
 
@@ -78,10 +72,6 @@ describe('the watchdog', () => {
     ['kills a process that is stuck in native code', 'native', 'SIGKILL'],
   ])('%s', async (_, scenario, end) => {
     expect(await run(scenario)).toEqual({ end, lines: [expect.stringContaining(MESSAGE)] });
-  });
-
-  it('allows more time during a startup that has already needed much', async () => {
-    expect(await run('starting')).toEqual({ end: 0, lines: [] });
   });
 
   it.runIf(process.platform === 'linux')('ignores time that passes, and the CPU time of other threads', async () => {
