@@ -15,6 +15,20 @@ describe('whyResolved', () => {
     ['a later end, and no new message', { endsAtMs: nowMs }, { because: 'not-sent-again' }],
     ['the same from our evaluator', { endsAtMs: nowMs, resolution: { because: 'no-data' } }, { because: 'no-data' }],
     [
+      'a timeout with no data that version 0.4 stored',
+      {
+        endsAtMs: sentMs,
+        annotations: { no_data: 'no data for one hour: nobody knows whether this goes on' },
+        resolution: { because: 'no-result' },
+      },
+      { because: 'no-data' },
+    ],
+    [
+      "an end with a user's annotation about missing data",
+      { endsAtMs: sentMs, annotations: { no_data: 'check the exporter' }, resolution: { because: 'no-result' } },
+      { because: 'no-result' },
+    ],
+    [
       'the reason of an evaluator',
       { endsAtMs: sentMs, resolution: { because: 'rule-relabelled', continuedBy: { a: 'b' } } },
       { because: 'rule-relabelled', continuedBy: { a: 'b' } },

@@ -3,7 +3,7 @@ import * as api from '@tocsin/api/timeline';
 import { getOrAdd } from '@tocsin/common/collections';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Sliced } from '@tocsin/common/time/slices';
-import { NO_DATA } from '@tocsin/labels/alert';
+import { getNoDataEndReason } from '@tocsin/labels/alert';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { narrowEventToAlert, readSuppressionText } from './alert-events';
 import type { TimelineEvent } from './timeline-event';
@@ -138,7 +138,7 @@ function describeOutcome(
   startsAtMs: number,
   isFiring: boolean,
 ) {
-  const noData = alert.annotations[NO_DATA];
+  const noData = getNoDataEndReason(alert, alert.endsAtMs);
   if (!isFiring && noData !== undefined) return { state: 'no data', outcome: api.describeNoDataEnd(noData) } as const;
   const taken = events.find(({ kind }) => kind === 'acknowledgement');
   const { action, by } = (taken?.detail ?? {}) as Partial<api.AcknowledgementDetail>;
