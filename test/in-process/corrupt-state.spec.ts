@@ -121,7 +121,8 @@ describe('state with unreadable rows', () => {
     expect(await fetchStatuses(url)).toEqual(ALL_OK);
     expect((await getAlerts(url)).map(({ labels }) => labels['alertname'])).toEqual(['kept']);
     expect(await silences(url)).toHaveLength(1);
-    expect(await metric(url, 'tocsin_state_unreadable_rows')).toBe(BAD_ROWS.length);
+    const toRepair = BAD_ROWS.filter(([table]) => table !== 'notification-log');
+    expect(await metric(url, 'tocsin_state_unreadable_rows')).toBe(toRepair.length);
     const kept = readFileSync(directory.file('data/unreadable-rows.jsonl'), 'utf8').trimEnd().split('\n');
     const tables = kept.map((line) => (JSON.parse(line) as { table: string }).table);
     expect(tables.sort()).toEqual(BAD_ROWS.map(([table]) => table).sort());

@@ -22,7 +22,7 @@ describe('RedisNotificationLog', () => {
     await redis.admin.hset(keys.notificationRecords('g'), 'team/webhook/0', '7 {"revision":7,"sequence":"x"}');
     const load = async () => (await log.load(['g'])).records.get('g')?.get('team/webhook/0');
     expect(await load()).toEqual(createUnreadableRecord(7));
-    expect(unreadable.count).toBe(1);
+    expect(unreadable.count).toBe(0);
     const record = { ...NO_RECORD, sequence: 3 };
     const change = { integration: 'team/webhook/0', expectedRevision: 7, record };
     expect(await log.write([{ groupId: 'g', fence: null, changes: [change], arms: [] }])).toEqual(['written']);

@@ -4,9 +4,15 @@ import { gauge } from '@tocsin/common/metrics/metric-definition';
 /** Maximum number of rows that are remembered, so that reading them again is not reported again. */
 const REMEMBERED_ROWS = 10_000;
 
+/**
+ * The tables of notification records, on disk and in Redis. The next flush replaces such a record and repeats its
+ * notification, so an operator has nothing to repair.
+ */
+const SELF_REPAIRING_TABLES: readonly string[] = ['notification-log', 'notification-records'];
+
 /** Counts and logs rows of the state that cannot be read. */
 export class UnreadableRows {
-  /** The number of unreadable rows found since startup. */
+  /** The number of unreadable rows found since startup, except those that Tocsin replaces by itself. */
   count = 0;
   private readonly known = new Set<string>();
   private readonly loggedTables = new Set<string>();
@@ -18,7 +24,7 @@ export class UnreadableRows {
     const row = `${table}\0${key}`;
     if (this.known.has(row)) return;
     if (this.known.size < REMEMBERED_ROWS) this.known.add(row);
-    this.count++;
+    if (!SELF_REPAIRING_TABLES.includes(table)) this.count++;
     if (this.loggedTables.has(table)) return;
     this.loggedTables.add(table);
     this.log.warn('Skipped unreadable rows of the state', {
@@ -48,5 +54,5 @@ export class UnreadableRows {
 /** The gauge for `UnreadableRows.count`, which both the notifier and the evaluator expose. */
 export const unreadableRowsGauge = gauge(
   'tocsin_state_unreadable_rows',
-  'Stored records that were lost or skipped since startup because they are corrupt.',
+  'Stored records that were lost or skipped since startup because they are corrupt, except notification records.',
 );
