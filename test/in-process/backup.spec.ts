@@ -304,6 +304,24 @@ describe.each(STORES)('a backup of %s', (store) => {
 });
 
 describe('tocsin restore', () => {
+  it('skips unreadable notification records with one warning, and their notifications are repeated', async () => {
+    const { file, source, listSent, waitForSent } = await setUp('SQLite');
+    await source.silence('Silenced');
+    for (const name of ['Open', 'Silenced']) await source.fire(name);
+    await waitForSent(1);
+    await source.backUp(file);
+    await source.notifier.halt();
+    // Version 0.4 had another name for this field.
+    writeFileSync(file, gzipSync(gunzipSync(readFileSync(file)).toString().replaceAll('lastNotified', 'told')));
+
+    const { code, err } = await source.tryRestore(file);
+    expect(code).toBe(0);
+    expect(err).toMatch(/^tocsin: warning: skipped unreadable notification records .*\n$/);
+    await source.resume();
+    await waitForSent(2);
+    expect(listSent()).toEqual(['firing Open', 'firing Open']);
+  });
+
   it('leaves the audit log in Redis as it is', async () => {
     const { source, file } = await setUp('Redis');
     await source.backUp(file);

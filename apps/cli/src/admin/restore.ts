@@ -9,6 +9,7 @@ import { HEARTBEAT, NOTIFIER_ENTRIES } from '@tocsin/notifier/backup/notifier-en
 import { replaceRedisState } from '@tocsin/notifier/backup/replace-redis.service';
 import { createNotifierWriters } from '@tocsin/notifier/backup/restore-notifier.service';
 import { openRestorePorts } from '@tocsin/notifier/backup/restore-ports.store';
+import { LOST_RECORD } from '@tocsin/notifier/notifications/notification-record';
 import { replaceDiskState } from '@tocsin/state/backup/replace-directory.store';
 import { checkSnapshot, type SnapshotSummary, writeEntries } from '@tocsin/state/backup/snapshot-stream.client';
 import { hasState } from '@tocsin/state/disk/state-file.store';
@@ -45,7 +46,7 @@ export const restore: RunCommand = async (flags, [path = '', extra], console) =>
     throw new UsageError(`cannot read ${path}: ${describeFileError(error)}`);
   });
   try {
-    const summary = await checkSnapshot(file, ENTRY_CHECKS);
+    const { summary, unreadableRecords } = await checkBackup(file);
     const isRecent = machineClock.nowMs() - summary.createdAtMs < PLANNED_MOVE_MS;
     const isPlannedMove = isRecent && !flags.isOn('notify-again') && !(await isTargetInUse(options));
     const snapshot = { ...summary, file, isPlannedMove };
@@ -54,7 +55,11 @@ export const restore: RunCommand = async (flags, [path = '', extra], console) =>
     const time = formatUtcTime(new Date(snapshot.createdAtMs).toISOString());
     console.out(`Restored the backup of ${time} to ${place}.\n${describeSnapshot(snapshot)}`);
     if (previous !== null) console.out(`The previous state is in ${previous}.\n`);
-    if (isPlannedMove) {
+    if (unreadableRecords > 0) {
+      console.err(
+        `tocsin: warning: skipped unreadable notification records (${unreadableRecords}); their notifications will be repeated\n`,
+      );
+    } else if (isPlannedMove) {
       console.out(
         'Firing alerts are not sent again. If the old installation has sent notifications since the backup, restore with --notify-again.\n',
       );
@@ -72,6 +77,16 @@ export const restore: RunCommand = async (flags, [path = '', extra], console) =>
     await file.close();
   }
 };
+
+/** Checks a backup file, and counts the notification records that a restore skips. Throws if the file is unusable. */
+async function checkBackup(file: FileHandle): Promise<{ summary: SnapshotSummary; unreadableRecords: number }> {
+  let unreadableRecords = 0;
+  const checkRecord = (texts: readonly string[]): void => {
+    if (ENTRY_CHECKS['notification-record'](texts).record === LOST_RECORD) unreadableRecords++;
+  };
+  const summary = await checkSnapshot(file, { ...ENTRY_CHECKS, 'notification-record': checkRecord });
+  return { summary, unreadableRecords };
+}
 
 /** Returns the file that keeps the previous state, or null if there was none. */
 async function restoreToDisk(snapshot: Snapshot, options: BackendOptions): Promise<string | null> {
