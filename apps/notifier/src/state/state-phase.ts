@@ -9,7 +9,7 @@ import type { LocalState } from './local-state.store';
  *      │          unavailable for longer  │  │  └────────── merged ───────────┘   │
  *      │          than the grace period   │  │ merged                             │ takes longer than
  *      │                                  ▼  │                                    │ the grace period
- *      └────────────────────────────────▶ alone ◀─────────────────────────────────┘
+ *      └────────────────────────────────▶ outage ◀────────────────────────────────┘
  *
  * In `restoring`, no group is flushed and access to the state waits. `outage` is outage mode, in
  * which the notifier uses its local state.
