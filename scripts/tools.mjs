@@ -1,6 +1,7 @@
 // `npm run bench`, `conformance`, `count-work`, `model`, and `record-state`: bundles that program in test/ and runs it.
 import { build } from 'esbuild';
 import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { fail, root } from './lib/process.mjs';
@@ -44,6 +45,10 @@ if (name === 'record-state') {
   const program = (process.argv[2] ??= process.env.TOCSIN_PROGRAM);
   const [, version] = /version (\S+)/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' })) ?? [];
   process.argv[3] = version ?? fail(`${program} --version names no version`);
+  const directory = `test/saved-state/${version}`;
+  // Until the version is raised, this would replace a release's state with one that the current code wrote.
+  if (existsSync(`${root}${directory}`))
+    fail(`${directory} already exists; raise the version, or delete the directory`);
 }
 // The benchmarks update files of the checkout.
 process.env.TOCSIN_CHECKOUT = root;
