@@ -187,7 +187,7 @@ ALERT     FIRED  PAGES
 HighCpu   2 → 0  2 → 0  1 of the 2 that no longer fire had been acknowledged
 DiskFull  1      1 → 0
 
-LOST: these alerts were acknowledged, would still fire, and would notify nobody
+LOST: these alerts were acknowledged, would still fire, and would notify no one
   Mon 5 Jan 22:02  DiskFull instance="db1" team="db"  acknowledged by bob: "disk was full"
                    now routed to "blackhole", which has no integrations
 `);

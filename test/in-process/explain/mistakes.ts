@@ -180,7 +180,7 @@ export const MISTAKES: readonly Mistake[] = [
     routes: toPager(''),
     steps: [resolves],
     summary:
-      "Resolved at 12:01 (its sender resolved it), but pager by webhook wasn't told, because it has send_resolved: false.",
+      "Resolved at 12:01 (its sender resolved it), but pager by webhook wasn't notified, because it has send_resolved: false.",
   },
   {
     what: 'A silence lacks the port',

@@ -130,7 +130,7 @@ describe('the health checks in the web UI', () => {
     await send({ alertname: 'CheckoutDown', severity: 'critical' });
     const { page } = await openPage(browser, `${tocsin.url}/#/alerts`);
     const firstRow = page.locator('[data-row="0"]');
-    await firstRow.locator('[data-unanswered]').getByText('Nobody acknowledged').click();
+    await firstRow.locator('[data-unanswered]').getByText('No one acknowledged').click();
     expect(await firstRow.innerText()).toMatch(/ReplicaBehind[^]*next page at /);
     const panel = page.getByRole('complementary', { name: 'Alert' });
     await panel

@@ -20,7 +20,7 @@ type Literal = (text: string) => string;
 const NO_DIFFERENCE = 'The change makes no difference to the numbers of alerts, pages, and notifications.';
 const NO_NOTIFICATIONS = 'Neither side notifies anyone in this period, so nothing was compared.';
 const INCONCLUSIVE = "the backtest can't tell what the change does to these alerts";
-const LOST = 'these alerts were acknowledged, would still fire, and would notify nobody';
+const LOST = 'these alerts were acknowledged, would still fire, and would notify no one';
 
 /** Formats a backtest for a terminal. */
 export function formatBacktest(view: BacktestView, format: TimeFormat): string {

@@ -15,7 +15,7 @@ export const BACKTEST_COMMANDS: readonly Command[] = [
     args: '[RULE_FILE…]',
     summary: 'Shows who would have been paged last week, before and after a change to rules or routes.',
     details:
-      'Reads every file twice: as given, and under the same relative path in --base. Sends and writes nothing. Exits with 3 if an alert that someone acknowledged would notify nobody, with 4 if the result is inconclusive, and with 1 for errors.',
+      'Reads every file twice: as given, and under the same relative path in --base. Sends and writes nothing. Exits with 3 if an alert that someone acknowledged would notify no one, with 4 if the result is inconclusive, and with 1 for errors.',
     sections: [
       ...singleSection(
         text('base', 'DIR', 'Directory with the files before the change, such as a checkout of the main branch.'),

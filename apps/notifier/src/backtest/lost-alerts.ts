@@ -8,7 +8,7 @@ import { type Firing, isFiringAt, isWithin, type Period } from './firing';
 import type { RecordedResponse, Recording } from './recording';
 import type { Sides, SimulatedSide } from './side';
 
-/** An alert that was acknowledged, would still fire after the change, and would notify nobody. */
+/** An alert that was acknowledged, would still fire after the change, and would notify no one. */
 export interface LostAlert {
   /** The labels with which it really fired. */
   readonly labels: Labels;

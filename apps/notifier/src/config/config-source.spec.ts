@@ -21,7 +21,7 @@ describe('createConfigFileSource', () => {
       },
       { line: 9, code: 'route-unreachable' },
       { line: 11, code: 'inhibit-no-effect' },
-      { line: 14, code: 'nobody-notified' },
+      { line: 14, code: 'no-one-notified' },
       { line: 15, code: 'receiver-unused' },
       { line: 18, code: 'interval-without-zone' },
     ]);

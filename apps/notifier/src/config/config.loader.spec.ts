@@ -78,7 +78,7 @@ escalation_policies: {a: {steps: [{notify: [schedule: db]}]}}`;
 
   it('warns if no receiver has an integration', async () => {
     const loaded = await readConfig('route: {receiver: a}\nreceivers: [{name: a}]', '/', { matcherMode: 'fallback' });
-    expect(loaded.ok && loaded.config.lint).toMatchObject([{ line: 2, code: 'nobody-notified' }]);
+    expect(loaded.ok && loaded.config.lint).toMatchObject([{ line: 2, code: 'no-one-notified' }]);
   });
 
   it('names a variable that is empty or in quotes, as an error only if the configuration is invalid', async () => {

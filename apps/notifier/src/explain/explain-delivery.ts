@@ -231,7 +231,7 @@ function explainResolvedAlert(subject: DeliverySubject): DeliveryExplanation {
   if (last === null || !(isSent || isAlertOpen(last, alert))) return explainNeverNotified(subject, resolved);
   if (!sendResolved) {
     const text = sentence`Notified ${firingTime(last, alert)}, but not that ${resolved} (send_resolved: false).`;
-    const clause = sentence`${describeIntegration(integration.key)} wasn't told, because it has send_resolved: false`;
+    const clause = sentence`${describeIntegration(integration.key)} wasn't notified, because it has send_resolved: false`;
     return { state: 'not sent', sentence: text, hint: { kind: 'setting', clause } };
   }
   if (isSent && integration.isBeyondMaxAlerts) return explainMaxAlerts(integration, last);

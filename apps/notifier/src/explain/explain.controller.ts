@@ -26,10 +26,7 @@ import type { GroupTrace, IntegrationTrace } from './trace-group';
 
 const explainRequest = z.strictObject({
   labels: labelSet,
-  at: timestamp
-    .nullable()
-    .default(null)
-    .describe('The time for which to answer, RFC 3339, at most a year ahead. Default: now.'),
+  at: timestamp.nullable().default(null).describe('The time to explain, RFC 3339, at most a year ahead. Default: now.'),
   exact: z.boolean().default(false).describe('The alert has no further labels. Default: false.'),
 });
 

@@ -59,7 +59,7 @@ export function describeOpenEscalation(
 ): TimedText {
   const atMs = escalation && findRepeatPageMs(escalation, steps, repeatIntervalMs);
   if (escalation === null || atMs === null) return describeEscalation(escalation, steps, contacts);
-  const state = isResponseOverdue(escalation, steps, nowMs) ? 'Nobody acknowledged' : 'Not acknowledged yet';
+  const state = isResponseOverdue(escalation, steps, nowMs) ? 'No one acknowledged' : 'Not acknowledged yet';
   const start = `${state}, and the escalation policy has no more steps: `;
   return [start, ...describePages(escalation, contacts), '. The next page is due at ', { atMs }];
 }

@@ -51,7 +51,7 @@ describe('tellStory', () => {
       '03:00 chat, archive notified',
       '03:00 alice could not be paged by ntfy | Status 503.',
       '03:01 bob was paged | By ntfy, then by phone at 03:04.',
-      '03:30 Nobody acknowledged | The escalation policy had no more steps.',
+      '03:30 No one acknowledged | The escalation policy had no more steps.',
       '03:30 bob was paged 3 more times | The last time at 04:30.',
       '04:35 bob acknowledged "Sorry"',
       '04:37 bob reassigned it to dave',

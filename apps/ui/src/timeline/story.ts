@@ -227,7 +227,7 @@ class StoryTeller {
 
 const UNACKNOWLEDGED = {
   kind: 'waiting',
-  subject: 'Nobody acknowledged',
+  subject: 'No one acknowledged',
   action: '',
   detail: 'The escalation policy had no more steps.',
 } as const;

@@ -179,7 +179,7 @@ function States({ section, alerts, inactivity, nextPageMs }: StatesProps) {
           {isInGap ? 'no one is on call' : alerts.every(({ undelivered }) => undelivered) ? 'no one notified' : failure}
         </State>
       )}
-      {nextPageMs !== null && <State kind="failed">Nobody acknowledged</State>}
+      {nextPageMs !== null && <State kind="failed">No one acknowledged</State>}
       {noDataReasons.length > 0 && (
         <State kind="noData" title={`No data: ${noDataReasons[0]}`}>
           {noDataReasons.length < alerts.length ? `no data for ${noDataReasons.length}` : 'no data'}
