@@ -1,8 +1,10 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import { freePort } from '@tocsin/common/testing/free-port';
+import { IMPORT_HOLD_MS } from '@tocsin/notifier/notifications/import-hold';
 import { Redis } from 'ioredis';
 import { postAlerts } from '../support/alertmanager-api';
 import { FakeQueryApi } from '../support/fake-query-api';
@@ -35,7 +37,7 @@ async function main([program = 'bin/tocsin', version = '']: readonly string[]): 
   writeFileSync(`${folder}/evaluator.yml`, EVALUATOR_CONFIG.trimStart());
   writeFileSync(`${folder}/oncall.yml`, ON_CALL.trimStart());
   writeFileSync(`${folder}/rules.yml`, RULES.trimStart());
-  for (const mode of ['embedded', 'redis'] as const) {
+  const recordings = (['embedded', 'redis'] as const).map(async (mode) => {
     const started = new Started();
     try {
       const recording = await Recording.begin(program, folder, started);
@@ -44,7 +46,10 @@ async function main([program = 'bin/tocsin', version = '']: readonly string[]): 
     } finally {
       await started.stopAll();
     }
-  }
+  });
+  // Let both recordings stop their processes before a failure ends this one.
+  await Promise.allSettled(recordings);
+  await Promise.all(recordings);
 }
 
 const HOUR_MS = 3_600_000;
@@ -150,6 +155,8 @@ class Recording {
 
     // Known to Alertmanager's notification log: not notified again.
     await postAlerts(url, [alertOf('Imported', 'a')]);
+    // The other alerts began before the import too, so the hold would delay their notifications.
+    await sleep(IMPORT_HOLD_MS);
     await postAlerts(url, [alertOf('Silenced', 'a')]);
     await postAlerts(url, [alertOf('Open', 'critical', { severity: 'critical' })]);
     await postAlerts(url, [alertOf('Inhibited', 'critical', { severity: 'warning' })]);
