@@ -10,6 +10,7 @@ const started = new Started();
 afterEach(() => started.stopAll());
 
 interface EmailParts {
+  readonly headers: string;
   readonly text: string;
   readonly html: string;
 }
@@ -37,22 +38,25 @@ async function fireAlert(global: object, templates = ''): Promise<EmailParts> {
     templates: [directory.write('own.tmpl', templates)],
   };
   await notifier.start(JSON.stringify(config));
-  await notifier.request('POST', '/api/v2/alerts', [{ labels: { alertname: 'DiskFull', instance: 'db1' } }]);
+  const alert = { labels: { alertname: 'DiskFull', instance: 'db1' }, annotations: { tocsin_no_data: 'db1 is down' } };
+  await notifier.request('POST', '/api/v2/alerts', [alert]);
   await notifier.pass(10_000);
   await expect.poll(() => smtp.mails.length, { timeout: 30_000 }).toBe(2);
 
   const raw = smtp.mails.find(({ to }) => to.includes('alice@example.org'))?.text ?? '';
-  const [, text = '', html = ''] = raw.replaceAll('=\r\n', '').split(/Content-Type: text\/.*\r\n\r\n/);
-  return { text, html };
+  const [headers = '', text = '', html = ''] = raw.replaceAll('=\r\n', '').split(/Content-Type: text\/.*\r\n\r\n/);
+  return { headers, text, html };
 }
 
 describe('a page by email', () => {
   it.each(['go', 'handlebars'])(
-    'has the link to acknowledge in both parts, with template_language: %s',
+    'has a subject, the reason, the no-data note, and the link to acknowledge, with template_language: %s',
     async (language) => {
       const page = await fireAlert({ template_language: language });
       expect(page.text).toMatch(/Acknowledge: http:\/\/tocsin\.test\/a\/.*You are on call for team\..*DiskFull/s);
       expect(page.html).toContain('http://tocsin.test/a/');
+      expect(page.headers).toMatch(/^Subject: \[FIRING:1\] +\(DiskFull db1\)/m);
+      for (const part of [page.text, page.html]) expect(part).toContain('No data: db1 is down');
     },
   );
 
