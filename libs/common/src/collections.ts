@@ -42,3 +42,15 @@ export function setNewest<Value>(entries: Map<string, Value>, max: number, key: 
   const [oldestKey = key] = entries.keys();
   entries.delete(oldestKey);
 }
+
+/** Returns how many items are at or before `atMs`, by binary search. The list must be ordered oldest first. */
+export function countUpTo<Item>(sorted: readonly Item[], atMs: number, getTimeMs: (item: Item) => number): number {
+  let low = 0;
+  let high = sorted.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (getTimeMs(sorted[middle] as Item) <= atMs) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

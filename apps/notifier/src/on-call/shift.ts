@@ -1,3 +1,5 @@
+import { countUpTo } from '@tocsin/common/collections';
+
 /** A period in which the same person is on call. Times are epoch ms, and the end is exclusive. */
 export interface Shift {
   /** Null if no one is on call. */
@@ -59,12 +61,5 @@ export function listOverlaps(firsts: readonly Shift[], seconds: readonly Shift[]
 
 /** Returns the index of the first shift that ends after `atMs`, or the length of the list if there is none. */
 export function findShiftIndex(shifts: readonly Shift[], atMs: number): number {
-  let low = 0;
-  let high = shifts.length;
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2);
-    if ((shifts[middle]?.endMs ?? Infinity) > atMs) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return countUpTo(shifts, atMs, ({ endMs }) => endMs);
 }

@@ -1,9 +1,9 @@
 // Connects each page with the firings that it was about.
+import { countUpTo } from '@tocsin/common/collections';
 import { type Sliced, sortInSlices } from '@tocsin/common/time/slices';
 import type { Firing } from '../backtest/firing';
 import type { DeliveredPage } from '../timeline/pages';
 import type { RecordedPage } from './report-timeline';
-import { countUpTo } from './times';
 
 /** A page with the firings that it listed. */
 export interface FiringPage extends Omit<DeliveredPage, 'fingerprints'> {

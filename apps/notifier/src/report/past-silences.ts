@@ -1,12 +1,12 @@
 // Finds the past silences for an alert without testing every silence.
-import { getOrAdd } from '@tocsin/common/collections';
+import { countUpTo, getOrAdd } from '@tocsin/common/collections';
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
 import { createMatcher, type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import type { Period } from '../backtest/firing';
 import { collectRecordedSilences, type PastSilence } from '../backtest/recorded-silences';
 import type { TimelineEvent } from '../timeline/timeline-event';
-import { countBefore, countUpTo } from './times';
+import { countBefore } from './times';
 
 /** One set of matchers of a past silence, with the silence's times in epoch ms. */
 export interface CompiledSilence extends Pick<PastSilence, 'startsAtMs' | 'endsAtMs'> {

@@ -1,16 +1,6 @@
 // Searches and summarizes lists of times and durations, which are whole milliseconds.
 
-/** Returns how many items are at or before `atMs`, by binary search. The list must be ordered oldest first. */
-export function countUpTo<Item>(sorted: readonly Item[], atMs: number, getTimeMs: (item: Item) => number): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (getTimeMs(sorted[middle] as Item) <= atMs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
+import { countUpTo } from '@tocsin/common/collections';
 
 /** Returns how many items are before `atMs`, which is also the index of the first one at or after `atMs`. */
 export function countBefore<Item>(sorted: readonly Item[], atMs: number, getTimeMs: (item: Item) => number): number {

@@ -1,3 +1,4 @@
+import { countUpTo } from '@tocsin/common/collections';
 import { stepThroughTime } from '@tocsin/common/time/progress';
 import type { Zone } from '@tocsin/go/time/zone';
 import type { Route } from '../routing/route';
@@ -102,14 +103,7 @@ function joinSpans(spans: readonly Span[]): Span[] {
 
 /** Returns the span that contains `atMs`, if there is one. `spans` must be as `listSpans` returns them. */
 export function findSpan(spans: readonly Span[], atMs: number): Span | undefined {
-  let low = 0;
-  let high = spans.length;
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2);
-    if ((spans[middle]?.toMs ?? Infinity) > atMs) high = middle;
-    else low = middle + 1;
-  }
-  const span = spans[low];
+  const span = spans[countUpTo(spans, atMs, ({ toMs }) => toMs)];
   return span !== undefined && span.fromMs <= atMs ? span : undefined;
 }
 
