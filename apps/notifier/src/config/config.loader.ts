@@ -7,7 +7,7 @@ import { readTextFile } from '@tocsin/config/text-file.loader';
 import { expandReferences } from '@tocsin/config/variables';
 import { comparePositions, type Position, type YamlFinding } from '@tocsin/config/yaml-document';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
-import { findShift, listShifts } from '../on-call/schedule';
+import { findShift, listShifts, MAX_LOOKAHEAD_MS } from '../on-call/schedule';
 import { openTemplates } from '../receivers/templates/open-templates.loader';
 import { checkConfig, type ConfigParseOptions } from './check-config';
 import { compileConfig, resolvePaths } from './compile-config';
@@ -19,8 +19,6 @@ import { lintTemplates } from './lint-templates';
 import type { NotifierConfig } from './notifier-config';
 import type { ConfigFile } from './notifier-config.schema';
 import { lintTemplateFiles } from './template-files.loader';
-
-const YEAR_MS = 366 * 24 * 3_600_000;
 
 /** The result of loading a configuration: the compiled configuration with its warnings, or its errors. */
 export type LoadedConfig =
@@ -139,7 +137,7 @@ async function readTexts(text: string, directory: string, options: ConfigOptions
   for (const schedule of config.schedules) {
     // The first lookup of a shift iterates over years of shifts. Do it now, as far ahead as `explain` can ask, so
     // that it doesn't delay a notification.
-    await runInSlices(listShifts(schedule, nowMs + YEAR_MS, nowMs + YEAR_MS + 1));
+    await runInSlices(listShifts(schedule, nowMs + MAX_LOOKAHEAD_MS, nowMs + MAX_LOOKAHEAD_MS + 1));
     findShift(schedule, nowMs);
     await pause();
   }

@@ -2,7 +2,7 @@ import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { describeDoubleDuty, findDoubleDuties } from '../on-call/double-duty';
 import { applyOverrides, type LiveOverride, type OnCallConfig } from '../on-call/live-override';
-import { listShifts, type Schedule } from '../on-call/schedule';
+import { listShifts, MAX_LOOKAHEAD_MS, type Schedule } from '../on-call/schedule';
 import { findShiftIndex, joinShiftsByPerson, listOverlaps } from '../on-call/shift';
 import { describeUnknownName } from '../on-call/unknown-name';
 
@@ -46,8 +46,6 @@ export interface OverridePlan {
 export interface InvalidOverride {
   readonly error: string;
 }
-
-const YEAR_MS = 366 * 24 * 3_600_000;
 
 /** Checks a request, and works out what it changes. `ids` are the IDs for the override and for the one in return. */
 export function* planOverrides(
@@ -116,7 +114,7 @@ function checkPeriods(periods: readonly Period[], nowMs: number): string | null 
   for (const { startMs, endMs } of periods) {
     if (endMs < nowMs) return 'the override ends in the past';
     if (endMs <= startMs) return 'the override must end after it starts';
-    if (endMs > nowMs + YEAR_MS) return 'the override ends more than a year from now; change the on-call file instead';
+    if (endMs > nowMs + MAX_LOOKAHEAD_MS) return 'the override ends more than a year from now; change the on-call file instead';
   }
   const [first, second] = periods;
   return first && second && isOverlapping(first, second) ? 'the two periods of the swap overlap' : null;
