@@ -22,7 +22,7 @@ export function findConvertedHistogramError(
       const others = selector.matchers.filter((matcher) => matcher.name !== '__name__');
       const buckets = [equal('__name__', `${name}_bucket`), equal('le', '+Inf'), ...others];
       if (source.select(buckets, -Infinity, toMs).length === 0) continue;
-      if (source.select([equal('__name__', name), ...others], fromMs, toMs).length === 0) return describe(name);
+      if (source.select([equal('__name__', name), ...others], fromMs, toMs).length === 0) return formatError(name);
     }
   }
   return null;
@@ -33,9 +33,10 @@ function listRequiredSelectors(node: Expression): readonly VectorSelector[] {
   if (node.kind === 'vectorSelector') return [node];
   const selectors = listOperands(node).flatMap(listRequiredSelectors);
   if (node.kind !== 'binary' || node.operator !== 'or') return selectors;
-  const [left, right] = [node.left, node.right].map((side) => new Set(listSelectors(side).flatMap(listNames)));
+  const left = new Set(listSelectors(node.left).flatMap(listNames));
+  const right = new Set(listSelectors(node.right).flatMap(listNames));
   const hasAlternative = (name: string): boolean => {
-    const otherSide = left!.has(name) ? right! : left!;
+    const otherSide = left.has(name) ? right : left;
     return CLASSIC_SUFFIXES.some((suffix) => otherSide.has(name + suffix));
   };
   return selectors.filter((selector) => !listNames(selector).some(hasAlternative));
@@ -51,7 +52,7 @@ function equal(name: string, value: string): LabelMatcher {
   return { name, operator: '=', value };
 }
 
-function describe(name: string): string {
+function formatError(name: string): string {
   return (
     `the built-in metrics store converts native histograms to classic ones, so ${quote(name)} selects nothing; ` +
     `use the classic form (${name}_bucket, ${name}_count, ${name}_sum), which is less accurate, ` +

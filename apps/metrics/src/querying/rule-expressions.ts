@@ -4,6 +4,7 @@ import { ALL_FEATURES } from '@tocsin/promql/features';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { startInstant } from '@tocsin/promql-engine/evaluate-query';
 import type { RuleResult } from '@tocsin/promql-engine/metrics-store';
+import { DEFAULT_QUERY_OPTIONS } from '@tocsin/promql-engine/query-options';
 import { findConvertedHistogramError } from './converted-histograms';
 import type { QueryContext } from './query-context';
 
@@ -28,7 +29,8 @@ export class RuleExpressions {
     if (!parsed.ok) return { ok: false, reason: 'invalid', error: parsed.error };
     const { expression } = parsed;
     const result = yield* startInstant({ text, expression }, source, atMs, options);
-    const ruleError = findConvertedHistogramError(expression, source, atMs - (options.lookbackMs ?? 0), atMs);
+    const fromMs = atMs - (options.lookbackMs ?? DEFAULT_QUERY_OPTIONS.lookbackMs);
+    const ruleError = findConvertedHistogramError(expression, source, fromMs, atMs);
     return ruleError === null ? result : { ...result, ruleError };
   }
 }
