@@ -35,7 +35,7 @@ export default class TestReporter extends MinimalReporter {
       tests: [...module.children.allTests()].map((test) => ({ titles: listTitles(test), state: test.result().state })),
     }));
     const isOutsideFiles = [...blamed].some((path) => !modules.some(({ moduleId }) => moduleId === path));
-    // This fails the run even if the file passes when it's retried. `each-file.setup.ts` has the message.
+    // This fails the run even if the file passes when it's retried. The message comes from `each-file.setup.ts`.
     const hasProgramError = modules.some((module) =>
       module.errors().some(({ message }) => message.includes('had an unhandled error')),
     );

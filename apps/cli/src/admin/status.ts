@@ -21,7 +21,11 @@ const RESULTS: Readonly<Record<CheckStatus, string>> = {
 
 /** Runs `tocsin status`, which prints the notifier's health checks. Returns 0 only if all of them pass. */
 export const status: RunCommand = async (flags, _args, console) => {
-  const health = await callNotifier<Health>(flags, { method: 'GET', path: '/api/tocsin/v1/health', field: 'checks' });
+  const health = await callNotifier<Health>(flags, {
+    method: 'GET',
+    path: '/api/tocsin/v1/health',
+    expectedField: 'checks',
+  });
   console.out(formatOutput(flags, health, (printable) => formatHealth(printable, Date.now())));
   if (isFailing(health.status)) return 1;
   return health.status === 'ok' ? 0 : INCONCLUSIVE_EXIT_CODE;

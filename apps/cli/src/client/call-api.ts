@@ -27,8 +27,8 @@ export const HTTP_OPTIONS: HttpClientOptions = {
 
 /** An HTTP request that a CLI command sends to a notifier or an evaluator. */
 export interface CliRequest {
-  /** A field that a notifier's response always has, so that the JSON of another server isn't mistaken for one. */
-  readonly field?: string;
+  /** A field that a notifier's response always has, so that another server's JSON isn't mistaken for a result. */
+  readonly expectedField?: string;
   readonly method: 'GET' | 'POST' | 'DELETE';
   /** The path and optional query string, which are appended to the server's URL. */
   readonly path: string;
@@ -60,7 +60,9 @@ const MAX_RESPONSE_BYTES = 1024 * 1024 * 1024;
 /** Calls the notifier at `--notifier.url`; returns its JSON response. */
 export async function callNotifier<Response>(flags: FlagValues, call: CliRequest): Promise<Response> {
   const response = parseJson(await callServer(flags, call));
-  const isExpected = call.field === undefined ? response !== undefined : Object.hasOwn(response ?? {}, call.field);
+  const { expectedField } = call;
+  const isExpected =
+    expectedField === undefined ? response !== undefined : Object.hasOwn(response ?? {}, expectedField);
   if (!isExpected) throw new UsageError(`${flags.text('notifier.url')} is not a Tocsin notifier`);
   return response as Response;
 }

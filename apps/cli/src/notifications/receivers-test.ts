@@ -24,7 +24,7 @@ export const testReceiver: RunCommand = async (flags, args, console) => {
     const path = `/api/tocsin/v1/receivers/${encodeURIComponent(name)}/test`;
     // The API rejects an empty set of labels.
     const body = { ...request, labels: Object.keys(request.labels).length > 0 ? request.labels : undefined };
-    tested = await callNotifier<ReceiverTest>(flags, { method: 'POST', path, body, field: 'integrations' });
+    tested = await callNotifier<ReceiverTest>(flags, { method: 'POST', path, body, expectedField: 'integrations' });
   } else {
     const { testReceiverLocally } = await import('./test-receiver-locally');
     tested = await testReceiverLocally(await loadLocalConfig(configFile, flags), name, request);

@@ -36,7 +36,7 @@ export async function testReceiverLocally(
   if (result.kind === 'unknown integration') {
     throw new UsageError(describeUnknownIntegration(name, request.integration, result.known));
   }
-  // A new service has never reached its rate limit, so the receiver is unknown.
+  // The first test can't exceed the rate limit, so the only other result is an unknown receiver.
   const names = config.receivers.map((receiver) => receiver.name);
   throw new UsageError(`unknown receiver ${quote(name)}${didYouMean(name, names)}`);
 }

@@ -71,7 +71,7 @@ function ruleTable(rules: readonly ListedRule[]): string {
   return formatTable([['STATE', 'RULE', 'GROUP', 'DURATION', 'ERROR OR EXPRESSION'], ...rows]) + formatWarnings(rules);
 }
 
-/** The most rules that one warning names. */
+/** How many rules to name for each warning. */
 const MAX_NAMED_RULES = 3;
 
 /** Returns a line for each distinct warning of the datasource, which often gives the same warning for all rules. */

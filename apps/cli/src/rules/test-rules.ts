@@ -15,7 +15,10 @@ import type { FlagValues } from '../command-line/parse-flags';
 import { type JunitSuite, formatJunitReport } from './junit-report';
 import { type NotificationTester, openNotificationTester } from './test-rule-notifications';
 
-/** Runs `tocsin test rules`, with the output and exit codes of `promtool test rules`. Unlike promtool, it fails if it has tested nothing. */
+/**
+ * Runs `tocsin test rules`, with the output and exit codes of `promtool test rules`. Unlike promtool, it fails if it
+ * has tested nothing.
+ */
 export const testRules: RunCommand = async (flags, files, console) => {
   for (const pattern of flags.texts('run')) {
     const compiled = matchString(pattern, '');

@@ -5,12 +5,15 @@ import { formatOutput, formatTable, formatUtcTime } from '../command-line/text-o
 
 const LIMITS = 'Counts are approximate. Message texts are not compared, and receivers are not tested.';
 
-/** Runs `tocsin shadow report`. The exit code is 1 if there is a difference; the counts don't affect it. */
+/**
+ * Runs `tocsin shadow report`. The exit code is 1 if there is a difference, and 4 if no alert has been compared. The
+ * counts of notifications don't affect it.
+ */
 export const shadowReport: RunCommand = async (flags, _args, console) => {
   const report = await callNotifier<ShadowReport>(flags, {
     method: 'GET',
     path: '/api/tocsin/v1/shadow',
-    field: 'differences',
+    expectedField: 'differences',
   });
   console.out(formatOutput(flags, report, formatReport));
   if (report.differences.length > 0) return 1;

@@ -23,7 +23,7 @@ interface KnownDetails {
   customBounds: readonly number[] | null;
 }
 
-/** The most bounds to remember for a rule. Beyond that, each histogram gets only the bounds of its occupied buckets. */
+/** How many bounds to remember for a rule. With more, each histogram gets only the bounds of its occupied buckets. */
 const MAX_BOUNDS = 256;
 
 /**

@@ -122,8 +122,8 @@ export interface TrackedAlert {
   readonly value: number;
   readonly state: Exclude<AlertState, Inactive>;
   /**
-   * The evaluation time since which the alert has been waiting for its missing-data check, if it is. Not stored,
-   * because a check ends with its process.
+   * The evaluation time at which the alert's missing-data check began. Undefined if no check is running. It isn't
+   * stored, because a check ends with its process.
    */
   readonly checkStartedMs?: number | undefined;
 }

@@ -46,6 +46,7 @@ export class AlertEndsService {
       const { change, because } = (event.detail ?? {}) as Partial<ReceivedDetail>;
       if (change !== 'started' && change !== 'resolved') return;
       for (const fingerprint of event.fingerprints ?? []) {
+        // The events come newest first.
         const isLast = unseen.delete(fingerprint);
         if (isLast && isRealResolution(because)) resolved++;
       }

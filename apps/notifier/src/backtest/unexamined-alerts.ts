@@ -89,7 +89,10 @@ function listFromPages(input: UnexaminedInput, recording: Recording): Unexamined
   ];
 }
 
-/** Returns the names of the alerts that fired if the base sends nothing at all, unless nothing was really sent either. */
+/**
+ * Returns the names of all alerts that fired if the base notifies no one. The list is empty if the timeline shows that
+ * no one was notified in reality either.
+ */
 function listNeverNotified({ recording, sides: { before }, period }: UnexaminedInput): string[] {
   const wasAnySent = recording?.deliveries.some(({ atMs }) => isWithin(atMs, period)) ?? true;
   if (!wasAnySent || before.deliveries.length > 0) return [];

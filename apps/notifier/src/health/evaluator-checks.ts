@@ -10,7 +10,7 @@ export type EvaluatorFacts =
   | { readonly kind: 'unavailable'; readonly since: string }
   /** The request failed just now, as it does during a restart. */
   | { readonly kind: 'no response'; readonly reason: string }
-  /** An evaluator is running, but the notifier doesn't have its URL, or has that of another server. */
+  /** An evaluator is running, but the notifier doesn't have its URL, or that URL leads to another server. */
   | { readonly kind: 'running' }
   | { readonly kind: 'reported'; readonly health: EvaluatorHealth };
 

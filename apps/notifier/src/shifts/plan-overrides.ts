@@ -114,7 +114,8 @@ function checkPeriods(periods: readonly Period[], nowMs: number): string | null 
   for (const { startMs, endMs } of periods) {
     if (endMs < nowMs) return 'the override ends in the past';
     if (endMs <= startMs) return 'the override must end after it starts';
-    if (endMs > nowMs + MAX_LOOKAHEAD_MS) return 'the override ends more than a year from now; change the on-call file instead';
+    if (endMs > nowMs + MAX_LOOKAHEAD_MS)
+      return 'the override ends more than a year from now; change the on-call file instead';
   }
   const [first, second] = periods;
   return first && second && isOverlapping(first, second) ? 'the two periods of the swap overlap' : null;

@@ -25,7 +25,7 @@ export class RequestError extends Error {
 /** The error for a request that got no response. The server may still have processed the request. */
 export class NoResponseError extends Error {}
 
-/** How long to wait for any response. It is above the 60 seconds that the notifier waits for its evaluator. */
+/** How long to wait for any response. It exceeds the 60 seconds that the notifier waits for its evaluator. */
 const RESPONSE_TIMEOUT_MS = 65_000;
 
 /**

@@ -9,11 +9,11 @@ export class ProgressCheck {
   constructor(
     /** The subject of the error message, such as `the simulation`. */
     private readonly loop: string,
-    /** How many further rounds the loop may need at the same time. */
+    /** How many further rounds the loop may need without advancing in time. */
     private readonly maxStalledRounds = 0,
   ) {}
 
-  /** Notes the time of a round. Throws if too many rounds in a row were no later than an earlier one. */
+  /** Records the time of a round. Throws if the time hasn't advanced for more than `maxStalledRounds` rounds. */
   step(atMs: number): void {
     if (atMs > this.latestMs) {
       this.latestMs = atMs;

@@ -31,7 +31,7 @@ const MIN_CHECK_INTERVAL_MS = 250;
 /** The conventional code for an internal error, `EX_SOFTWARE`. */
 const EXIT_CODE = 70;
 
-/** How long to wait for each of the stack, the log, and the exit. */
+/** The timeout of each step: reading the stack, logging it, and exiting. */
 const STEP_TIMEOUT_MS = 5_000;
 
 const STANDARD_ERROR = 2;
@@ -57,7 +57,7 @@ async function endProcess(stuckMs: number, logFormat: WatchdogMessage['logFormat
   const connecting = connectToMainThread();
   const stack = await attempt(connecting.then(readStack));
   await attempt(logStuckThread(stuckMs, stack || 'unknown', logFormat));
-  // A thread that didn't reveal its stack is in native code, and can't be made to exit either.
+  // If the stack couldn't be read, the thread is in native code, and can't be made to exit either.
   if (stack !== null) await attempt(connecting.then(exit));
   process.kill(process.pid, 'SIGKILL');
 }

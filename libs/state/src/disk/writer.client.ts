@@ -21,7 +21,7 @@ export type WriterReply = { readonly values: readonly (string | undefined)[] } |
 
 export const WRITER_ENDED = 'state is not persisted until a restart, because the thread for --storage.path has ended';
 
-/** The writer thread. All stores and the watchdog share it, because each thread takes 10 MB. */
+/** The writer thread. All stores and the watchdog share it, because each thread takes 11 MB. */
 let thread: Worker | null = null;
 let endedBecause = '';
 

@@ -16,7 +16,7 @@ const MIN_CHECK_INTERVAL_MS = 1_000;
  * `context` itself if the hold doesn't affect the group.
  *
  * Only an alert that isn't held back causes a flush. Its notification also lists the older alerts that were
- * already notified and still fire. Without a firing alert it waits too, because it would resolve the whole group.
+ * already notified and still fire. If no listed alert is firing, the flush waits, because it would resolve the group.
  */
 export function applyImportHold(context: FlushContext, hold: ImportHold): FlushContext | null {
   const { members, suppressed, records, nowMs } = context;
