@@ -127,7 +127,7 @@ export interface RetryResult {
 
 /** The response to `DELETE /api/tocsin/v1/failed-notifications/{id}`. */
 export interface DismissResult {
-  readonly dropped: 1;
+  readonly dismissed: 1;
 }
 
 /** The response to `GET /api/tocsin/v1/people`: the people of the on-call file, in its order. */

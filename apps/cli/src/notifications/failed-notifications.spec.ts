@@ -37,7 +37,7 @@ describe('tocsin failed-notifications', () => {
       },
       [`POST ${base}/g-1/retry`]: { retried: 1, ended: 0 },
       [`POST ${base}/retry?receiver=team%20%26%20co`]: { retried: 3, ended: 1 },
-      [`DELETE ${base}/g-1`]: { dropped: 1 },
+      [`DELETE ${base}/g-1`]: { dismissed: 1 },
     };
   });
 

@@ -104,7 +104,7 @@ describe('/api/tocsin/v1/failed-notifications', () => {
   it.each<[string, string, number, unknown, unknown[]]>([
     ['POST', '/abc-1/retry', 200, { retried: 1, ended: 0 }, ['retry', 'abc-1']],
     ['POST', '/retry?receiver=team%20%22a%22', 200, { retried: 3, ended: 1 }, ['retryReceiver', 'team "a"']],
-    ['DELETE', '/abc-1', 200, { dropped: 1 }, ['dismiss', 'abc-1']],
+    ['DELETE', '/abc-1', 200, { dismissed: 1 }, ['dismiss', 'abc-1']],
   ])('responds to %s %s', async (method, path, status, body, expectedCall) => {
     const response = await call(method, path);
     expect([response.status, JSON.parse(response.text)]).toEqual([status, body]);
