@@ -81,6 +81,17 @@ describe('applyOverrides', () => {
   });
 });
 
+describe('listShifts', () => {
+  it('applies an override to more shifts than a function can have arguments', () => {
+    const count = 150_000;
+    const rotation = { people: ROTATION, startLocalMs: START_MS, shiftMs: MINUTE_MS };
+    const endMs = START_MS + count * MINUTE_MS;
+    const liveOverrides = [anOverride({ person: 'dave', insteadOf: 'bob', startMs: START_MS, endMs })];
+    const shifts = runToCompletion(listShifts({ ...aSchedule('db', rotation), liveOverrides }, START_MS, endMs));
+    expect(shifts.filter(({ person }) => person === 'dave').length).toBe(count / ROTATION.length);
+  });
+});
+
 describe('OVERRIDES.corrected', () => {
   const times = ({ startMs, endMs, createdAtMs }: LiveOverride) => [startMs, endMs, createdAtMs];
 

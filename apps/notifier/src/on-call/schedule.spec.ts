@@ -3,7 +3,7 @@ import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { describe, expect, it } from 'vitest';
 import type { TimeInterval } from '../time-intervals/time-interval';
-import { formatInZone, findPersonOnCall, type Schedule, listShifts } from './schedule';
+import { formatInZone, findPersonOnCall, findShift, type Schedule, listShifts } from './schedule';
 import { compileSchedule, schedule } from './schedule.schema';
 
 const ALWAYS = { times: null, weekdays: null, daysOfMonth: null, months: null, years: null, location: 'Europe/Berlin' };
@@ -110,6 +110,32 @@ rotations: [{people: [alice, bob, carol], start: 2024-01-01 09:00, shift: 5h, ac
     findPersonOnCall(old, nowMs);
     expect(reads).toBeLessThan(10);
   });
+
+  it('finds a short shift without going through weeks of shifts, or counting any shift again', () => {
+    let reads = 0;
+    const everyOtherMinute = Array.from({ length: 720 }, (_, index) => ({
+      ...ALWAYS,
+      get times() {
+        reads++;
+        return [{ begin: 2 * index, end: 2 * index + 1 }];
+      },
+    }));
+    const read = scheduleOf('rotations: [{people: [alice, bob], start: 2026-01-01, shift: 1h}]');
+    const dense = { ...read, rotations: read.rotations.map((rotation) => ({ ...rotation, active: everyOtherMinute })) };
+    const nowMs = Date.parse('2026-01-05T13:00:30Z');
+    findPersonOnCall(dense, Date.parse('2026-01-15'));
+    reads = 0;
+    expect(findShift(dense, nowMs)).toEqual({ person: 'bob', startMs: nowMs - 30_000, endMs: nowMs + 30_000 });
+    expect(reads).toBeLessThanOrEqual(3 * everyOtherMinute.length);
+  });
+
+  it.each(['2026-01-12T08:00:00Z', '2026-01-15T12:00:00Z', '2026-01-19T07:59:59Z'])(
+    'finds both ends of a long shift at %s',
+    (time) => {
+      const [startMs, endMs] = ['2026-01-12T08:00:00Z', '2026-01-19T08:00:00Z'].map(Date.parse);
+      expect(findShift(scheduleOf(WEEKLY), Date.parse(time))).toEqual({ person: 'bob', startMs, endMs });
+    },
+  );
 
   it('has one change when clocks show its time twice or never', () => {
     const daily = (start: string) =>

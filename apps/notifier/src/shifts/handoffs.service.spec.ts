@@ -31,7 +31,7 @@ class Cluster {
   async add(schedule: Schedule): Promise<{ schedules: Schedule[] }> {
     const config = { schedules: [schedule] };
     const clock = Object.assign(new FakeClock(0), { nowMs: () => this.nowMs });
-    const messages = { sendHandoff: (_: Schedule, person: string) => void this.messages.push(person) };
+    const messages = { sendHandoff: async (_: Schedule, person: string) => void this.messages.push(person) };
     const service = new HandoffsService(
       this.store,
       { config } as unknown as ActiveConfig,

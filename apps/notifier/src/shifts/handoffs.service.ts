@@ -100,7 +100,7 @@ export class HandoffsService {
     if (latest !== undefined) {
       const writes = this.toWrites(name, handoffs, copy, nowMs);
       if ((await this.store.write(writes)) === 'conflict') return 'conflict';
-      this.announce(schedule, latest, handoffs.at(-2) ?? copy ?? seen);
+      await this.announce(schedule, latest, handoffs.at(-2) ?? copy ?? seen);
     }
     const current = shifts.at(-1) ?? { person: null, startMs: nowMs };
     // Look back a little, because an override that starts "now" takes a moment to arrive from another notifier.
@@ -110,11 +110,11 @@ export class HandoffsService {
   }
 
   /** Sends the handoff message if another person has come on call. `previous` is undefined if nothing is known. */
-  private announce(schedule: Schedule, { person }: DutyStart, previous: DutyStart | undefined): void {
+  private async announce(schedule: Schedule, { person }: DutyStart, previous: DutyStart | undefined): Promise<void> {
     if (person === null || person === previous?.person) return;
     // When Tocsin starts without a record, it can't know that anyone has just come on call.
     if (previous === undefined && this.isFirstCheck) return;
-    this.messages.sendHandoff(schedule, person, previous?.person ?? null);
+    await this.messages.sendHandoff(schedule, person, previous?.person ?? null);
   }
 
   /** Returns the schedule with this name. No one is on call in a schedule that was removed. */

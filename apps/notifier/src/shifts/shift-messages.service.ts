@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
-import { runToCompletion } from '@tocsin/common/time/slices';
+import { runInSlices } from '@tocsin/common/time/slices';
 import { isResolved } from '@tocsin/labels/alert';
 import { CurrentAcknowledgementsService } from '../acknowledgements/current-acknowledgements.service';
 import { AlertStore } from '../alerts/alert-store';
@@ -25,9 +25,9 @@ export class ShiftMessagesService {
   ) {}
 
   /** Sends the handoff message. `previous` is who was on call before, or null if no one was. */
-  sendHandoff(schedule: Schedule, person: string, previous: string | null): void {
+  async sendHandoff(schedule: Schedule, person: string, previous: string | null): Promise<void> {
     const nowMs = this.clock.nowMs();
-    const untilMs = runToCompletion(findShiftEndMs(schedule, nowMs));
+    const untilMs = await runInSlices(findShiftEndMs(schedule, nowMs));
     const alerts = this.listOpenAlerts(schedule.name, nowMs);
     this.deliveries.send(person, buildHandoffMessage({ schedule, untilMs, previous, alerts, nowMs }));
   }
