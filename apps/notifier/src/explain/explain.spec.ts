@@ -3,7 +3,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { SimulatedClock } from '@tocsin/common/time/simulated-clock';
-import { runToCompletion } from '@tocsin/common/time/slices';
+import { pause, runToCompletion, SLICE_MS } from '@tocsin/common/time/slices';
 import { FileSnapshot } from '@tocsin/config/file-snapshot.loader';
 import { LastReload } from '@tocsin/config/last-reload.service';
 import { LOCAL, toIanaName } from '@tocsin/go/time/zone';
@@ -11,7 +11,7 @@ import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { ReportedEnds } from '../alerts/reported-ends';
 import { checkConfig } from '../config/check-config';
 import { compileConfig } from '../config/compile-config';
@@ -323,6 +323,16 @@ describe('ExplainService', () => {
     await advance(10_000);
     clock.set(startMs + 6_000);
     expect(await service.explain(critical, null)).toMatchObject({ nowMs: startMs + 10_000, later: null });
+  });
+
+  it('lets other work run while it follows the suppressions of a later time', async () => {
+    await receive(critical);
+    let elapsedMs = 0;
+    const slowMachine = vi.spyOn(performance, 'now').mockImplementation(() => (elapsedMs += SLICE_MS));
+    const otherWork = vi.fn();
+    void pause().then(otherWork);
+    await service.explain(critical, startMs + 60_000).finally(() => slowMachine.mockRestore());
+    expect(otherWork).toHaveBeenCalled();
   });
 
   it('looks at most a year ahead', async () => {
