@@ -41,6 +41,19 @@ describe('a live override', () => {
     ]);
   });
 
+  it('streams a year of hourly shifts, so that the response cannot delay notifications', async () => {
+    const hourly = 'schedules: { db: { rotations: [{ people: [alice, bob], start: 2026-01-05, shift: 1h }] } }\n';
+    const { notifier } = await ShiftRun.start(started, hourly + DB_POLICY);
+    const body = JSON.stringify({ person: 'carol', insteadOf: 'bob', until: '365d' });
+    const headers = { 'content-type': 'application/json' };
+    const preview = await fetch(`${notifier.url}${PATH}/preview`, { method: 'POST', headers, body });
+    expect(preview.headers.get('transfer-encoding')).toBe('chunked');
+    expect(await preview.json()).toMatchObject({ shifts: { length: 365 * 12 }, warnings: [] });
+    const listed = await fetch(`${notifier.url}/api/tocsin/v1/schedules?until=2027-01-05T12:00:00Z`);
+    expect(listed.headers.get('transfer-encoding')).toBe('chunked');
+    expect(await listed.json()).toMatchObject({ schedules: [{ name: 'db', shifts: { length: 365 * 24 } }] });
+  });
+
   it('survives a restart and reloads, and ends when it is expired', async () => {
     const shifts = await ShiftRun.start(started, WEEKLY);
     const { id } = await shifts.add({ schedule: 'db', person: 'carol', from: '2020-01-01T00:00:00Z', until: '1d' });

@@ -36,3 +36,11 @@ export function* streamJsonArray<Item>(
   }
   yield separator === '[' ? '[]' : ']';
 }
+
+/** Streams a JSON object in chunks: first `fields`, and then the field `key`, whose value is already such a stream. */
+export function* streamJsonObject(fields: object, key: string, value: Iterable<string>): Generator<string> {
+  const opening = JSON.stringify(fields).slice(0, -1);
+  yield `${opening}${opening === '{' ? '' : ','}${JSON.stringify(key)}:`;
+  yield* value;
+  yield '}';
+}

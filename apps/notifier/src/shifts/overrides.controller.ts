@@ -1,4 +1,4 @@
-import { Body, Controller, Delete, Get, NotFoundException, Param, Post, Query } from '@nestjs/common';
+import { Body, Controller, Delete, Get, NotFoundException, Param, Post, Query, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/overrides';
 import { quote } from '@tocsin/go/text/quote';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
@@ -6,10 +6,13 @@ import { Caller, Requires } from '@tocsin/http/server/access/access.decorator';
 import { AuditLog, recordIfApplied } from '@tocsin/http/server/access/audit-log';
 import type { Identity } from '@tocsin/http/server/access/identity';
 import { badRequest } from '@tocsin/http/server/http.errors';
+import { sendJsonPieces } from '@tocsin/http/server/json-slices.sender';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
+import type { FastifyReply } from 'fastify';
 import * as z from 'zod';
 import { formatUtcMinute } from '../receivers/templates/notification-facts';
+import { streamJsonArray, streamJsonObject } from '../requests/json-text';
 import { BodyPipe, type Parsed, QueryPipe } from '../requests/request.pipe';
 import { textParameter } from '../requests/request.schema';
 import { describeRequester } from '../requests/requester';
@@ -51,7 +54,8 @@ export class OverridesController {
   async add(
     @Body(new BodyPipe(newOverride)) body: Parsed<typeof newOverride>,
     @Caller() caller: Identity,
-  ): Promise<api.AddedOverride> {
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
     if (body.by === '' && caller.person === null) throw badRequest('by: expected who adds the override');
     const plan = await this.overrides
       .add({ ...body, by: describeRequester(caller, body.by) ?? body.by }, caller)
@@ -63,7 +67,7 @@ export class OverridesController {
       await this.audit.record(caller, { action: 'override.create', id: row.id, summary });
     }
     const [id = '', inReturnId] = plan.rows.map((row) => row.id);
-    return { id, ...(inReturnId !== undefined && { inReturnId }), ...toEffectJson(plan) };
+    await sendEffect(reply, plan, { id, ...(inReturnId !== undefined && { inReturnId }) });
   }
 
   @Post('preview')
@@ -78,10 +82,11 @@ export class OverridesController {
   async preview(
     @Body(new BodyPipe(newOverride)) body: Parsed<typeof newOverride>,
     @Caller() caller: Identity,
-  ): Promise<api.OverrideEffect> {
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
     const plan = await this.overrides.preview(body, caller);
     if ('error' in plan) throw badRequest(plan.error);
-    return toEffectJson(plan);
+    await sendEffect(reply, plan);
   }
 
   @Delete(':id')
@@ -97,7 +102,8 @@ export class OverridesController {
     @Param('id') id: string,
     @Query(new QueryPipe(expiryQuery)) { by }: Parsed<typeof expiryQuery>,
     @Caller() caller: Identity,
-  ): Promise<api.OverrideEffect> {
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
     const plan = await this.overrides
       .expire(id, describeRequester(caller, by) ?? '', caller)
       .catch(recordIfApplied(this.audit, caller, { action: 'override.expire', id, summary: 'expired an override' }));
@@ -106,17 +112,24 @@ export class OverridesController {
       const summary = `expired an override: ${describeOverride(row)}`;
       await this.audit.record(caller, { action: 'override.expire', id, summary });
     }
-    return toEffectJson(plan);
+    await sendEffect(reply, plan);
   }
 }
 
-function toEffectJson({ changes, warnings }: OverridePlan): api.OverrideEffect {
-  const shifts = changes.map(({ schedule, person, insteadOf, startMs, endMs }) => ({
-    schedule: schedule.name,
-    person,
-    insteadOf,
-    from: formatRfc3339Millis(startMs),
-    until: formatRfc3339Millis(endMs),
-  }));
-  return { shifts, warnings };
+/** Sends an `OverrideEffect`, or with `ids` an `AddedOverride`. It is streamed, because it can list a year of shifts. */
+function sendEffect(
+  reply: FastifyReply,
+  { changes, warnings }: OverridePlan,
+  ids?: Pick<api.AddedOverride, 'id' | 'inReturnId'>,
+): Promise<void> {
+  const shifts = streamJsonArray(changes, ({ schedule, person, insteadOf, startMs, endMs }) =>
+    JSON.stringify({
+      schedule: schedule.name,
+      person,
+      insteadOf,
+      from: formatRfc3339Millis(startMs),
+      until: formatRfc3339Millis(endMs),
+    } satisfies api.OverrideEffect['shifts'][number]),
+  );
+  return sendJsonPieces(reply, streamJsonObject({ ...ids, warnings }, 'shifts', shifts));
 }

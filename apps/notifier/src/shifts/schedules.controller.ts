@@ -1,11 +1,12 @@
 import { Controller, Get, NotFoundException, Query, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
 import { Clock } from '@tocsin/common/time/clock';
-import { pause, runInSlices } from '@tocsin/common/time/slices';
+import { runInSlices } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { toIanaName } from '@tocsin/go/time/zone';
 import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { badRequest } from '@tocsin/http/server/http.errors';
+import { sendJsonPieces } from '@tocsin/http/server/json-slices.sender';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply } from 'fastify';
@@ -13,6 +14,7 @@ import * as z from 'zod';
 import { findShift, localToEpochMs, parseLocalTime, type Schedule } from '../on-call/schedule';
 import { describeUnknownName } from '../on-call/unknown-name';
 import { ActiveConfig } from '../pipeline/active-config';
+import { streamJsonArray, streamJsonObject } from '../requests/json-text';
 import { type Parsed, QueryPipe } from '../requests/request.pipe';
 import { parameter, textParameter } from '../requests/request.schema';
 import { type CalendarShift, formatCalendar } from './calendar';
@@ -66,17 +68,18 @@ export class SchedulesController {
     summary: 'Lists who is on call now, in the coming weeks, or in the past',
     response: 'Schedules',
   })
-  async schedules(@Query(new QueryPipe(schedulesQuery)) query: Parsed<typeof schedulesQuery>): Promise<api.Schedules> {
+  async schedules(
+    @Query(new QueryPipe(schedulesQuery)) query: Parsed<typeof schedulesQuery>,
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
     const nowMs = this.clock.nowMs();
     const getPeriod = (schedule: Schedule): Period => resolvePeriod(query, schedule, nowMs);
     const listed = await this.shifts.list(this.active.config.schedules, getPeriod, nowMs);
-    const schedules: api.Schedule[] = [];
-    for (const one of listed) {
-      schedules.push(toScheduleJson(one, getPeriod(one.schedule), query.until === null, nowMs));
-      // A year of hourly shifts takes a moment for each schedule.
-      await pause();
-    }
-    return { schedules };
+    // A year can have hundreds of thousands of shifts, so the response is streamed.
+    const schedules = streamJsonArray(listed, (one) =>
+      streamSchedule(one, getPeriod(one.schedule), query.until === null, nowMs),
+    );
+    await sendJsonPieces(reply, streamJsonObject({}, 'schedules', schedules));
   }
 
   @Get('calendar.ics')
@@ -130,22 +133,25 @@ function resolvePeriod(query: Parsed<typeof schedulesQuery>, schedule: Schedule,
 }
 
 /** Clips the shifts to the period. With `isOpenEnded`, the shift that reaches the end of the period has no `until`. */
-function toScheduleJson(
+function streamSchedule(
   { schedule, shifts }: ScheduleShifts,
   { fromMs, toMs }: Period,
   isOpenEnded: boolean,
   nowMs: number,
-): api.Schedule {
+): Generator<string> {
   const sinceMs = findShift(schedule, nowMs).startMs;
-  return {
+  const fields: Omit<api.Schedule, 'shifts'> = {
     name: schedule.name,
     location: toIanaName(schedule.zone),
     ...(sinceMs !== -Infinity && { currentSince: formatRfc3339Millis(sinceMs) }),
-    shifts: shifts.map(({ person, startMs, endMs, override }) => ({
+  };
+  const shiftsJson = streamJsonArray(shifts, ({ person, startMs, endMs, override }) =>
+    JSON.stringify({
       person,
       from: formatRfc3339Millis(Math.max(startMs, fromMs)),
       until: isOpenEnded && endMs >= toMs ? null : formatRfc3339Millis(Math.min(endMs, toMs)),
       ...(override !== undefined && { override }),
-    })),
-  };
+    } satisfies api.Shift),
+  );
+  return streamJsonObject(fields, 'shifts', shiftsJson);
 }
