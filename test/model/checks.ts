@@ -154,7 +154,7 @@ function checkState(
 }
 
 /** A resolved notification must follow a firing one, or an attempt that the receiver may have got. */
-function checkBrackets({ receivers, world }: Trace, key: string): string[] {
+function checkBrackets({ observer, receivers, world }: Trace, key: string): string[] {
   const attempts = receivers.attempts.filter((attempt) => attempt.key === key);
   const received = attempts.filter(({ receivedAtMs }) => receivedAtMs !== null);
   const open = new Set<string>();
@@ -177,9 +177,10 @@ function checkBrackets({ receivers, world }: Trace, key: string): string[] {
       const mayBeOpen = disturbed.some(({ untilMs }) => untilMs > (closedMs.get(name) ?? -Infinity));
       if (!open.has(name) && !attempt.isDisturbed && !isAgain && !mayBeOpen) {
         // If a process reads a response late, it must assume the same, and sends one more resolved notification.
+        // So does a process that finds a corrupt record of which it has no copy.
         const times = (excused.get(name) ?? 0) + 1;
         excused.set(name, times);
-        if (times <= disturbed.length) continue;
+        if (times <= disturbed.length + observer.countLostRecords(key)) continue;
         found.push(`resolved without firing: ${name} in ${describeAttempt(attempt)}`);
       }
     }

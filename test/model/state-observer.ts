@@ -24,6 +24,8 @@ export class StateObserver {
   readonly groupKeys = new Map<string, string>();
   /** Arguments of `load` calls by flushes. */
   readonly flushLoads = new WeakSet<object>();
+  /** Group ID and integration of each record that became corrupt while no notifier had a copy. */
+  private readonly lostRecords: string[] = [];
   /** Loads of notification records by flushes, by process and group ID. */
   private readonly loads = new Map<SimulatedProcess, Map<string, Load[]>>();
 
@@ -100,6 +102,16 @@ export class StateObserver {
         attempt.isMissed ||= this.world.lastOutageModeMs >= (attempt.receivedAtMs ?? 0);
       });
     }
+  }
+
+  /** Notes a corrupt record. Notifiers keep a copy of it only if it holds a notification. */
+  corrupted({ groupId, integration, record }: ReplicatedRecord): void {
+    if (record.lastNotified === null) this.lostRecords.push(`${groupId} ${integration}`);
+  }
+
+  /** Returns how often the record of `key` became corrupt while no notifier had a copy. */
+  countLostRecords(key: string): number {
+    return this.lostRecords.filter((id) => this.groupKeys.get(id) === key).length;
   }
 
   /** The last notification of this record may be repeated. `isLost`: notifiers may also forget it. */

@@ -251,6 +251,7 @@ export class Trace {
     const corrupt = await this.shared.damageRecord(choice);
     if (corrupt === null) return;
     this.world.log(() => `the record of ${corrupt.integration} ${corrupt.groupId} is corrupt`);
+    this.observer.corrupted(corrupt);
     // A notifier that does not know the last notification yet, or is in outage mode, may replace the record by its own.
     // Then the notification is repeated, or no one knows that its alerts are open.
     const isAnyInOutageMode = this.world.inOutageMode.size > 0;
