@@ -11,6 +11,8 @@ const event = { atMs: 0, kind: 'system', message: 'x' } as const;
 const open = (clock: FakeClock) =>
   new RedisTimeline({ redis: redis.connect().commands, keys: redis.keys, clock, limits: CONTRACT_LIMITS });
 
+const stateHashes = () => [redis.keys.timelineStates('a'), redis.keys.timelineStates('b')];
+
 describeTimelineStore('redis', async () => {
   const clock = new FakeClock();
   return { a: open(clock), b: open(clock), clock, reopen: async () => open(clock) };
@@ -18,12 +20,18 @@ describeTimelineStore('redis', async () => {
 
 describe('RedisTimeline', () => {
   it('lets the last states of keys expire', async () => {
-    const clock = new FakeClock();
-    await open(clock).append([{ ...event, state: { key: 'key', value: 'a' } }]);
-    const period = String(Math.floor(clock.nowMs() / CONTRACT_LIMITS.retentionMs));
-    const leftMs = await redis.admin.pttl(redis.keys.timelineStates(period));
+    await open(new FakeClock()).append([{ ...event, state: { key: 'key', value: 'a' } }]);
+    const leftMs = Math.max(...(await Promise.all(stateHashes().map((key) => redis.admin.pttl(key)))));
     expect(leftMs).toBeGreaterThan(CONTRACT_LIMITS.retentionMs);
     expect(leftMs).toBeLessThanOrEqual(2 * CONTRACT_LIMITS.retentionMs);
+  });
+
+  it('keeps the states of about twice as many keys as it keeps events', async () => {
+    const timeline = open(new FakeClock());
+    for (let index = 0; index < 5 * CONTRACT_LIMITS.maxEntries; index++)
+      await timeline.append([{ ...event, state: { key: `key ${index}`, value: 'a' } }]);
+    const lengths = await Promise.all(stateHashes().map((key) => redis.admin.hlen(key)));
+    expect(lengths).toEqual([CONTRACT_LIMITS.maxEntries + 1, CONTRACT_LIMITS.maxEntries + 1]);
   });
 
   it('trims many small batches when it stores a large one', async () => {

@@ -27,7 +27,7 @@ export interface RedisTimelineOptions {
 
 /**
  * The timeline in Redis: a stream with one entry for each batch of events. The states that deduplicate events are kept
- * in one hash per retention period, so that old ones expire without a scan.
+ * in two hashes that are filled and emptied in turn, so that old states are deleted without a scan.
  */
 export class RedisTimeline implements TimelineStore {
   constructor(private readonly options: RedisTimelineOptions) {}
@@ -35,11 +35,9 @@ export class RedisTimeline implements TimelineStore {
   async append(events: readonly TimelineEvent[]): Promise<void> {
     const { redis, keys, clock, limits } = this.options;
     const nowMs = clock.nowMs();
-    const period = Math.floor(nowMs / limits.retentionMs);
-    const stateHashes = [keys.timelineStates(String(period)), keys.timelineStates(String(period - 1))] as const;
+    const stateHashes = [keys.timelineStates('a'), keys.timelineStates('b')];
     const relevant = await this.withoutUnknownResets(events, stateHashes);
-    const { retentionMs, maxEntries } = limits;
-    const settings = [nowMs, retentionMs, maxEntries, 2 * retentionMs];
+    const settings = [nowMs, limits.retentionMs, limits.maxEntries];
     // The commands go through one connection, so Redis runs them in this order.
     const writes = splitIntoBatches(relevant).map((batch) => {
       const args = batch.flatMap((event) => {
@@ -58,7 +56,7 @@ export class RedisTimeline implements TimelineStore {
    */
   private async withoutUnknownResets(
     events: readonly TimelineEvent[],
-    [current, before]: readonly [string, string],
+    stateHashes: readonly string[],
   ): Promise<readonly TimelineEvent[]> {
     const reset = new Set(events.flatMap(({ state }) => (state?.value === '' ? state.key : [])));
     // Keep a clearing event if another of these events sets a value for the same key.
@@ -66,7 +64,7 @@ export class RedisTimeline implements TimelineStore {
     if (reset.size === 0) return events;
     const { redis } = this.options;
     const keys = [...reset];
-    const values = await Promise.all([redis.hmget(current, ...keys), redis.hmget(before, ...keys)]);
+    const values = await Promise.all(stateHashes.map((hash) => redis.hmget(hash, ...keys)));
     const isKnown = new Set(keys.filter((_, index) => values.some((states) => typeof states[index] === 'string')));
     return events.filter(({ state }) => state === undefined || !reset.has(state.key) || isKnown.has(state.key));
   }

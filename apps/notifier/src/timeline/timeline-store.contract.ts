@@ -159,6 +159,18 @@ export function describeTimelineStore(name: string, open: () => Promise<Timeline
       expect(await texts(reopened)).toHaveLength(2);
     });
 
+    it('remembers states as long as their events, and forgets them after many others', async () => {
+      const others = (round: number) => Array.from({ length: 90 }, (_, at) => line('other', `${round} ${at}`, 'a'));
+      for (let round = 0; round < 5; round++) {
+        await a.append([line('first', `key ${round}`, 'a')]);
+        await a.append(others(round));
+        await b.append([line('repeated', `key ${round}`, 'a')]);
+        expect(await texts(a)).not.toContain('repeated');
+      }
+      await b.append([line('forgotten', 'key 0', 'a')]);
+      expect(await texts(a)).toContain('forgotten');
+    });
+
     it('forgets states at some time after the retention time', async () => {
       const nowMs = harness.clock.nowMs();
       await a.append([line('1', 'key', 'a')]);
