@@ -49,6 +49,18 @@ describe('AlertBacklog', () => {
     expect(names(backlog.oldest(10))).toEqual(['d', 'e']);
   });
 
+  it('drops the oldest alerts of a flood, and keeps older alerts with other names', () => {
+    const backlog = new AlertBacklog(4);
+    const flood = ['1', '2', '3', '4', '5'].map((pod) => ({ ...alert('flood'), labels: { alertname: 'flood', pod } }));
+    expect(backlog.add(waiting(alert('a'), ...flood, alert('b')))).toBe(3);
+    expect(backlog.oldest().map(({ alert }) => Object.values(alert.labels).join())).toEqual([
+      'a',
+      'flood,4',
+      'flood,5',
+      'b',
+    ]);
+  });
+
   it('keeps a newer message about an alert that was being sent', () => {
     const backlog = new AlertBacklog(10);
     backlog.add(waiting(alert('a', 1)));

@@ -37,7 +37,7 @@ export function toDelayedMessage(
 
 /**
  * Alerts that wait for one Alertmanager, oldest first. Only the latest message about an alert is kept, so that nothing
- * outdated is sent after an outage. Beyond the capacity, the oldest are dropped.
+ * outdated is sent after an outage. Beyond the capacity, the oldest alerts of the most common alert names are dropped.
  */
 export class AlertBacklog {
   private readonly alerts = new Map<string, WaitingAlert>();
@@ -57,12 +57,9 @@ export class AlertBacklog {
       this.alerts.delete(key);
       this.alerts.set(key, one);
     }
-    const surplus = this.alerts.size - this.capacity;
-    for (const key of this.alerts.keys()) {
-      if (this.alerts.size <= this.capacity) break;
-      this.alerts.delete(key);
-    }
-    return Math.max(0, surplus);
+    const surplus = Math.max(0, this.alerts.size - this.capacity);
+    if (surplus > 0) this.dropSurplus();
+    return surplus;
   }
 
   /** Returns the oldest alerts, without removing them. */
@@ -82,4 +79,26 @@ export class AlertBacklog {
       if (this.alerts.get(key) === waiting) this.alerts.delete(key);
     }
   }
+
+  /** Drops only alerts of names that have more than an equal share of the capacity, so that a flood displaces itself. */
+  private dropSurplus(): void {
+    const countsByName = new Map<string, number>();
+    for (const waiting of this.alerts.values()) {
+      const name = getAlertName(waiting);
+      countsByName.set(name, (countsByName.get(name) ?? 0) + 1);
+    }
+    const share = this.capacity / countsByName.size;
+    for (const [key, waiting] of this.alerts) {
+      if (this.alerts.size <= this.capacity) return;
+      const name = getAlertName(waiting);
+      const count = countsByName.get(name) ?? 0;
+      if (count <= share) continue;
+      countsByName.set(name, count - 1);
+      this.alerts.delete(key);
+    }
+  }
+}
+
+function getAlertName({ alert }: WaitingAlert): string {
+  return alert.labels['alertname'] ?? '';
 }

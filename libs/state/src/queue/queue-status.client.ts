@@ -41,19 +41,28 @@ export function readAlertsQueueStatus(location: QueueLocation): Promise<QueueSta
 async function readStatus({ redis: { commands }, keys, clock }: QueueLocation): Promise<QueueStatus> {
   const toKey = (name: string): string => `${keys.jobs()}:${alertsQueue.name}:${name}`;
   const nowMs = clock.nowMs();
-  const [waitingCount, delayedCount, waitingIds, delayedIds, activeIds, failedIds] = await Promise.all([
+  const readSortedSet = (name: string) =>
+    Promise.all([commands.zcard(toKey(name)), commands.zrange(toKey(name), '0', String(MAX_EXAMINED_JOBS - 1))]);
+  const [
+    waitingCount,
+    waitingIds,
+    [prioritizedCount, prioritizedIds],
+    [delayedCount, delayedIds],
+    activeIds,
+    failedIds,
+  ] = await Promise.all([
     commands.llen(toKey('wait')),
-    commands.zcard(toKey('delayed')),
     commands.lrange(toKey('wait'), -MAX_EXAMINED_JOBS, -1),
-    commands.zrange(toKey('delayed'), '0', String(MAX_EXAMINED_JOBS - 1)),
+    readSortedSet('prioritized'),
+    readSortedSet('delayed'),
     commands.lrange(toKey('active'), 0, -1),
     commands.zrangebyscore(toKey('failed'), nowMs - FAILED_WINDOW_MS, '+inf'),
   ]);
-  const ids = [...waitingIds, ...delayedIds, ...activeIds];
+  const ids = [...waitingIds, ...prioritizedIds, ...delayedIds, ...activeIds];
   const timestamps = await Promise.all(ids.map((id) => commands.hget(toKey(id), 'timestamp')));
   const oldestMs = Math.min(nowMs, ...timestamps.filter((text) => text !== null).map(Number));
   return {
-    depth: waitingCount + delayedCount + activeIds.length,
+    depth: waitingCount + prioritizedCount + delayedCount + activeIds.length,
     oldestAgeMs: nowMs - oldestMs,
     failed: failedIds.length,
   };
