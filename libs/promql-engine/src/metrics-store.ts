@@ -51,6 +51,8 @@ export interface RuleResult {
   readonly durationMs: number;
   /** Whether series may be missing, because some targets have not been scraped twice since the start. */
   readonly isPartial: boolean;
+  /** Set if `result` is an error only because the series wouldn't fit into the evaluator's memory. */
+  readonly isTooLarge?: true;
 }
 
 /** A target whose last scrape failed. */

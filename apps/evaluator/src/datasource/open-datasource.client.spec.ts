@@ -70,6 +70,13 @@ describe('BuiltInDatasource', () => {
     expect(await datasource.query('down', 0, never)).toMatchObject({ samples: [], isComplete: false });
   });
 
+  it('passes on that a result is too large', async () => {
+    const result = { ok: false, reason: 'execution', error: 'too large' } as const;
+    const value = [{ result, durationMs: 0, isPartial: false, isTooLarge: true } as const];
+    const datasource = new BuiltInDatasource({ ...SETTINGS, queryAll: async () => ({ kind: 'done', value }) });
+    expect(await datasource.query('up', 0, never)).toMatchObject({ kind: 'failed', isTooLarge: true });
+  });
+
   it('fails all queries while the source is unavailable', async () => {
     const datasource = new BuiltInDatasource({
       ...SETTINGS,

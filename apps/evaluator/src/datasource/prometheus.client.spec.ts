@@ -140,6 +140,7 @@ describe('PrometheusClient', () => {
     expect(await client.query('up', atMs, signal)).toMatchObject({
       kind: 'failed',
       reason: expect.stringContaining('larger than 1000 bytes'),
+      isTooLarge: true,
     });
   });
 

@@ -14,6 +14,7 @@ import type { AlertSender, SendContext } from '../sending/alerts-to-send';
 import type { RuleAlerts, Verdicts } from '../state/alert-state';
 import type { GroupStatesService, LatestEvaluation } from '../state/group-states.service';
 import type { RestoredAlerts } from '../state/restored-alerts';
+import type { RuleBudget } from '../state/rule-budget';
 import type { RecordedSeries } from '../state/rule-series';
 import type { KeptAlerts, RuleHealth, RuleProblem } from '../state/rule-state-codec';
 import type { EvaluationHistory } from './evaluation-history';
@@ -30,6 +31,8 @@ export interface GroupEvaluation {
   /** Whether there is anywhere to write recorded series and `ALERTS`. */
   readonly storesSeries: boolean;
   readonly restored?: RestoredAlerts;
+  /** Limits the growth of the group's rules. Undefined if they have no limit. */
+  readonly budget?: RuleBudget | undefined;
   /** The results of the batched query. Rules that aren't in this map are queried one by one. */
   readonly results?: ReadonlyMap<Rule, DatasourceResult>;
   /** Called when a missing-data check starts for `rule`, so that the group's next rules needn't wait for the check. */
@@ -122,8 +125,8 @@ interface InterpretedResult {
   readonly result: QueryVector | null;
   /** Why the rule failed; null if it succeeded. */
   readonly error: string | null;
-  /** The failed or partial query to report, if `on_error` or `on_partial` is `alert`. Null otherwise. */
-  readonly problem: Extract<RuleProblem, 'query-failed' | 'partial'> | null;
+  /** The problem to report: a result that is too large, or one for which `on_error` or `on_partial` is `alert`. */
+  readonly problem: Extract<RuleProblem, 'memory' | 'query-failed' | 'partial'> | null;
 }
 
 /** Applies a rule's `on_error` and `on_partial` settings to a failed or incomplete query result. */
@@ -132,6 +135,8 @@ export function interpretResult(
   { onError, onPartial }: MissingDataPolicies,
 ): InterpretedResult {
   if (result.kind === 'failed') {
+    // `on_error` doesn't apply, because more series than before are no sign that the problem is over.
+    if (result.isTooLarge) return { result: null, error: result.reason, problem: 'memory' };
     return {
       result: onError === 'resolve' ? EMPTY_RESULT : null,
       error: result.reason,

@@ -1,10 +1,13 @@
+import { runToCompletion } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
 import { describe, expect, it } from 'vitest';
 import { vector as result } from '../datasource/fake-datasource';
 import { NO_QUERY_RESULTS } from '../rules/expansion';
 import { aRule } from '../testing/a-rule-group';
-import { advanceRule, skipEvaluationGap } from './advance-rule';
+import { advanceRule as advanceInSlices, skipEvaluationGap } from './advance-rule';
 import { NO_ALERTS, type RuleAlerts } from './alert-state';
+
+const advanceRule = (...args: Parameters<typeof advanceInSlices>) => runToCompletion(advanceInSlices(...args));
 
 const external = { labels: {}, url: '' };
 const at = (evaluationTimeMs: number, limit = 0) => ({

@@ -32,7 +32,7 @@ export function computeSystemSeries(
     case 'tocsin_rule_no_data':
       return samplesOfRules(groups, (health) => describeMissingData(health) !== null, ownLabels, describeMissingData);
     case 'tocsin_rule_over_limit':
-      return samplesOfRules(groups, has('limit'));
+      return samplesOfRules(groups, has('limit', 'memory'));
     case 'tocsin_rule_reads_nothing':
       return samplesOfRules(groups, has('no-series'));
     case 'tocsin_rule_group_overrunning':
@@ -64,8 +64,8 @@ function combineCommonReasons(samples: readonly Sample[]): Sample[] {
 /** These problems don't trigger `TocsinRuleFailing`, because they have their own alert or follow from the setup. */
 const NOT_FAILING: readonly RuleProblem[] = ['limit', 'query-failed', 'no-remote-write'];
 
-function has(problem: RuleProblem): (health: RuleHealth) => boolean {
-  return ({ problems = [] }) => problems.includes(problem);
+function has(...wanted: readonly RuleProblem[]): (health: RuleHealth) => boolean {
+  return ({ problems = [] }) => problems.some((problem) => wanted.includes(problem));
 }
 
 /** Describes the missing data of a rule whose policy is `alert`. Null if nothing is missing. */

@@ -57,6 +57,9 @@ interface Parts {
   readonly callMain: CallMain;
 }
 
+/** A series of a result takes up to about a quarter of this in the main thread, which has the same heap limit. */
+const HEAP_BYTES_PER_RESULT_SERIES = 4_096;
+
 /** Opens the store and starts everything that fills it. Throws if the configuration is invalid. */
 export async function startThread({ configText, ...options }: ThreadData, log: Log, callMain: CallMain) {
   const first = await load(options.configFile, configText);
@@ -95,6 +98,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
   );
   const writePaths: ReadonlySet<string> = new Set(REMOTE_WRITE_PATHS);
   const rules = new RuleExpressions();
+  const maxResultSeries = getHeapStatistics().heap_size_limit / HEAP_BYTES_PER_RESULT_SERIES;
 
   return {
     queryAll: async (
@@ -112,7 +116,8 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
       // Check `lacksSelf` first. The first read of `scrapedTwiceMs` freezes the set of targets to wait for, and that
       // set must include Tocsin's own servers.
       const isPartial = lacksSelf || atMs < scraping.scrapedTwiceMs;
-      return results.map((timed) => packResult({ ...timed, isPartial }));
+      const whole = results.map((timed) => ({ ...timed, isPartial }));
+      return rejectLargestResults(whole, maxResultSeries).map(packResult);
     },
     scrapeFailures: () => scraping.failures(),
     summarizeTargets: () => scraping.summarizeTargets(),
@@ -263,6 +268,27 @@ function setUpQueries({ options, config, store, metadata, registry, clock }: Par
 async function load(file: string | null, text: string): Promise<LoadedConfig> {
   if (file === null) return { ok: true, config: DEFAULT_PROMETHEUS_CONFIG };
   return readPrometheusConfig(text, file, process.env, { scraping: 'scrapes' });
+}
+
+/** Replaces the largest of a rule group's results with errors, until the others have at most `maxSeries` in all. */
+export function rejectLargestResults(results: readonly RuleResult[], maxSeries: number): readonly RuleResult[] {
+  let total = results.reduce((sum, one) => sum + countSeries(one), 0);
+  if (total <= maxSeries) return results;
+  const rejected = new Set<RuleResult>();
+  for (const one of results.toSorted((a, b) => countSeries(b) - countSeries(a))) {
+    if (total <= maxSeries) break;
+    total -= countSeries(one);
+    rejected.add(one);
+  }
+  return results.map((one) => {
+    if (!rejected.has(one)) return one;
+    const error = `the result has ${countSeries(one)} series, which don't fit into the evaluator's memory`;
+    return { ...one, result: { ok: false, reason: 'execution', error }, isTooLarge: true };
+  });
+}
+
+function countSeries({ result }: RuleResult): number {
+  return result.ok && result.value.type === 'vector' ? result.value.labels.length : 0;
 }
 
 /**

@@ -41,16 +41,21 @@ export function runWithoutHeapFlag(work: () => void): void {
 /** Returns access to V8's heap: its limit, its usage, and garbage collection. It also calls `allowWholeHeap`. */
 export function openHeap(): Heap {
   allowWholeHeap();
-  const flags = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ');
   let collect: (() => void) | undefined;
   return {
-    limitBytes: findOldSpaceBytes(flags, getHeapStatistics().heap_size_limit),
+    limitBytes: readHeapLimitBytes(),
     readUsedBytes: () => getHeapStatistics().used_heap_size,
     collect: () => {
       collect ??= exposeCollector();
       collect();
     },
   };
+}
+
+/** Returns how much long-lived data fits into the heap, in bytes. V8 ends the process if there is more. */
+export function readHeapLimitBytes(): number {
+  const flags = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ');
+  return findOldSpaceBytes(flags, getHeapStatistics().heap_size_limit);
 }
 
 /** Returns the limit of the old generation. V8 only reports `totalBytes`, which includes the space for new objects. */

@@ -15,6 +15,21 @@ export async function checkRedisServer({ commands }: Pick<RedisConnection, 'comm
   return listRedisWarnings({ info, save });
 }
 
+/**
+ * Reads Redis's `maxmemory` at every connect, and returns a getter for it, in bytes. The value is Infinity if Redis has
+ * no limit, hasn't responded yet, or doesn't allow `INFO`.
+ */
+export function watchMaxMemory({ commands }: Pick<RedisConnection, 'commands'>): () => number {
+  let maxBytes = Infinity;
+  const read = async (): Promise<void> => {
+    const info = await commands.info('memory').catch(() => null);
+    if (info !== null) maxBytes = Number(parseInfo(info).get('maxmemory')) || Infinity;
+  };
+  commands.on('ready', () => void read());
+  if (commands.status === 'ready') void read();
+  return () => maxBytes;
+}
+
 export interface RedisServerSettings {
   /** Response of `INFO`. */
   info: string;
