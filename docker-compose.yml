@@ -4,6 +4,7 @@
 #   See notifications:  docker compose logs -f webhook
 # Stop one notifier and one evaluator: no notification is lost or sent twice.
 # Links in notifications lead to the published ports on localhost. To open them from another machine, replace that name.
+# docs/sizing.md says how many alerts the memory limits hold.
 
 x-tocsin: &tocsin
   image: tocsin
@@ -14,6 +15,7 @@ x-tocsin: &tocsin
   init: true
   # Tocsin takes up to 25 seconds to shut down gracefully, and Docker's default is 10.
   stop_grace_period: 30s
+  mem_limit: 1g
 
 x-notifier-environment: &notifier-environment
   REDIS_URL: redis://redis:6379
@@ -86,7 +88,8 @@ services:
     image: redis:7-bookworm
     restart: unless-stopped
     # Redis holds the cluster's state, so it must persist its data and never evict keys.
-    command: [redis-server, --appendonly, 'yes', --maxmemory-policy, noeviction]
+    command: [redis-server, --appendonly, 'yes', --maxmemory, 1gb, --maxmemory-policy, noeviction]
+    mem_limit: 2g
     volumes:
       - redis:/data
     healthcheck:
@@ -98,6 +101,7 @@ services:
   prometheus:
     image: prom/prometheus:v3.5.0
     restart: unless-stopped
+    mem_limit: 1g
     command: [--config.file=/etc/prometheus/prometheus.yml, --web.enable-remote-write-receiver]
     volumes:
       - ./examples/cluster/prometheus.yml:/etc/prometheus/prometheus.yml:ro

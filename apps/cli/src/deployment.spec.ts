@@ -26,6 +26,7 @@ interface Service {
   pull_policy?: string;
   init?: boolean;
   stop_grace_period?: string;
+  mem_limit?: string;
   command: string[];
   environment?: Record<string, string>;
   volumes?: string[];
@@ -103,13 +104,16 @@ describe('docker-compose.yml', () => {
     },
   );
 
+  it.each(entries)('limits the memory of %s', (_, { mem_limit }) => expect(mem_limit).toMatch(/^\d+g$/));
+
   it('uses each port of the host once', () => {
     const ports = entries.flatMap(([, service]) => service.ports ?? []).map((port) => port.split(':')[0]);
     expect(new Set(ports).size).toBe(ports.length);
   });
 
   it('lets Redis store its data and evict no keys', () => {
-    expect(services['redis']?.command.join(' ')).toBe('redis-server --appendonly yes --maxmemory-policy noeviction');
+    const command = 'redis-server --appendonly yes --maxmemory 1gb --maxmemory-policy noeviction';
+    expect(services['redis']?.command.join(' ')).toBe(command);
     expect(services['redis']?.volumes).toContain('redis:/data');
   });
 
