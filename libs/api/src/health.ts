@@ -30,7 +30,8 @@ export interface Health {
 export type CheckStatus = 'ok' | 'pending' | 'warning' | 'critical';
 
 /** The part of monitoring that a check covers. */
-export type CheckName = 'targets' | 'rules' | 'senders' | 'configuration' | 'notifications' | 'storage' | 'processes';
+export type CheckName =
+  'targets' | 'rules' | 'senders' | 'configuration' | 'notifications' | 'storage' | 'processes' | 'memory';
 
 /** A text in parts. Clients show `time` as a time of day, and `ago` as an age such as `4s ago`. */
 export type HealthText = readonly (string | { readonly time: string } | { readonly ago: string })[];

@@ -1,6 +1,5 @@
 import type { EventEmitter } from 'node:events';
 import { setFlagsFromString } from 'node:v8';
-import { runWithoutHeapFlag } from '@tocsin/common/lifecycle/heap.client';
 
 /** Whether the process runs a notifier, which allocates in bursts, or only an evaluator, which allocates evenly. */
 export type AllocationPattern = 'bursts' | 'even';
@@ -27,7 +26,7 @@ const FLAGS = [
 export function tuneV8(pattern: AllocationPattern): void {
   // Tocsin's launcher script saves V8's code cache on this event. Emit it before the flags change, or the next start
   // would reject the cache.
-  runWithoutHeapFlag(() => (process as EventEmitter).emit('tocsin:started'));
+  (process as EventEmitter).emit('tocsin:started');
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT[pattern]}`);
   for (const flag of FLAGS) setFlagsFromString(flag);
 }

@@ -38,15 +38,16 @@ export class AlertnameLimit {
     return true;
   }
 
-  private take(alert: Limited): void {
-    const bucket = this.getBucket(alert);
-    if (bucket.has(alert) || bucket.size < this.limit) bucket.set(alert);
-  }
-
-  private free(alert: Limited): void {
+  /** Frees the place of an alert that was deleted, or that was admitted but not stored. */
+  free(alert: Limited): void {
     const bucket = this.getBucket(alert);
     bucket.delete(alert);
     if (bucket.size === 0) this.buckets.delete(getAlertname(alert));
+  }
+
+  private take(alert: Limited): void {
+    const bucket = this.getBucket(alert);
+    if (bucket.has(alert) || bucket.size < this.limit) bucket.set(alert);
   }
 
   private getBucket(alert: Limited): Bucket {

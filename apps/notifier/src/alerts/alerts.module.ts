@@ -45,7 +45,7 @@ export abstract class ActiveGroups {
       },
     }),
   ],
-  exports: [DowntimeRecoveryService],
+  exports: [DowntimeRecoveryService, ForgetAlertsService],
 })
 export class AlertsModule {
   constructor(private readonly forgetAlerts: ForgetAlertsService) {}

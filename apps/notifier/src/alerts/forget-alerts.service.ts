@@ -45,13 +45,14 @@ export class ForgetAlertsService {
     return this.rounds.stop();
   }
 
-  async forgetResolved(): Promise<void> {
+  /** Deletes the alerts that resolved at least `keptMs` ago and are in no group. */
+  async forgetResolved(keptMs = this.keptMs): Promise<void> {
     const nowMs = this.clock.nowMs();
     let writes: AlertWrite[] = [];
     let checked = 0;
     for (const alert of this.alertStore.alerts.values()) {
       if (this.rounds.isStopped) return;
-      if (isResolved(alert, nowMs - this.keptMs) && !this.isMember(alert.fingerprint)) {
+      if (isResolved(alert, nowMs - keptMs) && !this.isMember(alert.fingerprint)) {
         writes.push({ kind: 'forget', fingerprint: alert.fingerprint, expected: alert });
       }
       if (writes.length === MAX_BATCH_WRITES) {

@@ -12,6 +12,7 @@ import { DatasourceClient } from '../evaluator/datasource.client';
 import { EvaluatorClient } from '../evaluator/evaluator.client';
 import { EvaluatorModule } from '../evaluator/evaluator.module';
 import { EndedOnArrivalService } from '../ingest/ended-on-arrival.service';
+import { FloodsService } from '../ingest/floods.service';
 import { IngestModule } from '../ingest/ingest.module';
 import { RejectedAlertsService } from '../ingest/rejected-alerts.service';
 import { DeliveryQueue, FlushQueue } from '../notifications/due-queues';
@@ -54,6 +55,7 @@ class InjectedParts implements ExplainParts {
     readonly reportedEnds: ReportedEnds,
     readonly endedOnArrival: EndedOnArrivalService,
     readonly rejectedAlerts: RejectedAlertsService,
+    readonly floods: FloodsService,
     readonly history: TimelineQueriesService,
     readonly ruleChecks: RuleChecksService,
     readonly lastReload: LastReload,

@@ -114,6 +114,7 @@ beforeEach(() => {
     reportedEnds: new ReportedEnds(),
     endedOnArrival: new Map(),
     rejectedAlerts: { listRecent: () => [] },
+    floods: { findRecent: () => undefined },
     history: { query: unavailable, listSince: unavailable },
     ruleChecks: new RuleChecksService(evaluator, new DatasourceClient(evaluator, clock)),
     lastReload: new LastReload(clock),

@@ -1,5 +1,7 @@
-import { type Labels, labelSetsEqual } from '@tocsin/labels/label-set';
+import { type Labels, labelSetsEqual, labelValue } from '@tocsin/labels/label-set';
 import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
+import { describeShortage } from '../alerts/memory-budget';
+import type { FloodsService } from '../ingest/floods.service';
 import type { RejectedAlertsService } from '../ingest/rejected-alerts.service';
 import { type DatedRejection, fromRejectedEvent } from '../timeline/rejection';
 import type { TimelineEvent } from '../timeline/timeline-event';
@@ -24,21 +26,24 @@ export interface RejectionSources {
   readonly history: Pick<TimelineQueriesService, 'query'>;
   /** Has the latest rejections of this notifier. */
   readonly rejectedAlerts: Pick<RejectedAlertsService, 'listRecent'>;
+  /** Has the floods at this notifier, whose alerts are too many to remember. */
+  readonly floods: Pick<FloodsService, 'findRecent'>;
 }
 
 /**
- * Finds the latest time that the API rejected an alert. For an unknown alert, falls back to a recent rejected request
- * whose alerts couldn't be read; that result has no `labelSets`. Returns null if there is neither, or if the alert has
- * been accepted since.
+ * Finds the latest time that the API rejected an alert. For an unknown alert, falls back to a flood that it would
+ * belong to, or to a recent rejected request whose alerts couldn't be read; those results have no `labelSets`. Returns
+ * null if there is none of these, or if the alert has been accepted since.
  *
  * `typed` are the labels that the user entered. Unless `isExact` is true, the rejected alert may have more labels.
  */
 export async function findRejection(
-  { alert, isFiring, labels, matching, nowMs }: Explanation,
+  explanation: Explanation,
   typed: Labels,
   isExact: boolean,
-  { history, rejectedAlerts }: RejectionSources,
+  { history, rejectedAlerts, floods }: RejectionSources,
 ): Promise<DatedRejection | null> {
+  const { alert, isFiring, labels, matching, nowMs } = explanation;
   if (matching.length > 0) return null;
   const fromMs = Math.max(nowMs - LOOKBACK_MS, alert === null ? -Infinity : alert.updatedAtMs + 1);
   const events = await queryEvents(history, { kinds: ['rejected'], fromMs, toMs: nowMs, limit: MAX_EVENTS });
@@ -50,7 +55,7 @@ export async function findRejection(
   const named = rejections.find(({ labelSets }) => labelSets.some(isMeant));
   const unread = rejections.find(({ labelSets, atMs }) => labelSets.length === 0 && atMs > nowMs - UNREAD_LOOKBACK_MS);
   if (alert !== null) return named ?? null;
-  const rejection = named ?? unread;
+  const rejection = named ?? findFloodRejection(explanation, floods) ?? unread;
   if (rejection === undefined) return null;
 
   // The alert may have been accepted, resolved and deleted since then.
@@ -62,6 +67,16 @@ export async function findRejection(
     toMs: nowMs,
   });
   return accepted.length === 0 ? rejection : null;
+}
+
+function findFloodRejection(
+  { labels, groups, nowMs }: Explanation,
+  floods: RejectionSources['floods'],
+): DatedRejection | undefined {
+  const receivers = groups.map(({ group }) => group.route.receiver);
+  const flood = floods.findRecent(labelValue(labels, 'alertname') ?? '', receivers);
+  if (flood === undefined || flood.atMs > nowMs) return undefined;
+  return { atMs: flood.atMs, sender: flood.sender, status: 503, reason: describeShortage([flood]), labelSets: [] };
 }
 
 /** Returns no events while Redis is unavailable, so that everything else can still be explained. */

@@ -6,6 +6,7 @@ import { checkEvaluator, type EvaluatorFacts } from './evaluator-checks';
 import {
   checkAlertmanager,
   checkConfiguration,
+  checkMemory,
   checkNotifications,
   checkProcesses,
   checkSenders,
@@ -33,6 +34,8 @@ export interface HealthFacts {
   readonly redisUnavailableSinceMs: number | null;
   /** Why the disk can't be written. Null if it can. */
   readonly writeProblem: string | null;
+  /** The summary of `TocsinMemoryFull`, which names the flood. Null unless that alert is firing for a notifier. */
+  readonly floodSummary: string | null;
 }
 
 const SENDER_ORDER = ['late', 'awaited', 'on time', 'irregular'];
@@ -65,6 +68,7 @@ export class HealthReporter {
       ...(shadow === null ? [checkNotifications(facts.deliveries)] : []),
       ...checkStorage(redisUnavailableSince, facts.writeProblem),
       ...checkProcesses(members),
+      ...checkMemory(facts.floodSummary),
     ];
     if (!isInterrupted) {
       for (const { name, status } of results) this.checkHistories.record(name, status, nowMs);

@@ -5,6 +5,7 @@ import { toMember } from '@tocsin/state/instance/member-report';
 import { StateConnection } from '../cluster/state-connection';
 import { unavailableSinceMs } from '../cluster/state-status';
 import { ConfigFileOptions } from '../config/config.module';
+import { FloodsService } from '../ingest/floods.service';
 import { ActiveConfig } from '../pipeline/active-config';
 import { SendersService } from '../senders/senders.service';
 import { AccessOptions } from '../server-urls/server-urls.module';
@@ -23,6 +24,7 @@ export class InstallationFactsService {
     private readonly lastReload: LastReload,
     private readonly connection: StateConnection,
     private readonly senders: SendersService,
+    private readonly floods: FloodsService,
     private readonly lifecycle: LifecycleService,
   ) {}
 
@@ -42,6 +44,7 @@ export class InstallationFactsService {
       listeningSinceMs: Math.max(this.lifecycle.startedAtMs, state?.sinceMs ?? 0),
       redisUnavailableSinceMs: unavailableSinceMs(state),
       writeProblem: this.connection.writeProblem(),
+      floodSummary: this.floods.findAlertSummary(notifiers.flatMap(({ report }) => report?.hostname ?? [])),
     };
   }
 }

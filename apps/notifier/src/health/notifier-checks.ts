@@ -106,6 +106,14 @@ export function checkNotifications(facts: DeliveryFacts | null): CheckResult {
   return toResult('notifications', deliveredAt === null ? 'No failures' : 'All delivered', detail);
 }
 
+/** Checks that alerts fit into memory. Returns a result only if `TocsinMemoryFull` is firing, with this summary. */
+export function checkMemory(floodSummary: string | null): CheckResult[] {
+  if (floodSummary === null) return [];
+  const detail = ['They have used up their share of the memory. Stop the flood, or give Tocsin more memory.'];
+  const finding: Finding = { status: 'critical', title: floodSummary, detail };
+  return [toResult('memory', 'Rejecting a flood', ['Existing alerts still update'], [finding])];
+}
+
 /**
  * Checks that the state is stored. Returns a result only if it isn't. `redisUnavailableSince` is RFC 3339, and
  * `writeProblem` says why the disk can't be written.

@@ -17,7 +17,7 @@ import { describeRequester } from '../requests/requester';
 import { getLabelNameMode } from '../routing/matchers.schema';
 import { SendersService } from '../senders/senders.service';
 import { type InvalidAlert, parsePostedAlerts } from './alerts.schema';
-import { HEAP_FULL_REASON, HeapLimitService } from './heap-limit.service';
+import { MemoryBudgetService } from './memory-budget.service';
 import { RejectedAlertsService } from './rejected-alerts.service';
 
 /** Maximum number of errors in a response. */
@@ -27,7 +27,7 @@ const MAX_ERRORS = 1_000;
 @Controller('api/v2')
 export class AlertsController {
   constructor(
-    private readonly intake: HeapLimitService,
+    private readonly intake: MemoryBudgetService,
     private readonly rejectedAlerts: RejectedAlertsService,
     private readonly senders: SendersService,
     private readonly active: ActiveConfig,
@@ -64,9 +64,9 @@ export class AlertsController {
     const errors = this.reportInvalid(invalid.slice(0, MAX_ERRORS), sender);
     // Send these errors directly instead of throwing. A thrown error would be logged as a rejection of every alert in
     // the request, although some alerts were stored.
-    if (rejected > 0) {
-      void reply.header(REJECTED_HEADER, rejected);
-      return sendJson(reply, `rejected ${rejected} of ${alerts.length} alerts: ${HEAP_FULL_REASON}`, 503);
+    if (rejected !== null) {
+      void reply.header(REJECTED_HEADER, rejected.count);
+      return sendJson(reply, `rejected ${rejected.count} of ${alerts.length} alerts: ${rejected.reason}`, 503);
     }
     if (invalid.length > 0) return sendJson(reply, errors, 400);
     void reply.status(200).send();

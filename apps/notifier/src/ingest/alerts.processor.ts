@@ -26,7 +26,7 @@ export class AlertsProcessor {
       .map((alert) => toReceivedAlert(alert, message.slotMs, nowMs));
     const resolved = alerts.filter((alert) => isResolved(alert, nowMs)).length;
     this.metrics.alertsReceived('queue', { firing: alerts.length - resolved, resolved });
-    // Alerts that the heap limit rejects don't fail the message, because the evaluator sends them again while they
+    // Alerts that the memory budget rejects don't fail the message, because the evaluator sends them again while they
     // fire.
     await this.ingestAlerts.ingest(alerts, nowMs).catch((error: unknown) => {
       if (!isPersistenceOnlyError(error)) throw error;

@@ -1,5 +1,6 @@
 import { AppError } from '@tocsin/common/errors/app-error';
 import type { Clock } from '@tocsin/common/time/clock';
+import { pause } from '@tocsin/common/time/slices';
 import type { Alert } from '@tocsin/labels/alert';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore, AlertWrite } from '../alerts/alert-store';
@@ -17,6 +18,9 @@ const SLICE = 1_024;
 /** The maximum number of attempts. A retry is needed only if another notifier writes the same alerts concurrently. */
 const MAX_ROUNDS = 10;
 
+/** Returns the writes for some received alerts. It is called again for the alerts whose writes had a conflict. */
+export type PlanWrites = (alerts: readonly Alert[], nowMs: number) => AlertWrite[];
+
 /** Merges alerts from the API and the queue into the alert store, and schedules the first flush of their groups. */
 export class IngestAlertsService {
   constructor(
@@ -32,13 +36,24 @@ export class IngestAlertsService {
     private readonly endedOnArrival: Pick<EndedOnArrivalService, 'inspect'> | null = null,
   ) {}
 
-  /** Resolves when all alerts are durable. Calling it again with the same alerts has no effect. `sender` is the IP
-   *  address that posted them, and names the source if the alertname limit rejects any. */
-  async ingest(received: readonly Alert[], nowMs: number, sender = 'the evaluator'): Promise<void> {
+  /**
+   * Resolves when all alerts are durable. Calling it again with the same alerts has no effect. `sender` is the IP
+   * address that posted them, and names the source if the alertname limit rejects any. `plan` may leave alerts out.
+   */
+  async ingest(
+    received: readonly Alert[],
+    nowMs: number,
+    sender = 'the evaluator',
+    plan: PlanWrites = (alerts, atMs) => planWrites(this.alertStore.alerts, alerts, atMs),
+  ): Promise<void> {
     if (this.endedOnArrival !== null) await this.endedOnArrival.inspect(received, nowMs);
     for (let start = 0; start < received.length; start += SLICE) {
+      // A slice whose alerts are all rejected waits for no I/O, so it wouldn't let other requests in.
+      if (start > 0) await pause();
       const alerts = this.admitted(received.slice(start, start + SLICE), nowMs, sender);
-      if (alerts.length > 0) await this.ingestSlice(alerts, nowMs);
+      if (alerts.length > 0) await this.ingestSlice(alerts, nowMs, plan);
+      if (this.limit === null) continue;
+      for (const alert of alerts) if (!this.alertStore.alerts.get(alert.fingerprint)) this.limit.alerts.free(alert);
     }
   }
 
@@ -53,13 +68,13 @@ export class IngestAlertsService {
     return admitted;
   }
 
-  private async ingestSlice(alerts: readonly Alert[], nowMs: number): Promise<void> {
+  private async ingestSlice(alerts: readonly Alert[], nowMs: number, plan: PlanWrites): Promise<void> {
     let pending = alerts;
     for (let round = 0; round < MAX_ROUNDS; round++) {
       // Don't use `nowMs`: if this request had to wait, alerts stored in the meantime would appear to be from the
       // future.
       const currentMs = Math.max(nowMs, this.clock.nowMs());
-      const planned = batchWrites(planWrites(this.alertStore.alerts, pending, currentMs));
+      const planned = batchWrites(plan(pending, currentMs));
       // Alerts that need no write may not have reached the disk yet. An empty commit waits until they have.
       const batches = planned.length > 0 ? planned : [[]];
       const refused = await Promise.all(

@@ -3,7 +3,7 @@ import { type Tracing } from '../tracing/tracer';
 import { type TraceCauses } from '../tracing/trace-causes';
 import { type IngestAlertsService } from './ingest-alerts.service';
 
-/** Stores incoming alerts. It is `IngestAlertsService`, wrapped in a span. */
+/** Stores alerts, by default regardless of the memory budget. It is `IngestAlertsService`, wrapped in a span. */
 export abstract class AlertIntake {
   abstract readonly ingest: IngestAlertsService['ingest'];
 }
@@ -11,12 +11,12 @@ export abstract class AlertIntake {
 /** Wraps `inner` so that it creates a tracing span for each batch of alerts. */
 export function traceIngest(tracing: Tracing, inner: AlertIntake): AlertIntake {
   return {
-    ingest(alerts, nowMs, sender) {
+    ingest(alerts, nowMs, sender, plan) {
       const { tracer } = tracing;
-      if (tracer === null) return inner.ingest(alerts, nowMs, sender);
+      if (tracer === null) return inner.ingest(alerts, nowMs, sender, plan);
       const attributes = { 'alerting.alerts.count': alerts.length };
       return tracer.run({ name: 'provider.mem.Put', kind: 'producer', attributes }, () =>
-        inner.ingest(alerts, nowMs, sender),
+        inner.ingest(alerts, nowMs, sender, plan),
       );
     },
   };

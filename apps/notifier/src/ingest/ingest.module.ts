@@ -1,11 +1,14 @@
 import { Module } from '@nestjs/common';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
-import { openHeap } from '@tocsin/common/lifecycle/heap.client';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { Platform } from '@tocsin/state/instance/platform';
 import { AlertStore } from '../alerts/alert-store';
+import { AlertsModule } from '../alerts/alerts.module';
+import { ForgetAlertsService } from '../alerts/forget-alerts.service';
+import { MemoryCheckService } from '../alerts/memory-check.service';
+import { StateConnection } from '../cluster/state-connection';
 import { ActiveConfig } from '../pipeline/active-config';
 import { NotifierMetrics } from '../pipeline/notifier.metrics';
 import { SendersModule } from '../senders/senders.module';
@@ -18,19 +21,23 @@ import { AlertLimitService } from './alert-limit.service';
 import { AlertsQueueService } from './alerts-queue.service';
 import { AlertsController } from './alerts.controller';
 import { AlertsProcessor } from './alerts.processor';
-import { HeapLimitService } from './heap-limit.service';
 import { EndedOnArrivalService } from './ended-on-arrival.service';
+import { FloodsService } from './floods.service';
 import { IngestAlertsService } from './ingest-alerts.service';
 import { AlertIntake, traceAlertStore, traceIngest } from './ingest-spans.service';
+import { MemoryBudgetService } from './memory-budget.service';
+import { MemoryMetrics } from './memory.metrics';
 import { RejectedAlertsService } from './rejected-alerts.service';
 
 /** Accepts alerts over HTTP, from the queue in Redis, and from an evaluator in the same process. */
 @Module({
-  imports: [SendersModule, TimelineModule, TracingModule],
+  imports: [AlertsModule, SendersModule, TimelineModule, TracingModule],
   controllers: [AlertsController],
   providers: [
     AlertLimitService,
     AlertsQueueService,
+    MemoryBudgetService,
+    MemoryMetrics,
     factory({
       provide: AlertIntake,
       inject: [
@@ -50,14 +57,20 @@ import { RejectedAlertsService } from './rejected-alerts.service';
       },
     }),
     factory({
-      provide: HeapLimitService,
-      inject: [AlertIntake, AlertStore, RejectedAlertsService, Platform, Clock, Log],
-      useFactory: (intake, { alerts }, rejectedAlerts, { hostname }, clock, log) =>
-        new HeapLimitService({ heap: openHeap(), intake, alerts, rejectedAlerts, hostname, clock, log }),
+      provide: FloodsService,
+      inject: [AlertIntake, AlertStore, ForgetAlertsService, StateConnection, Platform, Clock, Log],
+      useFactory: (intake, { alerts }, forgetAlerts, connection, { hostname }, clock, log) => {
+        const forgetResolved = async (): Promise<void> => {
+          // A deletion in outage mode isn't merged into Redis, where the alert would then still be firing.
+          const state = connection.status();
+          if (state === null || state.phase === 'shared') await forgetAlerts.forgetResolved(0);
+        };
+        return new FloodsService({ intake, alerts, forgetResolved, hostname, clock, log });
+      },
     }),
     factory({
       provide: AlertsProcessor,
-      inject: [HeapLimitService, AlertStore, Clock, NotifierMetrics],
+      inject: [MemoryBudgetService, AlertStore, Clock, NotifierMetrics],
       useFactory: (intake, { alerts }, clock, metrics) =>
         new AlertsProcessor(intake, clock, metrics, (id) => alerts.get(id)),
     }),
@@ -75,18 +88,28 @@ import { RejectedAlertsService } from './rejected-alerts.service';
       },
     }),
   ],
-  exports: [AlertIntake, AlertsProcessor, EndedOnArrivalService, RejectedAlertsService],
+  exports: [AlertIntake, AlertsProcessor, EndedOnArrivalService, FloodsService, RejectedAlertsService],
 })
 export class IngestModule {
-  constructor(private readonly heapLimit: HeapLimitService) {}
+  constructor(
+    private readonly floods: FloodsService,
+    private readonly memoryCheck: MemoryCheckService,
+    private readonly alertStore: AlertStore,
+    private readonly active: ActiveConfig,
+  ) {}
 
+  /** Runs after the state has loaded, so that the size of a partly loaded state is never saved. */
   @OnStart('workers')
   start(): void {
-    this.heapLimit.start();
+    const { memoryCheck, active } = this;
+    // A restored backup has no saved usage.
+    memoryCheck.check(active.groups.usage.totalBytes);
+    memoryCheck.save(active.groups.usage.totalBytes);
+    this.alertStore.onChange(() => memoryCheck.save(active.groups.usage.totalBytes));
   }
 
-  @OnStop('workers', 'heap limit')
+  @OnStop('workers', 'floods')
   stop(): Promise<void> {
-    return this.heapLimit.stop();
+    return this.floods.stop();
   }
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { FaultyDisk } from '@tocsin/state/testing/faulty-disk';
 import { describe, expect, it } from 'vitest';
@@ -104,5 +105,21 @@ describe('DiskNotificationLog', () => {
     expect(disk.committed.listEntries('notification-expiry')).toHaveLength(0);
     await store.close();
     await rm(path, { recursive: true });
+  });
+});
+
+describe('DiskNotificationLog with too many empty groups', () => {
+  it('drops records early, unless a receiver still has their alerts as firing', async () => {
+    const [store, clock] = [new MemoryStore(), new FakeClock()];
+    const queue = new DiskDueQueue({ queue: 'groups', store, clock });
+    const queues = { flushQueue: queue, deliveryQueue: queue };
+    const log = new DiskNotificationLog({ store, clock, ...queues, position: () => 0, maxEmptyGroups: 3 });
+    for (const groupId of ['exists', 'open', ...'abcdefghij']) {
+      const lastNotified = { sequence: 1, atMs: 1, firing: groupId === 'open' ? ['a'] : [], resolved: [] };
+      const changes = [{ integration: 'i', expectedRevision: 0, record: { ...NO_RECORD, lastNotified } }];
+      await log.write([{ groupId, fence: null, changes, arms: [] }]);
+      if (groupId !== 'exists') await log.expire([{ groupId, expiresAtMs: clock.nowMs() + 1 }]);
+    }
+    expect([...log.groupIds()]).toEqual(['exists', 'open', expect.any(String), expect.any(String)]);
   });
 });

@@ -34,6 +34,21 @@ export function getEarliestExpiryMs(nowMs: number, records: Iterable<Notificatio
   return nowMs;
 }
 
+/** The heap that justifies keeping the records of one empty group, which take 1 to 2 kB for each integration. */
+const HEAP_BYTES_PER_EMPTY_GROUP = 64 * 1_024;
+
+/** Returns how many empty groups may have records in memory. A flood of changing labels leaves many behind (ADR 36). */
+export function getMaxEmptyGroups(heapLimitBytes: number): number {
+  return Math.floor(heapLimitBytes / HEAP_BYTES_PER_EMPTY_GROUP);
+}
+
+/** Returns whether an empty group's records may be dropped before they expire, because nothing in them is still open. */
+export function canDropEarly(recordsByIntegration: ReadonlyMap<string, NotificationRecord>): boolean {
+  const records = [...recordsByIntegration.values()];
+  const isDelivered = records.every(({ pending, lastFailed }) => pending === null && lastFailed === null);
+  return isDelivered && getEarliestExpiryMs(0, records) === 0;
+}
+
 /** Returns the latest `getRecordExpiryMs` of all routes, for a group whose route is unknown. */
 export function getLatestRecordExpiryMs(nowMs: number, routes: Iterable<RouteIntervals>): number {
   return Math.max(...Array.from(routes, (route) => getRecordExpiryMs(nowMs, route)));

@@ -19,7 +19,14 @@ async function minutesAfter(
 ): Promise<number> {
   const clock = new FakeClock(NOW_MS);
   const queue = new DiskDueQueue({ queue: 'groups', store: new MemoryStore(), clock });
-  const alert = { fingerprint: 'a', labels: {}, startsAtMs: NOW_MS - startedAgoMs, settledIn: [] as string[] };
+  const alert = {
+    fingerprint: 'a',
+    labels: {},
+    annotations: {},
+    generatorURL: '',
+    startsAtMs: NOW_MS - startedAgoMs,
+    settledIn: [] as string[],
+  };
   const alerts = new Map([['a', alert as unknown as StoredAlert]]);
   const routes = buildRouteTree(aRoute(route));
   const groups = new GroupIndex(routes, alerts.values());

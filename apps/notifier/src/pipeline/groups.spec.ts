@@ -71,7 +71,7 @@ describe('GroupIndex', () => {
     expect(index.group(group!.id)).toBeUndefined();
 
     index.apply([{ fingerprint: alert.fingerprint, before: null, after: alert }]);
-    expect(index.group(group!.id)).toBe(group);
+    expect(index.group(group!.id)?.key).toBe(group!.key);
     expect([...index.members(group!.id)]).toEqual([alert.fingerprint]);
 
     const settled = { ...alert, settledIn: [group!.id] };
@@ -80,7 +80,7 @@ describe('GroupIndex', () => {
     expect([...index.groups()]).toEqual([]);
 
     index.apply([{ fingerprint: alert.fingerprint, before: settled, after: { ...alert, version: 2 } }]);
-    expect(index.group(group!.id)).toBe(group);
+    expect(index.group(group!.id)?.key).toBe(group!.key);
 
     index.apply([{ fingerprint: alert.fingerprint, before: alert, after: null }]);
     expect(index.group(group!.id)).toBeUndefined();
@@ -100,8 +100,9 @@ describe('GroupIndex', () => {
   });
 
   it('returns the same object for all alerts of a group', () => {
-    const index = new GroupIndex(tree);
-    const [a] = index.listGroupsForAlert(aStoredAlert({ alertname: 'A', x: '1' }));
+    const first = aStoredAlert({ alertname: 'A', x: '1' });
+    const index = new GroupIndex(tree, [first]);
+    const [a] = index.listGroupsForAlert(first);
     const [b] = index.listGroupsForAlert(aStoredAlert({ alertname: 'A', x: '2' }));
     expect(a).toBe(b);
   });
@@ -129,6 +130,7 @@ describe('GroupIndex', () => {
           }
         }
         expect(contents(index)).toEqual(contents(new GroupIndex(tree, alertStore.values())));
+        expect(index.usage.totalBytes).toBe(new GroupIndex(tree, alertStore.values()).usage.totalBytes);
       }),
       { verbose: 1 },
     );
@@ -140,7 +142,9 @@ describe('GroupIndex', () => {
       const alert = aStoredAlert({ alertname: `A${at}` });
       index.apply([{ fingerprint: alert.fingerprint, before: null, after: alert }]);
       index.apply([{ fingerprint: alert.fingerprint, before: alert, after: null }]);
+      index.listGroupsForAlert(alert);
     }
+    expect([index.usage.totalBytes, index.usage.bytesByName.size]).toEqual([0, 0]);
     const sizes = Object.values(index as unknown as Record<string, unknown>).flatMap((value) =>
       value instanceof Map ? [value.size] : [],
     );

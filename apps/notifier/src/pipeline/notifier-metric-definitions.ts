@@ -25,6 +25,13 @@ export const notifierMetrics = {
     'Times that alerts were rejected. The code label is the HTTP status, or none if the sender got no error.',
     ['code'],
   ),
+  memoryBudget: gauge('tocsin_alert_memory_budget_bytes', 'Memory that alerts and groups may use.'),
+  memoryUsed: gauge('tocsin_alert_memory_used_bytes', 'Estimated memory that alerts and groups use.'),
+  flooding: gauge(
+    'tocsin_alert_flood',
+    '1 for each alert name or receiver that has exceeded its share of the memory budget in the last five minutes.',
+    ['alertname', 'receiver'],
+  ),
   ended: counter(
     'tocsin_alerts_ended_on_arrival_total',
     'New alerts that arrived with an end time in the past, and so caused no notification.',

@@ -46,6 +46,7 @@ describe('NotifierMetrics', () => {
       'dispatch.metrics.ts',
       'dispatch-runners.service.ts',
       '../ingest/alert-limit.service.ts',
+      '../ingest/memory.metrics.ts',
       '../state/redis-stores.module.ts',
     ];
     const source = files.map((file) => readFileSync(new URL(file, import.meta.url), 'utf8')).join('');
@@ -56,7 +57,7 @@ describe('NotifierMetrics', () => {
   it('have the value 0 at the start', async () => {
     const samples = await scrape();
     for (const { name } of Object.values(notifierMetrics)) {
-      if (/^alertmanager_cluster_(peer_info|alive_messages_total)$/.test(name)) continue;
+      if (/^(alertmanager_cluster_(peer_info|alive_messages_total)|tocsin_alert_flood)$/.test(name)) continue;
       const own = Object.entries(samples).filter(
         ([sample]) => sample.replace(/(_bucket|_count|_sum)?(\{.*)?$/, '') === name,
       );

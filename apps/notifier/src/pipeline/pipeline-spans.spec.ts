@@ -26,8 +26,9 @@ describe('tracing of received alerts', () => {
 
   it('creates one span for all alerts of a request', async () => {
     const ingest = vi.fn(async () => {});
-    await traceIngest(tracer, { ingest }).ingest(alerts, 5, '10.0.0.7');
-    expect(ingest).toHaveBeenCalledWith(alerts, 5, '10.0.0.7');
+    const plan = () => [];
+    await traceIngest(tracer, { ingest }).ingest(alerts, 5, '10.0.0.7', plan);
+    expect(ingest).toHaveBeenCalledWith(alerts, 5, '10.0.0.7', plan);
     expect(tracer.spans).toMatchObject([
       { start: { name: 'provider.mem.Put', kind: 'producer' }, attributes: { 'alerting.alerts.count': 2 } },
     ]);

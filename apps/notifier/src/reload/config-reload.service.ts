@@ -11,9 +11,9 @@ import type { ConfigSource, LoadResult } from '../config/config-source.service';
 import type { NotifierConfig } from '../config/notifier-config';
 import { indexInhibition } from '../inhibition/inhibition-index';
 import { applyOverrides } from '../on-call/live-override';
-import type { ActiveConfig } from '../pipeline/active-config';
+import { type ActiveConfig, indexGroups } from '../pipeline/active-config';
 import type { GroupTimersService } from '../pipeline/group-timers.service';
-import { GroupIndex } from '../pipeline/groups';
+import type { GroupIndex } from '../pipeline/groups';
 import type { NotifierMetrics } from '../pipeline/notifier.metrics';
 import type { IntegrationRegistry } from '../receivers/configured.integration';
 import type { RouteTree } from '../routing/route';
@@ -176,7 +176,7 @@ export async function activate(
   integrations: IntegrationRegistry,
 ): Promise<void> {
   const from = active.config.routes;
-  const groups = new GroupIndex(config.routes);
+  const groups = indexGroups({ config, integrations });
   const inhibition = indexInhibition(config.inhibitRules, []);
   active.incoming = { groups, inhibition };
   try {

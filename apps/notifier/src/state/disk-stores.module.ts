@@ -1,11 +1,12 @@
 import { type DynamicModule, Global, Injectable, Module } from '@nestjs/common';
 import { DiscoveryModule, DiscoveryService } from '@nestjs/core';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
-import { allowWholeHeap } from '@tocsin/common/lifecycle/heap.client';
 import { DiskBackend } from '@tocsin/state/instance/backend.client';
 import { InstanceRegistry, SingleInstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { Platform } from '@tocsin/state/instance/platform';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
+import { MemoryCheckService } from '../alerts/memory-check.service';
+import { DiskSavedUsage, SavedUsage } from '../alerts/saved-usage.store';
 import { StateConnection } from '../cluster/state-connection';
 import { DiskNotificationLog } from '../notifications/disk-notification-log.store';
 import { RetentionOptions } from '../shared-rows/retention-options';
@@ -79,20 +80,22 @@ class DiskConnection implements StateConnection {
   providers: [
     ...portProviders,
     InstanceDetailsService,
+    MemoryCheckService,
     OutageMetrics,
+    factory({ provide: SavedUsage, inject: [DiskBackend], useFactory: ({ store }) => new DiskSavedUsage(store) }),
     factory({ provide: UnreadableRows, inject: [DiskBackend], useFactory: ({ store }) => store.unreadable }),
     { provide: StateConnection, useClass: DiskConnection },
     // `OpenPorts` is injected so that the state is loaded only after the configuration and the ports have been checked.
     factory({
       provide: StatePorts,
-      inject: [DiskBackend, RetentionOptions, DiscoveryService, OpenPorts],
-      useFactory: ({ store, clock }, { dataRetentionMs }, discovery, _ports) => {
-        allowWholeHeap();
+      inject: [DiskBackend, RetentionOptions, DiscoveryService, MemoryCheckService, OpenPorts],
+      useFactory: async ({ store, clock }, { dataRetentionMs }, discovery, memoryCheck, _ports) => {
+        await memoryCheck.checkSaved();
         return openDiskPorts(store, clock, dataRetentionMs, findSharedTables(discovery));
       },
     }),
   ],
-  exports: [...portProviders, StatePorts, StateConnection, UnreadableRows],
+  exports: [...portProviders, MemoryCheckService, StatePorts, StateConnection, UnreadableRows],
 })
 export class DiskStoresModule {
   static forRoot(backend: DiskBackend): DynamicModule {

@@ -7,6 +7,7 @@ import { Platform } from '@tocsin/state/instance/platform';
 import { listLiveInstances, RedisInstanceRegistry } from '@tocsin/state/instance/redis-instance-registry';
 import { type QueueStatus, readAlertsQueueStatus } from '@tocsin/state/queue/queue-status.client';
 import { setLuaPrecondition } from '@tocsin/state/redis/lua-command.loader';
+import { MemoryCheckService } from '../alerts/memory-check.service';
 import { StateConnection } from '../cluster/state-connection';
 import type { StateStatus } from '../cluster/state-status';
 import { ActiveConfig } from '../pipeline/active-config';
@@ -49,6 +50,7 @@ export class RedisConnectionService implements StateConnection {
     active: ActiveConfig,
     timeline: Timeline,
     metrics: OutageMetrics,
+    memoryCheck: MemoryCheckService,
   ) {
     const { redis, keys, clock } = backend;
     const { instance, log } = platform;
@@ -58,7 +60,11 @@ export class RedisConnectionService implements StateConnection {
     metrics.observeRows(unreadable);
     this.mode = createOutageMode(state.switched, {
       ...common,
-      readShared: (onProgress) => state.alertStore.load(onProgress),
+      readShared: (onProgress) => {
+        // The check needs one round trip, so it finishes long before a large state has filled the heap.
+        void memoryCheck.checkSaved();
+        return state.alertStore.load(onProgress);
+      },
       epoch: new RedisEpoch(redis.commands, keys, instance, () => backend.unusableBecause()),
       onNotified: (count) => metrics.notified(count),
       graceMs: options.redisOutageGraceMs,

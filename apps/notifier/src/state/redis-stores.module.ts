@@ -5,6 +5,8 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { RedisBackend } from '@tocsin/state/instance/backend.client';
 import { Platform } from '@tocsin/state/instance/platform';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
+import { MemoryCheckService } from '../alerts/memory-check.service';
+import { RedisSavedUsage, SavedUsage } from '../alerts/saved-usage.store';
 import { StateConnection } from '../cluster/state-connection';
 import { NotifierMetrics } from '../pipeline/notifier.metrics';
 import { RetentionOptions } from '../shared-rows/retention-options';
@@ -25,7 +27,13 @@ import { StatePorts } from './state-ports';
   providers: [
     ...portProviders,
     InstanceDetailsService,
+    MemoryCheckService,
     OutageMetrics,
+    factory({
+      provide: SavedUsage,
+      inject: [RedisBackend],
+      useFactory: ({ redis, keys }) => new RedisSavedUsage(redis.commands, keys),
+    }),
     { provide: StateConnection, useClass: RedisConnectionService },
     // `OpenPorts` is injected so that connections are made only after the configuration and the ports have been
     // checked.
@@ -38,7 +46,7 @@ import { StatePorts } from './state-ports';
     factory({ provide: StatePorts, inject: [RedisState], useFactory: ({ switched }) => switched.ports }),
     factory({ provide: UnreadableRows, inject: [RedisState], useFactory: ({ unreadable }) => unreadable }),
   ],
-  exports: [...portProviders, StatePorts, StateConnection, UnreadableRows],
+  exports: [...portProviders, MemoryCheckService, StatePorts, StateConnection, UnreadableRows],
 })
 export class RedisStoresModule implements OnModuleInit {
   static forRoot(backend: RedisBackend): DynamicModule {

@@ -9,6 +9,7 @@ import type {
   RecordWriteResult,
 } from '../notifications/notification-log';
 import { isUnreadable, LOST_RECORD, NO_RECORD, type NotificationRecord } from '../notifications/notification-record';
+import { canDropEarly } from '../notifications/record-expiry';
 import { withoutPending } from './merge-records';
 
 /** The notification log entry for one alert group and one integration. */
@@ -28,6 +29,8 @@ export class NotificationReplica {
   private readonly byGroup = new Map<string, Map<string, NotificationRecord>>();
   /** Integrations with a pending notification, by group. */
   private readonly pending = new Map<string, Set<string>>();
+  /** The number of groups that the last `limitEmptyGroups` left. */
+  private limitedSize = 0;
 
   /** Adds a record that was written or read. */
   put(read: ReplicatedRecord): void {
@@ -62,6 +65,19 @@ export class NotificationReplica {
       const lastMs = Math.max(...[...records.values()].map(({ lastNotified }) => lastNotified?.atMs ?? 0));
       if (lastMs < beforeMs) this.byGroup.delete(groupId);
     }
+  }
+
+  /**
+   * Removes the oldest groups that no longer exist and have nothing open, so that about `max` of them remain at most. It
+   * is cheap to call often, because it looks at the groups only after half that many have been added.
+   */
+  limitEmptyGroups(getGroups: () => { readonly has: (groupId: string) => boolean }, max: number): void {
+    this.limitedSize = Math.min(this.limitedSize, this.byGroup.size);
+    if (this.byGroup.size - this.limitedSize < max / 2) return;
+    const groups = getGroups();
+    const empty = [...this.byGroup].filter(([groupId, records]) => !groups.has(groupId) && canDropEarly(records));
+    for (const [groupId] of empty.slice(0, -Math.ceil(max / 2))) this.byGroup.delete(groupId);
+    this.limitedSize = this.byGroup.size;
   }
 
   private updatePending(groupId: string, integration: string, isPending: boolean): void {

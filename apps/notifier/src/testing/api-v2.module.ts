@@ -12,8 +12,8 @@ import { AlertStore } from '../alerts/alert-store';
 import { StateConnection } from '../cluster/state-connection';
 import type { NotifierConfig } from '../config/notifier-config';
 import { AlertsController } from '../ingest/alerts.controller';
-import { HeapLimitService } from '../ingest/heap-limit.service';
 import { IngestAlertsService } from '../ingest/ingest-alerts.service';
+import { MemoryBudgetService } from '../ingest/memory-budget.service';
 import { RejectedAlertsService } from '../ingest/rejected-alerts.service';
 import { ActiveConfig } from '../pipeline/active-config';
 import { CurrentSuppression } from '../pipeline/flush/current-suppression';
@@ -60,16 +60,9 @@ export class ApiV2Module {
     alertStore.onChange((changes) => active.groups.apply(changes));
     const intake = new IngestAlertsService(alertStore, active, clock);
     const rejectedAlerts = fakes.rejectedAlerts ?? { report: ignore };
-    const heap = { limitBytes: Number.MAX_SAFE_INTEGER, readUsedBytes: () => 0, collect: ignore };
-    const heapLimit = new HeapLimitService({
-      heap,
-      intake,
-      alerts: alertStore.alerts,
-      rejectedAlerts,
-      hostname: 'test',
-      clock,
-      log,
-    });
+    const unlimited: Pick<MemoryBudgetService, 'ingest'> = {
+      ingest: (alerts, nowMs, sender) => intake.ingest(alerts, nowMs, sender).then(() => null),
+    };
     return {
       module: ApiV2Module,
       providers: [
@@ -82,7 +75,7 @@ export class ApiV2Module {
         { provide: ActiveConfig, useValue: active },
         { provide: ActiveRouting, useValue: active },
         { provide: AlertStore, useValue: alertStore },
-        { provide: HeapLimitService, useValue: heapLimit },
+        { provide: MemoryBudgetService, useValue: unlimited },
         { provide: SilencesService, useValue: aSilencesService(clock, { store: fakes.silenceStore }) },
         { provide: SendersService, useValue: { recordArrival: ignore } },
         { provide: RejectedAlertsService, useValue: rejectedAlerts },

@@ -18,6 +18,7 @@ export const DEFAULT_OPTIONS: Omit<NotifierOptions, 'configFile' | 'instance' | 
   maxSilenceBytes: null,
   logSilences: false,
   perAlertnameLimit: null,
+  heapLimitBytes: 4 * 2 ** 30,
   dispatchStartDelayMs: 0,
   getUptimeMs: () => 0,
   restartTimersOnReload: false,

@@ -50,7 +50,8 @@ function sanitizeLabels(labels: Labels): Labels {
   return createLabels(pairs);
 }
 
-function sanitizeText(text: string, maxLength: number): string {
+/** Returns a text without control characters that is cut off after `maxLength` characters. */
+export function sanitizeText(text: string, maxLength: number): string {
   // Joining makes a copy. A slice would keep the whole original text in memory.
   const short = text.length <= maxLength ? text : [...text.slice(0, maxLength), '…'].join('').toWellFormed();
   return short.replace(/\p{Cc}/gu, ' ');

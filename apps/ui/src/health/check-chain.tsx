@@ -13,6 +13,7 @@ const CHECK_ICONS: Readonly<Record<CheckName, ComponentType>> = {
   notifications: SendIcon,
   storage: ServerIcon,
   processes: ServerIcon,
+  memory: ServerIcon,
 };
 
 /**

@@ -17,6 +17,7 @@ export const CHECKS: Readonly<Record<CheckName, { title: string; href: string; l
   notifications: { title: 'Notifications', href: '#/receivers', linkText: 'Show receivers' },
   storage: { title: 'Storage', href: '#/status', linkText: 'Show status' },
   processes: { title: 'Processes', href: '#/status', linkText: 'Show status' },
+  memory: { title: 'Memory', href: '#/history', linkText: 'Show rejected alerts' },
 };
 
 /**

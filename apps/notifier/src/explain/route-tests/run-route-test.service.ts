@@ -1,5 +1,5 @@
 import type { NotifierConfig } from '../../config/notifier-config';
-import { GroupIndex, type GroupRef } from '../../pipeline/groups';
+import { GroupIndex } from '../../pipeline/groups';
 import type { NotifierMetrics } from '../../pipeline/notifier.metrics';
 import { SimulatedNotifier } from '../simulation/simulated-notifier.service';
 import type { Scenario, SimulatedNotification } from '../simulation/simulation';
@@ -22,12 +22,12 @@ export async function runRouteTest(
 function routeAlerts(config: NotifierConfig, scenario: Scenario): ActualGroup[] {
   const index = new GroupIndex(config.routes);
   const alerts = new Map(scenario.alerts.map(({ alert }) => [alert.fingerprint, alert]));
-  const groups = new Map<GroupRef, ActualGroup & { alerts: ActualGroup['alerts'][number][] }>();
+  const groups = new Map<string, ActualGroup & { alerts: ActualGroup['alerts'][number][] }>();
   for (const alert of alerts.values()) {
     for (const ref of index.listGroupsForAlert(alert)) {
-      const group = groups.get(ref) ?? { receiver: ref.route.receiver, labels: ref.labels, alerts: [] };
+      const group = groups.get(ref.id) ?? { receiver: ref.route.receiver, labels: ref.labels, alerts: [] };
       group.alerts.push(alert.labels);
-      groups.set(ref, group);
+      groups.set(ref.id, group);
     }
   }
   return [...groups.values()];

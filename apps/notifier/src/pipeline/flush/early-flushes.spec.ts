@@ -16,7 +16,10 @@ import { EarlyFlushesService } from './early-flushes.service';
 /** A group whose alert `a` was silenced at its last flush, and no silence now. */
 function setUp(silences = new SilenceLookup([])) {
   const alertStore = new FakeAlertStore();
-  const active = activateConfig({ config: aNotifierConfig(), integrations: {} as never }, alertStore);
+  const active = activateConfig(
+    { config: aNotifierConfig(), integrations: { listForReceiver: () => [] } as never },
+    alertStore,
+  );
   const arms: Arm[] = [];
   const service = new EarlyFlushesService({
     active,

@@ -1,0 +1,91 @@
+// Decides how much memory alerts may use, and how alert names and receivers share it (ADR 36).
+import { isAboutTocsin, type MemoryUsage } from './memory-usage';
+
+/** The memory that the notifier runs with. */
+export abstract class MemoryOptions {
+  /** The limit of V8's old generation. Source: `--max-old-space-size`, or the container's memory limit. */
+  abstract readonly heapLimitBytes: number;
+}
+
+const MIB = 1_024 * 1_024;
+
+/** The heap that a notifier without alerts needs. */
+const IDLE_BYTES = 48 * MIB;
+
+/** The budget's share of the remaining heap. The rest is for requests, notifications in flight, and garbage. */
+const BUDGET_SHARE = 0.5;
+
+/** The budget of a notifier whose heap is hardly larger than `IDLE_BYTES`. */
+const MIN_BUDGET_BYTES = MIB;
+
+/** An alert name may use this multiple of the free budget, so a flood of one name stops at two thirds. */
+const NAME_FACTOR = 2;
+
+/** A receiver may use this multiple of the free budget, so a flood of many names stops at eight ninths. */
+const RECEIVER_FACTOR = 8;
+
+/**
+ * The share of the budget that still counts as free when the budget is exceeded. That can happen if several notifiers
+ * accept a flood at the same time, or after a reload or a restart, and it must not lock out everyone else.
+ */
+const MIN_FREE_SHARE = 1 / 128;
+
+/** The multiple of the budget at which only alerts about Tocsin itself are accepted. */
+const MAX_OVERDRAFT = 1.25;
+
+/** Returns the bytes that alerts and groups may use. Mimir's `max_alerts_size_bytes` is a similar limit. */
+export function getBudgetBytes(heapLimitBytes: number): number {
+  return Math.max(MIN_BUDGET_BYTES, Math.floor((heapLimitBytes - IDLE_BYTES) * BUDGET_SHARE));
+}
+
+/** Returns a heap limit, in MiB, of whose budget `usedBytes` take up at most two thirds. */
+export function suggestHeapLimitMib(usedBytes: number): number {
+  const budgetBytes = usedBytes + usedBytes / NAME_FACTOR;
+  return Math.ceil((IDLE_BYTES + budgetBytes / BUDGET_SHARE) / MIB);
+}
+
+/** An alert name or a receiver that uses more than its share of the budget. */
+export interface Flood {
+  readonly kind: 'alertname' | 'receiver';
+  readonly name: string;
+}
+
+/** Returns whether so much of the budget is free that no alert name or receiver can exceed its share. */
+export function hasRoomForAll({ totalBytes }: MemoryUsage, budgetBytes: number): boolean {
+  return totalBytes <= NAME_FACTOR * (budgetBytes - totalBytes);
+}
+
+/**
+ * Returns the flood that leaves no room for an alert, or null if the alert fits. `usage` must already include the
+ * alert. `receivers` are those that it is routed to, and can't be empty.
+ *
+ * One receiver with room is enough. Otherwise, a receiver that gets a copy of all alerts would let one team's flood
+ * block every team. Alerts about Tocsin itself count as having an additional receiver of their own.
+ */
+export function findFlood(
+  usage: MemoryUsage,
+  budgetBytes: number,
+  alertname: string,
+  receivers: readonly string[],
+): Flood | null {
+  const freeBytes = Math.max(budgetBytes - usage.totalBytes, budgetBytes * MIN_FREE_SHARE);
+  if ((usage.bytesByName.get(alertname) ?? 0) > NAME_FACTOR * freeBytes) return { kind: 'alertname', name: alertname };
+  if (isAboutTocsin(alertname) && usage.tocsinBytes <= RECEIVER_FACTOR * freeBytes) return null;
+
+  const getBytes = (receiver: string): number => usage.bytesByReceiver.get(receiver) ?? 0;
+  const smallest = receivers.reduce((a, b) => (getBytes(a) < getBytes(b) ? a : b));
+  if (getBytes(smallest) > RECEIVER_FACTOR * freeBytes) return { kind: 'receiver', name: smallest };
+  if (usage.totalBytes <= MAX_OVERDRAFT * budgetBytes) return null;
+  const largest = [...usage.bytesByReceiver.keys()].reduce((a, b) => (getBytes(b) > getBytes(a) ? b : a));
+  return { kind: 'receiver', name: largest };
+}
+
+/** Returns, for example, `alerts named "DiskFull"` or `alerts for the receiver "shop"`. */
+export function describeFlood({ kind, name }: Flood): string {
+  return `alerts ${kind === 'alertname' ? 'named' : 'for the receiver'} ${JSON.stringify(name)}`;
+}
+
+/** Returns why alerts are rejected because of these floods, as a clause. */
+export function describeShortage(floods: readonly Flood[]): string {
+  return `${floods.map(describeFlood).join(' and ')} have used up their share of the notifier's memory`;
+}

@@ -1,0 +1,70 @@
+// Estimates the memory that alerts and groups need, including their notifications (ADR 36).
+import type { Alert } from '@tocsin/labels/alert';
+import type { Labels } from '@tocsin/labels/label-set';
+
+/** What an alert needs besides its texts: its objects, its index entries, and the references in notifications. */
+const ALERT_BYTES = 700;
+
+/** What a label or an annotation needs besides its characters. */
+const PAIR_BYTES = 48;
+
+/** What a group needs for its index entries and its timer. */
+const GROUP_BYTES = 2_000;
+
+/** What a group needs for each integration: a notification record, a pending notification, and a queue entry. */
+const GROUP_BYTES_PER_INTEGRATION = 3_000;
+
+/** The number of integrations that can encode an alert at the same time in the memory that the budget leaves free. */
+const INTEGRATIONS_PER_COPY = 4;
+
+/** V8 stores a string with two bytes per character if any of its characters is outside Latin-1. */
+const TWO_BYTE_CHARACTER = /[\u0100-\uffff]/;
+
+/** Returns the estimated bytes of one copy of an alert. */
+export function estimateAlertBytes(alert: Pick<Alert, 'labels' | 'annotations' | 'generatorURL'>): number {
+  return ALERT_BYTES + estimateBytes(alert.labels) + estimateBytes(alert.annotations) + alert.generatorURL.length;
+}
+
+/** Returns how many times an alert counts in a group whose receiver has this many integrations. */
+export function countAlertCopies(integrations: number): number {
+  return Math.max(1, Math.ceil(integrations / INTEGRATIONS_PER_COPY));
+}
+
+/** Returns the estimated bytes of a group without its alerts. Each notification has the group's labels and key. */
+export function estimateGroupBytes(groupLabels: Labels, integrations: number): number {
+  return GROUP_BYTES + integrations * (GROUP_BYTES_PER_INTEGRATION + 2 * estimateBytes(groupLabels));
+}
+
+function estimateBytes(labels: Labels): number {
+  let bytes = 0;
+  for (const name in labels) {
+    const value = labels[name]!;
+    bytes += PAIR_BYTES + name.length + value.length * (1 + Number(TWO_BYTE_CHARACTER.test(value)));
+  }
+  return bytes;
+}
+
+/** Returns whether an alert is about Tocsin itself. All built-in alerts and monitoring rules have this prefix. */
+export function isAboutTocsin(alertname: string): boolean {
+  return alertname.startsWith('Tocsin');
+}
+
+/** The estimated bytes of the stored alerts and their groups. Resolved alerts count until they are deleted. */
+export class MemoryUsage {
+  totalBytes = 0;
+  /** The part of `totalBytes` that belongs to alerts about Tocsin itself. */
+  tocsinBytes = 0;
+  /** Has no entry for a name without alerts. Alerts without a name count as ''. */
+  readonly bytesByName = new Map<string, number>();
+  readonly bytesByReceiver = new Map<string, number>();
+
+  /** Adds bytes to an alert name and a receiver. Negative bytes are subtracted. */
+  add(alertname: string, receiver: string, bytes: number): void {
+    this.totalBytes += bytes;
+    if (isAboutTocsin(alertname)) this.tocsinBytes += bytes;
+    this.bytesByReceiver.set(receiver, (this.bytesByReceiver.get(receiver) ?? 0) + bytes);
+    const nameBytes = (this.bytesByName.get(alertname) ?? 0) + bytes;
+    if (nameBytes === 0) this.bytesByName.delete(alertname);
+    else this.bytesByName.set(alertname, nameBytes);
+  }
+}

@@ -1,0 +1,95 @@
+import { type Alert, hasNoData, isResolved, NO_DATA } from '@tocsin/labels/alert';
+import { labelValue } from '@tocsin/labels/label-set';
+import type { AlertView, AlertWrite } from '../alerts/alert-store';
+import { findFlood, type Flood, hasRoomForAll } from '../alerts/memory-budget';
+import { planWrites } from '../alerts/plan-writes';
+import type { GroupIndex } from '../pipeline/groups';
+
+/** What an admission reads. It also reserves memory in `groups`. */
+export interface AdmissionState {
+  readonly alerts: AlertView;
+  readonly groups: GroupIndex;
+  readonly budgetBytes: number;
+  /** Returns whether an alert name, or one of these receivers, has flooded recently. */
+  readonly hasFlooded: (alertname: string, receivers: readonly string[]) => boolean;
+}
+
+/** An alert that didn't fit. */
+export interface Overflow {
+  readonly alert: Alert;
+  readonly flood: Flood;
+  /** False if no notification is lost: the alert was updated without its new texts, or had already resolved. */
+  readonly isRejected: boolean;
+}
+
+/** Replaces the reason in `tocsin_no_data` if that reason doesn't fit. */
+const NO_DATA_WITHOUT_REASON = 'the notifier had no memory for the reason';
+
+/**
+ * Returns the writes that merge received alerts into the store, as far as the memory budget allows, and the alerts that
+ * didn't fit. A stored alert is always updated, if necessary without its new texts.
+ *
+ * The admitted alerts count toward the budget immediately, so that concurrent requests can't exceed it together. If
+ * the writes fail, call `releaseMemory`.
+ */
+export function admitAlerts(
+  state: AdmissionState,
+  received: readonly Alert[],
+  nowMs: number,
+): { writes: AlertWrite[]; overflows: Overflow[] } {
+  const { alerts, groups, budgetBytes } = state;
+  const writes: AlertWrite[] = [];
+  const overflows: Overflow[] = [];
+  const keptByFingerprint = new Map<string, Alert>();
+  for (const write of planWrites(alerts, received, nowMs)) {
+    if (write.kind !== 'store') {
+      writes.push(write);
+      continue;
+    }
+    const { alert } = write;
+    const hasGrown = groups.reserve(alert) > 0;
+    const isEndedOnArrival = write.expected === null && isResolved(alert, nowMs);
+    if (!isEndedOnArrival && (!hasGrown || hasRoomForAll(groups.usage, budgetBytes))) {
+      writes.push(write);
+      continue;
+    }
+
+    const alertname = labelValue(alert.labels, 'alertname') ?? '';
+    const receivers = groups.listGroupsForAlert(alert).map(({ route }) => route.receiver);
+    // Senders repeat resolved alerts for 15 minutes. That must not bring back a flood that was deleted or rejected.
+    if (isEndedOnArrival && state.hasFlooded(alertname, receivers)) {
+      releaseMemory(state, alert);
+      continue;
+    }
+    const flood = findFlood(groups.usage, budgetBytes, alertname, receivers);
+    if (flood === null) {
+      writes.push(write);
+      continue;
+    }
+    releaseMemory(state, alert);
+    const stored = alerts.get(alert.fingerprint);
+    if (stored !== undefined) keptByFingerprint.set(alert.fingerprint, stored);
+    overflows.push({ alert, flood, isRejected: stored === undefined && !isEndedOnArrival });
+  }
+  if (keptByFingerprint.size > 0) writes.push(...planWrites(alerts, keepTexts(received, keptByFingerprint), nowMs));
+  return { writes, overflows };
+}
+
+/** Undoes the reservation for an alert that wasn't written, so that only its stored version counts, if it has one. */
+export function releaseMemory({ alerts, groups }: Pick<AdmissionState, 'alerts' | 'groups'>, alert: Alert): void {
+  const stored = alerts.get(alert.fingerprint);
+  if (stored === undefined) groups.forget(alert);
+  else groups.reserve(stored);
+}
+
+/** Returns the received updates of these stored alerts, each with the stored annotations and generator URL. */
+function keepTexts(received: readonly Alert[], storedByFingerprint: ReadonlyMap<string, Alert>): Alert[] {
+  return received.flatMap((alert) => {
+    const stored = storedByFingerprint.get(alert.fingerprint);
+    if (stored === undefined) return [];
+    // The update still decides whether the alert has data. Otherwise, a timeout could be reported as resolved.
+    const { [NO_DATA]: reason = NO_DATA_WITHOUT_REASON, ...others } = stored.annotations;
+    const annotations = hasNoData(alert) ? { ...others, [NO_DATA]: reason } : others;
+    return { ...alert, annotations, generatorURL: stored.generatorURL };
+  });
+}
