@@ -13,7 +13,7 @@ let ends: (() => Promise<void>)[] = [];
 
 beforeAll(() => {
   authority = new TestAuthority();
-  certificate = authority.issue('server', 'IP:127.0.0.1');
+  certificate = authority.issue('server', 'IP:127.0.0.1,DNS:localhost');
 });
 
 afterAll(() => authority.remove());
@@ -82,7 +82,7 @@ describe('HttpClient with a proxy', () => {
     const target = await startTarget();
     const { peer, tunnels } = await startProxy(tls);
     const client = clientWith({
-      url: new Secret(peer.origin('me:pw@127.0.0.1')),
+      url: new Secret(peer.origin('me:pw@localhost')),
       connectHeader: { 'X-Team': [new Secret('a')] },
     });
     expect(await client.post(`${target.origin()}/hook`, { body: 'x' })).toMatchObject({ body: 'from the target' });
