@@ -8,7 +8,7 @@ import { NOON_MS, NotifierRun } from './support/notifier-run';
 
 const MINUTE_MS = 60_000;
 const TOKEN = 'secret_token-1';
-const DONE = 'Everyone who was notified gets an update. No one else will be paged.';
+const DONE = 'Everyone who was notified gets an update. No one else will be paged for these alerts.';
 
 const started = new Started();
 afterEach(() => started.stopAll());

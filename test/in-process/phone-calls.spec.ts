@@ -128,6 +128,107 @@ describe('a phone', () => {
   });
 });
 
+describe('a phone for which several groups are waiting', () => {
+  const listNames = (count: number) => Array.from({ length: count }, (_, at) => `Storm${at}`);
+  const getSpeech = (run: PagingRun) => run.listFields('phone', 'Twiml').at(-1)?.replace(/<.*?>/g, '');
+
+  /** Starts a run in which the phone has just rung for an alert that Alice has acknowledged. */
+  async function startAfterCall(contacts: (url: string) => object[] = onlyPhone): Promise<PagingRun> {
+    const run = await PagingRun.start(started, contacts);
+    await run.notifier.fire(['First']);
+    await press(run, '1');
+    return run;
+  }
+
+  async function listAudited(run: PagingRun, action: string): Promise<Set<string | undefined>> {
+    const { entries } = (await run.notifier.request('GET', '/api/tocsin/v1/audit')) as {
+      entries: { action: string; id?: string }[];
+    };
+    return new Set(entries.filter((entry) => entry.action === action).map(({ id }) => id));
+  }
+
+  it('rings once for all, names the most severe alert, and acknowledges each group with key 1', async () => {
+    const run = await startAfterCall();
+    await run.notifier.fire(listNames(6), { severity: 'warning' });
+    await run.notifier.fire(['DiskFull'], { severity: 'critical' });
+    await run.notifier.fire(['Late'], { severity: 'info' });
+    await run.passMinutes(2.5);
+    expect(getSpeech(run)).toMatch(/^Alert from Tocsin\. DiskFull\. .* also for 7 other alerts\. Press 1/);
+    await run.post('acknowledgement', { by: 'dave' });
+    expect(await press(run, '1')).toMatch(/^200 Acknowledged by alice\./);
+    await run.passMinutes(12);
+    expect(run.log).toEqual(['0s phone', '120s phone']);
+    expect((await listAudited(run, 'acknowledge')).size).toBe(9);
+  });
+
+  it('reassigns each group with key 2', async () => {
+    const run = await startAfterCall();
+    await run.notifier.fire(listNames(3));
+    await run.passMinutes(2.5);
+    expect(await press(run, '2')).toMatch(/^200 Reassigned to bob\./);
+    expect(run.log).toEqual(['0s phone', '120s phone', '150s bob', '150s bob', '150s bob']);
+    expect((await listAudited(run, 'reassign')).size).toBe(3);
+  });
+
+  it('leaves out what was silenced or has resolved, and rings for it if it returns', async () => {
+    const run = await startAfterCall();
+    await run.notifier.fire(['Silenced', 'Resolved', 'DiskFull']);
+    await run.passMinutes(1.5);
+    await run.notifier.resolve(['Resolved']);
+    const nowMs = run.notifier.clock.nowMs();
+    await run.notifier.request('POST', '/api/v2/silences', {
+      matchers: [{ name: 'alertname', value: 'Silenced', isRegex: false }],
+      startsAt: new Date(nowMs),
+      endsAt: new Date(nowMs + 60_000),
+      createdBy: 'alice',
+      comment: 'known',
+    });
+    await run.passMinutes(0.75);
+    expect(getSpeech(run)).toMatch(/^Alert from Tocsin\. DiskFull\. You are on call for db\. Press/);
+    await press(run, '1');
+    await run.passMinutes(5);
+    expect(run.listFields('phone', 'Twiml')).toHaveLength(3);
+    expect(getSpeech(run)).toMatch(/^Alert from Tocsin\. Silenced\./);
+  });
+
+  it('retries a failed call as one call, and wakes no one else', async () => {
+    const run = await startAfterCall();
+    await run.notifier.fire(listNames(8));
+    run.statusByContact.set('phone', 500);
+    await run.notifier.pass(121_000);
+    run.statusByContact.delete('phone');
+    await run.passMinutes(6);
+    expect(run.log).toEqual(['0s phone', '120s phone', '121s phone', '121s phone']);
+    expect(getSpeech(run)).toContain('7 other alerts');
+  });
+
+  it('counts as unreachable a minute after the first attempt, not after the page', async () => {
+    const run = await startAfterCall();
+    await run.notifier.fire(['DiskFull']);
+    run.statusByContact.set('phone', 500);
+    await run.passMinutes(4);
+    expect(run.log.filter((line) => line.endsWith('bob'))).toEqual(['180s bob']);
+  });
+
+  it('keeps to the limit after a restart', async () => {
+    const run = await startAfterCall();
+    await run.notifier.halt();
+    await run.notifier.start();
+    await run.notifier.fire(['DiskFull']);
+    await run.passMinutes(3);
+    expect(run.log).toEqual(['0s phone', '120s phone']);
+  });
+
+  it('puts the groups that do not fit into one call into the next', async () => {
+    const run = await startAfterCall();
+    await run.notifier.fire(listNames(260));
+    await run.passMinutes(4.5);
+    expect(run.log).toEqual(['0s phone', '120s phone', '240s phone']);
+    const others = run.listFields('phone', 'Twiml').map((twiml) => /(\d+) other/.exec(twiml)?.[1]);
+    expect(others).toEqual([undefined, '255', '3']);
+  });
+});
+
 describe('a phone with "after"', () => {
   it('rings on time even after a restart, and explain says so beforehand', async () => {
     const run = await PagingRun.start(started, pushThenPhone);
@@ -179,6 +280,13 @@ describe('ntfy', () => {
     await run.passMinutes(1);
     const [, page, ...updates] = run.listFields('ntfy', 'sequence_id');
     expect(updates.map((id) => id === page)).toEqual([false, true]);
+  });
+
+  it('does not make the person unreachable while pages wait for its rate limit', async () => {
+    const run = await PagingRun.start(started, onlyNtfy);
+    await run.notifier.fire(Array.from({ length: 80 }, (_, at) => `Storm${at}`));
+    await run.passMinutes(2);
+    expect(run.arrivals.map(({ contact }) => contact)).toEqual(Array(80).fill('ntfy'));
   });
 
   it('gets 60 messages at once, then one in five seconds, with pages and their retries before updates', async () => {

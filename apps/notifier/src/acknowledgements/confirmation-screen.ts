@@ -198,7 +198,7 @@ function getContent(state: LinkState, nowMs: number): Content {
 function describeAcknowledgedEffect({ isLocal, areSuppressed }: Record<'isLocal' | 'areSuppressed', boolean>): string {
   if (isLocal) return LOCAL_CHANGE_TEXT;
   if (areSuppressed) return 'The alerts are silenced, inhibited, or muted, so no one gets an update for now.';
-  return 'Everyone who was notified gets an update. No one else will be paged.';
+  return 'Everyone who was notified gets an update. No one else will be paged for these alerts.';
 }
 
 /** Lists the alerts, such as `DiskFull db1, DiskFull db2 and 3 more`. */

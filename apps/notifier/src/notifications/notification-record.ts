@@ -1,6 +1,7 @@
 import { NO_DATA, type NotifiedFields } from '@tocsin/labels/alert';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { OnMuted } from '../routing/route';
+import type { DeliveryLimits } from './delivery';
 import type { Escalation } from './escalation';
 
 /**
@@ -118,6 +119,8 @@ export interface PendingNotification {
   readonly attempts: number;
   /** The number of attempts that the receiver rate limited. They aren't counted in `attempts`. Defaults to 0. */
   readonly waits?: number;
+  /** How long the notification waited for Tocsin's own limits before its first attempt, in ms. Defaults to 0. */
+  readonly queuedMs?: number;
   /** The error of the last failed or rate-limited attempt. Null if there was none. */
   readonly lastError: string | null;
   /** The alerts in Alertmanager's order, except that a page lists new alerts first. */
@@ -353,6 +356,14 @@ export function isInterrupted(pending: PendingNotification, startedAtMs: number,
 /** Returns whether no delivery attempt has finished yet. */
 export function isUntried({ attempts, waits = 0 }: PendingNotification): boolean {
   return attempts + waits === 0;
+}
+
+/**
+ * Returns whether a record has a page that may be waiting for the integration's own rate or concurrency limit, because
+ * no attempt has had a result yet. Unlike `wasDelayedByRateLimit`, this gives the same result on every notifier.
+ */
+export function isPageQueued({ pending }: NotificationRecord, { rate, maxInFlight }: DeliveryLimits): boolean {
+  return pending?.calledAtMs !== undefined && isUntried(pending) && (rate !== null || maxInFlight !== null);
 }
 
 /** Returns the record with its pending notification turned into a failed notification. */

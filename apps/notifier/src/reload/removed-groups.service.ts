@@ -7,6 +7,7 @@ import { nextSequence, type NotificationRecord, openFingerprints } from '../noti
 import { getRecordExpiryMs } from '../notifications/record-expiry';
 import type { Timeline } from '../timeline/timeline-event';
 import type { ActiveConfig } from '../pipeline/active-config';
+import { toLinePartition } from '../pipeline/delivery/phone-line.service';
 import type { GroupIndex, GroupRef } from '../pipeline/groups';
 import type { GroupRecords } from './carry-over';
 import type { CarryOverService } from './carry-over.service';
@@ -170,7 +171,8 @@ export class RemovedGroupsService {
     const { active, flushQueue, deliveryQueue } = this.parts;
     if (partition !== null && partition !== active.config.routes.partition) await flushQueue.removePartition(partition);
     for (const key of integrations) {
-      if (active.integrations.byKey(key) === undefined) await deliveryQueue.removePartition(key);
+      if (active.integrations.byKey(key) !== undefined) continue;
+      await Promise.all([key, toLinePartition(key)].map((name) => deliveryQueue.removePartition(name)));
     }
   }
 

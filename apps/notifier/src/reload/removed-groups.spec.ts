@@ -116,7 +116,7 @@ describe('RemovedGroupsService', () => {
     expect(written()).toEqual([listNotifiedAlerts('a')]);
     expect(writes[0]?.arms).toEqual([]);
     expect(expired).toHaveLength(1);
-    expect(partitions).toEqual(['old', 'gone/webhook/0']);
+    expect(partitions).toEqual(['old', 'gone/webhook/0', 'gone/webhook/0/line']);
   });
 
   it('logs the groups whose receivers were notified of firing alerts, and adds them to the timeline', async () => {

@@ -31,6 +31,12 @@ export function getNextTokenMs({ tokens, atMs }: TokenBucket, { perSecond }: Rat
   return atMs + Math.max(0, Math.ceil(((1 - EPSILON - tokens) / perSecond) * 1_000));
 }
 
+/** Returns a bucket for which `getNextTokenMs` is `tokenMs`, in epoch ms. */
+export function createBucketWithTokenAt(tokenMs: number, { perSecond }: RateLimit, nowMs: number): TokenBucket {
+  // Half a millisecond to spare keeps rounding errors from moving the time.
+  return { tokens: 1 - EPSILON + ((nowMs - tokenMs + 0.5) / 1_000) * perSecond, atMs: nowMs };
+}
+
 /** Takes a token if there is one. Source: Go `rate.Limiter.Allow`. */
 export function takeToken(
   bucket: TokenBucket | null,

@@ -19,22 +19,29 @@ import { buildTwiml, KEY_PROMPT, toSpeech } from './twiml';
 /** Places a phone call. `delivered` means that Twilio has queued the call, not that anyone has picked up. */
 export async function send(config: TwilioConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
   const { apiUrl, accountSid, to, from } = config;
-  const token = await loadSetting(config, 'authToken');
-  const credentials = Buffer.from(`${accountSid}:${token}`).toString('base64');
+  const { headers, secrets } = await loadCredentials(config);
   const url = `${apiUrl.replace(/\/$/, '')}/2010-04-01/Accounts/${encodeURIComponent(accountSid)}/Calls.json`;
   const result = await attempt.request('POST', url, {
     headers: {
       accept: 'application/json',
-      authorization: `Basic ${credentials}`,
+      ...headers,
       'content-type': 'application/x-www-form-urlencoded',
     },
     body: new URLSearchParams({ To: to, From: from, Twiml: buildCallTwiml(attempt.facts) }).toString(),
-    secrets: [token, credentials],
+    secrets,
   });
   return (
     checkAcceptedForPerson(attempt, result, findCallError) ??
     toOutcomeByStatus(result, attempt.nowMs(), RETRY_429, ({ body }) => joinErrorProperties(body, ['message'], ''))
   );
+}
+
+/** Returns the header for the account's auth token, or none if the HTTP client sends an API key from `basic_auth`. */
+async function loadCredentials(config: TwilioConfig): Promise<{ headers: Record<string, string>; secrets: string[] }> {
+  if (config.httpConfig.basicAuth !== null) return { headers: {}, secrets: [] };
+  const token = await loadSetting(config, 'authToken');
+  const credentials = Buffer.from(`${config.accountSid}:${token}`).toString('base64');
+  return { headers: { authorization: `Basic ${credentials}` }, secrets: [token, credentials] };
 }
 
 /** The statuses of a call that has ended without anyone picking up. Source: Twilio's Call resource. */
@@ -52,20 +59,34 @@ function findCallError(body: string): string | null {
  */
 const MAX_LENGTH = { title: 200, summary: 400, why: 400 };
 
-/** Builds the call, which reads the title, the summary, and the reason for the page three times. */
+/**
+ * Builds the call, which reads the name and summary of the most severe alert, the reason for its page, and the number
+ * of other alerts three times.
+ */
 export function buildCallTwiml(facts: NotificationFacts): string {
   const { links, why = '' } = facts.notification;
-  // A page lists the alerts that caused it first.
+  // The notification of a call lists the most severe alert first.
   const [first] = facts.firing;
+  const title = buildGroupTitle({
+    notification: facts.notification,
+    alerts: facts.alerts,
+    firing: first ? [first] : [],
+  });
   const summary = (first && labelValue(first.annotations, 'summary')) ?? '';
   const parts = [
     facts.status === 'firing' ? 'Alert from Tocsin' : 'Resolved',
-    toSpeech(buildGroupTitle(facts), MAX_LENGTH.title),
+    toSpeech(title, MAX_LENGTH.title),
     toSpeech(summary, MAX_LENGTH.summary),
     toSpeech(why, MAX_LENGTH.why),
+    describeOtherAlerts(facts.firing.length - 1),
     links === undefined ? '' : KEY_PROMPT,
   ];
   const sentences = parts.filter((part) => part !== '').map((part) => (/[.!?]$/.test(part) ? part : `${part}.`));
   const keyUrl = links === undefined ? null : `${links.acknowledge}?do=key`;
   return buildTwiml({ speech: sentences.join(' '), times: 3, keyUrl });
+}
+
+function describeOtherAlerts(count: number): string {
+  if (count <= 0) return '';
+  return `This call is also for ${count} other ${count === 1 ? 'alert' : 'alerts'}`;
 }

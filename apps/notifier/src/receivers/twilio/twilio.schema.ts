@@ -43,7 +43,7 @@ export const twilio = integrationSettings({
     const isSetByKey = {
       api_url: isSet(config.apiUrl),
       account_sid: isSet(config.accountSid),
-      auth_token: hasEither(config, 'authToken'),
+      auth_token: hasEither(config, 'authToken') || config.httpConfig.basicAuth !== null,
       from: isSet(config.from),
     };
     const missing = Object.entries(isSetByKey).flatMap(([key, isGiven]) => (isGiven ? [] : key));

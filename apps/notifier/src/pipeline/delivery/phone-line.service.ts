@@ -1,0 +1,58 @@
+import { MAX_AHEAD_MS } from '@tocsin/common/time/set-back';
+import type { RateLimit } from '@tocsin/common/time/token-bucket';
+import { type DueQueue, LEASE_MS } from '@tocsin/state/due-queue/due-queue';
+
+/** The methods of the delivery queue that a `PhoneLine` needs. */
+export type PhoneLineQueue = Pick<DueQueue, 'arm' | 'bringForward' | 'claimMembers' | 'complete'>;
+
+/** The result of `PhoneLine.take`. */
+export interface LineReservation {
+  /** Whether the caller may place a call now. */
+  readonly isGranted: boolean;
+  /** When the limit allows the next call, epoch ms. */
+  readonly freeAtMs: number;
+}
+
+const LINE_ID = 'line';
+
+/** Returns the partition of the delivery queue that holds a phone's `PhoneLine`. No runner takes work from it. */
+export function toLinePartition(integrationKey: string): string {
+  return `${integrationKey}/line`;
+}
+
+/**
+ * The rate limit of one phone, which all notifiers share. It is an entry of the delivery queue that is due whenever
+ * the limit allows a call, so it also survives a restart. All methods throw if storage is unavailable.
+ */
+export class PhoneLine {
+  private readonly partition: string;
+
+  constructor(
+    private readonly queue: PhoneLineQueue,
+    integrationKey: string,
+    private readonly rate: RateLimit,
+  ) {
+    this.partition = toLinePartition(integrationKey);
+  }
+
+  /** Counts a call toward the limit, if the limit allows one. Source: the generic cell rate algorithm. */
+  async take(nowMs: number): Promise<LineReservation> {
+    const { queue, partition, rate } = this;
+    const intervalMs = Math.round(1_000 / rate.perSecond);
+    await queue.arm([{ partition, id: LINE_ID, dueMs: 0, mode: 'keep' }]);
+    // The wait is too long if the clock was set back, or if a reload has raised the limit.
+    const latest = { dueMs: nowMs + intervalMs + MAX_AHEAD_MS, leaseMs: nowMs + LEASE_MS + MAX_AHEAD_MS };
+    await queue.bringForward([partition], latest, [LINE_ID]);
+    const [line] = await queue.claimMembers(partition, [LINE_ID], LEASE_MS);
+    if (line?.kind !== 'claimed') return { isGranted: false, freeAtMs: line?.dueMs ?? nowMs };
+    const { claim } = line;
+    const freeAtMs = Math.max(claim.dueMs, Math.ceil(nowMs - (rate.burst - 1) * intervalMs)) + intervalMs;
+    const [result] = await queue.complete([{ claim, unchanged: freeAtMs, changed: freeAtMs }]);
+    return { isGranted: result !== 'lost', freeAtMs };
+  }
+
+  /** Allows the next call at `atMs` at the latest, because the last one never rang. */
+  async release(atMs: number): Promise<void> {
+    await this.queue.arm([{ partition: this.partition, id: LINE_ID, dueMs: atMs, mode: 'earlier' }]);
+  }
+}
