@@ -9,7 +9,9 @@ import { build as buildTocsin } from './lib/setup.mjs';
 
 /** The entry files of each tool. The first one is run, and it starts the others as child processes. */
 const TOOLS = {
-  bench: ['main', 'counting-sink', 'stub-store', 'scrape-targets'].map((name) => `test/bench/${name}.ts`),
+  bench: ['main', 'counting-sink', 'stub-store', 'scrape-targets', 'storm/surroundings'].map(
+    (name) => `test/bench/${name}.ts`,
+  ),
   conformance: ['test/processes/conformance/main.ts'],
   'count-work': ['main', 'meter'].map((name) => `test/bench/count-work/${name}.ts`),
   model: ['test/model/main.ts'],

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { MIB } from './measure';
 
 /** Formats a count with thousands separators. */
 export function formatCount(count: number): string {
@@ -10,6 +11,11 @@ export function formatCount(count: number): string {
 export function formatFigure(value: number): string {
   if (value >= 100) return formatCount(Math.round(value));
   return value.toFixed(value >= 1 ? 1 : 2);
+}
+
+/** Formats a size in MiB. */
+export function formatBytes(bytes: number): string {
+  return `${formatFigure(bytes / MIB)} MiB`;
 }
 
 /** Returns the size of a workload after `--scale`. */

@@ -1,4 +1,4 @@
-import { type ChildProcess, fork } from 'node:child_process';
+import { type ChildProcess, fork, type Serializable } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { sleep } from '../support/wait-for';
@@ -24,7 +24,7 @@ export class HelperProcess {
     return received[0] as Message;
   }
 
-  request<Reply>(message: string): Promise<Reply> {
+  request<Reply>(message: Serializable): Promise<Reply> {
     const reply = this.receive<Reply>();
     this.child.send(message);
     return reply;

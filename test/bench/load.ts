@@ -15,29 +15,32 @@ export interface AlertRange {
   batch: number;
   startsAtMs: number;
   endsAtMs: number;
+  /** Returns the name of the n-th alert. By default, there are 200 names. */
+  getName?: (n: number) => string;
 }
 
 /** Builds request bodies, which is done before anything is measured. */
-export function buildBatches({ from = 0, count, batch, ...times }: AlertRange): Batches {
+export function buildBatches({ from = 0, count, batch, getName, ...times }: AlertRange): Batches {
   const bodies: Buffer[] = [];
   for (let start = 0; start < count; start += batch) {
     const length = Math.min(batch, count - start);
     const alerts = Array.from({ length }, (_, index) => realisticAlert(from + start + index, times));
+    if (getName) alerts.forEach(({ labels }, index) => (labels['alertname'] = getName(from + start + index)));
     bodies.push(Buffer.from(JSON.stringify(alerts)));
   }
   return { bodies, alerts: count };
 }
 
-const ENDS_AT = Buffer.from('"endsAt":"');
-
-/** Overwrites `endsAt` in the bodies, which makes them a re-send. This is much faster than building them again. */
+/** Overwrites `endsAt` in the bodies, which makes them a re-send. */
 export function setEndsAt({ bodies }: Batches, endsAtMs: number): void {
-  const time = Buffer.from(new Date(endsAtMs).toISOString());
-  for (const body of bodies) {
-    for (let at = body.indexOf(ENDS_AT); at !== -1; at = body.indexOf(ENDS_AT, at + 1)) {
-      time.copy(body, at + ENDS_AT.length);
-    }
-  }
+  for (const body of bodies) setTime(body, 'endsAt', endsAtMs);
+}
+
+/** Overwrites a time of all alerts in a body. This is much faster than building the body again. */
+export function setTime(body: Buffer, field: 'startsAt' | 'endsAt', timeMs: number): void {
+  const key = Buffer.from(`"${field}":"`);
+  const time = Buffer.from(new Date(timeMs).toISOString());
+  for (let at = body.indexOf(key); at !== -1; at = body.indexOf(key, at + 1)) time.copy(body, at + key.length);
 }
 
 /** Bodies of these alerts. */

@@ -23,10 +23,11 @@ import { schedules } from './schedules';
 import { scrape } from './scrape';
 import { silences } from './silences';
 import { runSizing } from './sizing';
+import { runStorms } from './storm/run-storms';
 import { targets } from './target';
 import { templates } from './templates';
 
-const RUNS: Record<Exclude<Bench, 'sizing'>, BenchRun> = {
+const RUNS: Record<Exclude<Bench, 'sizing' | 'storm'>, BenchRun> = {
   ingest,
   groups,
   read,
@@ -56,6 +57,7 @@ async function main(): Promise<void> {
   if (options === 'help') return void process.stdout.write(USAGE);
   const { bench } = options;
   if (bench === 'sizing') return runSizing(options, progress);
+  if (bench === 'storm') return runStorms(options, progress);
   if (bench === null) {
     await runComparison(options, progress);
     if (options.all && options.only === null) await runOtherGoals(options);
@@ -77,6 +79,9 @@ function progress(text: string): void {
   const seconds = (performance.now() / 1000).toFixed(0);
   process.stderr.write(`[${seconds.padStart(4)} s] ${text}\n`);
 }
+
+// Unlike a signal, an exit kills the servers that were started.
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
 
 main().catch((error: unknown) => {
   process.stderr.write(`bench: ${error instanceof Error ? error.message : String(error)}\nTry --help.\n`);

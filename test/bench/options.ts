@@ -2,6 +2,7 @@ import { parseArgs } from 'node:util';
 
 const BENCHES = [
   'sizing',
+  'storm',
   'ingest',
   'groups',
   'read',
@@ -40,10 +41,16 @@ export interface BenchOptions {
   all: boolean;
   /** How often the comparison runs each workload on each program. Null for each workload's default. */
   runs: number | null;
-  /** Multiplies the number of alerts, groups, silences, rules, and series in the comparison and in `sizing`. */
+  /** Multiplies the number of alerts, groups, silences, rules, and series in the comparison, `sizing`, and `storm`. */
   scale: number;
-  /** The workloads of the comparison. Null for all of them. */
+  /** The workloads of the comparison, or the storms. Null for all of them. */
   only: readonly string[] | null;
+  /** The programs that the storms run against. Null for all of them. */
+  programs: readonly string[] | null;
+  /** Add silences, an inhibition rule, an open web UI, and a `kill -9` to each storm. */
+  hard: boolean;
+  /** The memory limit of each process in a storm. */
+  memoryMib: number;
   /** Write the results into the documentation. */
   write: boolean;
   /** Run the load only on the peer. */
@@ -80,6 +87,7 @@ This takes about five minutes on two idle cores.
 
 Other benchmarks: npm run bench -- BENCH [options]
   sizing    memory and CPU time for each number of alerts, groups, rules, and series; takes --scale and --write
+  storm     whether other alerts are notified on time during a flood, beside Alertmanager; about 15 minutes
   ingest    POST /api/v2/alerts: first send, and re-sends with a later endsAt
   groups    groups due at the same time, each with one notification to a webhook
   read      GET /api/v2/alerts
@@ -117,6 +125,12 @@ Their options
   --minutes N       history: length of what is sent. Default 60
   --connections N   concurrent requests. Default 4
   --json            print the result as JSON
+
+Options of storm, which also takes --peer PATH, --scale, and --write
+  --only NAME,…     one-group, one-name, many-names, same-receiver, churn, hanging, slow, rule
+  --programs NAME,… tocsin, redis, alertmanager
+  --memory MIB      the memory limit of each process. Default 1024
+  --hard            add 1 000 silences, an inhibition rule, an open web UI, and a kill -9
 `;
 
 /** Parses the command line. Throws an error with a message for the user. */
@@ -131,6 +145,9 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
       runs: { type: 'string' },
       scale: { type: 'string', default: '1' },
       only: { type: 'string' },
+      programs: { type: 'string' },
+      hard: { type: 'boolean', default: false },
+      memory: { type: 'string', default: '1024' },
       write: { type: 'boolean', default: false },
       'peer-only': { type: 'boolean', default: false },
       redis: { type: 'boolean', default: false },
@@ -153,8 +170,10 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   }
   const scale = Number(values.scale);
   if (!(scale > 0 && scale <= 10)) throw new Error(`--scale: "${values.scale}" is not a number above 0 and up to 10`);
-  const hasGuide = bench === 'sizing' || (bench === undefined && values.only === undefined);
-  if (values.write && !hasGuide) throw new Error('--write works only for the complete comparison and for sizing');
+  const isComplete = values.only === undefined && values.programs === undefined && !values.hard;
+  const hasGuide = bench === 'sizing' || (isComplete && (bench === undefined || bench === 'storm'));
+  if (values.write && !hasGuide)
+    throw new Error('--write works only for the complete comparison, the complete table of storms, and sizing');
   return {
     bench: bench ?? null,
     peer: values.peer !== undefined,
@@ -164,6 +183,9 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     runs: values.runs === undefined ? null : numbers('--runs', values.runs, 100)[0]!,
     scale,
     only: values.only?.split(',') ?? null,
+    programs: values.programs?.split(',') ?? null,
+    hard: values.hard,
+    memoryMib: numbers('--memory', values.memory, 65_536, 128)[0]!,
     write: values.write,
     peerOnly: values['peer-only'],
     redis: values.redis,

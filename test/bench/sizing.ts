@@ -1,7 +1,6 @@
 /** `npm run bench -- sizing`: the tables of docs/sizing.md. */
 import { type BenchContext } from './bench-case';
-import { formatCount, formatFigure, formatMarkdownTable, scaleCount, writeBlocks } from './figures';
-import { MIB } from './measure';
+import { formatBytes, formatCount, formatFigure, formatMarkdownTable, scaleCount, writeBlocks } from './figures';
 import { ownRules, RULE_INTERVAL_MS } from './metrics';
 import { INGEST_CONFIG, notifyGroups, sendAlerts, withServer, withServerAndSink } from './notifier-loads';
 import { type BenchOptions } from './options';
@@ -145,10 +144,6 @@ function readUsage(server: Server, cpuSeconds: number): Usage {
 
 function scaleCounts(counts: readonly number[], { scale }: BenchOptions): number[] {
   return counts.map((count) => scaleCount(count, scale));
-}
-
-function formatBytes(bytes: number): string {
-  return `${formatFigure(bytes / MIB)} MiB`;
 }
 
 function formatSeconds(seconds: number): string {

@@ -20,12 +20,18 @@ export class Alertmanager {
     private readonly directory: TempDirectory,
     private readonly flags: readonly string[],
     private readonly program: string,
+    private readonly env: Readonly<Record<string, string>>,
   ) {}
 
-  static async start(config: string, flags: readonly string[] = [], program = COMMAND): Promise<Alertmanager> {
+  static async start(
+    config: string,
+    flags: readonly string[] = [],
+    program = COMMAND,
+    env: Readonly<Record<string, string>> = {},
+  ): Promise<Alertmanager> {
     const directory = new TempDirectory();
     directory.write('alertmanager.yml', config);
-    const peer = new Alertmanager(directory, flags, program);
+    const peer = new Alertmanager(directory, flags, program, env);
     await peer.startProcess();
     return peer;
   }
@@ -56,6 +62,7 @@ export class Alertmanager {
   private async startProcess(): Promise<void> {
     this.process = await RunningProcess.start({
       command: this.program,
+      env: this.env,
       args: [
         `--config.file=${this.directory.file('alertmanager.yml')}`,
         `--storage.path=${this.directory.file('data')}`,
