@@ -47,7 +47,7 @@ async function play(policy: NightPolicy | null, timeline: Timeline, until = '4h'
 function describeSent({ atMs, isPage, reason, acknowledgement }: Sent, recipients: string): string {
   const minute = formatPrometheusDuration(atMs - (atMs % MINUTE_MS));
   const how = isPage ? 'pages ' : '';
-  const others = acknowledgement?.unacknowledged?.map(({ alertname }) => `, but not ${alertname}`) ?? [];
+  const others = acknowledgement?.unacknowledged?.map(({ labels }) => `, but not ${labels['alertname']}`) ?? [];
   const by = acknowledgement === undefined ? '' : ` by ${acknowledgement.by}${others.join('')}`;
   return `${minute} ${how}${recipients}: ${reason}${by}`;
 }

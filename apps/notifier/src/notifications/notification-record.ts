@@ -31,7 +31,7 @@ export type NotifyReason =
 export type NotifyVerdict = NotifyReason | 'none' | 'muted';
 
 /** The notification state of one group and one integration: what was last delivered, and what is pending. */
-export interface NotificationRecord {
+export interface NotificationRecord<Listed = AlertReference> {
   /** The version for optimistic locking, which every write increments. It is 0 for a record that isn't stored yet. */
   readonly revision: number;
   /**
@@ -40,7 +40,7 @@ export interface NotificationRecord {
    */
   readonly sequence: number;
   readonly lastNotified: DeliveredNotification | null;
-  readonly pending: PendingNotification | null;
+  readonly pending: PendingNotification<Listed> | null;
   /**
    * Set if the pending notification was canceled while an attempt may still be in flight. The receiver may still get it
    * and then needs a resolved notification, so the group keeps its alerts until the delivery worker that holds the
@@ -108,8 +108,11 @@ export interface DeliveredNotification {
  */
 export type ReceiverData = Readonly<Record<string, string | number>>;
 
-/** A notification that a flush has created, but that its receiver hasn't accepted yet. */
-export interface PendingNotification {
+/**
+ * A notification that a flush has created, but that its receiver hasn't accepted yet. It is stored with references to
+ * its alerts, which `expandNotification` replaces with the alerts for each attempt.
+ */
+export interface PendingNotification<Listed = AlertReference> {
   readonly sequence: number;
   readonly reason: NotifyReason;
   readonly decidedAtMs: number;
@@ -124,14 +127,14 @@ export interface PendingNotification {
   /** The error of the last failed or rate-limited attempt. Null if there was none. */
   readonly lastError: string | null;
   /** The alerts in Alertmanager's order, except that a page lists new alerts first. */
-  readonly alerts: readonly NotifiedAlert[];
+  readonly alerts: readonly Listed[];
   /** Absent if nothing in the group is suppressed. */
   readonly withheld?: WithheldAlerts;
   readonly onMuted?: OnMuted;
   /** Only if the reason is `muted by …`. */
   readonly suppression?: SuppressionNote;
   /** Present only if the reason is `acknowledged`. `alerts` then lists the newly acknowledged alerts. */
-  readonly acknowledgement?: NotifiedAcknowledgement;
+  readonly acknowledgement?: NotifiedAcknowledgement<Listed>;
   /**
    * The acknowledgement times that this notification reports, by fingerprint; see `DeliveredNotification`. Null marks
    * an alert that is no longer acknowledged, which a receiver that saw the acknowledgement must be told.
@@ -165,11 +168,11 @@ export interface AcknowledgementSummary {
 }
 
 /** The acknowledgement that a notification announces, with the context that its message needs. */
-export interface NotifiedAcknowledgement extends AcknowledgementSummary {
-  /** The labels of the group's firing alerts that remain unacknowledged. Absent if there are none. */
-  readonly unacknowledged?: readonly Labels[];
+export interface NotifiedAcknowledgement<Listed = NotifiedAlert> extends AcknowledgementSummary {
+  /** The group's firing alerts that remain unacknowledged. Absent if there are none. */
+  readonly unacknowledged?: readonly Listed[];
   /** All firing alerts that the receiver was notified of. Defaults to the alerts of this notification. */
-  readonly knownAlerts?: readonly NotifiedAlert[];
+  readonly knownAlerts?: readonly Listed[];
 }
 
 /** The explanation that a message gives when firing alerts are sent as resolved because of `on_muted: close`. */
@@ -213,13 +216,19 @@ export interface NotifiedGroup {
   readonly revision: number;
 }
 
-/** A snapshot of an alert from the flush that created the notification. */
-export interface NotifiedAlert extends NotifiedFields {
+/**
+ * What a flush has decided to report about an alert. The labels and texts stay in the alert store, which keeps an alert
+ * until no group has a notification pending for it.
+ */
+export interface AlertReference {
   readonly fingerprint: string;
+  readonly startsAtMs: number;
   /** When the alert ended, in epoch ms, or 0 if it is firing. */
   readonly endsAtMs: number;
   /** Set if the alert still fires, but is sent as resolved because it is suppressed (`on_muted: close`). */
   readonly muted?: true;
+  /** Set if the alert is reported as timed out with no data, rather than as resolved. */
+  readonly timedOutWithNoData?: true;
   /** Who acknowledged the alert. Absent if it is unacknowledged or sent as resolved. */
   readonly acknowledgedBy?: string;
   /** Why the alert resolved. Absent if it is firing, if it timed out with no data, or if no reason is known. */
@@ -230,6 +239,9 @@ export interface NotifiedAlert extends NotifiedFields {
    */
   readonly version: number;
 }
+
+/** An alert as a notification lists it. See `isNotifiedAsUnknown` for whether it timed out with no data. */
+export interface NotifiedAlert extends NotifiedFields, Omit<AlertReference, 'timedOutWithNoData'> {}
 
 /** The reason that a notification gives for why an alert resolved. */
 export interface NotifiedResolution {

@@ -1,3 +1,4 @@
+import { getHeapStatistics } from 'node:v8';
 import { Injectable, Module, type OnModuleInit } from '@nestjs/common';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { Log } from '@tocsin/common/log/log';
@@ -27,6 +28,7 @@ import { ActiveConfig } from './active-config';
 import { createDispatch, Dispatch, type DispatchParts, type DispatchState } from './create-dispatch';
 import { DeliverDueService } from './delivery/deliver-due.service';
 import { DeliveryRunner, FlushRunner, RunnerSupervisor } from './dispatch-runners.service';
+import { LargeDeliveries } from './delivery/large-deliveries.service';
 import { AlertGauges, QueueGauges } from './dispatch.metrics';
 import { CurrentSuppression } from './flush/current-suppression';
 import { EarlyFlushesService } from './flush/early-flushes.service';
@@ -42,6 +44,8 @@ import { RouteLabels, createRouteLabelRenderer } from './route-labels.service';
 class InjectedParts implements DispatchParts, DispatchState {
   readonly state: DispatchState = this;
   readonly random = Math.random;
+  readonly heapLimitBytes = getHeapStatistics().heap_size_limit;
+  readonly largeDeliveries: LargeDeliveries;
   readonly routeLabelsOf: RouteLabelRenderer;
   readonly notifierCount: DispatchParts['notifierCount'];
   readonly actionsFor: DispatchParts['actionsFor'];
@@ -69,6 +73,7 @@ class InjectedParts implements DispatchParts, DispatchState {
     causes: TraceCauses,
   ) {
     const sizeOf = (groupId: string): number => active.groups.members(groupId).size;
+    this.largeDeliveries = new LargeDeliveries(clock);
     this.routeLabelsOf = routeLabels.render;
     this.notifierCount = () => connection.instances()?.live().length ?? 1;
     this.actionsFor = (delivery) => actions.createActions(delivery);

@@ -46,7 +46,7 @@ describe('the notification that someone has acknowledged', () => {
   });
 
   it('names the alerts that no one has acknowledged', () => {
-    const unacknowledged = [{ alertname: 'DiskFull', instance: 'db3' }];
+    const unacknowledged = [aNotifiedAlert({ labels: { alertname: 'DiskFull', instance: 'db3' } })];
     const changes = { acknowledgement: { by: 'bob', atMs, note: '', untilMs: null, unacknowledged } };
     const slack = configOf('slack', { api_url: 'https://x.test', channel: '#ops' });
     expect(acknowledged((rendering) => buildSlackMessage(slack, rendering, null), changes)).toMatchObject({

@@ -89,4 +89,11 @@ describe('marshalJson', () => {
     );
     expect(() => marshal(long)).toThrow(LimitExceeded);
   });
+
+  it('stops at the length limit, without encoding the remaining items', () => {
+    const budget = new Budget({ maxSteps: 1_000_000, maxDepth: 10, maxLength: 1_000 });
+    const items = Array.from({ length: 10_000 }, () => 'x'.repeat(98));
+    expect(() => marshalJson(new GoList(STRINGS, items), budget)).toThrow('exceeded 1000 characters');
+    expect(budget.spent).toBe(12);
+  });
 });

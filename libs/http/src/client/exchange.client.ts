@@ -10,7 +10,8 @@ import { wasIdle } from './undici.client';
 /** The content and options of an outgoing request. */
 export interface HttpRequest {
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  readonly body?: string | Uint8Array | undefined;
+  /** A list of chunks is sent as one body, which saves copying a large one. */
+  readonly body?: string | Uint8Array | readonly Uint8Array[] | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Unix socket to connect to, instead of the host of the URL or a proxy. Default: none. */
   readonly socketPath?: string | undefined;

@@ -2,7 +2,7 @@ import { isResolved } from '@tocsin/labels/alert';
 import { labelValue } from '@tocsin/labels/label-set';
 import type { StoredAlert } from '../../alerts/alert-store';
 import type { Notification } from '../../notifications/integration';
-import type { NotifiedAlert } from '../../notifications/notification-record';
+import type { AlertReference, NotifiedAlert } from '../../notifications/notification-record';
 import { findSuppressed, type Suppression } from '../../notifications/suppression';
 import { findAcknowledgement, type GroupAcknowledgements } from '../../on-call/acknowledgement';
 import type { Route } from '../../routing/route';
@@ -73,6 +73,6 @@ export function combineCallParts(parts: readonly CallPart[]): CallPart {
 }
 
 /** Several routes can match an alert, so it can be in several groups. */
-function withoutDuplicates(alerts: readonly NotifiedAlert[]): NotifiedAlert[] {
+function withoutDuplicates<Listed extends AlertReference>(alerts: readonly Listed[]): Listed[] {
   return [...new Map(alerts.map((alert) => [alert.fingerprint, alert])).values()];
 }

@@ -281,22 +281,6 @@ describe('DeliverDueService', () => {
     expect(kept[0]).toBeGreaterThan(60_000);
   });
 
-  it('gives each integration its own copy of the notification', async () => {
-    begin();
-    const received = fixture.addSibling();
-    fixture.answer = async ({ alerts, groupLabels }) => {
-      for (const alert of alerts) Object.assign(alert.labels, { alertname: 'changed' });
-      Object.assign(groupLabels, { alertname: 'changed' });
-      (alerts as unknown[]).length = 0;
-      return BUSY;
-    };
-    await fixture.fire('a');
-    await fixture.clock.advance(3_000);
-    expect(new Set(fixture.summaries())).toEqual(new Set(['firing a']));
-    expect(received).toEqual(['a {"alertname":"a"}']);
-    expect([...fixture.alertStore.alerts.values()].map(({ labels }) => labels)).toEqual([{ alertname: 'a' }]);
-  });
-
   it('gives an integration its data of the previous notification, except with a first notification', async () => {
     begin({}, { groupIntervalMs: 60_000, repeatIntervalMs: 3_600_000 });
     const kept: unknown[] = [];
@@ -338,5 +322,58 @@ describe('resolved notifications that are delivered together', () => {
     expect(run.summaries().slice(3).sort()).toEqual(['resolved a', 'resolved b', 'resolved c']);
     expect(commits.mock.calls.map(([{ writes }]) => writes.length)).toEqual([3]);
     expect(removals.mock.calls.map(([members]) => members.length)).toEqual([3]);
+  });
+});
+
+describe('a notification whose alerts change while it is pending', () => {
+  const labels = { alertname: 'a' };
+
+  it('is retried unchanged after a refresh, and with new texts and a new identity after an update', async () => {
+    begin();
+    fixture.answer = async () => BUSY;
+    const attemptAfter = async (summary: string) => {
+      await fixture.send([labels], { annotations: { summary }, startsAtMs: fixture.startMs });
+      await fixture.clock.advance(65_000);
+      return fixture.attempts.at(-1)?.notification;
+    };
+    const first = await attemptAfter('91%');
+    const refreshed = await attemptAfter('91%');
+    const updated = await attemptAfter('95%');
+    const updatedAgain = await attemptAfter('99%');
+    expect(refreshed).not.toBe(first);
+    expect(refreshed).toEqual(first);
+    expect(updated?.alerts).toMatchObject([{ annotations: { summary: '95%' } }]);
+    expect(new Set([first, updated, updatedAgain].map((one) => one?.changedAlertsHash)).size).toBe(3);
+  });
+
+  it('is replaced right away by one with the remaining alerts if an alert no longer exists', async () => {
+    begin({}, { groupBy: [] });
+    fixture.answer = async () => (fixture.attempts.length === 1 ? BUSY : DELIVERED);
+    await fixture.fire('a', 'b');
+    await fixture.clock.advance(1_000);
+    const [lost] = fixture.alertStore.alerts.values();
+    const forget = { kind: 'forget', fingerprint: lost!.fingerprint, expected: lost! } as const;
+    await fixture.alertStore.commit({ writes: [forget], arms: [] });
+    await fixture.clock.advance(1_000);
+    expect(fixture.summaries()).toEqual(['firing a, firing b', 'firing b']);
+  });
+
+  it('is kept until this notifier has the alerts with which another notifier flushed the group', async () => {
+    begin();
+    await fixture.fire('a');
+    const { alertStore, records, clock } = fixture;
+    const write = records.write.bind(records);
+    const get = vi.spyOn(alertStore.alerts, 'get');
+    const reached = vi.spyOn(alertStore, 'reached');
+    vi.spyOn(records, 'write').mockImplementationOnce((writes) => {
+      get.mockReturnValue(undefined);
+      reached.mockImplementation((_, timeoutMs) => sleep(clock, timeoutMs).then(() => false));
+      return write(writes);
+    });
+    await clock.advance(10_000);
+    expect(fixture.attempts).toEqual([]);
+    vi.restoreAllMocks();
+    await clock.advance(2_000);
+    expect(fixture.attempts.map(({ notification }) => notification.sequence)).toEqual([fixture.startMs + 1_000]);
   });
 });

@@ -56,6 +56,18 @@ describe('DeliverDueService, limits', () => {
     expect(fixture.times()).toEqual([1_000, 1_000, 2_000, 2_000, 3_000]);
   });
 
+  it.each([
+    [32, 128],
+    [256, 512],
+  ])('with a heap of %i MiB, lets %i requests to one receiver hang', async (heapMib, expected) => {
+    fixture = new DeliveryFixture({}, {}, {}, heapMib * 1_024 * 1_024);
+    fixture.start();
+    fixture.answer = (_, signal) => fixture.after(1e9, DELIVERED, signal);
+    await fixture.fire(...Array.from({ length: 700 }, (_, n) => `a${n}`));
+    await fixture.clock.advance(10_000);
+    expect(fixture.attempts).toHaveLength(expected);
+  });
+
   it('does not count notifications as failed that wait for the rate limit longer than group_interval', async () => {
     begin({ rate: { perSecond: 0.05, burst: 1 } }, { groupIntervalMs: 10_000 });
     await fixture.fire('a', 'b', 'c', 'd');

@@ -4,6 +4,7 @@ import { hasPassed } from '@tocsin/common/time/set-back';
 import { isShortRateLimit, type DeliveryOutcome, type FailureReason } from '../../notifications/delivery';
 import type { Integration } from '../../notifications/integration';
 import {
+  type AlertReference,
   type DeliveredNotification,
   isNotifiedAsFiring,
   isNotifiedAsUnknown,
@@ -16,10 +17,10 @@ import type { NotifierMetrics } from '../notifier.metrics';
 import { filterAddedAlerts } from '../steps/notify-of-changes';
 
 /** One notification on its way to one integration. */
-export interface Delivery {
+export interface Delivery<Listed extends AlertReference = AlertReference> {
   readonly integration: Pick<Integration, 'key' | 'kind' | 'receiver' | 'isShadow'>;
   readonly groupId: string;
-  readonly pending: PendingNotification;
+  readonly pending: PendingNotification<Listed>;
   /** The previous notification that this integration delivered for the group, or null if there is none. */
   readonly previous: DeliveredNotification | null;
 }

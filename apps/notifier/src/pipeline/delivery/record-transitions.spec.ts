@@ -1,11 +1,7 @@
 import { labelHash } from '@tocsin/labels/label-hash';
 import { describe, expect, it } from 'vitest';
-import {
-  NO_RECORD,
-  type NotificationRecord,
-  type NotifiedAlert,
-  type PendingNotification,
-} from '../../notifications/notification-record';
+import type { ExpandedNotification } from '../../notifications/alert-references';
+import { NO_RECORD, type NotificationRecord, type NotifiedAlert } from '../../notifications/notification-record';
 import {
   applyDelivery,
   applyFailure,
@@ -19,7 +15,7 @@ import { aNotifiedAlert } from '../../notifications/integration.contract';
 const NOW = 500_000;
 const notifiedAlert = (fingerprint: string, endsAtMs = 0): NotifiedAlert =>
   aNotifiedAlert({ fingerprint, labels: {}, annotations: {}, startsAtMs: 1, endsAtMs, generatorURL: '', version: 5 });
-const pendingOf = (sequence: number, ...alerts: NotifiedAlert[]): PendingNotification => ({
+const pendingOf = (sequence: number, ...alerts: NotifiedAlert[]): ExpandedNotification => ({
   sequence,
   reason: 'first notification',
   decidedAtMs: NOW - 10,
@@ -38,9 +34,9 @@ const pendingOf = (sequence: number, ...alerts: NotifiedAlert[]): PendingNotific
   },
 });
 const recordWith = (
-  pending: PendingNotification,
+  pending: ExpandedNotification,
   lastNotified: NotificationRecord['lastNotified'] = null,
-): NotificationRecord => ({
+): NotificationRecord<NotifiedAlert> => ({
   ...NO_RECORD,
   sequence: pending.sequence,
   pending,
@@ -72,7 +68,7 @@ describe('decideDeliveryStep', () => {
   it('sends an acknowledgement or a page, unless an older attempt has made it unnecessary', () => {
     const acknowledgement = { by: 'bob', atMs: NOW - 20, note: '', untilMs: null };
     const alert = notifiedAlert('a');
-    const stepFor = (pending: Partial<PendingNotification>, lastNotified: object) =>
+    const stepFor = (pending: Partial<ExpandedNotification>, lastNotified: object) =>
       decideDeliveryStep(
         recordWith(
           { ...pendingOf(2, alert), ...pending },
@@ -130,7 +126,7 @@ describe('decideDeliveryStep', () => {
     });
   });
 
-  it.each<[string, Partial<PendingNotification>, number, string]>([
+  it.each<[string, Partial<ExpandedNotification>, number, string]>([
     ['drops a notification that was interrupted, for the next flush', {}, NOW + 10_001, 'interrupted'],
     ['fails it if the notifier started before the deadline', {}, NOW + 10_000, 'expired'],
     ['fails it if an attempt had failed', { attempts: 1, lastError: 'refused' }, NOW + 10_001, 'expired'],
@@ -145,7 +141,7 @@ describe('decideDeliveryStep', () => {
 
   it('sends it after the deadline if it has only waited for the rate limit, and then retries it as long as others', () => {
     const sent = pendingOf(2, notifiedAlert('a'));
-    const step = (pending: PendingNotification, heldBackMs: number) =>
+    const step = (pending: ExpandedNotification, heldBackMs: number) =>
       decideDeliveryStep(recordWith(pending), to(true), NOW + 20_000, 0, heldBackMs);
     expect(step(sent, NOW)).toMatchObject({ kind: 'send', pending: { deadlineMs: NOW + 30_010 } });
     expect(step({ ...sent, attempts: 1 }, NOW)).toMatchObject({ kind: 'expired' });
@@ -153,11 +149,11 @@ describe('decideDeliveryStep', () => {
   });
 
   it('confirms that a notification was cancelled', () => {
-    expect(decideDeliveryStep({ ...NO_RECORD, isCancelled: true }, to(true), NOW)).toMatchObject({
+    expect(decideDeliveryStep({ ...NO_RECORD, pending: null, isCancelled: true }, to(true), NOW)).toMatchObject({
       kind: 'cancelled',
       next: { isCancelled: false },
     });
-    expect(decideDeliveryStep(NO_RECORD, to(true), NOW)).toEqual({ kind: 'nothing' });
+    expect(decideDeliveryStep({ ...NO_RECORD, pending: null }, to(true), NOW)).toEqual({ kind: 'nothing' });
   });
 });
 
@@ -427,7 +423,7 @@ describe('afterFailure without response', () => {
   const closing = (...alerts: NotifiedAlert[]) => ({ ...pendingOf(2, ...alerts), onMuted: 'close' as const });
   const listNotifiedAlerts = (...firing: string[]) => ({ sequence: 1, atMs: 1, firing, resolved: [], open: firing });
   const after = (
-    sent: PendingNotification,
+    sent: ExpandedNotification,
     outcome: typeof unconfirmed | typeof refused,
     lastNotified: NotificationRecord['lastNotified'],
   ) => applyFailure({ ...recordWith(sent, lastNotified) }, sent, outcome, NOW, 0.5).next.lastNotified;

@@ -1,5 +1,4 @@
 import { UTC, type Zone } from '@tocsin/go/time/zone';
-import type { AlertView } from '../../alerts/alert-store';
 import type { Notification } from '../../notifications/integration';
 import type { NotifiedAlert } from '../../notifications/notification-record';
 import type { EscalationPolicy } from '../../on-call/escalation-policy';
@@ -16,18 +15,14 @@ import type { Delivery } from './delivery-report.service';
  * Alertmanager's default messages don't show. `policy` is the escalation policy of the group's receiver.
  */
 export function noteEndedSilences(
-  { integration, pending, previous }: Delivery,
+  { integration, pending, previous }: Delivery<NotifiedAlert>,
   silences: Pick<SilenceLookup, 'isEmpty' | 'findLastEnded'>,
-  alerts: Pick<AlertView, 'get'>,
   policy: EscalationPolicy | undefined,
 ): Pick<Notification, 'why' | 'wasSilenced'> {
   if (silences.isEmpty || pending.acknowledgement !== undefined) return {};
   const { decidedAtMs, calledAtMs, why = '' } = pending;
-  const findEnded = (alert: NotifiedAlert) => {
-    // The lookup caches its results for the label sets of stored alerts.
-    const { labels } = alerts.get(alert.fingerprint) ?? alert;
-    return silences.findLastEnded(labels, Math.max(alert.startsAtMs, previous?.atMs ?? 0), decidedAtMs);
-  };
+  const findEnded = ({ labels, startsAtMs }: NotifiedAlert) =>
+    silences.findLastEnded(labels, Math.max(startsAtMs, previous?.atMs ?? 0), decidedAtMs);
   const zone = findZone(policy, integration.receiver, decidedAtMs);
   const text = describeEndedSilences(pending.alerts, findEnded, zone, decidedAtMs);
   if (text === '') return {};

@@ -29,8 +29,8 @@ function events(
     records: new Map([['default/webhook/0', { lastNotified }]]),
     nowMs: 5,
   };
-  const record = { pending: { alerts: ['a', 'b', 'c'].map(alertOf) } };
-  const decision = { verdicts: [verdict], changes: [{ integration: 'default/webhook/0', record }], escalation: null };
+  const alertsByIntegration = new Map([['default/webhook/0', ['a', 'b', 'c'].map(alertOf)]]);
+  const decision = { verdicts: [verdict], changes: [], alertsByIntegration, escalation: null };
   const flush = { group, context, decision } as unknown as GroupFlush;
   return [...buildFlushEvents(flush, createSuppressorNames(new Map(), new Map()))];
 }

@@ -124,7 +124,7 @@ function toAcknowledgementDraft(
     ...(acknowledgement && {
       acknowledgement: {
         ...acknowledgement,
-        ...(unacknowledged.length > 0 && { unacknowledged: unacknowledged.map(({ labels }) => labels) }),
+        ...(unacknowledged.length > 0 && { unacknowledged: unacknowledged.map(notified) }),
         ...(known.length > unreported.length && { knownAlerts: known.map(notified) }),
       },
     }),

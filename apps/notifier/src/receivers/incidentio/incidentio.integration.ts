@@ -8,7 +8,7 @@ import type { HttpAttempt } from '../sending/sender';
 import { renderField, truncateRunes } from '../templates/field-rules';
 import type { NotificationFacts } from '../templates/notification-facts';
 import type { Rendering } from '../templates/rendering';
-import { encodeAlertsMessage } from '../webhook/webhook.integration';
+import { areAlertsLongerThan, encodeAlertsMessage } from '../webhook/webhook.integration';
 import type { IncidentioConfig } from './incidentio.schema';
 
 /** Sends to an alert source of incident.io. */
@@ -57,8 +57,10 @@ export function buildIncidentioMessage(
   );
   const status = state === 'unknown' ? 'firing' : facts.status;
   const form = { version: '1', status, truncated, fallback, metadata: renderMetadata(config, rendering) };
-  const message = encodeAlertsMessage(facts, form);
-  if (Buffer.byteLength(message) <= MAX_BYTES) return message;
+  if (!areAlertsLongerThan(facts.alerts, MAX_BYTES)) {
+    const message = encodeAlertsMessage(facts, form);
+    if (Buffer.byteLength(message) <= MAX_BYTES) return message;
+  }
   const first = encodeAlertsMessage(facts, { ...form, listed: facts.alerts.slice(0, 1) });
   if (Buffer.byteLength(first) <= MAX_BYTES) return first;
   const short = withShortAnnotations(facts);

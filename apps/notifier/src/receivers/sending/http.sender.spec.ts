@@ -7,7 +7,7 @@ import { egressPolicy } from '@tocsin/http/client/egress.client';
 import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { DeliveryOutcome } from '../../notifications/delivery';
-import { aNotification } from '../../notifications/integration.contract';
+import { aNotification, aNotifiedAlert } from '../../notifications/integration.contract';
 import { builtIntegration, builtWithSender, configOf } from '../testing/built-integration';
 import { type IntegrationContext, rejected } from './sender';
 
@@ -97,6 +97,14 @@ describe('HttpSender', () => {
     expect(isSignedBy('old-secret', peer.only)).toBe(true);
     expect(isSignedBy('new-secret', peer.only)).toBe(true);
     expect(isSignedBy('another', peer.only)).toBe(false);
+  });
+
+  it('signs a body that is sent in chunks', async () => {
+    const alerts = Array.from({ length: 20 }, () => aNotifiedAlert({ annotations: { text: 'ü'.repeat(10_000) } }));
+    const integration = builtIntegration('webhook', { url: peer.origin(), signing: { secrets: ['secret'] } });
+    await integration.notify(aNotification({ alerts }), signal);
+    await integration.close();
+    expect(isSignedBy('secret', peer.only)).toBe(true);
   });
 
   it('does not sign requests by default', async () => {

@@ -261,7 +261,7 @@ describe('buildSlackMessage', () => {
   });
 
   const acknowledgement = { by: 'bob', atMs: 0, note: '', untilMs: null };
-  const partly = { ...acknowledgement, unacknowledged: [{ alertname: 'DiskFull' }] };
+  const partly = { ...acknowledgement, unacknowledged: [aNotifiedAlert()] };
   it.each<[string, Partial<Notification>, pretext: string | undefined, color: string]>([
     ['a call', { loudness: 'call' }, '<!channel>', 'danger'],
     ['quiet news', { loudness: 'quiet' }, '<!channel>', 'danger'],

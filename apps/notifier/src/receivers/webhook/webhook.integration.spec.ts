@@ -46,6 +46,29 @@ describe('sending to webhook', () => {
     expect(JSON.parse(peer.only.body)).toMatchObject({ receiver: 'team', externalURL: 'http://tocsin.test' });
   });
 
+  it('sends a large message in chunks, with the same bytes and a Content-Length, even after a redirect', async () => {
+    const alerts = Array.from({ length: 50 }, (_, n) =>
+      aNotifiedAlert({ labels: { n: `${n}` }, annotations: { text: '<ü😀\ud800'.repeat(1_000) } }),
+    );
+    const notification = aNotification({ alerts });
+    const proxy = await HttpPeer.start((_, response) => response.writeHead(307, { location: peer.origin() }).end());
+    const outcome = await builtIntegration('webhook', { url: proxy.origin() }).notify(notification, signal);
+    await proxy.stop();
+    const facts = new NotificationFacts(notification, 'team', 'http://tocsin.test');
+    const expected = encodeAlertsMessage(facts, { version: '4', truncated: 0, fallback: null });
+    expect(outcome).toEqual({ kind: 'delivered' });
+    expect(peer.only.body).toBe(expected);
+    expect(peer.only.headers['content-length']).toBe(String(Buffer.byteLength(expected)));
+  });
+
+  it('changes the idempotency key only if an alert has changed since the flush', async () => {
+    const integration = builtIntegration('webhook', { url: peer.origin() });
+    for (const changes of [{}, {}, { changedAlertsHash: 'a' }, { changedAlertsHash: 'a' }, { changedAlertsHash: 'b' }])
+      await integration.notify(aNotification(changes), signal);
+    const keys = peer.requests.map(({ headers }) => headers['idempotency-key']);
+    expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 2, 2, 4]);
+  });
+
   it('accepts a success whose response body is incomplete', async () => {
     const other = await HttpPeer.start((_, response) =>
       response.writeHead(200).write('x', () => response.socket?.destroy()),

@@ -1,7 +1,7 @@
 import { findSimilarName } from '@tocsin/common/errors/input-errors';
 import Handlebars from 'handlebars';
 import { type Helper, OPTIONS } from './hbs-helpers';
-import { hasName, isEmpty, toText } from './hbs-values';
+import { hasName, isEmpty, MAX_LENGTH, toText } from './hbs-values';
 
 /** An error in a Handlebars template. Its message starts with the position. */
 export class HbsTemplateError extends Error {
@@ -49,8 +49,6 @@ export function unknownName(kind: '' | 'helper ' | 'option ', name: string, know
 
 /** The maximum number of `each` iterations and partial calls in one rendering. */
 const MAX_ITERATIONS = 100_000;
-/** The maximum number of characters in the result. */
-export const MAX_LENGTH = 4_000_000;
 /** The maximum number of helper calls in one rendering. */
 const MAX_CALLS = 1_000_000;
 /** The maximum total number of characters that helpers, loops, and partials may process in one rendering. */

@@ -1,7 +1,7 @@
 import { markdownText, slackText, teamsText } from '../field-rules';
 import { httpUrl } from '../links';
 import { formatInZone } from './date-format';
-import { DATE_FORMAT, HbsDuration, HbsTime, isEmpty, toNumber, listPairs, toText } from './hbs-values';
+import { DATE_FORMAT, HbsDuration, HbsTime, isEmpty, toNumber, listPairs, toLimitedJson, toText } from './hbs-values';
 
 /**
  * A template helper. `this` holds its named arguments, such as `format="HH:mm"`. It throws if an argument is invalid.
@@ -22,7 +22,7 @@ export const HELPERS: Readonly<Record<string, Helper>> = {
   concat: (...parts) => parts.map(toText).join(''),
   default: (value, other) => (isEmpty(value) ? other : value),
   join: (list, separator = ', ') => requireList(list, 'join').map(toText).join(toText(separator)),
-  json: (value) => JSON.stringify(value ?? null),
+  json: toLimitedJson,
 
   count: (list) => requireList(list, 'count').length,
   take: (list, length) => requireList(list, 'take').slice(0, requireNumber(length, 'take')),

@@ -177,6 +177,16 @@ describe('HbsTemplates', () => {
     });
   });
 
+  it('stops `json` at the length limit, even if the template would shorten the result', () => {
+    const annotations = { description: 'x'.repeat(100_000) };
+    const alerts = Array.from({ length: 60 }, () => aNotifiedAlert({ annotations }));
+    const facts = new NotificationFacts(aNotification({ alerts }), 'team', 'http://tocsin.test');
+    expect(new HbsTemplates([], () => NOW).once(facts).text('{{truncate (json alerts) 10}}')).toMatchObject({
+      ok: false,
+      error: expect.stringContaining('exceeded 4000000 characters'),
+    });
+  });
+
   it.each([
     '{{constructor}}',
     '{{alerts.constructor}}',

@@ -8,16 +8,9 @@ import { readJsonValue } from '../render-value';
 import type { Rendered, TemplateForm, TemplateRun, Templates } from '../templates';
 import { type HbsData, toHbsData } from './hbs-data';
 import { type HbsPartial, toHandlebarsSource, WEBHOOK_PAYLOAD } from './hbs-defaults';
-import {
-  wrapHelper,
-  hbsErrorText,
-  HbsExecution,
-  limitBlocks,
-  MAX_LENGTH,
-  syntaxLimitError,
-  useHbsCompiler,
-} from './hbs-execution';
+import { wrapHelper, hbsErrorText, HbsExecution, limitBlocks, syntaxLimitError, useHbsCompiler } from './hbs-execution';
 import { HELPERS } from './hbs-helpers';
+import { MAX_LENGTH } from './hbs-values';
 
 /** The size of the compiled template cache. It needs a bound because templated URLs in files can change at any time. */
 const MAX_COMPILED = 5_000;

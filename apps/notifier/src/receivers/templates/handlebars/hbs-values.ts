@@ -6,6 +6,19 @@ import { formatInZone } from './date-format';
 
 export const DATE_FORMAT = 'YYYY-MM-DD HH:mm:ss ZZ';
 
+/** The maximum number of characters in a template's result. */
+export const MAX_LENGTH = 4_000_000;
+
+/** Encodes a value as JSON. Throws as soon as its names and texts exceed `MAX_LENGTH`, without encoding the rest. */
+export function toLimitedJson(value: unknown): string {
+  let length = 0;
+  return JSON.stringify(value ?? null, function (this: unknown, name, member: unknown) {
+    length += (Array.isArray(this) ? 1 : name.length) + (typeof member === 'string' ? member.length : 0);
+    if (length > MAX_LENGTH) throw new Error(`exceeded ${MAX_LENGTH} characters`);
+    return member;
+  });
+}
+
 /** A time in template data. It renders in a readable format, and as RFC 3339 in JSON. */
 export class HbsTime {
   constructor(readonly ms: number) {}
