@@ -3,7 +3,7 @@ import type { DeliveryLimits, DeliveryOutcome } from '../../notifications/delive
 import type { Integration, Notification } from '../../notifications/integration';
 import { NO_RECORD, type PendingNotification } from '../../notifications/notification-record';
 import type { RouteSpec } from '../../routing/route';
-import { getDeliveryDueMs } from './record-transitions';
+import { getDeliveryDueMs } from './delivery-order';
 import { BUSY, DELIVERED, DeliveryFixture } from './testing/delivery-fixture';
 
 const KEY = 'team/webhook/0';

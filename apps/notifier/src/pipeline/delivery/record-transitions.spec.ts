@@ -7,7 +7,6 @@ import {
   applyFailure,
   findAlertsLeavingGroup,
   getRetryDelayMs,
-  getDeliveryDueMs,
   decideDeliveryStep,
 } from './record-transitions';
 import { aNotifiedAlert } from '../../notifications/integration.contract';
@@ -244,23 +243,6 @@ describe('the failed notification in a record', () => {
       next: { lastFailed: failedOf(1) },
     });
   });
-});
-
-describe('getDeliveryDueMs', () => {
-  it.each<[string, Partial<NotificationRecord>, (dueMs: number) => boolean]>([
-    ['now for an update', { pending: { ...pendingOf(2), reason: 'new alerts added' } }, (dueMs) => dueMs === NOW],
-    ['earlier for a first notification', { pending: pendingOf(2) }, (dueMs) => dueMs < NOW - 86_400_000],
-    [
-      'now for a first notification that has failed before',
-      { pending: pendingOf(2), lastFailed: { ...pendingOf(1), ...pendingOf(1).group, atMs: 0, error: '' } },
-      (dueMs) => dueMs === NOW,
-    ],
-    [
-      'earliest for a cancelled notification',
-      { isCancelled: true },
-      (dueMs) => dueMs < getDeliveryDueMs({ ...NO_RECORD, pending: pendingOf(2) }, NOW),
-    ],
-  ])('is %s', (_, record, isRight) => expect(isRight(getDeliveryDueMs({ ...NO_RECORD, ...record }, NOW))).toBe(true));
 });
 
 describe('applyFailure', () => {
