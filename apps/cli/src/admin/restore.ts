@@ -9,7 +9,7 @@ import { HEARTBEAT, NOTIFIER_ENTRIES } from '@tocsin/notifier/backup/notifier-en
 import { replaceRedisState } from '@tocsin/notifier/backup/replace-redis.service';
 import { createNotifierWriters } from '@tocsin/notifier/backup/restore-notifier.service';
 import { openRestorePorts } from '@tocsin/notifier/backup/restore-ports.store';
-import { LOST_RECORD } from '@tocsin/notifier/notifications/notification-record';
+import { isHistoryLost } from '@tocsin/notifier/notifications/notification-record';
 import { replaceDiskState } from '@tocsin/state/backup/replace-directory.store';
 import { checkSnapshot, type SnapshotSummary, writeEntries } from '@tocsin/state/backup/snapshot-stream.client';
 import { hasState } from '@tocsin/state/disk/state-file.store';
@@ -82,7 +82,7 @@ export const restore: RunCommand = async (flags, [path = '', extra], console) =>
 async function checkBackup(file: FileHandle): Promise<{ summary: SnapshotSummary; unreadableRecords: number }> {
   let unreadableRecords = 0;
   const checkRecord = (texts: readonly string[]): void => {
-    if (ENTRY_CHECKS['notification-record'](texts).record === LOST_RECORD) unreadableRecords++;
+    if (isHistoryLost(ENTRY_CHECKS['notification-record'](texts).record)) unreadableRecords++;
   };
   const summary = await checkSnapshot(file, { ...ENTRY_CHECKS, 'notification-record': checkRecord });
   return { summary, unreadableRecords };

@@ -50,6 +50,8 @@ export interface NotificationRecord<Listed = AlertReference> {
   readonly lastFailed: FailedNotification | null;
   /** Set if this record replaces one that couldn't be read. See `isHistoryLost`. */
   readonly replacesUnreadable?: true;
+  /** What could be saved of `DeliveredNotification.withoutData` in the unreadable record. See `salvageRecord`. */
+  readonly salvagedWithoutData?: DeliveredNotification['withoutData'];
   /** The group's escalation. Only the special record with the integration key `ESCALATION` has one. */
   readonly escalation?: Escalation;
 }

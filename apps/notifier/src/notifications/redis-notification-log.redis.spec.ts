@@ -19,9 +19,10 @@ describe('RedisNotificationLog', () => {
     const queues = { groups: queue, deliveries: queue };
     const unreadable = new UnreadableRows(nullLog);
     const log = new RedisNotificationLog({ redis: connection.commands, keys, clock, queues, unreadable });
-    await redis.admin.hset(keys.notificationRecords('g'), 'team/webhook/0', '7 {"revision":7,"sequence":"x"}');
+    const stored = '7 {"revision":7,"sequence":"x","lastNotified":{"firing":["a"],"withoutData":{"b":"B"}}}';
+    await redis.admin.hset(keys.notificationRecords('g'), 'team/webhook/0', stored);
     const load = async () => (await log.load(['g'])).records.get('g')?.get('team/webhook/0');
-    expect(await load()).toEqual(createUnreadableRecord(7));
+    expect(await load()).toEqual({ ...createUnreadableRecord(7), salvagedWithoutData: { b: 'B' } });
     expect(unreadable.count).toBe(0);
     const record = { ...NO_RECORD, sequence: 3 };
     const change = { integration: 'team/webhook/0', expectedRevision: 7, record };

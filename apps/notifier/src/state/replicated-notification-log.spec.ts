@@ -24,6 +24,9 @@ describe('ReplicatedNotificationLog', () => {
     const load = async () => (await log.load(['g'])).records.get('g')?.get('team/webhook/0');
     stored = createUnreadableRecord(4);
     expect(await load()).toEqual({ ...LOST_RECORD, revision: 4, isCancelled: true });
+    const salvaged = { salvagedWithoutData: { b: 'B' } };
+    stored = { ...createUnreadableRecord(4), ...salvaged };
+    expect(await load()).toMatchObject(salvaged);
     stored = notified;
     expect(await load()).toEqual(notified);
     stored = createUnreadableRecord(4);

@@ -120,9 +120,10 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
     const unreadable = [...records].filter(([, record]) => isUnreadable(record));
     if (unreadable.length === 0) return records;
     const repaired = new Map(records);
-    for (const [integration, { revision }] of unreadable) {
+    for (const [integration, { revision, salvagedWithoutData }] of unreadable) {
       const known = this.replica.groups().get(groupId)?.get(integration);
-      repaired.set(integration, { ...(known ?? LOST_RECORD), revision, isCancelled: true });
+      const lost = { ...LOST_RECORD, ...(salvagedWithoutData && { salvagedWithoutData }) };
+      repaired.set(integration, { ...(known ?? lost), revision, isCancelled: true });
     }
     return repaired;
   }
