@@ -55,6 +55,8 @@ export interface OnlyMatcher {
 
 /** What was changed. A feature that lets people change something adds its actions here. */
 export type AuditAction =
+  | 'sign-in'
+  | 'sign-out'
   | 'silence.create'
   | 'silence.update'
   | 'silence.expire'

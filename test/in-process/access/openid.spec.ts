@@ -78,6 +78,26 @@ async function follow(headers: { cookie: string }) {
   return (await open('GET', `${tocsin.url}/api/tocsin/v1/events`, { headers })).on('error', () => {}).resume();
 }
 
+/** Starts two more notifiers that accept the sessions. */
+async function startCluster() {
+  const directory = await started.add(new TempDirectory());
+  directory.write('client-secret', CLIENT_SECRET);
+  const options = {
+    accessFile: directory.write('access.yml', accessFile(provider.url)),
+    externalUrl,
+    routePrefix: '/',
+  };
+  const cluster = await started.add(SimulatedCluster.start(() => CONFIG, { graceMs: 5_000 }));
+  const restart = async () => {
+    for (const notifier of cluster.notifiers) {
+      await cluster.during(notifier.halt());
+      await cluster.during(notifier.resume(cluster.place, options));
+    }
+  };
+  await restart();
+  return { cluster, restart };
+}
+
 describe('OpenID Connect', () => {
   it('signs in someone with 151 groups, and returns to the alert', async () => {
     const browser = new Browser();
@@ -163,28 +183,39 @@ describe('a session', () => {
     expect([(await getMe(session)).status, (await getMe(other)).status]).toEqual([401, 200]);
   });
 
+  it('is audited when it begins and ends', async () => {
+    await tocsin.call('POST', '/logout', await signIn('alice'));
+    const reply = await tocsin.call('GET', '/api/tocsin/v1/audit?login=alice@example.com&limit=2', await signIn('sam'));
+    expect(reply.json<AuditEntries>().entries).toMatchObject([
+      { via: 'openid', action: 'sign-out', summary: 'signed out from 127.0.0.1' },
+      { via: 'openid', action: 'sign-in', summary: 'signed in from 127.0.0.1' },
+    ]);
+  });
+
+  it('stays ended on another notifier, and after a restart', async () => {
+    const [headers, other] = [await signIn('sam'), await signIn('sam')];
+    const { cluster, restart } = await startCluster();
+    const listStatuses = async (session: { cookie: string }) => {
+      const sent = cluster.notifiers.map(({ url }) => call('GET', `${url}/api/v2/silences`, { headers: session }));
+      return (await Promise.all(sent)).map(({ status }) => status).join();
+    };
+    await cluster.during(call('POST', `${cluster.notifiers[0]?.url}/logout`, { headers }));
+    await cluster.until('the end on both notifiers', async () => (await listStatuses(headers)) === '401,401');
+    await restart();
+    expect(await cluster.during(Promise.all([headers, other].map(listStatuses)))).toEqual(['401,401', '200,200']);
+  });
+
   // After SIGKILL, Redis comes back empty.
   it.each(['SIGSTOP', 'SIGKILL'] as const)(
     'works on two other notifiers after a %s of Redis, and the audit log keeps its changes',
     async (signal) => {
       const headers = await signIn('sam');
-      const directory = await started.add(new TempDirectory());
-      directory.write('client-secret', CLIENT_SECRET);
-      const options = {
-        accessFile: directory.write('access.yml', accessFile(provider.url)),
-        externalUrl,
-        routePrefix: '/',
-      };
-      const cluster = await started.add(SimulatedCluster.start(() => CONFIG, { graceMs: 5_000 }));
-      for (const notifier of cluster.notifiers) {
-        await cluster.during(notifier.halt());
-        await cluster.during(notifier.resume(cluster.place, options));
-      }
+      const { cluster } = await startCluster();
       const urls = cluster.notifiers.map(({ url }) => url);
       const listComments = async (url: string) => {
         const reply = await call('GET', `${url}/api/tocsin/v1/audit`, { headers });
         const entries = reply.status === 200 ? reply.json<AuditEntries>().entries : [];
-        return entries.map(({ login, summary }) => `${login}${summary.slice(summary.lastIndexOf(':'))}`).join();
+        return entries.map(({ login, summary }) => `${login}: ${/before|during \d/.exec(summary)?.[0]}`).join();
       };
       const silence = async (url: string, comment: string) => {
         const sent = call('POST', `${url}/api/v2/silences`, { headers, body: aSilence({ a: 'b' }, { comment }) });

@@ -4,13 +4,20 @@ import { toComparableLogin } from '@tocsin/http/server/access/access-config';
 import type { NotifierConfig } from '../config/notifier-config';
 import { ActiveConfig } from '../pipeline/active-config';
 import { ServerUrlsModule, WebAccess } from '../server-urls/server-urls.module';
+import { sharedTable } from '../shared-rows/shared-table.provider';
+import { ENDED_SESSIONS, EndedSessionStore } from './ended-session';
 import { indexPeopleByLogin } from './find-person';
 import { LoginController } from './login.controller';
 import { LoginService } from './login.service';
 import { MeController } from './me.controller';
+import { SessionsService } from './sessions.service';
 
 /** Signs people in, and tells clients who they are. The HTTP server enforces the roles; see `AccessGate`. */
-@Module({ imports: [ServerUrlsModule], controllers: [LoginController, MeController], providers: [LoginService] })
+@Module({
+  imports: [ServerUrlsModule],
+  controllers: [LoginController, MeController],
+  providers: [sharedTable(EndedSessionStore, ENDED_SESSIONS), SessionsService, LoginService],
+})
 export class AccessModule implements OnModuleInit {
   private readonly indexesByConfig = new WeakMap<NotifierConfig, ReturnType<typeof indexPeopleByLogin>>();
 

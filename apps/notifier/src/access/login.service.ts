@@ -13,6 +13,7 @@ import { WebAccess } from '../server-urls/server-urls.module';
 import type { ClaimedPerson } from './claims';
 import { LOGIN_ATTEMPT, type LoginAttempt, toAttemptCookieName } from './login-attempt';
 import { OpenIdClient } from './openid.client';
+import { SessionsService } from './sessions.service';
 
 /** The next step of a login. `cookies` are `Set-Cookie` headers. */
 export type LoginStep =
@@ -42,6 +43,7 @@ export class LoginService {
 
   constructor(
     private readonly access: WebAccess,
+    private readonly sessions: SessionsService,
     private readonly urls: ServerUrls,
     private readonly clock: Clock,
     private readonly log: Log,
@@ -91,13 +93,14 @@ export class LoginService {
       return this.reject(request, 403, `${login} is in too many of the groups that the access file names`, '');
     }
     this.log.info('Signed in', { login, groups: groups.join(',') });
+    await this.sessions.recordSignIn(request, { login, groups });
     const cookies = [cookie, this.formatAttemptCookie(state, '')];
     return { kind: 'redirect', url: `${this.urls.external}/${attempt.next}`, cookies };
   }
 
   /** Ends the session of a request, and returns the `Set-Cookie` header that deletes its cookie. */
-  signOut(request: IncomingMessage): string {
-    this.access.file?.endSession(request);
+  async signOut(request: IncomingMessage): Promise<string> {
+    await this.sessions.end(request);
     return formatCookie(SESSION_COOKIE, '', 0, this.urls.external);
   }
 

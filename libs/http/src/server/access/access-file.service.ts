@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { isIPv4 } from 'node:net';
-import { setNewest } from '@tocsin/common/collections';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { callListeners } from '@tocsin/common/errors/isolate';
 import type { Log } from '@tocsin/common/log/log';
@@ -28,18 +27,16 @@ export type PasswordResult = { readonly user: string } | 'wrong' | 'not checked'
 /** A login, or the reason why the credentials are rejected. Null if the request has no credentials of that kind. */
 type FoundLogin = Login | string | null;
 
-/** The maximum number of signed-out sessions that a notifier remembers. */
-const MAX_ENDED_SESSIONS = 10_000;
-
 /** The `--access.file` that is in effect. It decides who sent a request, and which roles they have. */
 export class AccessFile {
   readonly rejectedLogins: RejectedLoginLog;
   /** Returns the name in the on-call file of the person with this login, or null. The notifier sets it. */
   findPerson: (login: string) => string | null = () => null;
+  /** Returns whether the person has signed out of this session. The notifier sets it. */
+  hasEnded: (session: Session) => boolean = () => false;
 
   private loaded: LoadedAccessConfig;
   private sessions: CookieSigner<Session> | null;
-  private readonly endedSessions = new Map<string, true>();
   private readonly listeners = new Set<() => void>();
   /** Two servers may share this object. Numbering the reads keeps a slow reload from undoing a newer one. */
   private lastRead = 0;
@@ -93,14 +90,6 @@ export class AccessFile {
     return new CookieSigner(kind, clientSecret, JSON.stringify([config.openId.issuer, config.openId.clientId]));
   }
 
-  /** Stops accepting the session of a request. Other notifiers still accept a copy of its cookie. */
-  endSession(request: IncomingMessage): void {
-    const session = this.findSession(request);
-    if (session === null) return;
-    setNewest(this.endedSessions, MAX_ENDED_SESSIONS, session.id, true);
-    this.notifyListeners();
-  }
-
   /** Returns whether a request has an `Authorization` header that may hold a password of `--web.config.file`. */
   mayHavePassword({ headers: { authorization = '' } }: IncomingMessage): boolean {
     return /^(?:basic|bearer)\b/i.test(authorization) && this.findToken(authorization) === undefined;
@@ -147,11 +136,12 @@ export class AccessFile {
     return session && { name: session.login, via: 'openid', groups: session.groups };
   }
 
-  private findSession({ headers: { cookie } }: IncomingMessage): Session | null {
+  /** Returns the session of a request, or null if it has none that is valid. */
+  findSession({ headers: { cookie } }: IncomingMessage): Session | null {
     if (cookie === undefined) return null;
     for (const value of readCookies(cookie, SESSION_COOKIE)) {
       const session = this.sessions?.verify(value, this.clock.nowMs());
-      if (session && !this.endedSessions.has(session.id)) return session;
+      if (session && !this.hasEnded(session)) return session;
     }
     return null;
   }
@@ -163,7 +153,8 @@ export class AccessFile {
     return headers.cookie?.includes(`${SESSION_COOKIE}=`) ? 'the session has ended or is invalid' : null;
   }
 
-  private notifyListeners(): void {
+  /** Calls the listeners of `onChange`. */
+  notifyListeners(): void {
     callListeners(this.listeners);
   }
 
