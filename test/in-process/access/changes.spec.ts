@@ -239,7 +239,7 @@ describe('the audit log', () => {
     expect(tocsin.lines.filter((line) => line.startsWith('Audit '))).toHaveLength(entries.length);
     expect(entries[4]).toMatchObject({
       id,
-      summary: expect.stringMatching(/^silenced {team="web"} until \S+: OPS-1 forged line$/),
+      summary: expect.stringMatching(/^silenced until \S+, with the comment "OPS-1\\nforged line": {team="web"}$/),
     });
     expect(entries[5]?.summary).toMatch(/^as script, replaced the silence /);
     expect(entries.find(({ action }) => action === 'reload')).not.toHaveProperty('id');

@@ -1,12 +1,11 @@
 import type { AuditEntry } from '@tocsin/api/access';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import type { Actor, AuditedChange } from '@tocsin/http/server/access/audit-log';
-import { oneLine, truncateRunes } from '../receivers/templates/field-rules';
+import { type Actor, type AuditedChange, shortenAuditText } from '@tocsin/http/server/access/audit-log';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import { decodeEvent, type TimelineBatch } from '../timeline/timeline-store';
 
-/** The longest summary, in characters. Clients choose the length of matchers and comments. */
-const MAX_SUMMARY_LENGTH = 1_000;
+/** The longest text of each field, in characters. A client could otherwise push out older entries with long ones. */
+const MAX_LENGTHS = { login: 256, id: 200, summary: 1_000 };
 
 /** The fields of an entry that a timeline event has no place for. */
 interface AuditDetail extends Pick<AuditEntry, 'login' | 'via' | 'action' | 'id'> {
@@ -24,14 +23,20 @@ export interface AuditQuery {
   readonly limit: number;
 }
 
-/** Reduces a summary to one line of limited length. */
-export function shortenSummary(summary: string): string {
-  return truncateRunes(oneLine(summary), MAX_SUMMARY_LENGTH);
+/** Returns who made a change and the change, with each text reduced to one line of limited length. */
+export function limitFields({ login, via }: Actor, { action, id, summary }: AuditedChange): Actor & AuditedChange {
+  return {
+    login: shortenAuditText(login, MAX_LENGTHS.login),
+    via,
+    action,
+    ...(id !== undefined && { id: shortenAuditText(id, MAX_LENGTHS.id) }),
+    summary: shortenAuditText(summary, MAX_LENGTHS.summary),
+  };
 }
 
 /** Converts a change to the form in which the timeline's stores keep it. */
-export function toAuditEvent({ login, via }: Actor, change: AuditedChange, atMs: number, key: string): TimelineEvent {
-  const { action, id, summary } = change;
+export function toAuditEvent(change: Actor & AuditedChange, atMs: number, key: string): TimelineEvent {
+  const { login, via, action, id, summary } = change;
   const detail: AuditDetail = { key, login, via, action, ...(id !== undefined && { id }) };
   return { atMs, kind: 'system', message: summary, detail: { ...detail } };
 }

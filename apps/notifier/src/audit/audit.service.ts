@@ -13,7 +13,7 @@ import {
   AuditSearch,
   decodeBatches,
   getAuditKey,
-  shortenSummary,
+  limitFields,
   toAuditEntry,
   toAuditEvent,
 } from './audit-entry';
@@ -68,10 +68,10 @@ export class AuditService implements AuditLog {
   }
 
   async record(actor: Actor, change: AuditedChange): Promise<void> {
-    const shortened = { ...change, summary: shortenSummary(change.summary) };
-    logChange(this.log, actor, shortened);
+    const limited = limitFields(actor, change);
+    logChange(this.log, limited, limited);
     if (this.waiting.length >= MAX_WAITING) return;
-    this.waiting.push(toAuditEvent(actor, shortened, this.clock.nowMs(), randomBytes(9).toString('base64url')));
+    this.waiting.push(toAuditEvent(limited, this.clock.nowMs(), randomBytes(9).toString('base64url')));
     await resultWithin(this.clock, WRITE_LIMIT_MS, this.write());
   }
 
@@ -111,7 +111,8 @@ export class AuditService implements AuditLog {
         const batch = this.waiting.slice(0, MAX_BATCH);
         await this.store.append(batch);
         this.waiting.splice(0, batch.length);
-        this.remembered = [...this.remembered, ...batch].slice(-MAX_REMEMBERED);
+        this.remembered.push(...batch);
+        this.remembered.splice(0, this.remembered.length - MAX_REMEMBERED);
         this.failure.recovered('The audit log can be written again');
       }
     } catch (error) {

@@ -39,6 +39,21 @@ export function recordIfApplied(audit: AuditLog, actor: Actor, change: AuditedCh
   };
 }
 
+/** The room for the note in a shortened text, in characters. */
+const CUT_NOTE_LENGTH = 30;
+
+/**
+ * Reduces a text for the audit log to one line of at most `maxLength` UTF-16 code units. A longer text loses its middle,
+ * which is replaced by a note such as `[… 120 characters cut …]`.
+ */
+export function shortenAuditText(text: string, maxLength: number): string {
+  const line = text.replace(/[\s\p{Cc}\p{Bidi_Control}]+/gu, ' ').trim();
+  if (line.length <= maxLength) return line.toWellFormed();
+  const kept = Math.floor((maxLength - CUT_NOTE_LENGTH) / 2);
+  const note = `[… ${line.length - 2 * kept} characters cut …]`;
+  return `${line.slice(0, kept)}${note}${line.slice(-kept)}`.toWellFormed();
+}
+
 /** Writes the log line of a change. */
 export function logChange(log: Log, { login, via }: Actor, { action, id, summary }: AuditedChange): void {
   log.info('Audit', { login, via, action, ...(id !== undefined && { id }), summary });
