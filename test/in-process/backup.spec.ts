@@ -322,13 +322,28 @@ describe('tocsin restore', () => {
     expect(listSent()).toEqual(['firing Open', 'firing Open']);
   });
 
-  it('leaves the audit log in Redis as it is', async () => {
+  it.each([STORES, STORES.toReversed()])('moves the audit log from %s to %s', async (from, to) => {
+    const { source, config, file } = await setUp(from);
+    for (const name of ['First', 'Second']) await source.silence(name);
+    await source.backUp(file);
+    const target = await Installation.start(config, await openStore(to));
+    await target.restore(file);
+    const listSilenced = async (installation: Installation) => {
+      const { entries } = await installation.request<AuditEntries>('GET', '/api/tocsin/v1/audit');
+      return entries.filter(({ action }) => action === 'silence.create');
+    };
+    expect(await listSilenced(target)).toHaveLength(2);
+    expect(await listSilenced(target)).toEqual(await listSilenced(source));
+  });
+
+  it('keeps the later entries of the audit log in Redis', async () => {
     const { source, file } = await setUp('Redis');
+    await source.silence('Earlier');
     await source.backUp(file);
     await source.silence('Later');
     await source.restore(file);
     const { entries } = await source.request<AuditEntries>('GET', '/api/tocsin/v1/audit');
-    expect(entries.map(({ action }) => action)).toEqual(['silence.create', 'backup']);
+    expect(entries.map(({ action }) => action)).toEqual(['silence.create', 'backup', 'silence.create']);
   });
 
   it('replaces the state in a Redis Cluster, on the shard that has it', async () => {

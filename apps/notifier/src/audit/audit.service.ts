@@ -7,7 +7,6 @@ import { Clock, resultWithin, type Timer } from '@tocsin/common/time/clock';
 import { type Actor, type AuditedChange, type AuditLog, logChange } from '@tocsin/http/server/access/audit-log';
 import { StateConnection } from '../cluster/state-connection';
 import type { TimelineEvent } from '../timeline/timeline-event';
-import { TimelineStore } from '../timeline/timeline-store';
 import {
   type AuditQuery,
   AuditSearch,
@@ -17,15 +16,13 @@ import {
   toAuditEntry,
   toAuditEvent,
 } from './audit-entry';
+import { AuditStore } from './audit.store';
 
 /** The command-line settings of the audit log. */
 export abstract class AuditOptions {
   /** How long entries are kept, ms. Default: 400 days. Source: `--audit.retention`. */
   abstract readonly auditRetentionMs: number;
 }
-
-/** The audit log's own instance of the timeline's store. */
-export abstract class AuditStore extends TimelineStore {}
 
 /** The maximum number of entries that wait for the store. Later ones are only logged. */
 const MAX_WAITING = 50_000;

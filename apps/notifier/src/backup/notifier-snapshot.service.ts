@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import type { SnapshotEntry } from '@tocsin/state/backup/snapshot';
 import type { SnapshotSource } from '@tocsin/state/backup/snapshot.controller';
+import { AuditStore, readOldestFirst } from '../audit/audit.store';
 import { StateConnection } from '../cluster/state-connection';
 import { isUnreadable } from '../notifications/notification-record';
 import { LinkKeyService } from '../on-call/link-key.store';
@@ -12,6 +13,7 @@ import { LastMatches } from '../silences/last-matches.service';
 import { withoutPending } from '../state/merge-records';
 import { knownGroups, StatePorts } from '../state/state-ports';
 import { StateReadiness } from '../state/state-readiness.service';
+import { encodeEvent } from '../timeline/timeline-store';
 import { HEARTBEAT, toAlertEntry, toRecordEntry } from './notifier-entries';
 
 /** The number of groups or failed notifications in one read. */
@@ -35,6 +37,7 @@ export class NotifierSnapshotService implements SnapshotSource {
     private readonly linkKey: LinkKeyService,
     private readonly usedConfigs: UsedConfigs,
     private readonly lastMatches: LastMatches,
+    private readonly audit: AuditStore,
     private readonly clock: Clock,
   ) {}
 
@@ -60,6 +63,7 @@ export class NotifierSnapshotService implements SnapshotSource {
     if (key === null) throw new Error('the signing key cannot be read');
     yield ['link-key', key];
     for (const config of await this.usedConfigs.all()) yield ['used-config', JSON.stringify(config)];
+    for await (const event of readOldestFirst(this.audit)) yield ['audit', encodeEvent(event)];
     yield* this.readRecords();
     for (const [id, atMs] of await this.lastMatches.all()) yield ['silence-match', id, String(atMs)];
 

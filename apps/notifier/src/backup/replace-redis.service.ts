@@ -24,8 +24,8 @@ export async function replaceRedisState(backend: RedisBackend, fill: () => Promi
   const { redis, keys, clock } = backend;
   await rejectRunningInstances(backend);
   const oldEpoch = (await redis.commands.get(keys.epoch())) ?? '';
-  const notInBackups = [keys.pushedGroups(), keys.pushedGroupChanges(), keys.audit()];
-  const kept = new Set([keys.epoch(), keys.alertPosition(), ...notInBackups]);
+  const merged = [keys.pushedGroups(), keys.pushedGroupChanges(), keys.audit()];
+  const kept = new Set([keys.epoch(), keys.alertPosition(), ...merged]);
   const oldKeys = (await listKeys(backend)).filter((key) => !kept.has(key));
 
   const epoch = new RedisEpoch(redis.commands, keys, randomUUID(), backend.unusableBecause);

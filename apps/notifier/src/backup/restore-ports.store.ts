@@ -5,6 +5,7 @@ import { createRedisText, type StoredText } from '@tocsin/state/values/stored-te
 import type { AlertWrite } from '../alerts/alert-store';
 import { type Liveness, RedisLiveness } from '../alerts/liveness.store';
 import { runCommit } from '../alerts/redis-alert-commands';
+import { type AuditStore, openAuditStore } from '../audit/audit.store';
 import type { NotificationLog } from '../notifications/notification-log';
 import { RedisNotificationLog } from '../notifications/redis-notification-log.store';
 import { openDiskLinkKey } from '../on-call/link-key.store';
@@ -23,6 +24,8 @@ export interface RestorePorts {
   readonly usedConfigs: UsedConfigs;
   readonly lastMatches: LastMatches;
   readonly records: NotificationLog;
+  /** In Redis, it still has the entries from before the restore. */
+  readonly audit: AuditStore;
   readonly openTable: OpenTable;
   /** Commits the writes, and returns the version that the stored alerts have. */
   readonly commitAlerts: (writes: readonly AlertWrite[]) => Promise<number>;
@@ -30,10 +33,12 @@ export interface RestorePorts {
 
 /** Opens the stores that a restore writes to, in SQLite or Redis. */
 export function openRestorePorts(backend: Backend): RestorePorts {
-  return backend.kind === 'embedded' ? openOnDisk(backend) : openInRedis(backend);
+  // A restore doesn't know `--audit.retention`, so it keeps everything since 1970. The notifier applies the flag.
+  const audit = openAuditStore(backend, backend.clock.nowMs());
+  return { audit, ...(backend.kind === 'embedded' ? openOnDisk(backend) : openInRedis(backend)) };
 }
 
-function openOnDisk({ store, clock }: DiskBackend): RestorePorts {
+function openOnDisk({ store, clock }: DiskBackend): Omit<RestorePorts, 'audit'> {
   const { alertStore, records, liveness } = openDiskPorts(store, clock, Infinity, []);
   return {
     liveness,
@@ -49,7 +54,7 @@ function openOnDisk({ store, clock }: DiskBackend): RestorePorts {
   };
 }
 
-function openInRedis({ redis: { commands: redis }, keys, clock }: RedisBackend): RestorePorts {
+function openInRedis({ redis: { commands: redis }, keys, clock }: RedisBackend): Omit<RestorePorts, 'audit'> {
   const source = { redis, keys, unreadable: new UnreadableRows(nullLog) };
   // No notifier follows the change stream, so it needs to keep nothing.
   const getWriter = () => ({ ...source, nowMs: clock.nowMs(), writer: 'restore', keepMs: 0 });
