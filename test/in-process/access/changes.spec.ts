@@ -53,7 +53,7 @@ async function start() {
 }
 
 describe('an override', () => {
-  it("can't change a schedule that pages only for other teams, except for one's own shifts", async () => {
+  it("can't change a schedule that doesn't name the person, except for one's own shifts", async () => {
     const routes = ['web', 'db'].map((team) => ({ receiver: team, matchers: [`team=${team}`] }));
     const receivers = [{ name: 'team' }, { name: 'web' }, { name: 'db' }];
     const setup = {
@@ -67,7 +67,7 @@ people:
   alice: { contacts: [{ email: alice@example.com }], handoff_message: false }
   bob: { contacts: [{ email: bob@example.com }], handoff_message: false }
   carol: { contacts: [{ email: carol@example.com }], handoff_message: false }
-schedules: { web: { rotations: [{ people: [bob] }] }, db: { rotations: [{ people: [bob] }] } }
+schedules: { web: { rotations: [{ people: [bob] }], overrides: [{ person: alice, from: 2020-01-01, until: 2020-01-02 }] }, db: { rotations: [{ people: [bob] }] } }
 escalation_policies: { web: { steps: [{ notify: [schedule: web] }] }, db: { steps: [{ notify: [schedule: db] }] } }
 `,
     };
@@ -77,12 +77,16 @@ escalation_policies: { web: { steps: [{ notify: [schedule: web] }] }, db: { step
     const rejected = await add(alice, { person: 'alice', insteadOf: 'bob' });
     expect(rejected.status).toBe(403);
     expect(rejected.text.trim()).toBe(
-      'You may act only on alerts with team="web", and schedule "db" pages for none of them.',
+      `You may only give away your own shifts, and change the schedules that name you. Schedule "db" doesn't name you.`,
     );
+    const { id } = (await add(root, { person: 'carol', schedule: 'db', until: '90m' })).json<{ id: string }>();
+    // This would replace Bob in `db` as soon as Carol's override is expired.
+    expect((await add(alice, { person: 'alice', insteadOf: 'bob' })).status).toBe(403);
     expect((await add(alice, { person: 'alice', schedule: 'web' })).status).toBe(200);
-    const { id } = (await add(root, { person: 'carol', schedule: 'db' })).json<{ id: string }>();
     expect((await tocsin.call('DELETE', `${API}/overrides/${id}`, alice)).status).toBe(403);
     await add(root, { person: 'alice', schedule: 'db', until: '2h' });
+    // Carol's override is now hidden by Alice's.
+    expect((await tocsin.call('DELETE', `${API}/overrides/${id}`, alice)).status).toBe(403);
     expect((await add(alice, { person: 'bob', schedule: 'db' })).status).toBe(200);
   });
 });

@@ -4,7 +4,6 @@ import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
-import { formatOnly } from '@tocsin/http/server/access/permission';
 import { explainNoEffect, type LiveOverride, OverrideStore } from '../on-call/live-override';
 import { ActiveConfig } from '../pipeline/active-config';
 import { retryConflicts } from '../shared-rows/change-rows.service';
@@ -95,11 +94,11 @@ export class OverridesService {
     await this.store.write(ended.map(({ id, version }) => ({ kind: 'delete', id, expectedVersion: version })));
   }
 
-  private checkPermission({ changes }: OverridePlan, rights: ShiftRights): void {
-    const foreign = findForeignSchedule(rights, changes, this.active.config);
+  private checkPermission(plan: OverridePlan, rights: ShiftRights): void {
+    const foreign = findForeignSchedule(rights, plan, this.active.config.schedules);
     if (foreign === null) return;
-    const limit = `You may act only on alerts with ${formatOnly(rights.only)}`;
-    throw new ForbiddenException(`${limit}, and schedule ${quote(foreign.name)} pages for none of them.`);
+    const limit = 'You may only give away your own shifts, and change the schedules that name you.';
+    throw new ForbiddenException(`${limit} Schedule ${quote(foreign.name)} doesn't name you.`);
   }
 
   private report(action: 'added' | 'expired', { rows }: OverridePlan, by: string): void {
