@@ -16,6 +16,14 @@ async function start(): Promise<PagingRun> {
   return run;
 }
 
+/** Starts a run in which Alice has just got a page with links. */
+async function startWithLink() {
+  const run = await PagingRun.start(started, () => [{ ntfy: 'alice' }]);
+  await run.notifier.fire(['DiskFull']);
+  const [link = '', silenceLink = ''] = new Set(JSON.stringify(run.arrivals).match(/http:\/\/tocsin\.test\/a\/[\w-]+/g));
+  return { run, link, silenceLink };
+}
+
 const listPages = ({ log }: PagingRun): string[] => log.filter((line) => !line.endsWith('update'));
 
 describe('reassigning', () => {
@@ -86,15 +94,41 @@ describe('reassigning', () => {
     expect(listPages(run)).toEqual(['0s alice']);
   });
 
-  it('works from the confirmation screen, unless someone else has acknowledged', async () => {
-    const run = await PagingRun.start(started, () => [{ ntfy: 'alice' }]);
-    await run.notifier.fire(['DiskFull']);
-    const [link = ''] = /http:\/\/tocsin\.test\/a\/[\w-]+/.exec(JSON.stringify(run.arrivals)) ?? [];
-    expect(await run.open(link)).toMatch(/<option value="dave">.*<button>Reassign<\/button>/);
-    expect(await run.open(`${link}?do=reassign`, { to: 'dave' })).toMatch(/^200 .*<h1>Reassigned to dave<\/h1>/);
-    await run.post('acknowledgement', { by: 'dave' });
+  it('works from the confirmation screen, only to the next person, unless someone else has acknowledged', async () => {
+    const { run, link } = await startWithLink();
+    const screen = await run.open(link);
+    expect(screen).toContain('<button>Reassign to next person</button>');
+    expect(screen).not.toMatch(/bob|carol|dave/);
+    expect(await run.open(`${link}?do=reassign`, { to: 'dave' })).toMatch(/^200 .*<h1>Reassigned to bob<\/h1>/);
+    await run.post('acknowledgement', { by: 'bob' });
     expect(await run.open(link)).not.toContain('Reassign');
-    expect(await run.open(`${link}?do=reassign`, { to: '' })).toContain('<h1>Already acknowledged by dave</h1>');
-    expect(listPages(run).filter((line) => !line.endsWith('ntfy'))).toEqual(['0s dave']);
+    expect(await run.open(`${link}?do=reassign`, {})).toContain('<h1>Already acknowledged by bob</h1>');
+    expect(listPages(run).filter((line) => !line.endsWith('ntfy'))).toEqual(['0s bob']);
+  });
+});
+
+describe('a link that is used again and again', () => {
+  const countEntries = async ({ notifier }: PagingRun, wanted: string) => {
+    const { entries } = (await notifier.request('GET', '/api/tocsin/v1/audit')) as AuditEntries;
+    return entries.filter(({ action }) => action === wanted).length;
+  };
+
+  it('unacknowledges and reassigns five times an hour, and can always acknowledge', async () => {
+    const { run, link } = await startWithLink();
+    for (let round = 0; round < 8; round++) {
+      expect(await run.open(link, {})).toMatch(/^200 .*acknowledged by alice/i);
+      await run.open(`${link}?do=unacknowledge`, {});
+    }
+    expect([await countEntries(run, 'acknowledge'), await countEntries(run, 'unacknowledge')]).toEqual([6, 5]);
+    expect(await run.open(`${link}?do=reassign`, {})).toMatch(/^400 .*used 5 times within an hour/);
+  });
+
+  it('silences five times an hour', async () => {
+    const { run, silenceLink } = await startWithLink();
+    for (let round = 0; round < 7; round++) {
+      await run.open(silenceLink, {});
+      await run.passMinutes(1.1);
+    }
+    expect(await countEntries(run, 'silence.create')).toBe(5);
   });
 });

@@ -24,8 +24,7 @@ export interface ConfirmationScreenContext {
   readonly nowMs: number;
   /** The graph of the first alert, if it is available. */
   readonly graph: AlertGraph | null;
-  /** The people to whom the alerts can be reassigned. If it is empty, the screen doesn't offer that. */
-  readonly assignees: readonly string[];
+  readonly canReassign: boolean;
 }
 
 const MAX_ALERTS = 5;
@@ -44,7 +43,7 @@ const BUTTONS: Readonly<Record<LinkedAction, string>> = { acknowledge: 'Acknowle
  */
 export function renderConfirmationScreen(
   state: LinkState,
-  { externalUrl, nonce, nowMs, graph, assignees }: ConfirmationScreenContext,
+  { externalUrl, nonce, nowMs, graph, canReassign }: ConfirmationScreenContext,
 ): ConfirmationScreen {
   const { status, title, text, alerts = [], button, canUnacknowledge = false } = getContent(state, nowMs);
   const [first] = alerts;
@@ -64,7 +63,7 @@ export function renderConfirmationScreen(
     link(externalUrl + toWebUiPath(alerts), ['All alerts', 'Open alert'][alerts.length] ?? 'Open alerts'),
     runbook ? link(runbook, 'Runbook') : '',
     canUnacknowledge ? form('unacknowledge', 'Unacknowledge') : '',
-    assignees.length > 0 ? renderReassignForm(assignees) : '',
+    canReassign ? form('reassign', 'Reassign to next person') : '',
   ];
   const html = [
     '<!DOCTYPE html><html lang="en"><head><meta charset="utf-8">',
@@ -76,12 +75,6 @@ export function renderConfirmationScreen(
     `<nav>${buttons.join('')}</nav></main></body></html>\n`,
   ].join('');
   return { status, html };
-}
-
-function renderReassignForm(people: readonly string[]): string {
-  const options = people.map((name) => `<option value="${escapeHtml(name)}">${escapeHtml(name)}</option>`);
-  const select = `<select name="to" aria-label="Reassign to"><option value="">Next person</option>${options.join('')}</select>`;
-  return `<form class="reassign" method="post" action="?do=reassign">${select}<button>Reassign</button></form>`;
 }
 
 /** Returns the web UI's path for these alerts: one alert's details, a filtered list, or the list of all alerts. */
@@ -172,7 +165,7 @@ function getContent(state: LinkState, nowMs: number): Content {
       return { status: 200, title: `Reassigned to ${state.to}`, text, alerts: state.alerts };
     }
     case 'not reassigned': {
-      const text = `${state.message.charAt(0).toUpperCase()}${state.message.slice(1)}${state.message.endsWith('?') ? '' : '.'}`;
+      const text = `${state.message.charAt(0).toUpperCase()}${state.message.slice(1)}${state.message.endsWith('.') ? '' : '.'}`;
       return { status: 400, title: 'Not reassigned', text, alerts: state.alerts, button: BUTTONS.acknowledge };
     }
     case 'possible': {
@@ -228,7 +221,6 @@ const STYLE = [
   'text{fill:var(--dim);font-size:12px}.firing{fill:var(--soft)}.threshold{stroke:var(--red);stroke-dasharray:5 4}',
   '.series{fill:none;stroke:#4a82d4;stroke-width:2;stroke-linecap:round;stroke-linejoin:round}',
   'nav{position:sticky;bottom:0;display:flex;flex-wrap:wrap;gap:.5rem;padding:1rem 0;background:var(--ground)}nav>*{flex:1 0 40%;display:grid}',
-  'nav>.reassign{flex-basis:100%;grid-template-columns:1fr 1fr;gap:.5rem}select{min-width:0}',
-  'a,button,select{padding:.75rem 0;border:0;border-radius:4px;box-shadow:inset 0 0 0 1px var(--line);background:var(--surface);color:inherit;font:inherit;font-weight:600;text-align:center;text-decoration:none}',
+  'a,button{padding:.75rem 0;border:0;border-radius:4px;box-shadow:inset 0 0 0 1px var(--line);background:var(--surface);color:inherit;font:inherit;font-weight:600;text-align:center;text-decoration:none}',
   'nav>:first-child{flex-basis:100%}nav>a:first-child,nav>:first-child button{padding:1rem 0;box-shadow:none;background:#3d6cb5;color:#fff}',
 ].join('');

@@ -69,7 +69,7 @@ export class LinksController {
           .type('text/xml; charset=utf-8')
           .send(await this.pressKey(token, form.get('Digits')));
       case 'reassign':
-        return this.sendScreen(reply, await this.reassignment.reassign(token, form.get('to') || null));
+        return this.sendScreen(reply, await this.reassignment.reassign(token));
       case 'unacknowledge':
         return this.sendScreen(reply, await this.actions.unacknowledge(token));
       default:
@@ -85,7 +85,7 @@ export class LinksController {
     }
     let state: LinkState;
     try {
-      state = await (key === KEYS.acknowledge ? this.actions.act(token) : this.reassignment.reassign(token, null));
+      state = await (key === KEYS.acknowledge ? this.actions.act(token) : this.reassignment.reassign(token));
     } catch (error) {
       // After an error status, Twilio would hang up without telling the person what happened.
       this.log.warn('Cannot handle the key of a phone call; the call offers the keys again', { err: error });
@@ -151,7 +151,7 @@ export class LinksController {
       nonce,
       nowMs: this.clock.nowMs(),
       graph,
-      assignees: this.reassignment.listTargets(state),
+      canReassign: this.reassignment.isOffered(state),
     });
     void reply
       .status(status)

@@ -57,10 +57,10 @@ export type ReassignResult =
 export class ReassignmentsService {
   constructor(private readonly parts: ReassignmentsParts) {}
 
-  /** Returns the people to whom a group's alerts can be reassigned. Empty if the group has no escalation policy. */
-  listTargets(groupId: string): readonly string[] {
+  /** Returns whether a group has an escalation policy, without which its alerts can't be reassigned. */
+  hasPolicy(groupId: string): boolean {
     const group = this.parts.group(groupId);
-    return group === null || this.parts.findPolicy(group.receiver) === undefined ? [] : this.parts.listPeople();
+    return group !== null && this.parts.findPolicy(group.receiver) !== undefined;
   }
 
   /** Reassigns alerts and ends their acknowledgement. Resolves once the change is durable. */
@@ -118,7 +118,7 @@ export class ReassignmentsService {
     const candidates = new Set(people.filter((name) => !paged.has(name) || recent.has(name)));
     const next = findNextPerson(resolveSteps({ rounds: policy.steps }, nowMs), person, candidates);
     if (next !== null) return { to: next };
-    return { message: 'no one is left to page in the later steps; name the person to reassign to' };
+    return { message: 'no one is left to page in the later steps; choose a person in the web UI' };
   }
 }
 
