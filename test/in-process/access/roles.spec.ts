@@ -129,6 +129,15 @@ describe('with an access file', () => {
     expect(reply.status).toBe(status);
   });
 
+  it('one login cannot hold all event streams', async () => {
+    const follow = (name: string) => open('GET', `${tocsin.url}/api/tocsin/v1/events`, { headers: bearer(name) });
+    const streams = await Promise.all(Array.from({ length: 26 }, () => follow('viewer')));
+    const other = await follow('admin');
+    for (const stream of [...streams, other]) stream.destroy();
+    expect(streams.map(({ statusCode }) => statusCode)).toContain(503);
+    expect(other.statusCode).toBe(200);
+  });
+
   it('the notifier asks the evaluator in its process without a login', async () => {
     expect((await tocsin.call('GET', '/api/tocsin/v1/rules', bearer('viewer'))).status).toBe(200);
   });

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
+import { UNRESTRICTED } from '@tocsin/http/server/access/identity';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { afterEach, describe, expect, it } from 'vitest';
 import { EventsController } from './events.controller';
@@ -23,7 +24,7 @@ describe('EventsController', () => {
       const setTimeout = response.setTimeout.bind(response);
       response.setTimeout = (ms, callback) => setTimeout(ms / 600, callback);
       const reply = { hijack: () => undefined, raw: response } as unknown as FastifyReply;
-      void controller.get({}, raw as unknown as FastifyRequest, reply);
+      void controller.get({}, raw as unknown as FastifyRequest, reply, UNRESTRICTED);
     });
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const client = connect((server.address() as AddressInfo).port, '127.0.0.1');

@@ -1,7 +1,9 @@
 import { pipeline, Readable } from 'node:stream';
 import { constants, createGzip } from 'node:zlib';
 import { Controller, Get, Query, Req, Res } from '@nestjs/common';
-import { Requires } from '@tocsin/http/server/access/access.decorator';
+import { Caller, Requires } from '@tocsin/http/server/access/access.decorator';
+import { toComparableLogin } from '@tocsin/http/server/access/access-config';
+import type { Identity } from '@tocsin/http/server/access/identity';
 import { ProblemError } from '@tocsin/http/server/http.errors';
 import { acceptsGzip } from '@tocsin/http/server/negotiation';
 import { Operation } from '@tocsin/http/server/operation.decorator';
@@ -42,11 +44,16 @@ export class EventsController {
     @Query() query: Readonly<Record<string, unknown>>,
     @Req() request: FastifyRequest,
     @Res() reply: FastifyReply,
+    @Caller() { login, via }: Identity,
   ): Promise<void> {
     const lastId = query['after'] ?? request.headers['last-event-id'];
-    const stream = await this.feed.open(typeof lastId === 'string' ? lastId : null);
+    const owner = via === 'anonymous' ? null : `${via} ${toComparableLogin(login)}`;
+    const stream = await this.feed.open(typeof lastId === 'string' ? lastId : null, owner);
     if (stream === null) {
-      throw new ProblemError({ kind: 'overloaded', message: 'too many clients have the web UI open, try again later' });
+      throw new ProblemError({
+        kind: 'overloaded',
+        message: 'too many clients have the web UI open; close other tabs, or try again later',
+      });
     }
     const isCompressed = acceptsGzip(request.headers['accept-encoding']);
     reply.hijack();

@@ -14,7 +14,9 @@ const UPDATE_DELAY_MS = 25;
 /** After the last client has left, the snapshot is kept for this long, in case one reconnects. */
 const KEEP_SNAPSHOT_MS = 180_000;
 const HEARTBEAT_MS = 15_000;
+/** The maximum number of streams of all logins together. Clients without a login have as many again. */
 export const MAX_CLIENTS = 250;
+const MAX_CLIENTS_PER_LOGIN = 25;
 
 /** The events for one client. */
 export interface LiveStream {
@@ -75,12 +77,15 @@ export class LiveFeedService {
     this.updateAt(Math.max(nowMs + UPDATE_DELAY_MS, isPausing ? this.updatedAtMs + this.intervalMs : -Infinity));
   }
 
-  /** Opens a stream that resumes after the event `lastId`, if given. Returns null if there are too many clients. */
-  async open(lastId: string | null): Promise<LiveStream | null> {
-    if (this.isStopped || this.clients.size >= MAX_CLIENTS) return null;
+  /**
+   * Opens a stream that resumes after the event `lastId`, if given. `owner` identifies the user or token, and is null
+   * without a login. Returns null if there are too many clients.
+   */
+  async open(lastId: string | null, owner: string | null = null): Promise<LiveStream | null> {
+    if (this.isStopped || !this.hasRoomFor(owner)) return null;
     this.follow();
     this.follow = () => {};
-    const client = new LiveClient(this.clock);
+    const client = new LiveClient(this.clock, owner);
     this.clients.add(client);
     if (this.refresh) await this.refresh();
     await this.update();
@@ -96,6 +101,13 @@ export class LiveFeedService {
     this.timer?.cancel();
     for (const client of this.clients) client.end();
     await this.updating;
+  }
+
+  private hasRoomFor(owner: string | null): boolean {
+    const owners = Array.from(this.clients, (client) => client.owner);
+    const own = owners.filter((one) => one === owner).length;
+    if (owner === null) return own < MAX_CLIENTS;
+    return own < MAX_CLIENTS_PER_LOGIN && owners.filter((one) => one !== null).length < MAX_CLIENTS;
   }
 
   private async *eventsFor(client: LiveClient, lastId: string | null): AsyncGenerator<string> {
@@ -216,7 +228,10 @@ class LiveClient {
   hasEnded = false;
   private wake = new AbortController();
 
-  constructor(private readonly clock: Clock) {}
+  constructor(
+    private readonly clock: Clock,
+    readonly owner: string | null,
+  ) {}
 
   /** Resolves at the next `notify`, after the timeout, and when the client ends. */
   async waitForChanges(timeoutMs: number): Promise<void> {

@@ -426,5 +426,8 @@ describe('LiveFeedService', () => {
   it('limits the number of clients', async () => {
     for (let count = 0; count < MAX_CLIENTS; count++) expect(await feed.open(null)).not.toBeNull();
     expect(await feed.open(null)).toBeNull();
+    // Clients without a login don't lock users out.
+    for (let count = 0; count < MAX_CLIENTS; count++) expect(await feed.open(null, `user ${count}`)).not.toBeNull();
+    expect(await feed.open(null, 'another user')).toBeNull();
   });
 });
