@@ -217,7 +217,7 @@ describe('the audit log', () => {
       `${API}/failed-notifications/${encodeURIComponent((await findFailed()).id)}/retry`,
       alice,
     );
-    await tocsin.call('DELETE', `${API}/failed-notifications/${encodeURIComponent((await findFailed()).id)}`, alice);
+    await tocsin.call('DELETE', `${API}/failed-notifications/${encodeURIComponent((await findFailed()).id)}`, root);
     await tocsin.call('POST', path, alice, { alerts });
     await tocsin.call('DELETE', path, alice);
     const id = await silence(alice, aSilence({ team: 'web' }, { comment: 'OPS-1\nforged line' }));
@@ -234,7 +234,9 @@ describe('the audit log', () => {
 
     const entries = (await listAudit()).toReversed();
     expect(entries.map(({ login, via, action }) => `${login} ${via} ${action}`)).toEqual([
-      ...['retry', 'dismiss', 'acknowledge', 'unacknowledge', 'silence.create'].map(
+      'alice@example.com proxy retry',
+      'root token dismiss',
+      ...['acknowledge', 'unacknowledge', 'silence.create'].map(
         (one) => `alice@example.com proxy ${one}`,
       ),
       ...['silence.update', 'silence.expire'].map((one) => `ci token ${one}`),

@@ -1,4 +1,4 @@
-import { Body, Controller, Param, Post } from '@nestjs/common';
+import { Body, Controller, ForbiddenException, Param, Post } from '@nestjs/common';
 import type { Reassigned } from '@tocsin/api/acknowledgements';
 import { Caller, Requires } from '@tocsin/http/server/access/access.decorator';
 import { AuditLog, recordIfApplied } from '@tocsin/http/server/access/audit-log';
@@ -10,8 +10,10 @@ import * as z from 'zod';
 import { normalizeNote } from '../on-call/acknowledgement';
 import { describeGroupChange } from '../on-call/acknowledgement-audit';
 import { ReassignmentsService } from '../on-call/reassignments.service';
+import { ActiveConfig } from '../pipeline/active-config';
 import { BodyPipe, type Parsed } from '../requests/request.pipe';
 import { describeRequester, sanitizeName, withGivenName } from '../requests/requester';
+import { isGroupWithinOnly } from './group-scope';
 import { MAX_BODY_BYTES, toProblemError } from './groups.controller';
 
 const newReassignment = z.strictObject({
@@ -21,11 +23,15 @@ const newReassignment = z.strictObject({
   alerts: z.array(z.string()).nullable().default(null),
 });
 
+const SHARED_GROUP =
+  "Other teams' alerts can be in this group, so you may reassign only to someone else in its escalation policy.";
+
 /** Lets people hand the alerts of a group to someone else. */
 @Controller('api/tocsin/v1/groups')
 export class ReassignmentsController {
   constructor(
     private readonly reassignments: ReassignmentsService,
+    private readonly active: ActiveConfig,
     private readonly audit: AuditLog,
   ) {}
 
@@ -48,6 +54,8 @@ export class ReassignmentsController {
     @Caller() caller: Identity,
   ): Promise<Reassigned> {
     if (by === '' && caller.person === null) throw badRequest('by: expected who reassigns the alerts');
+    const group = this.active.groups.group(id);
+    const mayNameAnyone = group !== undefined && isGroupWithinOnly(caller, group, this.active.config.routes.root);
     const result = await this.reassignments
       .reassign(id, {
         by: describeRequester(caller, by) ?? by,
@@ -56,9 +64,11 @@ export class ReassignmentsController {
         note,
         alerts: alerts && new Set(alerts),
         mayActOn: (labels) => mayActOnAlert(caller, labels),
+        mayNameAnyone,
       })
       .catch(recordIfApplied(this.audit, caller, describeGroupChange('reassign', id)));
     if (result.kind === 'rejected') throw toProblemError(id, result.reason, caller);
+    if (result.kind === 'forbidden person') throw new ForbiddenException(SHARED_GROUP);
     if (result.kind === 'impossible') throw badRequest(result.message);
     if (result.change) await this.audit.record(caller, withGivenName(result.change, caller, by));
     return { to: result.to };

@@ -43,6 +43,11 @@ export interface ReassignRequest {
   readonly keepsOthersAcknowledgements?: boolean;
   /** Returns whether the user may act on an alert with these labels. By default, every alert is allowed. */
   readonly mayActOn?: (labels: Labels) => boolean;
+  /**
+   * If false, `to` must be someone else whom the policy pages anyway. An assignee gets links for all alerts of the group,
+   * even later ones, so a user who may not act on all of those must not choose who gets them. Defaults to true.
+   */
+  readonly mayNameAnyone?: boolean;
 }
 
 /** The outcome of a `ReassignRequest`. */
@@ -50,6 +55,8 @@ export type ReassignResult =
   /** `change` is the entry for the audit log. It is absent if the request only repeated a recent one. */
   | { readonly kind: 'reassigned'; readonly to: string; readonly change?: AuditedChange }
   | { readonly kind: 'rejected'; readonly reason: 'unknown group' | 'nothing fires' | 'not permitted' }
+  /** See `ReassignRequest.mayNameAnyone`. */
+  | { readonly kind: 'forbidden person' }
   /** No one could be paged. `message` says why, and what to do. */
   | { readonly kind: 'impossible'; readonly message: string };
 
@@ -86,6 +93,7 @@ export class ReassignmentsService {
     const target = this.findTarget(state, request, alerts);
     if ('message' in target) return { result: { kind: 'impossible', message: target.message } };
     const { to } = target;
+    if (!this.mayReassignTo(to, state, request)) return { result: { kind: 'forbidden person' } };
     const acknowledgements = markReassigned(current, alerts, { by, to, note }, group.members, nowMs);
     if (acknowledgements === null) return { result: { kind: 'reassigned', to } };
     const message = `reassigned to ${to} by ${by}${note && `: ${note}`}`;
@@ -95,6 +103,13 @@ export class ReassignmentsService {
       write: { acknowledgements, event: toTimelineEvent(group, nowMs, alerts, message, detail) },
       result: { kind: 'reassigned', to, change: { ...audited, summary: `${audited.summary} to ${to}` } },
     };
+  }
+
+  private mayReassignTo(to: string, { group, nowMs }: GroupState, request: ReassignRequest): boolean {
+    const { by, person = by, mayNameAnyone = true } = request;
+    if (mayNameAnyone) return true;
+    const rounds = this.parts.findPolicy(group.receiver)?.steps ?? [];
+    return to !== person && resolveSteps({ rounds }, nowMs).some(({ people }) => people.includes(to));
   }
 
   private findTarget(
