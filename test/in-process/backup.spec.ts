@@ -322,7 +322,10 @@ describe('tocsin restore', () => {
     expect(listSent()).toEqual(['firing Open', 'firing Open']);
   });
 
-  it.each([STORES, STORES.toReversed()])('moves the audit log from %s to %s', async (from, to) => {
+  it.each([
+    ['SQLite', 'Redis'],
+    ['Redis', 'SQLite'],
+  ] as const)('moves the audit log from %s to %s', async (from, to) => {
     const { source, config, file } = await setUp(from);
     for (const name of ['First', 'Second']) await source.silence(name);
     await source.backUp(file);

@@ -20,7 +20,9 @@ async function start(): Promise<PagingRun> {
 async function startWithLink() {
   const run = await PagingRun.start(started, () => [{ ntfy: 'alice' }]);
   await run.notifier.fire(['DiskFull']);
-  const [link = '', silenceLink = ''] = new Set(JSON.stringify(run.arrivals).match(/http:\/\/tocsin\.test\/a\/[\w-]+/g));
+  const [link = '', silenceLink = ''] = new Set(
+    JSON.stringify(run.arrivals).match(/http:\/\/tocsin\.test\/a\/[\w-]+/g),
+  );
   return { run, link, silenceLink };
 }
 
@@ -118,6 +120,7 @@ describe('a link that is used again and again', () => {
     for (let round = 0; round < 8; round++) {
       expect(await run.open(link, {})).toMatch(/^200 .*acknowledged by alice/i);
       await run.open(`${link}?do=unacknowledge`, {});
+      await run.passMinutes(0.1);
     }
     expect([await countEntries(run, 'acknowledge'), await countEntries(run, 'unacknowledge')]).toEqual([6, 5]);
     expect(await run.open(`${link}?do=reassign`, {})).toMatch(/^400 .*used 5 times within an hour/);

@@ -1,6 +1,8 @@
 import { type DynamicModule, RequestMethod, type Type } from '@nestjs/common';
 import { METHOD_METADATA, MODULE_METADATA, PATH_METADATA } from '@nestjs/common/constants';
+import { FASTIFY_ROUTE_CONFIG_METADATA } from '@nestjs/platform-fastify/constants';
 import { AppModule as EvaluatorModule } from '@tocsin/evaluator/app/app.module';
+import type { RouteSettings } from '@tocsin/http/server/route-flags.controller';
 import { AppModule as NotifierModule } from '@tocsin/notifier/app/app.module';
 
 export interface Route {
@@ -10,6 +12,7 @@ export interface Route {
   readonly controller: Type;
   /** The name of the controller's method. */
   readonly handlerName: string;
+  readonly flags: RouteSettings;
 }
 
 /** Returns all endpoints of the notifier. */
@@ -51,6 +54,7 @@ function routesIn(controller: Type): Route[] {
         path: `/${parent}/${path}`.replace(/\/+/g, '/'),
         controller,
         handlerName: name,
+        flags: (Reflect.getMetadata(FASTIFY_ROUTE_CONFIG_METADATA, handler) ?? {}) as RouteSettings,
       })),
     );
   });

@@ -67,7 +67,7 @@ people:
   alice: { contacts: [{ email: alice@example.com }], handoff_message: false }
   bob: { contacts: [{ email: bob@example.com }], handoff_message: false }
   carol: { contacts: [{ email: carol@example.com }], handoff_message: false }
-schedules: { web: { rotations: [{ people: [bob] }], overrides: [{ person: alice, from: 2020-01-01, until: 2020-01-02 }] }, db: { rotations: [{ people: [bob] }] } }
+schedules: { web: { rotations: [{ people: [bob] }], overrides: [{ person: alice, start: 2020-01-01 09:00, end: 2020-01-02 09:00 }] }, db: { rotations: [{ people: [bob] }] } }
 escalation_policies: { web: { steps: [{ notify: [schedule: web] }] }, db: { steps: [{ notify: [schedule: db] }] } }
 `,
     };
@@ -236,9 +236,7 @@ describe('the audit log', () => {
     expect(entries.map(({ login, via, action }) => `${login} ${via} ${action}`)).toEqual([
       'alice@example.com proxy retry',
       'root token dismiss',
-      ...['acknowledge', 'unacknowledge', 'silence.create'].map(
-        (one) => `alice@example.com proxy ${one}`,
-      ),
+      ...['acknowledge', 'unacknowledge', 'silence.create'].map((one) => `alice@example.com proxy ${one}`),
       ...['silence.update', 'silence.expire'].map((one) => `ci token ${one}`),
       ...['test', 'links.revoke', 'backup', 'reload', 'wipe'].map((one) => `root token ${one}`),
     ]);
