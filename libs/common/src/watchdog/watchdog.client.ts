@@ -37,7 +37,7 @@ export interface WatchdogOptions {
 export function startWatchdog(options: WatchdogOptions): Watchdog {
   const { getThread, log, logFormat, limitMs = DEFAULT_LIMIT_MS } = options;
   const statFile = openThreadStat();
-  const heartbeat = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));
+  const heartbeat = new BigInt64Array(new SharedArrayBuffer(2 * BigInt64Array.BYTES_PER_ELEMENT));
   let watchingThread: Worker | null = null;
   let isStarting = true;
 
@@ -45,6 +45,7 @@ export function startWatchdog(options: WatchdogOptions): Watchdog {
     const cpuMs = readCpuMs(statFile);
     const allowanceMs = getAllowanceMs({ isStarting, cpuMs, heapBytes: getHeapStatistics().used_heap_size });
     Atomics.store(heartbeat, 0, BigInt(cpuMs + allowanceMs));
+    Atomics.store(heartbeat, 1, BigInt(allowanceMs));
   };
   const sendHeartbeat = (): void => {
     writeHeartbeat();

@@ -10,8 +10,9 @@ import { readCpuMs } from './cpu-time.client';
 /** The message that tells a thread to call `watchMainThread`. */
 export interface WatchdogMessage {
   /**
-   * Shared memory with one number: the main thread's CPU time at its last heartbeat in ms, plus the result of
-   * `getAllowanceMs`, or `STOPPED`.
+   * Shared memory with two numbers. The first is the main thread's CPU time at its last heartbeat in ms, plus the result
+   * of `getAllowanceMs`, or `STOPPED`. The second is that result alone. Only the log uses it, because the two can't be
+   * read atomically.
    */
   readonly heartbeat: BigInt64Array;
   /** The main thread's result of `openThreadStat`. */
@@ -46,10 +47,10 @@ export async function watchMainThread({ heartbeat, statFile, limitMs, logFormat 
     const cpuMs = readCpuMs(statFile);
     const heartbeatCpuMs = Atomics.load(heartbeat, 0);
     if (heartbeatCpuMs === STOPPED) return;
-    const stuckMs = cpuMs - Number(heartbeatCpuMs) - HEARTBEAT_INTERVAL_MS;
-    if (stuckMs >= limitMs) return endProcess(stuckMs, logFormat);
+    const countedMs = cpuMs - Number(heartbeatCpuMs) - HEARTBEAT_INTERVAL_MS;
+    if (countedMs >= limitMs) return endProcess(countedMs + Number(Atomics.load(heartbeat, 1)), logFormat);
     // A thread can't use CPU time faster than time passes, so an earlier check would find nothing.
-    await sleep(machineClock, Math.max(limitMs - Math.max(stuckMs, 0), MIN_CHECK_INTERVAL_MS));
+    await sleep(machineClock, Math.max(limitMs - Math.max(countedMs, 0), MIN_CHECK_INTERVAL_MS));
   }
 }
 

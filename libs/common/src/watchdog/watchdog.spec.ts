@@ -32,6 +32,11 @@ const start = useProgram(`
       const post = thread.postMessage.bind(thread);
       thread.postMessage = (message) => (post(message), setImmediate(scenarios.loop));
     },
+    large: () => {
+      globalThis.state = new Array(18e6).fill(0.5);
+      watchdog.endStartup();
+      scenarios.loop();
+    },
     waiting: () => {
       waitForOtherThreadToWork();
       process.exit(0);
@@ -72,6 +77,10 @@ describe('the watchdog', () => {
     ['kills a process that is stuck in native code', 'native', 'SIGKILL'],
   ])('%s', async (_, scenario, end) => {
     expect(await run(scenario)).toEqual({ end, lines: [expect.stringContaining(MESSAGE)] });
+  });
+
+  it('logs the additional time that a heap of 140 MiB has allowed', async () => {
+    expect(await run('large')).toEqual({ end: 70, lines: [expect.stringMatching(/ cpuSeconds=[1-9]/)] });
   });
 
   it.runIf(process.platform === 'linux')('ignores time that passes, and the CPU time of other threads', async () => {
