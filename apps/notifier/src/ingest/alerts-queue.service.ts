@@ -1,7 +1,6 @@
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
 import { RedisBackend } from '@tocsin/state/instance/backend.client';
 import { Platform } from '@tocsin/state/instance/platform';
 import { type AlertsMessage, alertsQueue } from '@tocsin/state/queue/alerts.queue';
@@ -13,13 +12,9 @@ import { AlertsProcessor } from './alerts.processor';
 /** The number of messages that are handled concurrently. */
 const CONCURRENCY = 16;
 
-/** How many of them may be batches of a large message. More would delay other alerts, and the renewal of job locks. */
-const BATCH_CONCURRENCY = 2;
-
 /** Consumes the queue through which evaluators send their alerts. The queue exists only with Redis. */
 @Injectable()
 export class AlertsQueueService implements OnModuleInit {
-  private readonly batches = new ConcurrencyLimit(BATCH_CONCURRENCY);
   private consumer: Promise<QueueConsumer> | null = null;
 
   constructor(
@@ -54,14 +49,9 @@ export class AlertsQueueService implements OnModuleInit {
     return openBullmqConsumer({
       ...backend,
       definition: alertsQueue,
-      handle: (message: AlertsMessage) => this.handle(message),
+      handle: (message: AlertsMessage) => this.processor.process(message),
       concurrency: CONCURRENCY,
       log: this.platform.log,
     });
-  }
-
-  private handle(message: AlertsMessage): Promise<void> {
-    if (message.batch === undefined) return this.processor.process(message);
-    return this.batches.run(() => this.processor.process(message));
   }
 }

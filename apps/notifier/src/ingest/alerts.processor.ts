@@ -1,13 +1,19 @@
 import { isPersistenceOnlyError } from '@tocsin/common/errors/disk.errors';
 import type { Clock } from '@tocsin/common/time/clock';
+import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
 import { type Alert, getEndOnArrivalMs, isResolved } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
-import type { AlertMessage, AlertsMessage } from '@tocsin/state/queue/alerts.queue';
+import { type AlertMessage, type AlertsMessage, splitAlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { RESOLVED_KEPT_MS } from '../alerts/forget-alerts.service';
 import type { NotifierMetrics } from '../pipeline/notifier.metrics';
 
+/** How many batches of large messages are stored at a time. More would delay other alerts, and the renewal of locks. */
+const BATCH_CONCURRENCY = 2;
+
 /** Handles the alerts that Tocsin's evaluators send through the `alerts` queue. */
 export class AlertsProcessor {
+  private readonly batches = new ConcurrencyLimit(BATCH_CONCURRENCY);
+
   constructor(
     private readonly ingestAlerts: { ingest(alerts: readonly Alert[], nowMs: number): Promise<unknown> },
     private readonly clock: Clock,
@@ -20,6 +26,14 @@ export class AlertsProcessor {
    * an evaluator in the same process would keep retrying and stop evaluating rules.
    */
   async process(message: AlertsMessage): Promise<void> {
+    // Evaluators split their messages, but merging can make one large again while it waits in the queue.
+    for (const part of splitAlertsMessage(message)) {
+      if (part.batch === undefined) await this.store(part);
+      else await this.batches.run(() => this.store(part));
+    }
+  }
+
+  private async store(message: AlertsMessage): Promise<void> {
     const nowMs = this.clock.nowMs();
     const alerts = message.alerts
       .filter((alert) => !this.isOutdated(alert, message.slotMs, nowMs))

@@ -1,6 +1,6 @@
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_FULL } from '@tocsin/common/errors/disk.errors';
-import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { FakeClock, settle } from '@tocsin/common/testing/fake-clock';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
@@ -236,6 +236,25 @@ describe('AlertsProcessor', () => {
     );
     await processor.process({ v: 1, ruleGroupId: 'g', slotMs, alerts });
     expect(ingested).toEqual(['0', '7200000']);
+  });
+
+  it('stores small alert names first, and only two batches at a time, even if messages were merged', async () => {
+    const started: (string | undefined)[] = [];
+    const ingest = (alerts: readonly { labels: Labels }[]): Promise<void> => {
+      const name = alerts[0]?.labels['alertname'];
+      started.push(name);
+      expect(alerts.length).toBeLessThan(1_100);
+      return name === 'Flood' ? new Promise(() => {}) : Promise.resolve();
+    };
+    const processor = new AlertsProcessor({ ingest }, clock, metrics);
+    const fields = { annotations: {}, startsAtMs: nowMs, endsAtMs: nowMs + minuteMs, generatorURL: '' };
+    const flood = Array.from({ length: 1_500 }, (_, at) => ({ labels: { alertname: 'Flood', pod: `${at}` }, ...fields }));
+    for (const alertname of ['A', 'B', 'C']) {
+      const alerts = [...flood, { labels: { alertname }, ...fields }];
+      void processor.process({ v: 1, ruleGroupId: alertname, slotMs: nowMs, alerts });
+      await settle();
+    }
+    expect(started).toEqual(['A', 'Flood', 'B', 'Flood', 'C']);
   });
 
   it('accepts a message if the disk is full, so that evaluations continue', async () => {
