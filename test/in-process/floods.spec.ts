@@ -5,6 +5,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../support/started';
+import { WebhookSink } from '../support/webhook-sink';
 import { ClockedNotifier } from './support/clocked-notifier';
 import { NOON_MS } from './support/notifier-run';
 
@@ -23,13 +24,13 @@ receivers: [{ name: db }, { name: shop }]`;
 type Labels = Record<string, string>;
 
 /** Starts a notifier whose budget holds a few hundred of the alerts below. */
-async function start(heapLimitMib = 50, store = new MemoryStore()) {
+async function start(heapLimitMib = 50, store = new MemoryStore(), config = CONFIG) {
   const errors: object[] = [];
   const error = (message: string, fields?: object) => void errors.push({ message, ...fields });
   const log = { ...nullLog, error, child: () => log };
   const clock = new FakeClock(NOON_MS);
   const notifier = await started.add(new ClockedNotifier(clock, { heapLimitBytes: heapLimitMib * MIB, log }, store));
-  await notifier.start(CONFIG);
+  await notifier.start(config);
   const read = async (path: string) => (await fetch(notifier.url + path)).text();
   return {
     notifier,
@@ -112,6 +113,63 @@ describe('a flood', () => {
     await post(aFlood(() => 'Flood'));
     await notifier.reload(CONFIG.replace('group_wait', 'group_by: [team]\n  group_wait'));
     expect((await post(aFlood(() => 'Flood', 2_000).slice(0, 10))).status).toBe(503);
+  });
+});
+
+describe('in a storm', () => {
+  /** Starts a notifier whose receivers have a webhook. `pageBystander` returns how many notifications it caused. */
+  async function startWithWebhooks() {
+    const sink = await started.add(WebhookSink.start());
+    const config = CONFIG.replaceAll(/{ name: (\w+) }/g, `{ name: $1, webhook_configs: [{ url: "${sink.url}" }] }`)
+      .replace('group_wait', 'group_by: [bystander]\n  group_wait');
+    const run = await start(50, new MemoryStore(), config);
+    let bystanders = 0;
+    return {
+      ...run,
+      async pageBystander(team: string): Promise<number> {
+        const bystander = `b${bystanders++}`;
+        await run.post([{ alertname: 'Bystander', team, bystander }]);
+        await run.notifier.pass(10_000);
+        return sink.accepted.filter(({ body }) => body.groupLabels['bystander'] === bystander).length;
+      },
+      listNotifiedPods(status: string): string[] {
+        const alerts = sink.accepted.flatMap(({ body }) => body.alerts).filter((alert) => alert.status === status);
+        return [...new Set(alerts.flatMap(({ labels }) => labels['pod'] ?? []))].sort();
+      },
+    };
+  }
+
+  it.each([
+    ['one name', () => 'Flood', 'db'],
+    ['many names', (at: number) => `Flood${at}`, 'db'],
+    ["one name on the bystander's own receiver", () => 'Flood', 'shop'],
+  ])('of %s, bystanders and all accepted alerts are notified after group_wait', async (_, getName, team) => {
+    const { post, pageBystander, listNotifiedPods } = await startWithWebhooks();
+    let accepted = 0;
+    for (let round = 0; round < 3; round++) {
+      const flood = aFlood(getName, round * 2_000);
+      const response = await post(flood);
+      expect(response.status).toBe(503);
+      accepted += flood.length - Number(response.headers.get('tocsin-rejected-alerts'));
+      expect(await pageBystander(team)).toBe(1);
+    }
+    expect(accepted).toBeGreaterThan(500);
+    expect(listNotifiedPods('firing')).toHaveLength(accepted);
+  });
+
+  it('of changing labels, bystanders and all resolutions are notified, and new alerts fit again afterward', async () => {
+    const { notifier, post, pageBystander, listNotifiedPods } = await startWithWebhooks();
+    const aRound = (round: number) => aFlood(() => 'Churn', round * 2_000).slice(0, 250);
+    const statuses: number[] = [];
+    for (let round = 1; round <= 6; round++) {
+      statuses.push((await post(aRound(round))).status);
+      expect(await pageBystander('shop')).toBe(1);
+      expect((await post(aRound(round), notifier.clock.nowMs())).status).toBe(200);
+    }
+    expect(statuses).toContain(503);
+    await notifier.pass(12_000);
+    expect(listNotifiedPods('resolved')).toEqual(listNotifiedPods('firing'));
+    expect((await post([...aRound(7), ...aRound(8)])).status).toBe(200);
   });
 });
 
