@@ -120,8 +120,10 @@ describe('in a storm', () => {
   /** Starts a notifier whose receivers have a webhook. `pageBystander` returns how many notifications it caused. */
   async function startWithWebhooks() {
     const sink = await started.add(WebhookSink.start());
-    const config = CONFIG.replaceAll(/{ name: (\w+) }/g, `{ name: $1, webhook_configs: [{ url: "${sink.url}" }] }`)
-      .replace('group_wait', 'group_by: [bystander]\n  group_wait');
+    const config = CONFIG.replaceAll(
+      /{ name: (\w+) }/g,
+      `{ name: $1, webhook_configs: [{ url: "${sink.url}" }] }`,
+    ).replace('group_wait', 'group_by: [bystander]\n  group_wait');
     const run = await start(50, new MemoryStore(), config);
     let bystanders = 0;
     return {

@@ -248,7 +248,10 @@ describe('AlertsProcessor', () => {
     };
     const processor = new AlertsProcessor({ ingest }, clock, metrics);
     const fields = { annotations: {}, startsAtMs: nowMs, endsAtMs: nowMs + minuteMs, generatorURL: '' };
-    const flood = Array.from({ length: 1_500 }, (_, at) => ({ labels: { alertname: 'Flood', pod: `${at}` }, ...fields }));
+    const flood = Array.from({ length: 1_500 }, (_, at) => ({
+      labels: { alertname: 'Flood', pod: `${at}` },
+      ...fields,
+    }));
     for (const alertname of ['A', 'B', 'C']) {
       const alerts = [...flood, { labels: { alertname }, ...fields }];
       void processor.process({ v: 1, ruleGroupId: alertname, slotMs: nowMs, alerts });
