@@ -7,7 +7,11 @@ import { type Labels, sortedNames } from './label-set';
 export function fingerprint(labels: Labels): string {
   const names = sortedNames(labels);
   const texts = new Array<string>(2 * names.length);
-  for (let at = 0; at < texts.length; at++) texts[at] = at & 1 ? labels[names[at >> 1]!]! : names[at >> 1]!;
+  for (let at = 0; at < names.length; at++) {
+    const name = names[at]!;
+    texts[2 * at] = name;
+    texts[2 * at + 1] = labels[name]!;
+  }
   return fnv1a64(texts, true);
 }
 
@@ -41,7 +45,11 @@ function fnv1a64(texts: readonly string[], isSeparated: boolean, areBytes = fals
   }
   // Build the string in one call. V8 stores a concatenated string as a tree, which takes 50% more memory and is twice
   // as slow as a map key.
-  for (let at = 0; at < 16; at++) digest[at] = DIGITS[((at < 8 ? upper : lower) >>> (28 - 4 * (at & 7))) & 15]!;
+  for (let at = 0; at < 8; at++) {
+    const shift = 28 - 4 * at;
+    digest[at] = DIGITS[(upper >>> shift) & 15]!;
+    digest[at + 8] = DIGITS[(lower >>> shift) & 15]!;
+  }
   return String.fromCharCode(...digest);
 }
 
