@@ -21,6 +21,8 @@ export class DowntimeRecoveryService {
   private clearAtMs: number | null = null;
   /** When the most recent downtime began, epoch ms. Null if this process hasn't detected any. */
   downtimeSinceMs: number | null = null;
+  /** The first heartbeat that was stored after the last interruption, epoch ms. */
+  private resumedAtMs = -Infinity;
   private readonly heartbeats: PeriodicTask;
   /** Time of the last heartbeat. */
   private latestMs = Infinity;
@@ -71,6 +73,14 @@ export class DowntimeRecoveryService {
   }
 
   /**
+   * Returns when this notifier's heartbeats last resumed, such as after a Redis outage or after its machine was
+   * suspended, in epoch ms. It may have missed alerts before that time. Returns `nowMs` if they haven't resumed yet.
+   */
+  getGapEndMs(nowMs: number): number {
+    return this.isClear(nowMs) ? this.resumedAtMs : nowMs;
+  }
+
+  /**
    * Blocks flushes until the next heartbeat. Call it when Redis is back after an outage: the alerts there may have
    * timed out because no notifier could refresh them, and the next heartbeat detects that.
    */
@@ -101,6 +111,7 @@ export class DowntimeRecoveryService {
     this.latestMonotonicMs = monotonicMs;
     const beat = await this.liveness.beat(nowMs);
     if (beat.kind === 'ok') {
+      this.resumedAtMs = Math.min(nowMs, this.getGapEndMs(nowMs));
       this.clearAtMs = nowMs;
       this.storedAtMs = this.monotonicMs();
       return true;

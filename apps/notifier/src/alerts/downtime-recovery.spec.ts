@@ -55,6 +55,22 @@ describe('DowntimeRecoveryService', () => {
     expect(setup.clock.pendingTimers).toBe(0);
   });
 
+  it('reports a suspended machine as a gap, even before its next heartbeat', async () => {
+    const setup = new Setup();
+    const { clock } = setup;
+    const guard = setup.guard();
+    await guard.start();
+    const startMs = clock.nowMs();
+    await clock.advance(MINUTE_MS);
+    expect(guard.getGapEndMs(clock.nowMs())).toBe(startMs);
+    const awakeMs = clock.nowMs() + 10 * MINUTE_MS;
+    expect(guard.getGapEndMs(awakeMs)).toBe(awakeMs);
+    clock.set(awakeMs);
+    await clock.advance(MINUTE_MS);
+    expect(guard.getGapEndMs(clock.nowMs())).toBe(awakeMs);
+    await guard.stop();
+  });
+
   it('changes no alert after a short restart', async () => {
     const setup = new Setup();
     await setup.outage(DOWNTIME_AFTER_MS, () => setup.put('x'));

@@ -131,6 +131,42 @@ describe('planWrites', () => {
     ]);
   });
 
+  describe('after a gap in which messages may have been missed', () => {
+    const gapEndMs = nowMs - 1_000;
+    const startsAtMs = nowMs - 5_000;
+    const getStartMs = (stored: StoredAlert, alert: Alert, endMs = gapEndMs): number => {
+      const [write] = planWrites(viewOf(stored), [alert], nowMs, endMs);
+      return write?.kind === 'store' ? write.alert.startsAtMs : stored.startsAtMs;
+    };
+
+    it.each<[string, Partial<Alert>]>([
+      ['a start after the last message', { startsAtMs }],
+      ['a start by a clock that is ahead', { startsAtMs: nowMs + 500 }],
+      ["an evaluator's first message", { startsAtMs: nowMs, resolution: { because: 'no-data' } }],
+      ['a return that a notifier saw in outage mode', { startsAtMs: nowMs, returnsAtMs: [nowMs] }],
+    ])('takes %s as a new firing', (_, changes) => {
+      expect(getStartMs(firing, message(changes))).toBe(changes.startsAtMs);
+    });
+
+    it.each<[string, StoredAlert, Partial<Alert>]>([
+      ['the other server of a pair', firing, { startsAtMs: firing.startsAtMs + 7_000 }],
+      ['a message without a start', firing, { startsAtMs: nowMs }],
+      ['a message with only an end', firing, { startsAtMs: nowMs + 1_000, endsAtMs: nowMs + 1_000 }],
+      [
+        'an alert that has been received since the gap',
+        { ...firing, updatedAtMs: gapEndMs },
+        { startsAtMs: nowMs - 1 },
+      ],
+    ])('keeps the earlier start for %s', (_, stored, changes) => {
+      expect(getStartMs(stored, message(changes))).toBe(firing.startsAtMs);
+    });
+
+    it('keeps a new firing when another notifier merges its copy of the old one afterward', () => {
+      const stored = { ...firing, ...message({ startsAtMs }) };
+      expect(getStartMs(stored, firing, Infinity)).toBe(startsAtMs);
+    });
+  });
+
   it('merges several messages about one alert in order', () => {
     const end = message({ endsAtMs: nowMs - 1 });
     const again = message({ startsAtMs: nowMs, annotations: {} });

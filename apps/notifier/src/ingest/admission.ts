@@ -36,12 +36,13 @@ export function admitAlerts(
   state: AdmissionState,
   received: readonly Alert[],
   nowMs: number,
+  gapEndMs = -Infinity,
 ): { writes: AlertWrite[]; overflows: Overflow[] } {
   const { alerts, groups, budgetBytes } = state;
   const writes: AlertWrite[] = [];
   const overflows: Overflow[] = [];
   const keptByFingerprint = new Map<string, Alert>();
-  for (const write of planWrites(alerts, received, nowMs)) {
+  for (const write of planWrites(alerts, received, nowMs, gapEndMs)) {
     if (write.kind !== 'store') {
       writes.push(write);
       continue;
@@ -71,7 +72,9 @@ export function admitAlerts(
     if (stored !== undefined) keptByFingerprint.set(alert.fingerprint, stored);
     overflows.push({ alert, flood, isRejected: stored === undefined && !isEndedOnArrival });
   }
-  if (keptByFingerprint.size > 0) writes.push(...planWrites(alerts, keepTexts(received, keptByFingerprint), nowMs));
+  if (keptByFingerprint.size > 0) {
+    writes.push(...planWrites(alerts, keepTexts(received, keptByFingerprint), nowMs, gapEndMs));
+  }
   return { writes, overflows };
 }
 

@@ -5,6 +5,7 @@ import type { Alert } from '@tocsin/labels/alert';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore, AlertWrite } from '../alerts/alert-store';
 import type { AlertnameLimit } from '../alerts/alertname-limit';
+import type { DowntimeRecoveryService } from '../alerts/downtime-recovery.service';
 import { batchWrites, planWrites } from '../alerts/plan-writes';
 import { getFirstFlushMs } from '../routing/route';
 import { buildReceivedEvents } from '../timeline/alert-events';
@@ -18,11 +19,14 @@ const SLICE = 1_024;
 /** The maximum number of attempts. A retry is needed only if another notifier writes the same alerts concurrently. */
 const MAX_ROUNDS = 10;
 
-/** Returns the writes for some received alerts. It is called again for the alerts whose writes had a conflict. */
-export type PlanWrites = (alerts: readonly Alert[], nowMs: number) => AlertWrite[];
+/** Returns the writes for some received alerts, like `planWrites`. It is called again for those that had a conflict. */
+export type PlanWrites = (alerts: readonly Alert[], nowMs: number, gapEndMs: number) => AlertWrite[];
 
 /** Merges alerts from the API and the queue into the alert store, and schedules the first flush of their groups. */
 export class IngestAlertsService {
+  /** When this notifier started, or last failed to store a message, epoch ms. */
+  private gapEndMs: number;
+
   constructor(
     private readonly alertStore: Pick<AlertStore, 'alerts' | 'commit'>,
     private readonly active: Pick<ActiveConfig, 'config' | 'groups'>,
@@ -34,7 +38,10 @@ export class IngestAlertsService {
       readonly onRejected: (alerts: readonly Alert[], sender: string) => void;
     } | null = null,
     private readonly endedOnArrival: Pick<EndedOnArrivalService, 'inspect'> | null = null,
-  ) {}
+    private readonly downtime: Pick<DowntimeRecoveryService, 'getGapEndMs'> | null = null,
+  ) {
+    this.gapEndMs = clock.nowMs();
+  }
 
   /**
    * Resolves when all alerts are durable. Calling it again with the same alerts has no effect. `sender` is the IP
@@ -44,14 +51,20 @@ export class IngestAlertsService {
     received: readonly Alert[],
     nowMs: number,
     sender = 'the evaluator',
-    plan: PlanWrites = (alerts, atMs) => planWrites(this.alertStore.alerts, alerts, atMs),
+    plan: PlanWrites = (alerts, atMs, gapEndMs) => planWrites(this.alertStore.alerts, alerts, atMs, gapEndMs),
   ): Promise<void> {
     if (this.endedOnArrival !== null) await this.endedOnArrival.inspect(received, nowMs);
     for (let start = 0; start < received.length; start += SLICE) {
       // A slice whose alerts are all rejected waits for no I/O, so it wouldn't let other requests in.
       if (start > 0) await pause();
       const alerts = this.admitted(received.slice(start, start + SLICE), nowMs, sender);
-      if (alerts.length > 0) await this.ingestSlice(alerts, nowMs, plan);
+      try {
+        if (alerts.length > 0) await this.ingestSlice(alerts, nowMs, plan);
+      } catch (error) {
+        // Prometheus doesn't retry a request, so the end of an alert may be lost.
+        this.gapEndMs = this.clock.nowMs();
+        throw error;
+      }
       if (this.limit === null) continue;
       for (const alert of alerts) if (!this.alertStore.alerts.get(alert.fingerprint)) this.limit.alerts.free(alert);
     }
@@ -74,7 +87,7 @@ export class IngestAlertsService {
       // Don't use `nowMs`: if this request had to wait, alerts stored in the meantime would appear to be from the
       // future.
       const currentMs = Math.max(nowMs, this.clock.nowMs());
-      const planned = batchWrites(plan(pending, currentMs));
+      const planned = batchWrites(plan(pending, currentMs, this.getGapEndMs(currentMs)));
       // Alerts that need no write may not have reached the disk yet. An empty commit waits until they have.
       const batches = planned.length > 0 ? planned : [[]];
       const refused = await Promise.all(
@@ -90,6 +103,13 @@ export class IngestAlertsService {
       pending = pending.filter(({ fingerprint }) => conflicts.has(fingerprint));
     }
     throw new IngestContentionError(pending.length);
+  }
+
+  /** Returns the end of the last period in which this notifier may have missed messages, epoch ms. */
+  private getGapEndMs(nowMs: number): number {
+    // A time in the future was noted before the clock was set back.
+    if (this.gapEndMs > nowMs) this.gapEndMs = nowMs;
+    return Math.max(this.gapEndMs, this.downtime?.getGapEndMs(nowMs) ?? -Infinity);
   }
 
   /**

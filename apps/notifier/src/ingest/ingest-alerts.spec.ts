@@ -155,6 +155,27 @@ describe('IngestAlertsService', () => {
     await expect(service.ingest([late], nowMs)).rejects.toThrow(IngestContentionError);
   });
 
+  it.each([
+    ['before this notifier started', nowMs - 1, false, nowMs + 2_000],
+    ['before a message that could not be stored', nowMs, true, nowMs + 2_000],
+    ['while this notifier was listening', nowMs, false, nowMs - minuteMs],
+  ])('keeps a later start only after a gap, if the last message came %s', async (_, updatedAtMs, fails, startsAtMs) => {
+    const { alertStore, clock, service } = setUp();
+    const labels = { alertname: 'A' };
+    alertStore.put(anAlertWith(labels, { startsAtMs: nowMs - minuteMs, updatedAtMs }));
+    clock.set(nowMs + 3_000);
+    if (fails) {
+      alertStore.beforeCommit = () => Promise.reject(new Error('disk full'));
+      await expect(service.ingest([anAlertWith({ alertname: 'B' })], clock.nowMs())).rejects.toThrow('disk full');
+      alertStore.beforeCommit = () => {};
+    }
+    await service.ingest(
+      [anAlertWith(labels, { startsAtMs: nowMs + 2_000, updatedAtMs: clock.nowMs() })],
+      clock.nowMs(),
+    );
+    expect([...alertStore.stored.values()]).toMatchObject([{ startsAtMs }]);
+  });
+
   it('fails if the alert store fails', async () => {
     const { alertStore, service } = setUp();
     alertStore.beforeCommit = () => Promise.reject(new Error('disk full'));

@@ -6,6 +6,7 @@ import { Clock } from '@tocsin/common/time/clock';
 import { Platform } from '@tocsin/state/instance/platform';
 import { AlertStore } from '../alerts/alert-store';
 import { AlertsModule } from '../alerts/alerts.module';
+import { DowntimeRecoveryService } from '../alerts/downtime-recovery.service';
 import { ForgetAlertsService } from '../alerts/forget-alerts.service';
 import { MemoryCheckService } from '../alerts/memory-check.service';
 import { StateConnection } from '../cluster/state-connection';
@@ -45,14 +46,15 @@ import { RejectedAlertsService } from './rejected-alerts.service';
         ActiveConfig,
         AlertLimitService,
         EndedOnArrivalService,
+        DowntimeRecoveryService,
         TracingService,
         TraceCauses,
         Timeline,
         Clock,
       ],
-      useFactory: (alertStore, active, { limit }, endedOnArrival, tracing, causes, timeline, clock) => {
+      useFactory: (alertStore, active, { limit }, endedOnArrival, downtime, tracing, causes, timeline, clock) => {
         const tracedStore = traceAlertStore(tracing, causes, alertStore);
-        const service = new IngestAlertsService(tracedStore, active, clock, timeline, limit, endedOnArrival);
+        const service = new IngestAlertsService(tracedStore, active, clock, timeline, limit, endedOnArrival, downtime);
         return traceIngest(tracing, service);
       },
     }),

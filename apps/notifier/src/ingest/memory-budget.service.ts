@@ -40,8 +40,8 @@ export class MemoryBudgetService {
     const { alerts } = this.alertStore;
     const { hasFlooded } = this.floods;
     const overflows: Overflow[] = [];
-    const plan: PlanWrites = (slice, atMs) => {
-      const admission = admitAlerts({ alerts, groups: active.groups, budgetBytes, hasFlooded }, slice, atMs);
+    const plan: PlanWrites = (slice, atMs, gapEndMs) => {
+      const admission = admitAlerts({ alerts, groups: active.groups, budgetBytes, hasFlooded }, slice, atMs, gapEndMs);
       overflows.push(...admission.overflows);
       return admission.writes;
     };
