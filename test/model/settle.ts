@@ -2,14 +2,18 @@
 const immediates: (() => void)[] = [];
 
 /** Runs a trace without turns of the event loop, which cost more than most of its steps. `settle` calls what the application
- *  passes to `setImmediate`. */
+ *  passes to `setImmediate`. The monotonic clock stands still, so that the load of the machine can't decide where a long
+ *  computation pauses. */
 export async function withoutTurns<T>(play: () => Promise<T>): Promise<T> {
   const { setImmediate } = globalThis;
   globalThis.setImmediate = ((run: () => void) => void immediates.push(run)) as unknown as typeof setImmediate;
+  const nowMs = performance.now();
+  performance.now = () => nowMs;
   try {
     return await play();
   } finally {
     globalThis.setImmediate = setImmediate;
+    Reflect.deleteProperty(performance, 'now');
     immediates.length = 0;
   }
 }

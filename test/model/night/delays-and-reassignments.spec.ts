@@ -16,7 +16,7 @@ async function playChecked(steps: Record<number, string>, events: NightEvent[], 
     contacts: ['alice/ntfy/0', 'alice/telegram/0', 'alice/twilio/0', 'bob/ntfy/0', 'carol/ntfy/0'],
     delays: { 'alice/telegram/0': MINUTE_MS, 'alice/twilio/0': 3 * MINUTE_MS },
     schedules: {},
-    policies: [{ steps: listed, repeat: 0 }],
+    policies: [{ steps: listed.sort((a, b) => a.afterMs - b.afterMs), repeat: 0 }],
     events: [fires(0, 'db1'), ...events],
     ...others,
   });
@@ -99,9 +99,9 @@ describe('a delayed contact method', () => {
       { ...at(10), kind: 'edit', route: 'another group_by' },
       fires(12, 'db2'),
     ];
-    const lines = await play({ 0: 'alice', 5: 'bob', 30: 'carol' }, events);
+    const lines = await play({ 0: 'carol', 0.1: 'alice', 5: 'bob', 30: 'carol' }, events);
     expect(lines).toContainEqual(expect.stringMatching(/^21:12:.. bob ntfy$/));
-    expect(lines.filter((line) => line.endsWith('twilio'))).toEqual(['21:03:30 alice twilio']);
+    expect(lines.filter((line) => line.endsWith('twilio'))).toEqual(['21:03:40 alice twilio']);
   });
 
   it('gets a page on time, even if it got the one before half a minute late', async () => {
@@ -120,7 +120,7 @@ describe('a delayed contact method', () => {
 
   it('is told that a resolved alert is back, once it has got a page', async () => {
     const events: NightEvent[] = [{ ...at(5), kind: 'resolves', alert: 'db1' }, fires(7, 'db1')];
-    const { sent } = await playChecked({ 0: 'alice', 4: 'bob', 30: 'carol' }, events);
+    const { sent } = await playChecked({ 0: 'carol', 0.1: 'alice', 4: 'bob', 30: 'carol' }, events);
     expect(sent.findLast(({ contact }) => contact === 'alice/telegram/0')).toMatchObject({
       firing: ['db1'],
       isPage: false,
@@ -130,7 +130,7 @@ describe('a delayed contact method', () => {
 
   it('is not used for a later alert that has paged only the next person', async () => {
     const events: NightEvent[] = [{ ...at(2), kind: 'resolves', alert: 'db1' }, fires(5, 'db2')];
-    const lines = await play({ 0: 'alice', 1: 'bob', 30: 'carol' }, events);
+    const lines = await play({ 0: 'carol', 0.1: 'alice', 1: 'bob', 30: 'carol' }, events);
     expect(lines).toContain('21:05:30 bob ntfy');
     expect(lines.filter((line) => line.endsWith('twilio'))).toEqual([]);
   });
@@ -141,8 +141,11 @@ describe('a delayed contact method', () => {
   ])('is still used for the first alert if a later one pages the next person, and %s', async (_, event) => {
     const contacts = ['alice/ntfy/0', 'alice/twilio/0', 'bob/ntfy/0', 'carol/ntfy/0'];
     const delays = { 'alice/twilio/0': 5 * MINUTE_MS };
-    const lines = await play({ 0: 'alice', 1: 'bob', 30: 'carol' }, [event, fires(2, 'db2')], { contacts, delays });
-    expect(lines.filter((line) => line.endsWith('twilio'))).toEqual(['21:05:30 alice twilio']);
+    const lines = await play({ 0: 'carol', 0.1: 'alice', 1: 'bob', 30: 'carol' }, [event, fires(2, 'db2')], {
+      contacts,
+      delays,
+    });
+    expect(lines.filter((line) => line.endsWith('twilio'))).toEqual(['21:05:40 alice twilio']);
   });
 
   it('is used immediately if only email comes before it', async () => {

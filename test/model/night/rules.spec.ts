@@ -104,7 +104,18 @@ describe('rule 2: the clock of the steps runs only while an alert is open', () =
   });
 });
 
-describe('rule 3: a change pages the current step', () => {
+describe('rule 3: a change pages the first reachable step and the current step', () => {
+  it('so the primary is paged for a new alert after the second step has run', async () => {
+    const pages = await listPages(THREE_STEPS, [fires(0), fires(12, 'db2')]);
+    expect(pages.filter((line) => line.startsWith('21:12'))).toEqual(['21:12 alice: db1, db2', '21:12 bob: db1, db2']);
+  });
+
+  it('and the second step takes the place of a first one that is unreachable', async () => {
+    const steps = { 0: 'nobody', 1: 'alice', 5: 'bob', 40: 'carol' };
+    const pages = await listPages(steps, [fires(0), fires(12, 'db2')], { schedules: { nobody: [] } });
+    expect(pages.filter((line) => line.startsWith('21:12'))).toEqual(['21:12 alice: db1, db2', '21:12 bob: db1, db2']);
+  });
+
   it('for each new alert, after group_interval and nothing else', async () => {
     expect(await listPages({ 0: 'alice', 40: 'bob' }, [fires(0), fires(2, 'db2'), fires(4, 'db3')])).toEqual([
       '21:00 alice: db1',
@@ -227,11 +238,12 @@ describe('rule 6: everything else is an update, and is not held back', () => {
     ]);
   });
 
-  it('a new alert, for the people of earlier steps', async () => {
-    const lines = await play(THREE_STEPS, [fires(0), fires(12, 'db2')]);
+  it('a new alert, for the people between the first step and the current one', async () => {
+    const lines = await play({ 0: 'carol', 5: 'alice', 10: 'bob', 20: 'carol' }, [fires(0), fires(12, 'db2')]);
     expect(lines.filter((line) => line.startsWith('21:12'))).toEqual([
       '21:12 alice update: db1, db2',
       '21:12 bob page: db1, db2',
+      '21:12 carol page: db1, db2',
     ]);
   });
 
@@ -270,6 +282,16 @@ describe('rule 7: an acknowledgement covers the alerts that the person could hav
     const split = [fires(0), fires(0, 'db2'), acknowledges(2, ['db1', 'db2'], 10), edit(4, 'another group_by')];
     const events = [...split, acknowledges(6, ['db1', 'db2']), edit(8, 'original')];
     expect(await listPages({ 0: 'alice' }, events)).toEqual(['21:00 alice: db1, db2']);
+  });
+
+  it.each([
+    ['Redis is down, and returns before the next flush', { kind: 'outage', forMs: 2 * MINUTE_MS }],
+    ['Redis is down, and returns after the next flush', { kind: 'outage', forMs: 9 * MINUTE_MS }],
+    ['all notifiers are down', { kind: 'downtime', forMs: 2 * MINUTE_MS }],
+  ] as const)('so it does not cover a firing that begins while %s', async (_, gap) => {
+    const events = [fires(0), acknowledges(2, ['db1']), { ...at(7.5), ...gap }, resolves(8), fires(9)];
+    const pages = await listPages({ 0: 'alice', 10: 'bob' }, events, { groupIntervalMs: 5 * MINUTE_MS });
+    expect(pages.map((line) => line.slice(6))).toEqual(['alice: db1', 'alice: db1', 'bob: db1']);
   });
 
   it('and does not come back with an alert that returns with its old start', async () => {

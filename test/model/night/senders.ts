@@ -67,8 +67,9 @@ export class Senders {
   /** Like Prometheus, senders post to all notifiers, one message after the other, and again if none accepts. */
   private post(names: readonly string[]): Promise<void> {
     this.posted = this.posted.then(async () => {
-      const alerts = names.flatMap((name) => this.alerts.get(name) ?? []);
-      if (alerts.length > 0) await this.cluster.ask((notifier) => notifier.post(alerts).then(() => true));
+      // Each attempt has the current state, so notifiers never hear of an end that came and went while they were down.
+      const list = (): Alert[] => names.flatMap((name) => this.alerts.get(name) ?? []);
+      if (list().length > 0) await this.cluster.ask((notifier) => notifier.post(list()).then(() => true));
     });
     return this.posted;
   }
