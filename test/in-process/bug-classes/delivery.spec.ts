@@ -7,7 +7,6 @@ import { waitFor } from '../../support/wait-for';
 import { type SinkBehavior, WebhookSink } from '../../support/webhook-sink';
 import { ClockedNotifier } from '../support/clocked-notifier';
 import { NOON_MS, NotifierRun } from '../support/notifier-run';
-import { GROUP_INTERVAL_MS, GROUP_WAIT_MS, Pipeline } from '../support/pipeline';
 
 const started = new Started();
 afterEach(() => started.stopAll());
@@ -180,32 +179,6 @@ describe('integrations of a receiver', () => {
     await sink.behave({ kind: 'accept' });
     await notifier.pass(MINUTE_MS);
     expect([...run.gists].sort()).toEqual(['firing a', 'firing b', 'firing c']);
-  });
-
-  it('are not affected if another one modifies its notification (Prom#17063)', async () => {
-    const pipeline = await Pipeline.open(2);
-    try {
-      const seen: string[] = [];
-      pipeline.respond = async ({ alerts, groupLabels, routeLabels }, index) => {
-        seen.push(`${index} ${alerts.map(({ labels, annotations }) => JSON.stringify([labels, annotations])).join()}`);
-        for (const { labels, annotations } of alerts) {
-          Object.assign(labels, { spoilt: 'yes' });
-          Object.assign(annotations, { spoilt: 'yes' });
-        }
-        Object.assign(groupLabels, { spoilt: 'yes' });
-        Object.assign(routeLabels, { spoilt: 'yes' });
-        (alerts as unknown[]).reverse();
-        return { kind: 'delivered' };
-      };
-      await pipeline.fire('a');
-      await pipeline.workFor(GROUP_WAIT_MS);
-      await pipeline.fire('b');
-      await pipeline.workFor(GROUP_INTERVAL_MS);
-      const [one, two] = ['a', 'b'].map((alertname) => JSON.stringify([{ alertname }, {}]));
-      expect(seen.sort()).toEqual([`0 ${one}`, `0 ${one},${two}`, `1 ${one}`, `1 ${one},${two}`]);
-    } finally {
-      await pipeline.close();
-    }
   });
 });
 

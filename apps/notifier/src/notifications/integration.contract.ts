@@ -62,6 +62,16 @@ export function httpIntegrationContract(subject: HttpIntegrationUnderTest): void
       expect(await outcomeOf(subject.success)).toEqual({ kind: 'delivered', ...subject.kept });
     });
 
+    it("doesn't modify its notification, whose labels it shares with the alert store (Prom#17063)", async () => {
+      const peer = await startPeer(subject.success);
+      const integration = subject.create(peer.origin(), secret, templates);
+      const alerts = ['b', 'a'].map((alertname) => aNotifiedAlert({ fingerprint: alertname, labels: { alertname } }));
+      const notification = aNotification({ alerts });
+      const before = JSON.stringify(notification);
+      await integration.notify(notification, new AbortController().signal);
+      expect(JSON.stringify(notification)).toBe(before);
+    });
+
     it('reports an error in a response with status 2xx', async () => {
       for (const [what, answer, kind] of subject.refusals ?? []) {
         expect(await outcomeOf(answer), what).toMatchObject({ kind, message: expect.stringMatching(/./) });
