@@ -2,6 +2,7 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { createMatcher } from '@tocsin/labels/matchers/matcher';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
+import { DEFAULT_LIMITS } from '@tocsin/notifier/notifications/delivery';
 import { NotifierMetrics } from '@tocsin/notifier/pipeline/notifier.metrics';
 import { IntegrationRegistry } from '@tocsin/notifier/receivers/configured.integration';
 import { buildRouteTree } from '@tocsin/notifier/routing/route';
@@ -16,7 +17,9 @@ import { SharedState } from '../shared-state';
 import { SimulatedProcess, World } from '../world';
 import { Contacts } from './contacts';
 import { isPhone } from './delays-and-reassignments';
+import { NightLinks } from './links';
 import {
+  CALL_INTERVAL_MS,
   HOUR_MS,
   MINUTE_MS,
   type Night,
@@ -40,6 +43,13 @@ export interface Disturbance extends Span {
 const NOTIFIERS = 2;
 const metrics = new NotifierMetrics(new MetricsRegistry(), NO_BUILD);
 
+const PHONE = {
+  takesOnlyPages: true,
+  ignoresAcknowledgements: true,
+  sendResolved: false,
+  limits: { ...DEFAULT_LIMITS, rate: { perSecond: SECOND_MS / CALL_INTERVAL_MS, burst: 1 } },
+} as const;
+
 /** A night with more flushes is in an endless loop. */
 const MAX_FLUSHES = 5_000;
 const RESPONSE_TIMEOUT_MS = 3 * SECOND_MS;
@@ -55,6 +65,7 @@ export class NightCluster {
   readonly outside: SimulatedProcess;
   readonly shared: SharedState;
   readonly contacts: Contacts;
+  readonly links: NightLinks;
   readonly timeline = new NightTimeline();
   readonly notifiers: (ModelNotifier | null)[] = Array.from({ length: NOTIFIERS }, () => null);
   private readonly installation: Installation = {
@@ -64,7 +75,7 @@ export class NightCluster {
   readonly disturbed: Disturbance[] = [];
   /** Until when no notifier starts, epoch ms. */
   private blackoutMs = -Infinity;
-  inFile: NightFile = { policy: 0, route: 'original' };
+  inFile: NightFile;
   config: NotifierConfig;
   private flushes = 0;
   private starts = 0;
@@ -78,6 +89,8 @@ export class NightCluster {
     this.clock.caller = this.outside;
     this.shared = new SharedState(this.clock);
     this.contacts = new Contacts(world);
+    this.links = new NightLinks(this.outside);
+    this.inFile = { policy: 0, route: night.route ?? 'original' };
     this.config = buildConfig(night, this.inFile);
     world.maxIdleMs = HOUR_MS;
     world.isDisturbed = () => world.nowMs < this.calmMs;
@@ -191,7 +204,7 @@ export class NightCluster {
         receiver,
         kind,
         afterMs: night.delays?.[key],
-        ...(isPhone(key) && { takesOnlyPages: true, ignoresAcknowledgements: true, sendResolved: false }),
+        ...(isPhone(key) && PHONE),
         notify: (notification, signal) => this.contacts.notify(process, key, notification, signal),
       });
     });
@@ -205,6 +218,7 @@ export class NightCluster {
       timeline: this.timeline,
       clock,
       onCall: () => undefined,
+      actionsFor: (delivery) => this.links.createActions(delivery),
       flushLoads: new WeakSet(),
       onOutageModeChange: (isInOutageMode) => (process.isInOutageMode = isInOutageMode),
       onPoison: () => this.disturb(POISON_INTERVAL_MS + RECOVERY_MS),

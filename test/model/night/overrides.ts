@@ -1,8 +1,4 @@
-import { OVERRIDES } from '@tocsin/notifier/on-call/live-override';
 import { randomFrom } from '../../support/random';
-import type { ModelNotifier } from '../model-notifier';
-import type { SharedState } from '../shared-state';
-import type { World } from '../world';
 import { HOUR_MS, MINUTE_MS, type Night, type NightEvent, type NightOverride, PEOPLE, SECOND_MS } from './night';
 
 /** Adds up to five live overrides to a night. They have their own random numbers, so a seed keeps its other events. */
@@ -24,23 +20,6 @@ export function addRandomOverrides(night: Night): Night {
     };
   });
   return { ...night, events: [...night.events, ...overrides].sort((a, b) => a.atMs - b.atMs) };
-}
-
-/** Writes an override to the shared state, as soon as all notifiers use that state and their clocks are right. */
-export async function storeOverride(
-  { schedule, person, insteadOf, inMs, lastsMs }: NightOverride,
-  world: World,
-  shared: SharedState,
-  listNotifiers: () => readonly (ModelNotifier | null)[],
-  sleep: (ms: number) => Promise<void>,
-): Promise<void> {
-  const isAnyInOutageMode = (): boolean => listNotifiers().some((one) => one?.process.isInOutageMode === true);
-  while (world.isUnavailable || world.aheadMs !== 0 || isAnyInOutageMode()) await sleep(SECOND_MS);
-  const store = shared.rows.of(OVERRIDES);
-  const { nowMs } = world;
-  const times = { startMs: nowMs + inMs, endMs: nowMs + inMs + lastsMs, createdAtMs: nowMs, changedAtMs: nowMs };
-  const row = { id: String(store.size), schedule, person, insteadOf, by: 'dave', note: '', ...times };
-  await store.write([{ kind: 'store', expectedVersion: 0, row }]);
 }
 
 /** An override with its period, in ms since the start of the night. */

@@ -1,6 +1,7 @@
 import type { Sent } from './contacts';
+import { isPhone } from './delays-and-reassignments';
 import type { Facts } from './facts';
-import { MINUTE_MS, type NightEvent, SECOND_MS, type Span } from './night';
+import { CALL_INTERVAL_MS, MINUTE_MS, type NightEvent, SECOND_MS, type Span } from './night';
 import { clockTime } from './story';
 
 /** How late a notifier may do anything, ms. */
@@ -25,7 +26,8 @@ export function checkDelayKept(facts: Facts, pages: readonly Sent[]): string[] {
     const step = findFirstStep(facts, person, fromMs);
     const hasSameStep = (ms: number): boolean => step >= 0 && findFirstStep(facts, person, ms) === step;
     return own.flatMap(([contact, afterMs]) => {
-      const span = { fromMs, toMs: facts.afterWork(fromMs, (isAccepted ? afterMs : UNACCEPTED_MS) + SLACK_MS) };
+      const dueMs = facts.afterWork(fromMs, (isAccepted ? afterMs : UNACCEPTED_MS) + SLACK_MS);
+      const span = { fromMs, toMs: afterCallLimit(facts, pages, [contact], dueMs) };
       if (!isCalm(facts, span, ['acknowledges', 'reassigns']) || wasEverBroken(facts, contact, span.toMs)) return [];
       const needed = page.firing.filter((alert) =>
         facts.isAlways(span, (ms) => facts.isOpen(alert, ms, true) && hasSameStep(ms)),
@@ -45,7 +47,7 @@ export function checkDelayKept(facts: Facts, pages: readonly Sent[]): string[] {
 export function checkNotEarly(facts: Facts, pages: readonly Sent[]): string[] {
   return pages.flatMap(({ contact, person, decidedMs, firing, atMs }) => {
     const afterMs = getDelayMs(facts, contact);
-    if (afterMs === 0 || hasClockJumped(facts, atMs)) return [];
+    if (afterMs === 0 || facts.hasClockJumped(atMs)) return [];
     const earlier = facts.contactsOf(person).filter((other) => getDelayMs(facts, other) === 0);
     const startMs = facts.runStart(firing, decidedMs) - SLACK_MS;
     if (earlier.every((other) => wasEverBroken(facts, other, atMs)) || facts.isDisturbed(startMs, atMs)) return [];
@@ -58,12 +60,11 @@ export function checkNotEarly(facts: Facts, pages: readonly Sent[]): string[] {
 /** Checks that the person to whom open alerts are reassigned is paged within a minute, if they can be reached. */
 export function checkAssignee(facts: Facts, pages: readonly Sent[]): string[] {
   const { events } = facts.played;
-  return events.flatMap((event, index) => {
+  return events.flatMap((event) => {
     if (event.kind !== 'reassigns') return [];
     const { to, atMs } = event;
-    // Requests that have waited for Redis arrive in the same millisecond, and the last one wins.
-    if (events.slice(index + 1).some((later) => later.kind === 'reassigns' && later.atMs === atMs)) return [];
-    const span = { fromMs: atMs + 1, toMs: facts.afterWork(atMs, MINUTE_MS + SLACK_MS) };
+    const dueMs = facts.afterWork(atMs, MINUTE_MS + SLACK_MS);
+    const span = { fromMs: atMs + 1, toMs: afterCallLimit(facts, pages, facts.contactsOf(to), dueMs) };
     const isNeeded = event.alerts.some((alert) =>
       facts.isAlways(span, (ms) => facts.isOpen(alert, ms, true) && facts.isReachable(to, ms)),
     );
@@ -110,6 +111,12 @@ export function getEarliestPagedMs(facts: Facts, { contact, person, decidedMs }:
   return isStandIn ? decidedMs - UNACCEPTED_MS : decidedMs;
 }
 
+/** Rule 5: returns the deadline for a page that is due at `dueMs`. It is later if a phone in `contacts` has just rung. */
+function afterCallLimit(facts: Facts, pages: readonly Sent[], contacts: readonly string[], dueMs: number): number {
+  const last = pages.findLast(({ contact, atMs }) => isPhone(contact) && contacts.includes(contact) && atMs <= dueMs);
+  return last === undefined ? dueMs : Math.max(dueMs, facts.afterWork(last.atMs + CALL_INTERVAL_MS, SLACK_MS));
+}
+
 function getDelayMs({ played }: Facts, contact: string): number {
   return played.night.delays?.[contact] ?? 0;
 }
@@ -126,11 +133,7 @@ function isNewPage(facts: Facts, pages: readonly Sent[], page: Sent): boolean {
 function isCalm(facts: Facts, span: Span, others: readonly NightEvent['kind'][]): boolean {
   const { events, night } = facts.played;
   const isChanged = events.some(({ kind, atMs }) => ['reload', 'edit', ...others].includes(kind) && isIn(span, atMs));
-  return !isChanged && span.toMs < night.endMs && !hasClockJumped(facts, span.toMs);
-}
-
-function hasClockJumped({ played }: Facts, ms: number): boolean {
-  return played.events.some(({ kind, atMs }) => kind === 'jump' && atMs <= ms);
+  return !isChanged && span.toMs < night.endMs && !facts.hasClockJumped(span.toMs);
 }
 
 function wasEverBroken({ played }: Facts, contact: string, ms: number): boolean {

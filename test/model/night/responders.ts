@@ -1,0 +1,164 @@
+import { nullLog } from '@tocsin/common/log/log';
+import { NO_AUDIT_LOG } from '@tocsin/http/server/access/audit-log';
+import { isResolved } from '@tocsin/labels/alert';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import type { StoredAlert } from '@tocsin/notifier/alerts/alert-store';
+import { findAcknowledgement } from '@tocsin/notifier/on-call/acknowledgement';
+import { AcknowledgementsService } from '@tocsin/notifier/on-call/acknowledgements.service';
+import { LinkedActionsService } from '@tocsin/notifier/on-call/linked-actions.service';
+import { LinkedReassignmentService } from '@tocsin/notifier/on-call/linked-reassignment.service';
+import { OVERRIDES } from '@tocsin/notifier/on-call/live-override';
+import { ReassignmentsService } from '@tocsin/notifier/on-call/reassignments.service';
+import { AcknowledgeableGroups } from '@tocsin/notifier/pipeline/acknowledgeable-groups.service';
+import type { StatePorts } from '@tocsin/notifier/state/state-ports';
+import type { ModelNotifier } from '../model-notifier';
+import type { Sent } from './contacts';
+import { LINK_KEY } from './links';
+import { type NightEvent, type NightOverride, OWN, PEOPLE, SECOND_MS } from './night';
+import type { NightCluster } from './night-cluster';
+
+type EventOf<Kind> = NightEvent & { readonly kind: Kind };
+type Ports = Pick<StatePorts, 'rows' | 'acknowledgements' | 'records' | 'flushQueue'>;
+
+/**
+ * Waits until a request can be served, and returns the services that serve it. During a Redis outage, the request goes
+ * to the notifier with the index `via`, and only that one knows of it. Without `via`, it waits until Redis is back.
+ */
+export async function connectResponder(cluster: NightCluster, via: number | undefined): Promise<Responder> {
+  const { world, notifiers, shared, clock } = cluster;
+  for (;;) {
+    const chosen = via === undefined ? null : notifiers[via];
+    if (world.isUnavailable && chosen?.isReady && chosen.process.isInOutageMode) {
+      return new Responder(cluster, chosen, chosen.ports, true);
+    }
+    const ready = notifiers.find((one) => one?.isReady);
+    if (ready && !world.isUnavailable && !notifiers.some((one) => one?.process.isInOutageMode)) {
+      clock.caller = cluster.outside;
+      const { rows, acknowledgements, log: records, flushQueue } = shared;
+      return new Responder(cluster, ready, { rows, acknowledgements, records, flushQueue }, false);
+    }
+    await cluster.sleep(SECOND_MS);
+  }
+}
+
+/** Serves one request of a person with the notifier's real services. */
+export class Responder {
+  private readonly groups;
+  private readonly acknowledgements;
+  private readonly reassignments;
+
+  constructor(
+    private readonly cluster: NightCluster,
+    private readonly notifier: ModelNotifier,
+    private readonly ports: Ports,
+    /** Whether the notifier is in outage mode. */
+    readonly isLocal: boolean,
+  ) {
+    const { active, alerts, process: clock } = notifier;
+    const { acknowledgements: store, records, flushQueue } = ports;
+    this.groups = new AcknowledgeableGroups({ active, alertStore: { alerts }, records, flushQueue, clock });
+    const parts = { ...this.groups, store, clock, timeline: cluster.timeline, log: nullLog };
+    this.acknowledgements = new AcknowledgementsService({ ...parts, metrics: { changed: () => undefined } });
+    this.reassignments = new ReassignmentsService({ ...parts, areSuppressed: () => false });
+  }
+
+  /** Sends a request for each group. Returns the names of all alerts in the groups for which it was accepted. */
+  async request(event: EventOf<'acknowledges' | 'unacknowledges' | 'reassigns'>): Promise<string[]> {
+    const groupIds = Array.from(this.notifier.active.groups.groups(), ({ id }) => id);
+    const namesByGroup = groupIds.map((id) => this.groups.group(id)!.members.map(getName));
+    const accepted = await Promise.all(groupIds.map((id) => this.requestIn(id, event)));
+    return namesByGroup.filter((_, at) => accepted[at]).flat();
+  }
+
+  async override({ schedule, person, insteadOf, inMs, lastsMs }: NightOverride, id: string): Promise<void> {
+    const { nowMs } = this.cluster.world;
+    const times = { startMs: nowMs + inMs, endMs: nowMs + inMs + lastsMs, createdAtMs: nowMs, changedAtMs: nowMs };
+    const row = { id, schedule, person, insteadOf, by: 'dave', note: '', ...times };
+    await this.ports.rows.of(OVERRIDES).write([{ kind: 'store', expectedVersion: 0, row }]);
+  }
+
+  /** Acknowledges with the link or key of a page. Returns the alerts that no one had acknowledged before. */
+  async acknowledgeByLink({ token }: Sent): Promise<string[]> {
+    const before = this.listFiring().filter(({ acknowledger }) => acknowledger === null);
+    await this.createLinks().act(token ?? '');
+    const acknowledged = this.listFiring().filter(({ acknowledger }) => acknowledger !== null);
+    return before.map(({ name }) => name).filter((name) => acknowledged.some((one) => one.name === name));
+  }
+
+  /** Reassigns to the next person with the link or key of a page. Returns the reassigned alerts by assignee. */
+  async reassignByLink({ token, person }: Sent): Promise<ReadonlyMap<string, readonly string[]>> {
+    const alertsByAssignee = new Map<string, string[]>();
+    const free = this.listFiring().filter(({ acknowledger }) => (acknowledger ?? person) === person);
+    const reassign: ReassignmentsService['reassign'] = async (groupId, request) => {
+      const result = await this.reassignments.reassign(groupId, request);
+      if (result.kind !== 'reassigned') return result;
+      const moved = free.filter((one) => one.groupId === groupId && request.alerts?.has(one.fingerprint));
+      alertsByAssignee.set(result.to, [...(alertsByAssignee.get(result.to) ?? []), ...moved.map(({ name }) => name)]);
+      return result;
+    };
+    const service = new LinkedReassignmentService(
+      this.createLinks(),
+      { reassign, hasPolicy: () => true },
+      NO_AUDIT_LOG,
+    );
+    await service.reassign(token ?? '');
+    return alertsByAssignee;
+  }
+
+  private async requestIn(
+    groupId: string,
+    event: EventOf<'acknowledges' | 'unacknowledges' | 'reassigns'>,
+  ): Promise<boolean> {
+    if (event.kind === 'reassigns') {
+      const result = await this.reassignments.reassign(groupId, { by: 'dave', to: event.to, note: '', alerts: null });
+      return result.kind === 'reassigned';
+    }
+    if (event.kind === 'unacknowledges') {
+      return typeof (await this.acknowledgements.unacknowledge(groupId, 'dave')) !== 'string';
+    }
+    const untilMs = event.forMs && this.cluster.world.nowMs + event.forMs;
+    const alerts = event.isUnnamed ? null : new Set(event.alerts.map((alert) => fingerprint({ alertname: alert })));
+    const request = { by: event.by ?? 'dave', note: '', untilMs };
+    return typeof (await this.acknowledgements.acknowledge(groupId, request, { alerts })) !== 'string';
+  }
+
+  /** Returns the firing alerts, each with the person who has acknowledged it, or null. */
+  private listFiring() {
+    const nowMs = this.notifier.process.nowMs();
+    return [...this.notifier.active.groups.groups()].flatMap(({ id: groupId }) => {
+      const firing = this.groups.group(groupId)!.members.filter((alert) => !isResolved(alert, nowMs));
+      return firing.map((alert) => {
+        const acknowledger = this.findAcknowledgement(alert, groupId)?.by ?? null;
+        return { groupId, name: getName(alert), fingerprint: alert.fingerprint, acknowledger };
+      });
+    });
+  }
+
+  private findAcknowledgement(alert: StoredAlert, groupId: string) {
+    return findAcknowledgement(this.ports.acknowledgements.get(groupId) ?? null, alert, this.notifier.process.nowMs());
+  }
+
+  private createLinks(): LinkedActionsService {
+    const { active, alerts, process: clock } = this.notifier;
+    return new LinkedActionsService({
+      ...this.groups,
+      key: LINK_KEY,
+      linkedAlerts: this.cluster.links.linkedAlerts,
+      alerts,
+      ends: { haveResolved: () => Promise.resolve(false), isWithoutRedis: () => this.isLocal },
+      listGroupsForAlert: (alert) => active.groups.listGroupsForAlert(alert),
+      acknowledgements: this.acknowledgements,
+      acknowledgedAt: () => ({ findForAlert: (alert, groupId) => this.findAcknowledgement(alert, groupId) }),
+      silences: { setAll: () => Promise.reject(new Error('no one silences with a link in a night')) },
+      silencedUntilMs: () => -Infinity,
+      areSuppressed: () => false,
+      receivers: () => [...PEOPLE, OWN],
+      audit: NO_AUDIT_LOG,
+      clock,
+    });
+  }
+}
+
+function getName({ labels }: StoredAlert): string {
+  return labels['alertname']!;
+}
