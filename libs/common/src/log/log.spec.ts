@@ -74,7 +74,18 @@ describe('describeError', () => {
     [new AggregateError([new Error('connect ECONNREFUSED ::1:1'), new Error('b')]), 'connect ECONNREFUSED ::1:1'],
     ['text', 'text'],
     [undefined, 'undefined'],
+    [new Error('no', { cause: new Response(null, { status: 404 }) }), 'no: status 404'],
+    [new Error('no', { cause: { body: { access_token: 'secret' } } }), 'no'],
+    [new Error('no', { cause: [{ scheme: 'bearer' }] }), 'no'],
+    [{ message: 'not an instance of Error' }, 'not an instance of Error'],
+    [{ code: 1 }, 'unknown error'],
   ])('describeError(%s)', (error, text) => expect(describeError(error)).toBe(text));
+
+  it('ends for an error that is its own cause', () => {
+    const error = new Error('no');
+    error.cause = error;
+    expect(describeError(error)).toMatch(/^no(?:: no){10}$/);
+  });
 });
 
 describe('createFailureLog', () => {
