@@ -46,7 +46,7 @@ const EXPECTED = {
   'resource requirements': 'sizing',
   cardinality: 'metrics-storage',
   "dead man's switch": 'monitoring',
-  SSO: 'access-control',
+  SSO: 'single-sign-on',
   RBAC: 'access-control',
   'backtest a change': 'testing',
   'on-call reports': 'reports',

@@ -58,6 +58,7 @@ export const SECTIONS: readonly Section[] = [
       'high-availability': 'High availability',
       security: 'Security',
       'access-control': 'Access control',
+      'single-sign-on': 'Single sign-on',
       monitoring: 'Monitor Tocsin',
       sizing: 'Sizing',
       backup: 'Back up and restore',

@@ -44,6 +44,35 @@ export interface Me {
   readonly only: readonly (readonly OnlyMatcher[])[] | null;
   /** The host of the OpenID provider. Null if people can't sign in at `/login`. */
   readonly provider: string | null;
+  /** The entries of `roles` in the access file that apply to the user, in the file's order. */
+  readonly grants: readonly Grant[];
+  /** What the provider or the proxy said about a person. Null for programs and without a login. */
+  readonly received: ReceivedClaims | null;
+}
+
+/** An entry of `roles` in the access file. */
+export interface Grant {
+  /** The line of the access file, starting at 1. */
+  readonly line: number;
+  readonly role: Role;
+  readonly subject: 'user' | 'group' | 'token' | 'basic_auth';
+  /** As written in the file. In the name of a `user`, `*` stands for any text. */
+  readonly name: string;
+}
+
+/** What arrived with a login. It explains the roles, but grants none. A list that was shortened ends with `…`. */
+export interface ReceivedClaims {
+  /** The names of the claims, without their values. Empty for a proxy. */
+  readonly claims: readonly string[];
+  /** Includes the groups that the access file doesn't name. */
+  readonly groups: readonly string[];
+  /** Why `groups` is empty. Null if there are groups, or if the cause isn't visible. */
+  readonly noGroupsReason: string | null;
+}
+
+/** Formats a grant, such as `admin from line 7 (group sre)`. */
+export function formatGrant({ role, line, subject, name }: Grant): string {
+  return `${role} from line ${line} (${subject} ${name})`;
 }
 
 /** A matcher of `only` in the access file. */

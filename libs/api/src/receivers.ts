@@ -183,3 +183,9 @@ export interface Escalations {
  * begins with the error's position in the template.
  */
 export type RenderedTemplate = { readonly text: string } | { readonly error: string };
+
+/** The response to `GET /api/tocsin/v1/calendar-link`. */
+export interface CalendarLink {
+  /** The path and query to append to Tocsin's external URL. It works until an admin revokes the links. */
+  readonly path: string;
+}

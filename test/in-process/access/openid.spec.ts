@@ -104,13 +104,26 @@ describe('OpenID Connect', () => {
     const { headers } = await browser.signIn('alice', '#/alerts?alert=abc');
     expect(headers.location).toBe(`${externalUrl}/#/alerts?alert=abc`);
     expect(headers['set-cookie']?.[0]).toMatch(
-      /^tocsin_session=.{1,300}; Path=\/tocsin; Max-Age=43200; HttpOnly; SameSite=Lax$/,
+      /^tocsin_session=.{1,1000}; Path=\/tocsin; Max-Age=43200; HttpOnly; SameSite=Lax$/,
     );
     expect((await getMe(browser.session)).json<Me>()).toMatchObject({
       login: 'alice@example.com',
       roles: ['responder'],
     });
     expect(tocsin.lines.join()).not.toContain(CLIENT_SECRET);
+  });
+
+  it('shows the person and the log what arrived, and which line gave the role', async () => {
+    const { grants, received } = (await getMe(await signIn('alice'))).json<Me>();
+    expect(grants).toEqual([{ line: 5, role: 'responder', subject: 'group', name: 'web' }]);
+    expect(received).toEqual({
+      claims: ['email', 'email_verified', 'groups', 'sub'],
+      groups: expect.arrayContaining(['web', 'a-group-of-another-department-0', '…']),
+      noGroupsReason: null,
+    });
+    expect(tocsin.lines.findLast((line) => line.startsWith('Signed in'))).toMatch(
+      /"roles":"responder from line 5 \(group web\)","claims":"email,[^"]*","groups":"web,.*department-149"/,
+    );
   });
 
   it('names the provider in a 401, and does not make the browser ask for a password', async () => {

@@ -58,6 +58,8 @@ describe('the web UI with OpenID Connect', () => {
     const page = await open('#/status', 'sam');
     await page.getByRole('region', { name: 'Audit log' }).getByText('acknowledged 1 alert').waitFor();
     await findButton(page, 'sam@example.com settings').click();
+    await page.getByText('Login details').click();
+    await page.getByText(/^admin from line \d+ \(group sre\)$/).waitFor();
     await findButton(page, 'Sign out').click();
     await page.getByRole('heading', { name: 'Sign in to Tocsin' }).waitFor();
     await page.reload();

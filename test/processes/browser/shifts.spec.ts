@@ -68,7 +68,7 @@ describe('the On call screen', () => {
   it("swaps a shift for the next person's, and links to the user's calendar", async () => {
     const page = await openAs('bob');
     const calendar = await page.getByRole('link', { name: 'Add to calendar' }).getAttribute('href');
-    expect(calendar).toBe(`${tocsin.url}/api/tocsin/v1/calendar.ics?person=bob`);
+    expect(calendar).toContain(`${tocsin.url}/a/calendar.ics?person=bob&signature=`);
     await page.getByRole('button', { name: 'Swap', exact: true }).first().click();
     await page.getByRole('dialog').getByText('carol gets a message').waitFor();
     await checkLayout(page, 'swap');

@@ -1,18 +1,21 @@
 import { randomBytes } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { Injectable } from '@nestjs/common';
-import { createFailureLog, describeError, Log } from '@tocsin/common/log/log';
+import { formatGrant, type ReceivedClaims } from '@tocsin/api/access';
+import { createFailureLog, Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
-import { listNamedGroups } from '@tocsin/http/server/access/access-config';
+import { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { type AccessConfig, findRules, listNamedGroups } from '@tocsin/http/server/access/access-config';
 import type { LoadedAccessConfig } from '@tocsin/http/server/access/access-config.loader';
 import { SESSION, type Session, SESSION_COOKIE } from '@tocsin/http/server/access/session';
 import { type CookieSigner, formatCookie, readCookies } from '@tocsin/http/server/access/signed-cookie';
 import { getClientAddress } from '@tocsin/http/server/rejected-request';
 import { ServerUrls } from '../server-urls/server-urls';
 import { WebAccess } from '../server-urls/server-urls.module';
-import type { ClaimedPerson } from './claims';
+import { type ClaimedPerson, shortenReceived } from './claims';
 import { LOGIN_ATTEMPT, type LoginAttempt, toAttemptCookieName } from './login-attempt';
 import { OpenIdClient } from './openid.client';
+import { describeProviderError } from './provider-error';
 import { SessionsService } from './sessions.service';
 
 /** The next step of a login. `cookies` are `Set-Cookie` headers. */
@@ -33,6 +36,9 @@ interface Provider {
 /** Browsers silently drop a larger cookie. Source: RFC 6265. */
 const MAX_COOKIE_BYTES = 4_096;
 
+/** The length to which the log shortens a list of claims or groups. It fits the 200 group IDs of Entra ID. */
+const MAX_LOGGED_LENGTH = 8_000;
+
 const OTHER_BROWSER = 'this login began in another browser, at another address, or more than 15 minutes ago';
 
 /** Signs people in with OpenID Connect. All state is in cookies, so any notifier can handle any step. */
@@ -45,6 +51,7 @@ export class LoginService {
     private readonly access: WebAccess,
     private readonly sessions: SessionsService,
     private readonly urls: ServerUrls,
+    private readonly http: HttpClientOptions,
     private readonly clock: Clock,
     private readonly log: Log,
   ) {
@@ -60,8 +67,9 @@ export class LoginService {
     try {
       url = await provider.client.buildLoginUrl(secrets);
     } catch (error) {
-      this.failure.failed('Cannot reach the OpenID provider; no one can sign in', describeProviderError(error));
-      return this.fail(503, 'the provider is unavailable. The links in notifications still work', next);
+      const reason = describeProviderError(error);
+      this.failure.failed('Cannot reach the OpenID provider; no one can sign in', reason);
+      return this.fail(503, `${reason}. The links in notifications still work`, next);
     }
     this.failure.recovered('The OpenID provider is reachable again');
     const value = provider.attempts.sign({ ...secrets, next, atMs: this.clock.nowMs() });
@@ -77,22 +85,21 @@ export class LoginService {
     const attempts = values.map((value) => provider.attempts.verify(value, this.clock.nowMs()));
     const attempt = attempts.find((one) => one?.state === state);
     if (!attempt) return this.reject(request, 400, OTHER_BROWSER, '');
-    const namedGroups = listNamedGroups(provider.loaded.config);
     let person: ClaimedPerson;
     try {
-      person = await provider.client.fetchPerson(search, attempt, namedGroups.size > 0);
+      person = await provider.client.fetchPerson(search, attempt);
     } catch (error) {
       return this.reject(request, 400, describeProviderError(error), attempt.next);
     }
     if (!person.ok) return this.reject(request, 403, person.reason, attempt.next);
-    const { login } = person;
-    const groups = [...new Set(person.groups)].filter((group) => namedGroups.has(group));
-    const value = provider.sessions.sign({ id: createRandomText(), login, groups, atMs: this.clock.nowMs() });
-    const cookie = formatCookie(SESSION_COOKIE, value, SESSION.lifetimeMs, this.urls.external);
-    if (cookie.length > MAX_COOKIE_BYTES) {
+    const { login, received } = person;
+    const namedGroups = listNamedGroups(provider.loaded.config);
+    const groups = received.groups.filter((group) => namedGroups.has(group));
+    const cookie = this.createSessionCookie(provider, { login, groups }, received);
+    if (cookie === null) {
       return this.reject(request, 403, `${login} is in too many of the groups that the access file names`, '');
     }
-    this.log.info('Signed in', { login, groups: groups.join(',') });
+    this.logSignIn(provider.loaded.config, login, received);
     await this.sessions.recordSignIn(request, { login, groups });
     const cookies = [cookie, this.formatAttemptCookie(state, '')];
     return { kind: 'redirect', url: `${this.urls.external}/${attempt.next}`, cookies };
@@ -102,6 +109,32 @@ export class LoginService {
   async signOut(request: IncomingMessage): Promise<string> {
     await this.sessions.end(request);
     return formatCookie(SESSION_COOKIE, '', 0, this.urls.external);
+  }
+
+  /** Returns the `Set-Cookie` header of a new session, or null if the groups that have a role don't fit into it. */
+  private createSessionCookie(
+    { sessions }: Provider,
+    { login, groups }: Pick<Session, 'login' | 'groups'>,
+    received: ReceivedClaims,
+  ): string | null {
+    const session = { id: createRandomText(), login, groups, atMs: this.clock.nowMs() };
+    const cookies = [{ ...session, received: shortenReceived(received) }, session].map((content) =>
+      formatCookie(SESSION_COOKIE, sessions.sign(content), SESSION.lifetimeMs, this.urls.external),
+    );
+    return cookies.find((cookie) => cookie.length <= MAX_COOKIE_BYTES) ?? null;
+  }
+
+  /** Logs what the provider sent, and which lines of the access file give the person a role. */
+  private logSignIn(config: AccessConfig, login: string, received: ReceivedClaims): void {
+    const rules = findRules(config, { name: login, via: 'openid', groups: received.groups });
+    const { claims, groups, noGroupsReason } = shortenReceived(received, MAX_LOGGED_LENGTH);
+    this.log.info('Signed in', {
+      login,
+      roles: rules.map(formatGrant).join(', ') || 'none',
+      claims: claims.join(','),
+      groups: groups.join(','),
+      ...(noGroupsReason !== null && { noGroupsReason }),
+    });
   }
 
   /** Returns the `Set-Cookie` header of a login attempt. An empty value deletes the cookie. */
@@ -134,7 +167,7 @@ export class LoginService {
     const attempts = file.createSigner(LOGIN_ATTEMPT);
     const sessions = file.createSigner(SESSION);
     if (config.openId === null || clientSecret === null || attempts === null || sessions === null) return null;
-    const client = new OpenIdClient(config.openId, clientSecret, this.callbackUrl);
+    const client = new OpenIdClient(config.openId, clientSecret, this.callbackUrl, this.http);
     this.provider = { loaded, client, attempts, sessions };
     return this.provider;
   }
@@ -142,12 +175,4 @@ export class LoginService {
 
 function createRandomText(): string {
   return randomBytes(32).toString('base64url');
-}
-
-/** Describes an error of `openid-client`, with OAuth's error code or the cause, which its message leaves out. */
-function describeProviderError(error: unknown): string {
-  const { error: code, cause } = error as { error?: unknown; cause?: unknown };
-  // Anyone can put a code into the address of the callback, so only a plain word is repeated.
-  if (typeof code === 'string') return `the provider responded with ${/^\w{1,40}$/.test(code) ? code : 'an error'}`;
-  return cause instanceof Error ? `${describeError(error)}: ${cause.message}` : describeError(error);
 }

@@ -16,8 +16,17 @@ export class MeController {
   @RouteFlags({ isUnlimited: true })
   @Header('Cache-Control', 'no-store')
   @Operation({ id: 'getMe', summary: 'Returns your login and roles', response: 'Me' })
-  get(@Caller() { login, via, person, roles, only }: Identity): Me {
+  get(@Caller() { login, via, person, roles, only, grants = [], received }: Identity): Me {
     const lists = only?.map((matchers) => matchers.map(({ name, op, value }) => ({ name, op, value })));
-    return { login, via, person, roles, only: lists ?? null, provider: this.access.file?.provider ?? null };
+    return {
+      login,
+      via,
+      person,
+      roles,
+      only: lists ?? null,
+      provider: this.access.file?.provider ?? null,
+      grants: grants.map(({ line, role, subject, name }) => ({ line, role, subject, name })),
+      received: received ?? null,
+    };
   }
 }

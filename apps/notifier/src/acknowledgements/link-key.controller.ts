@@ -10,7 +10,7 @@ import type { Parsed } from '../requests/request.pipe';
 
 const revocation = z.object({ revokedAt: z.string().describe('When the key was replaced, in RFC 3339 format.') });
 
-/** Serves the endpoint that revokes all acknowledge and silence links by replacing their signing key. */
+/** Serves the endpoint that revokes all signed links by replacing their key. */
 @Controller('api/tocsin/v1/links')
 export class LinkKeyController {
   constructor(
@@ -22,14 +22,15 @@ export class LinkKeyController {
   @Requires('admin', 'Revoking links')
   @Operation({
     id: 'revokeLinks',
-    summary: 'Replaces the signing key, which revokes the links and buttons of all earlier notifications',
+    summary:
+      'Replaces the signing key, which revokes the links and buttons of all earlier notifications and the links to calendars',
     response: revocation,
   })
   async revoke(@Caller() caller: Identity): Promise<Parsed<typeof revocation>> {
     const revokedAtMs = await this.key.replace();
     await this.audit.record(caller, {
       action: 'links.revoke',
-      summary: 'revoked the links of all earlier notifications',
+      summary: 'revoked the links of all earlier notifications and calendars',
     });
     return { revokedAt: formatRfc3339Millis(revokedAtMs) };
   }

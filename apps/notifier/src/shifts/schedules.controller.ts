@@ -1,7 +1,6 @@
-import { Controller, Get, NotFoundException, Query, Res } from '@nestjs/common';
+import { Controller, Get, Query, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
 import { Clock } from '@tocsin/common/time/clock';
-import { runInSlices } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { toIanaName } from '@tocsin/go/time/zone';
 import { Requires } from '@tocsin/http/server/access/access.decorator';
@@ -12,12 +11,10 @@ import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply } from 'fastify';
 import * as z from 'zod';
 import { findShift, localToEpochMs, parseLocalTime, type Schedule } from '../on-call/schedule';
-import { describeUnknownName } from '../on-call/unknown-name';
 import { ActiveConfig } from '../pipeline/active-config';
 import { streamJsonArray, streamJsonObject } from '../requests/json-text';
 import { type Parsed, QueryPipe } from '../requests/request.pipe';
-import { parameter, textParameter } from '../requests/request.schema';
-import { type CalendarShift, formatCalendar } from './calendar';
+import { parameter } from '../requests/request.schema';
 import { parseTimestamp } from './override.schema';
 import { type Period, type ScheduleShifts, SchedulesService } from './schedules.service';
 
@@ -25,8 +22,6 @@ const WEEK_MS = 7 * 24 * 3_600_000;
 const DEFAULT_WEEKS = 4;
 /** How far ahead shifts can be listed. That covers every override. */
 const MAX_AHEAD_MS = 63 * WEEK_MS;
-const CALENDAR_PAST_MS = 4 * WEEK_MS;
-const CALENDAR_AHEAD_MS = 13 * WEEK_MS;
 
 /** Parses a time into a function that returns epoch ms, because a local time depends on the schedule. */
 const timeParameter = parameter('a time such as 2026-11-01, 2026-11-01 09:00, or 2026-11-01T08:00:00Z', (text) => {
@@ -46,12 +41,7 @@ const schedulesQuery = z.object({
   ),
 });
 
-const calendarQuery = z.object({
-  person: textParameter.describe("Include only this person's shifts."),
-  schedule: textParameter.describe('Include only the shifts of this schedule.'),
-});
-
-/** Serves the past and coming shifts, as JSON and as a calendar. */
+/** Serves the past and coming shifts. */
 @Controller('api/tocsin/v1')
 export class SchedulesController {
   constructor(
@@ -81,46 +71,6 @@ export class SchedulesController {
     );
     await sendJsonPieces(reply, streamJsonObject({}, 'schedules', schedules));
   }
-
-  @Get('calendar.ics')
-  @Requires('viewer')
-  @RouteFlags({ needsState: true })
-  @Operation({
-    id: 'getCalendar',
-    summary: 'Returns the shifts of the last 4 and the next 13 weeks as iCalendar',
-    textType: 'text/calendar',
-    errors: { 404: 'There is no such person or schedule.' },
-  })
-  async calendar(
-    @Query(new QueryPipe(calendarQuery)) query: Parsed<typeof calendarQuery>,
-    @Res() reply: FastifyReply,
-  ): Promise<void> {
-    const { people, schedules } = this.active.config;
-    if (query.person !== null && !people.includes(query.person)) {
-      throw new NotFoundException(describeUnknownName('person', query.person, people));
-    }
-    const names = schedules.map(({ name }) => name);
-    if (query.schedule !== null && !names.includes(query.schedule)) {
-      throw new NotFoundException(describeUnknownName('schedule', query.schedule, names));
-    }
-    const nowMs = this.clock.nowMs();
-    const period = { fromMs: nowMs - CALENDAR_PAST_MS, toMs: nowMs + CALENDAR_AHEAD_MS };
-    const selected = schedules.filter(({ name }) => query.schedule === null || name === query.schedule);
-    const listed = await this.shifts.list(selected, () => period, nowMs);
-    const events = listed
-      .flatMap(toCalendarShifts)
-      .filter(({ person }) => query.person === null || person === query.person);
-    const name = ['On call', query.person, query.schedule].filter((part) => part !== null).join(': ');
-    const calendar = await runInSlices(formatCalendar(name, events, nowMs));
-    await reply.type('text/calendar; charset=utf-8').send(calendar);
-  }
-}
-
-/** Returns the shifts of a schedule without its gaps. */
-function toCalendarShifts({ schedule, shifts }: ScheduleShifts): CalendarShift[] {
-  return shifts.flatMap(({ person, startMs, endMs }) =>
-    person === null ? [] : [{ schedule: schedule.name, person, startMs, endMs }],
-  );
 }
 
 /** Returns the period that a query asks for. Throws a 400 if it is empty or too far ahead. */

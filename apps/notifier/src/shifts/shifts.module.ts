@@ -4,12 +4,14 @@ import { OnStart } from '@tocsin/common/lifecycle/lifecycle.service';
 import { AcknowledgementsModule } from '../acknowledgements/acknowledgements.module';
 import { AlertsModule } from '../alerts/alerts.module';
 import { OVERRIDES, OverrideStore } from '../on-call/live-override';
+import { OnCallModule } from '../on-call/on-call.module';
 import { ActiveConfig } from '../pipeline/active-config';
 import { DispatchModule } from '../pipeline/dispatch.module';
 import { EarlyFlushesService } from '../pipeline/flush/early-flushes.service';
 import { ReloadModule } from '../reload/reload.module';
 import { sharedTable } from '../shared-rows/shared-table.provider';
 import { TimelineModule } from '../timeline/timeline.module';
+import { CalendarController } from './calendar.controller';
 import { HANDOFFS, HandoffStore } from './handoff';
 import { HandoffsService } from './handoffs.service';
 import { OverrideFollower } from './override-follower.service';
@@ -23,8 +25,8 @@ import { ShiftWorkersService } from './shift-workers.service';
 
 /** Lets people change shifts without a reload, tells them when they come on call, and records who was on call. */
 @Module({
-  imports: [AcknowledgementsModule, AlertsModule, DispatchModule, ReloadModule, TimelineModule],
-  controllers: [OverridesController, SchedulesController],
+  imports: [AcknowledgementsModule, AlertsModule, DispatchModule, OnCallModule, ReloadModule, TimelineModule],
+  controllers: [CalendarController, OverridesController, SchedulesController],
   providers: [
     sharedTable(OverrideStore, OVERRIDES),
     sharedTable(HandoffStore, HANDOFFS),

@@ -1,6 +1,7 @@
 import { Button } from '@mantine/core';
 import type { Me } from '@tocsin/api/access';
 import { type ReactNode, useEffect } from 'react';
+import { LoginDetails } from './login-details';
 import logo from './logo.svg';
 import classes from './login-screen.module.css';
 import { signIn } from '../access/session.client';
@@ -23,10 +24,12 @@ export function LoginScreen({ provider }: { provider: string | null }) {
 }
 
 /** Renders the screen for someone who is signed in, but may not read. */
-export function NoRoleScreen({ me: { login, via } }: { me: Me }) {
+export function NoRoleScreen({ me }: { me: Me }) {
+  const { login, via } = me;
   return (
     <Frame title="You have no access" subtitle={`Signed in as ${login}`}>
       <p>Ask an administrator for the role viewer or responder. If you have just joined a group, sign in again.</p>
+      <LoginDetails me={me} />
       {via === 'openid' && (
         <Button size="md" variant="default" fullWidth onClick={signOut}>
           Sign out

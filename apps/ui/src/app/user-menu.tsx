@@ -17,6 +17,7 @@ import {
 } from '../components/icons';
 import { Avatar } from '../components/person';
 import { Mark } from '../components/tones';
+import { LoginDetails } from './login-details';
 import classes from './user-menu.module.css';
 
 /** Renders the button with the user's name at the right end of the menu bar. On a phone, **More** takes its place. */
@@ -67,6 +68,11 @@ export function MenuSheet({ position, links, onHelp, children }: MenuSheetProps)
         <div className={classes.identity} tabIndex={-1} data-autofocus>
           {me?.person ? <SignedInPerson me={me} name={me.person} /> : <NameField />}
         </div>
+        {me?.person && (
+          <div className={classes.login}>
+            <LoginDetails me={me} />
+          </div>
+        )}
         {links && (
           <div className={classes.entries} onClick={() => setOpen(false)}>
             {links}

@@ -1,6 +1,6 @@
 import { ActionIcon, Button } from '@mantine/core';
 import { keepPreviousData } from '@tanstack/react-query';
-import type { People, Schedules } from '@tocsin/api/receivers';
+import type { CalendarLink, People, Schedules } from '@tocsin/api/receivers';
 import { useState } from 'react';
 import { useAccess } from '../../access/use-access';
 import { apiUrl, useApi } from '../../api/request.client';
@@ -67,7 +67,7 @@ export default function OnCallPage() {
   const now = <OnCallNow schedules={schedules} unreachable={unreachable} />;
   const ownName = schedules.flat().find((shift) => isShiftOf(me, shift))?.person ?? null;
   const panel = (
-    <Panel title={ownName === null ? 'Shifts' : 'Your shifts'} action={<CalendarLink person={ownName} />}>
+    <Panel title={ownName === null ? 'Shifts' : 'Your shifts'} action={<AddToCalendar person={ownName} />}>
       <UpcomingShifts schedules={schedules} receivers={receivers}>
         {isWide && now}
       </UpcomingShifts>
@@ -87,14 +87,16 @@ export default function OnCallPage() {
   );
 }
 
-/** Renders the link to a person's shifts as iCalendar, or to everyone's if `person` is null. */
-function CalendarLink({ person }: { person: string | null }) {
+/** Renders the signed link to a person's shifts as iCalendar, or to everyone's if `person` is null. */
+function AddToCalendar({ person }: { person: string | null }) {
   const query = person === null ? '' : `?${new URLSearchParams({ person })}`;
+  // The link changes when an admin revokes the links.
+  const { data } = useApi<CalendarLink>(`tocsin/v1/calendar-link${query}`, { refetchInterval: REFRESH_MS });
   return (
     <a
       className="link"
-      href={apiUrl(`tocsin/v1/calendar.ics${query}`).href}
-      title="To subscribe, copy this link into your calendar."
+      href={data && apiUrl(`..${data.path}`).href}
+      title="To subscribe, copy this link into your calendar. It works without a login, so keep it private."
     >
       Add to calendar
     </a>

@@ -1,6 +1,8 @@
 import { type Role, ROLES } from '@tocsin/api/access';
 import { didYouMean } from '@tocsin/common/errors/input-errors';
 import {
+  bool,
+  copyShape,
   custom,
   type Decoded,
   type Decoder,
@@ -53,6 +55,7 @@ const openId = custom(
     client_secret_file: nonEmpty,
     user_claim: withDefault(nonEmpty, 'email'),
     groups_claim: withDefault(nonEmpty, 'groups'),
+    allow_unverified_email: withDefault(bool, false),
     scopes: optional(list(nonEmpty)),
   }),
   (raw): OpenIdConfig => ({
@@ -61,6 +64,7 @@ const openId = custom(
     clientSecretFile: raw.client_secret_file,
     userClaim: raw.user_claim,
     groupsClaim: raw.groups_claim,
+    allowsUnverifiedEmail: raw.allow_unverified_email,
     scopes: raw.scopes ?? null,
   }),
 );
@@ -77,7 +81,7 @@ const matchers = custom(string, (text, report) => {
 
 const SUBJECTS = ['user', 'group', 'token', 'basic_auth'] as const;
 
-const rule = custom(
+const ruleSettings = custom(
   object({
     user: withDefault(nonEmpty, null),
     group: withDefault(nonEmpty, null),
@@ -87,7 +91,7 @@ const rule = custom(
     // An empty `only` is an error and not the default, so that a template that renders nothing doesn't lift the limit.
     only: withDefault(list(matchers), null),
   }),
-  (raw, report): RoleRule | undefined => {
+  (raw, report): Omit<RoleRule, 'line'> | undefined => {
     const [subject, other] = SUBJECTS.filter((key) => raw[key] !== null);
     if (subject === undefined || other !== undefined) return report(`expected exactly one of ${SUBJECTS.join(', ')}`);
     const only = raw.only?.flat() ?? null;
@@ -96,6 +100,14 @@ const rule = custom(
     return { subject, name: raw[subject] ?? '', role: raw.role, only };
   },
 );
+
+const rule: Decoder<RoleRule> = {
+  ...copyShape(ruleSettings),
+  decode(place, context) {
+    const settings = ruleSettings.decode(place, context);
+    return settings && { ...settings, line: context.document.position(place.offset).line };
+  },
+};
 
 const commentPattern = custom(string, (text, report): SilenceLimits['commentPattern'] | undefined => {
   const compiled = compileRegex(text);
@@ -145,7 +157,7 @@ function checkRules({ roles, tokens, openid }: Decoded<typeof fields>, report: R
       report(`unknown token ${quote(name)}${didYouMean(name, tokenNames) || ': add it to "tokens"'}`, path);
     }
     if (subject === 'user' && openid !== null && /^[*@.]+$/.test(name)) {
-      const advice = "name your domain, as in '*@example.com'";
+      const advice = 'give the role to a group instead';
       report(`with openid, user '${name}' matches anyone who can get an account at the provider: ${advice}`, path);
     }
   }

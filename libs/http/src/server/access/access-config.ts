@@ -1,4 +1,4 @@
-import { hasRole, type LoginMethod, type Role, ROLES } from '@tocsin/api/access';
+import { type Grant, hasRole, type LoginMethod, type ReceivedClaims, type Role, ROLES } from '@tocsin/api/access';
 import type { Matcher } from '@tocsin/labels/matchers/matcher';
 import type { Identity, SilenceLimits } from './identity';
 
@@ -33,17 +33,16 @@ export interface OpenIdConfig {
   /** Relative to the access file. */
   readonly clientSecretFile: string;
   readonly userClaim: string;
+  /** A name, or a path such as `realm_access.roles`. */
   readonly groupsClaim: string;
+  /** Whether `email` is accepted as the login even if `email_verified` is false. */
+  readonly allowsUnverifiedEmail: boolean;
   /** Null for the default, which depends on what the provider supports. */
   readonly scopes: readonly string[] | null;
 }
 
 /** An entry of `roles`. */
-export interface RoleRule {
-  readonly subject: 'user' | 'group' | 'token' | 'basic_auth';
-  /** In the name of a `user`, `*` stands for any text. */
-  readonly name: string;
-  readonly role: Role;
+export interface RoleRule extends Grant {
   /** Null if the role applies to all alerts. */
   readonly only: readonly Matcher[] | null;
 }
@@ -54,6 +53,8 @@ export interface Login {
   readonly via: Exclude<LoginMethod, 'link'>;
   /** Empty for programs. */
   readonly groups: readonly string[];
+  /** Absent for programs. */
+  readonly received?: ReceivedClaims | undefined;
 }
 
 /** The login of a request without credentials. */
@@ -89,11 +90,9 @@ export function buildIdentity(
   login: Login,
   findPerson: (login: string) => string | null,
 ): Identity {
-  const { name, via } = login;
-  const grants =
-    via === 'anonymous'
-      ? config.anonymous.map((role) => ({ role, only: null }))
-      : config.rules.filter((rule) => appliesTo(rule, login));
+  const { name, via, received } = login;
+  const rules = findRules(config, login);
+  const grants = via === 'anonymous' ? config.anonymous.map((role) => ({ role, only: null })) : rules;
   const roles = ROLES.filter((role) => grants.some((grant) => grant.role === role));
   return {
     login: name,
@@ -102,7 +101,14 @@ export function buildIdentity(
     roles,
     only: combineOnly(grants),
     silenceLimits: roles.includes('admin') ? null : config.silenceLimits,
+    grants: rules,
+    received,
   };
+}
+
+/** Returns the entries of `roles` that apply to a login, in the file's order. */
+export function findRules({ rules }: Pick<AccessConfig, 'rules'>, login: Login): RoleRule[] {
+  return rules.filter((rule) => appliesTo(rule, login));
 }
 
 /** Returns the `only` of each entry that lets someone respond. Null if there is no such entry, or one has no limit. */

@@ -133,7 +133,7 @@ export class AccessFile {
 
   private findSessionUser(request: IncomingMessage): Login | null {
     const session = this.findSession(request);
-    return session && { name: session.login, via: 'openid', groups: session.groups };
+    return session && { name: session.login, via: 'openid', groups: session.groups, received: session.received };
   }
 
   /** Returns the session of a request, or null if it has none that is valid. */
@@ -175,7 +175,9 @@ function readProxyHeaders(request: IncomingMessage, { userHeader, groupsHeader }
   if (name === '') return null;
   if (!isValidLogin(name)) return 'the user header is too long or has control characters';
   const lists = groupsHeader === null ? [] : readHeaders(request, groupsHeader);
-  return { name, via: 'proxy', groups: lists.flatMap((list) => list.split(',')).map((group) => group.trim()) };
+  const groups = lists.flatMap((list) => list.split(',').map((group) => group.trim())).filter((group) => group !== '');
+  const noGroupsReason = groupsHeader === null ? 'the access file sets no groups_header' : null;
+  return { name, via: 'proxy', groups, received: { claims: [], groups, noGroupsReason } };
 }
 
 /** Returns each value of a header, decoded as UTF-8. Node's `headers` would join or drop repeated ones. */

@@ -1,4 +1,4 @@
-import type { LoginMethod, Role } from '@tocsin/api/access';
+import type { Grant, LoginMethod, ReceivedClaims, Role } from '@tocsin/api/access';
 import type { Labels } from '@tocsin/labels/label-set';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 
@@ -16,6 +16,10 @@ export interface Identity {
   readonly only: readonly (readonly Matcher[])[] | null;
   /** Null for admins, or if the access file sets no limits. */
   readonly silenceLimits: SilenceLimits | null;
+  /** The entries of the access file that gave the roles. Absent without an access file. */
+  readonly grants?: readonly Grant[];
+  /** What the provider or the proxy said about a person. */
+  readonly received?: ReceivedClaims | undefined;
 }
 
 /** The `silences` section of the access file. */

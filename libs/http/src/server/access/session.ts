@@ -1,4 +1,5 @@
-import { fields, listOf, text, time } from '@tocsin/common/shape';
+import type { ReceivedClaims } from '@tocsin/api/access';
+import { fields, listOf, nullable, optional, text, time } from '@tocsin/common/shape';
 import type { CookieKind, Dated } from './signed-cookie';
 
 export const SESSION_COOKIE = 'tocsin_session';
@@ -10,11 +11,15 @@ export interface Session extends Dated {
   readonly login: string;
   /** Only the groups that the access file named at the time, because browsers drop cookies above 4 KiB. */
   readonly groups: readonly string[];
+  /** Absent if the cookie has no room for it. */
+  readonly received?: ReceivedClaims | undefined;
 }
+
+const received = fields<ReceivedClaims>({ claims: listOf(text), groups: listOf(text), noGroupsReason: nullable(text) });
 
 /** The session cookie, which is valid for 12 hours. */
 export const SESSION: CookieKind<Session> = {
   purpose: 'session',
   lifetimeMs: 12 * 3_600_000,
-  shape: fields<Session>({ id: text, login: text, groups: listOf(text), atMs: time }),
+  shape: fields<Session>({ id: text, login: text, groups: listOf(text), received: optional(received), atMs: time }),
 };

@@ -1,0 +1,30 @@
+import { formatGrant, type Me } from '@tocsin/api/access';
+import classes from './login-details.module.css';
+
+/** Renders what arrived with a person's login, and which lines of the access file gave their roles. */
+export function LoginDetails({ me: { grants, received } }: { me: Me }) {
+  return (
+    <details className={classes.details}>
+      <summary>Login details</summary>
+      <dl>
+        <dt>Roles in the access file</dt>
+        {grants.map((grant, at) => (
+          <dd key={at}>{formatGrant(grant)}</dd>
+        ))}
+        {grants.length === 0 && <dd>No line matches your login or your groups.</dd>}
+        {received !== null && (
+          <>
+            <dt>Groups</dt>
+            <dd>{received.groups.join(', ') || ['None', received.noGroupsReason].filter(Boolean).join(': ')}</dd>
+          </>
+        )}
+        {received !== null && received.claims.length > 0 && (
+          <>
+            <dt>Claims</dt>
+            <dd>{received.claims.join(', ')}</dd>
+          </>
+        )}
+      </dl>
+    </details>
+  );
+}
