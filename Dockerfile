@@ -1,5 +1,5 @@
 # npm needs the manifests of all workspaces. They come first, because packages change less often than the code.
-FROM node:24-bookworm-slim AS build
+FROM node:24-bookworm-slim@sha256:01d566e8d94d8c619591d78652babfccd3c6992a3dffa9ed5ab39e11cf6c70e9 AS build
 WORKDIR /source
 COPY package.json package-lock.json .npmrc ./
 COPY apps/cli/package.json apps/cli/
@@ -34,7 +34,7 @@ ARG TOCSIN_REVISION=""
 ARG TOCSIN_DOCS_URL=""
 RUN npm run build && node scripts/package/image.mjs /app
 
-FROM debian:bookworm-slim
+FROM debian:bookworm-slim@sha256:abd67ffcfa541b485a3dff59865ab629aa048a6c613e639d36e7456b0b229241
 LABEL org.opencontainers.image.title="Tocsin" \
       org.opencontainers.image.description="Evaluates Prometheus rules and sends notifications for their alerts" \
       org.opencontainers.image.licenses="Apache-2.0"

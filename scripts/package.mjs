@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { root } from './lib/process.mjs';
 import { build } from './lib/setup.mjs';
-import { assembleApplication, ARCHITECTURES } from './package/application.mjs';
+import { assembleApplication, ARCHITECTURES, manifest, writeSbom } from './package/application.mjs';
 import { buildArchive, buildNpmPackage } from './package/archives.mjs';
 import { buildDebianPackage } from './package/debian.mjs';
 
@@ -16,6 +16,9 @@ process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
 rmSync(output, { recursive: true, force: true });
 mkdirSync(output);
 
+const sbom = `${output}/tocsin-${manifest.version}.cdx.json`;
+writeSbom(sbom);
+report(sbom);
 report(await buildNpmPackage(scratch, output));
 for (const architecture of chosenArchitectures()) {
   const application = join(scratch, architecture);

@@ -17,6 +17,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fail, root, run } from '../lib/process.mjs';
+import { buildSbom } from './sbom.mjs';
 
 /** The supported architectures, named as in `process.arch`. */
 export const ARCHITECTURES = ['x64', 'arm64'];
@@ -94,7 +95,8 @@ async function fillCompileCache(directory) {
 }
 
 /**
- * Copies the built program, the examples, and the licenses. It omits source maps and the version-specific code cache.
+ * Copies the built program, the examples, the licenses, and the SBOM. It omits source maps and the version-specific
+ * code cache.
  */
 export function copyProgram(directory) {
   cpSync(`${root}dist`, `${directory}/dist`, {
@@ -106,6 +108,14 @@ export function copyProgram(directory) {
   copyFileSync(`${root}LICENSE`, `${directory}/LICENSE`);
   copyFileSync(`${root}NOTICE`, `${directory}/NOTICE`);
   writeFileSync(`${directory}/LICENSES.md`, collectLicenses());
+  writeSbom(`${directory}/sbom.cdx.json`);
+}
+
+/** Writes the software bill of materials of the built program. */
+export function writeSbom(path) {
+  const lock = JSON.parse(readFileSync(`${root}package-lock.json`, 'utf8'));
+  const sbom = buildSbom(lock, readFileSync(`${root}dist/ui/licenses.md`, 'utf8'));
+  writeFileSync(path, `${JSON.stringify(sbom, null, 2)}\n`);
 }
 
 /** Rewrites the documentation paths in alert rules as links to the website at TOCSIN_DOCS_URL, if that is set. */

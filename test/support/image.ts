@@ -1,5 +1,5 @@
 import { execFile, type ExecFileOptions, execFileSync, spawnSync } from 'node:child_process';
-import { realpathSync, writeFileSync } from 'node:fs';
+import { readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -34,7 +34,7 @@ export function hasBuildah(): boolean {
   return spawnSync('buildah', ['--version']).status === 0;
 }
 
-/** Tocsin's image, built from the unchanged Dockerfile without a container engine or a registry. Needs root. */
+/** Tocsin's image, built from the Dockerfile without a container engine or a registry. Needs root. */
 export class Image {
   config!: ImageConfig;
   private mounted = '';
@@ -43,7 +43,10 @@ export class Image {
   /** Builds the image. A minimal Debian in the directory `system` stands in for the two base images. */
   async build(system: string): Promise<void> {
     await this.commitBaseImages(system);
-    await this.buildah('build', '--pull-never', '--format=docker', '--tag=tocsin', ROOT);
+    // The stand-ins have the names of the base images, but not their digests.
+    const withoutDigests = readFileSync(join(ROOT, 'Dockerfile'), 'utf8').replace(/@sha256:\w+/g, '');
+    const file = this.storage.write('Dockerfile', withoutDigests);
+    await this.buildah('build', `--file=${file}`, '--pull-never', '--format=docker', '--tag=tocsin', ROOT);
     const inspected = await this.buildah('inspect', '--type=image', 'tocsin');
     this.config = (JSON.parse(inspected) as { Docker: { config: ImageConfig } }).Docker.config;
     this.mounted = await this.buildah('mount', await this.buildah('from', '--pull-never', 'tocsin'));

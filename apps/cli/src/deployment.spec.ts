@@ -169,6 +169,8 @@ describe('the release', () => {
   interface Job {
     strategy?: { matrix: { include: { arch: string; packages: string }[] } };
     needs?: string | string[];
+    environment?: unknown;
+    permissions?: Record<string, string>;
     steps: { name?: string; id?: string; run?: string; env?: Record<string, string> }[];
   }
   const { jobs } = yaml('.github/workflows/release.yml') as {
@@ -198,20 +200,28 @@ describe('the release', () => {
 
   it('publishes the image with the tag that the Helm chart pulls', () => {
     const image = `registry.example/owner/tocsin:${version}`;
-    expect(run(jobs.build, 'Name the image')).toBe(`name=${image}`);
-    const tags = jobs.build.steps.flatMap((step) => step.env?.['TAG'] ?? []);
-    expect(tags).toEqual(['${{ steps.image.outputs.name }}-${{ matrix.arch }}']);
-    expect(jobs.build.steps.find(({ id }) => id === 'image')?.name).toBe('Name the image');
-    expect(run(jobs.publish, 'Combine the images')).toBe(
+    const commands = run(jobs.publish, 'Push and combine the images').split('\n');
+    expect(commands).toEqual([
+      ...['x64', 'arm64'].flatMap((arch) => [
+        `load --input images/${arch}.tar`,
+        `tag tocsin ${image}-${arch}`,
+        `push ${image}-${arch}`,
+      ]),
       `buildx imagetools create --tag ${image} --tag registry.example/owner/tocsin:latest ${image}-x64 ${image}-arm64`,
-    );
+    ]);
   });
 
   it('starts the image before it is pushed and signed, and publishes the website last', () => {
-    expect(JSON.stringify(jobs.build.steps)).toMatch(/"load":true.*scripts\/try-compose\.sh.*docker push/);
+    expect(JSON.stringify(jobs.build.steps)).toMatch(/"load":true.*scripts\/try-compose\.sh.*docker save/);
     expect(JSON.stringify(jobs.build.steps)).not.toContain('"push"');
     expect(jobs.publish.needs).toBe('build');
     expect(jobs['deploy-website'].needs).toContain('publish');
+  });
+
+  it('may write only in an environment, and needs no stored secret', () => {
+    const writers = Object.values(jobs).filter(({ permissions = {} }) => Object.values(permissions).includes('write'));
+    expect(writers.map(({ environment }) => environment)).toMatchObject(['release', { name: 'github-pages' }]);
+    expect(JSON.stringify(jobs)).not.toContain('secrets.');
   });
 
   it('publishes a chart that names the published image', () => {
@@ -298,6 +308,20 @@ describe('the files for Kubernetes', () => {
     const listen = '--cluster.listen-address=[10.0.0.1]:9094';
     expect(() => options(...argv, listen)).toThrow('Set REDIS_URL');
     expect(options(...argv, listen, '--redis.url=redis://a')).toBeDefined();
+  });
+});
+
+describe('the workflows and the Dockerfile', () => {
+  const workflows = readdirSync(`${root}.github/workflows`).map((name) => read(`.github/workflows/${name}`));
+  const text = [...workflows, read('Dockerfile')].join('\n');
+
+  it.each([
+    ['action to a commit', /(?<=uses: ).*/g, /@[\da-f]{40} # v[\d.]+$/],
+    ['image to a digest', /(?<=^FROM |^ +(?:container|image): )\S+/gm, /@sha256:[\da-f]{64}$/],
+  ])('pin every %s', (_, reference, pinned) => {
+    const references = text.match(reference) ?? [];
+    expect(references.length).toBeGreaterThan(2);
+    expect(references.filter((one) => !pinned.test(one))).toEqual([]);
   });
 });
 

@@ -1,0 +1,24 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { buildSbom } from './sbom.mjs';
+
+const lock = JSON.parse(readFileSync(new URL('../../package-lock.json', import.meta.url), 'utf8'));
+const { dependencies, devDependencies } = lock.packages[''];
+
+describe('buildSbom', () => {
+  it('lists Node.js and the packages of the program and the web UI, but no build tool', () => {
+    const version = devDependencies['@mantine/core'];
+    const { components } = buildSbom(lock, `# Licenses\n\n## @mantine/core - ${version} (MIT)\n\n## Notices\n`);
+    const names = components.map(({ name }) => name);
+    expect(names).toEqual(expect.arrayContaining(['node', 'oauth4webapi', ...Object.keys(dependencies)]));
+    expect(components.map(({ purl }) => purl)).toContain(`pkg:npm/%40mantine/core@${version}`);
+    expect(names.filter((name) => /^(?:vitest|eslint|@tocsin\/.*)$/.test(name))).toEqual([]);
+  });
+
+  it.each([
+    ['# Licenses', 'names no package'],
+    ['## react - 0.0.1 (MIT)', 'pkg:npm/react@0.0.1'],
+  ])('fails instead of leaving out the web UI with %j', (licenses, message) => {
+    expect(() => buildSbom(lock, licenses)).toThrow(message);
+  });
+});
