@@ -22,7 +22,8 @@ export function buildSbom(lock, uiLicenses) {
     if (isInProgram(entry) || uiPackages.has(component.purl)) componentsByPurl.set(component.purl, component);
   }
   const unknown = [...uiPackages].filter((purl) => !componentsByPurl.has(purl));
-  if (unknown.length > 0) throw new Error(`the web UI has packages that package-lock.json lacks: ${unknown.join(', ')}`);
+  if (unknown.length > 0)
+    throw new Error(`the web UI has packages that package-lock.json lacks: ${unknown.join(', ')}`);
 
   const { name, version, license, optionalDependencies } = lock.packages[''];
   return {
