@@ -210,6 +210,28 @@ describe('a phone for which several groups are waiting', () => {
     expect(run.log.filter((line) => line.endsWith('bob'))).toEqual(['180s bob']);
   });
 
+  it('counts as unreachable while Twilio asks to wait', async () => {
+    const run = await PagingRun.start(started, onlyPhone);
+    run.statusByContact.set('phone', 429);
+    run.headers['retry-after'] = '300';
+    for (const name of ['First', 'DiskFull']) await run.notifier.fire([name]);
+    await run.passMinutes(1.5);
+    expect(run.log).toEqual(['0s phone', '60s bob', '60s bob']);
+  });
+
+  it('is shown as waiting by explain, the status, and the list of escalations', async () => {
+    const run = await startAfterCall();
+    await run.notifier.fire(['DiskFull']);
+    await run.passMinutes(1.5);
+    const body = { labels: { alertname: 'DiskFull' } };
+    const { answers, groups } = (await run.notifier.request('POST', '/api/tocsin/v1/explain', body)) as Explanation;
+    expect(answers[0]?.sentence).toMatch(/^Not delivered: the call is waiting.* Next attempt at 12:02/);
+    expect(groups[0]?.pages?.map(({ name, state }) => `${name} ${state}`)).toEqual(['alice waiting', 'bob next']);
+    const read = async (path: string) => JSON.stringify(await run.notifier.request('GET', `/api/tocsin/v1/${path}`));
+    expect(await read('escalations')).toContain("alice's page has been waiting since");
+    expect(await read('health')).toContain('A call is waiting');
+  });
+
   it('keeps to the limit after a restart', async () => {
     const run = await startAfterCall();
     await run.notifier.halt();
@@ -282,11 +304,14 @@ describe('ntfy', () => {
     expect(updates.map((id) => id === page)).toEqual([false, true]);
   });
 
-  it('does not make the person unreachable while pages wait for its rate limit', async () => {
+  it('neither hastens nor postpones the next step while pages wait for its rate limit', async () => {
     const run = await PagingRun.start(started, onlyNtfy);
-    await run.notifier.fire(Array.from({ length: 80 }, (_, at) => `Storm${at}`));
-    await run.passMinutes(2);
-    expect(run.arrivals.map(({ contact }) => contact)).toEqual(Array(80).fill('ntfy'));
+    await run.notifier.fire(Array.from({ length: 185 }, (_, at) => `Storm${at}`));
+    await run.notifier.pass(601_000);
+    expect(run.log.filter((line) => line.endsWith('bob'))).toEqual(Array(185).fill('600s bob'));
+    const toBob = JSON.stringify(run.arrivals.filter(({ contact }) => contact === 'bob'));
+    expect(toBob).toContain("Alice's page is still waiting to be sent.");
+    expect(toBob).not.toContain('unreachable');
   });
 
   it('gets 60 messages at once, then one in five seconds, with pages and their retries before updates', async () => {

@@ -171,7 +171,7 @@ export interface ExplainedGroup {
   readonly pages?: readonly {
     readonly name: string;
     readonly at: string;
-    readonly state: 'paged' | 'unreachable' | 'next';
+    readonly state: 'paged' | 'waiting' | 'unreachable' | 'next';
     /** Present if this is a delayed contact method of someone who was paged, such as `Phone call`. */
     readonly contact?: string;
   }[];

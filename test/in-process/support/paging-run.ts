@@ -25,6 +25,9 @@ export class PagingRun {
   /** The status of the responses to each contact method. By default, they accept everything. */
   readonly statusByContact = new Map<string, number>();
 
+  /** The headers of all responses. */
+  readonly headers: Record<string, string> = {};
+
   private constructor(readonly notifier: ClockedNotifier) {}
 
   /** Bob, Carol, and Dave have a webhook each. `contacts` gets the URL below which it can add others for Alice. */
@@ -37,7 +40,9 @@ export class PagingRun {
     const options = { onCallFile: directory.file('oncall.yml'), ...(externalUrl !== null && { externalUrl }) };
     const run = new PagingRun(new ClockedNotifier(new FakeClock(NOON_MS), options));
     const peer = await started.add(
-      HttpPeer.start((request, response) => response.writeHead(run.receive(request)).end('{"message":"Sorry"}')),
+      HttpPeer.start((request, response) =>
+        response.writeHead(run.receive(request), run.headers).end('{"message":"Sorry"}'),
+      ),
     );
     const url = peer.origin();
     const others = ['bob', 'carol', 'dave'].map((name) => [name, { contacts: [{ webhook: `${url}/${name}` }] }]);

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { Body, Controller, Get, Head, Param, Post, Query, Req, Res } from '@nestjs/common';
 import { Log } from '@tocsin/common/log/log';
-import { Clock } from '@tocsin/common/time/clock';
+import { Clock, resultWithin } from '@tocsin/common/time/clock';
 import { Open } from '@tocsin/http/server/access/access.decorator';
 import { KIB, MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
@@ -18,6 +18,9 @@ import { formatChatReply, formatSpokenReply, renderConfirmationScreen } from './
 
 const MAX_LOADING_GRAPHS = 2;
 const MAX_SPOKEN_LENGTH = 1_000;
+
+/** Twilio waits 15 seconds for the reply to a key, and then hangs up. Storage that doesn't respond can take longer. */
+const KEY_TIMEOUT_MS = 10_000;
 
 const KEY_FAILED = 'Tocsin has no data at the moment. The problem may go on, and your key may have had no effect.';
 
@@ -83,12 +86,14 @@ export class LinksController {
     if (key !== KEYS.acknowledge && key !== KEYS.reassign) {
       return buildTwiml({ speech: `Nothing was changed. ${KEY_PROMPT}`, times: 3, keyUrl });
     }
-    let state: LinkState;
-    try {
-      state = await (key === KEYS.acknowledge ? this.actions.act(token) : this.reassignment.reassign(token));
-    } catch (error) {
-      // After an error status, Twilio would hang up without telling the person what happened.
+    const acting = key === KEYS.acknowledge ? this.actions.act(token) : this.reassignment.reassign(token);
+    const caught = acting.catch((error: unknown) => {
       this.log.warn('Cannot handle the key of a phone call; the call offers the keys again', { err: error });
+      return null;
+    });
+    const state = await resultWithin(this.clock, KEY_TIMEOUT_MS, caught);
+    // After an error status, Twilio would hang up without telling the person what happened.
+    if (state === null || state.kind === 'unavailable') {
       return buildTwiml({ speech: `${KEY_FAILED} ${KEY_PROMPT}`, times: 3, keyUrl });
     }
     const speech = toSpeech(formatSpokenReply(state, this.clock.nowMs()), MAX_SPOKEN_LENGTH);

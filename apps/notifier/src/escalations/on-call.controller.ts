@@ -11,6 +11,7 @@ import { resolveSteps } from '../on-call/escalation-policy';
 import { describeOpenEscalation } from '../on-call/escalation-text';
 import { ActiveConfig } from '../pipeline/active-config';
 import { listUpcomingContacts } from '../pipeline/steps/contact-timing';
+import { listWaitingNames } from '../pipeline/steps/page-outcomes';
 
 /** The response lists at most this many escalations and only counts the rest. */
 const MAX_ESCALATIONS = 200;
@@ -57,8 +58,9 @@ export class OnCallController {
         active.integrations.listForReceiver(name),
       );
       const contacts = listUpcomingContacts(escalation, { integrations, records, nowMs });
+      const waiting = listWaitingNames(escalation, { integrations, records, nowMs });
       const steps = resolveSteps(policy, nowMs);
-      const text = describeOpenEscalation(escalation, steps, route.repeatIntervalMs, contacts, nowMs);
+      const text = describeOpenEscalation(escalation, steps, route.repeatIntervalMs, contacts, nowMs, waiting);
       const summary = text.map((part) =>
         typeof part === 'string' ? part : 'atMs' in part ? { time: formatRfc3339Millis(part.atMs) } : '',
       );

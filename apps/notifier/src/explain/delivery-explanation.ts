@@ -107,12 +107,16 @@ function notDelivered({ alert, integration, nowMs }: DeliverySubject, saysResolv
 }
 
 /** Says why a notification is waiting for its first attempt. Returns null if it is being sent. */
-function waitReason({ gate, limits }: IntegrationTrace, { lastError }: PendingNotification): Sentence | null {
+function waitReason(
+  { gate, limits, takesOnlyPages }: IntegrationTrace,
+  { lastError }: PendingNotification,
+): Sentence | null {
   if (lastError !== null) return sentence`the receiver is rate limiting${{ error: lastError }}`;
   if (gate === null) return null;
   const { waitUntilMs, rateLimitedUntilMs } = gate;
   if (waitUntilMs !== null) return ['the receiver asked to wait (Retry-After)'];
   if (limits.rate !== null && rateLimitedUntilMs !== null) {
+    if (takesOnlyPages) return ['the call is waiting, because the phone has rung recently (rate_limit)'];
     return sentence`the rate limit of this integration is reached (rate_limit: ${limits.rate.perSecond} per second)`;
   }
   return null;

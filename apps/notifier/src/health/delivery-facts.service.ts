@@ -22,14 +22,15 @@ export class DeliveryFactsService {
 
   /** Returns the failed and the delayed notifications, and the last delivery. Throws if the state can't be read. */
   async read(): Promise<DeliveryFacts> {
-    const [failed, retrying] = await Promise.all([
+    const [failed, retrying, waitingPhones] = await Promise.all([
       this.ports.records.failedCount(),
       this.listRetrying(),
+      this.listWaitingPhones(),
       this.updateLastDelivery(),
     ]);
     const { deliveredAtMs } = this;
     const deliveredAt = deliveredAtMs === null ? null : formatRfc3339Millis(deliveredAtMs);
-    return { failed, retrying, deliveredAt };
+    return { failed, retrying, waitingPhones, deliveredAt };
   }
 
   private async listRetrying(): Promise<DeliveryFacts['retrying']> {
@@ -42,6 +43,14 @@ export class DeliveryFactsService {
     // If nothing is waiting, the notification has failed for good, or another notifier has delivered it.
     const waiting = await Promise.all(failing.map(({ integration }) => this.ports.deliveryQueue.size([integration])));
     return failing.filter((_, index) => waiting[index] !== 0);
+  }
+
+  private async listWaitingPhones(): Promise<string[]> {
+    const limited = this.active.integrations.all().filter(({ key, takesOnlyPages }) => {
+      return takesOnlyPages && (this.deliverer.gateState(key)?.rateLimitedUntilMs ?? null) !== null;
+    });
+    const waiting = await Promise.all(limited.map(({ key }) => this.ports.deliveryQueue.size([key])));
+    return limited.filter((_, index) => waiting[index] !== 0).map(({ key }) => key);
   }
 
   private async updateLastDelivery(): Promise<void> {

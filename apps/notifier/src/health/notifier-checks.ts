@@ -82,6 +82,8 @@ export interface DeliveryFacts {
   readonly failed: number;
   /** The integrations that have notifications waiting after a failed attempt, with the error of that attempt. */
   readonly retrying: readonly { readonly integration: string; readonly error: string }[];
+  /** The phones for which a call is waiting because of their rate limit. */
+  readonly waitingPhones: readonly string[];
   /** RFC 3339. Null if the history has no delivered notification. */
   readonly deliveredAt: string | null;
 }
@@ -89,7 +91,7 @@ export interface DeliveryFacts {
 /** Checks that notifications arrive. `facts` is null if the state can't be read. */
 export function checkNotifications(facts: DeliveryFacts | null): CheckResult {
   if (facts === null) return toPendingResult('notifications', 'Unknown', ["The state can't be read"]);
-  const { failed, retrying, deliveredAt } = facts;
+  const { failed, retrying, waitingPhones, deliveredAt } = facts;
   const findings: Finding[] = [];
   if (failed > 0) {
     const detail = ['Tocsin has stopped retrying. Fix the receiver, and then retry or dismiss the notifications.'];
@@ -103,6 +105,11 @@ export function checkNotifications(facts: DeliveryFacts | null): CheckResult {
   const detail = deliveredAt === null ? ['None delivered recently'] : ['Last delivered ', { ago: deliveredAt }];
   if (failed > 0) return toResult('notifications', `${failed} failed`, detail, findings);
   if (first !== undefined) return toResult('notifications', 'Retrying', detail, findings);
+  if (waitingPhones.length > 0) {
+    return toResult('notifications', 'A call is waiting', [
+      `Waiting for the rate limit of ${formatNames(waitingPhones)}`,
+    ]);
+  }
   return toResult('notifications', deliveredAt === null ? 'No failures' : 'All delivered', detail);
 }
 

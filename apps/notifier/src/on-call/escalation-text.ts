@@ -23,17 +23,20 @@ export interface UpcomingContact {
   readonly atMs: number;
 }
 
+const NO_ONE: ReadonlySet<string> = new Set();
+
 /**
  * Returns who was paged and what comes next, such as `alice was paged at 03:00. Phone call at 03:03. Next: bob at
- * 03:10`. Empty if there is no escalation.
+ * 03:10`. Empty if there is no escalation. `waiting` names the people whose page waits for one of Tocsin's own limits.
  */
 export function describeEscalation(
   escalation: Escalation | null,
   steps: readonly ResolvedStep[],
   contacts: readonly UpcomingContact[],
+  waiting: ReadonlySet<string> = NO_ONE,
 ): TimedText {
   if (escalation === null) return [];
-  const paged = describePages(escalation, contacts);
+  const paged = describePages(escalation, contacts, waiting);
   const coming = findNextStep(escalation, steps);
   if (coming === null) return [...paged, paged.length === 0 ? 'no one is on call' : '; no escalation steps are left'];
   const { next, dueMs } = coming;
@@ -56,32 +59,44 @@ export function describeOpenEscalation(
   repeatIntervalMs: number,
   contacts: readonly UpcomingContact[],
   nowMs: number,
+  waiting: ReadonlySet<string> = NO_ONE,
 ): TimedText {
   const atMs = escalation && findRepeatPageMs(escalation, steps, repeatIntervalMs);
-  if (escalation === null || atMs === null) return describeEscalation(escalation, steps, contacts);
+  if (escalation === null || atMs === null) return describeEscalation(escalation, steps, contacts, waiting);
   const state = isResponseOverdue(escalation, steps, nowMs) ? 'No one acknowledged' : 'Not acknowledged yet';
   const start = `${state}, and the escalation policy has no more steps: `;
-  return [start, ...describePages(escalation, contacts), '. The next page is due at ', { atMs }];
+  return [start, ...describePages(escalation, contacts, waiting), '. The next page is due at ', { atMs }];
 }
 
-/** Says who was paged, and which of their delayed contact methods are still to come. */
-function describePages(escalation: Escalation, contacts: readonly UpcomingContact[]): TimedText {
+/** Says who was paged, whose page is waiting, and which of their delayed contact methods are still to come. */
+function describePages(
+  escalation: Escalation,
+  contacts: readonly UpcomingContact[],
+  waiting: ReadonlySet<string>,
+): TimedText {
   const pages = sortPagesByTime(escalation);
-  const past = pages.flatMap(([name, { atMs, outcome }], at) => {
+  const sent = pages.filter(([name]) => !waiting.has(name));
+  const past = sent.flatMap(([name, { atMs, outcome }], at) => {
     const failed = outcome?.kind === 'failed' ? [' (failed', { error: outcome.error }, ')'] : [];
     return [`${at === 0 ? '' : ', '}${name}${at === 0 ? ' was paged' : ''} at `, { atMs }, ...failed];
   });
+  const queued = pages
+    .filter(([name]) => waiting.has(name))
+    .flatMap(([name, { atMs }], at) => [
+      `${at + sent.length === 0 ? '' : ', '}${name}'s page has been waiting since `,
+      { atMs },
+    ]);
   const later = contacts.flatMap(({ kind, name, atMs }) => {
     return [`. ${getContactTitle(kind)}${pages.length > 1 ? ` to ${name}` : ''} at `, { atMs }];
   });
-  return [...past, ...later];
+  return [...past, ...queued, ...later];
 }
 
 /** A past or upcoming page of an escalation. The values of `state` are part of the API. */
 export interface PageTrace {
   readonly name: string;
   readonly atMs: number;
-  readonly state: 'paged' | 'unreachable' | 'next';
+  readonly state: 'paged' | 'waiting' | 'unreachable' | 'next';
   /** Present for a delayed contact method, such as `Phone call`. */
   readonly contact?: string;
 }
@@ -91,9 +106,11 @@ export function listPages(
   escalation: Escalation | null,
   steps: readonly ResolvedStep[],
   contacts: readonly UpcomingContact[],
+  waiting: ReadonlySet<string> = NO_ONE,
 ): PageTrace[] {
   if (escalation === null) return [];
   const past = sortPagesByTime(escalation).map(([name, { atMs, outcome }]): PageTrace => {
+    if (waiting.has(name)) return { name, atMs, state: 'waiting' };
     return { name, atMs, state: outcome?.kind === 'failed' ? 'unreachable' : 'paged' };
   });
   const coming = findNextStep(escalation, steps);
@@ -129,6 +146,8 @@ export interface PageContext {
   readonly duties: readonly string[];
   /** The names of everyone in the steps who is expected to acknowledge. See `ResolvedStep.people`. */
   readonly people: ReadonlySet<string>;
+  /** The people whose page is waiting for one of Tocsin's own limits. */
+  readonly waiting: ReadonlySet<string>;
   /** The time zone in which times are shown. */
   readonly zone: Zone;
   readonly nowMs: number;
@@ -142,7 +161,7 @@ const MAX_SHOWN = 3;
  * acknowledged.`
  */
 export function describePageReason(name: string, context: PageContext): string {
-  const { reason, escalation, isAnyAcknowledged, duties, people, zone, nowMs } = context;
+  const { reason, escalation, isAnyAcknowledged, duties, people, waiting, zone, nowMs } = context;
   const time = (atMs: number): string => {
     const { abbreviation } = zone.at(Math.floor(atMs / 1000));
     return `${formatLocalTime(toLocalMs(atMs, zone)).slice(-5)} ${abbreviation}`.trim();
@@ -150,13 +169,12 @@ export function describePageReason(name: string, context: PageContext): string {
   const others = sortPagesByTime(escalation).filter(([other]) => other !== name && people.has(other));
   const before = others.filter(([, { atMs }]) => atMs < nowMs);
   const reaction = isAnyAcknowledged ? '' : ' and has not acknowledged';
-  const paged = before
-    .slice(-MAX_SHOWN)
-    .map(([other, { atMs, outcome }]) =>
-      outcome?.kind === 'accepted'
-        ? `${capitalizeName(other)} was paged at ${time(atMs)}${reaction}.`
-        : `${capitalizeName(other)} is unreachable${outcome === null ? '' : ` (${outcome.error})`}.`,
-    );
+  const paged = before.slice(-MAX_SHOWN).map(([other, { atMs, outcome }]) => {
+    const person = capitalizeName(other);
+    if (outcome?.kind === 'accepted') return `${person} was paged at ${time(atMs)}${reaction}.`;
+    if (waiting.has(other)) return `${person}'s page is still waiting to be sent.`;
+    return `${person} is unreachable${outcome === null ? '' : ` (${outcome.error})`}.`;
+  });
   return [duties.length === 0 ? [] : `You are on call for ${duties.join(' and ')}.`, ...describeReason()]
     .flat()
     .join(' ');

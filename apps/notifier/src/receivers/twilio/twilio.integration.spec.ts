@@ -52,6 +52,22 @@ describe('a phone call', () => {
     expect(twiml).not.toMatch(/&(?!amp;|quot;)/);
   });
 
+  const apiKey = { basic_auth: { username: 'SK1', password: 'key' } };
+  const forOthers = { basic_auth: { username: 'proxy', password: 'other' } };
+
+  it.each([
+    ['its own API key', { http_config: apiKey }, {}, 'SK1:key'],
+    ['its own basic_auth rather than the token', { http_config: forOthers }, { twilio_auth_token: 't' }, 'proxy:other'],
+    ['an API key in global', {}, { http_config: apiKey, twilio_auth_token: 't' }, 'SK1:key'],
+    ['the token rather than another password in global', { auth_token: 't' }, { http_config: forOthers }, 'AC1:t'],
+  ])('authenticates with %s', async (_, own, global, credentials) => {
+    const peer = await HttpPeer.start((__, response) => response.writeHead(201).end('{}'));
+    onTestFinished(() => peer.stop());
+    const integration = builtIntegration('twilio', { ...ACCOUNT, api_url: peer.origin(), ...own }, { global });
+    await integration.notify(aNotification(), new AbortController().signal);
+    expect(peer.only.headers.authorization).toBe(`Basic ${btoa(credentials)}`);
+  });
+
   it("reports Twilio's message when the call is rejected", async () => {
     const error = { code: 21219, message: 'The number +12025550123 is unverified.', status: 400 };
     const peer = await HttpPeer.start((_, response) => response.writeHead(400).end(JSON.stringify(error)));

@@ -13,7 +13,7 @@ import { loadSetting } from '../sending/secret-file.loader';
 import type { HttpAttempt } from '../sending/sender';
 import { buildGroupTitle } from '../templates/fallback-message';
 import type { NotificationFacts } from '../templates/notification-facts';
-import type { TwilioConfig } from './twilio.schema';
+import { type TwilioConfig, usesApiKey } from './twilio.schema';
 import { buildTwiml, KEY_PROMPT, toSpeech } from './twiml';
 
 /** Places a phone call. `delivered` means that Twilio has queued the call, not that anyone has picked up. */
@@ -38,7 +38,7 @@ export async function send(config: TwilioConfig, attempt: HttpAttempt): Promise<
 
 /** Returns the header for the account's auth token, or none if the HTTP client sends an API key from `basic_auth`. */
 async function loadCredentials(config: TwilioConfig): Promise<{ headers: Record<string, string>; secrets: string[] }> {
-  if (config.httpConfig.basicAuth !== null) return { headers: {}, secrets: [] };
+  if (usesApiKey(config)) return { headers: {}, secrets: [] };
   const token = await loadSetting(config, 'authToken');
   const credentials = Buffer.from(`${config.accountSid}:${token}`).toString('base64');
   return { headers: { authorization: `Basic ${credentials}` }, secrets: [token, credentials] };

@@ -38,6 +38,7 @@ export const twilio = integrationSettings({
     accountSid: firstSet(own.accountSid, global.twilio_account_sid),
     ...ownOrGlobal(own, 'authToken', global, 'twilio_auth_token'),
     from: firstSet(own.from, global.twilio_from),
+    hasOwnHttpConfig: own.httpConfig !== null,
   }),
   checksWithGlobal(config) {
     const isSetByKey = {
@@ -54,5 +55,15 @@ export const twilio = integrationSettings({
     ];
   },
 });
+
+/**
+ * Returns whether `http_config.basic_auth` takes the place of the auth token. The one in `global` may be meant for
+ * other receivers, so it overrides a token only if its username is the SID of an API key.
+ */
+export function usesApiKey(config: TwilioConfig): boolean {
+  const { basicAuth } = config.httpConfig;
+  if (basicAuth === null) return false;
+  return config.hasOwnHttpConfig || !hasEither(config, 'authToken') || basicAuth.username.startsWith('SK');
+}
 
 export type TwilioConfig = ConfigOf<typeof twilio>;

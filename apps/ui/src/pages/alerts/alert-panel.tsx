@@ -190,7 +190,12 @@ function CollapsedSection({ title, summary, isInitiallyOpen = false, children }:
   );
 }
 
-const PAGE_STATE_TEXTS = { paged: 'Paged', unreachable: 'Unreachable', next: 'Next, if no one acknowledges' };
+const PAGE_STATE_TEXTS = {
+  paged: 'Paged',
+  waiting: 'Waiting to be sent',
+  unreachable: 'Unreachable',
+  next: 'Next, if no one acknowledges',
+};
 
 /** Lists who was paged and who is next. Renders nothing if there is no escalation or this alert is suppressed. */
 function PagedPeople({ alert }: { alert: Alert }) {
