@@ -1,7 +1,6 @@
 import { NO_DATA, type NotifiedFields } from '@tocsin/labels/alert';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { OnMuted } from '../routing/route';
-import type { DeliveryLimits } from './delivery';
 import type { Escalation } from './escalation';
 
 /**
@@ -370,14 +369,6 @@ export function isInterrupted(pending: PendingNotification, startedAtMs: number,
 /** Returns whether no delivery attempt has finished yet. */
 export function isUntried({ attempts, waits = 0 }: PendingNotification): boolean {
   return attempts + waits === 0;
-}
-
-/**
- * Returns whether a record has a page that may be waiting for the integration's own rate or concurrency limit, because
- * no attempt has had a result yet. Unlike `wasDelayedByRateLimit`, this gives the same result on every notifier.
- */
-export function isPageQueued({ pending }: NotificationRecord, { rate, maxInFlight }: DeliveryLimits): boolean {
-  return pending?.calledAtMs !== undefined && isUntried(pending) && (rate !== null || maxInFlight !== null);
 }
 
 /** Returns the record with its pending notification turned into a failed notification. */
