@@ -33,8 +33,8 @@ export async function runStorms(options: BenchOptions, progress: (text: string) 
   const failures: string[] = [];
   for (const storm of storms) {
     const drive = storm.prepare();
-    const able = contenders.filter(({ isTocsin }) => isTocsin || storm.series === undefined);
-    for (const contender of able) {
+    const participants = contenders.filter(({ isTocsin }) => isTocsin || storm.series === undefined);
+    for (const contender of participants) {
       const name = `${storm.name}: ${contender.name}`;
       progress(name);
       const cells = await measureStorm({ storm, drive, contender, options, progress }).then(formatCells, (error) => {
@@ -43,7 +43,7 @@ export async function runStorms(options: BenchOptions, progress: (text: string) 
       });
       progress(`  ${cells.map((cell, at) => `${HEADER[at + 2]}: ${cell}`).join('; ')}`);
       const unbroken = cells.map((cell) => cell.replace(/(?<=\d) /g, '&nbsp;'));
-      table.push([contender === able[0] ? storm.title : '', contender.title, ...unbroken]);
+      table.push([contender === participants[0] ? storm.title : '', contender.title, ...unbroken]);
     }
   }
 

@@ -1,4 +1,4 @@
-/** The storms: what each one sends, where its alerts go, and when it has shown what it can. */
+/** The storms: what each one sends, where its alerts go, and when it ends. */
 import { sleep } from '../../support/wait-for';
 import { formatCount, scaleCount } from '../figures';
 import { type Batches, buildBatches, setTime } from '../load';
@@ -106,7 +106,7 @@ function prepareChurn(count: number) {
       await pause;
     }
     await flood.send(firing, setResolved);
-    // The first flush notifies the resolutions, and the alerts are deleted after that.
+    // The first flush sends the resolved notification, and the alerts are deleted after that.
     await flood.pause(2 * CHURN_GROUP_INTERVAL_MS);
   };
 }

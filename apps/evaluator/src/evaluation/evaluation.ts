@@ -135,7 +135,7 @@ export function interpretResult(
   { onError, onPartial }: MissingDataPolicies,
 ): InterpretedResult {
   if (result.kind === 'failed') {
-    // `on_error` doesn't apply, because more series than before are no sign that the problem is over.
+    // `on_error` doesn't apply, because a result that has grown doesn't mean that the problem is over.
     if (result.isTooLarge) return { result: null, error: result.reason, problem: 'memory' };
     return {
       result: onError === 'resolve' ? EMPTY_RESULT : null,

@@ -80,7 +80,10 @@ export class AlertBacklog {
     }
   }
 
-  /** Drops only alerts of names that have more than an equal share of the capacity, so that a flood displaces itself. */
+  /**
+   * Drops the oldest alerts of the names that exceed an equal share of the capacity, so that a flood can't push out
+   * other alerts.
+   */
   private dropSurplus(): void {
     const countsByName = new Map<string, number>();
     for (const waiting of this.alerts.values()) {

@@ -2,18 +2,19 @@ import { getOrAdd } from '@tocsin/common/collections';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { RuleAlerts, TrackedAlert } from './alert-state';
 
-/** The error of a rule that may not grow, because the evaluator or Redis would run out of memory. */
+/** Returns the error of a rule that may not grow, because the evaluator or Redis would run out of memory. */
 export function describeOverBudget(seriesCount: number): string {
   return `exceeded the memory limit with ${seriesCount} series; narrow the rule, or give the evaluator and Redis more memory`;
 }
 
-/** What an alert takes apart from its texts, including its `ALERTS` series and the copies that an evaluation makes. */
+/** The bytes of an alert besides its texts, including its `ALERTS` series and the copies that an evaluation makes. */
 const ALERT_BYTES = 1_800;
-/** The same for a recorded series. */
+/** The bytes of a recorded series besides its labels. */
 const SERIES_BYTES = 700;
 /**
- * An evaluation has the old and the new version of each text, and several copies of the encoded state, in which one
- * emoji makes every character take two bytes. Labels are also in map keys and in encoded samples.
+ * The bytes for each character of a text. An evaluation holds the old and the new version of each text, and several
+ * copies of the encoded state, in which one emoji makes every character take two bytes. Labels are also in map keys and
+ * in encoded samples.
  */
 const BYTES_PER_LABEL_CHARACTER = 10;
 const BYTES_PER_ANNOTATION_CHARACTER = 6;
@@ -24,14 +25,14 @@ export function estimateAlertBytes({ labels, annotations }: Pick<TrackedAlert, '
   return ALERT_BYTES + labelBytes + BYTES_PER_ANNOTATION_CHARACTER * countCharacters(annotations);
 }
 
-/** Like `estimateAlertBytes`, for all alerts of a rule. Resolved alerts count until they are forgotten. */
+/** Returns the estimated bytes of all alerts of a rule. Resolved alerts count until they are forgotten. */
 export function estimateAlertsBytes(alerts: RuleAlerts): number {
   let bytes = 0;
   for (const alert of alerts.values()) bytes += estimateAlertBytes(alert);
   return bytes;
 }
 
-/** Like `estimateAlertBytes`, for all series of a recording rule. */
+/** Returns the estimated bytes of all series of a recording rule. */
 export function estimateSeriesBytes(series: Iterable<Labels>): number {
   let bytes = 0;
   for (const labels of series) bytes += SERIES_BYTES + BYTES_PER_LABEL_CHARACTER * countCharacters(labels);
@@ -71,7 +72,7 @@ export class RuleBudget {
   /** `getTotalBytes` returns the size of the budget. Default: unlimited. */
   constructor(private readonly getTotalBytes: () => number = () => Infinity) {}
 
-  /** Returns whether a rule may grow to `bytes` in all. If so, they count as used until the next `update`. */
+  /** Returns whether a rule may grow to a total of `bytes`. If so, they count as used until the next `update`. */
   reserve(groupId: string, ruleId: string, bytes: number): boolean {
     const ownBytes = this.usagesByGroup.get(groupId)?.get(ruleId)?.bytes ?? 0;
     if (bytes <= ownBytes) return true;
@@ -81,7 +82,7 @@ export class RuleBudget {
     return true;
   }
 
-  /** Gives back what a rule has reserved beyond the `alerts` that it keeps. */
+  /** Sets a rule's usage to the size of `alerts`, which frees whatever else the rule has reserved. */
   release(groupId: string, ruleId: string, alerts: RuleAlerts): void {
     this.set(groupId, ruleId, { count: alerts.size, bytes: estimateAlertsBytes(alerts) });
   }

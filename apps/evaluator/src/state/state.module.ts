@@ -50,7 +50,7 @@ export class StateModule implements OnModuleInit {
   }
 }
 
-/** An alert takes about as much in Redis as on the heap, and Redis needs the rest for everything else. */
+/** The share of Redis's `maxmemory` that rules may use. An alert takes about as much in Redis as on the heap. */
 const REDIS_SHARE = 0.5;
 
 /** Creates a budget that fits into the heap, and into Redis if there is one that has a `maxmemory`. */

@@ -57,7 +57,10 @@ interface Parts {
   readonly callMain: CallMain;
 }
 
-/** A series of a result takes up to about a quarter of this in the main thread, which has the same heap limit. */
+/**
+ * The heap limit divided by this is how many series a rule group's results may have. A series takes up to about a
+ * quarter of this in the main thread, which has the same heap limit.
+ */
 const HEAP_BYTES_PER_RESULT_SERIES = 4_096;
 
 /** Opens the store and starts everything that fills it. Throws if the configuration is invalid. */
@@ -270,7 +273,7 @@ async function load(file: string | null, text: string): Promise<LoadedConfig> {
   return readPrometheusConfig(text, file, process.env, { scraping: 'scrapes' });
 }
 
-/** Replaces the largest of a rule group's results with errors, until the others have at most `maxSeries` in all. */
+/** Replaces the largest of a rule group's results with errors, until the others total at most `maxSeries`. */
 export function rejectLargestResults(results: readonly RuleResult[], maxSeries: number): readonly RuleResult[] {
   let total = results.reduce((sum, one) => sum + countSeries(one), 0);
   if (total <= maxSeries) return results;

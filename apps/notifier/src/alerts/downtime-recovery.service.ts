@@ -21,7 +21,7 @@ export class DowntimeRecoveryService {
   private clearAtMs: number | null = null;
   /** When the most recent downtime began, epoch ms. Null if this process hasn't detected any. */
   downtimeSinceMs: number | null = null;
-  /** The first heartbeat that was stored after the last interruption, epoch ms. */
+  /** When the first heartbeat after the last interruption was stored, epoch ms. */
   private resumedAtMs = -Infinity;
   private readonly heartbeats: PeriodicTask;
   /** Time of the last heartbeat. */

@@ -3,7 +3,7 @@ import { isAboutTocsin, type MemoryUsage } from './memory-usage';
 
 /** The memory that the notifier runs with. */
 export abstract class MemoryOptions {
-  /** The limit of V8's old generation. Source: `--max-old-space-size`, or the container's memory limit. */
+  /** The limit of V8's old generation, which follows `--max-old-space-size` or the container's memory limit. */
   abstract readonly heapLimitBytes: number;
 }
 
@@ -30,7 +30,7 @@ const RECEIVER_FACTOR = 8;
  */
 const MIN_FREE_SHARE = 1 / 128;
 
-/** The multiple of the budget at which only alerts about Tocsin itself are accepted. */
+/** If the usage exceeds this multiple of the budget, only alerts about Tocsin itself are accepted. */
 const MAX_OVERDRAFT = 1.25;
 
 /** Returns the bytes that alerts and groups may use. Mimir's `max_alerts_size_bytes` is a similar limit. */
@@ -38,7 +38,7 @@ export function getBudgetBytes(heapLimitBytes: number): number {
   return Math.max(MIN_BUDGET_BYTES, Math.floor((heapLimitBytes - IDLE_BYTES) * BUDGET_SHARE));
 }
 
-/** Returns a heap limit, in MiB, of whose budget `usedBytes` take up at most two thirds. */
+/** Returns a heap limit in MiB that is large enough for `usedBytes` to fill at most two thirds of the budget. */
 export function suggestHeapLimitMib(usedBytes: number): number {
   const budgetBytes = usedBytes + usedBytes / NAME_FACTOR;
   return Math.ceil((IDLE_BYTES + budgetBytes / BUDGET_SHARE) / MIB);
@@ -57,10 +57,10 @@ export function hasRoomForAll({ totalBytes }: MemoryUsage, budgetBytes: number):
 
 /**
  * Returns the flood that leaves no room for an alert, or null if the alert fits. `usage` must already include the
- * alert. `receivers` are those that it is routed to, and can't be empty.
+ * alert. `receivers` lists the alert's receivers, and must not be empty.
  *
- * One receiver with room is enough. Otherwise, a receiver that gets a copy of all alerts would let one team's flood
- * block every team. Alerts about Tocsin itself count as having an additional receiver of their own.
+ * One receiver with room is enough. If all of them needed room, a receiver that gets a copy of every alert would let
+ * one team's flood block every team. Alerts about Tocsin itself count as having an additional receiver of their own.
  */
 export function findFlood(
   usage: MemoryUsage,

@@ -24,7 +24,10 @@ export class MemoryCheckService {
     this.budgetBytes = getBudgetBytes(options.heapLimitBytes);
   }
 
-  /** Checks the saved usage. Call it before the state is loaded. Never throws, because loading reports such errors. */
+  /**
+   * Checks the saved usage. Call it before the state is loaded. Ignores storage errors, because loading the state
+   * reports them.
+   */
   async checkSaved(): Promise<void> {
     this.savedBytes = await this.saved.read().catch(() => 0);
     this.check(this.savedBytes);

@@ -2,19 +2,22 @@
 import type { Alert } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 
-/** What an alert needs besides its texts: its objects, its index entries, and the references in notifications. */
+/** The bytes of an alert besides its texts: its objects, its index entries, and the references in notifications. */
 const ALERT_BYTES = 700;
 
-/** What a label or an annotation needs besides its characters. */
+/** The bytes of a label or an annotation besides its characters. */
 const PAIR_BYTES = 48;
 
-/** What a group needs for its index entries and its timer. */
+/** The bytes of a group's index entries and timer. */
 const GROUP_BYTES = 2_000;
 
-/** What a group needs for each integration: a notification record, a pending notification, and a queue entry. */
+/** The bytes of a group for each integration: a notification record, a pending notification, and a queue entry. */
 const GROUP_BYTES_PER_INTEGRATION = 3_000;
 
-/** The number of integrations that can encode an alert at the same time in the memory that the budget leaves free. */
+/**
+ * How many integrations can encode an alert at the same time in the heap outside the budget. For each further set of
+ * this many integrations, the alert counts once more.
+ */
 const INTEGRATIONS_PER_COPY = 4;
 
 /** V8 stores a string with two bytes per character if any of its characters is outside Latin-1. */

@@ -26,7 +26,7 @@ export interface RejectionSources {
   readonly history: Pick<TimelineQueriesService, 'query'>;
   /** Has the latest rejections of this notifier. */
   readonly rejectedAlerts: Pick<RejectedAlertsService, 'listRecent'>;
-  /** Has the floods at this notifier, whose alerts are too many to remember. */
+  /** Has the recent floods at this notifier. A flood has too many alerts for `rejectedAlerts` to remember each. */
   readonly floods: Pick<FloodsService, 'findRecent'>;
 }
 

@@ -49,8 +49,8 @@ export class DeliveryFactsService {
     const limited = this.active.integrations.all().filter(({ key, takesOnlyPages }) => {
       return takesOnlyPages && (this.deliverer.gateState(key)?.rateLimitedUntilMs ?? null) !== null;
     });
-    const waiting = await Promise.all(limited.map(({ key }) => this.ports.deliveryQueue.size([key])));
-    return limited.filter((_, index) => waiting[index] !== 0).map(({ key }) => key);
+    const queueSizes = await Promise.all(limited.map(({ key }) => this.ports.deliveryQueue.size([key])));
+    return limited.filter((_, index) => queueSizes[index] !== 0).map(({ key }) => key);
   }
 
   private async updateLastDelivery(): Promise<void> {

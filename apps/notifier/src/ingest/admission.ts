@@ -5,7 +5,7 @@ import { findFlood, type Flood, hasRoomForAll } from '../alerts/memory-budget';
 import { planWrites } from '../alerts/plan-writes';
 import type { GroupIndex } from '../pipeline/groups';
 
-/** What an admission reads. It also reserves memory in `groups`. */
+/** The state that `admitAlerts` reads. That function also reserves memory in `groups`. */
 export interface AdmissionState {
   readonly alerts: AlertView;
   readonly groups: GroupIndex;
@@ -18,7 +18,10 @@ export interface AdmissionState {
 export interface Overflow {
   readonly alert: Alert;
   readonly flood: Flood;
-  /** False if no notification is lost: the alert was updated without its new texts, or had already resolved. */
+  /**
+   * Whether the alert's notification is lost. False if a stored alert was updated without its new texts, or if a new
+   * alert had already resolved.
+   */
   readonly isRejected: boolean;
 }
 
@@ -27,10 +30,11 @@ const NO_DATA_WITHOUT_REASON = 'the notifier had no memory for the reason';
 
 /**
  * Returns the writes that merge received alerts into the store, as far as the memory budget allows, and the alerts that
- * didn't fit. A stored alert is always updated, if necessary without its new texts.
+ * didn't fit. A stored alert is always updated, but keeps its old texts (annotations and generator URL) if the new ones
+ * don't fit.
  *
- * The admitted alerts count toward the budget immediately, so that concurrent requests can't exceed it together. If
- * the writes fail, call `releaseMemory`.
+ * The admitted alerts count toward the budget immediately, so that concurrent requests can't exceed it together. If the
+ * writes fail, call `releaseMemory`.
  */
 export function admitAlerts(
   state: AdmissionState,

@@ -37,6 +37,7 @@ export interface RecordedFlood extends Flood {
   readonly sender: string;
 }
 
+/** The dependencies of `FloodsService`. */
 export interface FloodsParts {
   /** Stores `TocsinMemoryFull`, regardless of the budget. */
   readonly intake: AlertIntake;
@@ -54,7 +55,7 @@ export interface FloodsParts {
  * the built-in alert `TocsinMemoryFull`, and deletes resolved alerts early (ADR 36).
  */
 export class FloodsService {
-  /** By `toKey`, ordered by the time of the last rejection. */
+  /** The floods by `toKey`, ordered by the time of their last rejection. */
   private readonly floodsByKey = new Map<string, RecordedFlood>();
   /** Null unless `TocsinMemoryFull` is firing. */
   private episode: { readonly startsAtMs: number; readonly rounds: PeriodicTask } | null = null;
@@ -68,7 +69,7 @@ export class FloodsService {
     await this.episode?.rounds.stop();
   }
 
-  /** Notes that an alert didn't fit because of this flood. Call `updateAlert` afterward. */
+  /** Records that an alert didn't fit because of this flood. Call `updateAlert` afterward. */
   record(flood: Flood, sender: string): void {
     const { clock, log } = this.parts;
     const atMs = clock.nowMs();
@@ -84,7 +85,11 @@ export class FloodsService {
       });
     }
     if (this.episode !== null || this.isStopped) return;
-    const report = { log, failed: 'Cannot update the alerts of a flood', recovered: 'Updated the alerts of a flood' };
+    const report = {
+      log,
+      failed: 'Cannot update TocsinMemoryFull or delete the resolved alerts of a flood',
+      recovered: 'Updating TocsinMemoryFull and deleting resolved alerts works again',
+    };
     const rounds = new PeriodicTask({ clock, delayMs: () => ROUND_INTERVAL_MS, round: () => this.runRound(), report });
     this.episode = { startsAtMs: atMs, rounds };
     rounds.start();
@@ -97,7 +102,10 @@ export class FloodsService {
     return current.sort((a, b) => (toKey(a) < toKey(b) ? -1 : 1));
   }
 
-  /** Returns the flood of an alert name, or of one of these receivers, whose alerts a sender may still be repeating. */
+  /**
+   * Returns the flood of an alert name, or of one of these receivers, if it is so recent that senders may still be
+   * repeating its resolved alerts.
+   */
   findRecent(alertname: string, receivers: readonly string[]): RecordedFlood | undefined {
     if (this.floodsByKey.size === 0) return undefined;
     const nowMs = this.parts.clock.nowMs();

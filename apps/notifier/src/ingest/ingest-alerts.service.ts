@@ -66,6 +66,7 @@ export class IngestAlertsService {
         throw error;
       }
       if (this.limit === null) continue;
+      // An alert that `plan` left out must not count toward the limit of its name.
       for (const alert of alerts) if (!this.alertStore.alerts.get(alert.fingerprint)) this.limit.alerts.free(alert);
     }
   }

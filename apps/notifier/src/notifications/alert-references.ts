@@ -108,7 +108,7 @@ function getEndedAnnotations({ timedOutWithNoData }: AlertReference, stored: Sto
   return { ...annotations, [NO_DATA]: getNoDataEndReason(stored, stored.endsAtMs) ?? SENDER_STOPPED };
 }
 
-/** Returns `alert` with the optional fields that a reference and a notified alert have in common. */
+/** Returns `alert` with the `muted`, `acknowledgedBy`, and `resolution` fields of `notes`, if it has any. */
 function withNotes<Listed extends AlertReference>(alert: Listed, notes: AlertReference): Listed {
   const { muted, acknowledgedBy, resolution } = notes;
   if ((muted ?? acknowledgedBy ?? resolution) === undefined) return alert;

@@ -49,7 +49,7 @@ export interface NotificationRecord<Listed = AlertReference> {
   readonly lastFailed: FailedNotification | null;
   /** Set if this record replaces one that couldn't be read. See `isHistoryLost`. */
   readonly replacesUnreadable?: true;
-  /** What could be saved of `DeliveredNotification.withoutData` in the unreadable record. See `salvageRecord`. */
+  /** The `DeliveredNotification.withoutData` of the unreadable record, if `salvageRecord` found it. */
   readonly salvagedWithoutData?: DeliveredNotification['withoutData'];
   /** The group's escalation. Only the special record with the integration key `ESCALATION` has one. */
   readonly escalation?: Escalation;
@@ -110,8 +110,8 @@ export interface DeliveredNotification {
 export type ReceiverData = Readonly<Record<string, string | number>>;
 
 /**
- * A notification that a flush has created, but that its receiver hasn't accepted yet. It is stored with references to
- * its alerts, which `expandNotification` replaces with the alerts for each attempt.
+ * A notification that a flush has created, but that its receiver hasn't accepted yet. `Listed` is the form of its
+ * alerts. They are stored as references, which `expandNotification` replaces with the alerts for each attempt.
  */
 export interface PendingNotification<Listed = AlertReference> {
   readonly sequence: number;
@@ -218,8 +218,8 @@ export interface NotifiedGroup {
 }
 
 /**
- * What a flush has decided to report about an alert. The labels and texts stay in the alert store, which keeps an alert
- * until no group has a notification pending for it.
+ * An alert in a stored notification, with only what the flush has decided to report about it. The labels and texts stay
+ * in the alert store, which keeps an alert until no group has a notification pending for it.
  */
 export interface AlertReference {
   readonly fingerprint: string;

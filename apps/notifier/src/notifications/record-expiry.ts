@@ -34,7 +34,7 @@ export function getEarliestExpiryMs(nowMs: number, records: Iterable<Notificatio
   return nowMs;
 }
 
-/** The heap that justifies keeping the records of one empty group, which take 1 to 2 kB for each integration. */
+/** The heap limit divided by this is how many empty groups keep their records, which take 1 to 2 kB per integration. */
 const HEAP_BYTES_PER_EMPTY_GROUP = 64 * 1_024;
 
 /** Returns how many empty groups may have records in memory. A flood of changing labels leaves many behind (ADR 36). */

@@ -68,8 +68,8 @@ export class NotificationReplica {
   }
 
   /**
-   * Removes the oldest groups that no longer exist and have nothing open, so that about `max` of them remain at most. It
-   * is cheap to call often, because it looks at the groups only after half that many have been added.
+   * Limits the number of empty groups to about `max`, by removing the oldest ones that `canDropEarly` allows. It is
+   * cheap to call often, because it scans the groups only after `max / 2` new ones have been added.
    */
   limitEmptyGroups(getGroups: () => { readonly has: (groupId: string) => boolean }, max: number): void {
     this.limitedSize = Math.min(this.limitedSize, this.byGroup.size);

@@ -12,21 +12,22 @@ const PRIORITY_MS = 7 * 24 * 3_600_000;
 const MAX_RARE_GROUPS = 10;
 
 /**
- * The average distance in the queue between two notifications of a flood. If an integration sends faster than this, it
- * keeps up with the part of the flood that is ahead of a new, rare name. If rare names alone overload the integration,
- * the flood still advances at this pace.
+ * The average gap between the due times of two notifications of a flood. An integration that sends more often than this
+ * has no backlog of the flood in front of a new, rare name. If rare names alone overload the integration, the flood
+ * still advances at this pace.
  */
 const FLOOD_SPACING_MS = 2 * 60_000;
 
-/** The longest distance over which a flood is spread. It keeps the flood within its priority level. */
+/** The longest range of due times over which a flood is spread. It keeps the flood within its priority level. */
 const MAX_FLOOD_DELAY_MS = PRIORITY_MS / 2;
 
-/** How far a rare name's other notifications stand behind first notifications. */
+/** The offset that puts a rare name's later notifications, such as repeats, behind first notifications. */
 const FOLLOW_UP_DELAY_MS = 30 * 60_000;
 
 /**
- * Returns how far a group's notifications stand back in the queue, in ms. It is 0 if any of the group's alert names is
- * rare. Otherwise, the group's ID picks a fixed place in a range that grows with the flood, so all notifiers agree.
+ * Returns the offset that moves a group's notifications back in the queue, in ms. It is 0 if any of the group's alert
+ * names is rare. Otherwise, it is a point in a range that grows with the flood. The group's ID picks the point, so all
+ * notifiers agree on it.
  *
  * `countAlerts` returns how many alerts with a name the group's receiver has in all of its groups.
  */
@@ -42,7 +43,10 @@ export function getFloodDelayMs(
   return Math.ceil(fraction * Math.min(groups * FLOOD_SPACING_MS, MAX_FLOOD_DELAY_MS));
 }
 
-/** Assumes that the other groups are like this one, so that a single large group doesn't count as a flood. */
+/**
+ * Estimates how many groups on the receiver have the rarest of these alerts' names. It assumes that the other groups
+ * are as large as this one, so that a single large group doesn't count as a flood.
+ */
 function estimateGroupsOfRarestName(
   alerts: readonly { readonly labels: Labels }[],
   countAlerts: (alertname: string) => number,
@@ -62,10 +66,12 @@ function estimateGroupsOfRarestName(
  * its limit sends the earliest deliveries first. `floodDelayMs` comes from `getFloodDelayMs`. The order is:
  *
  * 1. Canceled notifications, because they need no request and block their group until they are cleared.
- * 2. Pages and first notifications of rare names, and then their other notifications. The pages and first
- *    notifications of a flood are spread out from here on.
- * 3. Updates of rare names to people on call, which never go before a page.
- * 4. The other notifications of a flood.
+ * 2. Pages and first notifications of rare names.
+ * 3. Later notifications of rare names.
+ * 4. Updates of rare names to people on call, which never go before a page.
+ * 5. Later notifications of a flood.
+ *
+ * The pages and first notifications of a flood are spread out between 2 and 4.
  */
 export function getDeliveryDueMs({ pending, lastFailed }: NotificationRecord, nowMs: number, floodDelayMs = 0): number {
   if (pending === null) return nowMs - 2 * PRIORITY_MS;

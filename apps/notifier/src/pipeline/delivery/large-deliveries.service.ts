@@ -4,7 +4,7 @@ import { pause } from '@tocsin/common/time/slices';
 /** With more alerts than this, rendering a notification blocks the process noticeably. */
 export const LARGE_NOTIFICATION_ALERTS = 10_000;
 
-/** Long enough for another alert to be received, flushed, and sent. */
+/** The gap after a large delivery. It is long enough for another alert to be received, flushed, and sent. */
 const GAP_MS = 200;
 
 /**

@@ -5,7 +5,7 @@ import type { AdmittedDelivery } from './delivery-gate';
 import type { PhoneLine } from './phone-line.service';
 import { getRetryDelayMs } from './record-transitions';
 
-/** What became of a call that was attempted. */
+/** The result of an attempt to place a call. */
 export interface CallResult {
   readonly outcome: DeliveryOutcome;
   /** When to retry after a failure, epoch ms. It is the same for all pages, so that they are retried as one call. */
@@ -18,13 +18,14 @@ export interface CallSeat extends AdmittedDelivery {
   join(part: CallPart): Promise<CallResult | null>;
 }
 
-/** New pages wait for the retry of a failed call, too, so its backoff stays short. */
+/** The longest backoff after a failed call. It is short, because new pages also wait for the retry. */
 const MAX_RETRY_DELAY_MS = 10_000;
 
 /** One call for all deliveries to a phone that a notifier has taken from the queue together. They share its outcome. */
 export class PhoneCall {
   private readonly parts: CallPart[] = [];
   private readonly result = Promise.withResolvers<CallResult | null>();
+  /** The number of deliveries that have neither joined nor left. The call is placed when it reaches 0. */
   private undecided = 0;
 
   constructor(
@@ -52,6 +53,7 @@ export class PhoneCall {
       leave();
       return this.result.promise;
     };
+    // `place` reports the attempt once for the whole call.
     return { join, leave, attempted: () => undefined };
   }
 

@@ -40,7 +40,7 @@ export class PhoneLine {
     const { queue, partition, rate } = this;
     const intervalMs = Math.round(1_000 / rate.perSecond);
     await queue.arm([{ partition, id: LINE_ID, dueMs: 0, mode: 'keep' }]);
-    // The wait is too long if the clock was set back, or if a reload has raised the limit.
+    // Shorten a wait that is too long because the clock was set back, or because a reload has raised the rate.
     const latest = { dueMs: nowMs + intervalMs + MAX_AHEAD_MS, leaseMs: nowMs + LEASE_MS + MAX_AHEAD_MS };
     await queue.bringForward([partition], latest, [LINE_ID]);
     const [line] = await queue.claimMembers(partition, [LINE_ID], LEASE_MS);
@@ -51,7 +51,7 @@ export class PhoneLine {
     return { isGranted: result !== 'lost', freeAtMs };
   }
 
-  /** Allows the next call at `atMs` at the latest, because the last one never rang. */
+  /** Allows the next call no later than `atMs`. Use it after a call that never rang. */
   async release(atMs: number): Promise<void> {
     await this.queue.arm([{ partition: this.partition, id: LINE_ID, dueMs: atMs, mode: 'earlier' }]);
   }

@@ -5,8 +5,8 @@ import type { Claim, DueQueue } from '@tocsin/state/due-queue/due-queue';
 const GRACE_MS = 250;
 
 /**
- * Gives a retry its priority back once its backoff has ended. A priority is a due time in the past, so a retry can't be
- * queued with one, and would otherwise wait behind a whole flood.
+ * Restores a retry's priority once its backoff has ended, so that it doesn't wait behind a whole flood. A retry can't
+ * be queued with its priority, because a priority is a due time in the past, which would skip the backoff.
  */
 export class WaitingRetries {
   private readonly timers = new Set<Timer>();

@@ -60,8 +60,8 @@ function findCallError(body: string): string | null {
 const MAX_LENGTH = { title: 200, summary: 400, why: 400 };
 
 /**
- * Builds the call, which reads the name and summary of the most severe alert, the reason for its page, and the number
- * of other alerts three times.
+ * Builds the call. Its message has the name and summary of the most severe alert, the reason for its page, and the
+ * number of other alerts, and is read three times.
  */
 export function buildCallTwiml(facts: NotificationFacts): string {
   const { links, why = '' } = facts.notification;

@@ -3,8 +3,8 @@
   ARGV  1 now (epoch ms)   2 age to keep (ms)   3 length to keep
         then for each event: its line, its length, the key of its state ('' = none), the state ('' = remove the key)
   An event whose state is already the last recorded one is left out.
-  New states go into the newer hash. When that is as old or as long as the stream may be, the events of the older hash
-  have been trimmed, so the older hash is emptied and becomes the newer one.
+  New states go into the newer hash. When that hash reaches the age or the length to keep, the events of the older hash
+  have been trimmed from the stream, so the older hash is emptied and becomes the newer one.
   The id of an entry is `<epoch ms>-<total length of all entries ever>`, so the ids tell the length between two entries.
   Returns the number of appended events. ]]
 local streamKey, newer, older = KEYS[1], { key = KEYS[2] }, { key = KEYS[3] }
