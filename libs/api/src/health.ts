@@ -92,7 +92,7 @@ export interface Member {
 /** What a member tells the others about itself. */
 export interface MemberReport {
   readonly hostname: string;
-  /** Such as `0.4.0`. */
+  /** Such as `0.5.0`. */
   readonly version: string;
   readonly startedAt: string;
   readonly reload: ReloadStatus;

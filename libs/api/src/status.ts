@@ -18,7 +18,7 @@ export interface Status {
     /** The runtime, such as `node24.23.0`. */
     readonly goVersion: string;
     readonly revision: string;
-    /** The Alertmanager version whose API this is, and Tocsin's: `0.35.1+tocsin.0.4.0`. */
+    /** The Alertmanager version whose API this is, and Tocsin's: `0.35.1+tocsin.0.5.0`. */
     readonly version: string;
   };
 }
