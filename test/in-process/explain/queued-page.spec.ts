@@ -1,4 +1,5 @@
 import type { Explanation } from '@tocsin/api/explanation';
+import type { TimelinePage } from '@tocsin/api/timeline';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../../support/started';
 import { PagingRun } from '../support/paging-run';
@@ -9,7 +10,7 @@ afterEach(() => started.stopAll());
 const DEFAULT_IN_FLIGHT = 128;
 
 describe('a page that waits for the default limit on concurrent requests', () => {
-  it('is shown as waiting by explain and the list of escalations', async () => {
+  it('is shown as waiting by explain, the timeline, and the list of escalations', async () => {
     const run = await PagingRun.start(started, (url) => [{ webhook: `${url}/push` }]);
     const { notifier } = run;
     run.heldResponses = [];
@@ -26,6 +27,9 @@ describe('a page that waits for the default limit on concurrent requests', () =>
     expect((await explain('Hanging0')).answers[0]?.sentence).toMatch(/^Being sent/);
     const list = JSON.stringify(await notifier.request('GET', '/api/tocsin/v1/escalations'));
     expect(list).toContain("alice's page has been waiting since");
+    const { events } = (await notifier.request('GET', '/api/tocsin/v1/timeline?kind=verdict')) as TimelinePage;
+    const latest = events.find(({ message }) => message.includes('Next: bob'));
+    expect(latest?.message).toMatch(/^alice's page has been waiting since/);
 
     await run.releaseResponses();
     await notifier.pass(100);
