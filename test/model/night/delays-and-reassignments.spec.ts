@@ -61,6 +61,28 @@ describe('a delayed contact method', () => {
     expect(lines.filter((line) => line.endsWith('twilio'))).toEqual(['21:03:30 alice twilio']);
   });
 
+  it('is used again within that minute if the alerts are reassigned to its person', async () => {
+    const lines = await play(steps, [reassigns(3.75, 'alice')]);
+    expect(lines.filter((line) => line.endsWith('twilio'))).toEqual(['21:03:30 alice twilio', '21:05:30 alice twilio']);
+  });
+
+  describe('that is the only one that works', () => {
+    const contacts = ['alice/ntfy/0', 'alice/twilio/0', 'bob/ntfy/0'];
+    const others = { contacts, delays: { 'alice/twilio/0': MINUTE_MS }, groupIntervalMs: 5 * MINUTE_MS };
+
+    it('keeps the next person asleep if a new page finds an older call waiting', async () => {
+      const repeated = { 0: 'alice', 2: 'alice', 3: 'alice', 4: 'alice', 30: 'bob' };
+      const lines = await play(repeated, [behaves('alice/ntfy/0', 'refuses')], others);
+      expect(lines).toEqual(['21:01:00 alice twilio', '21:03:00 alice twilio', '21:05:00 alice twilio']);
+    });
+
+    it('keeps the next person asleep if all notifiers are down when it is due', async () => {
+      const downtime: NightEvent = { ...at(0.75), kind: 'downtime', forMs: 2 * MINUTE_MS };
+      const lines = await play(steps, [behaves('alice/ntfy/0', 'refuses'), downtime], others);
+      expect(lines).toEqual([expect.stringMatching(/^21:02:.. alice twilio$/)]);
+    });
+  });
+
   it.each<[string, NightEvent, string[]]>([
     ['acknowledged', acknowledges(2), ['21:02:00 alice ntfy update', '21:02:00 alice telegram update']],
     [

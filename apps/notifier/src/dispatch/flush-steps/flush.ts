@@ -67,7 +67,7 @@ export interface NotificationDraft extends DraftNotificationFields {
   /** Keeps resolved alerts in the group, because their notification is sent later. */
   readonly isPostponed?: true;
   /** Keeps the pending notification instead of replacing it. */
-  readonly keepsPending?: true;
+  readonly keepsPending?: boolean;
   /** Changes to the record of the last delivered notification that need no request to the receiver. */
   readonly amendment?: Partial<DeliveredNotification>;
 }
