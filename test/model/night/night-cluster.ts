@@ -220,7 +220,11 @@ export class NightCluster {
       onCall: () => undefined,
       actions: this.links,
       flushLoads: new WeakSet(),
-      onOutageModeChange: (isInOutageMode) => (process.isInOutageMode = isInOutageMode),
+      onOutageModeChange: (isInOutageMode) => {
+        process.isInOutageMode = isInOutageMode;
+        if (isInOutageMode && !notifier.isReady) this.contacts.withoutState.add(process.name);
+        else this.contacts.withoutState.delete(process.name);
+      },
       onPoison: () => this.disturb(POISON_INTERVAL_MS + RECOVERY_MS),
       onFlush: (groups) => {
         this.flushes += groups;

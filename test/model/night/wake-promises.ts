@@ -1,6 +1,6 @@
 import { isPhone } from './delays-and-reassignments';
 import type { Facts } from './facts';
-import { CALL_INTERVAL_MS, MINUTE_MS, type NightEvent, SECOND_MS, type Sent, type Span } from './night';
+import { CALL_INTERVAL_MS, MINUTE_MS, type NightEvent, SECOND_MS, type Sent, type Span, START_MS } from './night';
 import { clockTime } from './story';
 
 /** How late a notifier may do anything, ms. */
@@ -101,13 +101,22 @@ export function isForAssignee({ played: { events } }: Facts, { person, firing }:
 }
 
 /**
- * Returns the earliest time at which the escalation may have decided on a page. A delayed contact method gets it half a
- * minute later while none of the person's immediate ones works.
+ * Returns when the escalation decided on a page. That is before `decidedMs` if the contact method stands in for others,
+ * or if a flush has replaced the notification while it was waiting. A use at the end of a delay counts as a page.
  */
-export function getEarliestPagedMs(facts: Facts, { contact, person, decidedMs }: Sent): number {
-  const immediate = facts.contactsOf(person).filter((other) => getDelayMs(facts, other) === 0);
-  const isStandIn = getDelayMs(facts, contact) > 0 && immediate.every((other) => facts.isBroken(other, decidedMs));
-  return isStandIn ? decidedMs - UNACCEPTED_MS : decidedMs;
+export function getPagedMs(facts: Facts, pages: readonly Sent[], page: Sent): number {
+  const { contact, person, sequence, decidedMs } = page;
+  const afterMs = getDelayMs(facts, contact);
+  const start = { fromMs: decidedMs - afterMs - SECOND_MS, toMs: decidedMs - afterMs + SECOND_MS };
+  const isAtDelayEnd =
+    pages.some((one) => one.person === person && one.contact !== contact && isIn(start, one.decidedMs)) &&
+    !pages.some((one) => one.contact === contact && one.atMs >= start.fromMs && one.atMs < decidedMs);
+  if (afterMs > 0 && isAtDelayEnd) return decidedMs;
+  const recordedMs = facts.played.history.events.flatMap(({ integration, detail = {} }) => {
+    const calledAtMs = integration === contact && detail['sequence'] === sequence ? detail['calledAtMs'] : undefined;
+    return typeof calledAtMs === 'number' ? [calledAtMs - START_MS] : [];
+  });
+  return Math.min(decidedMs, ...recordedMs);
 }
 
 /** Rule 5: returns the deadline for a page that is due at `dueMs`. It is later if a phone in `contacts` has just rung. */
