@@ -254,7 +254,7 @@ function checkReceivers(decoding: DecodeContext, people: readonly string[]): Yam
 
 function entryErrors<K extends Kind>(kind: K, entry: Written[K] | null | undefined, global: GlobalConfig) {
   if (entry === undefined) return [];
-  if (entry === null) return settings[kind].listNullEntryErrors(global);
+  if (entry === null) return settings[kind].listNullEntryErrors(kind, global);
   const inherited = settings[kind].inherit(entry, global);
   return inherited.ok ? [] : inherited.errors;
 }

@@ -22,24 +22,26 @@ const isGzip = custom(withDefault(string, ''), (type, report) =>
 );
 
 const fields = {
-  clientType: field('client_type', withDefault(clientType, 'grpc' as const), (type) => type),
+  clientType: field(withDefault(clientType, 'grpc' as const), (type) => type),
   /** The collector's address, as `host:port`. */
-  endpoint: field('endpoint', endpoint, (text) => text),
+  endpoint: field(endpoint, (text) => text),
   /** The fraction of new traces that are sampled, from 0 to 1. */
-  samplingFraction: field('sampling_fraction', withDefault(float, 0), (share) => (share === 0 ? undefined : share)),
+  samplingFraction: field(withDefault(float, 0), (share) => (share === 0 ? undefined : share)),
   /** Whether to connect without TLS. */
-  insecure: flag('insecure'),
-  tls: field<TlsConfig | null>(
-    'tls_config',
-    custom(optional(tlsConfig), (tls) => tls ?? null),
-    (tls) => (tls === null ? undefined : { ...tlsConfigView(tls), insecure_skip_verify: tls.insecureSkipVerify }),
-  ),
-  headers: field<Readonly<Record<string, HeaderValues>>>('headers', httpHeaders, (all) =>
+  insecure: flag,
+  tls: {
+    key: 'tls_config',
+    ...field<TlsConfig | null>(
+      custom(optional(tlsConfig), (tls) => tls ?? null),
+      (tls) => (tls === null ? undefined : { ...tlsConfigView(tls), insecure_skip_verify: tls.insecureSkipVerify }),
+    ),
+  },
+  headers: field<Readonly<Record<string, HeaderValues>>>(httpHeaders, (all) =>
     Object.keys(all).length > 0 ? headersView(all) : undefined,
   ),
-  gzip: field('compression', isGzip, (gzip) => (gzip ? 'gzip' : undefined)),
+  gzip: { key: 'compression', ...field(isGzip, (gzip) => (gzip ? 'gzip' : undefined)) },
   /** The timeout of one export. If it is 0, the default of 10 seconds applies. */
-  timeoutMs: durationMs('timeout'),
+  timeoutMs: durationMs,
 };
 
 /** Where spans are sent with OTLP. Source: Alertmanager configuration, `tracing`. */

@@ -6,6 +6,7 @@ import {
   type Decoder,
   duration,
   goDuration,
+  int,
   list,
   map,
   nullAs,
@@ -17,18 +18,20 @@ import {
   withDefault,
 } from '@tocsin/config/decode';
 import { hideUrlSecrets, type Secret } from '@tocsin/config/secret';
+import { omitEmpty } from '@tocsin/go/encoding/json';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { formatDurationMs, parseDurationMs } from '@tocsin/go/time/duration';
 import type { HttpConfig, TlsConfig } from '@tocsin/http/client/http-config';
 import { type ConfigView, httpConfigView, toOptionalTlsConfigView } from '@tocsin/http/client/http-config-view';
 import { httpConfig, onlyOAuth2 } from '@tocsin/http/client/http-config.schema';
 import { tlsConfig, listViolations } from '@tocsin/http/client/tls-config.schema';
-import type { Checks } from './checks';
+import { type Checks, toYamlKey } from './checks';
 import { hostPort as hostPortDecoder, secretUrl as secretUrlDecoder, urlOr } from './url.schema';
 
 /** A setting of the configuration file: its YAML key, how to decode it, and how the status API shows it. */
 export interface Field<T> {
-  readonly key: string;
+  /** The YAML key, if it isn't the default: the property's name in snake case, without a final `Ms`. */
+  readonly key?: string;
   readonly decoder: Decoder<T>;
   /** Returns the value as the status API shows it, or undefined to omit the field. */
   show(value: T): unknown;
@@ -40,9 +43,13 @@ export type FieldTable = Readonly<Record<string, Field<unknown>>>;
 /** The decoded values of a `FieldTable`, by property name. */
 export type ValuesOf<F> = { readonly [K in keyof F]: F[K] extends Field<infer T> ? T : never };
 
-/** Defines a field from its YAML key, its decoder, and the function that formats it for the status API. */
-export function field<T>(key: string, decoder: Decoder<T>, show: (value: T) => unknown): Field<T> {
-  return { key, decoder, show };
+/** Defines a field from its decoder and the function that formats it for the status API. */
+export function field<T>(decoder: Decoder<T>, show: (value: T) => unknown): Field<T> {
+  return { decoder, show };
+}
+
+function getKey(name: string, { key }: Field<unknown>): string {
+  return key ?? toYamlKey(name.replace(/Ms$/, ''));
 }
 
 /** Marks a field as a Tocsin extension that Alertmanager doesn't have. */
@@ -55,10 +62,10 @@ export function section<F extends FieldTable>(
   fields: F,
   checks: (values: ValuesOf<F>) => Checks = () => [],
 ): Decoder<ValuesOf<F>> {
-  const entries = Object.entries(fields);
-  const decoders = Object.fromEntries(Object.values(fields).map(({ key, decoder }) => [key, decoder]));
+  const entries = Object.entries(fields).map(([name, field]) => ({ ...field, name, key: getKey(name, field) }));
+  const decoders = Object.fromEntries(entries.map(({ key, decoder }) => [key, decoder]));
   return custom(object(decoders), (raw, report) => {
-    const values = Object.fromEntries(entries.map(([name, { key }]) => [name, raw[key]])) as ValuesOf<F>;
+    const values = Object.fromEntries(entries.map(({ name, key }) => [name, raw[key]])) as ValuesOf<F>;
     const errors = listViolations(checks(values));
     for (const error of errors) report(error);
     return errors.length === 0 ? values : undefined;
@@ -67,142 +74,123 @@ export function section<F extends FieldTable>(
 
 /** Returns a section as the status API shows it, by YAML key and without the omitted fields. */
 export function sectionView<F extends FieldTable>(fields: F, values: ValuesOf<F>): ConfigView {
-  const shown = Object.entries(fields).map(([name, field]) => [field.key, field.show(values[name])] as const);
+  const shown = Object.entries(fields).map(([name, field]) => [getKey(name, field), field.show(values[name])] as const);
   return Object.fromEntries(shown.filter(([, value]) => value !== undefined));
 }
 
-/** Defines a string or template field. The status API omits it if both its value and its default are empty. */
-export function text(key: string, fallback = ''): Field<string> {
-  return field(key, withDefault(string, fallback), (value) => (value === '' && fallback === '' ? undefined : value));
+/** Defines a string or template field with a default. The status API shows it even if it is empty. */
+export function textOr(fallback: string): Field<string> {
+  return field(withDefault(string, fallback), (value) => value);
 }
 
-/** Defines a file name field, which is '' if unset. */
-export const file: (key: string) => Field<string> = text;
+/** A string or template, which is '' if unset. */
+export const text: Field<string> = field(withDefault(string, ''), omitEmpty);
 
-/** Defines a secret field, which is empty if unset. */
-export function secretText(key: string): Field<Secret> {
-  return field(key, secret, (value) => value.toString() || undefined);
-}
+/** A file name, which is '' if unset. */
+export const file = text;
 
-/** Defines a secret HTTP URL field, which is empty if unset. */
-export function secretUrl(key: string): Field<Secret> {
-  return field(key, secretUrlDecoder, (value) => value.toString() || undefined);
-}
+/** A secret string, which is empty if unset. */
+export const secretText: Field<Secret> = field(secret, (value) => value.toString() || undefined);
+
+/** A secret HTTP URL, which is empty if unset. */
+export const secretUrl: Field<Secret> = field(secretUrlDecoder, (value) => value.toString() || undefined);
 
 /** Defines an HTTP URL field, which is '' if unset. The status API omits it if it equals `omitted`. */
-export function url(key: string, omitted = ''): Field<string> {
-  return field(key, urlOr(''), (value) => (value === '' || value === omitted ? undefined : hideUrlSecrets(value)));
+export function urlOmitting(omitted: string): Field<string> {
+  return field(urlOr(''), (value) => (value === '' || value === omitted ? undefined : hideUrlSecrets(value)));
 }
 
-/** Defines a `host:port` field, which is '' if unset. */
-export function hostPort(key: string): Field<string> {
-  return field(key, hostPortDecoder, (value) => value || undefined);
-}
+/** An HTTP URL, which is '' if unset. */
+export const url = urlOmitting('');
 
-/** Defines a boolean field. The status API omits it if both its value and its default are false. */
-export function flag(key: string, fallback = false): Field<boolean> {
-  return field(key, withDefault(bool, fallback), (value) => (value || fallback ? value : undefined));
-}
+/** A `host:port`, which is '' if unset. */
+export const hostPort: Field<string> = field(hostPortDecoder, omitEmpty);
 
-/** Defines a boolean field that defaults to false and that the status API always shows. */
-export function shownFlag(key: string): Field<boolean> {
-  return field(key, withDefault(bool, false), (value) => value);
-}
+/** A boolean that defaults to false. The status API shows it only if it is true. */
+export const flag: Field<boolean> = field(withDefault(bool, false), omitEmpty);
 
-/** Defines a boolean field that is null if unset. */
-export function flagOrUnset(key: string): Field<boolean | null> {
-  return field(key, orNull(bool), (value) => value ?? undefined);
-}
+/** A boolean that defaults to false and that the status API always shows. */
+export const shownFlag: Field<boolean> = field(withDefault(bool, false), (value) => value);
 
-/** Defines a non-negative integer field that defaults to 0. */
-export function count(key: string): Field<number> {
-  return field(key, withDefault(uint, 0), (value) => value);
-}
+/** A boolean that is null if unset. */
+export const flagOrUnset: Field<boolean | null> = field(orNull(bool), (value) => value ?? undefined);
 
-/** Defines an integer field, which is 0 if unset. */
-export function integer(key: string, decoder: Decoder<number>): Field<number> {
-  return field(key, withDefault(decoder, 0), (value) => value || undefined);
-}
+/** A non-negative integer that defaults to 0. */
+export const count: Field<number> = field(withDefault(uint, 0), (value) => value);
 
-/** Defines a Go duration field in milliseconds. It is 0 if unset or negative. */
-export function timeoutMs(key: string): Field<number> {
-  const decoder = custom(goDuration, (ms) => Math.max(0, ms));
-  return field(key, withDefault(decoder, 0), (ms) => (ms === 0 ? undefined : formatDurationMs(ms)));
-}
+/** An integer, which is 0 if unset. */
+export const integer: Field<number> = field(withDefault(int, 0), omitEmpty);
+
+/** A Go duration in milliseconds. It is 0 if unset or negative. */
+export const timeoutMs: Field<number> = field(
+  withDefault(
+    custom(goDuration, (ms) => Math.max(0, ms)),
+    0,
+  ),
+  (ms) => (ms === 0 ? undefined : formatDurationMs(ms)),
+);
 
 /** Defines a Go duration field in milliseconds. The YAML value must have a unit. */
-export function goDurationMs(key: string, fallbackMs: number): Field<number> {
+export function goDurationMs(fallbackMs: number): Field<number> {
   const decoder = custom(string, (value, report) => {
     const parsed = parseDurationMs(value);
     return parsed.ok ? parsed.ms : report(parsed.error);
   });
-  return field(key, withDefault(nullAs(0, decoder), fallbackMs), (ms) =>
+  return field(withDefault(nullAs(0, decoder), fallbackMs), (ms) =>
     ms === 0 && fallbackMs === 0 ? undefined : formatDurationMs(ms),
   );
 }
 
-/** Defines a Prometheus duration field in milliseconds, which defaults to 0. */
-export function durationMs(key: string): Field<number> {
-  return field(key, withDefault(duration, 0), (ms) => (ms === 0 ? undefined : formatPrometheusDuration(ms)));
-}
+/** A Prometheus duration in milliseconds, which defaults to 0. */
+export const durationMs: Field<number> = field(withDefault(duration, 0), (ms) =>
+  ms === 0 ? undefined : formatPrometheusDuration(ms),
+);
 
-/** Defines a list of strings, which is empty if absent. */
-export function texts(key: string): Field<readonly string[]> {
-  return field(key, withDefault(list(string), []), (value) => (value.length > 0 ? value : undefined));
-}
+/** A list of strings, which is empty if absent. */
+export const texts: Field<readonly string[]> = field(withDefault(list(string), []), omitEmpty);
 
-/** Defines a map of strings, which is empty if absent. */
-export function textMap(key: string): Field<Readonly<Record<string, string>>> {
-  return field(key, withDefault(map(string), {}), sorted);
-}
+/** A map of strings, which is empty if absent. */
+export const textMap: Field<Readonly<Record<string, string>>> = field(withDefault(map(string), {}), sorted);
 
-/** Defines a map of arbitrary YAML values, which is empty if absent. */
-export function anyMap(key: string): Field<Readonly<Record<string, unknown>>> {
-  return field(key, withDefault(map(any), {}), sorted);
-}
+/** A map of arbitrary YAML values, which is empty if absent. */
+export const anyMap: Field<Readonly<Record<string, unknown>>> = field(withDefault(map(any), {}), sorted);
 
-/** Defines a field that accepts any YAML value and is null if unset. */
-export function anything(key: string): Field<unknown> {
-  return field(key, withDefault(any, null), (value) => value ?? undefined);
-}
+/** Any YAML value, which is null if unset. */
+export const anything: Field<unknown> = field(withDefault(any, null), (value) => value ?? undefined);
 
 /** Defines a nested section, which is null if absent. */
 export function subsection<F extends FieldTable>(
-  key: string,
   fields: F,
   checks?: (values: ValuesOf<F>) => Checks,
 ): Field<ValuesOf<F> | null> {
-  return field(key, orNull(section(fields, checks)), (value) =>
-    value === null ? undefined : sectionView(fields, value),
-  );
+  return field(orNull(section(fields, checks)), (value) => (value === null ? undefined : sectionView(fields, value)));
 }
 
 /** Defines a list of nested sections, which is empty if absent. */
 export function subsections<F extends FieldTable>(
-  key: string,
   fields: F,
   checks?: (values: ValuesOf<F>) => Checks,
 ): Field<readonly ValuesOf<F>[]> {
   const element = section(fields, checks);
-  return field(key, withDefault(list(element), []), (values) =>
-    values.length > 0 ? values.map((value) => sectionView(fields, value)) : undefined,
+  return field(withDefault(list(element), []), (values) =>
+    omitEmpty(values.map((value) => sectionView(fields, value))),
   );
 }
 
 /** The `http_config` setting of an integration. Its value is null if the integration inherits `global.http_config`. */
-export const httpConfigField: Field<HttpConfig | null> = field('http_config', orNull(httpConfig), (value) =>
+export const httpConfigField: Field<HttpConfig | null> = field(orNull(httpConfig), (value) =>
   value === null ? undefined : httpConfigView(value),
 );
 
 /** The `oauth2` section for a mail server, decoded as an `http_config` that has only `oauth2`. Null if unset. */
 export const oauth2Field: Field<HttpConfig | null> = tocsinField(
-  field('oauth2', orNull(onlyOAuth2), (value) => (value === null ? undefined : httpConfigView(value)['oauth2'])),
+  field(orNull(onlyOAuth2), (value) => (value === null ? undefined : httpConfigView(value)['oauth2'])),
 );
 
-/** Defines a TLS section. Null if the integration inherits `global.smtp_tls_config`. */
-export function tls(key: string): Field<TlsConfig | null> {
-  return field(key, orNull(tlsConfig), (value) => (value === null ? undefined : toOptionalTlsConfigView(value)));
-}
+/** A TLS section. Null if the integration inherits `global.smtp_tls_config`. */
+export const tls: Field<TlsConfig | null> = field(orNull(tlsConfig), (value) =>
+  value === null ? undefined : toOptionalTlsConfigView(value),
+);
 
 /** Wraps a decoder so that an absent or null value decodes to null. */
 export function orNull<T>(of: Decoder<T>): Decoder<T | null> {
@@ -210,7 +198,7 @@ export function orNull<T>(of: Decoder<T>): Decoder<T | null> {
 }
 
 /** Sorts a map by key, as Go does when it encodes one. Undefined if the map is empty. */
-function sorted(map: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> | undefined {
+export function sorted(map: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> | undefined {
   const entries = Object.entries(map).sort(([a], [b]) => compareBytes(a, b));
   return entries.length > 0 ? Object.fromEntries(entries) : undefined;
 }

@@ -1,5 +1,15 @@
-import { type Checks, exactlyOne } from './checks';
-import { file, httpConfigField, secretUrl, text, texts, type ValuesOf } from './field.schema';
+import { type Checks, exactlyOne, isSet } from './checks';
+import {
+  file,
+  flagOrUnset,
+  httpConfigField,
+  secretUrl,
+  subsections,
+  text,
+  textOr,
+  texts,
+  type ValuesOf,
+} from './field.schema';
 
 /** The limits of `mentions`, which leave room for the alerts even in WeCom's short messages. */
 const MAX_MENTIONS = 20;
@@ -9,12 +19,12 @@ const USER_ID = /^[\w+][\w.@+-]{0,63}$/;
 export function groupChatFields(kind: string) {
   return {
     httpConfig: httpConfigField,
-    webhookUrl: secretUrl('webhook_url'),
-    webhookUrlFile: file('webhook_url_file'),
-    title: text('title', `{{ template "${kind}.default.title" . }}`),
-    message: text('message', `{{ template "${kind}.default.message" . }}`),
+    webhookUrl: secretUrl,
+    webhookUrlFile: file,
+    title: textOr(`{{ template "${kind}.default.title" . }}`),
+    message: textOr(`{{ template "${kind}.default.message" . }}`),
     /** User IDs, or `all`. They aren't templates, because Feishu rejects a message that mentions an unknown user. */
-    mentions: texts('mentions'),
+    mentions: texts,
   };
 }
 
@@ -27,4 +37,12 @@ export function checkGroupChat(own: GroupChatSettings): Checks {
     [own.mentions.length > MAX_MENTIONS, `mentions accepts at most ${MAX_MENTIONS} users`],
     [!own.mentions.every((id) => USER_ID.test(id)), 'mentions must be user IDs, without markup or a leading @'],
   ];
+}
+
+/** Defines the `fields` setting of Slack or Mattermost: the cells of a table. Errors name the `service`. */
+export function tableFields(service: string) {
+  return subsections({ title: text, value: text, short: flagOrUnset }, ({ title, value }) => [
+    [!isSet(title), `missing title in ${service} field configuration`],
+    [!isSet(value), `missing value in ${service} field configuration`],
+  ]);
 }

@@ -33,7 +33,7 @@ export interface IntegrationSettings<Written, Config> {
   /** Decodes the `<kind>_configs` list. An entry is null if it is null in the YAML, and undefined if it has errors. */
   readonly entries: Decoder<readonly (Written | null | undefined)[]>;
   inherit(written: Written, global: GlobalConfig): Inherited<Config>;
-  listNullEntryErrors(global: GlobalConfig): readonly string[];
+  listNullEntryErrors(kind: string, global: GlobalConfig): readonly string[];
   /** Resolves relative file paths in `http_config` and `oauth2` against this directory. */
   resolveFiles(written: Written, directory: string): Written;
   /** The entry as the status API shows it. */
@@ -72,8 +72,6 @@ export interface KindTraits extends Pick<Integration, 'isRinging' | 'takesOnlyPa
 }
 
 interface SettingsSpec<F extends FieldTable, P extends object> extends KindTraits {
-  /** The name of the kind, as it appears in `NAME_configs`, in metrics, and in integration keys. */
-  readonly name: string;
   /** Default of `send_resolved`. */
   readonly sendResolved: boolean;
   readonly fields: F;
@@ -100,11 +98,9 @@ type Complete<F, P> = Omit<Written<F>, keyof P | 'delivery' | 'httpConfig'> &
     ? { readonly httpConfig: HttpConfig }
     : unknown);
 
-const onMutedField: Field<OnMuted | null> = tocsinField(
-  field('on_muted', orNull(onMuted), (value) => value ?? undefined),
-);
+const onMutedField: Field<OnMuted | null> = tocsinField(field(orNull(onMuted), (value) => value ?? undefined));
 
-const sendResolvedField: Field<boolean> = { key: 'send_resolved', decoder: bool, show: (value) => value };
+const sendResolvedField: Field<boolean> = { decoder: bool, show: (value) => value };
 
 /**
  * The settings that all integrations share. The status API shows `send_resolved` first, and the two Tocsin-only
@@ -148,9 +144,9 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
     entries: list(orNull(entry)),
     inherit,
 
-    listNullEntryErrors(global) {
+    listNullEntryErrors(kind, global) {
       const inherited = spec.mayBeNull ? inherit(withoutFields(entry), global) : null;
-      return inherited?.ok === false ? inherited.errors : [`missing ${spec.name} config`];
+      return inherited?.ok === false ? inherited.errors : [`missing ${kind} config`];
     },
 
     resolveFiles(written, directory) {

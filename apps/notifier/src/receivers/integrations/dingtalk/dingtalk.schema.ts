@@ -5,12 +5,11 @@ import { type ConfigOf, integrationSettings } from '../../settings/integration-s
 
 /** The section `dingtalk_configs`, which Alertmanager does not have. */
 export const dingtalk = integrationSettings({
-  name: 'dingtalk',
   sendResolved: true,
   isTocsinOnly: true,
   // DingTalk blocks a bot for ten minutes if it sends more than 20 messages in a minute. This allows 19.
   defaultLimits: { rate: { perSecond: 1 / 4, burst: 4 } },
-  fields: { ...groupChatFields('dingtalk'), secret: secretText('secret'), secretFile: file('secret_file') },
+  fields: { ...groupChatFields('dingtalk'), secret: secretText, secretFile: file },
   checks: (own) => [...checkGroupChat(own), atMostOne(own, 'secret')],
 });
 

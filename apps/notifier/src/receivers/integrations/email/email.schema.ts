@@ -12,6 +12,7 @@ import {
   subsection,
   text,
   textMap,
+  textOr,
   tls,
 } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
@@ -21,31 +22,30 @@ export const DEFAULT_EMAIL_HTML = '{{ template "email.default.html" . }}';
 
 /** Source: Alertmanager configuration, `email_config`. */
 export const email = integrationSettings({
-  name: 'email',
   sendResolved: false,
   fields: {
-    to: text('to'),
-    from: text('from'),
-    hello: text('hello'),
-    smarthost: hostPort('smarthost'),
-    authUsername: text('auth_username'),
-    authPassword: secretText('auth_password'),
-    authPasswordFile: file('auth_password_file'),
-    authSecret: secretText('auth_secret'),
-    authSecretFile: file('auth_secret_file'),
-    authIdentity: text('auth_identity'),
+    to: text,
+    from: text,
+    hello: text,
+    smarthost: hostPort,
+    authUsername: text,
+    authPassword: secretText,
+    authPasswordFile: file,
+    authSecret: secretText,
+    authSecretFile: file,
+    authIdentity: text,
     /** If set, Tocsin logs in with an OAuth 2 token instead of the password or secret. */
     oauth2: oauth2Field,
-    headers: textMap('headers'),
-    html: text('html', DEFAULT_EMAIL_HTML),
-    text: text('text'),
-    requireTls: flagOrUnset('require_tls'),
-    tls: tls('tls_config'),
+    headers: textMap,
+    html: textOr(DEFAULT_EMAIL_HTML),
+    text,
+    requireTls: flagOrUnset,
+    tls: { ...tls, key: 'tls_config' },
     /** Null if unset, in which case only port 465 uses implicit TLS. */
-    forceImplicitTls: flagOrUnset('force_implicit_tls'),
-    threading: subsection('threading', {
-      enabled: flag('enabled'),
-      threadByDate: text('thread_by_date'),
+    forceImplicitTls: flagOrUnset,
+    threading: subsection({
+      enabled: flag,
+      threadByDate: text,
     }),
   },
   checks: ({ to, headers, threading }) => [

@@ -5,12 +5,11 @@ import { type ConfigOf, integrationSettings } from '../../settings/integration-s
 
 /** The section `feishu_configs`, which Alertmanager does not have. */
 export const feishu = integrationSettings({
-  name: 'feishu',
   sendResolved: true,
   isTocsinOnly: true,
   // Feishu accepts 100 messages a minute and 5 a second. This allows 93 and 4.
   defaultLimits: { rate: { perSecond: 1.5, burst: 3 } },
-  fields: { ...groupChatFields('feishu'), secret: secretText('secret'), secretFile: file('secret_file') },
+  fields: { ...groupChatFields('feishu'), secret: secretText, secretFile: file },
   checks: (own) => [...checkGroupChat(own), atMostOne(own, 'secret')],
 });
 

@@ -3,7 +3,6 @@ import { type ConfigOf, integrationSettings } from '../../settings/integration-s
 
 /** The section `googlechat_configs`, which Alertmanager does not have. */
 export const googlechat = integrationSettings({
-  name: 'googlechat',
   sendResolved: true,
   isTocsinOnly: true,
   // Google Chat accepts one message a second in each space.

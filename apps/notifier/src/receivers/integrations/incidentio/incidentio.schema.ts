@@ -4,7 +4,6 @@ import { type ConfigOf, integrationSettings } from '../../settings/integration-s
 
 /** Source: Alertmanager configuration, `incidentio_config`. */
 export const incidentio = integrationSettings({
-  name: 'incidentio',
   sendResolved: true,
   incidents: 'updated',
   resolvesFiles: false,
@@ -13,16 +12,16 @@ export const incidentio = integrationSettings({
   showsGlobalHttp: false,
   fields: {
     httpConfig: httpConfigField,
-    url: url('url'),
-    urlFile: file('url_file'),
-    alertSourceToken: secretText('alert_source_token'),
-    alertSourceTokenFile: file('alert_source_token_file'),
+    url,
+    urlFile: file,
+    alertSourceToken: secretText,
+    alertSourceTokenFile: file,
     /** The maximum number of alerts in a message, or 0 for no limit. */
-    maxAlerts: count('max_alerts'),
+    maxAlerts: count,
     /** The timeout of one delivery attempt. If it is 0, `delivery.timeout` applies. */
-    timeoutMs: timeoutMs('timeout'),
+    timeoutMs,
     /** Each value is a template. */
-    metadata: textMap('metadata'),
+    metadata: textMap,
   },
   checks: ({ httpConfig, ...own }) => {
     const hasToken = hasEither(own, 'alertSourceToken');

@@ -10,6 +10,7 @@ import {
   section,
   sectionView,
   text,
+  textOr,
   texts,
   url,
 } from '../../settings/field.schema';
@@ -24,24 +25,23 @@ export interface JiraField {
 
 /** Source: Alertmanager configuration, `jira_config`. */
 export const jira = integrationSettings({
-  name: 'jira',
   sendResolved: true,
   incidents: 'updated',
   fields: {
     httpConfig: httpConfigField,
-    apiUrl: url('api_url'),
-    apiType: text('api_type', 'auto'),
-    project: text('project'),
-    summary: issueField('summary', '{{ template "jira.default.summary" . }}'),
-    description: issueField('description', '{{ template "jira.default.description" . }}'),
-    labels: texts('labels'),
-    priority: text('priority', '{{ template "jira.default.priority" . }}'),
-    issueType: text('issue_type'),
-    reopenTransition: text('reopen_transition'),
-    resolveTransition: text('resolve_transition'),
-    wontFixResolution: text('wont_fix_resolution'),
-    reopenDurationMs: durationMs('reopen_duration'),
-    fields: anyMap('fields'),
+    apiUrl: url,
+    apiType: textOr('auto'),
+    project: text,
+    summary: issueField('{{ template "jira.default.summary" . }}'),
+    description: issueField('{{ template "jira.default.description" . }}'),
+    labels: texts,
+    priority: textOr('{{ template "jira.default.priority" . }}'),
+    issueType: text,
+    reopenTransition: text,
+    resolveTransition: text,
+    wontFixResolution: text,
+    reopenDurationMs: durationMs,
+    fields: anyMap,
   },
   checks: (own) => [
     [!isSet(own.project), 'missing project in jira_config'],
@@ -58,8 +58,8 @@ export const jira = integrationSettings({
 export type JiraConfig = ConfigOf<typeof jira>;
 
 /** Defines a setting that accepts either a template or a section with `template` and `enable_update`. */
-function issueField(key: string, fallback: string): Field<JiraField> {
-  const fields = { template: text('template', fallback), enableUpdate: flagOrUnset('enable_update') };
+function issueField(fallback: string): Field<JiraField> {
+  const fields = { template: textOr(fallback), enableUpdate: flagOrUnset };
   const long = section(fields);
   const either: Decoder<JiraField> = {
     shape: { kind: 'one of', of: [string, long] },
@@ -69,7 +69,6 @@ function issueField(key: string, fallback: string): Field<JiraField> {
     },
   };
   return {
-    key,
     decoder: withDefault(either, { template: fallback, enableUpdate: null }),
     show: (value) => sectionView(fields, value),
   };

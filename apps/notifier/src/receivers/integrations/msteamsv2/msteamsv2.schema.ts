@@ -1,18 +1,17 @@
 import type { HttpConfig } from '@tocsin/http/client/http-config';
 import { exactlyOne, isSet } from '../../settings/checks';
-import { file, httpConfigField, secretUrl, text } from '../../settings/field.schema';
+import { file, httpConfigField, secretUrl, textOr } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 
 /** Source: Alertmanager configuration, `msteamsv2_config`. */
 export const msteamsv2 = integrationSettings({
-  name: 'msteamsv2',
   sendResolved: true,
   fields: {
     httpConfig: httpConfigField,
-    webhookUrl: secretUrl('webhook_url'),
-    webhookUrlFile: file('webhook_url_file'),
-    title: text('title', '{{ template "msteamsv2.default.title" . }}'),
-    text: text('text', '{{ template "msteamsv2.default.text" . }}'),
+    webhookUrl: secretUrl,
+    webhookUrlFile: file,
+    title: textOr('{{ template "msteamsv2.default.title" . }}'),
+    text: textOr('{{ template "msteamsv2.default.text" . }}'),
   },
   checks: (own) => [exactlyOne(own, 'webhookUrl')],
   inherit: ({ httpConfig }, global) => ({ httpConfig: inheritProxy(global.http_config, httpConfig) }),

@@ -11,6 +11,7 @@ import {
   subsections,
   text,
   textMap,
+  textOr,
   url,
 } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
@@ -24,7 +25,6 @@ export const MAX_ACTIONS = 3;
 
 /** The headers of an HTTP action. They are secret, because they often hold credentials for the action's server. */
 const secretHeaders: Field<Readonly<Record<string, Secret>>> = {
-  key: 'headers',
   decoder: withDefault(map(secret), {}),
   show: (headers) => {
     const shown = Object.entries(headers).map(([name, value]) => [name, value.toString()] as const);
@@ -34,18 +34,17 @@ const secretHeaders: Field<Readonly<Record<string, Secret>>> = {
 
 /** The buttons of a notification. Source: ntfy, `parseActions`. */
 const actions = subsections(
-  'actions',
   {
-    action: text('action'),
-    label: text('label'),
-    url: text('url'),
+    action: text,
+    label: text,
+    url: text,
     /** Remove the notification after a successful action. */
-    clear: flag('clear'),
+    clear: flag,
     /** The HTTP method. If it is empty, ntfy uses POST. */
-    method: text('method'),
+    method: text,
     headers: secretHeaders,
-    body: text('body'),
-    extras: textMap('extras'),
+    body: text,
+    extras: textMap,
   },
   ({ action, label, url: address, method, body }) => [
     [!['view', 'http', 'broadcast'].includes(action), 'action must be view, http or broadcast'],
@@ -57,26 +56,25 @@ const actions = subsections(
 
 /** The section `ntfy_configs`, which Alertmanager does not have. */
 export const ntfy = integrationSettings({
-  name: 'ntfy',
   sendResolved: true,
   isTocsinOnly: true,
   // Source: ntfy, the defaults of `visitor-request-limit-burst` and `visitor-request-limit-replenish`.
   defaultLimits: { rate: { perSecond: 1 / 5, burst: 60 } },
   fields: {
     httpConfig: httpConfigField,
-    apiUrl: { ...url('api_url'), decoder: ntfyServerOr('') },
+    apiUrl: { ...url, decoder: ntfyServerOr('') },
     /** The topic is a secret, because anyone who knows it can read its messages, unless the server restricts access. */
-    topic: secretText('topic'),
-    token: secretText('token'),
-    tokenFile: file('token_file'),
-    title: text('title', '{{ template "ntfy.default.title" . }}'),
-    message: text('message', '{{ template "ntfy.default.message" . }}'),
-    priority: text('priority', '{{ template "ntfy.default.priority" . }}'),
+    topic: secretText,
+    token: secretText,
+    tokenFile: file,
+    title: textOr('{{ template "ntfy.default.title" . }}'),
+    message: textOr('{{ template "ntfy.default.message" . }}'),
+    priority: textOr('{{ template "ntfy.default.priority" . }}'),
     /** A template that renders a comma-separated list. */
-    tags: text('tags', '{{ template "ntfy.default.tags" . }}'),
-    click: text('click', '{{ template "ntfy.default.click" . }}'),
-    icon: text('icon'),
-    markdown: flag('markdown'),
+    tags: textOr('{{ template "ntfy.default.tags" . }}'),
+    click: textOr('{{ template "ntfy.default.click" . }}'),
+    icon: text,
+    markdown: flag,
     actions,
   },
   checks: (own) => [

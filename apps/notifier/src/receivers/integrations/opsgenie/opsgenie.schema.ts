@@ -7,6 +7,7 @@ import {
   subsections,
   text,
   textMap,
+  textOr,
   url,
   type ValuesOf,
 } from '../../settings/field.schema';
@@ -14,33 +15,32 @@ import { type ConfigOf, integrationSettings } from '../../settings/integration-s
 import { withTrailingSlash } from '../../settings/url.schema';
 import { templateSyntaxError } from '../../templates/template-errors';
 
-const responderFields = { id: text('id'), name: text('name'), username: text('username'), type: text('type') };
+const responderFields = { id: text, name: text, username: text, type: text };
 
 /** One of `responders`. */
 export type OpsgenieResponder = ValuesOf<typeof responderFields>;
 
 /** Source: Alertmanager configuration, `opsgenie_config`. */
 export const opsgenie = integrationSettings({
-  name: 'opsgenie',
   sendResolved: true,
   incidents: 'acknowledged',
   mayBeNull: true,
   fields: {
     httpConfig: httpConfigField,
-    apiKey: secretText('api_key'),
-    apiKeyFile: file('api_key_file'),
-    apiUrl: url('api_url'),
-    message: text('message', '{{ template "opsgenie.default.message" . }}'),
-    description: text('description', '{{ template "opsgenie.default.description" . }}'),
-    source: text('source', '{{ template "opsgenie.default.source" . }}'),
-    details: textMap('details'),
-    entity: text('entity'),
-    responders: subsections('responders', responderFields),
-    actions: text('actions'),
-    tags: text('tags'),
-    note: text('note'),
-    priority: text('priority'),
-    updateAlerts: flag('update_alerts'),
+    apiKey: secretText,
+    apiKeyFile: file,
+    apiUrl: url,
+    message: textOr('{{ template "opsgenie.default.message" . }}'),
+    description: textOr('{{ template "opsgenie.default.description" . }}'),
+    source: textOr('{{ template "opsgenie.default.source" . }}'),
+    details: textMap,
+    entity: text,
+    responders: subsections(responderFields),
+    actions: text,
+    tags: text,
+    note: text,
+    priority: text,
+    updateAlerts: flag,
   },
   checks: (own) => [atMostOne(own, 'apiKey'), ...own.responders.flatMap(responderChecks)],
   inherit: (own, global) => ({

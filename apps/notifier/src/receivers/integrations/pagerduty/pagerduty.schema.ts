@@ -6,6 +6,7 @@ import {
   secretText,
   subsections,
   text,
+  textOr,
   timeoutMs,
   url,
 } from '../../settings/field.schema';
@@ -21,38 +22,37 @@ const DEFAULT_DETAILS = {
 
 /** Source: Alertmanager configuration, `pagerduty_config`. */
 export const pagerduty = integrationSettings({
-  name: 'pagerduty',
   sendResolved: true,
   incidents: 'acknowledged',
   fields: {
     httpConfig: httpConfigField,
     /** The integration key for the Events API v1. */
-    serviceKey: secretText('service_key'),
-    serviceKeyFile: file('service_key_file'),
+    serviceKey: secretText,
+    serviceKeyFile: file,
     /** The integration key for the Events API v2. */
-    routingKey: secretText('routing_key'),
-    routingKeyFile: file('routing_key_file'),
-    url: url('url'),
-    client: text('client', '{{ template "pagerduty.default.client" . }}'),
-    clientUrl: text('client_url', '{{ template "pagerduty.default.clientURL" . }}'),
-    description: text('description', '{{ template "pagerduty.default.description" .}}'),
-    details: anyMap('details'),
-    images: subsections('images', {
-      src: text('src'),
-      alt: text('alt'),
-      href: text('href'),
+    routingKey: secretText,
+    routingKeyFile: file,
+    url,
+    client: textOr('{{ template "pagerduty.default.client" . }}'),
+    clientUrl: textOr('{{ template "pagerduty.default.clientURL" . }}'),
+    description: textOr('{{ template "pagerduty.default.description" .}}'),
+    details: anyMap,
+    images: subsections({
+      src: text,
+      alt: text,
+      href: text,
     }),
-    links: subsections('links', {
-      href: text('href'),
-      text: text('text'),
+    links: subsections({
+      href: text,
+      text,
     }),
-    source: text('source'),
-    severity: text('severity'),
-    class: text('class'),
-    component: text('component'),
-    group: text('group'),
+    source: text,
+    severity: text,
+    class: text,
+    component: text,
+    group: text,
     /** The timeout of one delivery attempt. If it is 0, `delivery.timeout` applies. */
-    timeoutMs: timeoutMs('timeout'),
+    timeoutMs,
   },
   checks: (own) => [
     [

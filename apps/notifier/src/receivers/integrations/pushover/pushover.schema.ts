@@ -1,6 +1,6 @@
 import type { DeliveredNotification } from '../../../storage/notifications/notification-record';
 import { atMostOne, exactlyOne, hasEither, ownOrGlobal } from '../../settings/checks';
-import { file, flag, goDurationMs, httpConfigField, secretText, text } from '../../settings/field.schema';
+import { file, flag, goDurationMs, httpConfigField, secretText, text, textOr } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 
 /** The default `priority` template: 2 (emergency) for firing alerts, and 0 (normal) for resolved alerts. */
@@ -16,28 +16,27 @@ export function getCancelEmergencyPath(lastNotified: DeliveredNotification | nul
 
 /** Source: Alertmanager configuration, `pushover_config`. */
 export const pushover = integrationSettings({
-  name: 'pushover',
   sendResolved: true,
   isRinging: (lastNotified) => getCancelEmergencyPath(lastNotified) !== '',
   fields: {
     httpConfig: httpConfigField,
-    userKey: secretText('user_key'),
-    userKeyFile: file('user_key_file'),
-    token: secretText('token'),
-    tokenFile: file('token_file'),
-    title: text('title', '{{ template "pushover.default.title" . }}'),
-    message: text('message', '{{ template "pushover.default.message" . }}'),
-    url: text('url', '{{ template "pushover.default.url" . }}'),
-    urlTitle: text('url_title'),
-    device: text('device'),
-    sound: text('sound'),
-    priority: text('priority', DEFAULT_PRIORITY),
-    retryMs: goDurationMs('retry', 60_000),
-    expireMs: goDurationMs('expire', 3_600_000),
+    userKey: secretText,
+    userKeyFile: file,
+    token: secretText,
+    tokenFile: file,
+    title: textOr('{{ template "pushover.default.title" . }}'),
+    message: textOr('{{ template "pushover.default.message" . }}'),
+    url: textOr('{{ template "pushover.default.url" . }}'),
+    urlTitle: text,
+    device: text,
+    sound: text,
+    priority: textOr(DEFAULT_PRIORITY),
+    retryMs: goDurationMs(60_000),
+    expireMs: goDurationMs(3_600_000),
     /** How long until Pushover deletes the message. If it is 0, the message never expires. */
-    ttlMs: goDurationMs('ttl', 0),
-    html: flag('html'),
-    monospace: flag('monospace'),
+    ttlMs: goDurationMs(0),
+    html: flag,
+    monospace: flag,
   },
   checks: (own) => [
     exactlyOne(own, 'userKey'),

@@ -3,7 +3,6 @@ import { atMostOne, firstSet, hasEither, isSet, ownOrGlobal } from '../../settin
 import {
   file,
   flag,
-  flagOrUnset,
   httpConfigField,
   secretText,
   secretUrl,
@@ -11,46 +10,37 @@ import {
   subsection,
   subsections,
   text,
+  textOr,
   texts,
   timeoutMs,
   tocsinField,
-  url,
+  urlOmitting,
 } from '../../settings/field.schema';
 import { NEWER_DEFAULTS } from '../../settings/global.schema';
+import { tableFields } from '../../settings/group-chat.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 
 /** The Web API method that posts a message. Only messages posted through it can be edited later. */
 export const POST_MESSAGE = 'https://slack.com/api/chat.postMessage';
 
-const fields = subsections(
-  'fields',
-  { title: text('title'), value: text('value'), short: flagOrUnset('short') },
-  ({ title, value }) => [
-    [!isSet(title), 'missing title in Slack field configuration'],
-    [!isSet(value), 'missing value in Slack field configuration'],
-  ],
-);
-
 const confirm = subsection(
-  'confirm',
   {
-    text: text('text'),
-    title: text('title'),
-    okText: text('ok_text'),
-    dismissText: text('dismiss_text'),
+    text,
+    title: text,
+    okText: text,
+    dismissText: text,
   },
   (own) => [[!isSet(own.text), 'missing text in Slack confirmation configuration']],
 );
 
 const actions = subsections(
-  'actions',
   {
-    type: text('type'),
-    text: text('text'),
-    url: text('url'),
-    style: text('style'),
-    name: text('name'),
-    value: text('value'),
+    type: text,
+    text,
+    url: text,
+    style: text,
+    name: text,
+    value: text,
     confirm,
   },
   (own) => [
@@ -62,7 +52,6 @@ const actions = subsections(
 
 /** Source: Alertmanager configuration, `slack_config`. */
 export const slack = integrationSettings({
-  name: 'slack',
   sendResolved: false,
   mayBeNull: true,
   fields: {
@@ -70,41 +59,41 @@ export const slack = integrationSettings({
     // The status API hides `api_url` unless it is the public `chat.postMessage` URL. That URL must stay visible,
     // because Alertmanager's parser rejects `update_message` with any other value.
     apiUrl: {
-      ...secretUrl('api_url'),
+      ...secretUrl,
       show: (url: Secret) => (url.reveal() === POST_MESSAGE ? POST_MESSAGE : url.toString() || undefined),
     },
-    apiUrlFile: file('api_url_file'),
-    appToken: secretText('app_token'),
-    appTokenFile: file('app_token_file'),
-    appUrl: url('app_url', NEWER_DEFAULTS.slack_app_url),
-    channel: text('channel'),
-    username: text('username', '{{ template "slack.default.username" . }}'),
-    color: text('color', '{{ template "slack.default.color" . }}'),
-    title: text('title', '{{ template "slack.default.title" . }}'),
-    titleLink: text('title_link', '{{ template "slack.default.titlelink" . }}'),
-    pretext: text('pretext', '{{ template "slack.default.pretext" . }}'),
-    text: text('text', '{{ template "slack.default.text" . }}'),
-    messageText: text('message_text'),
-    fields,
-    shortFields: shownFlag('short_fields'),
-    footer: text('footer', '{{ template "slack.default.footer" . }}'),
-    fallback: text('fallback', '{{ template "slack.default.fallback" . }}'),
-    callbackId: text('callback_id', '{{ template "slack.default.callbackid" . }}'),
-    iconEmoji: text('icon_emoji', '{{ template "slack.default.iconemoji" . }}'),
-    iconUrl: text('icon_url', '{{ template "slack.default.iconurl" . }}'),
-    imageUrl: text('image_url'),
-    thumbUrl: text('thumb_url'),
-    linkNames: shownFlag('link_names'),
-    mrkdwnIn: texts('mrkdwn_in'),
+    apiUrlFile: file,
+    appToken: secretText,
+    appTokenFile: file,
+    appUrl: urlOmitting(NEWER_DEFAULTS.slack_app_url),
+    channel: text,
+    username: textOr('{{ template "slack.default.username" . }}'),
+    color: textOr('{{ template "slack.default.color" . }}'),
+    title: textOr('{{ template "slack.default.title" . }}'),
+    titleLink: textOr('{{ template "slack.default.titlelink" . }}'),
+    pretext: textOr('{{ template "slack.default.pretext" . }}'),
+    text: textOr('{{ template "slack.default.text" . }}'),
+    messageText: text,
+    fields: tableFields('Slack'),
+    shortFields: shownFlag,
+    footer: textOr('{{ template "slack.default.footer" . }}'),
+    fallback: textOr('{{ template "slack.default.fallback" . }}'),
+    callbackId: textOr('{{ template "slack.default.callbackid" . }}'),
+    iconEmoji: textOr('{{ template "slack.default.iconemoji" . }}'),
+    iconUrl: textOr('{{ template "slack.default.iconurl" . }}'),
+    imageUrl: text,
+    thumbUrl: text,
+    linkNames: shownFlag,
+    mrkdwnIn: texts,
     actions,
     /** Whether later notifications of a group edit the group's first Slack message instead of posting a new message. */
-    updateMessage: flag('update_message'),
+    updateMessage: flag,
     /** Whether later notifications of a group are posted as replies in the thread of the group's first message. */
-    postUpdatesToThread: flag('post_updates_to_thread'),
+    postUpdatesToThread: flag,
     /** The timeout of one delivery attempt. If it is 0, `delivery.timeout` applies. */
-    timeoutMs: timeoutMs('timeout'),
+    timeoutMs,
     /** Older name of `post_updates_to_thread`. */
-    thread: tocsinField(flag('thread')),
+    thread: tocsinField(flag),
   },
   checks: (own) => [
     atMostOne(own, 'apiUrl'),

@@ -1,29 +1,27 @@
 import { isSet } from '../../settings/checks';
-import { flag, httpConfigField, secretText, subsection, text, textMap } from '../../settings/field.schema';
+import { flag, httpConfigField, secretText, subsection, text, textMap, textOr } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 
 /** Source: Alertmanager configuration, `sns_config`. */
 export const sns = integrationSettings({
-  name: 'sns',
   sendResolved: true,
   fields: {
     httpConfig: httpConfigField,
-    apiUrl: text('api_url'),
+    apiUrl: text,
     /** Null if unset, in which case the SDK finds credentials itself, for example in environment variables. */
     sigv4: subsection(
-      'sigv4',
       {
-        region: text('region'),
-        accessKey: text('access_key'),
-        secretKey: secretText('secret_key'),
-        profile: text('profile'),
-        roleArn: text('role_arn'),
-        externalId: text('external_id'),
+        region: text,
+        accessKey: text,
+        secretKey: secretText,
+        profile: text,
+        roleArn: text,
+        externalId: text,
         // Like Alertmanager, Tocsin accepts the following settings but ignores them.
-        useFipsStsEndpoint: flag('use_fips_sts_endpoint'),
-        serviceName: text('service_name'),
-        sessionName: text('session_name'),
-        tags: textMap('tags'),
+        useFipsStsEndpoint: flag,
+        serviceName: text,
+        sessionName: text,
+        tags: textMap,
       },
       (own) => [
         [
@@ -35,13 +33,13 @@ export const sns = integrationSettings({
         [Object.keys(own.tags).length > 0 && !isSet(own.roleArn), 'tags can only be used with role_arn'],
       ],
     ),
-    topicArn: text('topic_arn'),
-    phoneNumber: text('phone_number'),
-    targetArn: text('target_arn'),
-    subject: text('subject', '{{ template "sns.default.subject" . }}'),
-    message: text('message', '{{ template "sns.default.message" . }}'),
-    attributes: textMap('attributes'),
-    useAwsHttpClient: flag('use_aws_http_client'),
+    topicArn: text,
+    phoneNumber: text,
+    targetArn: text,
+    subject: textOr('{{ template "sns.default.subject" . }}'),
+    message: textOr('{{ template "sns.default.message" . }}'),
+    attributes: textMap,
+    useAwsHttpClient: flag,
   },
   checks: (own) => [
     [

@@ -1,27 +1,25 @@
-import { int } from '@tocsin/config/decode';
 import { atMostOne, firstSet, hasEither, isSet, ownOrGlobal } from '../../settings/checks';
-import { file, flag, httpConfigField, integer, secretText, text, timeoutMs, url } from '../../settings/field.schema';
+import { file, flag, httpConfigField, integer, secretText, textOr, timeoutMs, url } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 
 /** Source: Alertmanager configuration, `telegram_config`. */
 export const telegram = integrationSettings({
-  name: 'telegram',
   sendResolved: true,
   fields: {
     httpConfig: httpConfigField,
-    apiUrl: url('api_url'),
-    botToken: secretText('bot_token'),
-    botTokenFile: file('bot_token_file'),
+    apiUrl: url,
+    botToken: secretText,
+    botTokenFile: file,
     /** The ID is 0 if it comes from `chatIdFile`. */
-    chatId: integer('chat_id', int),
-    chatIdFile: file('chat_id_file'),
+    chatId: integer,
+    chatIdFile: file,
     /** The forum topic to post in, or 0 for the main chat. */
-    messageThreadId: integer('message_thread_id', int),
-    message: text('message', '{{ template "telegram.default.message" . }}'),
-    disableNotifications: flag('disable_notifications'),
-    parseMode: text('parse_mode', 'HTML'),
+    messageThreadId: integer,
+    message: textOr('{{ template "telegram.default.message" . }}'),
+    disableNotifications: flag,
+    parseMode: textOr('HTML'),
     /** The timeout of one delivery attempt. If it is 0, `delivery.timeout` applies. */
-    timeoutMs: timeoutMs('timeout'),
+    timeoutMs,
   },
   checks: (own) => [
     atMostOne(own, 'botToken'),

@@ -14,7 +14,6 @@ export function checkPhoneNumber(number: string): string | null {
 
 /** The section `twilio_configs`, which places phone calls. Alertmanager doesn't have it. */
 export const twilio = integrationSettings({
-  name: 'twilio',
   sendResolved: false,
   isTocsinOnly: true,
   takesOnlyPages: true,
@@ -22,12 +21,12 @@ export const twilio = integrationSettings({
   defaultLimits: { rate: { perSecond: 1 / 120, burst: 1 } },
   fields: {
     httpConfig: httpConfigField,
-    apiUrl: url('api_url'),
-    accountSid: text('account_sid'),
-    authToken: secretText('auth_token'),
-    authTokenFile: file('auth_token_file'),
-    from: text('from'),
-    to: text('to'),
+    apiUrl: url,
+    accountSid: text,
+    authToken: secretText,
+    authTokenFile: file,
+    from: text,
+    to: text,
   },
   checks(own) {
     const problem = checkPhoneNumber(own.to);

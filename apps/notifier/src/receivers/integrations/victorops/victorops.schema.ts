@@ -1,5 +1,5 @@
 import { atMostOne, firstSet, hasEither, isSet, ownOrGlobal } from '../../settings/checks';
-import { file, httpConfigField, secretText, text, textMap, url } from '../../settings/field.schema';
+import { file, httpConfigField, secretText, text, textMap, textOr, url } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 import { withTrailingSlash } from '../../settings/url.schema';
 
@@ -15,20 +15,19 @@ const fixedFields = [
 
 /** Source: Alertmanager configuration, `victorops_config`. */
 export const victorops = integrationSettings({
-  name: 'victorops',
   sendResolved: true,
   incidents: 'acknowledged',
   fields: {
     httpConfig: httpConfigField,
-    apiKey: secretText('api_key'),
-    apiKeyFile: file('api_key_file'),
-    apiUrl: url('api_url'),
-    routingKey: text('routing_key'),
-    messageType: text('message_type', 'CRITICAL'),
-    stateMessage: text('state_message', '{{ template "victorops.default.state_message" . }}'),
-    entityDisplayName: text('entity_display_name', '{{ template "victorops.default.entity_display_name" . }}'),
-    monitoringTool: text('monitoring_tool', '{{ template "victorops.default.monitoring_tool" . }}'),
-    customFields: textMap('custom_fields'),
+    apiKey: secretText,
+    apiKeyFile: file,
+    apiUrl: url,
+    routingKey: text,
+    messageType: textOr('CRITICAL'),
+    stateMessage: textOr('{{ template "victorops.default.state_message" . }}'),
+    entityDisplayName: textOr('{{ template "victorops.default.entity_display_name" . }}'),
+    monitoringTool: textOr('{{ template "victorops.default.monitoring_tool" . }}'),
+    customFields: textMap,
   },
   checks: (own) => [
     [!isSet(own.routingKey), 'missing Routing key in VictorOps config'],

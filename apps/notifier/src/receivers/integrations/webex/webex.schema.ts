@@ -1,16 +1,15 @@
 import { isSet, firstSet } from '../../settings/checks';
-import { httpConfigField, text, url } from '../../settings/field.schema';
+import { httpConfigField, text, textOr, url } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 
 /** Source: Alertmanager configuration, `webex_config`. */
 export const webex = integrationSettings({
-  name: 'webex',
   sendResolved: true,
   fields: {
     httpConfig: httpConfigField,
-    apiUrl: url('api_url'),
-    message: text('message', '{{ template "webex.default.message" . }}'),
-    roomId: text('room_id'),
+    apiUrl: url,
+    message: textOr('{{ template "webex.default.message" . }}'),
+    roomId: text,
   },
   checks: ({ roomId, httpConfig }) => [
     [!isSet(roomId), 'missing room_id on webex_config'],

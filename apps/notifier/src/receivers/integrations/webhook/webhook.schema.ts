@@ -1,5 +1,6 @@
 import { custom, type Decoder, list, secret, string, withDefault } from '@tocsin/config/decode';
 import { HIDDEN, Secret } from '@tocsin/config/secret';
+import { omitEmpty } from '@tocsin/go/encoding/json';
 import { checkHttpUrl } from '@tocsin/http/client/url.schema';
 import { isSigningSecret, SECRET_FORMAT } from '../../sending/standard-webhooks';
 import { exactlyOne } from '../../settings/checks';
@@ -25,18 +26,15 @@ import type { Templates } from '../../templates/templates';
  * `amtool` require one. The decoder accepts it, so that the API's output is a valid configuration.
  */
 const HIDDEN_URL = `http://${HIDDEN}`;
-const hiddenUrls: readonly string[] = [HIDDEN, HIDDEN_URL];
 
 const templatedUrl: Decoder<Secret> = custom(string, (text, report) => {
-  if (text === '' || hiddenUrls.includes(text)) return new Secret(text);
-  // The syntax depends on the template language of the receiver, see `checksWithGlobal`.
-  if (text.includes('{{')) return new Secret(text);
+  // A template's syntax depends on the template language of the receiver, so `checksWithGlobal` checks it.
+  if (['', HIDDEN, HIDDEN_URL].includes(text) || text.includes('{{')) return new Secret(text);
   const checked = checkHttpUrl(text);
   return checked.ok ? new Secret(text) : report(`invalid URL: ${checked.error}`);
 });
 
 const url: Field<Secret> = {
-  key: 'url',
   decoder: { ...withDefault(templatedUrl, new Secret('')), hides: true },
   show: (value) => (value.reveal() === '' ? undefined : HIDDEN_URL),
 };
@@ -44,11 +42,9 @@ const url: Field<Secret> = {
 /** A second secret lets users rotate the first without rejected requests. */
 const MAX_SECRETS = 2;
 
-const secrets = field<readonly Secret[]>('secrets', withDefault(list(secret), []), (values) =>
-  values.length > 0 ? values.map(String) : undefined,
-);
+const secrets = field<readonly Secret[]>(withDefault(list(secret), []), (values) => omitEmpty(values.map(String)));
 
-const signing = subsection('signing', { secrets, secretFiles: texts('secret_files') }, (own) => {
+const signing = subsection({ secrets, secretFiles: texts }, (own) => {
   const total = own.secrets.length + own.secretFiles.length;
   const areValid = own.secrets.every((one) => one.reveal() === HIDDEN || isSigningSecret(one.reveal()));
   return [
@@ -63,25 +59,24 @@ const signing = subsection('signing', { secrets, secretFiles: texts('secret_file
 
 /** Source: Alertmanager configuration, `webhook_config`. */
 export const webhook = integrationSettings({
-  name: 'webhook',
   sendResolved: true,
   isForPrograms: true,
   fields: {
     httpConfig: httpConfigField,
     /** Empty if the URL comes from `urlFile`. */
     url,
-    urlFile: file('url_file'),
+    urlFile: file,
     /** The maximum number of alerts in a message, or 0 for no limit. */
-    maxAlerts: count('max_alerts'),
+    maxAlerts: count,
     /** The timeout of one delivery attempt. If it is 0, `delivery.timeout` applies. */
-    timeoutMs: timeoutMs('timeout'),
+    timeoutMs,
     /** A custom request body that replaces the default one. Null if unset. */
-    payload: anything('payload'),
+    payload: anything,
     /**
      * Whether to notify this webhook of acknowledgements. If null, that depends on whether `payload` refers to them;
      * see `wantsAcknowledgements`.
      */
-    sendAcknowledgements: tocsinField(flagOrUnset('send_acknowledgements')),
+    sendAcknowledgements: tocsinField(flagOrUnset),
     /** Null if requests aren't signed. */
     signing: tocsinField(signing),
   },

@@ -1,26 +1,25 @@
 import { quote } from '@tocsin/go/text/quote';
 import { atMostOne, firstSet, hasEither, isSet, ownOrGlobal } from '../../settings/checks';
-import { file, httpConfigField, secretText, text, url } from '../../settings/field.schema';
+import { file, httpConfigField, secretText, text, textOr, url } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 import { withTrailingSlash } from '../../settings/url.schema';
 
 /** Source: Alertmanager configuration, `wechat_config`. */
 export const wechat = integrationSettings({
-  name: 'wechat',
   sendResolved: false,
   mayBeNull: true,
   fields: {
     httpConfig: httpConfigField,
-    apiSecret: secretText('api_secret'),
-    apiSecretFile: file('api_secret_file'),
-    corpId: text('corp_id'),
-    message: text('message', '{{ template "wechat.default.message" . }}'),
-    apiUrl: url('api_url'),
-    toUser: text('to_user', '{{ template "wechat.default.to_user" . }}'),
-    toParty: text('to_party', '{{ template "wechat.default.to_party" . }}'),
-    toTag: text('to_tag', '{{ template "wechat.default.to_tag" . }}'),
-    agentId: text('agent_id', '{{ template "wechat.default.agent_id" . }}'),
-    messageType: text('message_type'),
+    apiSecret: secretText,
+    apiSecretFile: file,
+    corpId: text,
+    message: textOr('{{ template "wechat.default.message" . }}'),
+    apiUrl: url,
+    toUser: textOr('{{ template "wechat.default.to_user" . }}'),
+    toParty: textOr('{{ template "wechat.default.to_party" . }}'),
+    toTag: textOr('{{ template "wechat.default.to_tag" . }}'),
+    agentId: textOr('{{ template "wechat.default.agent_id" . }}'),
+    messageType: text,
   },
   checks: (own) => [
     [

@@ -3,7 +3,6 @@ import { type ConfigOf, integrationSettings } from '../../settings/integration-s
 
 /** The section `wecom_configs`, which Alertmanager does not have. Its `wechat_configs` is for WeCom applications. */
 export const wecom = integrationSettings({
-  name: 'wecom',
   sendResolved: true,
   isTocsinOnly: true,
   // WeCom accepts 20 messages a minute. This allows 19.
