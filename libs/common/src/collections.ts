@@ -54,3 +54,24 @@ export function countUpTo<Item>(sorted: readonly Item[], atMs: number, getTimeMs
   }
   return low;
 }
+
+/** Adds `amount` to the count for `key`, which starts at 0, and returns the new count. */
+export function addCount<Key>(countsByKey: Map<Key, number>, key: Key, amount = 1): number {
+  const count = (countsByKey.get(key) ?? 0) + amount;
+  countsByKey.set(key, count);
+  return count;
+}
+
+/** Returns the sum of the values of all items. */
+export function sumBy<Item>(items: Iterable<Item>, getValue: (item: Item) => number): number {
+  let sum = 0;
+  for (const item of items) sum += getValue(item);
+  return sum;
+}
+
+/** Splits a list into parts of `length` items, which must be at least 1. The last part may be shorter, but not empty. */
+export function chunk<Item>(items: readonly Item[], length: number): Item[][] {
+  const parts: Item[][] = [];
+  for (let start = 0; start < items.length; start += length) parts.push(items.slice(start, start + length));
+  return parts;
+}

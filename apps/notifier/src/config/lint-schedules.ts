@@ -1,4 +1,5 @@
 import type { Sliced } from '@tocsin/common/time/slices';
+import { DAY_MS } from '@tocsin/common/time/units';
 import type { YamlDocument } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { listSchedules } from '../on-call/escalations/escalation-text';
@@ -13,7 +14,7 @@ import { describeDoubleDuty, findDoubleDuties } from '../on-call/shifts/double-d
 import type { LintCode, LintFinding, NotifierConfig } from './notifier-config';
 
 /** How far ahead to search for gaps. Five weeks cover every time interval that repeats weekly or monthly. */
-const SEARCHED_MS = 5 * 7 * 24 * 3_600_000;
+const SEARCHED_MS = 5 * 7 * DAY_MS;
 /** The maximum number of gaps that one warning lists. */
 const MAX_LISTED = 3;
 

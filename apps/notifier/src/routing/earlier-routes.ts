@@ -1,4 +1,4 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { appendTo } from '@tocsin/common/collections';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
 import { buildRouteTree, hashParts, type Route, type RouteSpec, type RouteTree } from './route';
@@ -53,8 +53,7 @@ const IDENTITIES: readonly Identity[] = [
 function idsByIdentity(trees: readonly RouteTree[], identityOf: Identity): Map<string, string[]> {
   const ids = new Map<string, string[]>();
   for (const [hash, route] of trees.flatMap(listRoutesByHash)) {
-    const identity = identityOf(hash, route);
-    getOrAdd(ids, identity, () => []).push(route.id);
+    appendTo(ids, identityOf(hash, route), route.id);
   }
   return ids;
 }

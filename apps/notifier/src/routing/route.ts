@@ -53,15 +53,6 @@ export interface RouteTree {
   readonly idByHash: ReadonlyMap<string, string>;
 }
 
-/** Groups the routes by Alertmanager's route key. Siblings with the same matchers share a key. */
-export function groupRoutesByKey({ byId }: Pick<RouteTree, 'byId'>): ReadonlyMap<string, readonly Route[]> {
-  const byKey = new Map<string, Route[]>();
-  for (const route of byId.values()) {
-    getOrAdd(byKey, route.key, () => []).push(route);
-  }
-  return byKey;
-}
-
 /**
  * Returns when a new group is first flushed: after `group_wait`, or immediately if its first alert is older than that.
  * Source: Alertmanager's `aggrGroup.insert`.

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { chunk } from '@tocsin/common/collections';
 import { Clock } from '@tocsin/common/time/clock';
 import type { SnapshotEntry } from '@tocsin/state/backup/snapshot';
 import { ActiveConfig } from '../../config/active-config';
@@ -33,8 +34,8 @@ export class NotificationLogSnapshotService {
   async *readEntries(): AsyncGenerator<SnapshotEntry> {
     const groupIds = await this.listGroupIds();
     const groups = knownGroups(this.active, this.options.dataRetentionMs);
-    for (let start = 0; start < groupIds.length; start += READ_COUNT) {
-      const { records } = await this.ports.records.load(groupIds.slice(start, start + READ_COUNT));
+    for (const batch of chunk(groupIds, READ_COUNT)) {
+      const { records } = await this.ports.records.load(batch);
       for (const [groupId, recordsByIntegration] of records) {
         const expiresAtMs = groups.has(groupId) ? null : this.clock.nowMs() + groups.recordsKeptMs;
         for (const [integration, record] of recordsByIntegration) {

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { chunk } from '@tocsin/common/collections';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_IN_USE } from '@tocsin/common/errors/disk.errors';
 import { describeError } from '@tocsin/common/log/log';
@@ -43,8 +44,8 @@ export async function replaceRedisState(backend: RedisBackend, fill: () => Promi
   });
   renewals.start();
   try {
-    for (let start = 0; start < oldKeys.length; start += KEYS_PER_COMMAND) {
-      await redis.commands.unlink(oldKeys.slice(start, start + KEYS_PER_COMMAND));
+    for (const batch of chunk(oldKeys, KEYS_PER_COMMAND)) {
+      await redis.commands.unlink(batch);
     }
     await fill();
     await renewals.stop();

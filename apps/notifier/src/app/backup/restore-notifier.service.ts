@@ -1,4 +1,4 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { getOrAdd, chunk } from '@tocsin/common/collections';
 import type { EntryWriters } from '@tocsin/state/backup/snapshot';
 import type { AlertWrite, StoredAlert } from '../../storage/alerts/alert-store';
 import { MAX_BATCH_WRITES, createSettleWrite } from '../../storage/alerts/plan-writes';
@@ -110,7 +110,7 @@ async function writeAlerts(ports: RestorePorts, alerts: readonly StoredAlert[], 
   const settles = alerts.flatMap(({ fingerprint, endsAtMs, settledIn }) =>
     settledIn.map((groupId) => createSettleWrite({ fingerprint, version, endsAtMs }, groupId)),
   );
-  for (let start = 0; start < settles.length; start += MAX_BATCH_WRITES) {
-    await ports.commitAlerts(settles.slice(start, start + MAX_BATCH_WRITES));
+  for (const batch of chunk(settles, MAX_BATCH_WRITES)) {
+    await ports.commitAlerts(batch);
   }
 }

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { chunk } from '@tocsin/common/collections';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { ActiveConfig } from '../../config/active-config';
@@ -75,8 +76,8 @@ export class ImportWriterService {
   /** Returns the number of written silences. */
   private async writeInBatches(silences: readonly Silence[]): Promise<number> {
     let written = 0;
-    for (let start = 0; start < silences.length; start += MAX_WRITES) {
-      written += await this.writeSilences(silences.slice(start, start + MAX_WRITES));
+    for (const batch of chunk(silences, MAX_WRITES)) {
+      written += await this.writeSilences(batch);
     }
     return written;
   }

@@ -1,7 +1,7 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import { unquote } from '@tocsin/go/text/quote';
 import { type Labels, createLabels, NO_LABELS } from '@tocsin/labels/label-set';
-import { groupId, type Route, groupRoutesByKey, type RouteTree } from '../../routing/route';
+import { groupId, type Route, type RouteTree } from '../../routing/route';
 import type { RecordChange } from '../../storage/notifications/notification-log';
 import { type DeliveredNotification, NO_RECORD } from '../../storage/notifications/notification-record';
 import type { Silence } from '../../suppression/silences/silence';
@@ -85,7 +85,7 @@ export class GroupKeyLookup {
   private readonly byKey: ReadonlyMap<string, readonly Route[]>;
 
   constructor(tree: RouteTree) {
-    this.byKey = groupRoutesByKey(tree);
+    this.byKey = Map.groupBy(tree.byId.values(), ({ key }) => key);
   }
 
   /** IDs of the groups with this key and receiver. There are several if routes have the same key. */

@@ -1,7 +1,7 @@
 // Formats server-sent events with the data types of `libs/api/src/live-events.ts`. The JSON of items is built by hand,
 // so that it can reuse the cached JSON of their labels.
 import type * as api from '@tocsin/api/live-events';
-import { getOrAdd } from '@tocsin/common/collections';
+import { appendTo } from '@tocsin/common/collections';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { encodeLabelsJson } from '@tocsin/http/requests/json-text';
 import { getFiringSinceMs, serializePublicTexts } from '@tocsin/labels/alert';
@@ -39,7 +39,7 @@ export function* formatEventsSince(
   let items = new Map<ListName, string[]>();
   let length = 0;
   for (const [name, item] of changedItems(snapshot, version, nowMs)) {
-    getOrAdd(items, name, () => []).push(item);
+    appendTo(items, name, item);
     length += item.length;
     if (length < PART_LENGTH) continue;
     yield event('changes', `{${listFields(items).join(',')}}`);

@@ -1,3 +1,4 @@
+import { inBatches } from '@tocsin/common/collections';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { Alert } from '@tocsin/labels/alert';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
@@ -115,8 +116,7 @@ async function copyAlerts(
   const suspendedTimeouts = new Map<string, SuspendedTimeout>();
   const nowMs = clock.nowMs();
   const known = [...shared.alertStore.alerts.values()];
-  for (let start = 0; start < known.length; start += SLICE) {
-    const part = known.slice(start, start + SLICE);
+  for (const part of inBatches(known, SLICE)) {
     const stores = part.map((alert): AlertWrite => {
       const copy = suspendTimeout(alert, reachedAtMs, nowMs);
       if (copy !== null) suspendedTimeouts.set(alert.fingerprint, copy.suspended);
@@ -137,7 +137,7 @@ async function copyRecords(log: DiskNotificationLog, replica: NotificationReplic
     const changes = [...records].map(([integration, record]) => ({ integration, expectedRevision: 0, record }));
     return { groupId, fence: null, changes, arms: [] };
   });
-  for (let start = 0; start < writes.length; start += SLICE) await log.write(writes.slice(start, start + SLICE));
+  for (const batch of inBatches(writes, SLICE)) await log.write(batch);
 }
 
 /** Schedules each group at its last known flush time. `GroupTimersService` schedules the groups that have none. */

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { inBatches } from '@tocsin/common/collections';
 import { Clock } from '@tocsin/common/time/clock';
 import type { Alert } from '@tocsin/labels/alert';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
@@ -67,8 +68,7 @@ export class MergeBackService {
    */
   private async mergeRecords(local: LocalState, groupIds: readonly string[]): Promise<ReadonlySet<string>> {
     const written = new Set<string>();
-    for (let start = 0; start < groupIds.length; start += MAX_RECORDS) {
-      const part = groupIds.slice(start, start + MAX_RECORDS);
+    for (const part of inBatches(groupIds, MAX_RECORDS)) {
       // Read from the local log rather than `this.replica`, which also receives the notifications that other notifiers
       // are merging right now.
       const { records: localRecords } = await local.ports.records.load(part);
@@ -123,8 +123,7 @@ export class MergeBackService {
         alerts.push(resumeTimeout(alert, suspendedTimeouts.get(fingerprint), nowMs));
     }
     let written = 0;
-    for (let start = 0; start < alerts.length; start += MAX_ARMS) {
-      const part = alerts.slice(start, start + MAX_ARMS);
+    for (const part of inBatches(alerts, MAX_ARMS)) {
       written += await this.writeAlerts(part);
       await this.settleAlerts(part);
     }
@@ -172,8 +171,8 @@ export class MergeBackService {
         .filter((groupId) => ![...(records.get(groupId)?.values() ?? [])].some((it) => isStillDue(it, resolved)))
         .map((groupId) => createSettleWrite(known, groupId));
     });
-    for (let start = 0; start < writes.length; start += MAX_BATCH_WRITES) {
-      await this.shared.alertStore.commit({ writes: writes.slice(start, start + MAX_BATCH_WRITES), arms: [] });
+    for (const batch of inBatches(writes, MAX_BATCH_WRITES)) {
+      await this.shared.alertStore.commit({ writes: batch, arms: [] });
     }
   }
 
@@ -196,9 +195,7 @@ export class MergeBackService {
   private async armGroups({ ports }: LocalState): Promise<void> {
     const { partition, ids } = this.groups.read();
     const nowMs = this.clock.nowMs();
-    const all = [...ids()];
-    for (let start = 0; start < all.length; start += MAX_ARMS) {
-      const part = all.slice(start, start + MAX_ARMS);
+    for (const part of inBatches([...ids()], MAX_ARMS)) {
       const dueTimes = await ports.flushQueue.dueTimes(partition, part);
       const arms = part.flatMap((id, index): Arm[] => {
         if (this.replica.hasPending(id)) return [{ partition, id, dueMs: nowMs, mode: 'earlier' }];
@@ -217,8 +214,7 @@ export class MergeBackService {
     const { flushQueue } = this.shared;
     const { partition } = this.groups.read();
     const groupIds = (await flushQueue.members(partition)).filter((id) => readFlushId(id).kind === 'regular');
-    for (let start = 0; start < groupIds.length; start += MAX_RECORDS) {
-      const part = groupIds.slice(start, start + MAX_RECORDS);
+    for (const part of inBatches(groupIds, MAX_RECORDS)) {
       const changed = await this.changeRecords(part, (_, stored) => listCancelChanges(stored, openedAtMs));
       const dueMs = this.clock.nowMs();
       if (changed.length > 0) await flushQueue.arm(changed.map((id) => ({ partition, id, dueMs, mode: 'earlier' })));

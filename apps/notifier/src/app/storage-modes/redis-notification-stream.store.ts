@@ -1,3 +1,4 @@
+import { chunk } from '@tocsin/common/collections';
 import { readHeapLimitBytes } from '@tocsin/common/lifecycle/heap.client';
 import type { Log } from '@tocsin/common/log/log';
 import { listOf, parseStored, text, tuple } from '@tocsin/common/shape';
@@ -107,9 +108,9 @@ export class RedisNotificationFollower {
     const { records, groups, replica, clock } = this.options;
     const { ids, has, recordsKeptMs } = groups();
     replica.prune(has, clock.nowMs() - recordsKeptMs);
-    const all = [...ids()];
-    for (let start = 0; start < all.length && !this.stream.isStopped; start += MAX_GROUPS) {
-      await records.load(all.slice(start, start + MAX_GROUPS));
+    for (const batch of chunk([...ids()], MAX_GROUPS)) {
+      if (this.stream.isStopped) return;
+      await records.load(batch);
     }
   }
 

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { chunk } from '@tocsin/common/collections';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { copyMembers, type DueQueue } from '@tocsin/state/due-queue/due-queue';
 import { GroupTimersService } from '../../dispatch/group-timers.service';
@@ -102,7 +103,7 @@ function* addAlerts(
  */
 async function copyTimers(queue: DueQueue, from: RouteTree, to: RouteTree, groups: GroupIndex): Promise<void> {
   const kept = [...groups.groups()].filter(({ route }) => from.byId.has(route.id)).map(({ id }) => id);
-  for (let start = 0; start < kept.length; start += MAX_BATCH) {
-    await copyMembers(queue, from.partition, to.partition, kept.slice(start, start + MAX_BATCH));
+  for (const batch of chunk(kept, MAX_BATCH)) {
+    await copyMembers(queue, from.partition, to.partition, batch);
   }
 }

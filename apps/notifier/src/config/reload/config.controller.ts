@@ -4,6 +4,7 @@ import type { ConfigLint, RunningConfig } from '@tocsin/api/status';
 import { formatInputPath } from '@tocsin/common/errors/input-errors';
 import { Clock } from '@tocsin/common/time/clock';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
@@ -60,9 +61,6 @@ export class ConfigController {
     return routesJson(active.config, active.groups, clock.nowMs());
   }
 }
-
-const DAY_MS = 24 * 3_600_000;
-const HOUR_MS = 3_600_000;
 
 function routesJson(
   { routes, timeIntervals }: Pick<NotifierConfig, 'routes' | 'timeIntervals'>,

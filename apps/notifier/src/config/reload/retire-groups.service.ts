@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { chunk } from '@tocsin/common/collections';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { toLinePartition } from '../../dispatch/delivery/phone-line.task';
@@ -45,8 +46,7 @@ export class RetireGroupsService {
     const removed = groups.filter(({ id }) => active.groups.group(id) === undefined);
     const unfinished: GroupRef[] = [];
     const leftOpen: GroupRef[] = [];
-    for (let start = 0; start < removed.length; start += MAX_BATCH) {
-      const batch = removed.slice(start, start + MAX_BATCH);
+    for (const batch of chunk(removed, MAX_BATCH)) {
       const loaded = (await records.load(batch.map(({ id }) => id))).records;
       const nowMs = clock.nowMs();
       const writes = batch

@@ -5,6 +5,7 @@ import type { Omissions } from '@tocsin/api/reloads';
 import { describeError } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
+import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { parseCondition, restrictToSeries, findAlertSeries } from '@tocsin/promql/condition';
 import { printExpression } from '@tocsin/promql/print-expression';
@@ -47,8 +48,6 @@ export interface AlertGraph {
   readonly endMs: number;
   readonly stepMs: number;
 }
-
-const HOUR_MS = 3_600_000;
 
 /**
  * The timeout of each of the three requests for an alert's graph. It is short because the graph is optional, and
@@ -155,7 +154,7 @@ export class DatasourceClient {
 
   /** Lists the values that a label had during the day before `endMs`. */
   private async listLabelValues(label: string, selector: string | undefined, endMs: number): Promise<string[]> {
-    const range = { start: `${(endMs - 24 * HOUR_MS) / 1_000}`, end: `${endMs / 1_000}` };
+    const range = { start: `${(endMs - DAY_MS) / 1_000}`, end: `${endMs / 1_000}` };
     const params = { ...range, ...(selector !== undefined && { 'match[]': selector }) };
     const path = `label/${encodeURIComponent(label)}/values`;
     return (await this.ask<string[] | null>(path, params, EVALUATOR_TIMEOUT_MS)) ?? [];

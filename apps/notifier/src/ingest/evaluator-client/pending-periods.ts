@@ -1,4 +1,5 @@
 import type { RangeQueryData } from '@tocsin/api/queries';
+import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
 import type { Labels } from '@tocsin/labels/label-set';
 import { restrictToSeries } from '@tocsin/promql/condition';
 import { listSeriesLabels } from './rule-data';
@@ -35,14 +36,13 @@ export interface PendingQueries {
   readonly forMs: number;
 }
 
-const HOUR_MS = 3_600_000;
 const MAX_POINTS = 2_000;
 
 /** Builds the queries for the time up to `endMs`: twelve times `for`, but between one hour and one day. */
 export function buildPendingQueries(rule: EvaluatedRule, labels: Labels, endMs: number): PendingQueries {
   const stepMs = rule.interval * 1_000;
   const forMs = rule.duration * 1_000;
-  const wantedMs = Math.min(Math.max(12 * forMs, HOUR_MS), 24 * HOUR_MS);
+  const wantedMs = Math.min(Math.max(12 * forMs, HOUR_MS), DAY_MS);
   const steps = Math.min(Math.floor(wantedMs / stepMs), MAX_POINTS);
   const own = listSeriesLabels(rule, labels);
   const matchers = Object.entries({ alertname: rule.name, ...own });

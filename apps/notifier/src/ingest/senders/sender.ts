@@ -1,4 +1,5 @@
 import { isHeartbeatName, type Sender } from '@tocsin/api/health';
+import { MINUTE_MS } from '@tocsin/common/time/units';
 import { type Alert, isResolved } from '@tocsin/labels/alert';
 import { labelValue } from '@tocsin/labels/label-set';
 
@@ -25,7 +26,6 @@ export interface RepeatedAlert {
   readonly intervalMs: number | null;
 }
 
-const MINUTE_MS = 60_000;
 const MAX_NAME_LENGTH = 100;
 /** How many arrivals of the repeated alert are kept to measure its interval. */
 const MAX_ARRIVALS = 9;

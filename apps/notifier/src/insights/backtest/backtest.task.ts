@@ -1,5 +1,6 @@
 import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
+import { DAY_MS } from '@tocsin/common/time/units';
 import type { Zone } from '@tocsin/go/time/zone';
 import { NotifierMetrics } from '../../dispatch/notifier.metrics';
 import { applyOverrides } from '../../on-call/shifts/live-override';
@@ -55,7 +56,7 @@ interface SimulationOptions {
  * Alerts that ended less than this long before the period are simulated too, because they have set the timers of the
  * groups that are open when it begins.
  */
-export const WARM_UP_MS = 24 * 3_600_000;
+export const WARM_UP_MS = DAY_MS;
 
 /** How long after the period an alert that is still firing may notify someone without counting as lost. */
 const GRACE_MS = 3_600_000;

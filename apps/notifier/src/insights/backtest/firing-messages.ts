@@ -1,10 +1,11 @@
+import { DAY_MS } from '@tocsin/common/time/units';
 import { NO_DATA } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { ReceivedAlert } from '../explain/simulation/simulation';
 import type { Firing } from './firing';
 
 /** A firing alert is sent with an end this long after the simulation, so that it needs no refresh. */
-const BEYOND_END_MS = 365 * 24 * 3_600_000;
+const BEYOND_END_MS = 365 * DAY_MS;
 
 /** Returns the messages with which senders report these firings, in the order in which the notifier receives them. */
 export function listFiringMessages(firings: readonly Firing[], simulationEndMs: number): ReceivedAlert[] {

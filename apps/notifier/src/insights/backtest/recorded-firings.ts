@@ -2,6 +2,7 @@
 import type { EndedAlert, ReceivedDetail } from '@tocsin/api/timeline';
 import { appendTo, getOrAdd } from '@tocsin/common/collections';
 import { runToCompletion, type Sliced } from '@tocsin/common/time/slices';
+import { DAY_MS } from '@tocsin/common/time/units';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
 import { compareReceived, type Firing } from './firing';
 
@@ -28,7 +29,7 @@ type End = Pick<Firing, 'endsAtMs' | 'isAbandoned' | 'hasEndedWithNoData'>;
  * An alert that is older than the timeline is simulated from at most this long before the timeline begins. That is
  * enough for its first escalation to be over.
  */
-const MAX_LEAD_MS = 24 * 3_600_000;
+const MAX_LEAD_MS = DAY_MS;
 
 /**
  * Returns the firings in `events`. Both lists are ordered oldest first.

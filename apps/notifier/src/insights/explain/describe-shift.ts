@@ -1,11 +1,12 @@
 import { runToCompletion } from '@tocsin/common/time/slices';
+import { DAY_MS } from '@tocsin/common/time/units';
 import { toIanaName } from '@tocsin/go/time/zone';
 import { findPersonOnCall, findShift, listShifts, type Schedule } from '../../on-call/schedules/schedule';
 import type { LiveOverride } from '../../on-call/shifts/live-override';
 import { type Sentence, sentence } from './sentence';
 
 /** Someone who has mixed up dates or time zones expects a handoff up to this long before or after the real one. */
-const MIX_UP_MS = 24 * 3_600_000;
+const MIX_UP_MS = DAY_MS;
 
 /**
  * Says why the person who is on call in a schedule at `nowMs` is on call, such as `on call in schedule db until 14:00`.

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { DAY_MS } from '@tocsin/common/time/units';
 import { type Labels, labelSetsEqual, labelValue } from '@tocsin/labels/label-set';
 import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
 import { hasLabels } from '../../ingest/evaluator-client/rule-lookup';
@@ -11,7 +12,7 @@ import { ANY_EVENT, TimelineQueriesService, type TimelineQuery } from '../../sto
 import type { Explanation } from './explanation';
 
 /** How far back to search for a rejection that explains why an alert is missing. */
-const LOOKBACK_MS = 24 * 3_600_000;
+const LOOKBACK_MS = DAY_MS;
 
 /**
  * How far back to search for a rejected request whose alerts couldn't be read. Two hours are enough, because a sender

@@ -1,5 +1,6 @@
 import { toLocalMs } from '@tocsin/common/time/local-time';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
 import { getZone } from '../../suppression/time-intervals/time-interval';
 
 /** A sentence in parts, so that each client can show times in its own time zone and link to alerts and silences. */
@@ -70,9 +71,6 @@ export function formatSpan(ms: number): string {
   const stepMs = unitMs === undefined ? 1_000 : unitMs === DAY_MS ? HOUR_MS : 60_000;
   return formatPrometheusDuration(Math.round(Math.abs(ms) / stepMs) * stepMs);
 }
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 
 function utcTime(ms: number, nowMs: number): string {
   const text = new Date(ms).toISOString();

@@ -1,8 +1,8 @@
 import type { CheckStatus, StatusHistory } from '@tocsin/api/health';
 import { getOrAdd } from '@tocsin/common/collections';
+import { HOUR_MS } from '@tocsin/common/time/units';
 import { findWorstStatus } from './check-result';
 
-const HOUR_MS = 3_600_000;
 const HOURS = 24;
 
 /** The worst status of each check or sender in each of the last 24 hours. It is in memory, so a restart clears it. */

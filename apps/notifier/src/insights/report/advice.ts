@@ -1,13 +1,12 @@
 // Works out what a longer `for`, or `keep_firing_for`, would have done to the escalations of one alert.
 import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
+import { MINUTE_MS } from '@tocsin/common/time/units';
 import { compareReceived, type Firing, getAlertName } from '../backtest/firing';
 import type { Outcome, Responses } from './outcomes';
 import type { FiringPage } from './paged-firings';
 import { divideIntoEscalations } from './past-escalations';
 import type { SilenceIndex } from './past-silences';
 import { findMedian } from './times';
-
-const MINUTE_MS = 60_000;
 
 /** The extensions of `for` that the report tries. */
 const EXTENSIONS_MS = [2, 5, 10, 15].map((minutes) => minutes * MINUTE_MS);

@@ -1,5 +1,5 @@
 import type { Rules } from '@tocsin/api/rules';
-import { getOrAdd } from '@tocsin/common/collections';
+import { appendTo } from '@tocsin/common/collections';
 import type { EvaluatorResponse } from '../../ingest/evaluator-client/rule-lookup';
 import { parseJsonObject } from '../../receivers/sending/http-outcome';
 import type { KnownRule } from './build-report';
@@ -17,7 +17,7 @@ export function readKnownRules(response: EvaluatorResponse): Map<string, KnownRu
       if (rule.type !== 'alerting') continue;
       // Prometheus leaves out `keepFiringFor` before version 2.42.
       const known = { file, forMs: rule.duration * 1000, keepFiringForMs: rule.keepFiringFor * 1000 || 0 };
-      getOrAdd(rulesByName, rule.name, () => []).push(known);
+      appendTo(rulesByName, rule.name, known);
     }
   }
   return rulesByName;

@@ -1,6 +1,6 @@
 // Finds out what people did about an escalation, and how it ended.
 import type { AcknowledgementDetail } from '@tocsin/api/timeline';
-import { getOrAdd } from '@tocsin/common/collections';
+import { appendTo } from '@tocsin/common/collections';
 import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
 import { compareReceived, type Firing } from '../backtest/firing';
@@ -83,7 +83,7 @@ function* collectAcknowledgements(events: readonly TimelineEvent[]): Sliced<Map<
     const { action, to } = detail as Partial<AcknowledgementDetail>;
     // An event with `to` is a reassignment, which doesn't acknowledge anything.
     if (action !== 'acknowledged' || to !== undefined) continue;
-    for (const fingerprint of fingerprints) getOrAdd(timesByFingerprint, fingerprint, () => []).push(atMs);
+    for (const fingerprint of fingerprints) appendTo(timesByFingerprint, fingerprint, atMs);
     yield;
   }
   return timesByFingerprint;

@@ -1,5 +1,5 @@
 // Finds the past silences for an alert without testing every silence.
-import { countUpTo, getOrAdd } from '@tocsin/common/collections';
+import { appendTo, countUpTo } from '@tocsin/common/collections';
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
 import { createMatcher, type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
@@ -27,7 +27,7 @@ export class SilenceIndex {
     const keys = required.map(({ name, value }) => toLabelKey(name, value));
     // Any of these keys would do. The one with the fewest silences keeps the lists short.
     const [key = ANY_LABEL] = keys.sort((a, b) => this.get(a).length - this.get(b).length);
-    getOrAdd(this.byLabel, key, () => []).push(silence);
+    appendTo(this.byLabel, key, silence);
     this.all.push(silence);
   }
 

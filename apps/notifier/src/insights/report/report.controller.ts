@@ -2,6 +2,7 @@ import { Controller, Get, Query } from '@nestjs/common';
 import type { Insights, Report } from '@tocsin/api/report';
 import { Clock } from '@tocsin/common/time/clock';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { DAY_MS } from '@tocsin/common/time/units';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { LOCAL, loadZone } from '@tocsin/go/time/zone';
 import { type Parsed, QueryPipe } from '@tocsin/http/requests/request.pipe';
@@ -14,7 +15,7 @@ import * as z from 'zod';
 import type { ReportQuery } from './build-report';
 import { ReportService } from './report.service';
 
-const DEFAULT_PERIOD_MS = 28 * 24 * 3_600_000;
+const DEFAULT_PERIOD_MS = 28 * DAY_MS;
 
 /** An RFC 3339 time or a duration before now, as a function from the current time to epoch ms. */
 const pastTimeParameter = parameter('a time such as 2026-01-31T12:00:00Z, or a duration such as 7d', (text) => {

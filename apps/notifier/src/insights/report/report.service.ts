@@ -3,6 +3,7 @@ import type { TimelineKind } from '@tocsin/api/timeline';
 import { Clock } from '@tocsin/common/time/clock';
 import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
 import { runInSlices } from '@tocsin/common/time/slices';
+import { DAY_MS } from '@tocsin/common/time/units';
 import { isResolved } from '@tocsin/labels/alert';
 import { ActiveConfig } from '../../config/active-config';
 import { EvaluatorClient } from '../../ingest/evaluator-client/evaluator.client';
@@ -22,7 +23,7 @@ const KINDS: readonly TimelineKind[] = ['received', 'delivered', 'acknowledgemen
 const RESOLVED_REASON: NotifyReason = 'all alerts resolved';
 
 /** Events are read from this long before the period, for the escalations that are under way when it begins. */
-const LEAD_MS = 24 * 3_600_000;
+const LEAD_MS = DAY_MS;
 
 /** Builds reports in short slices, so that notifications are not delayed. */
 @Injectable()

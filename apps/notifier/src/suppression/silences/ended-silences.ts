@@ -1,3 +1,4 @@
+import { DAY_MS } from '@tocsin/common/time/units';
 import { formatTime } from '@tocsin/go/time/format-time';
 import { instantFromMs } from '@tocsin/go/time/instant';
 import type { Zone } from '@tocsin/go/time/zone';
@@ -8,8 +9,6 @@ import type { Silence } from './silence';
 /** A message names at most this many silences, and shortens their comments, so that the alerts stay in view. */
 const MAX_SILENCES = 3;
 const MAX_COMMENT_LENGTH = 200;
-
-const DAY_MS = 86_400_000;
 
 /**
  * Returns a line such as `Was silenced until 04:00 by alice: kernel patches (time zone: UTC)`, or '' if no firing alert

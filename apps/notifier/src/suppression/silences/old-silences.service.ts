@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { chunk } from '@tocsin/common/collections';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
@@ -46,8 +47,8 @@ export class OldSilencesService {
   async deleteOld(): Promise<void> {
     const beforeMs = this.clock.nowMs() - this.options.dataRetentionMs;
     const old = [...this.store.values()].filter((silence) => silence.endsAtMs <= beforeMs && !isHead(silence));
-    for (let start = 0; start < old.length; start += MAX_DELETED) {
-      const writes = old.slice(start, start + MAX_DELETED).map(({ id }) => ({ kind: 'delete' as const, id }));
+    for (const batch of chunk(old, MAX_DELETED)) {
+      const writes = batch.map(({ id }) => ({ kind: 'delete' as const, id }));
       await this.store.write(writes);
     }
   }

@@ -1,4 +1,4 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { appendTo, getOrAdd } from '@tocsin/common/collections';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { type RegexShape, analyzeRegexLiterals } from '@tocsin/labels/matchers/label-regex';
 import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
@@ -217,7 +217,7 @@ class TextIndex<Entry> {
   }
 
   add(text: string, entry: Entry): void {
-    getOrAdd(this.byText, text, () => []).push(entry);
+    appendTo(this.byText, text, entry);
     this.count(text.length, 1);
   }
 

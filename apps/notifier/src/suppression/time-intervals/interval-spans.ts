@@ -1,6 +1,7 @@
 import { countUpTo } from '@tocsin/common/collections';
 import { getOffsetMs } from '@tocsin/common/time/local-time';
 import { stepThroughTime } from '@tocsin/common/time/progress';
+import { DAY_MS, MINUTE_MS } from '@tocsin/common/time/units';
 import type { Zone } from '@tocsin/go/time/zone';
 import type { Route } from '../../routing/route';
 import { containsDate, getZone, type Range, type TimeInterval, type TimeIntervals, toLocalDate } from './time-interval';
@@ -11,8 +12,6 @@ export interface Span {
   readonly toMs: number;
 }
 
-const MINUTE_MS = 60_000;
-const DAY_MS = 24 * 60 * MINUTE_MS;
 const ALL_DAY: readonly Range[] = [{ begin: 0, end: 24 * 60 }];
 
 /**

@@ -1,10 +1,8 @@
 import { toLocalMs } from '@tocsin/common/time/local-time';
+import { DAY_MS, MINUTE_MS } from '@tocsin/common/time/units';
 import { loadZone, UTC, type Zone } from '@tocsin/go/time/zone';
 import type { Route } from '../../routing/route';
 import type { TimeMute } from '../../storage/notifications/suppression';
-
-const MINUTE_MS = 60_000;
-const DAY_MS = 24 * 60 * MINUTE_MS;
 
 /** A range of integers that includes both ends. */
 export interface Range {

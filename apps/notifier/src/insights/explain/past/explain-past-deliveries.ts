@@ -4,7 +4,7 @@ import {
   getFailureReason,
   isFailedNotification,
 } from '@tocsin/api/timeline';
-import { getOrAdd } from '@tocsin/common/collections';
+import { appendTo } from '@tocsin/common/collections';
 import { quote } from '@tocsin/go/text/quote';
 import { getFiringSinceMs } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../../../storage/alerts/alert-store';
@@ -34,7 +34,7 @@ interface PastGroup {
 export function explainPastDeliveries(explanation: Explanation, alert: StoredAlert, earlier: EarlierTime): Delivery[] {
   const eventsByGroup = new Map<string, TimelineEvent[]>();
   for (const event of explanation.past) {
-    if (event.group !== undefined) getOrAdd(eventsByGroup, event.group, () => []).push(event);
+    if (event.group !== undefined) appendTo(eventsByGroup, event.group, event);
   }
   const isConfigKnown = earlier.reloadedAtMs === null;
   const traces = new Map(explanation.groups.map((trace) => [trace.group.id, trace]));

@@ -1,4 +1,5 @@
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
+import { DAY_MS } from '@tocsin/common/time/units';
 import type { NotifierConfig } from '../../../config/notifier-config';
 import { CurrentSuppression } from '../../../dispatch/flush/current-suppression';
 import { GroupIndex } from '../../../dispatch/groups';
@@ -11,7 +12,7 @@ import type { ExplainSource } from '../trace-group';
 import { listAlertsAt, listSilencesAt } from './past-state';
 
 /** How long before the time in question an alert may have resolved and still be found. */
-const LOOKBACK_MS = 24 * 3_600_000;
+const LOOKBACK_MS = DAY_MS;
 
 /** The present, from which `loadPastState` works backward. */
 export interface PresentState {

@@ -1,6 +1,6 @@
 // Rebuilds the alerts and silences of an earlier time from the current ones and the timeline.
 import type { EndedAlert, ReceivedDetail, SilenceDetail } from '@tocsin/api/timeline';
-import { getOrAdd } from '@tocsin/common/collections';
+import { appendTo } from '@tocsin/common/collections';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { getFiringSinceMs, NO_DATA } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../../../storage/alerts/alert-store';
@@ -24,7 +24,7 @@ export function* listAlertsAt(
     const { change, because, reason, alerts = [] } = detail as unknown as ReceivedDetail;
     if (change === 'resolved') candidates.push(...alerts.map((alert) => fromEndedAlert(alert, because)));
     for (const fingerprint of fingerprints) {
-      if (change === 'started') getOrAdd(arrivalsByFingerprint, fingerprint, () => []).push(eventMs);
+      if (change === 'started') appendTo(arrivalsByFingerprint, fingerprint, eventMs);
       if (eventMs <= atMs && change !== 'changed') noDataByFingerprint.set(fingerprint, reason);
     }
     yield;

@@ -1,5 +1,6 @@
 import { type InputError, toInputErrors } from '@tocsin/common/errors/input-errors';
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { DAY_MS } from '@tocsin/common/time/units';
 import { parseWrittenTime } from '@tocsin/common/time/written-time';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { parseMatcher } from '@tocsin/labels/matchers/parse-matchers';
@@ -9,7 +10,7 @@ import { labelSet, timestamp } from '../request-fields.schema';
 import type { ReceivedAlert, Scenario, SimulatedResponse } from './simulation';
 
 const DEFAULT_DURATION_MS = 3_600_000;
-const MAX_DURATION_MS = 31 * 24 * 3_600_000;
+const MAX_DURATION_MS = 31 * DAY_MS;
 
 /** Epoch ms, or ms since the start of the scenario. */
 export type ScenarioTime = { kind: 'absolute'; ms: number } | { kind: 'relative'; ms: number };
@@ -141,7 +142,7 @@ export function buildScenario(input: ScenarioInput, defaultStartMs: number): Bui
 }
 
 /** An alert without `endsAt` ends this long after the scenario, so that it fires throughout. */
-const BEYOND_END_MS = 365 * 24 * 3_600_000;
+const BEYOND_END_MS = 365 * DAY_MS;
 
 function toAlertFields({ labels, annotations }: z.output<typeof alert>, atMs: number) {
   return {
