@@ -148,6 +148,11 @@ export class YamlDocument {
     return { ...this.findPosition(path), path, message };
   }
 
+  /** Creates a finding at a known offset in the file. */
+  findingAt({ offset, path }: Pick<YamlLocation, 'offset' | 'path'>, message: string): YamlFinding {
+    return { ...this.position(offset), path, message };
+  }
+
   /** Returns a map's own entries, including duplicates, followed by those that merge keys (`<<`) add. */
   entries(map: YAMLMap, path: YamlPath): YamlEntry[] {
     const own: YamlEntry[] = [];

@@ -13,20 +13,14 @@ import {
 } from '@tocsin/config/variables';
 import { comparePositions, type YamlDocument, type YamlFinding, type YamlPath } from '@tocsin/config/yaml-document';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
-import {
-  addOnCall,
-  explainContact,
-  listPeopleNames,
-  listPeopleWithoutHandoffMessage,
-  enableSendResolvedForEscalations,
-} from './add-on-call';
+import { addOnCall, explainContact, listPeopleNames, enableSendResolvedForEscalations } from './add-on-call';
 import { checkSections } from './check-sections';
-import { readContactDelays } from './contact-delays';
 import { addExtensions } from './extensions';
 import { type ConfigError, dropMissingReferences } from './ignored-settings';
 import { lintConfig } from './lint-config';
 import type { LintFinding } from './notifier-config';
 import { configDecoder, type ConfigFile } from './notifier-config.schema';
+import { readPeopleSettings } from './people-settings';
 
 interface ValidConfig {
   readonly ok: true;
@@ -97,14 +91,9 @@ export interface ConfigParseOptions {
 export function* decodeConfig(
   text: string,
   matcherMode: MatcherMode,
-  {
-    extensionsFile = null,
-    onCallFile = null,
-    variables = null,
-    ignoresConflicts = false,
-    inFile,
-  }: ConfigParseOptions = {},
+  options: ConfigParseOptions = {},
 ): Sliced<ValidConfig | InvalidConfig> {
+  const { extensionsFile = null, onCallFile = null, variables = null, inFile } = options;
   const masked = variables === null ? text : maskReferences(text);
   const [main, ...others] = yield* parseYamlDocuments(masked, { ...(inFile && { inFile }) });
   const extensions = findDocument(extensionsFile, others);
@@ -113,11 +102,7 @@ export function* decodeConfig(
   const read =
     !main.ok || invalid.length > 0
       ? { ok: false as const, findings: invalid }
-      : yield* readDocuments(main.document, extensions.document, onCall.document, {
-          matcherMode,
-          variables,
-          ignoresConflicts,
-        });
+      : yield* readDocuments(main.document, extensions.document, onCall.document, matcherMode, options);
   if (read.ok) return read;
   const errors = addUnexpandedVariableHints(read.findings, masked, inFile);
   return { ok: false, findings: errors.map((error) => explained(error, variables !== null)) };
@@ -155,15 +140,12 @@ function explained(finding: YamlFinding, isReplacing: boolean): YamlFinding {
   return { ...finding, message: `${message}${reason} without --config.expand-env` };
 }
 
-interface ReadOptions extends Required<Pick<ConfigParseOptions, 'variables' | 'ignoresConflicts'>> {
-  readonly matcherMode: MatcherMode;
-}
-
 function* readDocuments(
   document: YamlDocument,
   extensions: YamlDocument | null,
   onCall: YamlDocument | null,
-  { matcherMode, variables, ignoresConflicts }: ReadOptions,
+  matcherMode: MatcherMode,
+  { variables = null, ignoresConflicts = false }: ConfigParseOptions,
 ): Sliced<ValidConfig | InvalidConfig> {
   const documents = [document, extensions, onCall].filter((one) => one !== null);
   const ofVariables = variables === null ? [] : documents.flatMap((one) => replaceVariables(one, variables));
@@ -190,9 +172,8 @@ function* readDocuments(
   }
   warnings.push(...ofVariables);
   const ignored = errors.filter(isIgnored).map(toIgnoredSetting);
-  const peopleWithoutHandoffMessage = onCall === null ? [] : listPeopleWithoutHandoffMessage(onCall);
-  const { delaysByKey, lint } = readContactDelays(onCall);
-  const written = { ...file, people: people ?? [], contactDelays: delaysByKey, peopleWithoutHandoffMessage };
+  const { lint, ...ofPeople } = readPeopleSettings(onCall);
+  const written = { ...file, people: people ?? [], ...ofPeople };
   const usable = ignored.length === 0 ? written : dropMissingReferences(written);
   const complete = enableSendResolvedForEscalations(usable, document);
   return { ok: true, file: complete, document, warnings, ignored: [...ignored, ...lint] };

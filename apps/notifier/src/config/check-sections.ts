@@ -40,7 +40,8 @@ export function checkSections(
     checks.checkIntervalNames();
     checks.checkIntervalsOf(root);
     checks.checkIntervalsOfSchedules();
-    if (checks.isTrue(root, 'continue')) checks.report(root, 'cannot have continue in root route');
+    const continues = document.at(root, 'continue')?.node;
+    if (isScalar(continues) && continues.value === true) checks.report(root, 'cannot have continue in root route');
   }
   return [...checks.findings, ...checkReceivers(decoding, people ?? [])];
 }
@@ -65,20 +66,15 @@ class SectionChecks {
   private readonly receiverNames: readonly { name: string; place: YamlLocation }[];
 
   constructor(private readonly document: YamlDocument) {
-    this.receiverNames = this.document.itemsAt(document.root, 'receivers').map((receiver) => {
-      const place = this.document.at(receiver, 'name') ?? receiver;
-      return { name: this.document.textAt(place), place };
-    });
+    this.receiverNames = document.itemsAt(document.root, 'receivers').map((receiver) => {
+ const place = document.at(receiver, 'name') ?? receiver;
+ return { name: document.textAt(place), place };
+});
   }
 
   report(place: YamlLocation, message: string, { isIgnorable = false } = {}): void {
-    const finding = { ...this.document.position(place.offset), path: place.path, message };
+    const finding = this.document.findingAt(place, message);
     this.findings.push(isIgnorable ? { ...finding, isIgnorable } : finding);
-  }
-
-  isTrue(place: YamlLocation, key: string): boolean {
-    const node = this.document.at(place, key)?.node;
-    return isScalar(node) && node.value === true;
   }
 
   checkGlobal(): void {
@@ -114,13 +110,14 @@ class SectionChecks {
 
   /** Checks that the people, receivers, and schedules that policies and schedules refer to exist. */
   checkOnCall(people: readonly string[] | null): void {
+    const { document } = this;
     const receivers = this.receiverNames.map(({ name }) => name);
-    const schedules = this.document.entriesAt(this.document.root, 'schedules');
+    const schedules = document.entriesAt(document.root, 'schedules');
     const known = { person: receivers, receiver: receivers, schedule: schedules.map(({ key }) => key ?? '') };
     const check = (
       kind: keyof typeof known,
       place: YamlLocation | undefined,
-      name = this.document.textAt(place),
+      name = document.textAt(place),
     ): void => {
       if (place === undefined) return;
       if (!known[kind].includes(name)) {
@@ -131,23 +128,23 @@ class SectionChecks {
       if (people === null || kind === 'schedule' || actual === kind) return;
       this.report(place, `${quote(name)} is a ${actual}: write "${actual}: ${name}"`);
     };
-    for (const { key, keyOffset, value } of this.document.entriesAt(this.document.root, 'escalation_policies')) {
+    for (const { key, keyOffset, value } of document.entriesAt(document.root, 'escalation_policies')) {
       const name = key ?? '';
       if (!receivers.includes(name)) check('receiver', { ...value, offset: keyOffset }, name);
-      const steps = this.document.itemsAt(value, 'steps');
-      for (const notified of steps.flatMap((step) => this.document.itemsAt(step, 'notify'))) {
-        for (const kind of ['person', 'receiver', 'schedule'] as const) check(kind, this.document.at(notified, kind));
+      const steps = document.itemsAt(value, 'steps');
+      for (const notified of steps.flatMap((step) => document.itemsAt(step, 'notify'))) {
+        for (const kind of ['person', 'receiver', 'schedule'] as const) check(kind, document.at(notified, kind));
       }
     }
     for (const { value } of schedules) {
-      const rotations = this.document.itemsAt(value, 'rotations');
-      const overrides = this.document.itemsAt(value, 'overrides');
+      const rotations = document.itemsAt(value, 'rotations');
+      const overrides = document.itemsAt(value, 'overrides');
       const places = [
-        ...rotations.flatMap((one) => this.document.itemsAt(one, 'people')),
-        ...overrides.map((one) => this.document.at(one, 'person')),
+        ...rotations.flatMap((one) => document.itemsAt(one, 'people')),
+        ...overrides.map((one) => document.at(one, 'person')),
       ];
       for (const place of places) {
-        const name = this.document.textAt(place);
+        const name = document.textAt(place);
         const isOther = people !== null && receivers.includes(name) && !people.includes(name);
         if (place && isOther) this.report(place, `${quote(name)} is a receiver: schedules consist of people`);
         else check('person', place);

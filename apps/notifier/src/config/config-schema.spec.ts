@@ -8,8 +8,8 @@ import { describe, expect, it } from 'vitest';
 import { onCallForm } from '../on-call/people.schema';
 import { descriptionOf } from '../receivers/testing/reference-pages';
 import { checkConfig } from './check-config';
-import { createExtensionsDecoder } from './extensions';
 import { configDecoder } from './notifier-config.schema';
+import { createExtensionsDecoder } from './testing/extensions-decoder';
 
 const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 const options = { matcherMode: 'fallback', onWarning: () => undefined } as const;

@@ -74,23 +74,21 @@ function convertResource(manifest: Manifest): ExtractedConfigText {
   const { offset } = spec;
   const conversion = new Conversion(document, `${namespace}/${name}/`);
   const converted = conversion.convert(spec, configDecoder({ matcherMode: 'fallback', onWarning: () => undefined }));
-  const section = (key: string): YamlValueWithOffsets | undefined =>
-    getPlacedEntries(converted).find((one) => one.key === key)?.value;
   const constant = (value: unknown): YamlValueWithOffsets => toPlacedValue(value, offset);
   const matchNamespace = (value: YamlValueWithOffsets, key: string): YamlValueWithOffsets => {
-    const matchers = getPlacedItems(getPlacedEntries(value).find((entry) => entry.key === key)?.value);
+    const matchers = getPlacedItems(findEntry(value, key));
     return withEntries(value, { [key]: { offset, items: [...matchers, constant(`namespace=${quote(namespace)}`)] } });
   };
 
-  const route = section('route');
+  const route = findEntry(converted, 'route');
   const routes = route ? [withEntries(matchNamespace(route, 'matchers'), { continue: constant(true) })] : [];
-  const inhibitRules = getPlacedItems(section('inhibit_rules')).map((rule) =>
+  const inhibitRules = getPlacedItems(findEntry(converted, 'inhibit_rules')).map((rule) =>
     matchNamespace(matchNamespace(rule, 'source_matchers'), 'target_matchers'),
   );
   const config = withEntries(converted, {
     global: constant(GLOBAL),
     route: withEntries(constant({ receiver: 'default' }), { routes: { offset, items: routes } }),
-    receivers: { offset, items: [constant({ name: 'default' }), ...getPlacedItems(section('receivers'))] },
+    receivers: { offset, items: [constant({ name: 'default' }), ...getPlacedItems(findEntry(converted, 'receivers'))] },
     inhibit_rules: { offset, items: inhibitRules },
   });
   const resource = `${manifest.kind} ${formatResourceName(manifest)}`;
@@ -144,7 +142,7 @@ class Conversion {
     const [first] = this.references.values();
     if (first === undefined) return [];
     const message = `values in Secrets and ConfigMaps are not checked: ${[...this.references.keys()].join(', ')}`;
-    return [{ ...this.document.position(first.offset), path: first.path, message }];
+    return [this.document.findingAt(first, message)];
   }
 
   /** Converts one value of the resource. `path` is its dotted key path from the root, without list indexes. */
@@ -186,7 +184,7 @@ class Conversion {
       const name = fieldNamed(key, fields);
       if (name === undefined) {
         const message = describeUnknownField(key, Object.keys(fields).map(toCamelCase), []);
-        this.findings.push({ ...this.document.position(keyOffset), path: value.path, message });
+        this.findings.push(this.document.findingAt({ ...value, offset: keyOffset }, message));
         return [];
       }
       const below = path === '' ? name : `${path}.${name}`;
@@ -240,4 +238,8 @@ function fieldNamed(key: string, fields: Readonly<Record<string, unknown>>): str
 
 function toCamelCase(field: string): string {
   return field.replace(/_(\w)/g, (_, letter: string) => letter.toUpperCase());
+}
+
+function findEntry(map: YamlValueWithOffsets, key: string): YamlValueWithOffsets | undefined {
+  return getPlacedEntries(map).find((entry) => entry.key === key)?.value;
 }

@@ -1,14 +1,14 @@
 import { didYouMean } from '@tocsin/common/errors/input-errors';
-import { type Decoder, getFieldDecoders, list, object, string, withDefault } from '@tocsin/config/decode';
+import { getFieldDecoders } from '@tocsin/config/decode';
 import { getSourceText, getStartOffset, type YamlDocument, type YamlLocation } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
-import { compareMatchers, type Matcher, formatMatcher } from '@tocsin/labels/matchers/matcher';
+import { type Matcher, formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { type MatcherMode, parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { isMap, isScalar, isSeq, type Pair } from 'yaml';
 import { receiver as receiverDecoder } from '../receivers/receiver.schema';
-import { combineMatchers, type MatcherOptions } from '../routing/matchers.schema';
+import { combineMatchers } from '../routing/matchers.schema';
+import { hasSameMatchers } from '../suppression/silences/silence';
 import type { ConfigError } from './ignored-settings';
-import { configDecoder } from './notifier-config.schema';
 
 /**
  * Merges the extensions file into the `alertmanager.yml` document, so that the usual code validates and shows its
@@ -77,7 +77,10 @@ class Merge {
       this.addSettings([receiver], [setting]);
     else if (integrations.length === 0) this.reportIgnorable(settings, `the receiver has no ${key}`);
     else if (isMap(settings.node)) this.addSettings(integrations, listSettings(settings));
-    else this.report(settings, `expected a map: its settings apply to all ${key} of the receiver`);
+    else
+      this.findings.push(
+        this.main.findingAt(settings, `expected a map: its settings apply to all ${key} of the receiver`),
+      );
   }
 
   addToRoutes(list: YamlLocation | undefined): void {
@@ -85,7 +88,9 @@ class Merge {
     for (const entry of this.main.itemsAt(list)) {
       const { receiver, matchers } = this.written(entry);
       const hasMatchers = this.main.at(entry, 'matchers') !== undefined;
-      const found = (routes.get(receiver) ?? []).filter((route) => !hasMatchers || isSame(route.matchers, matchers));
+      const found = (routes.get(receiver) ?? []).filter(
+        (route) => !hasMatchers || hasSameMatchers([route.matchers], [matchers]),
+      );
       if (found.length === 0) {
         const suffix = hasMatchers ? ` and the matchers ${matchers.map(formatMatcher).join(', ')}` : '';
         this.reportIgnorable(entry, `no route has receiver ${quote(receiver)}${suffix}`);
@@ -143,22 +148,8 @@ class Merge {
    * error.
    */
   private reportIgnorable(place: YamlLocation, message: string): void {
-    this.findings.push({ ...this.main.position(place.offset), path: place.path, message, isIgnorable: true });
+    this.findings.push({ ...this.main.findingAt(place, message), isIgnorable: true });
   }
-
-  private report(place: YamlLocation, message: string): void {
-    this.findings.push({ ...this.main.position(place.offset), path: place.path, message });
-  }
-}
-
-function isSame(a: readonly Matcher[], b: readonly Matcher[]): boolean {
-  return (
-    a.length === b.length &&
-    a.every((matcher, at) => {
-      const other = b[at];
-      return other !== undefined && compareMatchers(matcher, other) === 0;
-    })
-  );
 }
 
 function getKeyName({ key }: Pair): string {
@@ -167,29 +158,4 @@ function getKeyName({ key }: Pair): string {
 
 function listSettings(place: YamlLocation | undefined, except: readonly string[] = []): Pair[] {
   return isMap(place?.node) ? place.node.items.filter((setting) => !except.includes(getKeyName(setting))) : [];
-}
-
-/** Describes the extensions file, only for generating its JSON Schema. `addExtensions` does the actual reading. */
-export function createExtensionsDecoder(options: MatcherOptions): Decoder<unknown> {
-  const { route, receivers, ...others } = getFieldDecoders(configDecoder(options));
-  const ofReceiver = Object.entries(getFieldDecoders(receivers)).map(([key, field]): [string, Decoder<unknown>] => {
-    if (!key.endsWith('_configs')) return [key, field];
-    // Settings of integrations apply to all entries of the list.
-    const settings = withoutRequired(getFieldDecoders(field));
-    const orNew = withDefault({ ...settings, shape: { kind: 'one of', of: [settings, field] } }, null);
-    return [key, field.isTocsinOnly ? orNew : settings];
-  });
-  const ofRoute = Object.entries(getFieldDecoders(route)).filter(
-    ([key]) => !['match', 'match_re', 'routes'].includes(key),
-  );
-  return withoutRequired({
-    ...others,
-    receivers: list(object({ ...Object.fromEntries(ofReceiver), name: string })),
-    routes: list(object({ ...Object.fromEntries(ofRoute), receiver: string })),
-  });
-}
-
-function withoutRequired(fields: ReturnType<typeof getFieldDecoders>): Decoder<unknown> {
-  const optional = Object.entries(fields).map(([key, field]) => [key, withDefault(field, null)] as const);
-  return withDefault(object(Object.fromEntries(optional)), null);
 }

@@ -1,6 +1,7 @@
 import { appendTo } from '@tocsin/common/collections';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
+import type { Matcher } from '@tocsin/labels/matchers/matcher';
+import { compileValidMatcher } from './matchers.schema';
 import { buildRouteTree, hashParts, type Route, type RouteSpec, type RouteTree } from './route';
 
 /**
@@ -95,11 +96,7 @@ interface EncodedRoute extends Omit<Route, 'id' | 'key' | 'matchers' | 'children
 function decodeRoute({ matchers, children, ...route }: EncodedRoute): RouteSpec {
   return {
     ...route,
-    matchers: matchers.map((matcher) => {
-      const created = createMatcher(...matcher);
-      if (!created.ok) throw new Error(created.error);
-      return created.matcher;
-    }),
+    matchers: matchers.map((matcher) => compileValidMatcher(...matcher)),
     children: children.map(decodeRoute),
   };
 }

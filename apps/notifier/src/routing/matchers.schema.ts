@@ -101,23 +101,23 @@ function warningText(matchers: string, warning: MatcherWarning): string {
 /** Matchers as a route or an inhibition rule has them in the configuration file. */
 export interface WrittenMatchers {
   /** Deprecated syntax `match`: values by label name. */
-  readonly match: Readonly<Record<string, string>>;
+  readonly match: TextMap;
   /** Deprecated syntax `match_re`: regexes by label name. */
-  readonly matchRe: Readonly<Record<string, string>>;
+  readonly matchRe: TextMap;
   readonly matchers: readonly Matcher[];
 }
 
 /** Combines `match`, `match_re`, and `matchers` into one list, sorted as in Alertmanager. */
 export function combineMatchers({ match, matchRe, matchers }: WrittenMatchers): readonly Matcher[] {
-  const equal = Object.entries(match).map(([name, value]) => matcher(name, '=', value));
+  const equal = Object.entries(match).map(([name, value]) => compileValidMatcher(name, '=', value));
   const like = Object.entries(matchRe).map(([name, pattern]) => {
     // Alertmanager's group keys contain the anchored regex.
-    return { ...matcher(name, '=~', pattern), value: `^(?:${pattern})$` };
+    return { ...compileValidMatcher(name, '=~', pattern), value: `^(?:${pattern})$` };
   });
   return Object.freeze([...equal, ...like, ...matchers].sort(compareMatchers));
 }
 
-function matcher(name: string, op: MatchOp, value: string): Matcher {
+export function compileValidMatcher(name: string, op: MatchOp, value: string): Matcher {
   const created = createMatcher(name, op, value);
   if (!created.ok) throw new TypeError(`invalid regex in a validated configuration: ${created.error}`);
   return created.matcher;

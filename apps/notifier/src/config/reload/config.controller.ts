@@ -67,11 +67,7 @@ function routesJson(
   groups: Pick<GroupIndex, 'groups' | 'members'>,
   nowMs: number,
 ): api.Routes {
-  const counts = new Map<string, { groups: number; alerts: number }>();
-  for (const { id, route } of groups.groups()) {
-    const count = counts.get(route.id) ?? { groups: 0, alerts: 0 };
-    counts.set(route.id, { groups: count.groups + 1, alerts: count.alerts + groups.members(id).size });
-  }
+  const groupsByRoute = Map.groupBy(groups.groups(), ({ route }) => route.id);
   const routeJson = (route: Route): api.Route => ({
     id: route.id,
     receiver: route.receiver,
@@ -84,8 +80,8 @@ function routesJson(
     muteTimeIntervals: route.muteTimeIntervals,
     activeTimeIntervals: route.activeTimeIntervals,
     isMutedByTime: findTimeMute(route, timeIntervals, nowMs) !== null,
-    groups: counts.get(route.id)?.groups ?? 0,
-    alerts: counts.get(route.id)?.alerts ?? 0,
+    groups: groupsByRoute.get(route.id)?.length ?? 0,
+    alerts: groupsByRoute.get(route.id)?.reduce((sum, { id }) => sum + groups.members(id).size, 0) ?? 0,
     routes: route.children.map(routeJson),
   });
   return { route: routeJson(routes.root), timeIntervals: intervalsJson(timeIntervals, nowMs) };

@@ -51,11 +51,10 @@ export function createInhibitRuleDecoder(options: MatcherOptions): Decoder<Inhib
     target_matchers: matcherList(options),
     equal: withDefault(labelNames, []),
   });
-  const rule = custom(fields, (raw) => ({
+  return custom(fields, (raw) => ({
     name: raw.name,
     source: { match: raw.source_match, matchRe: raw.source_match_re, matchers: raw.source_matchers },
     target: { match: raw.target_match, matchRe: raw.target_match_re, matchers: raw.target_matchers },
     equal: raw.equal,
   }));
-  return rule;
 }

@@ -3,11 +3,10 @@ import type { YamlDocument } from '@tocsin/config/yaml-document';
 import { type Contact, onCallFile } from '../on-call/people.schema';
 import { integrationKey } from '../storage/notifications/integration';
 import type { LintFinding } from './notifier-config';
+import type { ConfigFile } from './notifier-config.schema';
 
-/** The `after` settings of the on-call file. */
-export interface ContactDelays {
-  /** In ms, by integration key. Contact methods without `after` have no entry. */
-  readonly delaysByKey: ReadonlyMap<string, number>;
+/** What the on-call file says about people, beyond the receivers that their contacts become. */
+export interface PeopleSettings extends Pick<ConfigFile, 'contactDelays' | 'peopleWithoutHandoffMessage'> {
   readonly lint: readonly LintFinding[];
 }
 
@@ -15,24 +14,27 @@ const USED_IMMEDIATELY =
   'this contact is used immediately, because only email comes before it and email does not count as reaching someone: ' +
   'remove "after", or add a contact without it that is not email';
 
-/** Reads the delays of all contact methods. Returns none if the file is null or invalid. */
-export function readContactDelays(onCall: YamlDocument | null): ContactDelays {
-  const delaysByKey = new Map<string, number>();
+/** Reads the people's `handoff_message` and their contacts' `after`, and warns about delays that have no effect. */
+export function readPeopleSettings(onCall: YamlDocument | null): PeopleSettings {
+  const contactDelays = new Map<string, number>();
+  const peopleWithoutHandoffMessage: string[] = [];
   const lint: LintFinding[] = [];
+  const settings = { contactDelays, peopleWithoutHandoffMessage, lint };
   const decoded = onCall && decodeDocument(onCall, onCallFile);
-  if (onCall === null || !decoded?.ok) return { delaysByKey, lint };
-  for (const [name, { contacts }] of Object.entries(decoded.value.people)) {
+  if (onCall === null || !decoded?.ok) return settings;
+  for (const [name, { contacts, handoff_message }] of Object.entries(decoded.value.people)) {
+    if (!handoff_message) peopleWithoutHandoffMessage.push(name);
     for (const [at, contact] of contacts.entries()) {
       const { kind, afterMs } = contact;
       if (afterMs === 0) continue;
       const index = contacts.slice(0, at).filter((other) => other.kind === kind).length;
-      delaysByKey.set(integrationKey(name, kind, index), afterMs);
+      contactDelays.set(integrationKey(name, kind, index), afterMs);
       if (!hasOnlyEmailBefore(contact, contacts)) continue;
       const finding = onCall.finding(['people', name, 'contacts', at, 'after'], USED_IMMEDIATELY);
       lint.push({ ...finding, code: 'contact-not-delayed' });
     }
   }
-  return { delaysByKey, lint };
+  return settings;
 }
 
 function hasOnlyEmailBefore({ afterMs }: Contact, contacts: readonly Contact[]): boolean {
