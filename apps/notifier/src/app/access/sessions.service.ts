@@ -11,6 +11,9 @@ import { retryConflicts } from '../../storage/shared-rows/change-rows.service';
 import { StateReadiness } from '../storage-modes/state-readiness.service';
 import { ENDED_SESSION_RETENTION_MS, EndedSessionStore, hasSessionEnded, toEndedSession } from './ended-session';
 
+/** Who a session belongs to. */
+type SessionOwner = Pick<Session, 'login' | 'groups'>;
+
 /** The size limit of the table of ended sessions. */
 const MAX_ROWS = 10_000;
 
@@ -37,7 +40,7 @@ export class SessionsService implements OnModuleInit {
   }
 
   /** Records that someone has signed in. */
-  recordSignIn(request: IncomingMessage, session: Pick<Session, 'login' | 'groups'>): Promise<void> {
+  recordSignIn(request: IncomingMessage, session: SessionOwner): Promise<void> {
     const change = { action: 'sign-in', summary: `signed in from ${getClientAddress(request)}` } as const;
     return this.selectAuditLog(session).record(toActor(session), change);
   }
@@ -75,11 +78,11 @@ export class SessionsService implements OnModuleInit {
   }
 
   /** Leaves out people without a role, because strangers may have accounts at the provider. */
-  private selectAuditLog(session: Pick<Session, 'login' | 'groups'>): AuditLog {
+  private selectAuditLog(session: SessionOwner): AuditLog {
     return this.hasRole(session) ? this.audit : NO_AUDIT_LOG;
   }
 
-  private hasRole({ login, groups }: Pick<Session, 'login' | 'groups'>): boolean {
+  private hasRole({ login, groups }: SessionOwner): boolean {
     const config = this.access.file?.current.config;
     return config !== undefined && findRules(config, { name: login, via: 'openid', groups }).length > 0;
   }

@@ -5,8 +5,9 @@ import { createRedisText, type StoredText } from '@tocsin/state/values/stored-te
 import { DiskUsedConfigs, RedisUsedConfigs, type UsedConfigs } from '../../config/reload/used-configs.store';
 import { openDiskLinkKey } from '../../on-call/links/link-key.store';
 import type { AlertWrite } from '../../storage/alerts/alert-store';
-import { type Liveness, RedisLiveness } from '../../storage/alerts/liveness.store';
+import { DiskLiveness, type Liveness, RedisLiveness } from '../../storage/alerts/liveness.store';
 import { runCommit } from '../../storage/alerts/redis-alert-commands';
+import { openDiskState } from '../../storage/disk-state.store';
 import type { NotificationLog } from '../../storage/notifications/notification-log';
 import { RedisNotificationLog } from '../../storage/notifications/redis-notification-log.store';
 import { DiskRowStore } from '../../storage/shared-rows/disk-row.store';
@@ -15,7 +16,6 @@ import type { OpenTable } from '../../storage/shared-rows/row-tables';
 import type { LastMatches } from '../../suppression/silences/last-matches.service';
 import { DiskLastMatches, RedisLastMatches } from '../../suppression/silences/last-matches.store';
 import { type AuditStore, openAuditStore } from '../audit/audit.store';
-import { openDiskPorts } from '../storage-modes/disk-ports';
 
 /** The empty stores into which `tocsin restore` writes a backup. No notifier is using them at that time. */
 export interface RestorePorts {
@@ -39,9 +39,9 @@ export function openRestorePorts(backend: Backend): RestorePorts {
 }
 
 function openOnDisk({ store, clock }: DiskBackend): Omit<RestorePorts, 'audit'> {
-  const { alertStore, records, liveness } = openDiskPorts(store, clock, Infinity, []);
+  const { alertStore, records } = openDiskState({ store, clock, retentionMs: Infinity });
   return {
-    liveness,
+    liveness: new DiskLiveness(store),
     linkKey: openDiskLinkKey(store),
     usedConfigs: new DiskUsedConfigs(store),
     lastMatches: new DiskLastMatches(store),

@@ -1,8 +1,9 @@
 import { Injectable } from '@nestjs/common';
 import { toIntegrationName } from '@tocsin/api/timeline';
-import { Clock, sleep } from '@tocsin/common/time/clock';
+import { Clock, resultWithin } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { ActiveConfig } from '../../config/active-config';
+import type { GroupRecords } from '../../on-call/carry-over/carry-over';
 import { DeliveryQueue } from '../../storage/notifications/due-queues';
 import { FailedNotificationIndex, NotificationLog } from '../../storage/notifications/notification-log';
 import { ESCALATION, type NotificationRecord, openFingerprints } from '../../storage/notifications/notification-record';
@@ -84,9 +85,7 @@ export class LiveFailuresService {
    */
   async refresh(): Promise<void> {
     this.current();
-    const done = new AbortController();
-    await Promise.race([this.loading, sleep(this.clock, MAX_WAIT_MS, done.signal)]);
-    done.abort();
+    if (this.loading !== null) await resultWithin(this.clock, MAX_WAIT_MS, this.loading);
   }
 
   private async reload(): Promise<void> {
@@ -125,7 +124,7 @@ export class LiveFailuresService {
     return fewestFirst.flat().slice(0, MAX_MARKED);
   }
 
-  private summarizeFailures(records: ReadonlyMap<string, NotificationRecord>): GroupFailures {
+  private summarizeFailures(records: GroupRecords): GroupFailures {
     const integrations: string[] = [];
     const retrying: string[] = [];
     let retriedSinceMs = Infinity;
@@ -153,7 +152,7 @@ export class LiveFailuresService {
   }
 }
 
-function createNotifiedTest(records: ReadonlyMap<string, NotificationRecord>): GroupFailures['hasNotified'] {
+function createNotifiedTest(records: GroupRecords): GroupFailures['hasNotified'] {
   const notified = new Set<string>();
   let hasImported = false;
   for (const { lastNotified } of records.values()) {

@@ -26,8 +26,8 @@ export class V1RemovedController {
 
   @Get(['status', 'receivers', 'alerts', 'silences', 'silence/:sid'])
   @Requires('viewer')
-  get(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
-    this.answer(request, reply);
+  get(@Res() reply: FastifyReply): void {
+    this.answer(reply);
   }
 
   @Post('alerts')
@@ -46,17 +46,18 @@ export class V1RemovedController {
 
   @Post('silences')
   @Requires('responder', 'Silencing')
-  post(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
-    this.answer(request, reply);
+  post(@Res() reply: FastifyReply): void {
+    this.answer(reply);
   }
 
   @Delete('silence/:sid')
   @Requires('responder', 'Expiring a silence')
-  delete(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
-    this.answer(request, reply);
+  delete(@Res() reply: FastifyReply): void {
+    this.answer(reply);
   }
 
-  private answer({ method, url }: FastifyRequest, reply: FastifyReply): void {
+  private answer(reply: FastifyReply): void {
+    const { method, url } = reply.request;
     this.log.warn('Request to the removed v1 API', { method, path: url });
     sendJson(reply, REMOVED, 410);
   }

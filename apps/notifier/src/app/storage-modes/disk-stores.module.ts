@@ -3,19 +3,21 @@ import { DiscoveryModule, DiscoveryService } from '@nestjs/core';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { DiskBackend } from '@tocsin/state/instance/backend.client';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
+import { DiskLiveness } from '../../storage/alerts/liveness.store';
 import { MemoryCheckService } from '../../storage/alerts/memory-check.service';
 import { DiskSavedUsage, SavedUsage } from '../../storage/alerts/saved-usage.store';
 import { StateConnection } from '../../storage/cluster/state-connection';
+import { openDiskState } from '../../storage/disk-state.store';
+import { DiskRowStore } from '../../storage/shared-rows/disk-row.store';
 import { RetentionOptions } from '../../storage/shared-rows/retention-options';
 import { findSharedTables } from '../../storage/shared-rows/shared-table.provider';
 import { OpenPorts } from '../web/open-ports.client';
 import { WebModule } from '../web/web.module';
 import { DiskConnectionService } from './disk-connection.service';
-import { openDiskPorts } from './disk-ports';
 import { InstanceDetailsService } from './instance-details.service';
 import { OutageMetrics } from './outage.metrics';
 import { portProviders } from './ports.provider';
-import { StatePorts } from './state-ports';
+import { openRows, StatePorts } from './state-ports';
 
 /** Provides the state of a single notifier, in SQLite. */
 @Global()
@@ -35,7 +37,11 @@ import { StatePorts } from './state-ports';
       inject: [DiskBackend, RetentionOptions, DiscoveryService, MemoryCheckService, OpenPorts],
       useFactory: async ({ store, clock }, { dataRetentionMs }, discovery, memoryCheck, _ports) => {
         await memoryCheck.checkSaved();
-        return openDiskPorts(store, clock, dataRetentionMs, findSharedTables(discovery));
+        return {
+          ...openDiskState({ store, clock, retentionMs: dataRetentionMs }),
+          ...openRows(findSharedTables(discovery), (kind) => new DiskRowStore(kind, store)),
+          liveness: new DiskLiveness(store),
+        };
       },
     }),
   ],

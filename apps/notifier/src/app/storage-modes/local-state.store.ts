@@ -1,14 +1,15 @@
-import { inBatches } from '@tocsin/common/collections';
+import { chunk } from '@tocsin/common/collections';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { Alert } from '@tocsin/labels/alert';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
-import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
+import type { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import type { AlertWrite, StoredAlert } from '../../storage/alerts/alert-store';
-import { DiskAlertStore } from '../../storage/alerts/disk-alert.store';
+import type { DiskAlertStore } from '../../storage/alerts/disk-alert.store';
 import { DiskLiveness } from '../../storage/alerts/liveness.store';
 import { createSettleWrite } from '../../storage/alerts/plan-writes';
 import { getRemainingLifetimeMs } from '../../storage/alerts/restore-lifetime';
-import { DiskNotificationLog } from '../../storage/notifications/disk-notification-log.store';
+import { openDiskState } from '../../storage/disk-state.store';
+import type { DiskNotificationLog } from '../../storage/notifications/disk-notification-log.store';
 import type { RecordWrite } from '../../storage/notifications/notification-log';
 import { DiskRowStore } from '../../storage/shared-rows/disk-row.store';
 import { type ChangedRows, trackChangedRows } from '../../storage/shared-rows/merge-rows.task';
@@ -67,16 +68,12 @@ export async function openLocalState(options: LocalStateOptions): Promise<LocalS
   const { shared, replica, reachedAtMs, clock, onNotified } = options;
   const openedAtMs = clock.nowMs();
   const store = new DiscardingStore();
-  const flushQueue = new DiskDueQueue({ queue: 'groups', store, clock, numbersFrom: FIRST_TOKEN });
-  const deliveryQueue = new DiskDueQueue({ queue: 'deliveries', store, clock, numbersFrom: FIRST_TOKEN });
-  const alertStore = new DiskAlertStore(store, flushQueue, clock);
-  const log = new DiskNotificationLog({
-    store,
-    clock,
+  const {
+    alertStore,
+    records: log,
     flushQueue,
     deliveryQueue,
-    position: () => alertStore.position,
-  });
+  } = openDiskState({ store, clock, numbersFrom: FIRST_TOKEN });
   const tables = openRows(shared.rows.kinds, (kind) => new DiskRowStore(kind, store, shared.rows.of(kind).values()));
 
   const suspendedTimeouts = await copyAlerts(alertStore, options);
@@ -116,7 +113,7 @@ async function copyAlerts(
   const suspendedTimeouts = new Map<string, SuspendedTimeout>();
   const nowMs = clock.nowMs();
   const known = [...shared.alertStore.alerts.values()];
-  for (const part of inBatches(known, SLICE)) {
+  for (const part of chunk(known, SLICE)) {
     const stores = part.map((alert): AlertWrite => {
       const copy = suspendTimeout(alert, reachedAtMs, nowMs);
       if (copy !== null) suspendedTimeouts.set(alert.fingerprint, copy.suspended);
@@ -137,7 +134,7 @@ async function copyRecords(log: DiskNotificationLog, replica: NotificationReplic
     const changes = [...records].map(([integration, record]) => ({ integration, expectedRevision: 0, record }));
     return { groupId, fence: null, changes, arms: [] };
   });
-  for (const batch of inBatches(writes, SLICE)) await log.write(batch);
+  for (const batch of chunk(writes, SLICE)) await log.write(batch);
 }
 
 /** Schedules each group at its last known flush time. `GroupTimersService` schedules the groups that have none. */

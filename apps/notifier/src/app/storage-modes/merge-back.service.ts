@@ -1,19 +1,15 @@
 import { Injectable } from '@nestjs/common';
-import { inBatches } from '@tocsin/common/collections';
+import { chunk } from '@tocsin/common/collections';
 import { Clock } from '@tocsin/common/time/clock';
 import type { Alert } from '@tocsin/labels/alert';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import { readFlushId } from '../../dispatch/groups';
+import type { GroupRecords } from '../../on-call/carry-over/carry-over';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { batchWrites, MAX_BATCH_WRITES, planWrites, createSettleWrite } from '../../storage/alerts/plan-writes';
 import { reopenAlerts } from '../../storage/alerts/reopen-alerts';
 import type { RecordChange } from '../../storage/notifications/notification-log';
-import {
-  isStillDue,
-  NO_RECORD,
-  type NotificationRecord,
-  openFingerprints,
-} from '../../storage/notifications/notification-record';
+import { isStillDue, NO_RECORD, openFingerprints } from '../../storage/notifications/notification-record';
 import { RowMerge } from '../../storage/shared-rows/merge-rows.task';
 import { type LocalState, resumeTimeout } from './local-state.store';
 import { cancelIfOutdated, mergeRecords } from './merge-records';
@@ -68,7 +64,7 @@ export class MergeBackService {
    */
   private async mergeRecords(local: LocalState, groupIds: readonly string[]): Promise<ReadonlySet<string>> {
     const written = new Set<string>();
-    for (const part of inBatches(groupIds, MAX_RECORDS)) {
+    for (const part of chunk(groupIds, MAX_RECORDS)) {
       // Read from the local log rather than `this.replica`, which also receives the notifications that other notifiers
       // are merging right now.
       const { records: localRecords } = await local.ports.records.load(part);
@@ -87,7 +83,7 @@ export class MergeBackService {
    */
   private async changeRecords(
     groupIds: readonly string[],
-    listChanges: (groupId: string, stored: RecordsByIntegration | undefined) => RecordChange[],
+    listChanges: (groupId: string, stored: GroupRecords | undefined) => RecordChange[],
   ): Promise<string[]> {
     const written: string[] = [];
     let left = groupIds;
@@ -123,7 +119,7 @@ export class MergeBackService {
         alerts.push(resumeTimeout(alert, suspendedTimeouts.get(fingerprint), nowMs));
     }
     let written = 0;
-    for (const part of inBatches(alerts, MAX_ARMS)) {
+    for (const part of chunk(alerts, MAX_ARMS)) {
       written += await this.writeAlerts(part);
       await this.settleAlerts(part);
     }
@@ -171,7 +167,7 @@ export class MergeBackService {
         .filter((groupId) => ![...(records.get(groupId)?.values() ?? [])].some((it) => isStillDue(it, resolved)))
         .map((groupId) => createSettleWrite(known, groupId));
     });
-    for (const batch of inBatches(writes, MAX_BATCH_WRITES)) {
+    for (const batch of chunk(writes, MAX_BATCH_WRITES)) {
       await this.shared.alertStore.commit({ writes: batch, arms: [] });
     }
   }
@@ -195,7 +191,7 @@ export class MergeBackService {
   private async armGroups({ ports }: LocalState): Promise<void> {
     const { partition, ids } = this.groups.read();
     const nowMs = this.clock.nowMs();
-    for (const part of inBatches([...ids()], MAX_ARMS)) {
+    for (const part of chunk([...ids()], MAX_ARMS)) {
       const dueTimes = await ports.flushQueue.dueTimes(partition, part);
       const arms = part.flatMap((id, index): Arm[] => {
         if (this.replica.hasPending(id)) return [{ partition, id, dueMs: nowMs, mode: 'earlier' }];
@@ -214,7 +210,7 @@ export class MergeBackService {
     const { flushQueue } = this.shared;
     const { partition } = this.groups.read();
     const groupIds = (await flushQueue.members(partition)).filter((id) => readFlushId(id).kind === 'regular');
-    for (const part of inBatches(groupIds, MAX_RECORDS)) {
+    for (const part of chunk(groupIds, MAX_RECORDS)) {
       const changed = await this.changeRecords(part, (_, stored) => listCancelChanges(stored, openedAtMs));
       const dueMs = this.clock.nowMs();
       if (changed.length > 0) await flushQueue.arm(changed.map((id) => ({ partition, id, dueMs, mode: 'earlier' })));
@@ -222,12 +218,10 @@ export class MergeBackService {
   }
 }
 
-type RecordsByIntegration = ReadonlyMap<string, NotificationRecord>;
-
 /** Returns the changes that merge a group's local records into the stored ones. */
 function listMergeChanges(
-  stored: RecordsByIntegration | undefined,
-  local: RecordsByIntegration | undefined,
+  stored: GroupRecords | undefined,
+  local: GroupRecords | undefined,
   lastKnownMs: ReadonlyMap<string, number> | undefined,
 ): RecordChange[] {
   return [...(local ?? [])].flatMap(([integration, localRecord]) => {
@@ -238,7 +232,7 @@ function listMergeChanges(
 }
 
 /** Returns the changes that apply `cancelIfOutdated` to a group's stored records. */
-function listCancelChanges(stored: RecordsByIntegration | undefined, outageModeSinceMs: number): RecordChange[] {
+function listCancelChanges(stored: GroupRecords | undefined, outageModeSinceMs: number): RecordChange[] {
   return [...(stored ?? [])].flatMap(([integration, known]) => {
     const record = cancelIfOutdated(known, outageModeSinceMs);
     return record === null ? [] : [{ integration, expectedRevision: known.revision, record }];

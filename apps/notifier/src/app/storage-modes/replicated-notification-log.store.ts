@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { getOrAdd } from '@tocsin/common/collections';
+import type { GroupRecords } from '../../on-call/carry-over/carry-over';
 import { isLater } from '../../storage/notifications/combine-notifications';
 import type {
   FailedNotificationIndex,
@@ -55,7 +56,7 @@ export class NotificationReplica {
   }
 
   /** Records by group and integration. */
-  groups(): ReadonlyMap<string, ReadonlyMap<string, NotificationRecord>> {
+  groups(): ReadonlyMap<string, GroupRecords> {
     return this.byGroup;
   }
 
@@ -110,7 +111,7 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
 
   async load(groupIds: readonly string[]): Promise<LoadedRecords> {
     const { position, records: loaded } = await this.inner.load(groupIds);
-    const records = new Map<string, ReadonlyMap<string, NotificationRecord>>();
+    const records = new Map<string, GroupRecords>();
     for (const [groupId, ofGroup] of loaded) {
       records.set(groupId, this.repaired(groupId, ofGroup));
       for (const [integration, record] of ofGroup) this.replica.put({ groupId, integration, record });
@@ -123,7 +124,7 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
    * duplicate or miss a resolved notification. The copies don't include undelivered notifications, so each replaced
    * entry is marked as canceled in case a delivery is still in progress.
    */
-  private repaired(groupId: string, records: ReadonlyMap<string, NotificationRecord>) {
+  private repaired(groupId: string, records: GroupRecords) {
     const unreadable = [...records].filter(([, record]) => isUnreadable(record));
     if (unreadable.length === 0) return records;
     const repaired = new Map(records);

@@ -135,7 +135,7 @@ export class StateSwitch {
 
 /** Neither the shared nor a local state can be used at the moment. */
 class StateUnavailableError extends ProblemError {
-  constructor(reason: string, options?: { cause?: unknown }) {
+  constructor(reason: string, options?: ErrorOptions) {
     super({ kind: 'unavailable', message: reason });
     this.message = reason;
     if (options?.cause !== undefined) this.cause = options.cause;

@@ -1,10 +1,10 @@
-import { Controller, Get, Param, Req, Res } from '@nestjs/common';
+import { Controller, Get, Param, Res } from '@nestjs/common';
 import type { LastPush } from '@tocsin/api/pushes';
 import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { getRequestPath } from '@tocsin/http/server/error.filter';
 import { encodePathSegment, ProblemError } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyReply } from 'fastify';
 import { DatasourceClient } from './datasource.client';
 import { EvaluatorClient } from './evaluator.client';
 
@@ -54,8 +54,8 @@ export class EvaluatorController {
       query: { type: '`alert` or `record`.', exclude_alerts: '`true` leaves out the alerts.' },
     }),
   )
-  rules(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/rules${getQueryString(request)}`, reply);
+  rules(@Res() reply: FastifyReply): Promise<void> {
+    return this.forwardQuery('rules', reply);
   }
 
   @Get('rules/:group/:rule/evaluations')
@@ -82,8 +82,8 @@ export class EvaluatorController {
       query: { query: 'Required. PromQL.', time: 'Default: now.' },
     }),
   )
-  query(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/query${getQueryString(request)}`, reply);
+  query(@Res() reply: FastifyReply): Promise<void> {
+    return this.forwardQuery('query', reply);
   }
 
   @Get('metrics/query_range')
@@ -100,22 +100,22 @@ export class EvaluatorController {
       },
     }),
   )
-  queryRange(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/query_range${getQueryString(request)}`, reply);
+  queryRange(@Res() reply: FastifyReply): Promise<void> {
+    return this.forwardQuery('query_range', reply);
   }
 
   @Get('metrics/series')
   @Requires('viewer')
   @Operation(describeQuery('series', { id: 'listSeries', response: 'Labels[]', query: SERIES_QUERY }))
-  listSeries(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/series${getQueryString(request)}`, reply);
+  listSeries(@Res() reply: FastifyReply): Promise<void> {
+    return this.forwardQuery('series', reply);
   }
 
   @Get('metrics/labels')
   @Requires('viewer')
   @Operation(describeQuery('labels', { id: 'listLabelNames', response: STRINGS, query: SERIES_QUERY }))
-  listLabelNames(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/labels${getQueryString(request)}`, reply);
+  listLabelNames(@Res() reply: FastifyReply): Promise<void> {
+    return this.forwardQuery('labels', reply);
   }
 
   @Get('metrics/metadata')
@@ -127,8 +127,8 @@ export class EvaluatorController {
       query: { metric: 'Only of this metric.' },
     }),
   )
-  listMetadata(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/metadata${getQueryString(request)}`, reply);
+  listMetadata(@Res() reply: FastifyReply): Promise<void> {
+    return this.forwardQuery('metadata', reply);
   }
 
   @Get('metrics/targets')
@@ -140,8 +140,8 @@ export class EvaluatorController {
       query: { state: '`active`, `dropped` or `any`.' },
     }),
   )
-  listTargets(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/targets${getQueryString(request)}`, reply);
+  listTargets(@Res() reply: FastifyReply): Promise<void> {
+    return this.forwardQuery('targets', reply);
   }
 
   @Get('metrics/format_query')
@@ -153,15 +153,21 @@ export class EvaluatorController {
       query: { query: 'Required. PromQL.' },
     }),
   )
-  formatQuery(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/format_query${getQueryString(request)}`, reply);
+  formatQuery(@Res() reply: FastifyReply): Promise<void> {
+    return this.forwardQuery('format_query', reply);
   }
 
   @Get('metrics/label/:name/values')
   @Requires('viewer')
   @Operation(describeQuery('label/{name}/values', { id: 'listLabelValues', response: STRINGS, query: SERIES_QUERY }))
-  labelValues(@Param('name') name: string, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(`api/v1/label/${encodePathSegment(name)}/values${getQueryString(request)}`, reply);
+  labelValues(@Param('name') name: string, @Res() reply: FastifyReply): Promise<void> {
+    return this.forwardQuery(`label/${encodePathSegment(name)}/values`, reply);
+  }
+
+  /** Forwards a request, with its query string, to `path` in the evaluator's Prometheus API. */
+  private forwardQuery(path: string, reply: FastifyReply): Promise<void> {
+    const { request } = reply;
+    return this.forward(`api/v1/${path}${request.url.slice(getRequestPath(request).length)}`, reply);
   }
 
   private async forward(path: string, reply: FastifyReply): Promise<void> {
@@ -175,8 +181,4 @@ export class EvaluatorController {
         throw new ProblemError({ kind: 'unavailable', message: response.reason });
     }
   }
-}
-
-function getQueryString(request: FastifyRequest): string {
-  return request.url.slice(getRequestPath(request).length);
 }

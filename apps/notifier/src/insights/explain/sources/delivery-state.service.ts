@@ -2,11 +2,11 @@ import { Injectable } from '@nestjs/common';
 import { ActiveConfig } from '../../../config/active-config';
 import { DeliveryGates } from '../../../dispatch/delivery/delivery-gates.service';
 import type { GroupRef } from '../../../dispatch/groups';
+import type { GroupRecords } from '../../../on-call/carry-over/carry-over';
 import { ReportedEnds } from '../../../storage/alerts/reported-ends';
 import { DeliveryQueue, FlushQueue } from '../../../storage/notifications/due-queues';
 import { findImportHold, ImportHoldStore } from '../../../storage/notifications/import-hold';
 import { NotificationLog } from '../../../storage/notifications/notification-log';
-import type { NotificationRecord } from '../../../storage/notifications/notification-record';
 import type { ExplainSource } from '../trace-group';
 
 /** Reads what has been sent, what is due, and what holds notifications back. */
@@ -46,9 +46,7 @@ export class DeliveryStateService {
   }
 
   /** Returns when each pending notification is due, keyed by `<group ID> <integration key>`. */
-  private async loadAttemptTimes(
-    records: ReadonlyMap<string, ReadonlyMap<string, NotificationRecord>>,
-  ): Promise<ReadonlyMap<string, number>> {
+  private async loadAttemptTimes(records: ReadonlyMap<string, GroupRecords>): Promise<ReadonlyMap<string, number>> {
     const attempts = new Map<string, number>();
     const load = async (groupId: string, key: string): Promise<void> => {
       const [dueMs = null] = await this.deliveryQueue.dueTimes(key, [groupId]);
