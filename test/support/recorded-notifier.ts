@@ -6,7 +6,7 @@ import { LOCAL } from '@tocsin/go/time/zone';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
 import { buildReport } from '@tocsin/notifier/insights/report/build-report';
-import { ReportTimeline } from '@tocsin/notifier/insights/report/report-timeline';
+import { aReportTimeline } from '@tocsin/notifier/insights/report/testing/a-report-timeline';
 import { getPort } from './get-port';
 
 /** An alert that fired in the past. Times are epoch ms. */
@@ -55,7 +55,7 @@ export class RecordedNotifier {
 /** Returns the report of the last 28 days. `newestFirst` is the timeline. */
 function buildMonthReport(newestFirst: readonly TimelineEvent[]): Report {
   const events = newestFirst.toReversed().map((event) => ({ ...event, atMs: Date.parse(event.at) }));
-  const timeline = ReportTimeline.from(events, () => true);
+  const timeline = aReportTimeline(events, () => true);
   const source = { timeline, beginsAtMs: null, alerts: [], rulesByName: new Map() };
   const toMs = Date.now();
   return runToCompletion(buildReport(source, { fromMs: toMs - 28 * 86_400_000, toMs, zone: LOCAL, matchers: [] }))

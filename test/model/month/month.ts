@@ -13,7 +13,7 @@ import { listFiringMessages } from '@tocsin/notifier/insights/backtest/firing-me
 import { SimulatedNotifier } from '@tocsin/notifier/insights/explain/simulation/simulated-notifier.task';
 import type { SimulatedResponse } from '@tocsin/notifier/insights/explain/simulation/simulation';
 import { buildReport } from '@tocsin/notifier/insights/report/build-report';
-import { ReportTimeline } from '@tocsin/notifier/insights/report/report-timeline';
+import { aReportTimeline } from '@tocsin/notifier/insights/report/testing/a-report-timeline';
 import { createPersonTest } from '@tocsin/notifier/storage/timeline/pages';
 import type { TimelineEvent } from '@tocsin/notifier/storage/timeline/timeline-event';
 import { TempDirectory } from '../../support/temp-directory';
@@ -81,7 +81,7 @@ export async function playMonth(episodes: readonly Episode[], config: NotifierCo
   const events: TimelineEvent[] = [];
   const observer = { needsFlushEvents: false, onEvent: events.push.bind(events), onTime: () => {} };
   await new SimulatedNotifier(config, scenario, metrics, observer).run();
-  const timeline = ReportTimeline.from(events, createPersonTest(config));
+  const timeline = aReportTimeline(events, createPersonTest(config));
   const source = { timeline, beginsAtMs: null, alerts: [], rulesByName: new Map() };
   return runToCompletion(buildReport(source, { fromMs: START_MS, toMs, zone: UTC, matchers: [] })).report;
 }

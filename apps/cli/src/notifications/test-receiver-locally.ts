@@ -8,12 +8,11 @@ import { NO_AUDIT_LOG } from '@tocsin/http/server/access/audit-log';
 import { activateConfig } from '@tocsin/notifier/config/active-config';
 import { buildIntegrations } from '@tocsin/notifier/config/build-integrations.service';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
-import type { TestRequest } from '@tocsin/notifier/insights/explain/test-notifications/test-notification';
-import { TestNotificationsService } from '@tocsin/notifier/insights/explain/test-notifications/test-notifications.service';
 import {
   describeUnknownIntegration,
-  toIntegrationTestJson,
-} from '@tocsin/notifier/insights/explain/test-notifications/test-result-json';
+  type TestRequest,
+} from '@tocsin/notifier/insights/explain/test-notifications/test-notification';
+import { TestNotificationsService } from '@tocsin/notifier/insights/explain/test-notifications/test-notifications.service';
 import { NO_TIMELINE } from '@tocsin/notifier/storage/timeline/timeline-event';
 import { HTTP_OPTIONS } from '../client/call-api';
 import { UsageError } from '../command-line/command';
@@ -36,7 +35,7 @@ export async function testReceiverLocally(
   const active = activateConfig({ config, integrations }, { alerts: new Map(), onChange: () => {} });
   const service = new TestNotificationsService(active, machineClock, NO_TIMELINE, NO_AUDIT_LOG, nullLog);
   const result = await service.send(name, request).finally(() => integrations.close());
-  if (result.kind === 'done') return { receiver: name, integrations: result.integrations.map(toIntegrationTestJson) };
+  if (result.kind === 'done') return { receiver: name, integrations: result.integrations };
   if (result.kind === 'unknown integration') {
     throw new UsageError(describeUnknownIntegration(name, request.integration, result.known));
   }

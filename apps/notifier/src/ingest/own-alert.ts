@@ -1,5 +1,6 @@
 import { type Alert, isResolved } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { AlertView } from '../storage/alerts/alert-store';
 
 /** How long an alert keeps firing after its last refresh, for example if the notifier has stopped. */
@@ -10,8 +11,8 @@ const LIFETIME_MS = 10 * 60_000;
  * if the problem is over. Returns null if there is nothing to change.
  */
 export function planOwnAlert(
-  labels: Alert['labels'],
-  annotations: Alert['annotations'] | null,
+  labels: Labels,
+  annotations: Labels | null,
   alerts: Pick<AlertView, 'get'>,
   nowMs: number,
 ): Alert | null {
@@ -27,14 +28,18 @@ export function createOwnAlert(
   { labels, annotations, startsAtMs, endsAtMs }: Pick<Alert, 'labels' | 'annotations' | 'startsAtMs' | 'endsAtMs'>,
   nowMs: number,
 ): Alert {
+  const times = { startsAtMs: Math.min(startsAtMs, nowMs), endsAtMs, updatedAtMs: nowMs };
+  return { ...createPlainAlert(labels, times), annotations };
+}
+
+/** Creates an alert that didn't arrive through the API: its times are in UTC, and it has no source or annotations. */
+export function createPlainAlert(labels: Labels, times: Pick<Alert, 'startsAtMs' | 'endsAtMs' | 'updatedAtMs'>): Alert {
   return {
     fingerprint: fingerprint(labels),
     labels,
-    annotations,
+    annotations: {},
     generatorURL: '',
-    startsAtMs: Math.min(startsAtMs, nowMs),
-    endsAtMs,
-    updatedAtMs: nowMs,
+    ...times,
     timeout: false,
     startsAtOffsetMin: 0,
     endsAtOffsetMin: 0,

@@ -10,8 +10,8 @@ import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { parseCondition, restrictToSeries, findAlertSeries } from '@tocsin/promql/condition';
 import { printExpression } from '@tocsin/promql/print-expression';
 import { checkRuleData } from './check-rule-data.service';
-import { EvaluatorClient } from './evaluator.client';
-import { buildPendingQueries, type PendingPeriods, readPendingPeriods } from './pending-periods';
+import { EvaluatorClient, loadData } from './evaluator.client';
+import { buildPendingQueries, type PendingPeriods, type QueryRange, readPendingPeriods } from './pending-periods';
 import { buildDataQueries, type RuleData, type Series } from './rule-data';
 import {
   type EvaluatedRule,
@@ -40,13 +40,10 @@ const KEEP_PUSHES_MS = 30_000;
 const MAX_SAMPLED_SERIES = 50;
 
 /** The recent values that the rule of an alert compares with its thresholds. Times are epoch ms. */
-export interface AlertGraph {
+export interface AlertGraph extends QueryRange {
   /** Never empty. */
   readonly points: readonly (readonly [atMs: number, value: number])[];
   readonly thresholds: readonly number[];
-  readonly startMs: number;
-  readonly endMs: number;
-  readonly stepMs: number;
 }
 
 /**
@@ -94,9 +91,7 @@ export class DatasourceClient {
   /** Finds the times before `atMs` at which an alert was pending. Null if there are none, or if a query fails. */
   async findPendingPeriods(rule: EvaluatedRule, labels: Labels, atMs: number): Promise<PendingPeriods | null> {
     const queries = buildPendingQueries(rule, labels, atMs);
-    const { startMs, endMs, stepMs } = queries;
-    const range = { start: `${startMs / 1_000}`, end: `${endMs / 1_000}`, step: `${stepMs / 1_000}` };
-    const run = (query: string) => this.ask<RangeQueryData>('query_range', { query, ...range }, EVALUATOR_TIMEOUT_MS);
+    const run = (query: string) => this.queryRange(query, queries, EVALUATOR_TIMEOUT_MS);
     try {
       const recorded = await run(queries.recorded);
       const isRecorded = recorded.result.length > 0;
@@ -122,8 +117,7 @@ export class DatasourceClient {
   async loadAlertGraph({ labels, startsAtMs }: { labels: Labels; startsAtMs: number }): Promise<AlertGraph | null> {
     const endMs = this.clock.nowMs();
     const rangeMs = Math.min(24, Math.max(1, Math.ceil((2 * (endMs - startsAtMs)) / HOUR_MS))) * HOUR_MS;
-    const startMs = endMs - rangeMs;
-    const stepMs = rangeMs / 120;
+    const range = { startMs: endMs - rangeMs, endMs, stepMs: rangeMs / 120 };
     try {
       const rules = await this.evaluator.get(
         buildRulesPath(labelValue(labels, 'alertname') ?? '', labels),
@@ -134,15 +128,18 @@ export class DatasourceClient {
       const { measured, thresholds } = parseCondition(expr);
       const own = findAlertSeries(await this.ask<InstantQueryData>('query', { query: expr }, GRAPH_TIMEOUT_MS), labels);
       if (own === null) return null;
-      const range = { start: `${startMs / 1_000}`, end: `${endMs / 1_000}`, step: `${stepMs / 1_000}` };
-      const params = { query: restrictToSeries(measured, own), ...range };
-      const { result } = await this.ask<RangeQueryData>('query_range', params, GRAPH_TIMEOUT_MS);
+      const { result } = await this.queryRange(restrictToSeries(measured, own), range, GRAPH_TIMEOUT_MS);
       const all = (result[0]?.values ?? []).map(([time, value]) => [time * 1_000, Number(value)] as const);
       const points = all.filter(([, value]) => Number.isFinite(value));
-      return points.length === 0 ? null : { points, thresholds, startMs, endMs, stepMs };
+      return points.length === 0 ? null : { points, thresholds, ...range };
     } catch {
       return null;
     }
+  }
+
+  private queryRange(query: string, { startMs, endMs, stepMs }: QueryRange, timeoutMs: number): Promise<RangeQueryData> {
+    const range = { start: `${startMs / 1_000}`, end: `${endMs / 1_000}`, step: `${stepMs / 1_000}` };
+    return this.ask('query_range', { query, ...range }, timeoutMs);
   }
 
   private async ask<Data>(path: string, params: Record<string, string>, timeoutMs: number): Promise<Data> {
@@ -162,8 +159,7 @@ export class DatasourceClient {
 
   private async listDroppingJobs(metric: string): Promise<readonly string[]> {
     const path = `api/tocsin/v1/rules/omissions?${new URLSearchParams({ metric })}`;
-    const parsed = readResponseData<Omissions>(await this.evaluator.get(path, EVALUATOR_TIMEOUT_MS));
-    return parsed.kind === 'data' ? parsed.data.droppingJobs : [];
+    return (await loadData<Omissions>(this.evaluator, path))?.droppingJobs ?? [];
   }
 
   private async query(query: string, atMs: number | null = null): Promise<readonly Series[]> {

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { HttpClient, HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
-import type { EvaluatorResponse } from './rule-lookup';
+import { type Evaluator, EVALUATOR_TIMEOUT_MS, type EvaluatorResponse, readResponseData } from './rule-lookup';
 
 /**
  * The base URLs of one or more evaluators, or the evaluator of this process, which is called directly. Null if none is
@@ -85,4 +85,10 @@ export class EvaluatorClient {
     }
     return { kind: 'response', status: result.status, body: result.body };
   }
+}
+
+/** Returns the `data` of the evaluator's response to a GET request, or null if there is no evaluator or it fails. */
+export async function loadData<Data>(evaluator: Evaluator, path: string): Promise<Data | null> {
+  const response = readResponseData<Data>(await evaluator.get(path, EVALUATOR_TIMEOUT_MS));
+  return response.kind === 'data' ? response.data : null;
 }

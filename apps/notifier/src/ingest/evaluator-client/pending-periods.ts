@@ -24,15 +24,19 @@ export interface PendingPeriods {
   readonly isRecorded: boolean;
 }
 
+/** The period and the resolution of a range query. */
+export interface QueryRange {
+  readonly startMs: number;
+  readonly endMs: number;
+  readonly stepMs: number;
+}
+
 /** The range queries that find an alert's pending periods. */
-export interface PendingQueries {
+export interface PendingQueries extends QueryRange {
   /** A query for the alert's `ALERTS` series. */
   readonly recorded: string;
   /** The rule's expression, for a datasource that has no such series. */
   readonly replayed: string;
-  readonly startMs: number;
-  readonly endMs: number;
-  readonly stepMs: number;
   readonly forMs: number;
 }
 

@@ -2,7 +2,7 @@ import { DAY_MS } from '@tocsin/common/time/units';
 import { NO_DATA } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { ReceivedAlert } from '../explain/simulation/simulation';
-import type { Firing } from './firing';
+import { compareReceived, type Firing } from './firing';
 
 /** A firing alert is sent with an end this long after the simulation, so that it needs no refresh. */
 const BEYOND_END_MS = 365 * DAY_MS;
@@ -10,7 +10,7 @@ const BEYOND_END_MS = 365 * DAY_MS;
 /** Returns the messages with which senders report these firings, in the order in which the notifier receives them. */
 export function listFiringMessages(firings: readonly Firing[], simulationEndMs: number): ReceivedAlert[] {
   // The sort is stable, so the end of a firing stays before a new firing of the same alert at the same time.
-  const oldestFirst = firings.toSorted((a, b) => a.receivedAtMs - b.receivedAtMs);
+  const oldestFirst = firings.toSorted(compareReceived);
   const sent = oldestFirst.filter(({ replay }) => replay?.isDropped !== true);
   return sent.flatMap((firing) => toMessages(firing, simulationEndMs + BEYOND_END_MS)).sort((a, b) => a.atMs - b.atMs);
 }

@@ -1,4 +1,5 @@
 import type { AcknowledgementDetail, DroppedDetail } from '@tocsin/api/timeline';
+import type { Override } from '../../on-call/schedules/schedule';
 import type { LiveOverride } from '../../on-call/shifts/live-override';
 import { isDeliveredNotification } from '../../storage/timeline/pages';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
@@ -17,11 +18,8 @@ export interface NotifierHistory {
 }
 
 /** A past shift that a live override gave to someone. Times are epoch ms, and the end is exclusive. */
-export interface OverriddenShift {
+export interface OverriddenShift extends Override {
   readonly schedule: string;
-  readonly person: string;
-  readonly startMs: number;
-  readonly endMs: number;
 }
 
 /** What really happened, as far as a backtest needs it. All lists are ordered oldest first. */

@@ -13,16 +13,7 @@ import { findLongestSilence, type Silence } from '../../suppression/silences/sil
 import type { Explanation, InhibitionTrace } from './explanation';
 import { listDifferingLabels, formatNamedLabels } from './look-up-alert';
 import { describeDownTargets, describeMissingSeries, describePendingPeriods, describeValues } from './rule-data-text';
-import {
-  capitalize,
-  joinSentences,
-  type Sentence,
-  sentence,
-  type SentencePart,
-  formatSetting,
-  formatSpan,
-  formatZonedTime,
-} from './sentence';
+import { capitalize, formatSetting, formatSpan, formatZonedTime, joinSentences, linkToAlert, type Sentence, sentence, type SentencePart } from './sentence';
 import type { GroupTrace, TimeMuteTrace } from './trace-group';
 
 /** Says whether the alert is firing, and why or why not. */
@@ -246,8 +237,8 @@ function silencedText(silence: Silence, nowMs: number): Sentence {
   return sentence`${link} ${until}${by}${why}`;
 }
 
-function inhibitedText({ rule, labels, equal, fingerprint }: InhibitionTrace, inhibited: Labels): Sentence {
-  const source = { text: labelValue(labels, 'alertname') ?? formatLabelSet(labels), alert: fingerprint };
+function inhibitedText(source: InhibitionTrace, inhibited: Labels): Sentence {
+ const { rule, labels, equal } = source;
   const compared = equal.map((name) => {
     const value = labelValue(labels, name);
     return value === undefined ? `, both without ${name}` : `, same ${name}=${quote(value)}`;
@@ -256,7 +247,7 @@ function inhibitedText({ rule, labels, equal, fingerprint }: InhibitionTrace, in
   const isSameName = labelValue(labels, 'alertname') === labelValue(inhibited, 'alertname');
   const differing = isSameName ? listDifferingLabels(labels, inhibited) : [];
   const which = differing.length === 0 ? '' : ` with ${formatNamedLabels(differing, labels)}`;
-  return sentence`inhibited while ${source}${which} fires (rule ${rule}${compared.join('')})`;
+  return sentence`inhibited while ${linkToAlert(source)}${which} fires (rule ${rule}${compared.join('')})`;
 }
 
 function mutedText({ kind, names, timeZones, endMs }: TimeMuteTrace, nowMs: number): Sentence {

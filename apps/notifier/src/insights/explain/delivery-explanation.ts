@@ -1,3 +1,5 @@
+import type { IntegrationSummary } from '@tocsin/api/explain';
+import { formatCount } from '@tocsin/common/format-count';
 import { getFiringSinceMs, isResolved } from '@tocsin/labels/alert';
 import { filterOpenAlerts } from '../../dispatch/flush-steps/notify-of-changes';
 import type { EndedOnArrival } from '../../ingest/ended-on-arrival.service';
@@ -13,19 +15,7 @@ import type { Hint } from './hints/hint';
 import { type Sentence, sentence, formatSetting } from './sentence';
 import type { GroupTrace, IntegrationTrace } from './trace-group';
 
-type DeliveryState =
-  | 'notified'
-  /** A notification is due, or is being sent. */
-  | 'scheduled'
-  | 'suppressed'
-  /** The receiver did not accept the notification. */
-  | 'failing'
-  /** A setting, or the early end of the alert, prevented the notification. */
-  | 'not sent'
-  /** The alert is not firing. The sentence says what would happen if it were. */
-  | 'not firing'
-  /** The notification log keeps only the latest notification, and the one about this alert has been replaced. */
-  | 'unknown';
+type DeliveryState = IntegrationSummary['state'];
 
 /** Whether an integration was notified of an alert, and why or why not. */
 export interface DeliveryExplanation {
@@ -84,7 +74,7 @@ export function explainPendingDelivery(subject: DeliverySubject): DeliveryExplan
   const atMs = integration.nextAttemptMs ?? nowMs;
   const next = atMs <= nowMs ? ['Next attempt now.'] : sentence`Next attempt at ${{ atMs }}.`;
   if (attempts > 0) {
-    const failures = sentence`${countText(attempts)} failed${{ error: lastError ?? 'unknown error' }}`;
+    const failures = sentence`${formatCount(attempts, 'attempt')} failed${{ error: lastError ?? 'unknown error' }}`;
     const earlier = lastFailed && {
       count: (lastFailed.earlier?.count ?? 0) + 1,
       sinceMs: lastFailed.earlier?.sinceMs ?? lastFailed.atMs,
@@ -132,7 +122,7 @@ export function explainFailedDelivery(subject: DeliverySubject): DeliveryExplana
   const { lastFailed: failed, lastNotified } = integration.record;
   if (failed === null || failed.atMs < getFiringSinceMs(alert)) return null;
   if (failed.sequence < (lastNotified?.sequence ?? 0)) return null;
-  const how = failed.attempts === 0 ? 'before an attempt could finish' : `after ${countText(failed.attempts)}`;
+  const how = failed.attempts === 0 ? 'before an attempt could finish' : `after ${formatCount(failed.attempts, 'attempt')}`;
   const failure = sentence`failed at ${{ atMs: failed.atMs }} ${how}${{ error: failed.error }}`;
   const earlier = earlierText(failed.earlier);
   // A sequence number doubles as the time of the flush, so this tests whether the failed notification was created while
@@ -174,8 +164,4 @@ function nextNotification(subject: DeliverySubject): Sentence {
   if (group.nextFlushMs <= nowMs) return [];
   const timer = formatSetting('group_interval', group.group.route.groupIntervalMs);
   return sentence` Next notification at ${{ atMs: group.nextFlushMs }} (${timer}).`;
-}
-
-function countText(attempts: number): string {
-  return attempts === 1 ? '1 attempt' : `${attempts} attempts`;
 }

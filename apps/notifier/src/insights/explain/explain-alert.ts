@@ -3,6 +3,7 @@ import { ProgressCheck } from '@tocsin/common/time/progress';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { isResolved } from '@tocsin/labels/alert';
 import type { GroupRef } from '../../dispatch/groups';
+import { createPlainAlert } from '../../ingest/own-alert';
 import type { Route } from '../../routing/route';
 import type { AlertView, StoredAlert } from '../../storage/alerts/alert-store';
 import { findSuppressed, type Suppression } from '../../storage/notifications/suppression';
@@ -34,7 +35,7 @@ export function explainAlert(
       fingerprint: inhibitor.fingerprint,
       labels: alerts.get(inhibitor.fingerprint)?.labels ?? {},
     },
-    silences: suppression.silencedBy(question).flatMap((id) => source.silence(id) ?? []),
+    silences: suppression.silencedBy(question).flatMap((id) => source.silences.get(id) ?? []),
     groups: groups.map((group) => traceGroup(group, alert ?? newAlert(question), source, nowMs)),
   };
   return {
@@ -90,21 +91,9 @@ export function* explainLater(
 }
 
 /** Returns a hypothetical alert that starts firing now. */
-function newAlert({ fingerprint, labels, nowMs }: ExplainQuestion): StoredAlert {
-  return {
-    fingerprint,
-    labels,
-    annotations: {},
-    startsAtMs: nowMs,
-    endsAtMs: Infinity,
-    updatedAtMs: nowMs,
-    generatorURL: '',
-    timeout: false,
-    startsAtOffsetMin: 0,
-    endsAtOffsetMin: 0,
-    version: 0,
-    settledIn: [],
-  };
+function newAlert({ labels, nowMs }: ExplainQuestion): StoredAlert {
+  const times = { startsAtMs: nowMs, endsAtMs: Infinity, updatedAtMs: nowMs };
+  return { ...createPlainAlert(labels, times), version: 0, settledIn: [] };
 }
 
 /**
@@ -142,7 +131,7 @@ function alertsLater(alerts: AlertView, { nowMs, atMs }: LaterTime): AlertView {
 function suppressionLater(source: ExplainSource, later: Suppression, atMs: number): Suppression {
   const now = source.suppression;
   const isActiveThen = (id: string): boolean => {
-    const silence = source.silence(id);
+    const silence = source.silences.get(id);
     return silence !== undefined && getSilenceState(silence, atMs) === 'active';
   };
   return {

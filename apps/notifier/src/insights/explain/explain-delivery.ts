@@ -46,9 +46,8 @@ function describeDelivery(
   group: GroupTrace,
   integration: IntegrationTrace,
 ): DeliveryExplanation {
-  const { nowMs, alert, isFiring, ended, past } = explanation;
+  const { nowMs, alert, isFiring, ended, past, rejection } = explanation;
   const suppression = describeSuppressions(explanation, group);
-  const { rejection } = explanation;
   if (alert === null && rejection !== null && rejection.labelSets.length > 0) {
     return {
       state: 'not sent',

@@ -5,17 +5,9 @@ import type { Rules } from '@tocsin/api/rules';
 import { findSimilarName } from '@tocsin/common/errors/input-errors';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { DatasourceClient } from '../../ingest/evaluator-client/datasource.client';
-import { EvaluatorClient } from '../../ingest/evaluator-client/evaluator.client';
+import { EvaluatorClient, loadData } from '../../ingest/evaluator-client/evaluator.client';
 import type { PendingPeriods } from '../../ingest/evaluator-client/pending-periods';
-import {
-  buildRulesPath,
-  type EvaluatedRule,
-  EVALUATOR_TIMEOUT_MS,
-  findRuleAlert,
-  readResponseData,
-  readRules,
-  type RuleLookup,
-} from '../../ingest/evaluator-client/rule-lookup';
+import { buildRulesPath, type EvaluatedRule, EVALUATOR_TIMEOUT_MS, findRuleAlert, readRules, type RuleLookup } from '../../ingest/evaluator-client/rule-lookup';
 import type { Explanation } from './explanation';
 import type { Hint } from './hints/hint';
 import { listLostLabels, type LostLabel } from './hints/lost-labels';
@@ -52,7 +44,7 @@ export class RuleChecksService {
 
   /** Returns what the evaluator has loaded. Null if there is no evaluator, or it doesn't report that. */
   loadConfigState(): Promise<ConfigState | null> {
-    return this.load<ConfigState>('api/tocsin/v1/rules/files');
+    return loadData<ConfigState>(this.evaluator, 'api/tocsin/v1/rules/files');
   }
 
   /**
@@ -122,7 +114,7 @@ export class RuleChecksService {
   private async lookForRule(labels: Labels): Promise<DataFindings> {
     const search = new URLSearchParams({ alert: labelValue(labels, 'alertname') ?? '' });
     const [omissions, similarRule] = await Promise.all([
-      this.load<Omissions>(`api/tocsin/v1/rules/omissions?${search}`),
+      loadData<Omissions>(this.evaluator, `api/tocsin/v1/rules/omissions?${search}`),
       this.findSimilarRule(labels),
     ]);
     return { unlistedRuleFile: omissions?.ruleFile ?? null, similarRule };
@@ -132,20 +124,16 @@ export class RuleChecksService {
   private async listDroppedLabels(job: string | undefined, names: readonly string[]): Promise<string[]> {
     if (job === undefined) return [];
     const findOmissions = (label: string) =>
-      this.load<Omissions>(`api/tocsin/v1/rules/omissions?${new URLSearchParams({ label })}`);
+      loadData<Omissions>(this.evaluator, `api/tocsin/v1/rules/omissions?${new URLSearchParams({ label })}`);
     const omissions = await Promise.all(names.map(findOmissions));
     return names.filter((_, index) => omissions[index]?.droppingJobs.includes(job));
   }
 
   private async findSimilarRule(labels: Labels): Promise<string | null> {
-    const all = await this.load<Rules>('api/v1/rules?type=alert&exclude_alerts=true');
+    const all = await loadData<Rules>(this.evaluator, 'api/v1/rules?type=alert&exclude_alerts=true');
     const names = all?.groups.flatMap(({ rules }) => rules.map(({ name }) => name)) ?? [];
     const alertname = labelValue(labels, 'alertname') ?? '';
     return names.includes(alertname) ? null : findSimilarName(alertname, names);
   }
 
-  private async load<Data>(path: string): Promise<Data | null> {
-    const response = readResponseData<Data>(await this.evaluator.get(path, EVALUATOR_TIMEOUT_MS));
-    return response.kind === 'data' ? response.data : null;
-  }
 }

@@ -1,6 +1,8 @@
 import { toLocalMs } from '@tocsin/common/time/local-time';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
+import { formatLabelSet, labelValue } from '@tocsin/labels/label-set';
+import type { LabelledAlert } from '../../storage/notifications/suppression';
 import { getZone } from '../../suppression/time-intervals/time-interval';
 
 /** A sentence in parts, so that each client can show times in its own time zone and link to alerts and silences. */
@@ -86,4 +88,9 @@ function isSentence(value: SentencePart | Sentence | undefined): value is Senten
 /** Formats a duration setting, such as `group_wait 30s`. */
 export function formatSetting(name: string, ms: number): string {
   return `${name} ${formatPrometheusDuration(ms)}`;
+}
+
+/** Returns a link to an alert. Its text is the alert's name, or else its labels. */
+export function linkToAlert({ fingerprint, labels }: LabelledAlert): SentencePart {
+  return { text: labelValue(labels, 'alertname') ?? formatLabelSet(labels), alert: fingerprint };
 }

@@ -1,9 +1,10 @@
 import { Injectable } from '@nestjs/common';
+import { formatCount } from '@tocsin/common/format-count';
+import { toConfigFile } from '@tocsin/config/error-location';
 import { LastReload } from '@tocsin/config/last-reload.service';
 import { ActiveConfig } from '../../config/active-config';
 import { ConfigFileOptions } from '../../config/config-file-options';
 import { AccessOptions } from '../../dispatch/network/web-access.service';
-import { listNotifierFiles } from './config-files';
 import type { HealthFacts } from './health-report';
 
 /** Lists the files that this notifier has loaded. */
@@ -18,7 +19,16 @@ export class ConfigFilesService {
 
   list(): HealthFacts['files'] {
     const { configFile, onCallFile, extensionsFile } = this.options;
-    const paths = { configFile, onCallFile, extensionsFile, accessFile: this.accessOptions.accessFile ?? null };
-    return listNotifierFiles(paths, this.active.config, this.lastReload.status);
+    const { routes, receivers, people, schedules, templateFiles } = this.active.config;
+    // The receivers include one for each person.
+    const receiverCount = receivers.length - people.length;
+    const summaries: (readonly [path: string | null | undefined, summary: string])[] = [
+      [configFile, `${formatCount(routes.byId.size, 'route')}, ${formatCount(receiverCount, 'receiver')}`],
+      [onCallFile, `${formatCount(people.length, 'person', 'people')}, ${formatCount(schedules.length, 'schedule')}`],
+      [extensionsFile, "Tocsin's own settings"],
+      [this.accessOptions.accessFile, 'Logins and roles'],
+      ...templateFiles.map(({ path }) => [path, 'Templates'] as const),
+    ];
+    return summaries.flatMap(([path, summary]) => (path ? [toConfigFile(path, summary, this.lastReload.status)] : []));
   }
 }

@@ -7,8 +7,8 @@ import { IGNORE_FAILURES, PeriodicTask } from '@tocsin/common/time/periodic-task
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { INSTANCE_TTL_MS } from '@tocsin/state/instance/instance-registry';
-import { EvaluatorClient } from '../../ingest/evaluator-client/evaluator.client';
-import { EVALUATOR_TIMEOUT_MS, readResponseData } from '../../ingest/evaluator-client/rule-lookup';
+import { EvaluatorClient, loadData } from '../../ingest/evaluator-client/evaluator.client';
+import { EVALUATOR_TIMEOUT_MS } from '../../ingest/evaluator-client/rule-lookup';
 import { StateConnection } from '../../storage/cluster/state-connection';
 
 /**
@@ -115,8 +115,6 @@ export class EvaluatorStatusService {
   }
 
   private async askStatus(): Promise<EvaluationStatus> {
-    const response = await this.evaluator.get('api/tocsin/v1/rules/status', EVALUATOR_TIMEOUT_MS);
-    const parsed = readResponseData<EvaluationStatus>(response);
-    return parsed.kind === 'data' ? parsed.data : HEALTHY_EVALUATOR_STATUS;
+    return (await loadData<EvaluationStatus>(this.evaluator, 'api/tocsin/v1/rules/status')) ?? HEALTHY_EVALUATOR_STATUS;
   }
 }

@@ -5,13 +5,15 @@ import type { Identity } from '@tocsin/http/server/access/identity';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import { SendersService } from '../../ingest/senders/senders.service';
-import { HealthOverviewService } from './health-overview.service';
+import { HealthService } from './health.service';
+import { UnloadedChangesService } from './unloaded-changes.service';
 
 /** Serves the checks that show whether monitoring works. */
 @Controller('api/tocsin/v1')
 export class HealthController {
   constructor(
-    private readonly overview: HealthOverviewService,
+    private readonly health: HealthService,
+    private readonly changes: UnloadedChangesService,
     private readonly senders: SendersService,
   ) {}
 
@@ -22,8 +24,9 @@ export class HealthController {
     summary: 'Checks the targets, rules, senders, configuration, and notifications',
     response: 'Health',
   })
-  check(): Promise<Health> {
-    return this.overview.read();
+  async check(): Promise<Health> {
+    const [health, unloadedChanges] = await Promise.all([this.health.check(), this.changes.list()]);
+    return unloadedChanges.length === 0 ? health : { ...health, unloadedChanges };
   }
 
   @Delete('senders/:name')

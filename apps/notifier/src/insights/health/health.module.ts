@@ -10,7 +10,6 @@ import { ConfigFilesService } from './config-files.service';
 import { DeliveryFactsService } from './delivery-facts.service';
 import { EvaluatorFactsService } from './evaluator-facts.service';
 import { EvaluatorStatusService } from './evaluator-status.service';
-import { HealthOverviewService } from './health-overview.service';
 import { HealthController } from './health.controller';
 import { HealthService } from './health.service';
 import { InstallationFactsService } from './installation-facts.service';
@@ -29,7 +28,6 @@ import { UnloadedChangesService } from './unloaded-changes.service';
     HealthService,
     InstallationFactsService,
     RestartAlertService,
-    HealthOverviewService,
     UnloadedChangesService,
   ],
   exports: [EvaluatorStatusService, HealthService],

@@ -3,8 +3,8 @@ import type { ConfigState, UnloadedChange } from '@tocsin/api/reloads';
 import { Clock, resultWithin } from '@tocsin/common/time/clock';
 import { FileSnapshot } from '@tocsin/config/file-snapshot.loader';
 import { LastReload } from '@tocsin/config/last-reload.service';
-import { EvaluatorClient } from '../../ingest/evaluator-client/evaluator.client';
-import { EVALUATOR_TIMEOUT_MS, readResponseData } from '../../ingest/evaluator-client/rule-lookup';
+import { EvaluatorClient, loadData } from '../../ingest/evaluator-client/evaluator.client';
+import { EVALUATOR_TIMEOUT_MS } from '../../ingest/evaluator-client/rule-lookup';
 
 const MAX_CHANGES = 100;
 
@@ -20,19 +20,14 @@ export class UnloadedChangesService {
 
   /** Leaves out the files of a server that doesn't report them in time. Never throws. */
   async list(): Promise<UnloadedChange[]> {
-    const readings = [this.readNotifier(), this.readEvaluator()].map((reading) => reading.catch(() => null));
+    const ofEvaluator = loadData<ConfigState>(this.evaluator, 'api/tocsin/v1/rules/files');
+    const readings = [this.readNotifier(), ofEvaluator].map((reading) => reading.catch(() => null));
     const states = await Promise.all(readings.map((one) => resultWithin(this.clock, EVALUATOR_TIMEOUT_MS, one)));
     return states.flatMap((state) => (state ? listUntried(state) : [])).slice(0, MAX_CHANGES);
   }
 
   private async readNotifier(): Promise<ConfigState> {
     return { ...this.lastReload.status, changes: await this.files.listChanges() };
-  }
-
-  private async readEvaluator(): Promise<ConfigState | null> {
-    const response = await this.evaluator.get('api/tocsin/v1/rules/files', EVALUATOR_TIMEOUT_MS);
-    const parsed = readResponseData<ConfigState>(response);
-    return parsed.kind === 'data' ? parsed.data : null;
   }
 }
 

@@ -54,15 +54,17 @@ describe('POST /api/tocsin/v1/receivers/{name}/test', () => {
       integrations: [
         {
           integration: 'a/b/slack/0',
+          outcome: 'delivered',
+          ended: true,
+          fallbackReason: 'template: x',
           durationMs: 12,
-          outcome: { kind: 'delivered', fallbackReason: 'template: x', isResolved: true },
         },
         {
           integration: 'a/b/slack/1',
+          outcome: 'delivered',
           durationMs: 3,
-          outcome: { kind: 'delivered', fallbackReason: null, isResolved: false },
         },
-        { integration: 'a/b/email/0', durationMs: 4, outcome: { kind: 'failed', error: 'no' } },
+        { integration: 'a/b/email/0', outcome: 'failed', error: 'no', durationMs: 4 },
       ],
     };
     expect(await post('a/b')).toEqual({

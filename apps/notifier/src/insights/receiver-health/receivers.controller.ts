@@ -8,8 +8,8 @@ import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import * as z from 'zod';
 import { labelSet } from '../explain/request-fields.schema';
+import { describeUnknownIntegration } from '../explain/test-notifications/test-notification';
 import { TestNotificationsService } from '../explain/test-notifications/test-notifications.service';
-import { describeUnknownIntegration, toIntegrationTestJson } from '../explain/test-notifications/test-result-json';
 import { ReceiverHealthService } from './receiver-health.service';
 
 /** Body of `POST /api/tocsin/v1/receivers/{name}/test`, which may be empty. */
@@ -70,7 +70,7 @@ export class ReceiversController {
           againMs: result.retryAfterMs,
         });
       case 'done':
-        return { receiver: name, integrations: result.integrations.map(toIntegrationTestJson) };
+        return { receiver: name, integrations: result.integrations };
     }
   }
 }

@@ -7,7 +7,7 @@ import { describe, expect, it, vi } from 'vitest';
 import type { PersonTest } from '../../storage/timeline/pages';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
 import { buildReport, type ReportQuery, type ReportSource } from './build-report';
-import { ReportTimeline } from './report-timeline';
+import { aReportTimeline } from './testing/a-report-timeline';
 
 /** Noon. */
 const START_MS = Date.UTC(2027, 0, 4, 12);
@@ -52,7 +52,7 @@ type Settings = Partial<ReportSource> & { isPerson?: PersonTest | null };
 function startBuild(events: TimelineEvent[], query: Partial<ReportQuery> = {}, settings: Settings = {}) {
   const { isPerson = () => true, ...source } = settings;
   const sorted = events.toSorted((a, b) => a.atMs - b.atMs);
-  const timeline = ReportTimeline.from(sorted, isPerson);
+  const timeline = aReportTimeline(sorted, isPerson);
   const known = { timeline, beginsAtMs: null, alerts: [], rulesByName: new Map(), ...source };
   return buildReport(known, { fromMs: at(0), toMs: at(5_000), zone: UTC, matchers: [], ...query });
 }

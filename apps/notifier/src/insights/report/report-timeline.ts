@@ -30,13 +30,6 @@ export class ReportTimeline {
   /** `isPerson` is null if no people are configured. The report then counts notifications instead of pages. */
   constructor(readonly isPerson: PersonTest | null) {}
 
-  /** Returns the timeline of these events, which must be ordered oldest first. Tests use it. */
-  static from(events: readonly TimelineEvent[], isPerson: PersonTest | null): ReportTimeline {
-    const timeline = new ReportTimeline(isPerson);
-    for (const event of events.toReversed()) timeline.add(event);
-    return timeline;
-  }
-
   /** Adds an event. Events must be added newest first, which is the order in which the timeline is read. */
   add(event: TimelineEvent): void {
     this.oldestMs = Math.min(this.oldestMs, event.atMs);

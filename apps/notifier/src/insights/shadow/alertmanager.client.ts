@@ -14,6 +14,7 @@ import {
   type RequestCounts,
 } from './alertmanager-responses';
 import { parseSilenceList } from './peer-silences.schema';
+import type { ReplicaRun } from './sighting';
 
 /** One Alertmanager of the cluster that a shadow follows. */
 export interface Replica {
@@ -36,9 +37,7 @@ export interface Snapshot {
 }
 
 /** The counters of one replica. */
-export interface ReplicaCounters {
-  readonly url: string;
-  readonly startedAtMs: number;
+export interface ReplicaCounters extends ReplicaRun {
   readonly requests: RequestCounts;
 }
 

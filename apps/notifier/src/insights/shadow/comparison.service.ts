@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
@@ -48,7 +48,7 @@ export class ComparisonService {
    */
   recordConfig({ reportedText, rejection }: Pick<ShadowConfigSource, 'reportedText' | 'rejection'>): void {
     const nowMs = this.clock.nowMs();
-    const reportedHash = createHash('sha256').update(reportedText).digest('hex');
+    const reportedHash = hash('sha256', reportedText);
     const loadedHash = rejection === null ? this.active.config.hash : 'rejected';
     if (!this.store.useConfig(`${reportedHash} ${loadedHash}`, nowMs)) return;
     this.streaksByKey = new Map();

@@ -30,14 +30,12 @@ const silenceList = z.array(
 export function parseSilenceList(body: string): Silence[] | null {
   const parsed = silenceList.safeParse(parseJson(body));
   if (!parsed.success) return null;
-  return parsed.data.map((silence) => ({
-    id: silence.id,
-    matcherSets: [silence.matchers.map(matcherFromApi)],
-    startsAtMs: silence.startsAt,
-    endsAtMs: silence.endsAt,
-    updatedAtMs: silence.updatedAt,
-    createdBy: silence.createdBy,
-    comment: silence.comment,
-    annotations: createLabels(Object.entries(silence.annotations ?? {})),
+  return parsed.data.map(({ matchers, startsAt, endsAt, updatedAt, annotations, ...fields }) => ({
+    ...fields,
+    matcherSets: [matchers.map(matcherFromApi)],
+    startsAtMs: startsAt,
+    endsAtMs: endsAt,
+    updatedAtMs: updatedAt,
+    annotations: createLabels(Object.entries(annotations ?? {})),
   }));
 }

@@ -4,11 +4,10 @@ import {
   type LabelsInUse,
   findIneffectiveReasons,
 } from '@tocsin/labels/matchers/ineffective-reasons';
-import { createMatcher } from '@tocsin/labels/matchers/matcher';
 import type { RouteTree } from '../../routing/route';
 import type { AlertView } from '../../storage/alerts/alert-store';
 import type { InhibitRule } from '../inhibition/inhibit-rule.schema';
-import type { Silence } from './silence';
+import { compileSilenceMatchers, type Silence } from './silence';
 
 /** The configuration in use. A reload replaces `config`. */
 export abstract class ActiveRouting {
@@ -27,13 +26,7 @@ export function findSilenceWarnings(
   config: Configured,
 ): IneffectiveReason[] {
   const labels = labelsInUse(alerts, config);
-  const perSet = matcherSets.map((set) => {
-    const matchers = set.map(({ name, op, value }) => createMatcher(name, op, value, 'silence'));
-    return findIneffectiveReasons(
-      matchers.flatMap((created) => (created.ok ? [created.matcher] : [])),
-      labels,
-    );
-  });
+  const perSet = matcherSets.map((set) => findIneffectiveReasons(compileSilenceMatchers(set), labels));
   return perSet.every((reasons) => reasons.length > 0) ? perSet.flat() : [];
 }
 

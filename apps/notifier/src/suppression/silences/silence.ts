@@ -1,11 +1,7 @@
-import type { Matcher } from '@tocsin/labels/matchers/matcher';
+import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
 
 /** A matcher as the user wrote it. */
-export interface SilenceMatcher {
-  readonly name: string;
-  readonly op: Matcher['op'];
-  readonly value: string;
-}
+export type SilenceMatcher = Pick<Matcher, 'name' | 'op' | 'value'>;
 
 /** A silence, with times in epoch ms. Source: Alertmanager's `silencepb.Silence`. */
 export interface Silence {
@@ -95,4 +91,10 @@ export function sortSilences(silences: readonly StoredSilence[], nowMs: number):
   });
   keyed.sort((a, b) => a.rank - b.rank || a.key - b.key || (a.silence.id < b.silence.id ? -1 : 1));
   return keyed.map(({ silence }) => silence);
+}
+
+/** Compiles the matchers of a silence, and leaves out invalid ones. */
+export function compileSilenceMatchers(set: readonly SilenceMatcher[]): Matcher[] {
+  const results = set.map(({ name, op, value }) => createMatcher(name, op, value, 'silence'));
+  return results.flatMap((result) => (result.ok ? result.matcher : []));
 }

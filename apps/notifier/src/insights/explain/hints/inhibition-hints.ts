@@ -1,6 +1,6 @@
 import { quote } from '@tocsin/go/text/quote';
 import { hasNoData, isResolved } from '@tocsin/labels/alert';
-import { formatLabelSet, type Labels, labelValue } from '@tocsin/labels/label-set';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { findNearMiss } from '@tocsin/labels/matchers/near-miss';
 import { compareValues } from '@tocsin/labels/matchers/value-difference';
@@ -9,7 +9,7 @@ import type { LabelledAlert } from '../../../storage/notifications/suppression';
 import type { InhibitRule } from '../../../suppression/inhibition/inhibit-rule.schema';
 import type { InhibitionTrace } from '../explanation';
 import { formatNamedLabels, listDifferingLabels } from '../look-up-alert';
-import { type Sentence, sentence, type SentencePart } from '../sentence';
+import { linkToAlert, type Sentence, sentence } from '../sentence';
 import { describeNearMiss, type Hint } from './hint';
 import { findLostMatch, guessDroppingOperation, type LostLabel } from './lost-labels';
 import { parseRuleExpression } from './rule-hints';
@@ -38,7 +38,7 @@ export function findInhibitionHint(
       if (other.fingerprint === alert.fingerprint || isResolved(other, nowMs)) continue;
       const reason = findReason(rule, other, labels, lostLabels);
       if (reason === null) continue;
-      const clause = sentence`not inhibited by ${linkTo(other)}: rule ${name} ${reason}`;
+      const clause = sentence`not inhibited by ${linkToAlert(other)}: rule ${name} ${reason}`;
       const missingLabels = rule.equal.filter((one) => !Object.hasOwn(labels, one) && Object.hasOwn(other.labels, one));
       return { kind: 'inhibition', clause, missingLabels };
     }
@@ -103,14 +103,10 @@ export function explainInhibition(inhibition: InhibitionTrace, labels: Labels): 
   const lacking = equal.filter((name) => labelValue(labels, name) === undefined);
   const differing = listDifferingLabels(inhibition.labels, labels).filter((name) => name !== 'alertname');
   const other = differing.length === 0 ? '' : ` with ${formatNamedLabels(differing.slice(0, 3), inhibition.labels)}`;
-  const start: Sentence = sentence`inhibited by ${linkTo(inhibition)}`;
+  const start: Sentence = sentence`inhibited by ${linkToAlert(inhibition)}`;
   const toHint = (clause: Sentence): Hint => ({ kind: 'suppression', clause, missingLabels: lacking });
   if (equal.length === 0) return toHint(sentence`${start}${other}: rule ${rule} has no equal labels to limit it`);
   if (lacking.length === 0) return toHint(sentence`${start}${other}: rule ${rule} compares only ${equal.join(', ')}`);
   const names = `${lacking.length === 1 ? 'label' : 'labels'} ${lacking.join(', ')}`;
   return toHint(sentence`${start}: both alerts lack the ${names}, which counts as equal in rule ${rule}`);
-}
-
-function linkTo({ fingerprint, labels }: LabelledAlert): SentencePart {
-  return { text: labelValue(labels, 'alertname') ?? formatLabelSet(labels), alert: fingerprint };
 }

@@ -1,3 +1,4 @@
+import { truncateRunes } from '@tocsin/common/text';
 import { isResolved } from '@tocsin/labels/alert';
 import { findLongestSilence } from '../../../suppression/silences/silence';
 import type { Delivery } from '../delivery-explanation';
@@ -42,7 +43,7 @@ export function listHints(
 /** Returns the hints about silences, which are the only ones that don't depend on the configuration. */
 export function listHintsOfSilences(
   explained: Explained,
-  source: Pick<ExplainSource, 'listSilences'>,
+  source: Pick<ExplainSource, 'silences'>,
   lostLabels: readonly LostLabel[] = [],
 ): Hint[] {
   const { alert, silences, nowMs } = explained;
@@ -50,7 +51,7 @@ export function listHintsOfSilences(
   if (silence !== undefined) return [explainSilence(silence, alert ?? explained)];
   // For a resolved alert, what matters is what applied while it was firing.
   const atMs = Math.min(nowMs, (alert?.endsAtMs ?? Infinity) - 1);
-  return listSilenceHints(source.listSilences(), alert ?? explained, atMs, lostLabels);
+  return listSilenceHints(source.silences.values(), alert ?? explained, atMs, lostLabels);
 }
 
 /** Returns no hints for a resolved alert, because today's schedules say nothing about the time when it fired. */
@@ -77,7 +78,8 @@ export function listDeliveryHints(deliveries: readonly Delivery[]): Hint[] {
     const error = findError(text);
     if (error === undefined) return [];
     const what = state === 'notified' ? `sent to ${recipient} as a fallback message` : `not delivered to ${recipient}`;
-    return [{ kind: 'delivery', clause: sentence`${what}: ${shorten(error)}` }];
+    const [line = ''] = error.split('\n');
+    return [{ kind: 'delivery', clause: sentence`${what}: ${truncateRunes(line, MAX_ERROR_LENGTH)}` }];
   });
 }
 
@@ -86,9 +88,3 @@ function findError(text: Sentence): string | undefined {
 }
 
 const MAX_ERROR_LENGTH = 160;
-
-/** Shortens an error to one line. The whole error is shown with the sentence about its integration. */
-function shorten(error: string): string {
-  const [line = ''] = error.split('\n');
-  return line.length > MAX_ERROR_LENGTH ? `${line.slice(0, MAX_ERROR_LENGTH - 1)}…` : line;
-}

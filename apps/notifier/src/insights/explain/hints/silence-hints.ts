@@ -1,6 +1,7 @@
+import { truncateRunes } from '@tocsin/common/text';
 import { quote } from '@tocsin/go/text/quote';
 import { labelValue } from '@tocsin/labels/label-set';
-import { createMatcher, formatMatcher, formatMatchers, type Matcher } from '@tocsin/labels/matchers/matcher';
+import { formatMatcher, formatMatchers, type Matcher } from '@tocsin/labels/matchers/matcher';
 import {
   findMissedExclusion,
   findNearMiss,
@@ -8,7 +9,12 @@ import {
   type MatchedAlert,
   MAX_COMPARED_LENGTH,
 } from '@tocsin/labels/matchers/near-miss';
-import { getSilenceState, type Silence, type SilenceMatcher } from '../../../suppression/silences/silence';
+import {
+  compileSilenceMatchers,
+  getSilenceState,
+  type Silence,
+  type SilenceMatcher,
+} from '../../../suppression/silences/silence';
 import { type Sentence, sentence } from '../sentence';
 import { describeMissedExclusion, describeNearMiss, findMatchOfMissingLabel, type Hint, type HintReason } from './hint';
 import { findLostMatch, type LostLabel } from './lost-labels';
@@ -49,8 +55,8 @@ export function listSilenceHints(
 /** Compiles a silence's matchers. Null if one is invalid, or too long to have been typed by hand. */
 function compileMatchers(written: readonly SilenceMatcher[]): Matcher[] | null {
   if (written.some(({ value }) => value.length > MAX_COMPARED_LENGTH)) return null;
-  const created = written.map(({ name, op, value }) => createMatcher(name, op, value, 'silence'));
-  return created.every((one) => one.ok) ? created.map(({ matcher }) => matcher) : null;
+  const matchers = compileSilenceMatchers(written);
+  return matchers.length === written.length ? matchers : null;
 }
 
 function explainFailedMatcher(
@@ -91,7 +97,7 @@ function explainTime(silence: Silence, nowMs: number): Hint {
 /** Returns, for example, `the silence by jane ("moving eu1")`. */
 function describeSilence({ id, createdBy, comment }: Silence): Sentence {
   const by = createdBy === '' ? '' : ` by ${createdBy}`;
-  const shortComment = comment.length > MAX_COMMENT_LENGTH ? `${comment.slice(0, MAX_COMMENT_LENGTH - 1)}…` : comment;
+  const shortComment = truncateRunes(comment, MAX_COMMENT_LENGTH);
   return sentence`the ${{ text: 'silence', silence: id }}${by}${comment === '' ? '' : ` (${quote(shortComment)})`}`;
 }
 

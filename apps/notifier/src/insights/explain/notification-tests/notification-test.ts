@@ -1,6 +1,6 @@
 import { matchString } from '@tocsin/go/text/regex';
 import type { Labels } from '@tocsin/labels/label-set';
-import { findUnpaired, matchesAlerts } from '../route-tests/route-test';
+import { findUnpaired, isDifferent, matchesAlerts } from '../route-tests/route-test';
 
 /** A notification that a rule test expects at a given time. If it lists no alerts, the test expects no notification. */
 export interface ExpectedNotification {
@@ -50,7 +50,7 @@ export function findNotificationDifferences(
     const actual = sent.filter((one) => one.receiver === receiver && startOf(one.atMs) === fromMs);
     const wanted = items.filter(({ firing, resolved }) => firing.length + resolved.length > 0);
     return { receiver, fromMs, untilMs: fromMs + intervalMs, ...findUnpaired(wanted, actual, matches) };
-  }).filter(({ missing, extra }) => missing.length + extra.length > 0);
+  }).filter(isDifferent);
 }
 
 function matches({ firing, resolved, textPattern }: ExpectedNotification, actual: ActualNotification): boolean {

@@ -23,10 +23,7 @@ export interface PresentState {
 }
 
 /** The parts of an explanation's source that differ for an earlier time. */
-export interface PastState extends Pick<
-  ExplainSource,
-  'alerts' | 'groups' | 'suppression' | 'silence' | 'listSilences'
-> {
+export interface PastState extends Pick<ExplainSource, 'alerts' | 'groups' | 'suppression' | 'silences'> {
   /** When the timeline begins, if that is after the earlier time, so that alerts may be missing. Otherwise null. */
   readonly timelineFromMs: number | null;
 }
@@ -45,8 +42,7 @@ export async function loadPastState(atMs: number, present: PresentState): Promis
     alerts,
     groups,
     suppression: new CurrentSuppression({ config, inhibition }, active, alerts).at(atMs),
-    silence: (id) => silences.get(id),
-    listSilences: () => silences.values(),
+    silences,
     timelineFromMs: oldestMs !== null && oldestMs > atMs ? oldestMs : null,
   };
 }

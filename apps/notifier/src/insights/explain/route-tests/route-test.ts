@@ -1,4 +1,4 @@
-import type { Labels } from '@tocsin/labels/label-set';
+import { type Labels, labelSetsEqual } from '@tocsin/labels/label-set';
 import { hasLabels } from '../../../ingest/evaluator-client/rule-lookup';
 import type { ExpectedGroup, ExpectedNotification, RouteTest } from './route-test.schema';
 
@@ -50,14 +50,18 @@ export function findDifferences({ expect }: RouteTest, outcome: RouteTestOutcome
 
 /** Returns whether a route test failed. */
 export function hasDifferences({ receivers, groups, notifications }: RouteTestDifferences): boolean {
-  return [receivers, groups, notifications].some(({ missing, extra }) => missing.length + extra.length > 0);
+  return [receivers, groups, notifications].some(isDifferent);
+}
+
+/** Whether an item is missing or unexpected. */
+export function isDifferent({ missing, extra }: Difference<unknown, unknown>): boolean {
+  return missing.length + extra.length > 0;
 }
 
 function matchesGroup(expected: ExpectedGroup, actual: ActualGroup): boolean {
   return (
     (expected.receiver ?? actual.receiver) === actual.receiver &&
-    (expected.labels === undefined ||
-      (hasLabels(actual.labels, expected.labels) && hasLabels(expected.labels, actual.labels))) &&
+    (expected.labels === undefined || labelSetsEqual(actual.labels, expected.labels)) &&
     matchesAlerts(expected.alerts, actual.alerts)
   );
 }
@@ -74,8 +78,7 @@ function matchesNotification(expected: ExpectedNotification, actual: ActualNotif
 
 /** Returns whether each expected label set matches a different actual alert, with none left over. */
 export function matchesAlerts(expected: readonly Labels[] | undefined, actual: readonly Labels[]): boolean {
-  const { missing, extra } = findUnpaired(expected, actual, (some, labels) => hasLabels(labels, some));
-  return missing.length + extra.length === 0;
+  return !isDifferent(findUnpaired(expected, actual, (some, labels) => hasLabels(labels, some)));
 }
 
 /**

@@ -2,9 +2,9 @@ import { type InputError, toInputErrors } from '@tocsin/common/errors/input-erro
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { parseWrittenTime } from '@tocsin/common/time/written-time';
-import { fingerprint } from '@tocsin/labels/fingerprint';
 import { parseMatcher } from '@tocsin/labels/matchers/parse-matchers';
 import * as z from 'zod';
+import { createPlainAlert } from '../../../ingest/own-alert';
 import type { SilenceMatcher, StoredSilence } from '../../../suppression/silences/silence';
 import { labelSet, timestamp } from '../request-fields.schema';
 import type { ReceivedAlert, Scenario, SimulatedResponse } from './simulation';
@@ -13,7 +13,10 @@ const DEFAULT_DURATION_MS = 3_600_000;
 const MAX_DURATION_MS = 31 * DAY_MS;
 
 /** Epoch ms, or ms since the start of the scenario. */
-export type ScenarioTime = { kind: 'absolute'; ms: number } | { kind: 'relative'; ms: number };
+export interface ScenarioTime {
+  readonly kind: 'absolute' | 'relative';
+  readonly ms: number;
+}
 
 /** Parses a time in a scenario: a date, in UTC unless it has an offset, or a duration since the start such as `5m`. */
 export const scenarioTime = z.string().transform((text, context): ScenarioTime => {
@@ -105,7 +108,8 @@ export function buildScenario(input: ScenarioInput, defaultStartMs: number): Bui
       errors.push({ path: ['alerts', index, 'at'], message: 'is outside of the scenario' });
     }
     if (endsAtMs < startsAtMs) errors.push({ path: ['alerts', index, 'endsAt'], message: 'is before startsAt' });
-    return { atMs, alert: { ...toAlertFields(fields, atMs), startsAtMs, endsAtMs } };
+    const { labels, annotations } = fields;
+    return { atMs, alert: { ...createPlainAlert(labels, { startsAtMs, endsAtMs, updatedAtMs: atMs }), annotations } };
   });
   const silences = input.silences.map((fields, index): StoredSilence => {
     const startsAtMs = resolve(fields.startsAt, startMs);
@@ -143,19 +147,6 @@ export function buildScenario(input: ScenarioInput, defaultStartMs: number): Bui
 
 /** An alert without `endsAt` ends this long after the scenario, so that it fires throughout. */
 const BEYOND_END_MS = 365 * DAY_MS;
-
-function toAlertFields({ labels, annotations }: z.output<typeof alert>, atMs: number) {
-  return {
-    fingerprint: fingerprint(labels),
-    labels,
-    annotations,
-    updatedAtMs: atMs,
-    generatorURL: '',
-    timeout: false,
-    startsAtOffsetMin: 0,
-    endsAtOffsetMin: 0,
-  };
-}
 
 /** The schema of a scenario file, which is also the body of a simulation request. */
 export const scenarioFile = z.strictObject({

@@ -19,12 +19,14 @@ export type SimulatedConfig = { ok: true; config: NotifierConfig } | { ok: false
 @Injectable()
 export class SimulateService {
   /** The pipeline's services require a metrics object. This one is never exposed for scraping. */
-  private metrics: NotifierMetrics | null = null;
+  private readonly metrics: NotifierMetrics;
 
   constructor(
     private readonly matcherMode: MatcherMode,
-    private readonly build: BuildInfo,
-  ) {}
+    build: BuildInfo,
+  ) {
+    this.metrics = new NotifierMetrics(new MetricsRegistry(false), build);
+  }
 
   /** Parses the text of a configuration file. Other files that it names are not read. */
   async prepareConfig(text: string): Promise<SimulatedConfig> {
@@ -34,16 +36,12 @@ export class SimulateService {
   }
 
   simulate(config: NotifierConfig, scenario: Scenario): Promise<Simulation> {
-    return this.notifier(config, scenario).run();
+    return new SimulatedNotifier(config, scenario, this.metrics).run();
   }
 
   /** Runs an untrusted scenario, and stops it if it exceeds `maxWork` (see `MAX_WORK`). */
   simulateWithin(maxWork: number, config: NotifierConfig, scenario: Scenario): Promise<SimulationResult> {
-    return this.notifier(config, scenario).runWithin(maxWork);
+    return new SimulatedNotifier(config, scenario, this.metrics).runWithin(maxWork);
   }
 
-  private notifier(config: NotifierConfig, scenario: Scenario): SimulatedNotifier {
-    this.metrics ??= new NotifierMetrics(new MetricsRegistry(false), this.build);
-    return new SimulatedNotifier(config, scenario, this.metrics);
-  }
 }

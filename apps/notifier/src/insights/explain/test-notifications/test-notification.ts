@@ -1,3 +1,4 @@
+import { quote } from '@tocsin/go/text/quote';
 import { type Labels, formatLabelSet, createLabels, labelValue } from '@tocsin/labels/label-set';
 import { opensIncidents } from '../../../receivers/integration-kinds';
 import { createSampleAlert, createSampleNotification } from '../../../receivers/templates/examples';
@@ -71,4 +72,14 @@ export function buildResolvedNotification(sent: Notification, receiverData: Rece
     receiverData,
     previous: { sequence: sent.sequence, atMs: sent.sequence, firing, resolved: [], receiverData },
   };
+}
+
+/** Returns the error for a test that matches none of a receiver's integrations, which are listed in `known`. */
+export function describeUnknownIntegration(
+  receiver: string,
+  integration: string | null,
+  known: readonly string[],
+): string {
+  if (known.length === 0) return `receiver ${quote(receiver)} has no integrations`;
+  return `receiver ${quote(receiver)} has no integration ${quote(integration ?? '')}; available: ${known.join(', ')}`;
 }

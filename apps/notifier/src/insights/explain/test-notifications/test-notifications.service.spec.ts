@@ -70,11 +70,11 @@ describe('TestNotificationsService', () => {
     expect(await service.send('team', request)).toEqual({
       kind: 'done',
       integrations: [
-        ['team/webhook/0', { kind: 'delivered', fallbackReason: null, isResolved: false }],
-        ['team/slack/0', { kind: 'delivered', fallbackReason: 'template: x', isResolved: false }],
-        ['team/email/0', { kind: 'failed', error: 'no mail' }],
-        ['team/pagerduty/0', { kind: 'delivered', fallbackReason: null, isResolved: true }],
-      ].map(([key, outcome]) => ({ integration: key, durationMs: 0, outcome })),
+        { integration: 'team/webhook/0' },
+        { integration: 'team/slack/0', fallbackReason: 'template: x' },
+        { integration: 'team/email/0', outcome: 'failed', error: 'no mail' },
+        { integration: 'team/pagerduty/0', ended: true },
+      ].map((fields) => ({ outcome: 'delivered', durationMs: 0, ...fields })),
     });
     expect(events.map(({ kind, message }) => `${kind} ${message}`).sort()).toEqual([
       'attempt test notification to team by email failed: no mail',
@@ -99,9 +99,7 @@ describe('TestNotificationsService', () => {
         ? { kind: 'delivered' }
         : { kind: 'rejected', reason: 'clientError', message: 'unexpected status code 400' };
     expect(await serviceWith([integration({ kind: 'opsgenie', notify })]).send('team', request)).toMatchObject({
-      integrations: [
-        { outcome: { kind: 'failed', error: 'resolved notification failed: unexpected status code 400' } },
-      ],
+      integrations: [{ outcome: 'failed', error: 'resolved notification failed: unexpected status code 400' }],
     });
   });
 
@@ -153,7 +151,7 @@ describe('TestNotificationsService', () => {
     );
     await clock.advance(durationMs);
     expect(await result).toMatchObject({
-      integrations: [{ durationMs, outcome: { kind: 'failed', error: 'TimeoutError' } }],
+      integrations: [{ durationMs, outcome: 'failed', error: 'TimeoutError' }],
     });
   });
 
@@ -165,13 +163,13 @@ describe('TestNotificationsService', () => {
     const service = serviceWith([integration({ notify })]);
     const result = service.send('team', request);
     service.stop();
-    expect(await result).toMatchObject({ integrations: [{ outcome: { kind: 'failed', error: 'aborted' } }] });
+    expect(await result).toMatchObject({ integrations: [{ outcome: 'failed', error: 'aborted' }] });
   });
 
   it('returns why an integration could not be created', async () => {
     const service = serviceWith([integration()], new Map([['team/webhook/1', 'unable to load CA']]));
     expect(await service.send('team', request)).toMatchObject({
-      integrations: [{ outcome: { kind: 'delivered' } }, { outcome: { kind: 'failed', error: 'unable to load CA' } }],
+      integrations: [{ outcome: 'delivered' }, { outcome: 'failed', error: 'unable to load CA' }],
     });
   });
 
@@ -179,10 +177,7 @@ describe('TestNotificationsService', () => {
     const notify: Integration['notify'] = () => Promise.reject(new Error('secret'));
     const service = serviceWith([integration({ notify }), integration({ index: 1 })]);
     expect(await service.send('team', request)).toMatchObject({
-      integrations: [
-        { outcome: { kind: 'failed', error: 'internal error, see the log' } },
-        { outcome: { kind: 'delivered' } },
-      ],
+      integrations: [{ outcome: 'failed', error: 'internal error, see the log' }, { outcome: 'delivered' }],
     });
   });
 });
