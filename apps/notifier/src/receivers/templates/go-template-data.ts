@@ -47,13 +47,13 @@ export interface TemplateAlert {
 const ALERT = structType<TemplateAlert>(
   'template.Alert',
   {
-    Status: { type: STRING, jsonName: 'status', get: ({ status }) => status },
-    Labels: { type: KV, jsonName: 'labels', get: ({ labels }) => kvValue(labels) },
-    Annotations: { type: KV, jsonName: 'annotations', get: ({ annotations }) => kvValue(annotations) },
+    Status: textField('status'),
+    Labels: labelsField('labels'),
+    Annotations: labelsField('annotations'),
     StartsAt: { type: TIME, jsonName: 'startsAt', get: ({ startsAt }) => timeValue(startsAt) },
     EndsAt: { type: TIME, jsonName: 'endsAt', get: ({ endsAt }) => timeValue(endsAt) },
-    GeneratorURL: { type: STRING, jsonName: 'generatorURL', get: ({ generatorURL }) => generatorURL },
-    Fingerprint: { type: STRING, jsonName: 'fingerprint', get: ({ fingerprint }) => fingerprint },
+    GeneratorURL: textField('generatorURL'),
+    Fingerprint: textField('fingerprint'),
   },
   {
     // Tocsin only.
@@ -73,19 +73,15 @@ const ALERTS: ListType = listType(ALERT, 'template.Alerts', {
 });
 
 const FIELDS: Parameters<typeof structType<TemplateData>>[1] = {
-  Receiver: { type: STRING, jsonName: 'receiver', get: ({ receiver }) => receiver },
-  Status: { type: STRING, jsonName: 'status', get: ({ status }) => status },
+  Receiver: textField('receiver'),
+  Status: textField('status'),
   Alerts: { type: ALERTS, jsonName: 'alerts', get: ({ alerts }) => alertsValue(alerts) },
-  NotificationReason: { type: STRING, jsonName: 'notification_reason', get: ({ reason }) => reason },
-  GroupLabels: { type: KV, jsonName: 'groupLabels', get: ({ groupLabels }) => kvValue(groupLabels) },
-  CommonLabels: { type: KV, jsonName: 'commonLabels', get: ({ commonLabels }) => kvValue(commonLabels) },
-  CommonAnnotations: {
-    type: KV,
-    jsonName: 'commonAnnotations',
-    get: ({ commonAnnotations }) => kvValue(commonAnnotations),
-  },
-  RouteLabels: { type: KV, jsonName: 'routeLabels', get: ({ routeLabels }) => kvValue(routeLabels) },
-  ExternalURL: { type: STRING, jsonName: 'externalURL', get: ({ externalUrl }) => externalUrl },
+  NotificationReason: textField('reason', 'notification_reason'),
+  GroupLabels: labelsField('groupLabels'),
+  CommonLabels: labelsField('commonLabels'),
+  CommonAnnotations: labelsField('commonAnnotations'),
+  RouteLabels: labelsField('routeLabels'),
+  ExternalURL: textField('externalUrl', 'externalURL'),
 };
 
 /** Tocsin's additions to the template data. They are methods, because fields would change the output of `toJson`. */
@@ -148,4 +144,14 @@ function withStatus(list: GoList, status: string): GoList {
 
 function toZone(offsetMin: number): Zone {
   return offsetMin === 0 ? UTC : fixedZone('', offsetMin * 60);
+}
+
+/** Defines the field of a Go struct that holds the string in the property `name`. */
+function textField<Name extends string>(name: Name, jsonName: string = name) {
+  return { type: STRING, jsonName, get: (self: Readonly<Record<Name, string>>) => self[name] };
+}
+
+/** Defines the field of a Go struct that holds the labels in the property `name`. */
+function labelsField<Name extends string>(name: Name) {
+  return { type: KV, jsonName: name, get: (self: Readonly<Record<Name, Labels>>) => kvValue(self[name]) };
 }

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import {
   encodeHeader,
   encodePhrase,
@@ -186,5 +186,5 @@ function dateHeader(nowMs: number): string {
 }
 
 function sha256(content: unknown): string {
-  return createHash('sha256').update(JSON.stringify(content)).digest('hex');
+  return hash('sha256', JSON.stringify(content));
 }

@@ -1,3 +1,4 @@
+import { formatCount } from '@tocsin/common/format-count';
 import { labelValue } from '@tocsin/labels/label-set';
 import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
 import {
@@ -88,5 +89,5 @@ export function buildCallTwiml(facts: NotificationFacts): string {
 
 function describeOtherAlerts(count: number): string {
   if (count <= 0) return '';
-  return `This call is also for ${count} other ${count === 1 ? 'alert' : 'alerts'}`;
+  return `This call is also for ${formatCount(count, 'other alert')}`;
 }
