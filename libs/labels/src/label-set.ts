@@ -25,6 +25,11 @@ export function labelValue(labels: Labels, name: string): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }
 
+/** Returns the value of the label `alertname`, or '' if there is none. */
+export function readAlertName(labels: Labels): string {
+  return labelValue(labels, 'alertname') ?? '';
+}
+
 /** Returns the labels without those that have an empty value, which Prometheus treats as missing. */
 export function withoutEmpty(labels: Labels): Labels {
   for (const name in labels) {

@@ -1,5 +1,5 @@
 import { type Alert, hasNoData, isResolved, NO_DATA } from '@tocsin/labels/alert';
-import { labelValue } from '@tocsin/labels/label-set';
+import { readAlertName } from '@tocsin/labels/label-set';
 import type { GroupIndex } from '../dispatch/groups';
 import type { AlertView, AlertWrite } from '../storage/alerts/alert-store';
 import { findFlood, type Flood, hasRoomForAll } from '../storage/alerts/memory-budget';
@@ -59,7 +59,7 @@ export function admitAlerts(
       continue;
     }
 
-    const alertname = labelValue(alert.labels, 'alertname') ?? '';
+    const alertname = readAlertName(alert.labels);
     const receivers = groups.listGroupsForAlert(alert).map(({ route }) => route.receiver);
     // Senders repeat resolved alerts for 15 minutes. That must not bring back a flood that was deleted or rejected.
     if (isEndedOnArrival && state.hasFlooded(alertname, receivers)) {

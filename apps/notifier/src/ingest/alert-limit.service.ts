@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type { Alert } from '@tocsin/labels/alert';
-import { labelValue } from '@tocsin/labels/label-set';
+import { readAlertName } from '@tocsin/labels/label-set';
 import { NotifierMetrics } from '../dispatch/notifier.metrics';
 import { AlertStore } from '../storage/alerts/alert-store';
 import { AlertnameLimit } from '../storage/alerts/alertname-limit';
@@ -53,7 +53,7 @@ export class AlertLimitService {
 
   private report(dropped: readonly Alert[], sender: string): void {
     const labelSets = dropped.map(({ labels }) => labels);
-    for (const labels of labelSets) this.metrics.alertLimited(labelValue(labels, 'alertname') ?? '');
+    for (const labels of labelSets) this.metrics.alertLimited(readAlertName(labels));
     const reason = `too many alerts have this name (--alerts.per-alertname-limit=${this.options.perAlertnameLimit})`;
     this.rejectedAlerts.report({ sender, reason, labelSets });
   }

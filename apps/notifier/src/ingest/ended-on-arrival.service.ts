@@ -4,7 +4,7 @@ import { Log } from '@tocsin/common/log/log';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { type Alert, isResolved } from '@tocsin/labels/alert';
-import { labelValue } from '@tocsin/labels/label-set';
+import { readAlertName } from '@tocsin/labels/label-set';
 import { NotifierMetrics } from '../dispatch/notifier.metrics';
 import { type StoredAlert, AlertStore } from '../storage/alerts/alert-store';
 
@@ -63,7 +63,7 @@ export class EndedOnArrivalService {
   private remember(alert: Alert, ended: EndedOnArrival): void {
     const { fingerprint, labels, generatorURL, endsAtMs } = alert;
     setNewest(this.ended, MAX_REMEMBERED, fingerprint, ended);
-    const alertname = labelValue(labels, 'alertname') ?? '';
+    const alertname = readAlertName(labels);
     // The key includes the cause, so that the alert is logged again once an `unknown` cause has been identified.
     const key = JSON.stringify([ended.because, alertname, getOrigin(generatorURL)]);
     if (this.logged.has(key)) return;

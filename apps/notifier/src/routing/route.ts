@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { getOrAdd } from '@tocsin/common/collections';
+import { addCount, getOrAdd } from '@tocsin/common/collections';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { type Labels, formatLabelSet, sortedNames } from '@tocsin/labels/label-set';
 import { type Matcher, formatMatchers, matchesLabels } from '@tocsin/labels/matchers/matcher';
@@ -169,8 +169,7 @@ function childHashes(children: readonly Shape[], parent: string): Map<Shape, str
   const counts = new Map<string, number>();
   const hashes = new Map<Shape, string>();
   for (const child of [...children].sort((a, b) => compareBytes(a.whole, b.whole))) {
-    const ordinal = counts.get(child.own) ?? 0;
-    counts.set(child.own, ordinal + 1);
+    const ordinal = addCount(counts, child.own) - 1;
     hashes.set(child, hashParts(parent, child.own, String(ordinal)));
   }
   return hashes;

@@ -1,12 +1,12 @@
 import { Injectable } from '@nestjs/common';
-import { chunk } from '@tocsin/common/collections';
+import { chunk, sumBy } from '@tocsin/common/collections';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { ActiveConfig } from '../../config/active-config';
 import { NotificationLog } from '../../storage/notifications/notification-log';
 import type { Silence } from '../../suppression/silences/silence';
 import { SilenceStore } from '../../suppression/silences/silence-store';
-import { planRecords, unexpiredSilences } from './plan-import';
+import { type ImportedGroup, planRecords, unexpiredSilences } from './plan-import';
 import { readNflogSnapshot, readSilenceSnapshot } from './snapshot';
 
 /** The contents of the files in Alertmanager's `--storage.path`. A missing or unreadable file is null. */
@@ -117,6 +117,6 @@ export class ImportWriterService {
   }
 }
 
-function countChanges(groups: readonly { readonly changes: readonly unknown[] }[]): number {
-  return groups.reduce((sum, { changes }) => sum + changes.length, 0);
+function countChanges(groups: readonly ImportedGroup[]): number {
+  return sumBy(groups, ({ changes }) => changes.length);
 }

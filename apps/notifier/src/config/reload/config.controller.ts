@@ -1,6 +1,7 @@
 import { Controller, Get } from '@nestjs/common';
 import type * as api from '@tocsin/api/routes';
 import type { ConfigLint, RunningConfig } from '@tocsin/api/status';
+import { sumBy } from '@tocsin/common/collections';
 import { formatInputPath } from '@tocsin/common/errors/input-errors';
 import { Clock } from '@tocsin/common/time/clock';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
@@ -81,7 +82,7 @@ function routesJson(
     activeTimeIntervals: route.activeTimeIntervals,
     isMutedByTime: findTimeMute(route, timeIntervals, nowMs) !== null,
     groups: groupsByRoute.get(route.id)?.length ?? 0,
-    alerts: groupsByRoute.get(route.id)?.reduce((sum, { id }) => sum + groups.members(id).size, 0) ?? 0,
+    alerts: sumBy(groupsByRoute.get(route.id) ?? [], ({ id }) => groups.members(id).size),
     routes: route.children.map(routeJson),
   });
   return { route: routeJson(routes.root), timeIntervals: intervalsJson(timeIntervals, nowMs) };

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { describeError } from '@tocsin/common/log/log';
+import type { Failure } from '@tocsin/go/failure';
 import { WebAccess } from '../../dispatch/network/web-access.service';
 import type { IntegrationRegistry } from '../../receivers/configured.integration';
 import { ConfigSource } from '../config-source.service';
@@ -22,7 +23,7 @@ export class PrepareConfigService {
   ) {}
 
   /** Returns the new configuration, or the reason why it can't be used. Never throws. */
-  async prepare(): Promise<PreparedConfig | { ok: false; error: string }> {
+  async prepare(): Promise<PreparedConfig | Failure> {
     try {
       const loaded = await this.source.load();
       if (!loaded.ok) return loaded;

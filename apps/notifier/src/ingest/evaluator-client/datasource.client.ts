@@ -6,7 +6,7 @@ import { describeError } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
-import { type Labels, labelValue } from '@tocsin/labels/label-set';
+import { type Labels, readAlertName } from '@tocsin/labels/label-set';
 import { parseCondition, restrictToSeries, findAlertSeries } from '@tocsin/promql/condition';
 import { printExpression } from '@tocsin/promql/print-expression';
 import { checkRuleData } from './check-rule-data.service';
@@ -119,10 +119,7 @@ export class DatasourceClient {
     const rangeMs = Math.min(24, Math.max(1, Math.ceil((2 * (endMs - startsAtMs)) / HOUR_MS))) * HOUR_MS;
     const range = { startMs: endMs - rangeMs, endMs, stepMs: rangeMs / 120 };
     try {
-      const rules = await this.evaluator.get(
-        buildRulesPath(labelValue(labels, 'alertname') ?? '', labels),
-        GRAPH_TIMEOUT_MS,
-      );
+      const rules = await this.evaluator.get(buildRulesPath(readAlertName(labels), labels), GRAPH_TIMEOUT_MS);
       const expr = findRuleAlert(readRules(rules, labels), labels)?.rule.query;
       if (expr === undefined) return null;
       const { measured, thresholds } = parseCondition(expr);
@@ -137,7 +134,11 @@ export class DatasourceClient {
     }
   }
 
-  private queryRange(query: string, { startMs, endMs, stepMs }: QueryRange, timeoutMs: number): Promise<RangeQueryData> {
+  private queryRange(
+    query: string,
+    { startMs, endMs, stepMs }: QueryRange,
+    timeoutMs: number,
+  ): Promise<RangeQueryData> {
     const range = { start: `${startMs / 1_000}`, end: `${endMs / 1_000}`, step: `${stepMs / 1_000}` };
     return this.ask('query_range', { query, ...range }, timeoutMs);
   }

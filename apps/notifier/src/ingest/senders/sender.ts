@@ -1,7 +1,7 @@
 import { isHeartbeatName, type Sender } from '@tocsin/api/health';
 import { MINUTE_MS } from '@tocsin/common/time/units';
 import { type Alert, isResolved } from '@tocsin/labels/alert';
-import { labelValue } from '@tocsin/labels/label-set';
+import { readAlertName } from '@tocsin/labels/label-set';
 
 /** What the notifiers know about a program that posts alerts. Times are epoch ms. */
 export interface SenderRecord {
@@ -103,7 +103,7 @@ function chooseAlert(followed: RepeatedAlert | null, alerts: readonly Alert[], n
 }
 
 function getAlertName({ labels }: Alert): string {
-  return (labelValue(labels, 'alertname') ?? '').slice(0, MAX_NAME_LENGTH);
+  return readAlertName(labels).slice(0, MAX_NAME_LENGTH);
 }
 
 /**

@@ -1,5 +1,5 @@
 // Compares the notifications of a backtest's two simulations with each other, and with those that were really sent.
-import { getOrAdd } from '@tocsin/common/collections';
+import { addCount, getOrAdd } from '@tocsin/common/collections';
 import type { Zone } from '@tocsin/go/time/zone';
 import { isNight } from '../../storage/timeline/night';
 import { createPersonTest, type DeliveredPage, listDeliveredPages } from '../../storage/timeline/pages';
@@ -93,7 +93,7 @@ function toOutcome(side: SimulatedSide, period: Period): Outcome {
   const pageCountsByName = new Map<string, number>();
   for (const { fingerprints } of pages) {
     const names = new Set(fingerprints.map((fingerprint) => namesByFingerprint.get(fingerprint) ?? ''));
-    for (const name of names) pageCountsByName.set(name, (pageCountsByName.get(name) ?? 0) + 1);
+    for (const name of names) addCount(pageCountsByName, name);
   }
   return {
     firingsByName: Map.groupBy(firings, getAlertName),

@@ -1,4 +1,4 @@
-import { type Labels, labelValue } from '@tocsin/labels/label-set';
+import { type Labels, labelValue, readAlertName } from '@tocsin/labels/label-set';
 
 /** A span of time in epoch ms. Both ends are inclusive. */
 export interface Period {
@@ -58,7 +58,7 @@ export function compareReceived(a: Firing, b: Firing): number {
 
 /** Returns the `alertname` label, or '' if there is none. */
 export function getAlertName({ labels }: Pick<Firing, 'labels'>): string {
-  return labelValue(labels, 'alertname') ?? '';
+  return readAlertName(labels);
 }
 
 /** Finds firings by their alert and time. */

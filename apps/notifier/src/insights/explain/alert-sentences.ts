@@ -4,7 +4,7 @@ import { describeNoDataEnd } from '@tocsin/api/timeline';
 import { quote } from '@tocsin/go/text/quote';
 import { getFiringSinceMs, NO_DATA, getNoDataEndReason } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
-import { type Labels, formatLabelSet, labelValue } from '@tocsin/labels/label-set';
+import { formatLabelSet, type Labels, labelValue, readAlertName } from '@tocsin/labels/label-set';
 import { type EvaluatedRule, findRuleAlert, getFiresAtMs } from '../../ingest/evaluator-client/rule-lookup';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { resolvedText, whyResolved } from '../../storage/alerts/why-resolved';
@@ -13,7 +13,17 @@ import { findLongestSilence, type Silence } from '../../suppression/silences/sil
 import type { Explanation, InhibitionTrace } from './explanation';
 import { listDifferingLabels, formatNamedLabels } from './look-up-alert';
 import { describeDownTargets, describeMissingSeries, describePendingPeriods, describeValues } from './rule-data-text';
-import { capitalize, formatSetting, formatSpan, formatZonedTime, joinSentences, linkToAlert, type Sentence, sentence, type SentencePart } from './sentence';
+import {
+  capitalize,
+  formatSetting,
+  formatSpan,
+  formatZonedTime,
+  joinSentences,
+  linkToAlert,
+  type Sentence,
+  sentence,
+  type SentencePart,
+} from './sentence';
 import type { GroupTrace, TimeMuteTrace } from './trace-group';
 
 /** Says whether the alert is firing, and why or why not. */
@@ -158,7 +168,7 @@ function similarText(wanted: Labels, similar: NonNullable<Explanation['similar']
 }
 
 function linkTo({ fingerprint, labels }: NonNullable<Explanation['similar']>): SentencePart {
-  return { text: labelValue(labels, 'alertname') ?? '', alert: fingerprint };
+  return { text: readAlertName(labels), alert: fingerprint };
 }
 
 function failureText({ name, lastError = 'unknown error', lastEvaluation }: EvaluatedRule): Sentence {
@@ -167,7 +177,7 @@ function failureText({ name, lastError = 'unknown error', lastEvaluation }: Eval
 }
 
 function whyNot({ rules: lookup, labels, similarRule, unlistedRuleFile, configs }: Explanation): Sentence {
-  const name = labelValue(labels, 'alertname') ?? '';
+  const name = readAlertName(labels);
   switch (lookup.kind) {
     case 'not asked':
       return [];
@@ -238,7 +248,7 @@ function silencedText(silence: Silence, nowMs: number): Sentence {
 }
 
 function inhibitedText(source: InhibitionTrace, inhibited: Labels): Sentence {
- const { rule, labels, equal } = source;
+  const { rule, labels, equal } = source;
   const compared = equal.map((name) => {
     const value = labelValue(labels, name);
     return value === undefined ? `, both without ${name}` : `, same ${name}=${quote(value)}`;

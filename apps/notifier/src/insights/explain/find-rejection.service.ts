@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { DAY_MS } from '@tocsin/common/time/units';
-import { type Labels, labelSetsEqual, labelValue } from '@tocsin/labels/label-set';
+import { type Labels, labelSetsEqual, readAlertName } from '@tocsin/labels/label-set';
 import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
 import { hasLabels } from '../../ingest/evaluator-client/rule-lookup';
 import { FloodsService } from '../../ingest/floods.service';
@@ -72,7 +72,7 @@ export class FindRejectionService {
 
   private findFloodRejection({ labels, groups, nowMs }: Explanation): DatedRejection | undefined {
     const receivers = groups.map(({ group }) => group.route.receiver);
-    const flood = this.floods.findRecent(labelValue(labels, 'alertname') ?? '', receivers);
+    const flood = this.floods.findRecent(readAlertName(labels), receivers);
     if (flood === undefined || flood.atMs > nowMs) return undefined;
     return { atMs: flood.atMs, sender: flood.sender, status: 503, reason: describeShortage([flood]), labelSets: [] };
   }

@@ -3,11 +3,18 @@ import { findLatePush } from '@tocsin/api/pushes';
 import type { ConfigState, Omissions } from '@tocsin/api/reloads';
 import type { Rules } from '@tocsin/api/rules';
 import { findSimilarName } from '@tocsin/common/errors/input-errors';
-import { type Labels, labelValue } from '@tocsin/labels/label-set';
+import { type Labels, labelValue, readAlertName } from '@tocsin/labels/label-set';
 import { DatasourceClient } from '../../ingest/evaluator-client/datasource.client';
 import { EvaluatorClient, loadData } from '../../ingest/evaluator-client/evaluator.client';
 import type { PendingPeriods } from '../../ingest/evaluator-client/pending-periods';
-import { buildRulesPath, type EvaluatedRule, EVALUATOR_TIMEOUT_MS, findRuleAlert, readRules, type RuleLookup } from '../../ingest/evaluator-client/rule-lookup';
+import {
+  buildRulesPath,
+  type EvaluatedRule,
+  EVALUATOR_TIMEOUT_MS,
+  findRuleAlert,
+  readRules,
+  type RuleLookup,
+} from '../../ingest/evaluator-client/rule-lookup';
 import type { Explanation } from './explanation';
 import type { Hint } from './hints/hint';
 import { listLostLabels, type LostLabel } from './hints/lost-labels';
@@ -112,7 +119,7 @@ export class RuleChecksService {
 
   /** Looks for the rule of an alert that the evaluator doesn't know: in a file that it doesn't load, or by its name. */
   private async lookForRule(labels: Labels): Promise<DataFindings> {
-    const search = new URLSearchParams({ alert: labelValue(labels, 'alertname') ?? '' });
+    const search = new URLSearchParams({ alert: readAlertName(labels) });
     const [omissions, similarRule] = await Promise.all([
       loadData<Omissions>(this.evaluator, `api/tocsin/v1/rules/omissions?${search}`),
       this.findSimilarRule(labels),
@@ -132,8 +139,7 @@ export class RuleChecksService {
   private async findSimilarRule(labels: Labels): Promise<string | null> {
     const all = await loadData<Rules>(this.evaluator, 'api/v1/rules?type=alert&exclude_alerts=true');
     const names = all?.groups.flatMap(({ rules }) => rules.map(({ name }) => name)) ?? [];
-    const alertname = labelValue(labels, 'alertname') ?? '';
+    const alertname = readAlertName(labels);
     return names.includes(alertname) ? null : findSimilarName(alertname, names);
   }
-
 }

@@ -3,9 +3,10 @@ import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import { comparePositions, formatFindings, type YamlFinding } from '@tocsin/config/yaml-document';
 import { toYamlValues } from '@tocsin/config/yaml-values';
+import type { Failure } from '@tocsin/go/failure';
 
 /** A file's parsed content, or its errors with one line each, including file, line, and column. */
-export type LoadedFile<Value> = { ok: true; value: Value } | { ok: false; error: string };
+export type LoadedFile<Value> = { ok: true; value: Value } | Failure;
 
 type Parsed = { ok: true } | { ok: false; errors: readonly InputError[] };
 

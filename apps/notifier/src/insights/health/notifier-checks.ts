@@ -1,6 +1,7 @@
 import type { FailedReload } from '@tocsin/api/reloads';
 import type { HealthText, Member, Sender } from '@tocsin/api/health';
 import type { ShadowReport } from '@tocsin/api/shadow';
+import { sumBy } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { type CheckResult, type Finding, formatNames, toPendingResult, toResult } from './check-result';
@@ -162,7 +163,7 @@ export function checkProcesses(members: readonly Member[]): CheckResult[] {
     return report?.unhandledErrors ? [{ name: `${role} ${report.hostname}`, errors: report.unhandledErrors }] : [];
   });
   if (affected.length === 0) return [];
-  const total = affected.reduce((sum, { errors }) => sum + errors, 0);
+  const total = sumBy(affected, ({ errors }) => errors);
   const errors = formatCount(total, 'unhandled error');
   const names = formatNames(affected.map(({ name }) => name));
   const detail = [`Background work may have stopped after ${errors}. Save the log, and restart ${names}.`];

@@ -1,6 +1,6 @@
 // Counts pages by person and by alert name.
 import type { AlertLoad, EscalationDay, Insights, PersonLoad, Report } from '@tocsin/api/report';
-import { getOrAdd } from '@tocsin/common/collections';
+import { addCount, getOrAdd, sumBy } from '@tocsin/common/collections';
 import { toLocalMs } from '@tocsin/common/time/local-time';
 import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { Zone } from '@tocsin/go/time/zone';
@@ -61,7 +61,7 @@ export class Load {
       if (page.atMs < this.fromMs) return;
       const { night } = this.calendar.locate(page.atMs);
       const pagesByNight = getOrAdd(this.byPerson, page.receiver, () => new Map<string | null, number>());
-      pagesByNight.set(night, (pagesByNight.get(night) ?? 0) + 1);
+      addCount(pagesByNight, night);
       addPage(this.total, outcome, night);
       for (const name of listAlertNames(page)) addPage(getOrAdd(this.byAlertName, name, createTally), outcome, night);
     };
@@ -106,7 +106,7 @@ export function toAlertLoad(alertname: string, tally: Tally): AlertLoad {
 /** Returns one row for each person, most pages first. */
 export function listPeople({ byPerson }: Load): PersonLoad[] {
   const people = Array.from(byPerson, ([name, pagesByNight]) => {
-    const pages = [...pagesByNight.values()].reduce((sum, count) => sum + count, 0);
+    const pages = sumBy(pagesByNight.values(), (count) => count);
     const nightsInterrupted = pagesByNight.has(null) ? pagesByNight.size - 1 : pagesByNight.size;
     return { name, pages, atNight: pages - (pagesByNight.get(null) ?? 0), nightsInterrupted };
   });

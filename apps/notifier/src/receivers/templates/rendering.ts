@@ -1,4 +1,5 @@
 import { describeError } from '@tocsin/common/log/log';
+import type { Failure } from '@tocsin/go/failure';
 import { escapeHtml } from '@tocsin/go/text/escape';
 import { buildFallbackMessage, type FallbackMessage } from './fallback-message';
 import type { NotificationFacts } from './notification-facts';
@@ -21,7 +22,7 @@ export type RenderResult<T> =
   /** `fallbackReason` is the error that caused a fallback message, or null if the configured templates worked. */
   | { readonly ok: true; readonly message: T; readonly fallbackReason: string | null }
   /** Even the fallback message failed. */
-  | { readonly ok: false; readonly error: string };
+  | Failure;
 
 /**
  * Builds a message with `make`. If that throws, usually because of a template, it builds a fallback message instead, so

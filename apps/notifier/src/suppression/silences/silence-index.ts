@@ -1,4 +1,4 @@
-import { appendTo, getOrAdd } from '@tocsin/common/collections';
+import { addCount, appendTo, getOrAdd } from '@tocsin/common/collections';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { type RegexShape, analyzeRegexLiterals } from '@tocsin/labels/matchers/label-regex';
 import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
@@ -234,9 +234,7 @@ class TextIndex<Entry> {
   }
 
   private count(length: number, more: number): void {
-    const left = (this.lengths.get(length) ?? 0) + more;
-    if (left > 0) this.lengths.set(length, left);
-    else this.lengths.delete(length);
+    if (addCount(this.lengths, length, more) <= 0) this.lengths.delete(length);
   }
 }
 

@@ -1,3 +1,4 @@
+import { sumBy } from '@tocsin/common/collections';
 import { quote } from '@tocsin/go/text/quote';
 import { GO_ZERO_TIME_MS } from '@tocsin/go/time/rfc3339';
 import { isValidLabelName, type LabelNameMode } from '@tocsin/labels/label-set';
@@ -69,8 +70,8 @@ export function getSilenceSizeBytes(silence: Silence, retentionMs: number): numb
     timeField(silence.updatedAtMs) +
     textField(silence.createdBy) +
     textField(silence.comment) +
-    sum(Object.keys(annotations), (name) => field(mapEntryText(name) + mapEntryText(annotations[name] ?? ''))) +
-    sum(silence.matcherSets, (set) => field(sum(set, (matcher) => field(matcherSize(matcher)))));
+    sumBy(Object.keys(annotations), (name) => field(mapEntryText(name) + mapEntryText(annotations[name] ?? ''))) +
+    sumBy(silence.matcherSets, (set) => field(sumBy(set, (matcher) => field(matcherSize(matcher)))));
   return field(body) + timeField(silence.endsAtMs + retentionMs);
 }
 
@@ -111,8 +112,4 @@ function varint(value: number): number {
   let bytes = 1;
   for (let rest = value; rest >= 128; rest = Math.floor(rest / 128)) bytes++;
   return bytes;
-}
-
-function sum<Item>(items: readonly Item[], sizeOf: (item: Item) => number): number {
-  return items.reduce((total, item) => total + sizeOf(item), 0);
 }

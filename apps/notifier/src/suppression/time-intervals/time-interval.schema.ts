@@ -1,4 +1,5 @@
 import { custom, type Decoder, list, object, optional, string, withDefault } from '@tocsin/config/decode';
+import type { Failure } from '@tocsin/go/failure';
 import { parseInteger } from '@tocsin/go/number/parse-number';
 import { quote } from '@tocsin/go/text/quote';
 import { monthNames, weekdayNames } from '@tocsin/go/time/civil';
@@ -11,9 +12,9 @@ export interface NamedInterval {
   readonly elements: readonly TimeInterval[];
 }
 
-type Parsed<T> = { ok: true; value: T } | { ok: false; error: string };
+type Parsed<T> = { ok: true; value: T } | Failure;
 
-const failed = (error: string): { ok: false; error: string } => ({ ok: false, error });
+const failed = (error: string): Failure => ({ ok: false, error });
 
 const clockTime = /^(?:([01][0-9]|2[0-3]):([0-5][0-9])|24:00)$/;
 

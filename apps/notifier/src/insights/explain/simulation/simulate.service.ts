@@ -4,6 +4,7 @@ import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { runInSlices } from '@tocsin/common/time/slices';
 import { formatFinding } from '@tocsin/config/yaml-document';
+import type { Failure } from '@tocsin/go/failure';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { decodeConfig } from '../../../config/check-config';
 import { compileConfig } from '../../../config/compile-config';
@@ -13,7 +14,7 @@ import { SimulatedNotifier } from './simulated-notifier.task';
 import type { Scenario, Simulation, SimulationResult } from './simulation';
 
 /** A parsed configuration, or its errors with one line each. */
-export type SimulatedConfig = { ok: true; config: NotifierConfig } | { ok: false; error: string };
+export type SimulatedConfig = { ok: true; config: NotifierConfig } | Failure;
 
 /** Runs simulations on the calling thread. A server must use `PreviewClient` instead, which runs them in a worker. */
 @Injectable()
@@ -43,5 +44,4 @@ export class SimulateService {
   simulateWithin(maxWork: number, config: NotifierConfig, scenario: Scenario): Promise<SimulationResult> {
     return new SimulatedNotifier(config, scenario, this.metrics).runWithin(maxWork);
   }
-
 }

@@ -1,3 +1,5 @@
+import type { Failure } from '@tocsin/go/failure';
+
 /** One mailbox of an address header, such as `Ops <ops@example.org>`. */
 export interface EmailAddress {
   /** The display name; '' for none. */
@@ -6,8 +8,7 @@ export interface EmailAddress {
 }
 
 /** The result of parsing an address list. On success, it contains at least one address. */
-export type ParsedAddresses =
-  { readonly ok: true; readonly addresses: readonly EmailAddress[] } | { readonly ok: false; readonly error: string };
+export type ParsedAddresses = { readonly ok: true; readonly addresses: readonly EmailAddress[] } | Failure;
 
 /**
  * Parses a `To` or `From` header, such as `Ops <ops@example.org>, oncall@example.org`, including comments and groups.

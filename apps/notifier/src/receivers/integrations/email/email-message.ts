@@ -5,6 +5,7 @@ import {
   isPlainHeaderValue,
   encodeQuotedPrintable,
 } from '@tocsin/go/encoding/mime-encoding';
+import type { Failure } from '@tocsin/go/failure';
 import type { NotificationFacts } from '../../templates/notification-facts';
 import type { Rendering } from '../../templates/rendering';
 import { type ParsedAddresses, parseAddresses, parseStrictAddressList } from './email-addresses';
@@ -47,11 +48,7 @@ const DEFAULT_SUBJECT = '{{ template "email.default.subject" . }}';
 const HEADERS_FOR_PEOPLE = { 'Auto-Submitted': 'auto-generated' };
 
 /** Renders an email with its envelope. Returns an error if an address is invalid. Source: Alertmanager, `email`. */
-export function buildEmail(
-  config: EmailConfig,
-  rendering: Rendering,
-  origin: EmailOrigin,
-): RenderedEmail | { readonly ok: false; readonly error: string } {
+export function buildEmail(config: EmailConfig, rendering: Rendering, origin: EmailOrigin): RenderedEmail | Failure {
   const { facts, fallback } = rendering;
   const sender = rendering.required(config.from, "'from'");
   const recipients = rendering.required(config.to, "'to'");
