@@ -28,6 +28,11 @@ export function omitEmpty<T>(value: T): T | undefined {
   return Array.isArray(value) && value.length === 0 ? undefined : value;
 }
 
+/** Returns `,"name":value`, which continues the text of a JSON object, or '' if `value` is undefined. Not HTML-safe. */
+export function formatOptionalMember(name: string, value: unknown): string {
+  return value === undefined ? '' : `,"${name}":${JSON.stringify(value)}`;
+}
+
 /** Adds Go's escapes to the output of `JSON.stringify`. Replaces unpaired surrogates by `invalid`. */
 export function escapeJson(json: string, invalid = '\ufffd'): string {
   const escaped = special.test(json) ? json.replace(specials, escapeChar) : json;

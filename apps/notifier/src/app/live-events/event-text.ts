@@ -2,6 +2,7 @@
 // so that it can reuse the cached JSON of their labels.
 import type * as api from '@tocsin/api/live-events';
 import { appendTo } from '@tocsin/common/collections';
+import { formatOptionalMember, omitEmpty } from '@tocsin/go/encoding/json';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { encodeLabelsJson } from '@tocsin/http/requests/json-text';
 import { getFiringSinceMs, serializePublicTexts } from '@tocsin/labels/alert';
@@ -77,17 +78,20 @@ function event(name: string, data: string): string {
   return `event: ${name}\ndata: ${data}\n\n`;
 }
 
+const OPTIONAL_GROUP_FIELDS = [
+  'mutedBy',
+  'failed',
+  'retrying',
+  'unreachable',
+  'nextPageAt',
+  'hasEscalationPolicy',
+] as const;
+
 /** Serializes a group as `api.Group`. */
 function groupJson(group: LiveGroup): string {
-  const { id, route, receiver, labels, mutedBy, failed, retrying, unreachable, nextPageAt } = group;
-  const muted = mutedBy.length === 0 ? '' : `,"mutedBy":${JSON.stringify(mutedBy)}`;
-  const failures = failed.length === 0 ? '' : `,"failed":${JSON.stringify(failed)}`;
-  const retries = retrying.length === 0 ? '' : `,"retrying":${JSON.stringify(retrying)}`;
-  const people = unreachable === '' ? '' : `,"unreachable":${JSON.stringify(unreachable)}`;
-  const nextPage = nextPageAt === 0 ? '' : `,"nextPageAt":${nextPageAt}`;
-  const policy = group.hasEscalationPolicy ? ',"hasEscalationPolicy":true' : '';
-  const text = `{"id":"${id}","route":"${route}","receiver":${JSON.stringify(receiver)},"labels":${encodeLabelsJson(labels)}`;
-  return `${text}${muted}${failures}${retries}${people}${nextPage}${policy}}`;
+  const { id, route, receiver, labels } = group;
+  const optional = OPTIONAL_GROUP_FIELDS.map((name) => formatOptionalMember(name, omitEmpty(group[name]))).join('');
+  return `{"id":"${id}","route":"${route}","receiver":${JSON.stringify(receiver)},"labels":${encodeLabelsJson(labels)}${optional}}`;
 }
 
 /** Serializes an alert as `api.Alert`. */
@@ -98,8 +102,8 @@ function alertJson(item: LiveAlert): string {
     `{"fingerprint":"${fingerprint}","labels":${encodeLabelsJson(labels)},"annotations":${encodeLabelsJson(annotations)},` +
     `"startsAt":${getFiringSinceMs(alert)},"groups":${JSON.stringify(groups.map(({ id }) => id))}` +
     serializePublicTexts(alert, 'omit empty') +
-    (silencedBy.length === 0 ? '' : `,"silencedBy":${JSON.stringify(silencedBy)}`) +
-    (inhibitedBy === null ? '' : `,"inhibitedBy":"${inhibitedBy}"`) +
+    formatOptionalMember('silencedBy', omitEmpty(silencedBy)) +
+    formatOptionalMember('inhibitedBy', omitEmpty(inhibitedBy)) +
     (isUndelivered ? ',"undelivered":true' : '') +
     (acknowledgements.size === 0 ? '' : `,"acknowledgements":${acknowledgementsJson(acknowledgements)}`) +
     '}'

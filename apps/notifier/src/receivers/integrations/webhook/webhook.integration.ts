@@ -1,6 +1,6 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
-import { encodeJson, escapeJson, encodeStringMap } from '@tocsin/go/encoding/json';
+import { encodeJson, encodeStringMap, escapeJson, formatOptionalMember, omitEmpty } from '@tocsin/go/encoding/json';
 import { quoteMeta } from '@tocsin/go/text/quote';
 import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';
 import { serializePublicTexts } from '@tocsin/labels/alert';
@@ -117,7 +117,7 @@ function encodeTail(
   encodeLabels: (labels: Labels) => string,
 ): string {
   const { notification } = facts;
-  const { loudness, why } = notification;
+  const { acknowledgement, loudness, why } = notification;
   return (
     `],"notification_reason":"${notification.reason}"` +
     `,"groupLabels":${encodeStringMap(notification.groupLabels)}` +
@@ -127,20 +127,18 @@ function encodeTail(
     `,"externalURL":${JSON.stringify(facts.externalUrl)},"version":"${version}"` +
     `,"groupKey":${JSON.stringify(notification.groupKey)},"truncatedAlerts":${truncated}` +
     `${Object.keys(metadata).length === 0 ? '' : `,"metadata":${encodeStringMap(metadata)}`}` +
-    `${facts.suppression === '' ? '' : `,"suppression":${JSON.stringify(facts.suppression)}`}` +
-    `${acknowledgementJson(notification.acknowledgement)}` +
-    `${loudness === undefined ? '' : `,"loudness":"${loudness}"`}` +
-    `${why === undefined ? '' : `,"why":${JSON.stringify(why)}`}` +
-    `${fallback === null ? '' : `,"plainMessage":${JSON.stringify(fallback.body)}`}}\n`
+    formatOptionalMember('suppression', omitEmpty(facts.suppression)) +
+    formatOptionalMember('acknowledgement', acknowledgement && acknowledgementJson(acknowledgement)) +
+    formatOptionalMember('loudness', loudness) +
+    formatOptionalMember('why', why) +
+    formatOptionalMember('plainMessage', fallback?.body) +
+    '}\n'
   );
 }
 
-function acknowledgementJson(acknowledgement: NotifiedAcknowledgement | undefined): string {
-  if (acknowledgement === undefined) return '';
-  const { by, atMs, note, untilMs, unacknowledged } = acknowledgement;
-  const until = untilMs === null ? {} : { until: formatRfc3339Nano(untilMs, 0) };
-  const others = unacknowledged === undefined ? {} : { unacknowledged: unacknowledged.length };
-  return `,"acknowledgement":${JSON.stringify({ by, at: formatRfc3339Nano(atMs, 0), note, ...until, ...others })}`;
+function acknowledgementJson({ by, atMs, note, untilMs, unacknowledged }: NotifiedAcknowledgement): object {
+  const until = untilMs === null ? undefined : formatRfc3339Nano(untilMs, 0);
+  return { by, at: formatRfc3339Nano(atMs, 0), note, until, unacknowledged: unacknowledged?.length };
 }
 
 function alertJson(alert: NotifiedAlert, encodeLabels: (labels: Labels) => string): string {
@@ -152,8 +150,9 @@ function alertJson(alert: NotifiedAlert, encodeLabels: (labels: Labels) => strin
     `,"annotations":${encodeLabels(alert.annotations)}` +
     `,"startsAt":"${formatRfc3339Nano(alert.startsAtMs, alert.startsAtOffsetMin)}","endsAt":"${endsAt}"` +
     `${serializePublicTexts(alert, 'keep empty')},"fingerprint":"${alert.fingerprint}"` +
-    `${resolution === undefined || resolution.isInferred ? '' : `,"resolution":${JSON.stringify(resolution.text)}`}` +
-    `${alert.acknowledgedBy === undefined ? '' : `,"acknowledgedBy":${JSON.stringify(alert.acknowledgedBy)}`}}`
+    formatOptionalMember('resolution', resolution?.isInferred ? undefined : resolution?.text) +
+    formatOptionalMember('acknowledgedBy', alert.acknowledgedBy) +
+    '}'
   );
 }
 
