@@ -1,4 +1,4 @@
-import type { IntegrationSummary } from '@tocsin/api/explain';
+import type { IntegrationSummary } from '@tocsin/api/explanation';
 import { formatCount } from '@tocsin/common/format-count';
 import { getFiringSinceMs, isResolved } from '@tocsin/labels/alert';
 import { filterOpenAlerts } from '../../dispatch/flush-steps/notify-of-changes';
@@ -24,6 +24,18 @@ export interface DeliveryExplanation {
   /** Why the notification is missing or late, for the explanation's first sentence. An error needs no hint. */
   readonly hint?: Hint;
 }
+
+/** Creates a template tag that works like `sentence`, and returns the explanation of a delivery in this state. */
+function createTag(state: DeliveryState): (...template: Parameters<typeof sentence>) => DeliveryExplanation {
+  return (...template) => ({ state, sentence: sentence(...template) });
+}
+
+export const asNotified = createTag('notified');
+export const asScheduled = createTag('scheduled');
+export const asSuppressed = createTag('suppressed');
+export const asFailing = createTag('failing');
+export const asNotSent = createTag('not sent');
+export const asUnknown = createTag('unknown');
 
 /** The explanation for one integration, or for a receiver that has none. */
 export interface Delivery extends DeliveryExplanation {
@@ -80,12 +92,12 @@ export function explainPendingDelivery(subject: DeliverySubject): DeliveryExplan
       sinceMs: lastFailed.earlier?.sinceMs ?? lastFailed.atMs,
     };
     const later = atMs >= deadlineMs ? nextNotification(subject) : sentence` ${next}`;
-    return { state: 'failing', sentence: sentence`${what}: ${failures}.${earlierText(earlier)}${later}` };
+    return asFailing`${what}: ${failures}.${earlierText(earlier)}${later}`;
   }
   const reason = waitReason(integration, pending, nowMs);
-  if (reason !== null) return { state: 'scheduled', sentence: sentence`${what}: ${reason}. ${next}` };
+  if (reason !== null) return asScheduled`${what}: ${reason}. ${next}`;
   const times = sentence`since ${{ atMs: decidedAtMs }}, until ${{ atMs: deadlineMs }} at the latest`;
-  return { state: 'scheduled', sentence: sentence`Being sent ${times}.` };
+  return asScheduled`Being sent ${times}.`;
 }
 
 /** Returns the start of the sentence, which says which notification wasn't delivered. */
@@ -122,7 +134,8 @@ export function explainFailedDelivery(subject: DeliverySubject): DeliveryExplana
   const { lastFailed: failed, lastNotified } = integration.record;
   if (failed === null || failed.atMs < getFiringSinceMs(alert)) return null;
   if (failed.sequence < (lastNotified?.sequence ?? 0)) return null;
-  const how = failed.attempts === 0 ? 'before an attempt could finish' : `after ${formatCount(failed.attempts, 'attempt')}`;
+  const how =
+    failed.attempts === 0 ? 'before an attempt could finish' : `after ${formatCount(failed.attempts, 'attempt')}`;
   const failure = sentence`failed at ${{ atMs: failed.atMs }} ${how}${{ error: failed.error }}`;
   const earlier = earlierText(failed.earlier);
   // A sequence number doubles as the time of the flush, so this tests whether the failed notification was created while
@@ -130,13 +143,10 @@ export function explainFailedDelivery(subject: DeliverySubject): DeliveryExplana
   if (isResolved(alert, nowMs) && failed.sequence < alert.endsAtMs) {
     if (lastNotified !== null && isAlertOpen(lastNotified, alert)) return null;
     const which = failed.reason === 'first notification' ? 'the first notification' : 'its notification';
-    return {
-      state: 'failing',
-      sentence: sentence`Not notified: ${which} ${failure}, then the alert resolved.${earlier}`,
-    };
+    return asFailing`Not notified: ${which} ${failure}, then the alert resolved.${earlier}`;
   }
   const what = notDelivered(subject, true);
-  return { state: 'failing', sentence: sentence`${what}: ${failure}.${earlier}${nextNotification(subject)}` };
+  return asFailing`${what}: ${failure}.${earlier}${nextNotification(subject)}`;
 }
 
 function earlierText(earlier: FailedNotification['earlier'] | null): Sentence {

@@ -14,13 +14,19 @@ import {
 import { readSuppressionText } from '../../storage/timeline/alert-events';
 import { describeSuppressions } from './alert-sentences';
 import {
+  asFailing,
+  asNotified,
+  asNotSent,
+  asScheduled,
+  asSuppressed,
+  asUnknown,
   type DeliveryExplanation,
+  type DeliverySubject,
   describePages,
   explainFailedDelivery,
+  explainPendingDelivery,
   isAlertListed,
   isAlertOpen,
-  type DeliverySubject,
-  explainPendingDelivery,
 } from './delivery-explanation';
 import type { Explanation, LaterExplanation } from './explanation';
 import type { Hint } from './hints/hint';
@@ -49,10 +55,7 @@ function describeDelivery(
   const { nowMs, alert, isFiring, ended, past, rejection } = explanation;
   const suppression = describeSuppressions(explanation, group);
   if (alert === null && rejection !== null && rejection.labelSets.length > 0) {
-    return {
-      state: 'not sent',
-      sentence: sentence`Not notified: the alert was rejected at ${{ atMs: rejection.atMs }}.`,
-    };
+    return asNotSent`Not notified: the alert was rejected at ${{ atMs: rejection.atMs }}.`;
   }
   if (alert === null) return explainIfItFired(explanation, group, integration, suppression);
   if (explanation.later !== null) return explainFutureDelivery(explanation.later, group, integration, suppression);
@@ -70,14 +73,9 @@ function describeDelivery(
 
 /** Explains why nothing is sent for a group that has no integrations to notify. */
 export function explainMissingIntegrations({ group: { route }, uncovered }: GroupTrace): DeliveryExplanation {
-  if (uncovered.length > 0)
-    return {
-      state: 'failing',
-      sentence: sentence`Not notified: no one is on call in schedule ${uncovered.join(', ')}.`,
-    };
+  if (uncovered.length > 0) return asFailing`Not notified: no one is on call in schedule ${uncovered.join(', ')}.`;
   return {
-    state: 'not sent',
-    sentence: sentence`Not sent: the receiver ${route.receiver} has no integrations.`,
+    ...asNotSent`Not sent: the receiver ${route.receiver} has no integrations.`,
     hint: { kind: 'no integrations', clause: sentence`routed to ${route.receiver}, which has no integrations` },
   };
 }
@@ -96,7 +94,7 @@ const USUAL_WAIT_MS = 60_000;
 
 /** Explains that the first notification about a firing alert is waiting for its group's timer. */
 function explainWaitForFlush(group: GroupTrace, nowMs: number): DeliveryExplanation {
-  const waiting = { state: 'scheduled', sentence: sentence`Will be notified ${nextFlush(group, nowMs)}.` } as const;
+  const waiting = asScheduled`Will be notified ${nextFlush(group, nowMs)}.`;
   if (group.nextFlushMs - nowMs <= USUAL_WAIT_MS) return waiting;
   const clause = sentence`not notified until ${{ atMs: group.nextFlushMs }} (${timerText(group)})`;
   return { ...waiting, hint: { kind: 'setting', clause } };
@@ -141,35 +139,32 @@ function explainFutureDelivery(
   if (!isNotified && atMs !== null && atMs > current.nowMs) {
     const { afterMs } = integration.firstPage ?? { afterMs: 0 };
     const when = afterMs > 0 ? stepText({ atMs: atMs + afterMs, afterMs }) : sentence`at ${{ atMs }}`;
-    return { state: 'scheduled', sentence: sentence`If it still fires then, a notification will be sent ${when}.` };
+    return asScheduled`If it still fires then, a notification will be sent ${when}.`;
   }
   if (suppression !== null) {
-    const text = sentence`If it still fires then, no notification will be sent: ${suppression}.`;
-    return { state: 'suppressed', sentence: text };
+    return asSuppressed`If it still fires then, no notification will be sent: ${suppression}.`;
   }
   const currentGroup = current.groups.find((one) => one.group.id === group.id);
   const now = currentGroup?.integrations.find(({ key }) => key === integration.key);
   if (currentGroup !== undefined && now !== undefined) return explainDelivery(current, currentGroup, now);
-  const text = sentence`If it still fires then and no one acknowledges, a notification will be sent: ${integration.receiver} is on call.`;
-  return { state: 'scheduled', sentence: text };
+  return asScheduled`If it still fires then and no one acknowledges, a notification will be sent: ${integration.receiver} is on call.`;
 }
 
 function explainFiringAlert(subject: DeliverySubject): DeliveryExplanation {
   const { alert, group, integration, suppression, nowMs } = subject;
   const { lastNotified: last } = integration.record;
   const isNotified = last !== null && isAlertListed(last, last.firing, alert);
-  if (suppression !== null)
-    return { state: 'suppressed', sentence: sentence`${beforeSuppression(subject)}${suppression}.` };
+  if (suppression !== null) return asSuppressed`${beforeSuppression(subject)}${suppression}.`;
   const waiting = explainWaitForStep(subject);
   if (waiting !== null) return waiting;
   const failed = explainFailedDelivery(subject);
   if (failed !== null) return failed;
   if (!isNotified && integration.isOffDuty) {
-    return { state: 'not sent', sentence: sentence`Not notified: ${integration.receiver} is not on call now.` };
+    return asNotSent`Not notified: ${integration.receiver} is not on call now.`;
   }
   const wasEverPaged = integration.isOwn || last?.calledAtMs !== undefined;
   if (!isNotified && !wasEverPaged && group.called.length > 0) {
-    return { state: 'failing', sentence: sentence`Not notified: ${group.called}.` };
+    return asFailing`Not notified: ${group.called}.`;
   }
   if (!isNotified) return explainWaitForFlush(group, nowMs);
   if (integration.isBeyondMaxAlerts) return explainMaxAlerts(integration, last);
@@ -178,7 +173,7 @@ function explainFiringAlert(subject: DeliverySubject): DeliveryExplanation {
   if (acknowledgement !== null && isKnown) return explainAcknowledged(acknowledgement);
   const wasPaged = !integration.isOwn && !integration.isOffDuty && group.called.length > 0;
   const next = wasPaged ? describePages(subject) : sentence` ${describeNextNotification(subject)}`;
-  return { state: 'notified', sentence: sentence`Notified ${sentText(last)}.${next}` };
+  return asNotified`Notified ${sentText(last)}.${next}`;
 }
 
 function sentText({ atMs, fallbackReason }: DeliveredNotification): Sentence {
@@ -228,22 +223,22 @@ function explainResolvedAlert(subject: DeliverySubject): DeliveryExplanation {
   const isSent = last !== null && isAlertListed(last, last.resolved, alert);
   if (last === null || !(isSent || isAlertOpen(last, alert))) return explainNeverNotified(subject, resolved);
   if (!sendResolved) {
-    const text = sentence`Notified ${firingTime(last, alert)}, but not that ${resolved} (send_resolved: false).`;
+    const explained = asNotSent`Notified ${firingTime(last, alert)}, but not that ${resolved} (send_resolved: false).`;
     const clause = sentence`${describeIntegration(integration.key)} wasn't notified, because it has send_resolved: false`;
-    return { state: 'not sent', sentence: text, hint: { kind: 'setting', clause } };
+    return { ...explained, hint: { kind: 'setting', clause } };
   }
   if (isSent && integration.isBeyondMaxAlerts) return explainMaxAlerts(integration, last);
-  if (isSent) return { state: 'notified', sentence: sentence`${notification} sent ${sentText(last)}.` };
+  if (isSent) return asNotified`${notification} sent ${sentText(last)}.`;
   const failed = explainFailedDelivery(subject);
   if (failed !== null) return failed;
   if (suppression !== null && onMuted === 'ignore') {
-    return { state: 'suppressed', sentence: sentence`Notified, but not that ${resolved}: ${suppression}.` };
+    return asSuppressed`Notified, but not that ${resolved}: ${suppression}.`;
   }
   if (alert.settledIn.includes(group.group.id)) {
     const why = subject.past.map(readSuppressionText).find(Boolean) ?? 'suppressed';
-    return { state: 'suppressed', sentence: sentence`Notified, but not that ${resolved}: it was ${why}.` };
+    return asSuppressed`Notified, but not that ${resolved}: it was ${why}.`;
   }
-  return { state: 'scheduled', sentence: sentence`${notification} will be sent ${nextFlush(group, nowMs)}.` };
+  return asScheduled`${notification} will be sent ${nextFlush(group, nowMs)}.`;
 }
 
 /** Says when the receiver was last notified that the alert is firing, as far as the record shows. */
@@ -265,14 +260,12 @@ function explainNeverNotified(subject: DeliverySubject, resolved: Sentence): Del
   if (failed !== null) return failed;
   const past = subject.past.filter((event) => event.group === group.group.id);
   const sent = past.find((event) => event.kind === 'delivered' && event.integration === integration.key);
-  if (sent !== undefined) return { state: 'notified', sentence: sentence`Last notified at ${{ atMs: sent.atMs }}.` };
+  if (sent !== undefined) return asNotified`Last notified at ${{ atMs: sent.atMs }}.`;
   const why = past.map(readSuppressionText).find(Boolean);
   if (why) return explainUnsent('suppressed', sentence`${resolved} while it was ${why}`);
-  if (suppression !== null)
-    return { state: 'suppressed', sentence: sentence`Not notified: ${resolved}, and is ${suppression}.` };
+  if (suppression !== null) return asSuppressed`Not notified: ${resolved}, and is ${suppression}.`;
   if (past.length === 0 && last !== null && last.atMs >= alert.startsAtMs) {
-    const text = sentence`Unknown: its record was replaced by the group's notification at ${{ atMs: last.atMs }}.`;
-    return { state: 'unknown', sentence: text };
+    return asUnknown`Unknown: its record was replaced by the group's notification at ${{ atMs: last.atMs }}.`;
   }
   const { groupWaitMs, groupIntervalMs } = group.group.route;
   const { afterMs } = integration.firstPage ?? { afterMs: 0 };
@@ -284,7 +277,7 @@ function explainNeverNotified(subject: DeliverySubject, resolved: Sentence): Del
     ? sentence`${resolved}, before a notification was due (${formatSetting(name, timerMs)})`
     : sentence`${resolved} before a notification was sent`;
   // It is normal that an alert resolves before a later step of the escalation policy.
-  if (!integration.isOwn && afterMs > 0) return { state: 'not sent', sentence: sentence`Not notified: ${reason}.` };
+  if (!integration.isOwn && afterMs > 0) return asNotSent`Not notified: ${reason}.`;
   return explainUnsent('not sent', reason);
 }
 
@@ -293,12 +286,8 @@ function explainMaxAlerts(
   { atMs, firing, resolved }: DeliveredNotification,
 ): DeliveryExplanation {
   const total = firing.length + resolved.length;
-  const text = sentence`Not sent: the notification at ${{ atMs }} lists only ${maxAlerts} of ${total} alerts (max_alerts: ${maxAlerts}).`;
-  return {
-    state: 'not sent',
-    sentence: text,
-    hint: toHint(sentence`cut from its notification (max_alerts: ${maxAlerts})`),
-  };
+  const explained = asNotSent`Not sent: the notification at ${{ atMs }} lists only ${maxAlerts} of ${total} alerts (max_alerts: ${maxAlerts}).`;
+  return { ...explained, hint: toHint(sentence`cut from its notification (max_alerts: ${maxAlerts})`) };
 }
 
 /** Returns, for example, `at 12:00:30, in 9s (group_wait 30s)`. */
@@ -332,17 +321,16 @@ function explainWaitForStep({ group, integration, nowMs }: DeliverySubject): Del
   const { isOwn, firstPage, record } = integration;
   if (isOwn || openFingerprints(record.lastNotified).length > 0) return null;
   if (group.acknowledgement !== null) {
-    return { state: 'suppressed', sentence: sentence`Not notified: ${acknowledgedText(group.acknowledgement)}.` };
+    return asSuppressed`Not notified: ${acknowledgedText(group.acknowledgement)}.`;
   }
   if (firstPage === null || firstPage.afterMs === 0) return null;
   const inTime = formatSpan(firstPage.atMs - nowMs);
-  return { state: 'scheduled', sentence: sentence`Will be notified ${stepText(firstPage, `, in ${inTime},`)}.` };
+  return asScheduled`Will be notified ${stepText(firstPage, `, in ${inTime},`)}.`;
 }
 
 /** Explains that the integration was notified of both the alert and its acknowledgement. */
 function explainAcknowledged(acknowledgement: AcknowledgementSummary): DeliveryExplanation {
-  const text = sentence`Notified. No repeats, because it was ${acknowledgedText(acknowledgement)}.`;
-  return { state: 'notified', sentence: text };
+  return asNotified`Notified. No repeats, because it was ${acknowledgedText(acknowledgement)}.`;
 }
 
 /** Returns, for example, `at 12:10:30 if no one acknowledges (after 10m)`. */

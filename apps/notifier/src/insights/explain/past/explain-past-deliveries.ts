@@ -11,7 +11,16 @@ import type { StoredAlert } from '../../../storage/alerts/alert-store';
 import { readSuppressionText } from '../../../storage/timeline/alert-events';
 import type { TimelineEvent } from '../../../storage/timeline/timeline-event';
 import { describeSuppressions } from '../alert-sentences';
-import type { Delivery, DeliveryExplanation } from '../delivery-explanation';
+import {
+  asFailing,
+  asNotified,
+  asNotSent,
+  asScheduled,
+  asSuppressed,
+  asUnknown,
+  type Delivery,
+  type DeliveryExplanation,
+} from '../delivery-explanation';
 import { explainMissingIntegrations } from '../explain-delivery';
 import type { EarlierTime, Explanation } from '../explanation';
 import { formatSetting, type Sentence, sentence } from '../sentence';
@@ -69,17 +78,17 @@ function explainIntegration(group: PastGroup, key: string): DeliveryExplanation 
   const at = { atMs: last.atMs };
   if (last.kind !== 'delivered') {
     const error = getFailureReason(last);
-    return { state: 'failing', sentence: sentence`Not delivered: an attempt failed at ${at}${{ error }}.` };
+    return asFailing`Not delivered: an attempt failed at ${at}${{ error }}.`;
   }
   const resolved = (last.detail?.['resolved'] ?? []) as readonly string[];
   if (resolved.includes(group.alert.fingerprint)) {
-    return { state: 'notified', sentence: sentence`Resolved notification sent at ${at}.` };
+    return asNotified`Resolved notification sent at ${at}.`;
   }
   const first = own.findLast(({ kind }) => kind === 'delivered') ?? last;
   const times = first === last ? sentence`${at}` : sentence`${{ atMs: first.atMs }}, and last at ${at}`;
   const reason = group.explanation.isFiring ? describeBlocker(group) : null;
-  if (reason === null) return { state: 'notified', sentence: sentence`Notified at ${times}.` };
-  return { state: 'suppressed', sentence: sentence`Notified at ${times}, but not again: ${reason}.` };
+  if (reason === null) return asNotified`Notified at ${times}.`;
+  return asSuppressed`Notified at ${times}, but not again: ${reason}.`;
 }
 
 function explainUnsent(group: PastGroup, key: string | null): DeliveryExplanation {
@@ -87,24 +96,21 @@ function explainUnsent(group: PastGroup, key: string | null): DeliveryExplanatio
   const reason = describeBlocker(group);
   if (reason !== null) {
     const hint = { kind: 'delivery', clause: reason } as const;
-    return { state: 'suppressed', sentence: sentence`Not notified: ${reason}.`, hint };
+    return { ...asSuppressed`Not notified: ${reason}.`, hint };
   }
   if (!explanation.past.some(({ kind }) => kind === 'received')) {
-    return { state: 'unknown', sentence: ['Unknown: the timeline has no events about the alert from that time.'] };
+    return asUnknown`Unknown: the timeline has no events about the alert from that time.`;
   }
   if (!explanation.isFiring) {
     const resolved = sentence`it resolved at ${{ atMs: alert.endsAtMs }}`;
-    return { state: 'not sent', sentence: sentence`Not notified: ${resolved} before a notification was sent.` };
+    return asNotSent`Not notified: ${resolved} before a notification was sent.`;
   }
-  if (trace === null) return { state: 'scheduled', sentence: ['Not notified yet.'] };
+  if (trace === null) return asScheduled`Not notified yet.`;
   const { groupWaitMs, groupIntervalMs } = trace.group.route;
   const afterMs = trace.integrations.find((one) => one.key === key)?.firstPage?.afterMs ?? 0;
   const isNew = explanation.nowMs - getFiringSinceMs(alert) <= groupWaitMs;
   const timer = isNew ? formatSetting('group_wait', groupWaitMs) : formatSetting('group_interval', groupIntervalMs);
-  return {
-    state: 'scheduled',
-    sentence: sentence`Not notified yet (${afterMs > 0 ? formatSetting('after', afterMs) : timer}).`,
-  };
+  return asScheduled`Not notified yet (${afterMs > 0 ? formatSetting('after', afterMs) : timer}).`;
 }
 
 /** Says what held notifications back: a suppression or an acknowledgement. Null if nothing did. */
