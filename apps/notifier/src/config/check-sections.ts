@@ -23,27 +23,11 @@ import type { ConfigError } from './ignored-settings';
 export function checkSections(
   decoding: DecodeContext,
   /** The names of the receivers that are people. Null if that is unknown, as in the output of `printConfig`. */
-  people: readonly string[] | null = null,
+  people: readonly string[] | null,
 ): ConfigError[] {
   const { document } = decoding;
   if (document.root.node === null) return [document.finding([], 'no route provided in config')];
-  const checks = new SectionChecks(document);
-  checks.checkGlobal();
-  checks.checkReceiverNames();
-  checks.checkOnCall(people);
-  const root = document.at(document.root, 'route');
-  if (root === undefined || root.node === null) {
-    checks.report(document.root, 'no routes provided');
-  } else if (isMap(root.node)) {
-    checks.checkRoot(root);
-    checks.checkReceiversOf(root);
-    checks.checkIntervalNames();
-    checks.checkIntervalsOf(root);
-    checks.checkIntervalsOfSchedules();
-    const continues = document.at(root, 'continue')?.node;
-    if (isScalar(continues) && continues.value === true) checks.report(root, 'cannot have continue in root route');
-  }
-  return [...checks.findings, ...checkReceivers(decoding, people ?? [])];
+  return [...checkDocument(document, people), ...checkReceivers(decoding, people ?? [])];
 }
 
 /** The `global` settings that can't be set together with their `_file` variant. */
@@ -59,159 +43,149 @@ function isSlackAppUrl(url: string, appUrl: string): boolean {
   return url !== '' && (url === HIDDEN || url === (appUrl || NEWER_DEFAULTS.slack_app_url));
 }
 
-/** The cross-section checks of one document. They skip values of the wrong type, which the decoders report. */
-class SectionChecks {
-  readonly findings: ConfigError[] = [];
-  private readonly intervalNames = new Set<string>();
-  private readonly receiverNames: readonly { name: string; place: YamlLocation }[];
-
-  constructor(private readonly document: YamlDocument) {
-    this.receiverNames = document.itemsAt(document.root, 'receivers').map((receiver) => {
- const place = document.at(receiver, 'name') ?? receiver;
- return { name: document.textAt(place), place };
-});
-  }
-
-  report(place: YamlLocation, message: string, { isIgnorable = false } = {}): void {
-    const finding = this.document.findingAt(place, message);
-    this.findings.push(isIgnorable ? { ...finding, isIgnorable } : finding);
-  }
-
-  checkGlobal(): void {
-    const global = this.document.at(this.document.root, 'global');
-    if (global === undefined) return;
-    const value = (key: string): string => this.document.textAt(global, key);
-    const pair = (a: boolean, b: boolean, names: string, place = global): void => {
-      if (a && b) this.report(place, `at most one of ${names} must be configured`);
-    };
-    for (const key of exclusive) {
-      // Report the error at the `_file` setting, which may come from the extensions file instead of the main file.
-      const place = this.document.at(global, `${key}_file`);
-      pair(value(key) !== '', value(`${key}_file`) !== '', `${key} & ${key}_file`, place);
+/** Runs the checks that read only the document. They skip values of the wrong type, which the decoders report. */
+function* checkDocument(document: YamlDocument, people: readonly string[] | null): Generator<ConfigError> {
+  yield* checkGlobal(document);
+  const receivers = new Set<string>();
+  for (const entry of document.itemsAt(document.root, 'receivers')) {
+    const place = document.at(entry, 'name') ?? entry;
+    const name = document.textAt(place);
+    if (receivers.has(name) && name !== '') {
+      yield document.findingAt(place, `notification config name ${quote(name)} is not unique`);
     }
-    const hasToken = value('slack_app_token') + value('slack_app_token_file') !== '';
-    const hasUrl = value('slack_api_url') + value('slack_api_url_file') !== '';
-    pair(
-      hasToken && !isSlackAppUrl(value('slack_api_url'), value('slack_app_url')),
-      hasUrl,
-      'slack_app_token/slack_app_token_file & slack_api_url/slack_api_url_file',
-    );
+    receivers.add(name);
   }
-
-  checkReceiverNames(): void {
-    const seen = new Set<string>();
-    for (const { name, place } of this.receiverNames) {
-      if (seen.has(name) && name !== '') {
-        this.report(place, `notification config name ${quote(name)} is not unique`);
-      }
-      seen.add(name);
-    }
+  yield* checkOnCall(document, [...receivers], people);
+  const root = document.at(document.root, 'route');
+  if (root === undefined || root.node === null) yield document.findingAt(document.root, 'no routes provided');
+  if (!isMap(root?.node)) return;
+  yield* checkRoot(document, root);
+  const routes = listRoutes(document, root);
+  for (const route of routes) {
+    const place = document.at(route, 'receiver');
+    const name = document.textAt(place);
+    if (place === undefined || name === '' || receivers.has(name)) continue;
+    yield document.findingAt(place, `undefined receiver ${quote(name)} used in route`);
   }
+  yield* checkIntervals(document, routes);
+  const continues = document.at(root, 'continue')?.node;
+  if (isScalar(continues) && continues.value === true) {
+    yield document.findingAt(root, 'cannot have continue in root route');
+  }
+}
 
-  /** Checks that the people, receivers, and schedules that policies and schedules refer to exist. */
-  checkOnCall(people: readonly string[] | null): void {
-    const { document } = this;
-    const receivers = this.receiverNames.map(({ name }) => name);
-    const schedules = document.entriesAt(document.root, 'schedules');
-    const known = { person: receivers, receiver: receivers, schedule: schedules.map(({ key }) => key ?? '') };
-    const check = (
-      kind: keyof typeof known,
-      place: YamlLocation | undefined,
-      name = document.textAt(place),
-    ): void => {
-      if (place === undefined) return;
-      if (!known[kind].includes(name)) {
-        const message = `no ${kind} is called ${quote(name)}${didYouMean(name, known[kind])}`;
-        return this.report(place, message, { isIgnorable: kind === 'receiver' });
-      }
-      const actual = people?.includes(name) ? 'person' : 'receiver';
-      if (people === null || kind === 'schedule' || actual === kind) return;
-      this.report(place, `${quote(name)} is a ${actual}: write "${actual}: ${name}"`);
-    };
-    for (const { key, keyOffset, value } of document.entriesAt(document.root, 'escalation_policies')) {
-      const name = key ?? '';
-      if (!receivers.includes(name)) check('receiver', { ...value, offset: keyOffset }, name);
-      const steps = document.itemsAt(value, 'steps');
-      for (const notified of steps.flatMap((step) => document.itemsAt(step, 'notify'))) {
-        for (const kind of ['person', 'receiver', 'schedule'] as const) check(kind, document.at(notified, kind));
-      }
-    }
-    for (const { value } of schedules) {
-      const rotations = document.itemsAt(value, 'rotations');
-      const overrides = document.itemsAt(value, 'overrides');
-      const places = [
-        ...rotations.flatMap((one) => document.itemsAt(one, 'people')),
-        ...overrides.map((one) => document.at(one, 'person')),
-      ];
-      for (const place of places) {
-        const name = document.textAt(place);
-        const isOther = people !== null && receivers.includes(name) && !people.includes(name);
-        if (place && isOther) this.report(place, `${quote(name)} is a receiver: schedules consist of people`);
-        else check('person', place);
-      }
+/** Returns a route and all routes below it, children before their parent. */
+function listRoutes(document: YamlDocument, route: YamlLocation): YamlLocation[] {
+  return [...document.itemsAt(route, 'routes').flatMap((child) => listRoutes(document, child)), route];
+}
+
+function* checkGlobal(document: YamlDocument): Generator<ConfigError> {
+  const global = document.at(document.root, 'global');
+  if (global === undefined) return;
+  const value = (key: string): string => document.textAt(global, key);
+  for (const key of exclusive) {
+    if (value(key) === '' || value(`${key}_file`) === '') continue;
+    // Report the error at the `_file` setting, which may come from the extensions file instead of the main file.
+    const place = document.at(global, `${key}_file`) ?? global;
+    yield document.findingAt(place, `at most one of ${key} & ${key}_file must be configured`);
+  }
+  const hasToken = value('slack_app_token') + value('slack_app_token_file') !== '';
+  const hasUrl = value('slack_api_url') + value('slack_api_url_file') !== '';
+  if (!hasToken || !hasUrl || isSlackAppUrl(value('slack_api_url'), value('slack_app_url'))) return;
+  yield document.findingAt(
+    global,
+    'at most one of slack_app_token/slack_app_token_file & slack_api_url/slack_api_url_file must be configured',
+  );
+}
+
+/** Checks that the people, receivers, and schedules that policies and schedules refer to exist. */
+function* checkOnCall(
+  document: YamlDocument,
+  receivers: readonly string[],
+  people: readonly string[] | null,
+): Generator<ConfigError> {
+  const schedules = document.entriesAt(document.root, 'schedules');
+  const known = { person: receivers, receiver: receivers, schedule: schedules.map(({ key }) => key ?? '') };
+  function* check(
+    kind: keyof typeof known,
+    place: YamlLocation | undefined,
+    name = document.textAt(place),
+  ): Generator<ConfigError> {
+    if (place === undefined) return;
+    const actual = people?.includes(name) ? 'person' : 'receiver';
+    if (!known[kind].includes(name)) {
+      const message = `no ${kind} is called ${quote(name)}${didYouMean(name, known[kind])}`;
+      yield { ...document.findingAt(place, message), ...(kind === 'receiver' && { isIgnorable: true }) };
+    } else if (people !== null && kind !== 'schedule' && actual !== kind) {
+      yield document.findingAt(place, `${quote(name)} is a ${actual}: write "${actual}: ${name}"`);
     }
   }
-
-  checkRoot(root: YamlLocation): void {
-    const receiver = this.document.at(root, 'receiver')?.node ?? null;
-    if (receiver === null || (isScalar(receiver) && getSourceText(receiver) === '')) {
-      this.report(root, 'root route must specify a default receiver');
-    }
-    const matchers = ['match', 'match_re', 'matchers'].map((key) => this.document.at(root, key));
-    const first = matchers.find((place) => (isMap(place?.node) || isSeq(place?.node)) && place.node.items.length > 0);
-    if (first !== undefined) this.report(first, 'root route must not have any matchers');
-    for (const kind of ['mute', 'active']) {
-      const intervals = this.document.at(root, `${kind}_time_intervals`);
-      if (intervals !== undefined && this.document.itemsAt(intervals).length > 0) {
-        this.report(intervals, `root route must not have any ${kind} time intervals`);
-      }
+  for (const { key, keyOffset, value } of document.entriesAt(document.root, 'escalation_policies')) {
+    const name = key ?? '';
+    if (!receivers.includes(name)) yield* check('receiver', { ...value, offset: keyOffset }, name);
+    const steps = document.itemsAt(value, 'steps');
+    for (const notified of steps.flatMap((step) => document.itemsAt(step, 'notify'))) {
+      for (const kind of ['person', 'receiver', 'schedule'] as const) yield* check(kind, document.at(notified, kind));
     }
   }
-
-  checkReceiversOf(
-    route: YamlLocation,
-    known: ReadonlySet<string> = new Set(this.receiverNames.map(({ name }) => name)),
-  ): void {
-    for (const child of this.document.itemsAt(route, 'routes')) this.checkReceiversOf(child, known);
-    const place = this.document.at(route, 'receiver');
-    const name = this.document.textAt(place);
-    if (place === undefined || name === '' || known.has(name)) return;
-    this.report(place, `undefined receiver ${quote(name)} used in route`);
-  }
-
-  /** Checks that names are unique across `time_intervals` and `mute_time_intervals`. */
-  checkIntervalNames(): void {
-    for (const kind of ['mute time interval', 'time interval']) {
-      for (const interval of this.document.itemsAt(this.document.root, `${kind.replaceAll(' ', '_')}s`)) {
-        const place = this.document.at(interval, 'name');
-        if (place === undefined) continue;
-        const name = this.document.textAt(place);
-        if (this.intervalNames.has(name)) this.report(place, `${kind} ${quote(name)} is not unique`);
-        this.intervalNames.add(name);
-      }
+  for (const { value } of schedules) {
+    const places = [
+      ...document.itemsAt(value, 'rotations').flatMap((one) => document.itemsAt(one, 'people')),
+      ...document.itemsAt(value, 'overrides').map((one) => document.at(one, 'person')),
+    ];
+    for (const place of places) {
+      const name = document.textAt(place);
+      const isOther = people !== null && receivers.includes(name) && !people.includes(name);
+      if (place && isOther)
+        yield document.findingAt(place, `${quote(name)} is a receiver: schedules consist of people`);
+      else yield* check('person', place);
     }
   }
+}
 
-  checkIntervalsOf(route: YamlLocation): void {
-    for (const child of this.document.itemsAt(route, 'routes')) this.checkIntervalsOf(child);
-    for (const key of ['active_time_intervals', 'mute_time_intervals']) this.checkIntervalsIn(route, key, 'route');
+function* checkRoot(document: YamlDocument, root: YamlLocation): Generator<ConfigError> {
+  const receiver = document.at(root, 'receiver')?.node ?? null;
+  if (receiver === null || (isScalar(receiver) && getSourceText(receiver) === '')) {
+    yield document.findingAt(root, 'root route must specify a default receiver');
   }
-
-  checkIntervalsOfSchedules(): void {
-    for (const { value } of this.document.entriesAt(this.document.root, 'schedules')) {
-      for (const rotation of this.document.itemsAt(value, 'rotations')) {
-        this.checkIntervalsIn(rotation, 'active_time_intervals', 'rotation');
-      }
+  const matchers = ['match', 'match_re', 'matchers'].map((key) => document.at(root, key));
+  const first = matchers.find((place) => (isMap(place?.node) || isSeq(place?.node)) && place.node.items.length > 0);
+  if (first !== undefined) yield document.findingAt(first, 'root route must not have any matchers');
+  for (const kind of ['mute', 'active']) {
+    const intervals = document.at(root, `${kind}_time_intervals`);
+    if (intervals !== undefined && document.itemsAt(intervals).length > 0) {
+      yield document.findingAt(intervals, `root route must not have any ${kind} time intervals`);
     }
   }
+}
 
-  private checkIntervalsIn(user: YamlLocation, key: string, kind: string): void {
-    for (const place of this.document.itemsAt(user, key)) {
-      const name = this.document.textAt(place);
-      if (this.intervalNames.has(name) || (place.node !== null && !isScalar(place.node))) continue;
-      const isInAddedFile = this.document.position(place.offset).file !== undefined;
-      this.report(place, `undefined time interval ${quote(name)} used in ${kind}`, { isIgnorable: isInAddedFile });
+/** Checks that the names of time intervals are unique, and that routes and rotations use only those names. */
+function* checkIntervals(document: YamlDocument, routes: readonly YamlLocation[]): Generator<ConfigError> {
+  const names = new Set<string>();
+  for (const kind of ['mute time interval', 'time interval']) {
+    for (const interval of document.itemsAt(document.root, `${kind.replaceAll(' ', '_')}s`)) {
+      const place = document.at(interval, 'name');
+      if (place === undefined) continue;
+      const name = document.textAt(place);
+      if (names.has(name)) yield document.findingAt(place, `${kind} ${quote(name)} is not unique`);
+      names.add(name);
     }
+  }
+  function* check(user: YamlLocation, key: string, kind: string): Generator<ConfigError> {
+    for (const place of document.itemsAt(user, key)) {
+      const name = document.textAt(place);
+      if (names.has(name) || (place.node !== null && !isScalar(place.node))) continue;
+      const finding = document.findingAt(place, `undefined time interval ${quote(name)} used in ${kind}`);
+      // Only a setting of the on-call file or the extensions can be ignored.
+      yield finding.file === undefined ? finding : { ...finding, isIgnorable: true };
+    }
+  }
+  for (const route of routes) {
+    for (const key of ['active_time_intervals', 'mute_time_intervals']) yield* check(route, key, 'route');
+  }
+  for (const { value } of document.entriesAt(document.root, 'schedules')) {
+    for (const rotation of document.itemsAt(value, 'rotations'))
+      yield* check(rotation, 'active_time_intervals', 'rotation');
   }
 }
 

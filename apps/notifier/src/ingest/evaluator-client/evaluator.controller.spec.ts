@@ -1,4 +1,4 @@
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyReply } from 'fastify';
 import { describe, expect, it } from 'vitest';
 import { type DatasourceClient } from './datasource.client';
 import { type EvaluatorClient } from './evaluator.client';
@@ -17,11 +17,11 @@ describe('EvaluatorController', () => {
       {} as DatasourceClient,
     );
     const reply = {} as FastifyReply;
-    const request = (url: string) => ({ url }) as FastifyRequest;
+    const replyTo = (url: string) => ({ request: { url } }) as FastifyReply;
     await expect(controller.evaluations('a/b', '..c', reply)).rejects.toThrow('unavailable');
-    const query = request('/x/api/tocsin/v1/metrics/query/?query=up');
-    await expect(controller.query(query, reply)).rejects.toThrow();
-    await expect(controller.labelValues('a?b', request('/x/values?limit=1'), reply)).rejects.toThrow('unavailable');
+    const query = replyTo('/x/api/tocsin/v1/metrics/query/?query=up');
+    await expect(controller.query(query)).rejects.toThrow();
+    await expect(controller.labelValues('a?b', replyTo('/x/values?limit=1'))).rejects.toThrow('unavailable');
     expect(paths).toEqual([
       'api/tocsin/v1/rules/a%2Fb/..c/evaluations',
       'api/v1/query?query=up',
@@ -30,6 +30,6 @@ describe('EvaluatorController', () => {
 
     expect(() => controller.evaluations('..', 'x', reply)).toThrow('not-found');
     expect(() => controller.evaluations('x', '.', reply)).toThrow('not-found');
-    expect(() => controller.labelValues('..', request('/'), reply)).toThrow('not-found');
+    expect(() => controller.labelValues('..', replyTo('/'))).toThrow('not-found');
   });
 });

@@ -13,9 +13,7 @@ import { hasResolved, isSameRun, type ReplicaRun, type Sighting } from './sighti
 
 /** The changes that bring the shadow's alerts up to date. */
 export interface AlertChanges {
-  /** The alerts that are new or were sent again. */
-  readonly updated: readonly Alert[];
-  /** The alerts in `updated` that weren't firing in the shadow before. */
+  /** The alerts that weren't firing in the shadow before. */
   readonly started: readonly Alert[];
   readonly resolved: readonly Alert[];
   /** The alerts that Alertmanager has accepted and Tocsin rejects. */
@@ -83,7 +81,7 @@ export class MirrorService {
     const parsing = parsePostedAlerts({ kind: 'value', value: changed }, defaults);
     const { alerts: updated, invalid } = await runInSlices(parsing);
     const started = updated.filter(({ fingerprint }) => this.findFiring(fingerprint, nowMs) === null);
-    beforeStoring({ updated, started, resolved, invalid });
+    beforeStoring({ started, resolved, invalid });
     await this.intake.ingest([...updated, ...resolved], nowMs, 'Alertmanager');
     this.sightingsByFingerprint = sightings;
   }
