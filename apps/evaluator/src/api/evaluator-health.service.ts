@@ -8,6 +8,7 @@ import { ConfigOptions } from '../config/config.loader';
 import { ActiveFiles } from '../config/evaluator-files.loader';
 import { DatasourceService } from '../datasource/datasource.service';
 import { GroupStatesService } from '../state/group-states.service';
+import { OutageMode } from '../state/outage-mode';
 import { listEvaluatorFiles, summarizeRules } from './rules-health';
 
 /** Collects the facts from which a notifier computes its health checks of targets, rules, and configuration. */
@@ -23,6 +24,7 @@ export class EvaluatorHealthService {
     private readonly lastReload: LastReload,
     private readonly states: GroupStatesService,
     private readonly datasource: DatasourceService,
+    private readonly outage: OutageMode,
     private readonly clock: Clock,
   ) {}
 
@@ -38,9 +40,12 @@ export class EvaluatorHealthService {
       return { group, latest: latest[at] ?? null, sinceMs: this.firstSeenMsByGroup.get(group.id) ?? nowMs };
     });
     this.firstSeenMsByGroup = new Map(known.map(({ group, sinceMs }) => [group.id, sinceMs]));
+    // Until outage mode begins, evaluations wait for Redis, and `latest` can come from a copy that is a minute old.
+    const isWaitingForRedis = !this.outage.isAvailable && !this.outage.isInOutageMode;
+    const judged = isWaitingForRedis ? known.map((one) => ({ ...one, sinceMs: nowMs })) : known;
     return {
       member: toMember(this.self, 'evaluator'),
-      rules: summarizeRules(known, nowMs),
+      rules: summarizeRules(judged, nowMs),
       targets,
       files: listEvaluatorFiles(this.options.configFile, files.groups, this.lastReload.status),
     };
