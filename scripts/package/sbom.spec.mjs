@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { buildSbom } from './sbom.mjs';
 
@@ -14,6 +14,17 @@ describe('buildSbom', () => {
     expect(names).toContain('@oxc-project/runtime');
     expect(components.map(({ purl }) => purl)).toContain(`pkg:npm/%40mantine/core@${version}`);
     expect(names.filter((name) => /^(?:vitest|eslint|@tocsin\/.*)$/.test(name))).toEqual([]);
+  });
+
+  it('lists the packages that the MCP SDK embeds, in their embedded versions', () => {
+    const directory = new URL('../../node_modules/@modelcontextprotocol/server/dist/', import.meta.url);
+    // The validator for Cloudflare Workers isn't bundled.
+    const files = readdirSync(directory).filter((name) => name.endsWith('.cjs') && !name.startsWith('cfWorker'));
+    const code = files.map((name) => readFileSync(new URL(name, directory), 'utf8')).join('\n');
+    const embedded = new Set(Array.from(code.matchAll(/#region \S*\.pnpm\/([^/_]+)/g), ([, id]) => `pkg:npm/${id}`));
+    expect(embedded.size).toBeGreaterThan(0);
+    const { components } = buildSbom(lock, `## react - ${devDependencies.react} (MIT)`);
+    expect([...embedded.difference(new Set(components.map(({ purl }) => purl)))]).toEqual([]);
   });
 
   it.each([
