@@ -88,6 +88,16 @@ describe('the on-call file', () => {
     });
   });
 
+  it('may list a person who only substitutes for others, whereas an unused receiver gets a warning', () => {
+    const substitute = 'carol: {contacts: [{email: carol@example.com}]}';
+    const { lint } = configOf(
+      FILE.replace(', receiver: db-slack', '').replace('people:\n', `people:\n  ${substitute}\n`),
+    );
+    expect(lint.filter(({ code }) => code === 'receiver-unused').map(({ message }) => message)).toEqual([
+      'no route or escalation policy uses receiver "db-slack"',
+    ]);
+  });
+
   it('says when each receiver of a policy is notified', () => {
     const { escalationPolicies } = configOf(FILE);
     expect([...escalationPolicies.keys()]).toEqual(['db-oncall']);

@@ -96,6 +96,7 @@ describe('lintAddresses for settings that never work', () => {
     ['webhook_configs: [url: "https://hooks.slack.com/services/T1/B2/c3"]', 'use slack_configs'],
     ['webhook_configs: [url: "https://discord.com/api/webhooks/1/a"]', 'use discord_configs'],
     ['webhook_configs: [url: "https://oapi.dingtalk.com/robot/send?access_token=a"]', 'use dingtalk_configs'],
+    ['webhook_configs: [{url: "https://oapi.dingtalk.com/robot/send", payload: {text: a}}]', 'use dingtalk_configs'],
     ['webhook_configs: [url: "https://open.feishu.cn/open-apis/bot/v2/hook/a"]', 'use feishu_configs'],
     ['webhook_configs: [url: "https://open.larksuite.com/open-apis/bot/v2/hook/a"]', 'use feishu_configs'],
     ['webhook_configs: [url: "https://qyapi.weixin.qq.com/cgi-bin/webhook/send?key=a"]', 'use wecom_configs'],

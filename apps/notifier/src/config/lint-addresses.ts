@@ -56,7 +56,8 @@ function findProblems({ kind, config }: IntegrationConfig, known: (text: string)
   if (kind === 'msteams') return wrongService(config.webhookUrl.reveal(), 'webhook_url', NOT_FOR_TEAMS);
   if (kind !== 'webhook') return [];
   const url = known(config.url.reveal());
-  return [...findUrlProblems(url), ...(config.payload === null ? wrongService(url, 'url', NOT_FOR_WEBHOOKS) : [])];
+  const services = config.payload === null ? NOT_FOR_WEBHOOKS : NOT_FOR_PAYLOADS;
+  return [...findUrlProblems(url), ...wrongService(url, 'url', services)];
 }
 
 /** Adds up the rate limits of the integrations that post to the same bot of a group chat. */
@@ -82,7 +83,7 @@ class BotRates {
   }
 }
 
-/** Patterns of URLs that reject every message from a kind of integration, each with advice for the user. */
+/** Patterns of URLs that reject or lose messages from a kind of integration, each with advice for the user. */
 type WrongServices = readonly (readonly [RegExp, string])[];
 
 const ALERTS_API = /\/api\/v2\/alerts\/?$|:9093\/(?:api\/v1\/alerts\/?)?$/;
@@ -101,15 +102,20 @@ const NOT_FOR_TEAMS: WrongServices = [
   [CONNECTOR, 'is a connector, which Microsoft has ended: create a workflow, and use its URL in msteamsv2_configs'],
 ];
 
+/** Even with the right `payload`, a webhook counts a message that these services drop as delivered. */
+const NOT_FOR_PAYLOADS: WrongServices = [
+  [DINGTALK, 'is a bot of DingTalk, which responds with 200 even if it drops a message: use dingtalk_configs'],
+  [FEISHU, 'is a bot of Feishu or Lark, which responds with 200 even if it drops a message: use feishu_configs'],
+  [WECOM, 'is a bot of WeCom, which responds with 200 even if it drops a message: use wecom_configs'],
+];
+
 const NOT_FOR_WEBHOOKS: WrongServices = [
   [ALERTS_API, "is Alertmanager's own API, which rejects notifications: write the URL of the service to notify"],
   [/^hooks\.slack\.com\/services\//, 'is a webhook of Slack, which rejects this format: use slack_configs'],
   [DISCORD, 'is a webhook of Discord, which rejects this format: use discord_configs'],
   [CONNECTOR, 'is a webhook of Teams, which rejects this format: use msteamsv2_configs with the URL of a workflow'],
   [/^chat\.googleapis\.com\//, 'is a webhook of Google Chat, which rejects this format: use googlechat_configs'],
-  [DINGTALK, 'is a bot of DingTalk, which drops this format but responds with 200: use dingtalk_configs'],
-  [FEISHU, 'is a bot of Feishu or Lark, which drops this format but responds with 200: use feishu_configs'],
-  [WECOM, 'is a bot of WeCom, which drops this format but responds with 200: use wecom_configs'],
+  ...NOT_FOR_PAYLOADS,
 ];
 
 function wrongService(text: string, key: string, services: WrongServices): Problem[] {
