@@ -4,7 +4,7 @@ import type { SnapshotSummary } from '@tocsin/state/backup/snapshot-stream.clien
 const NAMES_BY_KIND = [
   ['alert', 'Alerts'],
   ['row', 'Silences, acknowledgements, and other records'],
-  ['rule-group', 'Rule groups'],
+  ['rule-group', 'Rule groups, including built-in ones'],
   ['pushed-group', 'Groups of pushed metrics'],
 ] as const;
 

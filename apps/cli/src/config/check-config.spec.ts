@@ -29,6 +29,7 @@ describe('tocsin check config', () => {
     ['name: db\nsilences: { move: { matchers: [a=b], comment: c, end: 2030-02-01 18:00 } }', 0, ' - 1 silences'],
     ['name: db\nsilences: { move: { matchers: [a=b], comment: c, end: soon } }', 1, 'yml:2:55: expected a time'],
     ['silences: { move: { matchers: [a=b], comment: c, end: 2030-02-01 } }', 1, '"name"'],
+    ['name: db\nsilence: { move: { matchers: [a=b], comment: c, end: 2030-02-01 } }', 1, 'did you mean "silences"'],
     ['silences: { max_duration: 7d }', 0, ' - 0 roles'],
   ])('tells a file of silences from an access file, and checks it without a server: %j', async (text, code, said) => {
     const file = join(folder, 'silences.yml');

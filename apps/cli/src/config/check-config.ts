@@ -107,9 +107,12 @@ function findAdviceForOtherFile(name: string, text: string): string | null {
   return `this is an on-call file: check it with 'tocsin check config alertmanager.yml --oncall.file=${name}'`;
 }
 
-/** An access file has `silences` too, but it has no `name`, and its settings have no `matchers`. */
+/**
+ * An access file has `silences` too, but it has no `name`, and its settings have no `matchers`. The typo `silence`
+ * counts, so that the error is about the right kind of file.
+ */
 function isSilencesFile(text: string): boolean {
-  if (!/^silences:/m.test(text) || /^(?:route|kind|roles|tokens|alerts):/m.test(text)) return false;
+  if (!/^silences?:/m.test(text) || /^(?:route|kind|roles|tokens|alerts):/m.test(text)) return false;
   return /^name:|\bmatchers:/m.test(text);
 }
 

@@ -41,6 +41,11 @@ describe('tocsin timeline', () => {
     expect(await notifier.tocsin('timeline', ...filters)).toEqual({ code: 0, out: formatTimeline(view), err: '' });
   });
 
+  it('says so if the limit left out earlier events', async () => {
+    notifier.responses = { 'GET /api/tocsin/v1/timeline?limit=2': { ...view, next: '1.0' } };
+    expect((await notifier.tocsin('timeline', '--limit=2')).err).toContain('only the latest events');
+  });
+
   it('prints an event on one line, whatever people wrote', async () => {
     const message =
       'acknowledged by bob\u001b[2J\u009b2J: "x"\r\n2026-01-05T12:00:00.000Z  delivered  notified alice\n';

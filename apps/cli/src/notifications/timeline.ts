@@ -11,7 +11,10 @@ export const timeline: RunCommand = async (flags, _args, console) => {
   const query = readPeriodQuery(flags, Date.now());
   for (const name of FILTERS) if (flags.text(name) !== '') query.set(name, flags.text(name));
   const path = `/api/tocsin/v1/timeline?${query.toString()}`;
-  console.out(formatOutput(flags, await callNotifier<TimelinePage>(flags, { method: 'GET', path }), formatTimeline));
+  const page = await callNotifier<TimelinePage>(flags, { method: 'GET', path });
+  console.out(formatOutput(flags, page, formatTimeline));
+  if (page.next !== null)
+    console.err('These are only the latest events. For earlier ones, set --to or raise --limit.\n');
   return 0;
 };
 
