@@ -55,7 +55,7 @@ export function FirstSteps() {
             title="Explore the demo"
             detail={
               <>
-                Run <code>bin/tocsin demo</code> for a day of alerts.
+                Run <code>tocsin demo</code> as shown in the terminal.
               </>
             }
           />
