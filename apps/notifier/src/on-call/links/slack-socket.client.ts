@@ -21,7 +21,7 @@ export async function listenToSlack(endpoint: ChatEndpoint, session: ChatSession
   const { SocketModeClient, LogLevel } = await import('@slack/socket-mode');
   signal.throwIfAborted();
 
-  // The SDK reports neither why a connection failed, nor does it destroy the socket of one that hangs.
+  // The SDK doesn't report why a connection failed, and doesn't destroy the socket of one that hangs.
   let networkError: Error | undefined;
   let socket: Duplex | undefined;
   const onError = (error: Error): void => void (networkError = error);
