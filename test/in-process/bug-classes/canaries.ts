@@ -92,11 +92,12 @@ export function canaryConfig({ broken, dead = 'http://127.0.0.1:1/' }: { broken:
     ([kind, entries]) => `    ${kind}_configs:\n${entries.map((entry) => `      - { ${entry} }`).join('\n')}`,
   );
   return `global:${GLOBAL}
-route: { receiver: all, group_by: [alertname], group_wait: 1s, group_interval: 1m, repeat_interval: 5m }
+route: { receiver: all, group_by: [alertname], group_wait: 1s, group_interval: 10s, repeat_interval: 5m }
 tracing:
   endpoint: 127.0.0.1:1
   client_type: http
   insecure: true
+  timeout: 1s
   sampling_fraction: 1
   headers: { X-Key: { secrets: [CANARY-tracing] } }
 buttons: { slack: { secret: CANARY-slack-signing }, telegram: { secret: CANARY-telegram-webhook } }

@@ -6,12 +6,11 @@ import { seededRandom } from '../../support/random';
 
 const TEN_MINUTES = 600;
 const seconds = Number(process.env['TOCSIN_TEST_ATTACK_SECONDS'] ?? (isThorough() ? TEN_MINUTES : 30));
-const run = seconds < TEN_MINUTES ? 'short' : 'long';
 
 describe('Tocsin', () => {
   it(
     `survives hostile requests and receivers for ${seconds} s`,
-    async () => expectUnharmed(await attack(seededRandom('hostile input'), seconds * 1_000), run),
+    async () => expectUnharmed(await attack(seededRandom('hostile input'), seconds * 1_000)),
     (seconds + 300) * 1_000,
   );
 });
