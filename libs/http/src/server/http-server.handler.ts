@@ -63,11 +63,11 @@ export class HttpServer {
     fastify.addHook('onSend', async (request, reply) => {
       if (this.closing && request.raw.httpVersionMajor === 1) void reply.header('Connection', 'close');
     });
-    const credentials = new RouteCredentials(fastify, routePrefix);
     const admitter = gate ?? guard;
+    const credentials = admitter && new RouteCredentials(fastify, routePrefix);
     this.listeners = new HttpListeners({
       handle: (request, response, trust) => {
-        if (admitter === null) return fastify.routing(request, response);
+        if (admitter === null || credentials === null) return fastify.routing(request, response);
         const { method = '', url = '' } = request;
         const path = getRequestPath({ url });
         admitter.admit({
