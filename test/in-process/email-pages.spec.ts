@@ -9,14 +9,14 @@ import { NOON_MS } from './support/notifier-run';
 const started = new Started();
 afterEach(() => started.stopAll());
 
-interface EmailParts {
+interface ReceivedEmail {
   readonly headers: string;
   readonly text: string;
   readonly html: string;
 }
 
 /** Fires one alert, and returns the email that pages Alice. `templates` is a Go template file. */
-async function fireAlert(global: object, templates = ''): Promise<EmailParts> {
+async function fireAlert(global: object, templates = ''): Promise<ReceivedEmail> {
   const smtp = await started.add(SmtpPeer.start());
   const directory = await started.add(new TempDirectory());
   const onCall = {
