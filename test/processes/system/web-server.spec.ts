@@ -124,6 +124,7 @@ describe('--web.config.file', () => {
     expect(await Promise.all([status(), status('me:wrong'), status('me:secret')])).toEqual([401, 401, 200]);
     expect(await status(undefined, '-/healthy')).toBe(200);
     await expect(fetch(`http://${address}/alerts/-/healthy`)).rejects.toThrow();
+    expect(running.output).toContain('msg="Web UI available" url=https://');
 
     const http = own.write(
       'amtool.yml',

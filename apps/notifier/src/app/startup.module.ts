@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { BaseController, ProcessHealth, Readiness, Reloader } from '@tocsin/http/server/base.controller';
 import { StorageHealth } from '@tocsin/state/instance/storage-health.service';
+import { ConfigModule } from '../config/config.module';
 import { ConfigReloadService } from '../config/reload/config-reload.service';
 import { ReloadModule } from '../config/reload/reload.module';
 import { DispatchModule } from '../dispatch/dispatch.module';
@@ -26,6 +27,7 @@ import { WebModule } from './web/web.module';
 @Module({
   imports: [
     AlertsModule,
+    ConfigModule,
     DispatchModule,
     ImportModule,
     IngestModule,

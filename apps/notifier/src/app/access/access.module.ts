@@ -1,4 +1,5 @@
 import { Module } from '@nestjs/common';
+import { ConfigModule } from '../../config/config.module';
 import { ServerUrlsModule } from '../../dispatch/network/server-urls.module';
 import { sharedTable } from '../../storage/shared-rows/shared-table.provider';
 import { ReadinessModule } from '../storage-modes/readiness.module';
@@ -11,7 +12,7 @@ import { SessionsService } from './sessions.service';
 
 /** Signs people in, and tells clients who they are. The HTTP server enforces the roles; see `AccessGate`. */
 @Module({
-  imports: [ReadinessModule, ServerUrlsModule],
+  imports: [ConfigModule, ReadinessModule, ServerUrlsModule],
   controllers: [LoginController, MeController],
   providers: [sharedTable(EndedSessionStore, ENDED_SESSIONS), SessionsService, LoginService, PeopleLoginsService],
 })

@@ -10,8 +10,8 @@ import type { LoadedAccessConfig } from '@tocsin/http/server/access/access-confi
 import { SESSION, type Session, SESSION_COOKIE } from '@tocsin/http/server/access/session';
 import { type CookieSigner, formatCookie, readCookies } from '@tocsin/http/server/access/signed-cookie';
 import { getClientAddress } from '@tocsin/http/server/rejected-request';
+import { WebAccess } from '../../config/web-access.service';
 import { ServerUrls } from '../../dispatch/network/server-urls';
-import { WebAccess } from '../../dispatch/network/web-access.service';
 import { type ClaimedPerson, shortenReceived } from './claims';
 import { LOGIN_ATTEMPT, type LoginAttempt, toAttemptCookieName } from './login-attempt';
 import { OpenIdClient } from './openid.client';

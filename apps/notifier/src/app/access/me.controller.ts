@@ -4,7 +4,7 @@ import { Caller, Permit } from '@tocsin/http/server/access/access.decorator';
 import type { Identity } from '@tocsin/http/server/access/identity';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
-import { WebAccess } from '../../dispatch/network/web-access.service';
+import { WebAccess } from '../../config/web-access.service';
 
 /** `GET /api/tocsin/v1/me`: who the client is, and what it may do. */
 @Controller('api/tocsin/v1/me')

@@ -3,7 +3,7 @@ import { getOrAdd } from '@tocsin/common/collections';
 import { toComparableLogin } from '@tocsin/http/server/access/access-config';
 import { ActiveConfig } from '../../config/active-config';
 import type { NotifierConfig } from '../../config/notifier-config';
-import { WebAccess } from '../../dispatch/network/web-access.service';
+import { WebAccess } from '../../config/web-access.service';
 import { indexPeopleByLogin } from './find-person';
 
 /** Tells the access file which person of the running configuration a login belongs to. */

@@ -6,7 +6,7 @@ import { type Actor, AuditLog, NO_AUDIT_LOG, recordIfApplied } from '@tocsin/htt
 import type { Session } from '@tocsin/http/server/access/session';
 import { ProblemError } from '@tocsin/http/server/http.errors';
 import { getClientAddress } from '@tocsin/http/server/rejected-request';
-import { WebAccess } from '../../dispatch/network/web-access.service';
+import { WebAccess } from '../../config/web-access.service';
 import { retryConflicts } from '../../storage/shared-rows/change-rows.service';
 import { StateReadiness } from '../storage-modes/state-readiness.service';
 import { ENDED_SESSION_RETENTION_MS, EndedSessionStore, hasSessionEnded, toEndedSession } from './ended-session';

@@ -2,9 +2,9 @@ import { Injectable } from '@nestjs/common';
 import type { HttpServerOptions } from '@tocsin/http/server/http-server-options';
 import { readOwnHosts } from '@tocsin/http/server/web-access-control.handler';
 import { Platform } from '@tocsin/state/instance/platform';
+import { WebAccess } from '../../config/web-access.service';
 import { AddressOptions } from '../../dispatch/network/address-options';
 import { ServerUrls } from '../../dispatch/network/server-urls';
-import { WebAccess } from '../../dispatch/network/web-access.service';
 import { WebOptions } from './web-options';
 
 /** Tells the HTTP server who may use it: logins, origins, and host names. */

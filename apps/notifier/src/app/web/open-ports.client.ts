@@ -10,9 +10,13 @@ export abstract class OpenPorts {
 }
 
 /** Opens the ports, and tells `urls` the actual number of the first one. Throws if a port can't be opened. */
-export async function openPorts(addresses: readonly ListenAddress[], urls: ServerUrls): Promise<OpenPorts> {
+export async function openPorts(
+  addresses: readonly ListenAddress[],
+  isSecure: boolean,
+  urls: ServerUrls,
+): Promise<OpenPorts> {
   const listeners = await listenOn(addresses);
   const { host, port } = listeners[0]?.bound ?? { host: '', port: 0 };
-  urls.setPort(port);
+  urls.setListener(port, isSecure);
   return { listeners, address: formatHostPort(host, port) };
 }

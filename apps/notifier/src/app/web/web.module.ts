@@ -4,6 +4,7 @@ import { Home } from '@tocsin/http/server/home.controller';
 import { Platform } from '@tocsin/state/instance/platform';
 import { ConfigModule } from '../../config/config.module';
 import { InitialConfig } from '../../config/initial-config.loader';
+import { WebAccess } from '../../config/web-access.service';
 import { AddressOptions } from '../../dispatch/network/address-options';
 import { ServerUrls } from '../../dispatch/network/server-urls';
 import { ServerUrlsModule } from '../../dispatch/network/server-urls.module';
@@ -24,8 +25,8 @@ const HOME_LINKS = ['-/ready', 'metrics', 'api/v2/status', 'api/v2/openapi.json'
     // `InitialConfig` is injected so that the ports stay closed if the configuration is invalid.
     factory({
       provide: OpenPorts,
-      inject: [AddressOptions, ServerUrls, InitialConfig],
-      useFactory: ({ listen }, urls, _config) => openPorts(listen, urls),
+      inject: [AddressOptions, ServerUrls, WebAccess, InitialConfig],
+      useFactory: ({ listen }, urls, { guard }, _config) => openPorts(listen, guard?.isSecure ?? false, urls),
     }),
     factory({
       provide: Home,

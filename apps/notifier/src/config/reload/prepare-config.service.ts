@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import { describeError } from '@tocsin/common/log/log';
 import type { Failure } from '@tocsin/go/failure';
-import { WebAccess } from '../../dispatch/network/web-access.service';
 import type { IntegrationRegistry } from '../../receivers/configured.integration';
 import { ConfigSource } from '../config-source.service';
 import type { NotifierConfig } from '../notifier-config';
+import { WebAccess } from '../web-access.service';
 
 /** A configuration that is ready to replace the running one. */
 export interface PreparedConfig {

@@ -1,6 +1,7 @@
+import type { EgressPolicy } from '@tocsin/http/client/egress.client';
 import type { ListenAddress } from '@tocsin/http/server/listen-address';
 
-/** The flags that set where the notifier listens, and under which URL clients reach it. */
+/** The flags that set where the notifier listens, under which URL clients reach it, and where it may connect. */
 export abstract class AddressOptions {
   /** Source: `--web.listen-address`. */
   abstract readonly listen: readonly ListenAddress[];
@@ -8,4 +9,9 @@ export abstract class AddressOptions {
   abstract readonly externalUrl: string | undefined;
   /** Source: `--web.route-prefix`. */
   abstract readonly routePrefix: string | undefined;
+  /**
+   * Where receivers and tracing may send requests. Source: `--receiver.allowed-hosts`,
+   * `--receiver.block-private-addresses`.
+   */
+  abstract readonly egress: EgressPolicy;
 }

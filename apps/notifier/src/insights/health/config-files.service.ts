@@ -4,7 +4,7 @@ import { toConfigFile } from '@tocsin/config/error-location';
 import { LastReload } from '@tocsin/config/last-reload.service';
 import { ActiveConfig } from '../../config/active-config';
 import { ConfigFileOptions } from '../../config/config-file-options';
-import { AccessOptions } from '../../dispatch/network/web-access.service';
+import { AccessOptions } from '../../config/web-access.service';
 import type { HealthFacts } from './health-report';
 
 /** Lists the files that this notifier has loaded. */

@@ -1,22 +1,16 @@
 import { Injectable } from '@nestjs/common';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
-import type { EgressPolicy } from '@tocsin/http/client/egress.client';
 import { AccessFile } from '@tocsin/http/server/access/access-file.loader';
 import { openWebAccessControl, WebAccessControl } from '@tocsin/http/server/web-access-control.handler';
-import { AddressOptions } from './address-options';
+import { AddressOptions } from '../dispatch/network/address-options';
 
-/** The flags that restrict who can access the notifier, and which hosts it may connect to. */
+/** The flags that restrict who can access the notifier. */
 export abstract class AccessOptions {
   /** The file with the server's TLS settings, users, and headers. Source: `--web.config.file`. */
   abstract readonly webConfigFile: string | null;
   /** The file with logins and roles. Without it, no roles apply. Source: `--access.file`. */
   abstract readonly accessFile?: string | null;
-  /**
-   * Where receivers and tracing may send requests. Source: `--receiver.allowed-hosts`,
-   * `--receiver.block-private-addresses`.
-   */
-  abstract readonly egress: EgressPolicy;
 }
 
 /** Holds the access control of the HTTP server. Throws if `--web.config.file` or `--access.file` is invalid. */
