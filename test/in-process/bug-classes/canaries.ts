@@ -74,7 +74,12 @@ const GLOBAL = `
   twilio_account_sid: AC1
   twilio_auth_token: CANARY-global-twilio
   twilio_from: '+12025550100'
-  http_config: { http_headers: { X-Key: { secrets: [CANARY-global-header] } } }
+  webex_api_url: http://127.0.0.1:1/
+  http_config:
+    http_headers: { X-Key: { secrets: [CANARY-global-header] } }
+    # This keeps the integrations that have a default address from contacting their vendors.
+    proxy_url: http://127.0.0.1:1
+    no_proxy: 127.0.0.1
 `;
 
 /** `broken` is a server that responds to every request with an error; `dead` is an address without a server. */
