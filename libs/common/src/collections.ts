@@ -75,3 +75,29 @@ export function chunk<Item>(items: readonly Item[], length: number): Item[][] {
   for (let start = 0; start < items.length; start += length) parts.push(items.slice(start, start + length));
   return parts;
 }
+
+/**
+ * Splits a list into parts of at most `maxLength` items, whose sizes add up to at most `maxSize`. An item that is larger
+ * than that gets a part of its own.
+ */
+export function splitBySize<Item>(
+  items: readonly Item[],
+  maxLength: number,
+  maxSize: number,
+  getSize: (item: Item) => number,
+): Item[][] {
+  const parts: Item[][] = [];
+  let partSize = 0;
+  for (const item of items) {
+    const size = getSize(item);
+    const last = parts.at(-1);
+    if (last !== undefined && last.length < maxLength && partSize + size <= maxSize) {
+      last.push(item);
+      partSize += size;
+    } else {
+      parts.push([item]);
+      partSize = size;
+    }
+  }
+  return parts;
+}
