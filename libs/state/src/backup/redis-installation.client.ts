@@ -1,3 +1,4 @@
+import { chunk } from '@tocsin/common/collections';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_IN_USE } from '@tocsin/common/errors/disk.errors';
 import { describeError } from '@tocsin/common/log/log';
@@ -34,8 +35,7 @@ async function readHeartbeats({ redis, keys, clock }: RedisBackend): Promise<Map
     const fromMs = nowMs - INSTANCE_TTL_MS;
     const toMs = nowMs + INSTANCE_TTL_MS;
     const reply = await redis.commands.zrangebyscore(keys.instances(app), fromMs, toMs, 'WITHSCORES');
-    for (let at = 0; at < reply.length; at += 2) {
-      const [member = '', heartbeat = ''] = reply.slice(at, at + 2);
+    for (const [member = '', heartbeat = ''] of chunk(reply, 2)) {
       const [name, address] = member.split(' ');
       heartbeats.set(`${app} ${name} at ${address}`, heartbeat);
     }

@@ -1,6 +1,7 @@
 import type { FileHandle } from 'node:fs/promises';
 import { pipeline, Readable } from 'node:stream';
 import { constants, createGunzip, createGzip } from 'node:zlib';
+import { addCount } from '@tocsin/common/collections';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { describeError } from '@tocsin/common/log/log';
 import { pause } from '@tocsin/common/time/slices';
@@ -75,7 +76,7 @@ export async function checkSnapshot(file: FileHandle, checks: EntryChecks | null
   const countsByKind = new Map<string, number>();
   try {
     const header = await readSnapshot(file, ([kind, ...texts]) => {
-      countsByKind.set(kind, (countsByKind.get(kind) ?? 0) + 1);
+      addCount(countsByKind, kind);
       if (checks !== null && Object.hasOwn(checks, kind)) checks[kind]?.(texts);
     });
     // Report an unknown kind of entry only after the gzip checksum has been verified. Before that, the unknown kind

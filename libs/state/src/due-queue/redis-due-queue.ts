@@ -1,8 +1,7 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { chunk, getOrAdd } from '@tocsin/common/collections';
 import { callListeners } from '@tocsin/common/errors/isolate';
-import type { Clock } from '@tocsin/common/time/clock';
 import { type LuaCommand, createLuaCommand, runLua } from '../redis/lua-command.loader';
-import type { RedisConnection } from '../redis/redis-connection.client';
+import type { RedisAccess } from '../redis/redis-connection.client';
 import type { RedisKeys } from '../redis/redis-keys';
 import arm from './commands/arm.lua';
 import armDueText from './commands/armDue-N.lua';
@@ -61,7 +60,7 @@ export function toArmArgs(keys: RedisKeys, queue: string, arms: readonly Arm[]):
     ARM_MODES[mode],
   ]);
   return {
-    keys: [keys.dueCounter(queue), ...partitions.keys(keys, queue)],
+    keys: [keys.dueCounter(queue), ...listPartitionKeys(keys, queue, partitions.names)],
     args: [keys.dueWake(queue), String(partitions.names.length), ...partitions.names, ...members],
   };
 }
@@ -77,11 +76,8 @@ export function toNextDueArgs({ revision }: Claim, { unchanged, changed }: NextD
 /** The maximum number of partitions per `bringForward` command, so that it doesn't block Redis for long. */
 const MAX_PARTITIONS = 256;
 
-export interface RedisDueQueueOptions {
+export interface RedisDueQueueOptions extends RedisAccess {
   queue: string;
-  redis: RedisConnection;
-  keys: RedisKeys;
-  clock: Clock;
 }
 
 /** A due queue shared by all processes of an installation. */
@@ -113,8 +109,7 @@ export class RedisDueQueue implements DueQueue {
   async claim(capacities: readonly PartitionCapacity[], leaseMs: number): Promise<ClaimResult> {
     if (capacities.length === 0) return { claims: [], nextDueMs: null };
     const { asked, othersDueMs } = this.firstDue.select(capacities, this.now());
-    const partitions = new PartitionNumbers(asked.map(({ partition }) => partition));
-    const keys = [this.counterKey, ...this.partitionKeys(partitions)];
+    const keys = [this.counterKey, ...this.partitionKeys(asked.map(({ partition }) => partition))];
     const reply = await this.run(claimDue, keys, [this.now(), leaseMs, ...asked.map(({ max }) => max)]).catch(
       (error) => {
         this.firstDue.forget();
@@ -136,10 +131,9 @@ export class RedisDueQueue implements DueQueue {
 
   async claimMembers(partition: string, ids: readonly string[], leaseMs: number): Promise<readonly MemberClaim[]> {
     if (ids.length === 0) return [];
-    const { keys, queue } = this.options;
     const reply = await this.run(
       claimMembers,
-      [this.counterKey, keys.due(queue, partition), keys.dueMeta(queue, partition)],
+      [this.counterKey, ...this.partitionKeys([partition])],
       [this.now(), leaseMs, ...ids],
     );
     return (reply as string[][]).map((found, at) => {
@@ -153,7 +147,7 @@ export class RedisDueQueue implements DueQueue {
     if (claims.length === 0) return [];
     const partitions = new PartitionNumbers();
     const each = claims.flatMap(({ partition, id, token }) => [partitions.of(partition), id, token]);
-    const lost = await this.run(extendClaims, this.partitionKeys(partitions), [this.now() + leaseMs, ...each]);
+    const lost = await this.run(extendClaims, this.partitionKeys(partitions.names), [this.now() + leaseMs, ...each]);
     return (lost as number[]).flatMap((number) => claims[number - 1] ?? []);
   }
 
@@ -164,7 +158,7 @@ export class RedisDueQueue implements DueQueue {
       const { partition, id, token } = completion.claim;
       return [partitions.of(partition), id, token, ...toNextDueArgs(completion.claim, completion)];
     });
-    const reply = (await this.run(completeClaims, this.partitionKeys(partitions), each)) as (number | string)[];
+    const reply = (await this.run(completeClaims, this.partitionKeys(partitions.names), each)) as (number | string)[];
     return completions.map(({ claim }, at) => {
       this.completed(claim, reply[2 * at + 1]);
       return completionResult(reply[2 * at] as number);
@@ -183,11 +177,9 @@ export class RedisDueQueue implements DueQueue {
     if (ids?.length === 0) return 0;
     const nowMs = this.now();
     const args = [nowMs, latest.dueMs, latest.leaseMs, LEASE_MS, ...(ids ?? [])];
-    const commands: Promise<readonly number[]>[] = [];
-    for (let start = 0; start < partitions.length; start += MAX_PARTITIONS) {
-      const keys = this.partitionKeys(new PartitionNumbers(partitions.slice(start, start + MAX_PARTITIONS)));
-      commands.push(this.run(bringForward, keys, args) as Promise<number[]>);
-    }
+    const commands = chunk(partitions, MAX_PARTITIONS).map(
+      (some) => this.run(bringForward, this.partitionKeys(some), args) as Promise<number[]>,
+    );
     const corrected = (await Promise.all(commands)).flat();
     for (const [at, partition] of partitions.entries()) {
       if ((corrected[at] ?? 0) > 0) this.notify(partition, nowMs);
@@ -199,12 +191,11 @@ export class RedisDueQueue implements DueQueue {
     if (members.length === 0) return;
     const partitions = new PartitionNumbers();
     const each = members.flatMap(({ partition, id, revision }) => [partitions.of(partition), id, revision]);
-    await this.run(removeUnchanged, this.partitionKeys(partitions), each);
+    await this.run(removeUnchanged, this.partitionKeys(partitions.names), each);
   }
 
   async removePartition(partition: string): Promise<void> {
-    const { keys, queue, redis } = this.options;
-    await redis.commands.unlink(keys.due(queue, partition), keys.dueMeta(queue, partition));
+    await this.options.redis.commands.unlink(...this.partitionKeys([partition]));
   }
 
   async dueTimes(partition: string, ids: readonly string[]): Promise<readonly (number | null)[]> {
@@ -243,8 +234,8 @@ export class RedisDueQueue implements DueQueue {
     return this.options.clock.nowMs();
   }
 
-  private partitionKeys(partitions: PartitionNumbers): string[] {
-    return partitions.keys(this.options.keys, this.options.queue);
+  private partitionKeys(partitions: readonly string[]): string[] {
+    return listPartitionKeys(this.options.keys, this.options.queue, partitions);
   }
 
   private get counterKey(): string {
@@ -260,10 +251,6 @@ export class RedisDueQueue implements DueQueue {
 class PartitionNumbers {
   private readonly numbers = new Map<string, number>();
 
-  constructor(names: readonly string[] = []) {
-    for (const name of names) this.of(name);
-  }
-
   of(partition: string): number {
     return getOrAdd(this.numbers, partition, () => this.numbers.size + 1);
   }
@@ -271,21 +258,15 @@ class PartitionNumbers {
   get names(): readonly string[] {
     return [...this.numbers.keys()];
   }
-
-  keys(keys: RedisKeys, queue: string): string[] {
-    return this.names.flatMap((partition) => [keys.due(queue, partition), keys.dueMeta(queue, partition)]);
-  }
 }
 
 /** Parses a flat reply of alternating members and metadata. See the Lua snippet `members`. */
 function readClaims(partition: string, flat: readonly string[]): Claim[] {
-  const claims: Claim[] = [];
-  for (let at = 0; at + 1 < flat.length; at += 2) {
-    const [token = 0, revision = 0, unfinished = 0, dueMs = 0] = flat[at + 1]!.split(' ').map(Number);
+  return chunk(flat, 2).map(([id = '', numbers = '']) => {
+    const [token = 0, revision = 0, unfinished = 0, dueMs = 0] = numbers.split(' ').map(Number);
     // Redis counts the current attempt as unfinished too, whereas `Claim.unfinished` counts only earlier attempts.
-    claims.push({ partition, id: flat[at]!, token, revision, unfinished: unfinished - 1, dueMs });
-  }
-  return claims;
+    return { partition, id, token, revision, unfinished: unfinished - 1, dueMs };
+  });
 }
 
 /** Converts the first result of the Lua snippet `complete`. */
@@ -342,4 +323,9 @@ export class FirstDueTimes {
   forget(): void {
     this.dueMs = new Map();
   }
+}
+
+/** Returns the two keys of each partition: its due times, and the state of its entries. */
+function listPartitionKeys(keys: RedisKeys, queue: string, partitions: readonly string[]): string[] {
+  return partitions.flatMap((partition) => [keys.due(queue, partition), keys.dueMeta(queue, partition)]);
 }

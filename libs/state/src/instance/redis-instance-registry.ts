@@ -1,23 +1,18 @@
 import type { Log } from '@tocsin/common/log/log';
-import type { Clock } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
-import type { RedisConnection } from '../redis/redis-connection.client';
-import type { RedisKeys } from '../redis/redis-keys';
+import type { RedisAccess } from '../redis/redis-connection.client';
 import { type Instance, INSTANCE_TTL_MS, type InstanceRegistry } from './instance-registry';
 
 const HEARTBEAT_MS = 1_000;
 /** An application that has not run for a week is no longer part of the installation. */
 const KEEP_LAST_HEARTBEAT_MS = 7 * 86_400_000;
 
-export interface RedisInstanceRegistryOptions {
+export interface RedisInstanceRegistryOptions extends RedisAccess {
   /** Name of the application: only its own instances are listed. */
   readonly app: string;
   readonly self: Instance;
   /** Read with every heartbeat. Default: none. */
   readonly details?: () => Readonly<Record<string, string>>;
-  readonly redis: RedisConnection;
-  readonly keys: RedisKeys;
-  readonly clock: Clock;
   readonly log: Log;
 }
 
@@ -114,20 +109,13 @@ export class RedisInstanceRegistry implements InstanceRegistry {
 /**
  * Returns whether the named instance of an application has a recent heartbeat in this Redis. Rejects if Redis fails.
  */
-export async function isInstanceLive(
-  { redis, keys, clock }: Pick<RedisInstanceRegistryOptions, 'redis' | 'keys' | 'clock'>,
-  app: string,
-  name: string,
-): Promise<boolean> {
+export async function isInstanceLive({ redis, keys, clock }: RedisAccess, app: string, name: string): Promise<boolean> {
   const members = await redis.commands.zrangebyscore(keys.instances(app), clock.nowMs() - INSTANCE_TTL_MS, '+inf');
   return members.some((member) => readInstance(member).name === name);
 }
 
 /** Returns the instances of an application that have a recent heartbeat, sorted by name. Rejects if Redis fails. */
-export async function listLiveInstances(
-  { redis, keys, clock }: Pick<RedisInstanceRegistryOptions, 'redis' | 'keys' | 'clock'>,
-  app: string,
-): Promise<Instance[]> {
+export async function listLiveInstances({ redis, keys, clock }: RedisAccess, app: string): Promise<Instance[]> {
   const [members, details] = await Promise.all([
     redis.commands.zrangebyscore(keys.instances(app), clock.nowMs() - INSTANCE_TTL_MS, '+inf'),
     redis.commands.hgetall(keys.instanceDetails(app)),

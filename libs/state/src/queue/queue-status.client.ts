@@ -1,6 +1,5 @@
-import { type Clock, resultWithin } from '@tocsin/common/time/clock';
-import type { RedisConnection } from '../redis/redis-connection.client';
-import type { RedisKeys } from '../redis/redis-keys';
+import { resultWithin } from '@tocsin/common/time/clock';
+import type { RedisAccess } from '../redis/redis-connection.client';
 import { alertsQueue } from './alerts.queue';
 
 /** How far the notifiers are behind the evaluators. */
@@ -16,12 +15,6 @@ export interface QueueStatus {
   readonly failed: number;
 }
 
-export interface QueueLocation {
-  readonly redis: RedisConnection;
-  readonly keys: RedisKeys;
-  readonly clock: Clock;
-}
-
 const FAILED_WINDOW_MS = 3_600_000;
 /** How many jobs of each state are examined for their age, beginning with the next ones to be processed. */
 const MAX_EXAMINED_JOBS = 1_000;
@@ -32,13 +25,13 @@ const READ_TIMEOUT_MS = 1_000;
  * Returns the status of the queue `alerts`. Never rejects; returns null if Redis fails or doesn't respond within a
  * second.
  */
-export function readAlertsQueueStatus(location: QueueLocation): Promise<QueueStatus | null> {
+export function readAlertsQueueStatus(location: RedisAccess): Promise<QueueStatus | null> {
   const reading = readStatus(location).catch(() => null);
   return resultWithin(location.clock, READ_TIMEOUT_MS, reading);
 }
 
 /** Reads BullMQ's keys directly, because its own getters load the data of every job and need more Redis permissions. */
-async function readStatus({ redis: { commands }, keys, clock }: QueueLocation): Promise<QueueStatus> {
+async function readStatus({ redis: { commands }, keys, clock }: RedisAccess): Promise<QueueStatus> {
   const toKey = (name: string): string => `${keys.jobs()}:${alertsQueue.name}:${name}`;
   const nowMs = clock.nowMs();
   const readSortedSet = (name: string) =>

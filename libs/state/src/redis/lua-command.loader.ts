@@ -133,16 +133,9 @@ const definedOn = new WeakMap<RedisClient, Map<LuaCommand, Run>>();
 /** Defines the command on the client when it is first used. */
 function defined(redis: RedisClient, command: LuaCommand): Run {
   const commands = getOrAdd(definedOn, redis, () => new Map());
-  let run = commands.get(command);
-  if (!run) {
+  return getOrAdd(commands, command, () => {
     redis.defineCommand(command.name, { lua: command.source });
-    run = getCommandMethod(redis, command.name).bind(redis);
-    commands.set(command, run);
-  }
-  return run;
-}
-
-/** Returns the untyped method that `defineCommand` has added to the client. */
-function getCommandMethod(redis: RedisClient, name: string): Run {
-  return (redis as unknown as Record<string, Run>)[name] as Run;
+    // `defineCommand` adds a method with the name of the command.
+    return (Reflect.get(redis, command.name) as Run).bind(redis);
+  });
 }

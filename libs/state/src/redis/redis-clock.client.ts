@@ -1,5 +1,5 @@
 import { type Log, createFailureLog } from '@tocsin/common/log/log';
-import { type Clock, SmoothedTime, type Timer } from '@tocsin/common/time/clock';
+import { type Clock, sleep, SmoothedTime, type Timer } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import type { RedisConnection } from './redis-connection.client';
 
@@ -74,7 +74,7 @@ export class RedisClock implements Clock {
   async start(): Promise<void> {
     while (!this.isMeasured && !this.measurements.isStopped) {
       await this.measure();
-      if (!this.isMeasured) await new Promise<void>((done) => this.options.clock.setTimer(RETRY_MS, done));
+      if (!this.isMeasured) await sleep(this.options.clock, RETRY_MS);
     }
     this.measurements.start();
   }

@@ -2,8 +2,10 @@ import { getOrAdd } from '@tocsin/common/collections';
 import { callListeners } from '@tocsin/common/errors/isolate';
 import { isRedisCommandDenied, describeConnectionError } from '@tocsin/common/errors/redis-unreachable';
 import type { Log } from '@tocsin/common/log/log';
+import type { Clock } from '@tocsin/common/time/clock';
 import type { RedisClient } from './lua-command.loader';
 import { openRedis, type RedisClientOptions, type RedisEndpoint } from './open-redis.client';
+import type { RedisKeys } from './redis-keys';
 
 export interface RedisConnectionOptions extends RedisEndpoint {
   /** The connection name that `CLIENT LIST` shows. */
@@ -151,4 +153,11 @@ export class RedisConnection {
     this.reasons.clear();
     this.options.log.info('Redis available again');
   }
+}
+
+/** What it takes to read and write Tocsin's state in Redis. */
+export interface RedisAccess {
+  readonly redis: RedisConnection;
+  readonly keys: RedisKeys;
+  readonly clock: Clock;
 }

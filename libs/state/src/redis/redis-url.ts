@@ -1,4 +1,5 @@
 import { AppError } from '@tocsin/common/errors/app-error';
+import { tryDecodeUriComponent } from '@tocsin/go/net/url';
 
 export interface RedisAddress {
   host: string;
@@ -49,7 +50,13 @@ export function parseRedisUrl(url: string): RedisTarget {
       const [master, db, ...rest] = segments;
       if (!master || rest.length) throw invalid('expected the master’s name after the sentinels: …/mastername[/db]');
       const sentinels = parseAddresses(hosts, SENTINEL_PORT);
-      return { kind: 'sentinel', ...login, sentinels, master: decode(master), db: parseDb(db ?? dbParameter) };
+      return {
+        kind: 'sentinel',
+        ...login,
+        sentinels,
+        master: tryDecodeUriComponent(master),
+        db: parseDb(db ?? dbParameter),
+      };
     }
     case 'cluster':
       if (segments.length || parseDb(dbParameter) !== 0)
@@ -103,7 +110,7 @@ function parseParameters(query: string): Omit<RedisLogin, 'db'> & { db?: string 
   for (const parameter of query.split('&').filter((text) => text !== '')) {
     const [givenName = '', ...rest] = parameter.split('=');
     const name = givenName.toLowerCase();
-    const value = decode(rest.join('='));
+    const value = tryDecodeUriComponent(rest.join('='));
     if (name === 'db' || name === 'username' || name === 'password') parsed[name] = value;
     else if ((name === 'ssl' || name === 'tls') && /^(?:true|false)$/i.test(value)) parsed.tls = /true/i.test(value);
     else if (!HARMLESS_PARAMETERS.get(name)?.includes(value.toLowerCase())) {
@@ -115,25 +122,12 @@ function parseParameters(query: string): Omit<RedisLogin, 'db'> & { db?: string 
   return parsed;
 }
 
-/** Returns the text unchanged if it isn't valid percent-encoding, such as the password `50%off`. */
-function decode(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
-}
-
-function parseCredentials(text: string | undefined): Pick<RedisLogin, 'username' | 'password'> {
-  if (!text) return {};
+function parseCredentials(text: string): Pick<RedisLogin, 'username' | 'password'> {
   const colon = text.indexOf(':');
   // `name` is a user without password, `:password` a password without user.
-  const username = decode(colon < 0 ? text : text.slice(0, colon));
-  const password = colon < 0 ? '' : decode(text.slice(colon + 1));
-  const login: Pick<RedisLogin, 'username' | 'password'> = {};
-  if (username !== '') login.username = username;
-  if (password !== '') login.password = password;
-  return login;
+  const username = tryDecodeUriComponent(colon < 0 ? text : text.slice(0, colon));
+  const password = colon < 0 ? '' : tryDecodeUriComponent(text.slice(colon + 1));
+  return { ...(username !== '' && { username }), ...(password !== '' && { password }) };
 }
 
 function parseAddresses(text: string, defaultPort: number): RedisAddress[] {
