@@ -4,6 +4,7 @@ import { type Log, describeError } from '@tocsin/common/log/log';
 import { counter } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import { type Clock, resultWithin } from '@tocsin/common/time/clock';
+import type { CallResult } from '@tocsin/common/worker/channel.client';
 import { ServiceThread } from '@tocsin/common/worker/service-thread.client';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import type { ApiResponse } from '@tocsin/http/server/api-handler';
@@ -80,8 +81,7 @@ export async function startMetrics(
     },
   });
   const reload = async (text: string): Promise<string | null> => {
-    const result = await thread.call('reload', text);
-    const error = result.kind === 'done' ? result.value : null;
+    const error = valueOr(await thread.call('reload', text), null);
     // Keep the new text even if the thread was down, so that the restarted thread gets the new configuration.
     if (error === null) configText = text;
     return error;
@@ -100,22 +100,15 @@ export async function startMetrics(
   } finally {
     stopping?.removeEventListener('abort', cancel);
   }
-  const completeSince = await thread.call('completeSinceMs', undefined);
   return {
-    completeSinceMs: completeSince.kind === 'done' ? completeSince.value : clock.nowMs(),
+    completeSinceMs: valueOr(await thread.call('completeSinceMs', undefined), clock.nowMs()),
     retentionMs: options.retentionMs,
     lookbackMs: options.queries.lookbackMs,
     lateMs: options.lateMs,
     queryAll: (expressions, atMs, signal, isClientQuery = false) =>
       thread.call('queryAll', { expressions, atMs, isClientQuery }, signal),
-    scrapeFailures: async () => {
-      const failures = await thread.call('scrapeFailures', undefined);
-      return failures.kind === 'done' ? failures.value : [];
-    },
-    summarizeTargets: async () => {
-      const summary = await thread.call('summarizeTargets', undefined);
-      return summary.kind === 'done' ? summary.value : null;
-    },
+    scrapeFailures: async () => valueOr(await thread.call('scrapeFailures', undefined), []),
+    summarizeTargets: async () => valueOr(await thread.call('summarizeTargets', undefined), null),
     write: (samples) => thread.call('write', samples),
     handle: async (request, signal) => {
       const response = await thread.call('handle', request, signal);
@@ -126,7 +119,7 @@ export async function startMetrics(
     },
     reload,
     metrics: async () => {
-      const text = thread.call('metrics', undefined).then((result) => (result.kind === 'done' ? result.value : ''));
+      const text = thread.call('metrics', undefined).then((result) => valueOr(result, ''));
       const texts = await Promise.all([registry.metrics(), resultWithin(clock, METRICS_WAIT_MS, text)]);
       return texts.join('');
     },
@@ -160,4 +153,9 @@ function unavailable(reason: string): ApiResponse {
     headers: { 'Content-Type': 'application/json', 'Access-Control-Allow-Origin': '*', ...RETRY_AFTER_HEADER },
     body: JSON.stringify({ status: 'error', errorType: 'unavailable', error: reason }),
   };
+}
+
+/** Returns the value of a call, or `fallback` if the thread is unavailable. */
+function valueOr<Value, Fallback>(result: CallResult<Value>, fallback: Fallback): Value | Fallback {
+  return result.kind === 'done' ? result.value : fallback;
 }

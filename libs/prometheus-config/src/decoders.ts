@@ -6,7 +6,7 @@ import {
   notSupportedYet,
   copyShape,
 } from '@tocsin/config/decode';
-import type { YamlFinding, YamlLocation } from '@tocsin/config/yaml-document';
+import type { YamlDocument, YamlFinding, YamlLocation } from '@tocsin/config/yaml-document';
 import type { HttpConfig } from '@tocsin/http/client/http-config';
 import { httpConfig } from '@tocsin/http/client/http-config.schema';
 import { fnv1a64Hex } from '@tocsin/labels/fingerprint';
@@ -73,8 +73,13 @@ export function unsupported(
       const value = of.decode(place, context);
       if (!value || (Array.isArray(value) && value.length === 0)) return [];
       const message = `${notSupportedYet(name)} ${consequence}`;
-      return [{ ...context.document.position(place.offset), path: place.path, message }];
+      return [toFinding(context.document, place, message)];
     },
     absent: () => [],
   };
+}
+
+/** Returns a finding about the value at a place. */
+export function toFinding(document: YamlDocument, { offset, path }: YamlLocation, message: string): YamlFinding {
+  return { ...document.position(offset), path, message };
 }

@@ -15,6 +15,7 @@ import {
 } from '@tocsin/config/yaml-document';
 import { resolveFile } from '@tocsin/http/client/http-config';
 import { isMap, isScalar, isSeq } from 'yaml';
+import { toFinding } from './decoders';
 import { describeInvalidAddress, isTargetAddress } from './discovery/discovered-endpoints';
 
 /** The settings from flags that a `prometheus.yml` is checked against. Checks for omitted settings are skipped. */
@@ -64,7 +65,7 @@ export async function lintPrometheusConfig(
   for (const { place, pattern, similar } of unmatched) {
     const reason = await diagnoseUnmatchedPattern(pattern, { similar, directory, except, isForOtherMachine });
     if (reason.kind !== 'mistake') continue;
-    findings.push({ ...document.position(place.offset), path: place.path, message: reason.message });
+    findings.push(toFinding(document, place, reason.message));
   }
   return findings;
 }
@@ -79,7 +80,7 @@ export async function lintValues(document: YamlDocument, decoder: Decoder<unknow
     placesAt(document, path, from).flatMap((place) => {
       // Skip values that contain a variable, which are reported as unexpanded instead.
       const message = /\$\{/.test(getScalarText(place)) ? null : problemOf(getScalarText(place));
-      return message === null ? [] : [{ ...document.position(place.offset), path: place.path, message }];
+      return message === null ? [] : [toFinding(document, place, message)];
     });
   return [
     ...placeholders.filter((finding) => !isReplaced(finding, document)),
@@ -132,7 +133,7 @@ function rareScrapes(document: YamlDocument, lookbackMs: number): YamlFinding[] 
     if (!interval.ok || interval.ms < lookbackMs) return [];
     const found = `queries only find samples of the last ${formatPrometheusDuration(lookbackMs)}`;
     const message = `series are missing between two scrapes, because ${found}: shorten the interval, or increase --query.lookback-delta`;
-    return [{ ...document.position(place.offset), path: place.path, message }];
+    return [toFinding(document, place, message)];
   });
 }
 
@@ -142,7 +143,7 @@ function setByFlag(document: YamlDocument, path: readonly string[], flag: string
     const wanted = parsePrometheusDuration(getScalarText(place));
     if (!wanted.ok || wanted.ms <= flagMs) return [];
     const message = `${path.join('.')} has no effect: set ${flag} instead`;
-    return [{ ...document.position(place.offset), path: place.path, message }];
+    return [toFinding(document, place, message)];
   });
 }
 

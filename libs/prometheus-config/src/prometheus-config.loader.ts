@@ -21,7 +21,7 @@ import type { ScrapingConfig } from './scrape-config';
 import { scrapeConfigFile } from './scrape.schema';
 
 /** A loaded `prometheus.yml`, or its errors as lines for the user. */
-export type LoadedConfig = { ok: true; config: PrometheusConfig } | { ok: false; errors: readonly string[] };
+export type LoadedConfig = { ok: true; config: PrometheusConfig } | LoadFailure;
 
 /** How this process uses the configuration, which decides what is decoded and linted. */
 export interface ConfigUse extends LintOptions {

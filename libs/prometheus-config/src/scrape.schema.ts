@@ -47,8 +47,6 @@ export interface ScrapeSection {
   readonly warnings: readonly YamlFinding[];
 }
 
-export const NO_SCRAPE_SECTION: ScrapeSection = { configs: [], warnings: [] };
-
 /** The section `scrape_configs`. */
 export function scrapeSection(defaults: ScrapeDefaults): Decoder<ScrapeSection> {
   return withDefault(
@@ -60,7 +58,7 @@ export function scrapeSection(defaults: ScrapeDefaults): Decoder<ScrapeSection> 
       });
       return { configs: entries.map(({ config }) => config), warnings: entries.flatMap(({ warnings }) => warnings) };
     }),
-    NO_SCRAPE_SECTION,
+    { configs: [], warnings: [] },
   );
 }
 

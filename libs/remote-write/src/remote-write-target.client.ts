@@ -1,3 +1,4 @@
+import { chunk } from '@tocsin/common/collections';
 import { type Log, createFailureLog } from '@tocsin/common/log/log';
 import { getBackoffMs } from '@tocsin/common/time/backoff';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
@@ -45,33 +46,29 @@ export class RemoteWriteTarget {
 
   /** Throws if a TLS file is missing or invalid. */
   constructor(
-    private current: RemoteWriteConfig,
+    public config: RemoteWriteConfig,
     private externalLabels: Labels,
     http: HttpClientOptions,
     private readonly metrics: RemoteWriteMetrics,
     log: Log,
   ) {
     this.clock = http.clock;
-    this.failure = createFailureLog(log.child({ remote: current.name }));
-    this.client = new RemoteWriteClient(current, http, (sent) => metrics.requested(current, sent));
-  }
-
-  get config(): RemoteWriteConfig {
-    return this.current;
+    this.failure = createFailureLog(log.child({ remote: config.name }));
+    this.client = new RemoteWriteClient(config, http, (sent) => metrics.requested(config, sent));
   }
 
   get id(): string {
-    return this.current.id;
+    return this.config.id;
   }
 
   get maxSamplesPerSend(): number {
-    return this.current.queue.maxSamplesPerSend;
+    return this.config.queue.maxSamplesPerSend;
   }
 
   /** Adopts the configuration and client of another target, which must not be used afterward. */
-  replaceWith({ current, client, externalLabels }: RemoteWriteTarget): void {
+  replaceWith({ config, client, externalLabels }: RemoteWriteTarget): void {
     void this.client.close();
-    this.current = current;
+    this.config = config;
     this.client = client;
     this.externalLabels = externalLabels;
     this.cached = new WeakMap();
@@ -82,7 +79,7 @@ export class RemoteWriteTarget {
     let cached = this.cached.get(labels);
     if (cached === undefined) {
       // External labels do not overwrite labels of the series. Source: Prometheus `storage/remote`.
-      const sent = this.current.relabel({ ...this.externalLabels, ...labels });
+      const sent = this.config.relabel({ ...this.externalLabels, ...labels });
       cached = sent && encodeLabels(sent);
       this.cached.set(labels, cached);
     }
@@ -91,17 +88,17 @@ export class RemoteWriteTarget {
 
   /** Maximum number of rule groups that are sent at the same time. */
   get maxConcurrentGroups(): number {
-    return Math.ceil(this.current.queue.maxShards / REQUESTS_PER_GROUP);
+    return Math.ceil(this.config.queue.maxShards / REQUESTS_PER_GROUP);
   }
 
   /** Maximum number of samples of a rule group that are sent at the same time. */
   get maxConcurrentSamples(): number {
-    return this.current.queue.maxSamplesPerSend * REQUESTS_PER_GROUP;
+    return this.config.queue.maxSamplesPerSend * REQUESTS_PER_GROUP;
   }
 
   /** The most samples that the built-in metrics store sends at the same time. */
   get maxForwardedSamples(): number {
-    return this.current.queue.maxSamplesPerSend * this.current.queue.maxShards;
+    return this.config.queue.maxSamplesPerSend * this.config.queue.maxShards;
   }
 
   /**
@@ -115,8 +112,7 @@ export class RemoteWriteTarget {
     limits: WriteLimits,
   ): Promise<readonly Rejected<Series>[] | null> {
     const requests: Promise<readonly Rejected<Series>[] | null>[] = [];
-    for (let from = 0; from < series.length; from += this.maxSamplesPerSend) {
-      const slice = series.slice(from, from + this.maxSamplesPerSend);
+    for (const slice of chunk(series, this.maxSamplesPerSend)) {
       requests.push(writeInParts(slice, (part) => this.writePart(part, limits)));
       // Yield to the event loop, because compressing a request takes a few ms. A batch whose samples are all too old
       // sends no request, so nothing else would yield.
@@ -138,7 +134,7 @@ export class RemoteWriteTarget {
   private async writePart(part: readonly EncodedSeries[], { maySend, stopping, cancelling }: WriteLimits) {
     let failures = 0;
     while (!this.isClosed && !stopping.aborted && maySend()) {
-      const { queue } = this.current;
+      const { queue } = this.config;
       // Samples age while requests fail.
       const oldestMs = queue.sampleAgeLimitMs > 0 ? this.clock.nowMs() - queue.sampleAgeLimitMs : -Infinity;
       const series = part.filter(({ atMs }) => atMs >= oldestMs);
@@ -155,7 +151,7 @@ export class RemoteWriteTarget {
       if (cancelling.aborted || this.isClosed) break;
       this.problem = outcome.reason;
       this.failure.failed('Remote write failed, will retry', outcome.reason);
-      this.metrics.retried(this.current, series.length);
+      this.metrics.retried(this.config, series.length);
       failures++;
       const pauseMs = getBackoffMs(failures, { firstMs: queue.minBackoffMs, maxMs: queue.maxBackoffMs });
       await sleep(this.clock, Math.max(pauseMs, outcome.retryAfterMs ?? 0), stopping);
@@ -166,8 +162,8 @@ export class RemoteWriteTarget {
   /** Updates the metrics after a successful write. The series in `part` that weren't `sent` count as too old. */
   private countWritten(part: readonly EncodedSeries[], sent: readonly EncodedSeries[]) {
     const newestMs = sent.reduce((newest, { atMs }) => Math.max(newest, atMs), 0);
-    this.metrics.written(this.current, sent.length, newestMs);
-    this.metrics.dropped(this.current, part.length - sent.length, 'too_old');
+    this.metrics.written(this.config, sent.length, newestMs);
+    this.metrics.dropped(this.config, part.length - sent.length, 'too_old');
     return { kind: 'written' } as const;
   }
 }

@@ -2,7 +2,14 @@ import { compress } from '@tocsin/common/snappy/snappy';
 import type { Clock } from '@tocsin/common/time/clock';
 import { isSecretName } from '@tocsin/config/secret';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
-import { displayUrl, excerpt, type HttpResult, retryAfter, statusText } from '@tocsin/http/client/http-result';
+import {
+  displayUrl,
+  excerpt,
+  type HttpResult,
+  isSuccess,
+  retryAfter,
+  statusText,
+} from '@tocsin/http/client/http-result';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 
 /** The 4xx statuses for which the same request may succeed later. */
@@ -59,7 +66,7 @@ export class RemoteWriteClient {
       return { kind: 'failed', reason: `remote write to ${this.displayUrl}: ${result.message}`, retryAfterMs: null };
     }
     const { status, body } = result;
-    if (status >= 200 && status < 300) return { kind: 'written' };
+    if (isSuccess(status)) return { kind: 'written' };
     const said = body === '' ? '' : `: ${excerpt(body.trim())}`;
     const reason = `remote write to ${this.displayUrl}: status ${statusText(result)}${said}`;
     const isFinal = (status >= 400 && status < 500 && !RETRYABLE.has(status)) || DISABLED.test(body);

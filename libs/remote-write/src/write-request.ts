@@ -1,3 +1,4 @@
+import { sumBy } from '@tocsin/common/collections';
 import { type Labels, sortedNames } from '@tocsin/labels/label-set';
 import type { NativeHistogram } from '@tocsin/promql/native-histogram';
 import { encodeHistogram } from './histogram-message';
@@ -36,7 +37,7 @@ export function encodeLabels(labels: Labels): EncodedLabels {
   // Receivers accept only sorted labels.
   const texts = sortedNames(labels).map((name) => [Buffer.from(name), Buffer.from(labels[name]!)] as const);
   const sizes = texts.map(([name, text]) => fieldSize(name.length) + fieldSize(text.length));
-  const bytes = Buffer.allocUnsafe(sizes.reduce((sum, size) => sum + fieldSize(size), 0));
+  const bytes = Buffer.allocUnsafe(sumBy(sizes, fieldSize));
   let at = 0;
   texts.forEach(([name, text], index) => {
     at = writeTag(bytes, at, LABEL, sizes[index]!);
@@ -59,7 +60,7 @@ export function encodeWriteRequest(samples: readonly EncodedSample[], atMs: numb
   const sampleSize = 1 + 8 + 1 + time.length;
   const histograms = samples.map(({ value }) => (typeof value === 'object' ? encodeHistogram(value, atMs) : null));
   const sizes = samples.map(({ labels }, n) => labels.length + fieldSize(histograms[n]?.length ?? sampleSize));
-  const bytes = new Uint8Array(sizes.reduce((sum, size) => sum + fieldSize(size), 0));
+  const bytes = new Uint8Array(sumBy(sizes, fieldSize));
   const view = new DataView(bytes.buffer);
   const buffer = Buffer.from(bytes.buffer);
   let at = 0;

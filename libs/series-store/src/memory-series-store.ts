@@ -1,3 +1,4 @@
+import { addCount } from '@tocsin/common/collections';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { type Labels, NO_LABELS } from '@tocsin/labels/label-set';
 import type { SampleColumns } from '@tocsin/promql-engine/sample-columns';
@@ -288,7 +289,7 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'getOrC
     for (let row = 0; row < this.index.rows; row++) {
       if (this.index.isUsed(row) && this.samples.isComplete(row) && this.samples.lastMs(row) < latestMs) {
         const minute = Math.floor(this.samples.lastMs(row) / MINUTE_MS);
-        endsOfMinute.set(minute, (endsOfMinute.get(minute) ?? 0) + 1);
+        addCount(endsOfMinute, minute);
       }
       if (row % SERIES_A_SLICE === SERIES_A_SLICE - 1) yield;
     }

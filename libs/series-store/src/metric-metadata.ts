@@ -1,3 +1,5 @@
+import { setNewest } from '@tocsin/common/collections';
+
 /** A metric's `TYPE`, `HELP`, and `UNIT`, from a scrape, a push, or remote write. */
 export interface MetadataEntry {
   /** In lower case: `counter`, `gauge`, `histogram`, `summary`, `unknown` and those of OpenMetrics. */
@@ -33,8 +35,6 @@ export class MetricMetadata {
       if (known.push({ type, help, unit }) > MAX_ENTRIES) known.shift();
       return;
     }
-    const [first] = this.byName.keys();
-    if (first !== undefined && this.byName.size >= this.maxNames) this.byName.delete(first);
-    this.byName.set(name, [{ type, help, unit }]);
+    setNewest(this.byName, this.maxNames, name, [{ type, help, unit }]);
   }
 }

@@ -10,24 +10,20 @@ const STEADY_MS = 900_000;
  */
 export class RetentionWindow {
   private steadyMs = 0;
-  private currentStartMs: number;
+  /** The oldest time to keep, in epoch ms. */
+  startMs: number;
 
   /** `nowMs` is when the newest sample arrived. */
   constructor(
     private readonly lengthMs: number,
     private nowMs: number,
   ) {
-    this.currentStartMs = nowMs - lengthMs;
-  }
-
-  /** The oldest time to keep, in epoch ms. */
-  get startMs(): number {
-    return this.currentStartMs;
+    this.startMs = nowMs - lengthMs;
   }
 
   /** The current time in epoch ms. After a clock jump, the earlier of the times before and after the jump. */
   get endMs(): number {
-    return Math.min(this.nowMs, this.currentStartMs + this.lengthMs);
+    return Math.min(this.nowMs, this.startMs + this.lengthMs);
   }
 
   /** Advances the window. `elapsedMs` is the monotonic time since the last call. */
@@ -35,6 +31,6 @@ export class RetentionWindow {
     const hasJumped = Math.abs(nowMs - this.nowMs - elapsedMs) > MAX_LATE_MS;
     this.nowMs = nowMs;
     this.steadyMs = hasJumped ? 0 : this.steadyMs + elapsedMs;
-    if (this.steadyMs >= STEADY_MS) this.currentStartMs = nowMs - this.lengthMs;
+    if (this.steadyMs >= STEADY_MS) this.startMs = nowMs - this.lengthMs;
   }
 }

@@ -1,3 +1,4 @@
+import { sumBy } from '@tocsin/common/collections';
 import { WireError } from '@tocsin/common/protobuf/wire-cursor';
 import type { WireMessage } from '@tocsin/common/protobuf/wire-message';
 import type { Point } from './metric-family';
@@ -98,7 +99,7 @@ function readBuckets(histogram: WireMessage, field: number): Point[] {
   const spans = histogram
     .messages(field)
     .map((span) => [decodeZigzag(span.integer(1)), Number(span.integer(2))] as const);
-  if (spans.reduce((all, [, length]) => all + length, 0) !== counts.length)
+  if (sumBy(spans, ([, length]) => length) !== counts.length)
     throw new WireError('the spans do not have as many buckets as there are counts');
   if (spans.some(([gap], at) => at > 0 && gap < 0)) throw new WireError('the spans overlap');
   const buckets: Point[] = [];

@@ -49,7 +49,7 @@ function readChunk(type: number, chunk: Uint8Array): Uint8Array | null {
   const data = chunk.subarray(CHECKSUM_BYTES);
   const text = type === COMPRESSED ? uncompressChunk(data) : type === UNCOMPRESSED ? data : null;
   if (text === null || text.length > MAX_CHUNK_BYTES) return null;
-  const expected = (chunk[0]! | (chunk[1]! << 8) | (chunk[2]! << 16) | (chunk[3]! << 24)) >>> 0;
+  const expected = Buffer.from(chunk.subarray(0, CHECKSUM_BYTES)).readUInt32LE();
   return maskedCrc32c(text) === expected ? text : null;
 }
 

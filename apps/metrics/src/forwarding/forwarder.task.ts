@@ -110,7 +110,7 @@ export class Forwarder {
       const number = series[at]!;
       const isFull = this.round.has(number) || this.round.size >= this.target.maxForwardedSamples;
       if (isFull && !(await this.send())) return false;
-      const encoded = this.encoded(number, labels);
+      const encoded = getOrAdd(this.labels, number, () => this.target.encodeSeriesLabels(labels(number)));
       if (encoded === null) {
         dropped++;
         continue;
@@ -123,10 +123,6 @@ export class Forwarder {
     this.metrics.toWrite(this.config, newestMs);
     this.metrics.dropped(this.config, dropped, 'dropped_series');
     return true;
-  }
-
-  private encoded(series: number, labels: LogBatch['labels']): EncodedLabels | null {
-    return getOrAdd(this.labels, series, () => this.target.encodeSeriesLabels(labels(series)));
   }
 
   /** Sends the buffered samples and saves the log position. Returns false if the forwarder was stopped first. */

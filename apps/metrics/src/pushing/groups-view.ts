@@ -17,7 +17,7 @@ export function serializeGroups(groups: readonly PushedGroup[]): string {
     const families = listFamilies(group).map((family) => [family.name, familyView(group, family)] as const);
     return new Map<string, unknown>([
       ...families,
-      ['labels', toMap(group.labels)],
+      ['labels', new Map(Object.entries(group.labels))],
       ['last_push_successful', group.refusedAtMs <= group.pushedAtMs],
     ]);
   });
@@ -34,7 +34,7 @@ function familyView(group: PushedGroup, { type, help, pushedAtMs, metrics }: Pus
 }
 
 function metricView(group: PushedGroup, metric: Metric, type: MetricType): ReadonlyMap<string, unknown> {
-  const labels = ['labels', toMap(mergeGroupLabels(group, metric))] as const;
+  const labels = ['labels', new Map(Object.entries(mergeGroupLabels(group, metric)))] as const;
   if (!('points' in metric)) return new Map<string, unknown>([labels, ['value', formatFloat(metric.value)]]);
   const valueText = isHistogram(type) ? count : formatFloat;
   const points = metric.points.map(([at, value]) => [formatFloat(at), valueText(value)] as const);
@@ -44,10 +44,6 @@ function metricView(group: PushedGroup, metric: Metric, type: MetricType): Reado
     ['sum', formatFloat(metric.sum)],
     [isHistogram(type) ? 'buckets' : 'quantiles', new Map<string, string>(points)],
   ]);
-}
-
-function toMap(labels: Readonly<Record<string, string>>): ReadonlyMap<string, string> {
-  return new Map(Object.entries(labels));
 }
 
 /** Counts are whole numbers, except those of float histograms. */

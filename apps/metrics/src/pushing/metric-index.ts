@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
@@ -58,13 +59,11 @@ export class MetricIndex {
 
   private index({ labels, families }: PushedGroup, change: 'add' | 'delete'): void {
     for (const { name, type } of families.values()) {
-      const types = this.types.get(name) ?? new Map<MetricType, Set<Labels>>();
-      const groups = types.get(type) ?? new Set();
+      const types = getOrAdd(this.types, name, () => new Map<MetricType, Set<Labels>>());
+      const groups = getOrAdd(types, type, () => new Set<Labels>());
       groups[change](labels);
-      if (groups.size > 0) types.set(type, groups);
-      else types.delete(type);
-      if (types.size > 0) this.types.set(name, types);
-      else this.types.delete(name);
+      if (groups.size === 0) types.delete(type);
+      if (types.size === 0) this.types.delete(name);
     }
   }
 

@@ -1,3 +1,4 @@
+import { chunk } from '@tocsin/common/collections';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { decodeBase64Url } from '@tocsin/go/encoding/base64-url';
 import { queryUnescape } from '@tocsin/go/net/url';
@@ -77,8 +78,7 @@ function readLabels(path: string, labels: Map<string, string>): string | null {
   if (path.length <= 1) return null;
   const parts = path.slice(1).split('/');
   if (parts.length % 2 === 1) return `odd number of components in label string ${quote(path)}`;
-  for (let at = 0; at < parts.length; at += 2) {
-    const [nameText = '', value = ''] = parts.slice(at, at + 2);
+  for (const [nameText = '', value = ''] of chunk(parts, 2)) {
     const name = nameText.replace(/@base64$/, '');
     if (!isValidLabelName(name, 'classic') || name.startsWith('__')) return `improper label name ${quote(name)}`;
     const decoded = name === nameText ? { ok: true as const, text: value } : decodeBase64(value);

@@ -177,9 +177,10 @@ export class PushedGroupsService {
           this.adopt(id, result.stored);
           continue;
         }
-        if (result.kind === 'written') this.replace(id, group && { revision: result.revision, group, metrics, series });
-        if (result.kind === 'written') this.inMemoryOnly.delete(id);
-        else if (group && group !== known?.group && this.store.isShared) {
+        if (result.kind === 'written') {
+          this.replace(id, group && { revision: result.revision, group, metrics, series });
+          this.inMemoryOnly.delete(id);
+        } else if (group && group !== known?.group && this.store.isShared) {
           // Redis is down, but rules are still evaluated. Keep the push in memory, or they would report the job as
           // dead.
           this.replace(id, { revision: known?.revision ?? 0, group, metrics, series });

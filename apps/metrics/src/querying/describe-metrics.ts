@@ -1,3 +1,4 @@
+import { addCount } from '@tocsin/common/collections';
 import { type Sliced, sortInSlices } from '@tocsin/common/time/slices';
 import { byteLength } from '@tocsin/go/text/strings';
 import { parseExpression } from '@tocsin/promql/parse-expression';
@@ -64,40 +65,30 @@ export function storeStatus(parameters: RequestParameters, context: QueryContext
 }
 
 function* countAll({ source }: QueryContext, limit: number): Sliced<QueryResponse> {
-  const byMetric = new Counts();
-  const byPair = new Counts();
-  const valuesByName = new Counts();
-  const bytesByName = new Counts();
+  const byMetric = new Map<string, number>();
+  const byPair = new Map<string, number>();
+  const valuesByName = new Map<string, number>();
+  const bytesByName = new Map<string, number>();
   const found = source.select([], MIN_TIME_MS, MAX_TIME_MS);
   for (let at = 0; at < found.length; at++) {
     for (const [name, value] of Object.entries(source.labels(found[at]!))) {
-      if (name === '__name__') byMetric.add(value, 1);
-      if (byPair.add(`${name}=${value}`, 1) === 1) valuesByName.add(name, 1);
-      bytesByName.add(name, byteLength(name) + byteLength(value));
+      if (name === '__name__') addCount(byMetric, value);
+      if (addCount(byPair, `${name}=${value}`) === 1) addCount(valuesByName, name);
+      addCount(bytesByName, name, byteLength(name) + byteLength(value));
     }
     if (at % SERIES === 0) yield;
   }
   return success({
-    headStats: { numSeries: found.length, numLabelPairs: byPair.counts.size },
-    seriesCountByMetricName: yield* byMetric.highest(limit),
-    labelValueCountByLabelName: yield* valuesByName.highest(limit),
-    memoryInBytesByLabelName: yield* bytesByName.highest(limit),
-    seriesCountByLabelValuePair: yield* byPair.highest(limit),
+    headStats: { numSeries: found.length, numLabelPairs: byPair.size },
+    seriesCountByMetricName: yield* listHighest(byMetric, limit),
+    labelValueCountByLabelName: yield* listHighest(valuesByName, limit),
+    memoryInBytesByLabelName: yield* listHighest(bytesByName, limit),
+    seriesCountByLabelValuePair: yield* listHighest(byPair, limit),
   });
 }
 
-class Counts {
-  readonly counts = new Map<string, number>();
-
-  /** Returns the new count. */
-  add(name: string, count: number): number {
-    const next = (this.counts.get(name) ?? 0) + count;
-    this.counts.set(name, next);
-    return next;
-  }
-
-  *highest(limit: number): Sliced<readonly object[]> {
-    const names = yield* sortInSlices([...this.counts.keys()], (a, b) => this.counts.get(b)! - this.counts.get(a)!);
-    return names.slice(0, limit).map((name) => ({ name, value: this.counts.get(name) }));
-  }
+/** Returns the `limit` names with the highest counts, highest first. */
+function* listHighest(counts: ReadonlyMap<string, number>, limit: number): Sliced<object[]> {
+  const sorted = yield* sortInSlices([...counts], ([, a], [, b]) => b - a);
+  return sorted.slice(0, limit).map(([name, value]) => ({ name, value }));
 }

@@ -3,10 +3,9 @@ import type { Sliced } from '@tocsin/common/time/slices';
 import { formatDuration } from '@tocsin/go/time/duration';
 import { type Evaluation, startInstant, startRange } from '@tocsin/promql-engine/evaluate-query';
 import type { FailureReason, QueryResult, QueryValue } from '@tocsin/promql-engine/query-result';
-import { parseExpression } from '@tocsin/promql/parse-expression';
 import type { RequestParameters } from '../requests/requests';
-import { type QueryResponse, badParameter, failure, type QueryFailure, type QueryJob } from './query-response';
-import { readDuration, readLimit, readTime, throwBadData } from './parameter-values';
+import { type QueryResponse, badData, failure, type QueryFailure, type QueryJob } from './query-response';
+import { readDuration, readExpression, readLimit, readTime, throwBadData } from './parameter-values';
 import type { QueryContext } from './query-context';
 import { serializeResult } from './result-json';
 
@@ -48,10 +47,9 @@ function queryJob(parameters: RequestParameters, context: QueryContext, limit: n
     throwBadData(`timeout must be positive, got ${formatDuration(BigInt(Math.trunc(timeoutMs * 1e6)))}`, 'timeout');
   const noLookback = (error: string) => throwBadData(`error parsing lookback delta duration: ${error}`);
   const lookbackMs = Math.floor(readDuration(parameters.text('lookback_delta') || '0', noLookback));
-  const parsed = parseExpression(text, context.features);
-  if (!parsed.ok) throwBadData(parsed.error, 'query');
+  const expression = readExpression(text, context.features);
   const options = lookbackMs > 0 ? { ...context.options, lookbackMs } : context.options;
-  const work = () => buildQueryResponse(start({ text, expression: parsed.expression }, options), limit);
+  const work = () => buildQueryResponse(start({ text, expression }, options), limit);
   return { ok: true, kind: 'query', timeoutMs: timeoutMs && Math.floor(timeoutMs), work };
 }
 
@@ -64,7 +62,7 @@ const ERROR_TYPES: Readonly<Record<FailureReason, PrometheusErrorType>> = {
 
 /** Converts a failed evaluation into an API error with Prometheus's error type. */
 export function toFailure({ reason, error }: Extract<QueryResult, { ok: false }>): QueryFailure {
-  return reason === 'invalid' ? badParameter('query', error) : failure(ERROR_TYPES[reason], error);
+  return reason === 'invalid' ? badData(`invalid parameter "query": ${error}`) : failure(ERROR_TYPES[reason], error);
 }
 
 function* buildQueryResponse(evaluation: Evaluation, limit: number): Sliced<QueryResponse> {

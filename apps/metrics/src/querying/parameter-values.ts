@@ -3,8 +3,9 @@ import { parseFloat64, parseInteger } from '@tocsin/go/number/parse-number';
 import { quote } from '@tocsin/go/text/quote';
 import { RFC3339_NANO } from '@tocsin/go/time/format-time';
 import { parseTime } from '@tocsin/go/time/parse-time';
-import type { LabelMatcher } from '@tocsin/promql/ast';
-import { parseMetricSelector } from '@tocsin/promql/parse-expression';
+import type { Expression, LabelMatcher } from '@tocsin/promql/ast';
+import type { Features } from '@tocsin/promql/features';
+import { parseExpression, parseMetricSelector } from '@tocsin/promql/parse-expression';
 import type { RequestParameters } from '../requests/requests';
 
 /**
@@ -76,4 +77,10 @@ export function readInteger(parameters: RequestParameters, name: string, missing
 export function readSelector(text: string, parameter?: string): readonly LabelMatcher[] {
   const parsed = parseMetricSelector(text);
   return parsed.ok ? parsed.matchers : throwBadData(parsed.error, parameter);
+}
+
+/** Parses the text of the parameter `query`. Throws `BadData` if it isn't valid PromQL. */
+export function readExpression(text: string, features: Features): Expression {
+  const parsed = parseExpression(text, features);
+  return parsed.ok ? parsed.expression : throwBadData(parsed.error, 'query');
 }

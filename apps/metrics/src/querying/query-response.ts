@@ -37,13 +37,9 @@ export function badData(error: string): QueryFailure {
   return failure('bad_data', error);
 }
 
-export function badParameter(name: string, error: string): QueryFailure {
-  return badData(`invalid parameter "${name}": ${error}`);
-}
-
 /** Creates a successful response. It serializes `data` without yielding, so use it only for small results. */
-export function success(data: unknown, warnings: readonly string[] = []): QuerySuccess {
-  return { ok: true, data: [Buffer.from(toJson(data))], warnings, infos: [] };
+export function success(data: unknown): QuerySuccess {
+  return { ok: true, data: [Buffer.from(toJson(data))], warnings: [], infos: [] };
 }
 
 export function getResponseStatus(response: QueryResponse): number {

@@ -9,22 +9,20 @@ import type {
 } from '@tocsin/promql/ast';
 import { isSetOperator, getValueType } from '@tocsin/promql/expressions';
 import { FUNCTIONS } from '@tocsin/promql/functions';
-import { parseExpression } from '@tocsin/promql/parse-expression';
 import { formatExpression } from '@tocsin/promql/print-expression';
 import type { RequestParameters } from '../requests/requests';
-import { type QueryResponse, badParameter, success } from './query-response';
+import { readExpression } from './parameter-values';
+import { type QueryResponse, success } from './query-response';
 import type { QueryContext } from './query-context';
 
 /** Handles `/api/v1/format_query`, which pretty-prints an expression. */
 export function formatQuery(parameters: RequestParameters, { features }: QueryContext): QueryResponse {
-  const parsed = parseExpression(parameters.text('query'), features);
-  return parsed.ok ? success(formatExpression(parsed.expression)) : badParameter('query', parsed.error);
+  return success(formatExpression(readExpression(parameters.text('query'), features)));
 }
 
 /** Handles `/api/v1/parse_query`, which returns an expression's syntax tree. */
 export function parseQuery(parameters: RequestParameters, { features }: QueryContext): QueryResponse {
-  const parsed = parseExpression(parameters.text('query'), features);
-  return parsed.ok ? success(syntaxTree(parsed.expression)) : badParameter('query', parsed.error);
+  return success(syntaxTree(readExpression(parameters.text('query'), features)));
 }
 
 /** An expression as `parse_query` shows it. Source: Prometheus, `web/api/v1/translate_ast.go`. */

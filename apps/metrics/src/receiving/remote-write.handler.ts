@@ -13,7 +13,7 @@ import { WriteRequestV1 } from './write-request-v1';
 import { WriteRequestV2 } from './write-request-v2';
 
 /** The remote write paths of Prometheus, old versions of Cortex, and Mimir. */
-export const REMOTE_WRITE_PATHS = ['/api/v1/write', '/api/v1/prom/write', '/api/v1/push'] as const;
+export const REMOTE_WRITE_PATHS: readonly string[] = ['/api/v1/write', '/api/v1/prom/write', '/api/v1/push'];
 
 /** The result of handling a remote write request. */
 interface Outcome {

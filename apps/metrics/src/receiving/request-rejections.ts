@@ -1,4 +1,4 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { addCount, getOrAdd } from '@tocsin/common/collections';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { SAMPLE_REJECTION_MESSAGES, STORE_IS_FULL } from '../ingesting/rejected-samples';
 import type { SeriesLabels, WriteRequest } from './write-request';
@@ -40,7 +40,7 @@ export class RequestRejections {
     place = request.seriesStart,
     why?: string,
   ): void {
-    this.counts.set(rejection, (this.counts.get(rejection) ?? 0) + count);
+    addCount(this.counts, rejection, count);
     if (this.places.get(rejection) === place) return;
     this.places.set(rejection, place);
     const named = getOrAdd(this.series, rejection, () => new Set());

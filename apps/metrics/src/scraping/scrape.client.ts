@@ -118,7 +118,7 @@ async function unpacked(bytes: Uint8Array, maxBytes: number): Promise<Uint8Array
   try {
     return bytes.length > MAX_SYNC_GUNZIP_BYTES ? await gunzipAsync(bytes, options) : gunzipSync(bytes, options);
   } catch (error) {
-    const isTooLong = error instanceof Error && 'code' in error && error.code === 'ERR_BUFFER_TOO_LARGE';
+    const isTooLong = (error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE';
     return isTooLong ? 'too long' : `invalid gzip data: ${describeError(error)}`;
   }
 }

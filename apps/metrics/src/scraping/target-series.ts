@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { addCount } from '@tocsin/common/collections';
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import type { SampleOutcome } from '@tocsin/series-store/series-sink';
@@ -251,7 +252,7 @@ function countRejections(outcomes: ArrayLike<SampleOutcome>, length: number): Sc
   const counts = new Map<SampleRejection, number>();
   for (let at = 0; at < length; at++) {
     const rejection = toSampleRejection(outcomes[at]!);
-    if (rejection !== null) counts.set(rejection, (counts.get(rejection) ?? 0) + 1);
+    if (rejection !== null) addCount(counts, rejection);
   }
   return counts;
 }

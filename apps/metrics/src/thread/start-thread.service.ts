@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { sumBy } from '@tocsin/common/collections';
 import { readHeapLimitBytes } from '@tocsin/common/lifecycle/heap.client';
 import type { Log } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
@@ -53,7 +54,7 @@ const HEAP_BYTES_PER_RESULT_SERIES = 4_096;
 export async function startThread({ configText, ...options }: ThreadData, log: Log, callMain: CallMain) {
   const first = await load(options.configFile, configText);
   if (!first.ok) throw new Error(first.errors.join('\n'));
-  const config = { current: first.config };
+  let { config } = first;
   // Create the directory first, with mode 0700. If it were created as a subdirectory's parent, the umask would decide.
   makeDirectory(options.directory);
   const registry = new MetricsRegistry(false);
@@ -63,7 +64,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
   const { clock } = shared;
   const store = await openStore(options, registry, clock, log);
   const http = { userAgent: `Tocsin/${options.build.version}`, clock, environment: process.env };
-  const valueLimit = (): number => config.current.scraping?.defaults.labelValueLengthLimit ?? 0;
+  const valueLimit = (): number => config.scraping?.defaults.labelValueLengthLimit ?? 0;
 
   const positions = state.table('forwarding', LOG_POSITION);
   const forwarding = {
@@ -71,14 +72,14 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
     metadata: new MetadataForwardingService(metadata, http, log),
   };
   registry.beforeScrape(() => forwarding.samples.observe());
-  await applyForwarding(forwarding, options, config.current);
+  await applyForwarding(forwarding, options, config);
 
   const scraping = new ScrapeService(options.hostname, store, metadata, http, registry, log, (job, clientOptions) =>
     job.isSelf ? createSelfFetcher(callMain) : new ScrapeClient(job, clientOptions),
   );
   let selfUrls: readonly string[] = [];
   const scrape = (): void => {
-    const { configs = [], defaults = toScrapeDefaults({}, 'utf8') } = config.current.scraping ?? {};
+    const { configs = [], defaults = toScrapeDefaults({}, 'utf8') } = config.scraping ?? {};
     scraping.apply(withSelfJob({ configs, defaults }, selfUrls));
   };
   scrape();
@@ -89,7 +90,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
     source: store.source,
     metadata,
     scraped: scraping,
-    ...toQuerySettings(options, config.current),
+    ...toQuerySettings(options, config),
   });
   const runner = new QueryRunner(clock, options.queries, () => store.source.isComplete);
   registerQueryingMetrics(registry, runner);
@@ -110,7 +111,6 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
     clock,
     valueLimit,
   );
-  const writePaths: ReadonlySet<string> = new Set(REMOTE_WRITE_PATHS);
   const rules = new RuleExpressions();
   const maxResultSeries = readHeapLimitBytes() / HEAP_BYTES_PER_RESULT_SERIES;
 
@@ -137,7 +137,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
     summarizeTargets: () => scraping.summarizeTargets(),
     write: (samples: readonly RuleSample[]) => recording.write(samples),
     handle: async (request: ApiRequest, signal: AbortSignal): Promise<ApiResponse> => {
-      if (writePaths.has(request.path)) return writes.handle(request, signal);
+      if (REMOTE_WRITE_PATHS.includes(request.path)) return writes.handle(request, signal);
       return (await api.handle(request, signal)) ?? pushes.handle(request, signal);
     },
     /**
@@ -148,7 +148,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
       const loaded = await load(options.configFile, text);
       if (!loaded.ok) return loaded.errors.join('\n');
       await applyForwarding(forwarding, options, loaded.config);
-      config.current = loaded.config;
+      config = loaded.config;
       scrape();
       return null;
     },
@@ -216,7 +216,7 @@ async function load(file: string | null, text: string): Promise<LoadedConfig> {
 
 /** Replaces the largest of a rule group's results with errors, until the others total at most `maxSeries`. */
 export function rejectLargestResults(results: readonly RuleResult[], maxSeries: number): readonly RuleResult[] {
-  let total = results.reduce((sum, one) => sum + countSeries(one), 0);
+  let total = sumBy(results, countSeries);
   if (total <= maxSeries) return results;
   const rejected = new Set<RuleResult>();
   for (const one of results.toSorted((a, b) => countSeries(b) - countSeries(a))) {

@@ -31,12 +31,12 @@ export class DiscoveryMetrics {
   configured(uses: readonly DiscoveryUse[]): void {
     const isSame = (a: DiscoveryUse, b: DiscoveryUse) => a.config === b.config && a.mechanism === b.mechanism;
     const gone = this.uses.filter((before) => !uses.some((use) => isSame(before, use)));
-    for (const { mechanism, config } of gone) this.metrics.failures.remove({ mechanism, config });
-    for (const { mechanism, config } of uses) this.metrics.failures.inc({ mechanism, config }, 0);
+    for (const use of gone) this.metrics.failures.remove(use);
+    for (const use of uses) this.metrics.failures.inc(use, 0);
     this.uses = uses;
   }
 
   failed(uses: readonly DiscoveryUse[]): void {
-    for (const { mechanism, config } of uses) this.metrics.failures.inc({ mechanism, config });
+    for (const use of uses) this.metrics.failures.inc(use);
   }
 }

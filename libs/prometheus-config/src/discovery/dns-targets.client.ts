@@ -1,6 +1,7 @@
 import { Resolver } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';
 import { type Log, createFailureLog, type FailureLog } from '@tocsin/common/log/log';
+import { formatHostPort } from '@tocsin/http/server/listen-address';
 import type { Labels } from '@tocsin/labels/label-set';
 import { ADDRESS, type DnsDiscovery, type TargetGroup, type TargetSource } from './target-group';
 
@@ -92,7 +93,7 @@ export class DnsTargets implements TargetSource {
 }
 
 function hostPort(host: string, port: number): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${withoutDot(host)}:${port}`;
+  return formatHostPort(withoutDot(host), port);
 }
 
 /** Without the trailing dot of a fully qualified name. */

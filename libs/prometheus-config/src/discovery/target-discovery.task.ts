@@ -1,3 +1,4 @@
+import { appendTo } from '@tocsin/common/collections';
 import { callIsolated } from '@tocsin/common/errors/isolate';
 import type { Log } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
@@ -32,12 +33,12 @@ export class TargetDiscovery {
   follow(byConfig: ReadonlyMap<string, readonly Discovery[]>): void {
     const before = this.followed;
     const after = new Map<string, FollowedTargets>();
-    const uses = new Map<string, readonly DiscoveryUse[]>();
+    const uses = new Map<string, DiscoveryUse[]>();
     for (const [config, discoveries] of byConfig) {
       for (const discovery of discoveries) {
         if (discovery.kind === 'static') continue;
         const key = JSON.stringify(discovery);
-        uses.set(key, [...(uses.get(key) ?? []), { mechanism: discovery.kind, config }]);
+        appendTo(uses, key, { mechanism: discovery.kind, config });
         if (!after.has(key)) after.set(key, before.get(key) ?? this.start(discovery, key));
       }
     }
@@ -65,12 +66,7 @@ export class TargetDiscovery {
   private start(discovery: Exclude<Discovery, { kind: 'static' }>, key: string): FollowedTargets {
     const onFailure = (): void => this.metrics.failed(this.uses.get(key) ?? []);
     const source = this.open(discovery, this.http, this.log);
-    return new FollowedTargets(
-      source,
-      discovery.refreshIntervalMs,
-      { onChange: this.onChange, onFailure },
-      this.http.clock,
-    );
+    return new FollowedTargets(source, discovery.refreshIntervalMs, this.onChange, onFailure, this.http.clock);
   }
 }
 
@@ -100,7 +96,8 @@ class FollowedTargets {
   constructor(
     private readonly source: TargetSource,
     private readonly intervalMs: number,
-    private readonly on: { readonly onChange: () => void; readonly onFailure: () => void },
+    private readonly onChange: () => void,
+    private readonly onFailure: () => void,
     private readonly clock: Clock,
   ) {
     this.unwatch = source.watch(() => this.wake.abort());
@@ -122,8 +119,8 @@ class FollowedTargets {
       const isChanged = JSON.stringify(groups) !== JSON.stringify(this.groups);
       this.groups = groups;
       this.hasLookedUp = true;
-      if (this.source.hasFailed) callIsolated(() => this.on.onFailure());
-      if (isChanged) callIsolated(() => this.on.onChange());
+      if (this.source.hasFailed) callIsolated(this.onFailure);
+      if (isChanged) callIsolated(this.onChange);
       await sleep(this.clock, this.intervalMs, this.wake.signal);
       if (this.wake.signal.aborted) await sleep(this.clock, BATCH_MS, this.stopping.signal);
     }

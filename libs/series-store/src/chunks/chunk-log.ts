@@ -36,15 +36,11 @@ export class ChunkLog {
   removedMs = -Infinity;
   /** The used bytes of the last block. */
   private used = 0;
-  private totalBytes = 0;
+  /** The size of all blocks. */
+  bytes = 0;
   /** Scratch objects that every read reuses. */
   private readonly header: Header = { previous: NO_CHUNK, firstMs: 0, count: 0 };
   private readonly places: ChunkAddress[] = [];
-
-  /** The size of all blocks. */
-  get bytes(): number {
-    return this.totalBytes;
-  }
 
   /** Compresses the samples from `from` to `to` (exclusive) into a chunk that follows the series' chunk `previous`. */
   add(samples: SampleColumns, from: number, to: number, previous: ChunkAddress): ChunkAddress {
@@ -106,7 +102,7 @@ export class ChunkLog {
   removeOldest(): void {
     const block = this.blocks.shift();
     if (block === undefined) return;
-    this.totalBytes -= block.bytes.length;
+    this.bytes -= block.bytes.length;
     this.removedBlocks++;
     this.removedMs = Math.max(this.removedMs, block.lastMs);
   }
@@ -127,7 +123,7 @@ export class ChunkLog {
       // A chunk that is larger than the usual block size gets an oversized block to itself.
       block = { bytes: new Uint8Array(Math.max(BLOCK_BYTES, needed)), firstMs, lastMs };
       this.blocks.push(block);
-      this.totalBytes += block.bytes.length;
+      this.bytes += block.bytes.length;
       this.used = 0;
     }
     if (lastMs > block.lastMs) block.lastMs = lastMs;

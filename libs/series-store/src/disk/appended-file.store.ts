@@ -8,17 +8,13 @@ const syncData = promisify(fdatasync);
 export class AppendedFile {
   private readonly file: number;
   private readonly inode: bigint;
-  private writtenBytes: number;
+  size: number;
   private synced = Promise.resolve();
 
   constructor(private readonly path: string) {
     this.file = openSync(path, 'a', PRIVATE_FILE_MODE);
     this.inode = fstatSync(this.file, { bigint: true }).ino;
-    this.writtenBytes = statSync(path).size;
-  }
-
-  get size(): number {
-    return this.writtenBytes;
+    this.size = statSync(path).size;
   }
 
   /** Appends either all of the bytes or none of them. Throws if the disk is full or fails. */
@@ -27,7 +23,7 @@ export class AppendedFile {
       for (let written = 0; written < bytes.length;) {
         written += writeSync(this.file, bytes, written, bytes.length - written);
       }
-      this.writtenBytes += bytes.length;
+      this.size += bytes.length;
     } catch (error) {
       this.removeRest();
       throw error;
@@ -40,16 +36,16 @@ export class AppendedFile {
    */
   checkUnchanged(): void {
     const found = statSync(this.path, { bigint: true, throwIfNoEntry: false });
-    if (found?.ino === this.inode && found.size === BigInt(this.writtenBytes)) return;
+    if (found?.ino === this.inode && found.size === BigInt(this.size)) return;
     throw new Error(`another program has changed ${this.path}`);
   }
 
   /** Truncates a partly written record, which readers would otherwise have to skip. */
   private removeRest(): void {
     try {
-      ftruncateSync(this.file, this.writtenBytes);
+      ftruncateSync(this.file, this.size);
     } catch {
-      this.writtenBytes = fstatSync(this.file).size;
+      this.size = fstatSync(this.file).size;
     }
   }
 

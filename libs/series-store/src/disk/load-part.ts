@@ -6,7 +6,7 @@ import { LocalIdMap } from './local-numbers';
 import { readLog } from './log-reader';
 import { getRangeStart, type LogState } from './log-writer';
 import { readChunks, readTable, getTableBytes } from './pack-log';
-import { type FileByteRange, readRecord, RECORD_MARKERS } from './records';
+import { type FileByteRange, readRecords, RECORD_MARKERS } from './records';
 import type { SeriesTable } from './series-table';
 
 /** The result of loading a data file. Times are in epoch ms, or -Infinity if the file has no samples. */
@@ -46,11 +46,7 @@ export function* loadChunks(file: Buffer, store: MemorySeriesStore, tables: Seri
   const corruptParts: FileByteRange[] = [];
   let lastMs = -Infinity;
   tables.startFile();
-  for (
-    let part = readRecord(file, RECORD_MARKERS.chunks, 0);
-    part;
-    part = readRecord(file, RECORD_MARKERS.chunks, part.end)
-  ) {
+  for (const part of readRecords(file, RECORD_MARKERS.chunks)) {
     if (part.content === null) {
       corruptParts.push(part);
       continue;

@@ -1,10 +1,10 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { appendTo } from '@tocsin/common/collections';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { SampleBatch } from '../series-sink';
 import { LastValues } from './last-values';
 import { getRangeStart, getSeriesRange, REPLACES_NEWER } from './log-writer';
-import { ByteReader, type FileByteRange, readRecord, RECORD_MARKERS } from './records';
+import { ByteReader, type FileByteRange, readRecords, RECORD_MARKERS } from './records';
 import { SeriesTable } from './series-table';
 
 /** A partly decoded write-ahead log record: its series definitions have been read, but its samples haven't. */
@@ -142,18 +142,14 @@ export function* readLog(log: Buffer): Sliced<LogContent> {
   const ranges = new Map<number, (LogRecord | null)[]>();
   const corruptParts: FileByteRange[] = [];
   let startMs = -Infinity;
-  for (
-    let part = readRecord(log, RECORD_MARKERS.log, 0);
-    part !== null;
-    part = readRecord(log, RECORD_MARKERS.log, part.end)
-  ) {
+  for (const part of readRecords(log, RECORD_MARKERS.log)) {
     const record = part.content && reader.readSeries(part.content);
     if (record === null) {
       corruptParts.push(part);
       for (const records of ranges.values()) records.push(null);
     } else {
       if (startMs === -Infinity) startMs = record.nowMs;
-      getOrAdd(ranges, record.range, () => []).push(record);
+      appendTo(ranges, record.range, record);
     }
     yield;
   }

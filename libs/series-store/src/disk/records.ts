@@ -3,12 +3,8 @@ import { encodeZigzag, decodeZigzag, writeVarint } from '../chunks/whole-numbers
 
 /** Encodes numbers and strings into a reusable buffer that grows as needed. */
 export class ByteWriter {
-  bytes: Buffer;
+  bytes: Buffer = Buffer.allocUnsafe(65_536);
   length = 0;
-
-  constructor(capacity = 65_536) {
-    this.bytes = Buffer.allocUnsafe(capacity);
-  }
 
   clear(): void {
     this.length = 0;
@@ -180,4 +176,9 @@ function contentAt(file: Buffer, marker: Buffer, start: number): Buffer | null {
   if (end > file.length || end === contentStart) return null;
   const content = file.subarray(contentStart, end);
   return crc32(content) === file.readUInt32LE(start + 8) ? content : null;
+}
+
+/** Returns all records of a file in order, and the corrupt ranges between them. */
+export function* readRecords(file: Buffer, marker: Buffer): Generator<FileByteRange> {
+  for (let part = readRecord(file, marker, 0); part; part = readRecord(file, marker, part.end)) yield part;
 }

@@ -1,5 +1,6 @@
 import { type Log, createFailureLog, describeError } from '@tocsin/common/log/log';
 import type { Clock, Timer } from '@tocsin/common/time/clock';
+import { isDiskFull } from '@tocsin/state/disk/state-file.store';
 import { MAX_AHEAD_MS, OUTCOME, type SampleBatch } from '../series-sink';
 import type { LogPosition } from './log-follower.client';
 import { type LogState, LogWriter } from './log-writer';
@@ -86,7 +87,7 @@ export class SampleLog {
       // The writer assumes that the file now defines the new series in the failed record, but it doesn't. Switch to a
       // new file, where all series are defined again.
       this.startPart();
-      return this.failed(isFullError(error) ? FULL : `writing to --storage.path failed: ${describeError(error)}`);
+      return this.failed(isDiskFull(error) ? FULL : `writing to --storage.path failed: ${describeError(error)}`);
     }
     this.failure.recovered('Samples are written to disk again');
     return null;
@@ -159,8 +160,4 @@ function findNewestStoredMs({ samples, length }: SampleBatch, outcomes: ArrayLik
     if (outcomes[at] === OUTCOME.stored && samples.timesMs[at]! > newestMs) newestMs = samples.timesMs[at]!;
   }
   return newestMs;
-}
-
-function isFullError(error: unknown): boolean {
-  return ['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '');
 }

@@ -84,12 +84,8 @@ export class SeriesTable implements LabelPairs {
   /** For each series, where its label pairs start, and their count plus one (0 if its labels were lost). */
   private starts = new Uint32Array(256);
   private lengths = new Uint32Array(256);
-  private count = 0;
-
   /** The ID of the next new series. */
-  get seriesCount(): number {
-    return this.count;
-  }
+  seriesCount = 0;
 
   /** One more than the highest ID of a label pair. */
   get pairCount(): number {
@@ -119,9 +115,9 @@ export class SeriesTable implements LabelPairs {
     this.readPairs(from);
     const first = from.varint();
     const count = from.varint();
-    this.count = first + count;
-    this.starts = ensureLength(this.starts, this.count);
-    this.lengths = ensureLength(this.lengths, this.count);
+    this.seriesCount = first + count;
+    this.starts = ensureLength(this.starts, this.seriesCount);
+    this.lengths = ensureLength(this.lengths, this.seriesCount);
     let before = this.pairsEnd;
     let newest = 0;
     for (let series = first; series < first + count && !from.isOverrun; series++) {

@@ -1,3 +1,4 @@
+import { sumBy } from '@tocsin/common/collections';
 import { runInSlices } from '@tocsin/common/time/slices';
 import type { AppendedFile } from './appended-file.store';
 import { packLog } from './pack-log';
@@ -49,7 +50,7 @@ export class StoredParts {
   /** Bytes on disk. */
   getSize(kind: PartKind): number {
     const parts = this.parts.filter(({ kinds }) => kinds.has(kind));
-    return parts.reduce((sum, { number }) => sum + this.files.getSize(number, kind), 0);
+    return sumBy(parts, ({ number }) => this.files.getSize(number, kind));
   }
 
   /**

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { type Chunk, decodeChunk } from '../chunks/chunk-codec';
@@ -102,8 +103,7 @@ export class SeriesSamples {
 
   /** Inserts an out-of-order sample. The series must not already have a sample with the same timestamp. */
   insert(row: number, samples: SampleColumns, at: number): void {
-    let late = this.late.get(row);
-    if (late === undefined) this.late.set(row, (late = new SampleColumns(8)));
+    const late = getOrAdd(this.late, row, () => new SampleColumns(8));
     insertSample(late, samples, at);
     if (late.length >= MAX_LATE) this.mergeLate(row);
   }
