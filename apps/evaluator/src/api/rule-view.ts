@@ -1,3 +1,4 @@
+import { sumBy } from '@tocsin/common/collections';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { formatRfc3339Nano, GO_ZERO_TIME_MS } from '@tocsin/go/time/rfc3339';
 import { NO_DATA } from '@tocsin/labels/alert';
@@ -50,8 +51,8 @@ export function listJobsWithoutData(latest: readonly (LatestEvaluation | null)[]
   const byJob = Map.groupBy(kept, ({ job }) => job);
   return Array.from(byJob, ([job, entries]) => ({
     job,
-    since: formatRfc3339Nano(entries.reduce((earliest, { sinceMs }) => Math.min(earliest, sinceMs), Infinity)),
-    keptAlerts: entries.reduce((sum, { count }) => sum + count, 0),
+    since: formatRfc3339Nano(entries[0]!.sinceMs),
+    keptAlerts: sumBy(entries, ({ count }) => count),
   }));
 }
 

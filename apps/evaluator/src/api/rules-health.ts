@@ -1,5 +1,7 @@
 import type { ConfigFile, RulesHealth } from '@tocsin/api/health';
 import type { ReloadStatus } from '@tocsin/api/reloads';
+import { sumBy } from '@tocsin/common/collections';
+import { formatCount } from '@tocsin/common/format-count';
 import { toConfigFile } from '@tocsin/config/error-location';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { isNotEvaluated, type KnownGroup } from '../evaluation/system-alerts/system-series';
@@ -38,7 +40,7 @@ function listResults({ group, latest }: KnownGroup) {
 }
 
 function countRules(groups: readonly KnownGroup[]): number {
-  return groups.reduce((sum, { group }) => sum + group.rules.length, 0);
+  return sumBy(groups, ({ group }) => group.rules.length);
 }
 
 /** Lists the configuration file, unless it is null, and the first 100 files that have rule groups. */
@@ -49,8 +51,8 @@ export function listEvaluatorFiles(
 ): ConfigFile[] {
   const groupsByFile = [...Map.groupBy(groups, ({ file }) => file)].slice(0, MAX_RULE_FILES);
   const ruleFiles = groupsByFile.map(([path, groupsOfFile]) => {
-    const count = groupsOfFile.reduce((sum, { rules }) => sum + rules.length, 0);
-    return toConfigFile(path, count === 1 ? '1 rule' : `${count} rules`, reload);
+    const count = sumBy(groupsOfFile, ({ rules }) => rules.length);
+    return toConfigFile(path, formatCount(count, 'rule'), reload);
   });
   return configFile === null ? ruleFiles : [toConfigFile(configFile, 'Evaluator settings', reload), ...ruleFiles];
 }

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { sumBy } from '@tocsin/common/collections';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { Log } from '@tocsin/common/log/log';
 import { globFilesDeep } from '@tocsin/config/file-pattern.loader';
@@ -74,7 +75,7 @@ export class ConfigLoader {
     this.lastReload.recordSuccess();
     this.log.info('Completed loading of configuration and rules', {
       groups: active.groups.length,
-      rules: active.groups.reduce((sum, { rules }) => sum + rules.length, 0),
+      rules: sumBy(active.groups, ({ rules }) => rules.length),
     });
     return active;
   }

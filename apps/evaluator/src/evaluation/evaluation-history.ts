@@ -55,9 +55,7 @@ export class EvaluationHistory {
 
   addRule(groupId: string, ruleId: string, outcome: RuleOutcome): void {
     const rules = this.groups.get(groupId)?.rules;
-    let recent = rules?.get(ruleId);
-    if (!recent) rules?.set(ruleId, (recent = new RecentOutcomes()));
-    recent?.add(outcome);
+    if (rules !== undefined) getOrAdd(rules, ruleId, () => new RecentOutcomes()).add(outcome);
   }
 
   forget(groupId: string): void {

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { getOrAdd } from '@tocsin/common/collections';
+import { getOrAdd, sumBy } from '@tocsin/common/collections';
 import { Log, createFailureLog, type FailureLog } from '@tocsin/common/log/log';
 import { EvaluatorMetrics, toGroupLabel } from '../rules/metrics/evaluator.metrics';
 import { toLogFields, type Rule, type RuleGroup } from '../rules/rule-group';
@@ -8,7 +8,6 @@ import type { RuleHealth } from '../state/rule-state-codec';
 import { NO_REMOTE_WRITE } from './evaluate-rule.service';
 import type { EvaluatedRules } from './evaluation';
 import { EvaluationHistory } from './evaluation-history';
-import { countSamples } from './group-summary';
 
 /** Adds evaluations to the history and the metrics, and logs failures when they start, change or end. */
 @Injectable()
@@ -28,7 +27,11 @@ export class EvaluationReportService {
   }
 
   evaluated(group: RuleGroup, { evaluationTimeMs, summary }: LatestEvaluation, evaluated: EvaluatedRules): void {
-    this.metrics.groupEvaluated(group, summary, countSamples(evaluated));
+    this.metrics.groupEvaluated(
+      group,
+      summary,
+      sumBy(evaluated.values(), ({ sampleCount }) => sampleCount),
+    );
     const { evaluatedAtMs: startedAtMs, rules: health, quiet } = summary;
     const fields = toLogFields(group);
     const queryAtMs = evaluationTimeMs - group.queryOffsetMs;

@@ -37,6 +37,8 @@ export interface GroupEvaluation {
 /** The alerts and recorded series of a group's rules before an evaluation. */
 export type StatesBefore = Pick<GroupState, 'alerts' | 'series'>;
 
+export const NEVER_EVALUATED: StatesBefore = { alerts: new Map(), series: new Map() };
+
 /** The result of evaluating a rule. Nothing has been sent, written or saved yet. */
 export interface EvaluatedRule {
   readonly alerts: RuleAlerts;
@@ -131,10 +133,5 @@ export function countKeptAlerts(alerts: RuleAlerts, verdicts: Verdicts): readonl
   });
   if (jobs.length === 0) return undefined;
   jobs.sort((a, b) => a.sinceMs - b.sinceMs);
-  const keptByJob = new Map<string, KeptAlerts>();
-  for (const job of jobs) {
-    const kept = keptByJob.get(job.job) ?? { ...job, count: 0 };
-    keptByJob.set(job.job, { ...kept, count: kept.count + 1 });
-  }
-  return [...keptByJob.values()];
+  return Array.from(Map.groupBy(jobs, ({ job }) => job).values(), (same) => ({ ...same[0]!, count: same.length }));
 }

@@ -4,7 +4,7 @@ import type { RuleAlerts } from '../state/alert-state';
 import type { ChangedRules, GroupState } from '../state/group-states.service';
 import type { RestoredAlerts } from '../state/restored-alerts';
 import { type GroupSummary, type QuietRules, type RuleHealth, wasEvaluated } from '../state/rule-state-codec';
-import type { EvaluatedRule, EvaluatedRules } from './evaluation';
+import type { EvaluatedRule, EvaluatedRules, StatesBefore } from './evaluation';
 import type { RemovedRules } from './removed-rules.service';
 
 /** The summary is saved after every evaluation, so it keeps only this many warnings of a rule, cut to this length. */
@@ -55,7 +55,7 @@ export function listNewRules({ rules }: RuleGroup, prev: GroupState | null): rea
 }
 
 /** Returns the alerts and series of all rules, updated with the results of an evaluation. */
-export function applyRuleResults(before: Pick<GroupState, 'alerts' | 'series'>, evaluated: EvaluatedRules) {
+export function applyRuleResults(before: StatesBefore, evaluated: EvaluatedRules) {
   const next = { alerts: new Map(before.alerts), series: new Map(before.series) };
   for (const [{ id }, { alerts, series }] of evaluated) {
     next.alerts.set(id, alerts);
@@ -73,12 +73,6 @@ export function keepUnmatchedRestored(restored: RestoredAlerts, evaluated: Evalu
     if (alerts !== undefined && !isComplete) remaining.set(id, alerts);
   }
   return remaining;
-}
-
-export function countSamples(evaluated: EvaluatedRules): number {
-  let count = 0;
-  for (const { sampleCount } of evaluated.values()) count += sampleCount;
-  return count;
 }
 
 /** Returns which part of each rule's state must be saved, by rule ID. Unchanged rules are left out. */

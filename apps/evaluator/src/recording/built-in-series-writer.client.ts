@@ -1,5 +1,11 @@
 import type { MetricsStore, RuleSample } from '@tocsin/promql-engine/metrics-store';
-import { toReasonsByRule, type SeriesBatch, type SeriesWriter, type WriteResult } from './series-writer';
+import {
+  type SeriesBatch,
+  type SeriesSample,
+  type SeriesWriter,
+  toReasonsByRule,
+  type WriteResult,
+} from './series-writer';
 
 /** Writes series to the built-in metrics store. They can be queried as soon as `write` resolves. */
 export class BuiltInSeriesWriter implements SeriesWriter {
@@ -24,6 +30,6 @@ export class BuiltInSeriesWriter implements SeriesWriter {
 }
 
 /** Narrows the type. Rule results from the built-in metrics store never contain native histograms. */
-function isNumber(sample: SeriesBatch['rules'][number]['samples'][number]): sample is RuleSample {
+function isNumber(sample: SeriesSample): sample is RuleSample {
   return typeof sample.value !== 'object';
 }

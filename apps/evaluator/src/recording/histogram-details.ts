@@ -1,3 +1,4 @@
+import { sumBy } from '@tocsin/common/collections';
 import type { Expression } from '@tocsin/promql/ast';
 import { listOperands } from '@tocsin/promql/expressions';
 import type { NativeHistogram } from '@tocsin/promql/native-histogram';
@@ -22,8 +23,11 @@ export function classifyBuckets(histogram: NativeHistogram): BucketKind {
  */
 export function classifyByVariance({ count, sum, buckets }: NativeHistogram, variance: number): BucketKind {
   const distanceWith = (middle: (lower: number, upper: number) => number): number => {
-    const squares = buckets.map((bucket) => bucket.count * (middle(bucket.lower, bucket.upper) - sum / count) ** 2);
-    return Math.abs(squares.reduce((a, b) => a + b, 0) / count - variance);
+    const sumOfSquares = sumBy(
+      buckets,
+      (bucket) => bucket.count * (middle(bucket.lower, bucket.upper) - sum / count) ** 2,
+    );
+    return Math.abs(sumOfSquares / count - variance);
   };
   const toCustom = distanceWith((lower, upper) => (lower + upper) / 2);
   const toExponential = distanceWith((lower, upper) => Math.sqrt(lower * upper));

@@ -82,18 +82,14 @@ export class Expansion implements PrometheusInputs {
   private stepsLeft: number;
   /** Templates that exceeded a limit: how often, and the resulting text. */
   private readonly exceeded = new Map<ActionTemplate, { count: number; text: string }>();
-  private firstFailure: string | null = null;
+  /** Error of the first template that failed. */
+  failure: string | null = null;
   /** False if the current template uses a value that changes with time. */
   private isCacheable = true;
 
   constructor(readonly context: ExpansionContext) {
     this.maxSteps = Math.max(RULE_STEPS.min, RULE_STEPS.perSample * context.sampleCount);
     this.stepsLeft = this.maxSteps;
-  }
-
-  /** Error of the first template that failed. */
-  get failure(): string | null {
-    return this.firstFailure;
   }
 
   /**
@@ -166,7 +162,7 @@ export class Expansion implements PrometheusInputs {
   private failed(message: string): string {
     this.count.failed++;
     const reason = `error executing template ${templateName(this.context.alert)}: ${message}`;
-    this.firstFailure ??= reason;
+    this.failure ??= reason;
     return `<error expanding template: ${reason}>`;
   }
 }

@@ -132,15 +132,12 @@ function* parseGroupByGroup(
   templates: RuleTemplates,
 ): Sliced<ParsedRules | null> {
   const groups: RuleGroup[] = [];
-  const names = new Set<string>();
   for (const part of splitGroups(text) ?? []) {
     const parsed = yield* parseText(file, part, options, templates);
     if (!parsed.ok || parsed.warnings.length > 0) return null;
-    for (const group of parsed.groups) {
-      groups.push(group);
-      names.add(group.name);
-    }
+    groups.push(...parsed.groups);
   }
+  const names = new Set(groups.map(({ name }) => name));
   return groups.length > 0 && names.size === groups.length ? { ok: true, groups, warnings: [] } : null;
 }
 

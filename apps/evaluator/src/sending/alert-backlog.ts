@@ -1,3 +1,4 @@
+import { addCount } from '@tocsin/common/collections';
 import { getEndOnArrivalMs } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 import { type AlertMessage, type AlertsMessage, isLaterEvaluation } from '@tocsin/state/queue/alerts.queue';
@@ -86,10 +87,7 @@ export class AlertBacklog {
    */
   private dropSurplus(): void {
     const countsByName = new Map<string, number>();
-    for (const waiting of this.alerts.values()) {
-      const name = getAlertName(waiting);
-      countsByName.set(name, (countsByName.get(name) ?? 0) + 1);
-    }
+    for (const waiting of this.alerts.values()) addCount(countsByName, getAlertName(waiting));
     const share = this.capacity / countsByName.size;
     for (const [key, waiting] of this.alerts) {
       if (this.alerts.size <= this.capacity) return;

@@ -1,3 +1,4 @@
+import { chunk } from '@tocsin/common/collections';
 import { createLuaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
@@ -33,8 +34,7 @@ export class RedisRuleStateStore implements RuleStateStore {
     const rules = new Map<string, string>();
     let evaluationTimeMs = 0;
     let summary = '';
-    for (let at = 0; at + 1 < fields.length; at += 2) {
-      const [field = '', value = ''] = fields.slice(at, at + 2);
+    for (const [field = '', value = ''] of chunk(fields, 2)) {
       if (field === 'slot') evaluationTimeMs = Number(value);
       else if (field === 'summary') summary = value;
       else if (field.startsWith(RULE_FIELD)) rules.set(field.slice(RULE_FIELD.length), value);

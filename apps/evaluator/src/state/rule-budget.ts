@@ -1,4 +1,4 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { getOrAdd, sumBy } from '@tocsin/common/collections';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { RuleAlerts, TrackedAlert } from './alert-state';
 
@@ -27,16 +27,12 @@ export function estimateAlertBytes({ labels, annotations }: Pick<TrackedAlert, '
 
 /** Returns the estimated bytes of all alerts of a rule. Resolved alerts count until they are forgotten. */
 export function estimateAlertsBytes(alerts: RuleAlerts): number {
-  let bytes = 0;
-  for (const alert of alerts.values()) bytes += estimateAlertBytes(alert);
-  return bytes;
+  return sumBy(alerts.values(), estimateAlertBytes);
 }
 
 /** Returns the estimated bytes of all series of a recording rule. */
 export function estimateSeriesBytes(series: Iterable<Labels>): number {
-  let bytes = 0;
-  for (const labels of series) bytes += SERIES_BYTES + BYTES_PER_LABEL_CHARACTER * countCharacters(labels);
-  return bytes;
+  return sumBy(series, (labels) => SERIES_BYTES + BYTES_PER_LABEL_CHARACTER * countCharacters(labels));
 }
 
 function countCharacters(labels: Labels): number {

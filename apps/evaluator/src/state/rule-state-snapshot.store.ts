@@ -1,3 +1,4 @@
+import { chunk } from '@tocsin/common/collections';
 import { checkStored, time } from '@tocsin/common/shape';
 import type { EntryChecks, EntryWriters, SnapshotEntry } from '@tocsin/state/backup/snapshot';
 import { waitForCommitIfPossible } from '@tocsin/state/disk/disk-table';
@@ -17,8 +18,7 @@ import type { StoredGroup } from './rule-state.store';
 export const RULE_STATE_ENTRIES = {
   'rule-group': ([groupId = '', evaluationTime, summary = '', ...pairs]: readonly string[]) => {
     if (pairs.length % 2 !== 0) throw new Error('a rule has no state');
-    const written = new Map<string, string>();
-    for (let at = 0; at < pairs.length; at += 2) written.set(pairs[at] ?? '', pairs[at + 1] ?? '');
+    const written = new Map(chunk(pairs, 2) as [string, string][]);
     const evaluationTimeMs = checkStored(Number(evaluationTime), time);
     return { groupId, change: { evaluationTimeMs, summary, written, removed: [] } };
   },

@@ -1,4 +1,4 @@
-import { Injectable, type OnModuleInit } from '@nestjs/common';
+import { Injectable } from '@nestjs/common';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { EvaluatorMetrics } from '../rules/metrics/evaluator.metrics';
@@ -6,18 +6,11 @@ import { OutageMode } from './outage-mode';
 
 /** Reports unreadable rows and outage mode on each scrape. */
 @Injectable()
-export class StateMetrics implements OnModuleInit {
-  constructor(
-    private readonly unreadable: UnreadableRows,
-    private readonly outage: OutageMode,
-    private readonly registry: MetricsRegistry,
-    private readonly metrics: EvaluatorMetrics,
-  ) {}
-
-  onModuleInit(): void {
-    this.registry.beforeScrape(() => {
-      this.metrics.all.unreadableRows.set(this.unreadable.count);
-      this.metrics.all.outageMode.set(Number(this.outage.isInOutageMode));
+export class StateMetrics {
+  constructor(unreadable: UnreadableRows, outage: OutageMode, registry: MetricsRegistry, metrics: EvaluatorMetrics) {
+    registry.beforeScrape(() => {
+      metrics.all.unreadableRows.set(unreadable.count);
+      metrics.all.outageMode.set(Number(outage.isInOutageMode));
     });
   }
 }

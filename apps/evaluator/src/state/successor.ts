@@ -1,4 +1,4 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { appendTo, getOrAdd } from '@tocsin/common/collections';
 import { type Labels, labelValue, sortedNames } from '@tocsin/labels/label-set';
 import type { Sample } from '../datasource/datasource';
 import type { AlertingRule, RuleGroup } from '../rules/rule-group';
@@ -21,7 +21,7 @@ export class Successors {
     const key = JSON.stringify(seriesLabels);
     const same = getOrAdd(this.byNames, key, () => ({ names: seriesLabels, byValues: new Map() }));
     const values = toValuesKey(labels, seriesLabels);
-    getOrAdd(same.byValues, values, () => []).push(labels);
+    appendTo(same.byValues, values, labels);
   }
 
   /**

@@ -88,10 +88,9 @@ function resultLines(result: DatasourceResult): string[] {
     value: typeof value === 'number' ? `${value}` : formatHistogram(value),
   }));
   shown.sort((a, b) => compareBytes(a.series, b.series));
-  const count = samples.length === 1 ? '1 series' : `${samples.length} series`;
   return [
     ...warnings.map((warning) => `<p role="alert">${escapeHtml(warning)}</p>`),
-    `<p>${samples.length === 0 ? 'Empty query result' : count}</p>`,
+    `<p>${samples.length === 0 ? 'Empty query result' : `${samples.length} series`}</p>`,
     '<table>',
     ...shown.map(({ series, value }) => `<tr><td>${escapeHtml(series)}</td><td>${escapeHtml(value)}</td></tr>`),
     '</table>',

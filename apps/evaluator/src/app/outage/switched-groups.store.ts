@@ -3,7 +3,7 @@ import { type Clock, resultWithin } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
-import { type DueQueue, LEASE_MS } from '@tocsin/state/due-queue/due-queue';
+import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import { getLatestEvaluationTime, getSchedule } from '../../evaluation/scheduling/group-schedule';
 import type { EvaluationQueue } from '../../evaluation/scheduling/group-scheduler.service';
 import type { RuleGroupsService } from '../../evaluation/system-alerts/rule-groups.service';
@@ -33,7 +33,7 @@ export interface GroupStores {
  */
 export class SwitchedGroups implements GroupStores {
   /** The in-memory stores. Outside of outage mode, they hold a periodic copy of the states in Redis. */
-  private readonly local: { readonly evaluations: DueQueue; readonly states: RuleStateStore };
+  private readonly local: GroupStores;
   /** The groups that use the in-memory stores, each with the time of its first evaluation there (null until then). */
   private readonly outageModeFromMs = new Map<string, number | null>();
   private copied: readonly string[] = [];

@@ -1,3 +1,4 @@
+import { chunk } from '@tocsin/common/collections';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { sleep } from '@tocsin/common/time/clock';
@@ -119,8 +120,7 @@ export class RuleReplay {
     const order = orderRules(group.rules);
     const alerts = new Map(group.rules.map(({ id }) => [id, NO_ALERTS]));
     const series = new Map(group.rules.map(({ id }) => [id, NO_SERIES]));
-    for (let from = 0; from < times.length; from += maxPoints) {
-      const period = times.slice(from, from + maxPoints);
+    for (const period of chunk(times, maxPoints)) {
       source.advanceTo(period.at(-1) ?? 0);
       for (const [place, rule] of group.rules.entries()) {
         const written: SeriesSample[] = [];
@@ -153,8 +153,8 @@ export class RuleReplay {
         return sent === null ? [] : [{ bytes: encodeWriteRequest([{ labels: sent, value }], atMs), atMs }];
       });
       let firstReason = '';
-      for (let from = 0; from < encoded.length && !signal.aborted; from += target.maxSamplesPerSend) {
-        const part = encoded.slice(from, from + target.maxSamplesPerSend);
+      for (const part of chunk(encoded, target.maxSamplesPerSend)) {
+        if (signal.aborted) break;
         const untilMs = http.clock.nowMs() + RETRY_LIMIT_MS;
         const limits = { maySend: () => http.clock.nowMs() < untilMs, stopping: signal, cancelling: signal };
         const rejected = await target.write(part, limits);

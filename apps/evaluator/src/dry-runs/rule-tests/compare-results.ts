@@ -67,13 +67,12 @@ export interface ConditionHistory {
 
 /** Compares expected and firing alerts, ignoring their order. Returns null if they match. */
 export function compareAlerts(expected: readonly AlertTexts[], firing: readonly AlertTexts[]): AlertDifference | null {
-  const missing = [...expected];
+  const missing: AlertTexts[] = [];
   const extra = [...firing];
   for (const alert of expected) {
     const at = extra.findIndex((other) => isSame(alert, other));
-    if (at === -1) continue;
-    extra.splice(at, 1);
-    missing.splice(missing.indexOf(alert), 1);
+    if (at === -1) missing.push(alert);
+    else extra.splice(at, 1);
   }
   if (missing.length + extra.length === 0) return null;
   return { expected: sorted(expected), actual: sorted(firing), pairs: pairUp(sorted(missing), sorted(extra)) };

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { Expression } from '@tocsin/promql/ast';
 import { isComparison, isSetOperator, getValueType } from '@tocsin/promql/expressions';
@@ -65,10 +66,8 @@ async function queryHistory(
   for (const [at, timeMs] of times.entries()) {
     const result = await datasource.query(printExpression(expression), timeMs, NEVER);
     for (const { labels, value } of result.kind === 'vector' ? result.samples : []) {
-      const key = toLabelsKey(labels);
-      const one = series.get(key) ?? { labels, values: times.map(() => null) };
+      const one = getOrAdd(series, toLabelsKey(labels), () => ({ labels, values: times.map(() => null) }));
       one.values[at] = toSampleNumber(value);
-      series.set(key, one);
     }
   }
   return [...series.values()];

@@ -210,11 +210,8 @@ class RuleTestRunner {
   private async checkExpression({ expression, evalTimeMs, expected }: ExpressionTest): Promise<void> {
     const result = await this.datasource.query(expression, this.test.startMs + evalTimeMs, NEVER);
     const place = { expression, evalTimeMs };
-    if (result.kind === 'failed') {
-      this.failures.push({ kind: 'expression-failed', ...place, reason: result.reason });
-      return;
-    }
-    const difference = compareSamples(expected, result.samples, this.file.isFuzzy);
+    const difference =
+      result.kind === 'failed' ? result.reason : compareSamples(expected, result.samples, this.file.isFuzzy);
     if (difference === null) return;
     if (typeof difference === 'string') this.failures.push({ kind: 'expression-failed', ...place, reason: difference });
     else this.failures.push({ kind: 'samples', ...place, ...difference });

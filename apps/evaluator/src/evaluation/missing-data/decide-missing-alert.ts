@@ -1,3 +1,4 @@
+import { formatCount } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Resolution } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
@@ -195,7 +196,7 @@ function reasonText(
   sinceMs: number,
   atMs: number,
 ): string {
-  const more = others === 0 ? '' : `, and data of ${others} more ${others === 1 ? 'target' : 'targets'} is missing`;
+  const more = others === 0 ? '' : `, and data of ${formatCount(others, 'more target')} is missing`;
   if (why === 'down') return `target ${instance} is down${error ? ` (${error})` : ''}${more}`;
   const [day, time] = new Date(sinceMs).toISOString().slice(0, 16).split('T');
   const since = atMs - sinceMs < 12 * 3_600_000 ? time : `${day} ${time}`;

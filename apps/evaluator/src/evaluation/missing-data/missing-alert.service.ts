@@ -147,7 +147,6 @@ export class MissingAlertService implements MissingAlertDecider {
 
   /** Queries the datasource about all missing alerts, in batches of alerts that went missing at about the same time. */
   private async check(missingContext: CheckContext, inputs: RuleInputs): Promise<CheckedAlerts> {
-    const getSeenMs = (alert: TrackedAlert) => getNoDataState(alert, missingContext).seenMs;
     const batches = Map.groupBy(missingContext.missing, ([, { state }]) => {
       const doubt = findNoDataState(state);
       return doubt && Math.floor(doubt.seenMs / TOGETHER_MS);
@@ -156,7 +155,7 @@ export class MissingAlertService implements MissingAlertDecider {
     const checkBatch = async (entries: readonly (readonly [string, TrackedAlert])[]): Promise<void> => {
       const verdicts = await this.decideTogether(missingContext, inputs, entries);
       for (const [at, [key, alert]] of entries.entries()) {
-        checked.set(key, { seenMs: getSeenMs(alert), verdict: verdicts[at]! });
+        checked.set(key, { seenMs: getNoDataState(alert, missingContext).seenMs, verdict: verdicts[at]! });
       }
     };
     await Promise.all(Array.from(batches.values(), checkBatch));

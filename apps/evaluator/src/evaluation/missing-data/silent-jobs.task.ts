@@ -1,5 +1,5 @@
 import { hasPassed } from '@tocsin/common/time/set-back';
-import type { DatasourceResult } from '../../datasource/datasource';
+import { type DatasourceResult, EMPTY_RESULT } from '../../datasource/datasource';
 import { CheckQueries, type CheckSources, CheckQueryError } from './check-queries.client';
 import { toTimedOutVerdict } from './decide-missing-alert';
 import type { MissingAlertDecider } from './missing-alert.service';
@@ -28,10 +28,10 @@ export class SilentJobs {
     const isComplete = hasPassed(CATCH_UP_MS, (this.startedMs ??= atMs), atMs);
     try {
       const jobs = await this.silentJobs(new CheckQueries(this.sources, atMs, signal), isComplete);
-      return { kind: 'vector', samples: jobs.map((job) => ({ labels: { job }, value: 1 })), isComplete, warnings: [] };
+      return { ...EMPTY_RESULT, samples: jobs.map((job) => ({ labels: { job }, value: 1 })), isComplete };
     } catch (error) {
       if (!(error instanceof CheckQueryError)) throw error;
-      return { kind: 'vector', samples: [], isComplete: false, warnings: [] };
+      return { ...EMPTY_RESULT, isComplete: false };
     }
   }
 

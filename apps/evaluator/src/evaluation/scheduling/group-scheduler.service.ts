@@ -5,6 +5,7 @@ import { IGNORE_FAILURES, PeriodicTask } from '@tocsin/common/time/periodic-task
 import { MAX_AHEAD_MS } from '@tocsin/common/time/set-back';
 import { runInSlices } from '@tocsin/common/time/slices';
 import {
+  type Arm,
   type Claim,
   type DueQueue,
   LEASE_MS,
@@ -156,14 +157,12 @@ export class GroupSchedulerService {
     const partition = EVALUATION_PARTITION;
     const ids = groups.map(({ id }) => id);
     // With `earlier`, a group with a shorter interval does not wait for the end of the old one.
-    const arms = groups.map((group) => {
-      return {
-        partition,
-        id: group.id,
-        dueMs: getNextEvaluationTime(getSchedule(group), nowMs),
-        mode: 'earlier',
-      } as const;
-    });
+    const arms = groups.map((group): Arm => ({
+      partition,
+      id: group.id,
+      dueMs: getNextEvaluationTime(getSchedule(group), nowMs),
+      mode: 'earlier',
+    }));
     try {
       await this.dueQueue.arm(arms);
       const dueTimes = await this.dueQueue.dueTimes(partition, ids);

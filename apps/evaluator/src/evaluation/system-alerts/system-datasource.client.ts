@@ -49,7 +49,7 @@ export class SystemDatasource implements Datasource {
       return { kind: 'failed', reason: `cannot read rule states: ${describeError(error)}` };
     }
     const samples = computeSystemSeries(name, this.last.groups, this.clock.nowMs());
-    return { kind: 'vector', samples, isComplete: true, warnings: [] };
+    return { ...EMPTY_RESULT, samples };
   }
 
   /** Covers all evaluators of a cluster, because only one of them evaluates the built-in alerts. */
@@ -57,7 +57,7 @@ export class SystemDatasource implements Datasource {
     const samples = listHostsToRestart(this.instances.live()).map((instance) => {
       return { labels: { component: 'evaluator', instance, severity: 'warning' }, value: 1 };
     });
-    return { kind: 'vector', samples, isComplete: true, warnings: [] };
+    return { ...EMPTY_RESULT, samples };
   }
 
   private async knownGroups(): Promise<KnownGroup[]> {

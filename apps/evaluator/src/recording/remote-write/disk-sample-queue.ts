@@ -1,4 +1,4 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { appendTo, getOrAdd } from '@tocsin/common/collections';
 import { callListeners } from '@tocsin/common/errors/isolate';
 import { count } from '@tocsin/common/shape';
 import type { Clock } from '@tocsin/common/time/clock';
@@ -159,7 +159,7 @@ export class DiskSampleQueue implements SampleQueue {
 
   private addEntry(remote: string, groupId: string, entry: Entry): void {
     const known = getOrAdd(this.remotes, remote, () => ({ groups: new Map(), samples: 0, bytes: 0 }));
-    getOrAdd(known.groups, groupId, () => []).push(entry);
+    appendTo(known.groups, groupId, entry);
     known.samples += entry.samples;
     known.bytes += entry.bytes;
   }

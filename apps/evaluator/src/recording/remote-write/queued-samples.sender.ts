@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events';
+import { addCount } from '@tocsin/common/collections';
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { RemoteWriteTarget } from '@tocsin/remote-write/remote-write-target.client';
@@ -69,13 +70,13 @@ export class QueuedSamplesSender {
 
   private async sendGroup(claim: LeasedClaim): Promise<void> {
     const { partition } = claim;
-    this.load.set(partition, (this.load.get(partition) ?? 0) + 1);
+    addCount(this.load, partition);
     try {
       const isDone = await this.sendQueued(claim);
       const nowMs = this.clock.nowMs();
       await this.due.complete([{ claim, unchanged: isDone ? null : nowMs, changed: nowMs }]);
     } finally {
-      this.load.set(partition, (this.load.get(partition) ?? 1) - 1);
+      addCount(this.load, partition, -1);
       this.runner.wake();
     }
   }

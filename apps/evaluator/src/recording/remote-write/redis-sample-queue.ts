@@ -1,10 +1,9 @@
+import { splitBySize } from '@tocsin/common/collections';
 import { callListeners } from '@tocsin/common/errors/isolate';
-import type { Clock } from '@tocsin/common/time/clock';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import { toArmArgs, dueSnippets } from '@tocsin/state/due-queue/redis-due-queue';
 import { createLuaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
-import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
-import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
+import type { RedisAccess } from '@tocsin/state/redis/redis-connection.client';
 import addSamplesText from './commands/addSamples-N.lua';
 import countSamplesText from './commands/countSamples-1.lua';
 import removeSentSamplesText from './commands/removeSentSamples-2.lua';
@@ -33,15 +32,7 @@ const RECORDS_PER_READ = 32;
 /** How long samples are kept for a target that is not configured any more, ms. */
 const RETENTION_MS = 24 * 3_600_000;
 
-/** The pub/sub message that tells the other evaluators which queued samples were sent. */
-interface SentMessage extends Omit<SentRecords, 'rejections'> {
-  readonly refusals: SentRecords['rejections'];
-}
-
-export interface RedisSampleQueueOptions {
-  readonly redis: RedisConnection;
-  readonly keys: RedisKeys;
-  readonly clock: Clock;
+export interface RedisSampleQueueOptions extends RedisAccess {
   /** Default `QUEUE_BYTES`. */
   readonly maxBytes?: number;
 }
@@ -59,12 +50,8 @@ export class RedisSampleQueue implements SampleQueue {
 
   async add(additions: readonly SampleAddition[]): Promise<readonly AddedRecord[]> {
     const added: AddedRecord[] = [];
-    for (let from = 0; from < additions.length;) {
-      let to = from + 1;
-      let length = additions[from]!.text.length;
-      while (to < additions.length && (length += additions[to]!.text.length) <= MAX_TEXT) to++;
-      added.push(...(await this.addPart(additions.slice(from, to))));
-      from = to;
+    for (const part of splitBySize(additions, Infinity, MAX_TEXT, ({ text }) => text.length)) {
+      added.push(...(await this.addPart(part)));
     }
     return added;
   }
@@ -89,11 +76,9 @@ export class RedisSampleQueue implements SampleQueue {
 
   async removeSent(sent: SentRecords): Promise<void> {
     const { redis, keys } = this.options;
-    const { rejections: refusals, ...records } = sent;
-    const { remote, groupId, through } = records;
+    const { remote, groupId, through } = sent;
     const lists = [keys.samples(remote, groupId), keys.samplesSize(remote)];
-    const message = JSON.stringify({ ...records, refusals } satisfies SentMessage);
-    await runLua(redis.commands, removeSentSamples, lists, [through, keys.samplesSettled(), message]);
+    await runLua(redis.commands, removeSentSamples, lists, [through, keys.samplesSettled(), JSON.stringify(sent)]);
   }
 
   onSent(listener: (sent: SentRecords) => void): void {
@@ -121,8 +106,6 @@ export class RedisSampleQueue implements SampleQueue {
   }
 
   private readonly onMessage = (message: string): void => {
-    const { refusals: rejections, ...records } = JSON.parse(message) as SentMessage;
-    const sent = { ...records, rejections };
-    callListeners(this.listeners, sent);
+    callListeners(this.listeners, JSON.parse(message) as SentRecords);
   };
 }

@@ -25,7 +25,8 @@ export class RemoteSeriesWriter implements SeriesWriter {
   private isClosed = false;
   private readonly clock: Clock;
   /** By id. */
-  private current: ReadonlyMap<string, RemoteWriteTarget> = new Map();
+  /** The targets by ID. Replaced by a reload. */
+  targets: ReadonlyMap<string, RemoteWriteTarget> = new Map();
 
   constructor(
     private readonly queue: SampleQueue,
@@ -35,10 +36,6 @@ export class RemoteSeriesWriter implements SeriesWriter {
   ) {
     this.clock = http.clock;
     queue.onSent((sent) => this.progress.add(sent));
-  }
-
-  get targets(): ReadonlyMap<string, RemoteWriteTarget> {
-    return this.current;
   }
 
   /** Creates the targets of a new configuration; throws if one is invalid. They are used after `use()`. */
@@ -55,7 +52,7 @@ export class RemoteSeriesWriter implements SeriesWriter {
     const positions: number[] = [];
     try {
       for (const { position, dropped } of await this.queue.add(additions)) {
-        const target = this.current.get(additions[positions.length]?.remote ?? '');
+        const target = this.targets.get(additions[positions.length]?.remote ?? '');
         if (target) this.metrics.dropped(target.config, dropped, 'queue_full');
         positions.push(position);
       }
@@ -82,12 +79,12 @@ export class RemoteSeriesWriter implements SeriesWriter {
   /** Closes the connections to all targets. Call this method only after sending has stopped. */
   async close(): Promise<void> {
     this.isClosed = true;
-    await Promise.all(Array.from(this.current.values(), (target) => target.close()));
+    await Promise.all(Array.from(this.targets.values(), (target) => target.close()));
   }
 
   private additionsFor(batch: SeriesBatch): SampleAddition[] {
     const newestMs = batch.rules.reduce((newest, { samples }) => Math.max(newest, samples.at(-1)?.atMs ?? 0), 0);
-    return Array.from(this.current.values(), (target) => {
+    return Array.from(this.targets.values(), (target) => {
       const { additions, dropped } = toSampleAdditions(target, batch);
       this.metrics.dropped(target.config, dropped, 'dropped_series');
       if (additions.length > 0) this.metrics.toWrite(target.config, newestMs);
@@ -104,7 +101,7 @@ export class RemoteSeriesWriter implements SeriesWriter {
     try {
       while (!wake.signal.aborted) {
         if (signal.aborted || this.isClosed) return 'stopped before the series were written';
-        const problem = this.current.get(remote)?.problem ?? null;
+        const problem = this.targets.get(remote)?.problem ?? null;
         if (problem !== null) return problem;
         const isOverdue = hasPassed(LONGEST_WAIT_MS, startMs, this.clock.nowMs());
         if (isOverdue) return `remote write took longer than ${LONGEST_WAIT_MS / 1000}s`;
@@ -117,7 +114,7 @@ export class RemoteSeriesWriter implements SeriesWriter {
   }
 
   private async replace(next: readonly RemoteWriteTarget[]): Promise<void> {
-    const before = this.current;
+    const before = this.targets;
     const after = new Map<string, RemoteWriteTarget>();
     for (const target of next) {
       const { id, url } = target.config;
@@ -127,7 +124,7 @@ export class RemoteSeriesWriter implements SeriesWriter {
       after.set(id, existing ?? target);
       this.metrics.targetAdded(target.config);
     }
-    this.current = after;
+    this.targets = after;
     for (const [id, target] of before) {
       if (after.has(id)) continue;
       this.metrics.targetRemoved(target.config);

@@ -1,3 +1,4 @@
+import { chunk } from '@tocsin/common/collections';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { EncodedSeries } from '@tocsin/remote-write/remote-write-target.client';
 import {
@@ -88,8 +89,7 @@ export function toSampleAdditions(
   }
   const additions: SampleAddition[] = [];
   for (const [atMs, all] of [...Map.groupBy(sent, ({ atMs }) => atMs)].sort(([a], [b]) => a - b)) {
-    for (let from = 0; from < all.length; from += target.maxSamplesPerSend) {
-      const part = all.slice(from, from + target.maxSamplesPerSend);
+    for (const part of chunk(all, target.maxSamplesPerSend)) {
       const text = encodeRecord({
         atMs,
         seriesPerRule: countSeriesPerRule(part),

@@ -110,7 +110,6 @@ export class KubernetesRulesClient {
   }
 
   private createWatch(path: string, labelSelector: string): ResourceWatch {
-    const { pauseMs } = this.delays;
     const failure = createFailureLog(this.log);
     return new ResourceWatch({
       http: this.client,
@@ -131,7 +130,7 @@ export class KubernetesRulesClient {
         this.failures.set(path, reason);
         failure.failed('The Kubernetes API is unavailable, so its last rules stay in use', reason, { path });
       },
-      ...(pauseMs !== undefined && { pauseMs }),
+      pauseMs: this.delays.pauseMs,
     });
   }
 }

@@ -1,5 +1,4 @@
 import type { Readable } from 'node:stream';
-import { StringDecoder } from 'node:string_decoder';
 import { parseJson } from '@tocsin/common/json';
 import { describeError } from '@tocsin/common/log/log';
 import { getBackoffMs } from '@tocsin/common/time/backoff';
@@ -35,7 +34,7 @@ export interface WatchOptions {
   /** Called after each failure, and with null when the API is available again. */
   readonly onHealth: (failure: string | null) => void;
   /** The initial backoff, which doubles with each failure. Defaults to 1 second. */
-  readonly pauseMs?: number;
+  readonly pauseMs?: number | undefined;
 }
 
 /** How a watch ended. */
@@ -46,17 +45,13 @@ type WatchEnd = { readonly kind: 'ended' | 'expired' } | { readonly kind: 'faile
  * unavailable, the copy stays as it is.
  */
 export class ResourceWatch {
-  private current: Map<string, Resource> | null = null;
+  /** By `NAMESPACE/NAME`. Null before the first list. */
+  resources: Map<string, Resource> | null = null;
   private readonly stopping = new AbortController();
   private running: Promise<void> = Promise.resolve();
   private failures = 0;
 
   constructor(private readonly options: WatchOptions) {}
-
-  /** By `NAMESPACE/NAME`. Null before the first list. */
-  get resources(): ReadonlyMap<string, Resource> | null {
-    return this.current;
-  }
 
   start(): void {
     this.running = this.run();
@@ -92,7 +87,7 @@ export class ResourceWatch {
       for (const resource of list.items) resources.set(toResourceKey(resource), resource);
       ({ next } = list);
       if (next !== '') continue;
-      this.current = resources;
+      this.resources = resources;
       this.succeeded();
       this.options.onChange();
       return list.version;
@@ -149,8 +144,8 @@ export class ResourceWatch {
   }
 
   private apply(kind: 'changed' | 'deleted', resource: Resource): void {
-    if (kind === 'deleted') this.current?.delete(toResourceKey(resource));
-    else this.current?.set(toResourceKey(resource), resource);
+    if (kind === 'deleted') this.resources?.delete(toResourceKey(resource));
+    else this.resources?.set(toResourceKey(resource), resource);
     this.options.onChange();
   }
 
@@ -185,10 +180,9 @@ function statusReason(status: number, body: string): string {
 }
 
 async function* readLines(body: Readable): AsyncGenerator<string> {
-  const decoder = new StringDecoder('utf8');
   let rest = '';
-  for await (const chunk of body as AsyncIterable<Buffer>) {
-    const lines = (rest + decoder.write(chunk)).split('\n');
+  for await (const chunk of body.setEncoding('utf8') as AsyncIterable<string>) {
+    const lines = (rest + chunk).split('\n');
     rest = lines.pop() ?? '';
     yield* lines.filter((line) => line !== '');
   }
