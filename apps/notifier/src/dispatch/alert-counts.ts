@@ -1,5 +1,5 @@
 import { isResolved } from '@tocsin/labels/alert';
-import type { AlertView, StoredAlert } from '../storage/alerts/alert-store';
+import { type AlertView, getAlerts, type StoredAlert } from '../storage/alerts/alert-store';
 import type { Suppression } from '../storage/notifications/suppression';
 import type { GroupIndex } from './groups';
 
@@ -28,7 +28,7 @@ export function* countAlertsByGroup(
   nowMs: number,
 ): Generator<AlertCounts & { readonly groupKey: string }> {
   for (const { id, key } of groups.groups()) {
-    const members = [...groups.members(id)].flatMap((fingerprint) => alerts.get(fingerprint) ?? []);
+    const members = getAlerts(alerts, groups.members(id));
     yield { groupKey: key, ...countAlerts(members, suppression, nowMs) };
   }
 }

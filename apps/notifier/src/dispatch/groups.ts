@@ -1,10 +1,10 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { addCount, getOrAdd } from '@tocsin/common/collections';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { type Alert, isResolved } from '@tocsin/labels/alert';
 import { compareLabelSets, type Labels, labelValue, pickLabels } from '@tocsin/labels/label-set';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import { groupId, groupKey, matchRoutes, type Route, type RouteTree } from '../routing/route';
-import type { AlertChange, AlertView, StoredAlert } from '../storage/alerts/alert-store';
+import { type AlertChange, type AlertView, getAlerts, type StoredAlert } from '../storage/alerts/alert-store';
 import { countAlertCopies, estimateAlertBytes, estimateGroupBytes, MemoryUsage } from '../storage/alerts/memory-usage';
 
 /** An alert group: a route and the values of its `group_by` labels. */
@@ -172,9 +172,7 @@ export class GroupIndex {
 
   private addToCount(receiver: string, alertname: string, added: number): void {
     const countsByName = getOrAdd(this.countsByReceiver, receiver, createCounts);
-    const count = (countsByName.get(alertname) ?? 0) + added;
-    if (count === 0) countsByName.delete(alertname);
-    else countsByName.set(alertname, count);
+    if (addCount(countsByName, alertname, added) === 0) countsByName.delete(alertname);
     if (countsByName.size === 0) this.countsByReceiver.delete(receiver);
   }
 
@@ -284,11 +282,7 @@ export function listGroupMembers(
   alerts: AlertView,
   groupId: string,
 ): StoredAlert[] {
-  const members: StoredAlert[] = [];
-  for (const fingerprint of groups.members(groupId)) {
-    const alert = alerts.get(fingerprint);
-    if (alert !== undefined) members.push(alert);
-  }
+  const members = getAlerts(alerts, groups.members(groupId));
   if (groups.isInOrder(groupId)) return members;
   members.sort(compareFlushOrder);
   groups.keepOrder(groupId, members);

@@ -1,6 +1,6 @@
 import { fields, parseStored, text, time } from '@tocsin/common/shape';
 import { SESSION, type Session } from '@tocsin/http/server/access/session';
-import { type RowKind, RowStore, type RowView } from '../../storage/shared-rows/row-store';
+import { type RowKind, RowStore, type RowView, WITH_CHANGE_TIME } from '../../storage/shared-rows/row-store';
 
 /** The record that someone has signed out. */
 export interface EndedSession {
@@ -20,8 +20,7 @@ const stored = fields<Omit<EndedSession, 'id'>>({ login: text, changedAtMs: time
 export const ENDED_SESSIONS: RowKind<EndedSession> = {
   table: 'ended-sessions',
   idOf: ({ id }) => id,
-  changedAtMs: ({ changedAtMs }) => changedAtMs,
-  corrected: (row, { byMs }) => ({ ...row, changedAtMs: row.changedAtMs - byMs }),
+  ...WITH_CHANGE_TIME,
   encode: ({ login, changedAtMs }) => JSON.stringify({ v: 1, login, changedAtMs }),
   decode: (id, json) => {
     const { login, changedAtMs } = parseStored(json, stored);

@@ -1,4 +1,5 @@
 // Decides in which order an integration at its limit sends the notifications that are waiting (ADR 54).
+import { addCount } from '@tocsin/common/collections';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { NotificationRecord } from '../../storage/notifications/notification-record';
 import { getSeverityRank } from './call-content';
@@ -72,10 +73,7 @@ function estimateGroupsOfRarestName(
   countAlerts: (alertname: string) => number,
 ): number {
   const countsByName = new Map<string, number>();
-  for (const { labels } of alerts) {
-    const name = labelValue(labels, 'alertname') ?? '';
-    countsByName.set(name, (countsByName.get(name) ?? 0) + 1);
-  }
+  for (const { labels } of alerts) addCount(countsByName, labelValue(labels, 'alertname') ?? '');
   let groups = alerts.length === 0 ? 0 : Infinity;
   for (const [name, count] of countsByName) groups = Math.min(groups, countAlerts(name) / count);
   return groups;

@@ -1,3 +1,5 @@
+import { chunk } from '@tocsin/common/collections';
+
 /** Combines calls made in the same turn of the event loop into one. */
 export class MicroBatch<Item, Result> {
   private waiting: { item: Item; resolve: (result: Result) => void; reject: (error: unknown) => void }[] = [];
@@ -18,8 +20,7 @@ export class MicroBatch<Item, Result> {
   private flush(): void {
     const all = this.waiting;
     this.waiting = [];
-    for (let start = 0; start < all.length; start += this.max) {
-      const batch = all.slice(start, start + this.max);
+    for (const batch of chunk(all, this.max)) {
       const run = async () => this.run(batch.map(({ item }) => item));
       run().then(
         (results) => batch.forEach(({ resolve }, index) => resolve(results?.[index] as Result)),

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { chunk } from '@tocsin/common/collections';
 import { DeliveryQueue } from '../../storage/notifications/due-queues';
 import { NotificationLog } from '../../storage/notifications/notification-log';
 import { isNotifiedAsFiring, NO_RECORD } from '../../storage/notifications/notification-record';
@@ -26,8 +27,8 @@ export class WaitingCallsService {
     // whose gate is open tries the `PhoneLine`, which closes that gate until the next call.
     if ((this.gates.state(integrationKey)?.rateLimitedUntilMs ?? null) === null) return false;
     const groupIds = await this.deliveryQueue.members(integrationKey);
-    for (let start = 0; start < groupIds.length; start += MAX_BATCH) {
-      const { records } = await this.records.load(groupIds.slice(start, start + MAX_BATCH));
+    for (const batch of chunk(groupIds, MAX_BATCH)) {
+      const { records } = await this.records.load(batch);
       for (const [groupId, recordsByKey] of records) {
         const { pending } = recordsByKey.get(integrationKey) ?? NO_RECORD;
         if (pending === null) continue;

@@ -12,11 +12,7 @@ import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import * as z from 'zod';
-import {
-  type FailedNotificationEntry,
-  toFailedNotificationId,
-  type FailedNotificationPage,
-} from '../../storage/notifications/notification-log';
+import { type FailedNotificationEntry, toFailedNotificationId } from '../../storage/notifications/notification-log';
 import { FailedNotificationsService } from './failed-notifications.service';
 
 const listQuery = z.strictObject({
@@ -44,7 +40,8 @@ export class FailedNotificationsController {
   async list(
     @Query(new QueryPipe(listQuery)) { limit, cursor }: Parsed<typeof listQuery>,
   ): Promise<api.FailedNotifications> {
-    return toFailedNotificationsJson(await this.service.list(limit, cursor ?? ''));
+    const { entries, next } = await this.service.list(limit, cursor ?? '');
+    return { failedNotifications: entries.map(failedNotificationJson), next };
   }
 
   @Post('retry')
@@ -123,11 +120,6 @@ function outsideOfOnly({ only }: Identity): ProblemError {
 
 function unknownId(id: string): ProblemError {
   return new ProblemError({ kind: 'not-found', message: `unknown failed notification ${quote(id)}` });
-}
-
-/** Converts a page of failed notifications to its API form. */
-export function toFailedNotificationsJson({ entries, next }: FailedNotificationPage): api.FailedNotifications {
-  return { failedNotifications: entries.map(failedNotificationJson), next };
 }
 
 function failedNotificationJson(entry: FailedNotificationEntry): api.FailedNotification {

@@ -8,6 +8,7 @@ import { checkAddress, restrictLookup } from '@tocsin/http/client/egress.client'
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, NO_PROXY_CONFIG, NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
 import { requestCredentials } from '@tocsin/http/client/http-credentials.client';
+import { isSuccess } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
 import { type TlsConnect, TlsOptions } from '@tocsin/http/client/tls-options.client';
 import type { TracingConfig } from './tracing.schema';
@@ -65,7 +66,7 @@ export class OtlpHttpTransport implements OtlpTransport {
     });
     if (result.kind === 'error') return { kind: 'failed', reason: result.message, isRetryable: true };
     const { status } = result;
-    if (status >= 200 && status < 300) return { kind: 'sent' };
+    if (isSuccess(status)) return { kind: 'sent' };
     return { kind: 'failed', reason: `status ${status}`, isRetryable: RETRYABLE_STATUSES.has(status) };
   }
 

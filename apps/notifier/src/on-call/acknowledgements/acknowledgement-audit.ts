@@ -1,3 +1,4 @@
+import { formatCount } from '@tocsin/common/format-count';
 import type { AuditedChange } from '@tocsin/http/server/access/audit-log';
 import type { Labels } from '@tocsin/labels/label-set';
 import { formatLabelMatchers } from '@tocsin/labels/matchers/matcher';
@@ -10,7 +11,7 @@ export function describeAcknowledgementChange(
   group: { readonly id: string; readonly labels: Labels },
   alerts: number,
 ): AuditedChange {
-  const count = alerts === 1 ? '1 alert' : `${alerts} alerts`;
+  const count = formatCount(alerts, 'alert');
   const labels = formatLabelMatchers(group.labels);
   return { action, id: group.id, summary: `${VERBS[action]} ${count}${labels && ` of ${labels}`}` };
 }

@@ -1,7 +1,7 @@
 import { isUntilResolved } from '@tocsin/api/silences';
 import { sanitizeName } from '@tocsin/http/requests/requester';
 import { isResolved } from '@tocsin/labels/alert';
-import type { AlertView, StoredAlert } from '../../storage/alerts/alert-store';
+import { type AlertView, getAlerts, type StoredAlert } from '../../storage/alerts/alert-store';
 import type { AcknowledgementSummary } from '../../storage/notifications/notification-record';
 import type { Suppression } from '../../storage/notifications/suppression';
 import { isAcknowledgingSilence, getSilenceState } from '../../suppression/silences/silence';
@@ -49,10 +49,7 @@ export class CurrentAcknowledgements {
 
   private firingIn(groupId: string): StoredAlert[] {
     const { alerts, members, nowMs } = this.source;
-    return [...members(groupId)].flatMap((fingerprint) => {
-      const alert = alerts.get(fingerprint);
-      return alert === undefined || isResolved(alert, nowMs) ? [] : [alert];
-    });
+    return getAlerts(alerts, members(groupId)).filter((alert) => !isResolved(alert, nowMs));
   }
 
   private silencedBy(alert: StoredAlert): AcknowledgementSummary | null {

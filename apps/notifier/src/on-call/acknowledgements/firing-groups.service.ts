@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type { FiringGroup } from '@tocsin/api/acknowledgements';
+import { addCount } from '@tocsin/common/collections';
 import { Clock } from '@tocsin/common/time/clock';
 import { streamJsonArray } from '@tocsin/http/requests/json-text';
 import type { Query } from '@tocsin/http/requests/query.schema';
@@ -40,7 +41,7 @@ function* groupsJson(
     const given = new Map<AcknowledgementSummary, number>();
     for (const { alert } of item.alerts) {
       const acknowledgement = acknowledgements.findForAlert(alert, id);
-      if (acknowledgement !== null) given.set(acknowledgement, (given.get(acknowledgement) ?? 0) + 1);
+      if (acknowledgement !== null) addCount(given, acknowledgement);
     }
     const group: FiringGroup = {
       id,

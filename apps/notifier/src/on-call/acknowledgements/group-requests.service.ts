@@ -16,8 +16,7 @@ import { isGroupWithinOnly } from './group-scope';
 import { ReassignmentsService } from './reassignments.service';
 
 /** When an acknowledgement expires: at a given time, or after a duration. */
-export type AcknowledgementEnd =
-  { readonly kind: 'at'; readonly ms: number } | { readonly kind: 'after'; readonly ms: number };
+export type AcknowledgementEnd = { readonly kind: 'at' | 'after'; readonly ms: number };
 
 /** The fields that the requests to acknowledge and to reassign share. */
 interface GroupRequest {

@@ -1,11 +1,11 @@
 import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
-import type { Alert } from '@tocsin/labels/alert';
 import type { ResolvedStep } from '../policies/escalation-policy';
 import {
   type Acknowledgement,
+  type Acknowledgements,
+  type AlertStart,
   findAcknowledgement,
   findLatestEntry,
-  type GroupAcknowledgements,
   replaceEntries,
 } from './acknowledgement';
 
@@ -30,9 +30,6 @@ export const TAKEOVER_MS = 5 * 60_000;
 
 /** A request that is repeated within this time counts as the same request. */
 const SAME_REQUEST_MS = 60_000;
-
-type Acknowledgements = Pick<GroupAcknowledgements, 'acknowledgements'>;
-type AlertStart = Pick<Alert, 'fingerprint' | 'startsAtMs'>;
 
 /** Returns the reassignment of a firing alert. Null if there is none, or if the alert was acknowledged since. */
 export function findReassignment(

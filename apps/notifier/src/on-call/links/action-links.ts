@@ -1,5 +1,5 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
-import { getOrAdd } from '@tocsin/common/collections';
+import { appendTo, getOrAdd } from '@tocsin/common/collections';
 import { quoteMeta } from '@tocsin/go/text/quote';
 import { type Labels, sortedNames } from '@tocsin/labels/label-set';
 import type { ActionTokens, ActionUrls } from '../../storage/notifications/integration';
@@ -160,7 +160,7 @@ export function buildSilenceMatchers(alerts: readonly Labelled[], group: readonl
   for (const alert of alerts) {
     const others = sortedNames(alert.labels).filter((name) => name !== listed);
     const key = JSON.stringify(others.map((name) => [name, alert.labels[name]]));
-    getOrAdd(sets, key, () => []).push(alert);
+    appendTo(sets, key, alert);
   }
   return [...sets.values()].map((set) => {
     const listValues = indexLabelValues(set);
@@ -199,7 +199,7 @@ function indexLabelValues(alerts: readonly Labelled[]): (name: string) => readon
   const present = new Map<string, string[]>();
   for (const { labels } of alerts) {
     for (const [name, value] of Object.entries(labels)) {
-      getOrAdd(present, name, () => []).push(value);
+      appendTo(present, name, value);
     }
   }
   return (name) => {

@@ -1,3 +1,4 @@
+import { formatCount, joinShown } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { escapeHtml } from '@tocsin/go/text/escape';
 import { labelValue } from '@tocsin/labels/label-set';
@@ -170,7 +171,7 @@ function getContent(state: LinkState, nowMs: number): Content {
     }
     case 'possible': {
       const { action, by, alerts } = state;
-      const title = `${alerts.length} firing ${alerts.length === 1 ? 'alert' : 'alerts'}`;
+      const title = formatCount(alerts.length, 'firing alert');
       return { status: 200, title, text: `You are responding as ${by}.`, alerts, button: BUTTONS[action] };
     }
     case 'done': {
@@ -196,8 +197,7 @@ function describeAcknowledgedEffect({ isLocal, areSuppressed }: Record<'isLocal'
 
 /** Lists the alerts, such as `DiskFull db1, DiskFull db2 and 3 more`. */
 function namesText(alerts: readonly StoredAlert[]): string {
-  const more = alerts.length - MAX_ALERTS;
-  return `${alerts.slice(0, MAX_ALERTS).map(formatAlertName).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  return joinShown(alerts.slice(0, MAX_ALERTS).map(formatAlertName), alerts.length);
 }
 
 function formatAlertName({ labels }: StoredAlert): string {

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { isResolved } from '@tocsin/labels/alert';
 import type { GroupIndex } from '../../dispatch/groups';
-import { AlertStore, type StoredAlert } from '../../storage/alerts/alert-store';
+import { AlertStore, getAlerts, type StoredAlert } from '../../storage/alerts/alert-store';
 import { AcknowledgeableGroups } from '../acknowledgements/acknowledgeable-groups.service';
 import { AlertEndsService } from '../acknowledgements/alert-ends.service';
 import { ActiveOnCall } from '../active-on-call';
@@ -39,7 +39,7 @@ export class LinkCoverageService {
     if (receiver === undefined) return { kind: 'refused', message: RECEIVER_REMOVED };
     const firingAgain = await this.groups.firingAgain(link.groupId, receiver);
     const fingerprints = this.linkedAlerts.find(link.alerts.id);
-    const linked = [...fingerprints].flatMap((fingerprint) => this.alertStore.alerts.get(fingerprint) ?? []);
+    const linked = getAlerts(this.alertStore.alerts, fingerprints);
     const notified = await this.findNotified(link.groupId, receiver, [...firingAgain, ...linked], nowMs);
     const groupIdsByAlert = await this.keepCovered(link, fingerprints, receiver, notified);
     const alerts = [...groupIdsByAlert.keys()];

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { fields, listOf, parseStored, text, time } from '@tocsin/common/shape';
-import { type RowKind, RowStore } from '../../storage/shared-rows/row-store';
+import { type RowKind, RowStore, WITH_CHANGE_TIME } from '../../storage/shared-rows/row-store';
 
 /** The firing alerts of a notification that has links. A link is too short to list them, so it contains the `id`. */
 export interface LinkedAlerts {
@@ -20,8 +20,7 @@ const stored = fields<Omit<LinkedAlerts, 'id'>>({ fingerprints: listOf(text), ch
 export const LINKED_ALERTS: RowKind<LinkedAlerts> = {
   table: 'linked-alerts',
   idOf: (row) => row.id,
-  changedAtMs: (row) => row.changedAtMs,
-  corrected: (row, { byMs }) => ({ ...row, changedAtMs: row.changedAtMs - byMs }),
+  ...WITH_CHANGE_TIME,
   encode: ({ fingerprints, changedAtMs }) => JSON.stringify({ v: 1, fingerprints, changedAtMs }),
   decode: (id, json) => {
     const { fingerprints, changedAtMs } = parseStored(json, stored);

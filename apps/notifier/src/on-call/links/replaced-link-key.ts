@@ -1,5 +1,5 @@
 import { fields, parseStored, text, time } from '@tocsin/common/shape';
-import { type RowKind, RowStore } from '../../storage/shared-rows/row-store';
+import { type RowKind, RowStore, WITH_CHANGE_TIME } from '../../storage/shared-rows/row-store';
 
 /**
  * The link signing key that `tocsin links revoke` created last. It is stored in a table that all notifiers watch, so
@@ -23,8 +23,7 @@ const stored = fields<ReplacedLinkKey>({ key: text, changedAtMs: time });
 export const REPLACED_LINK_KEY: RowKind<ReplacedLinkKey> = {
   table: 'replaced-link-key',
   idOf: () => CURRENT_KEY_ID,
-  changedAtMs: (row) => row.changedAtMs,
-  corrected: (row, { byMs }) => ({ ...row, changedAtMs: row.changedAtMs - byMs }),
+  ...WITH_CHANGE_TIME,
   encode: ({ key, changedAtMs }) => JSON.stringify({ v: 1, key, changedAtMs }),
   decode: (_id, json) => {
     const { key, changedAtMs } = parseStored(json, stored);

@@ -1,3 +1,4 @@
+import { sumBy } from '@tocsin/common/collections';
 import type { Identity } from '@tocsin/http/server/access/identity';
 import { listSchedulePeople, type Schedule } from '../schedules/schedule';
 import type { LiveOverride } from './live-override';
@@ -39,6 +40,6 @@ function mayChangeOthersShifts(override: LiveOverride, schedule: Schedule, perso
 /** Returns whether there are changes, and they fill all the time that an override has left. They must not overlap. */
 function isFilledBy(changes: readonly ShiftChange[], { startMs, endMs, changedAtMs }: LiveOverride): boolean {
   const overlapsMs = changes.map((change) => Math.min(change.endMs, endMs) - Math.max(change.startMs, startMs));
-  const filledMs = overlapsMs.reduce((sum, ms) => sum + Math.max(ms, 0), 0);
+  const filledMs = sumBy(overlapsMs, (ms) => Math.max(ms, 0));
   return changes.length > 0 && filledMs >= endMs - Math.max(startMs, changedAtMs);
 }

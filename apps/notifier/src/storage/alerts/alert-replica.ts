@@ -230,8 +230,7 @@ export class AlertReplica implements AlertView {
   }
 
   private notifyListeners(changes: readonly AlertChange[]): void {
-    if (changes.length === 0) return;
-    callListeners(this.listeners, changes);
+    if (changes.length > 0) callListeners(this.listeners, changes);
   }
 }
 

@@ -89,3 +89,13 @@ export abstract class AlertStore {
    */
   abstract onChange(listener: (changes: readonly AlertChange[]) => void): void;
 }
+
+/** Returns the alerts with these fingerprints, in their order. Leaves out those that aren't stored. */
+export function getAlerts(alerts: Pick<AlertView, 'get'>, fingerprints: Iterable<string>): StoredAlert[] {
+  const found: StoredAlert[] = [];
+  for (const fingerprint of fingerprints) {
+    const alert = alerts.get(fingerprint);
+    if (alert !== undefined) found.push(alert);
+  }
+  return found;
+}

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { chunk } from '@tocsin/common/collections';
 import { Log, createLoggedAttempt } from '@tocsin/common/log/log';
 import { Clock, getMsUntilNextSecond } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
@@ -149,8 +150,7 @@ export class DowntimeRecoveryService {
       });
     }
     this.extended = new Map();
-    for (let start = 0; start < fingerprints.length; start += MAX_BATCH_WRITES) {
-      const batch = fingerprints.slice(start, start + MAX_BATCH_WRITES);
+    for (const batch of chunk(fingerprints, MAX_BATCH_WRITES)) {
       await rewriteAlerts(this.alertStore, batch, (alert) => this.extend(alert, outage, this.clock.nowMs()));
       if ((await this.lock(batch.at(-1) ?? '')) === null) return false;
     }

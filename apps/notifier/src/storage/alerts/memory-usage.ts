@@ -1,4 +1,5 @@
 // Estimates the memory that alerts and groups need, including their notifications (ADR 36).
+import { addCount } from '@tocsin/common/collections';
 import type { Alert } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 
@@ -65,9 +66,7 @@ export class MemoryUsage {
   add(alertname: string, receiver: string, bytes: number): void {
     this.totalBytes += bytes;
     if (isAboutTocsin(alertname)) this.tocsinBytes += bytes;
-    this.bytesByReceiver.set(receiver, (this.bytesByReceiver.get(receiver) ?? 0) + bytes);
-    const nameBytes = (this.bytesByName.get(alertname) ?? 0) + bytes;
-    if (nameBytes === 0) this.bytesByName.delete(alertname);
-    else this.bytesByName.set(alertname, nameBytes);
+    addCount(this.bytesByReceiver, receiver, bytes);
+    if (addCount(this.bytesByName, alertname, bytes) === 0) this.bytesByName.delete(alertname);
   }
 }

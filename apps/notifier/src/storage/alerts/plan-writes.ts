@@ -1,3 +1,4 @@
+import { splitBySize } from '@tocsin/common/collections';
 import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import { type Alert, alertFields, type AlertFields, isResolved } from '@tocsin/labels/alert';
 import type { AlertView, AlertWrite, StoredAlert } from './alert-store';
@@ -190,21 +191,7 @@ export const MAX_BATCH_BYTES = 256 * 1024;
 
 /** Splits writes into batches, in order, so that no commit blocks Redis for long. */
 export function batchWrites(writes: readonly AlertWrite[]): AlertWrite[][] {
-  const batches: AlertWrite[][] = [];
-  let batch: AlertWrite[] = [];
-  let bytes = 0;
-  for (const write of writes) {
-    const size = estimatedBytes(write);
-    if (batch.length === MAX_BATCH_WRITES || (batch.length > 0 && bytes + size > MAX_BATCH_BYTES)) {
-      batches.push(batch);
-      batch = [];
-      bytes = 0;
-    }
-    batch.push(write);
-    bytes += size;
-  }
-  if (batch.length > 0) batches.push(batch);
-  return batches;
+  return splitBySize(writes, MAX_BATCH_WRITES, MAX_BATCH_BYTES, estimatedBytes);
 }
 
 /** The estimated size of an alert's timestamps, fingerprint, version, and JSON punctuation. */

@@ -1,3 +1,4 @@
+import { chunk } from '@tocsin/common/collections';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import { toArmArgs } from '@tocsin/state/due-queue/redis-due-queue';
 import { createLuaCommand, type RedisClient, runLua } from '@tocsin/state/redis/lua-command.loader';
@@ -111,8 +112,7 @@ export async function readStates(
   fingerprints: readonly string[],
 ): Promise<{ position: number; states: AlertState[] }[]> {
   const parts = [];
-  for (let start = 0; start < fingerprints.length; start += READ_COUNT) {
-    const part = fingerprints.slice(start, start + READ_COUNT);
+  for (const part of chunk(fingerprints, READ_COUNT)) {
     const reply = await runLua(source.redis, readAlerts, alertKeys(source.keys), part);
     const [position, ...rest] = reply as [number, ...(string | null)[]];
     parts.push({ position, states: readAlertTexts(rest).map((alert) => decodeState(source, alert)) });
@@ -185,12 +185,10 @@ function removeAlert({ redis, keys }: RedisSource, fingerprint: string): void {
 
 /** Parses a flat reply that has four elements per alert: fingerprint, meta, body, and settled. */
 function readAlertTexts(reply: readonly (string | null)[]): RawAlert[] {
-  const alerts: RawAlert[] = [];
-  for (let at = 0; at < reply.length; at += 4) {
-    const texts = { meta: reply[at + 1] ?? '', body: reply[at + 2] ?? null, settled: reply[at + 3] ?? null };
-    alerts.push({ fingerprint: reply[at] ?? '', texts });
-  }
-  return alerts;
+  return chunk(reply, 4).map(([fingerprint, meta, body = null, settled = null]) => ({
+    fingerprint: fingerprint ?? '',
+    texts: { meta: meta ?? '', body, settled },
+  }));
 }
 
 function alertKeys(keys: RedisKeys): string[] {

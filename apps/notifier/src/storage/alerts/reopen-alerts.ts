@@ -1,6 +1,6 @@
 import { isResolved } from '@tocsin/labels/alert';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
-import type { AlertStore, AlertWrite, StoredAlert } from './alert-store';
+import { type AlertStore, type AlertWrite, getAlerts, type StoredAlert } from './alert-store';
 import { batchWrites } from './plan-writes';
 
 /** The maximum number of attempts when other notifiers change the same alerts concurrently. */
@@ -18,10 +18,7 @@ export async function rewriteAlerts(
 ): Promise<void> {
   let left = fingerprints;
   for (let attempt = 0; left.length > 0 && attempt < MAX_ATTEMPTS; attempt++) {
-    const writes = left.flatMap((fingerprint) => {
-      const alert = store.alerts.get(fingerprint);
-      return (alert && plan(alert)) ?? [];
-    });
+    const writes = getAlerts(store.alerts, left).flatMap((alert) => plan(alert) ?? []);
     const refused: string[] = [];
     for (const batch of batchWrites(writes)) refused.push(...(await store.commit({ writes: batch, arms })));
     left = refused;

@@ -1,4 +1,4 @@
-import { isRecord } from '@tocsin/common/json';
+import { isRecord, parseJson } from '@tocsin/common/json';
 import {
   count,
   fields,
@@ -73,12 +73,7 @@ const timeouts = fields<Required<Pick<DeliveredNotification, 'firing' | 'without
  * the group's final notification would say that everything has resolved.
  */
 export function salvageRecord(stored: string): Pick<NotificationRecord, 'salvagedWithoutData'> {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(stored.slice(stored.indexOf(' ') + 1));
-  } catch {
-    return {};
-  }
+  const parsed = parseJson(stored.slice(stored.indexOf(' ') + 1));
   const parts = isRecord(parsed) ? Object.values(parsed) : [];
   const found = parts.find((part) => timeouts(part) === null) as DeliveredNotification | undefined;
   // If nothing was firing, the group has had its final notification.

@@ -1,3 +1,4 @@
+import { chunk, getOrAdd, splitBySize, sumBy } from '@tocsin/common/collections';
 import type { Clock } from '@tocsin/common/time/clock';
 import { toArmArgs, dueSnippets, toNextDueArgs, type RedisDueQueue } from '@tocsin/state/due-queue/redis-due-queue';
 import { createLuaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
@@ -70,8 +71,7 @@ export class RedisNotificationLog implements NotificationLog, FailedNotification
   private decode(groupId: string, flat: readonly string[]): ReadonlyMap<string, NotificationRecord> {
     const { unreadable } = this.options;
     const records = new Map<string, NotificationRecord>();
-    for (let at = 0; at < flat.length; at += 2) {
-      const [integration = '', text = ''] = flat.slice(at, at + 2);
+    for (const [integration = '', text = ''] of chunk(flat, 2)) {
       const record = unreadable.read('notification-records', `${groupId} ${integration}`, () => decodeRecord(text));
       records.set(
         integration,
@@ -83,7 +83,10 @@ export class RedisNotificationLog implements NotificationLog, FailedNotification
 
   async write(writes: readonly RecordWrite[]): Promise<readonly RecordWriteResult[]> {
     const results: RecordWriteResult[] = [];
-    for (const part of splitWrites(writes.map(encodeWrite))) results.push(...(await this.writePart(part)));
+    const parts = splitBySize(writes.map(encodeWrite), MAX_GROUPS, MAX_TEXT, ({ records }) =>
+      sumBy(records, ({ length }) => length),
+    );
+    for (const part of parts) results.push(...(await this.writePart(part)));
     if (writes.some(({ changes }) => changes.some(({ record }) => record.lastFailed !== null))) await this.checkIndex();
     return results;
   }
@@ -156,12 +159,10 @@ export class RedisNotificationLog implements NotificationLog, FailedNotification
     const partitions = new Map<string, number>();
     const partitionKeys: string[] = [];
     const numberOf = ({ queue, claim }: Fence): number => {
-      const name = `${queue} ${claim.partition}`;
-      const known = partitions.get(name);
-      if (known !== undefined) return known;
-      partitions.set(name, partitions.size + 1);
-      partitionKeys.push(keys.due(queue, claim.partition), keys.dueMeta(queue, claim.partition));
-      return partitions.size;
+      return getOrAdd(partitions, `${queue} ${claim.partition}`, () => {
+        partitionKeys.push(keys.due(queue, claim.partition), keys.dueMeta(queue, claim.partition));
+        return partitions.size + 1;
+      });
     };
     const arms = part.flatMap(({ write }) => write.arms);
     const arming = toArmArgs(keys, DELIVERIES_QUEUE, arms);
@@ -232,24 +233,6 @@ function encodeWrite(write: RecordWrite): EncodedWrite {
 function encodeClaim({ claim, next }: Fence, partition: number) {
   const completion = next === null ? undefined : toNextDueArgs(claim, next).map(String);
   return { partition, member: claim.id, token: String(claim.token), next: completion };
-}
-
-function splitWrites(writes: readonly EncodedWrite[]): EncodedWrite[][] {
-  const parts: EncodedWrite[][] = [];
-  let part: EncodedWrite[] = [];
-  let length = 0;
-  for (const write of writes) {
-    const added = write.records.reduce((sum, text) => sum + text.length, 0);
-    if (part.length === MAX_GROUPS || (part.length > 0 && length + added > MAX_TEXT)) {
-      parts.push(part);
-      part = [];
-      length = 0;
-    }
-    part.push(write);
-    length += added;
-  }
-  if (part.length > 0) parts.push(part);
-  return parts;
 }
 
 /** Result codes of `writeRecords-N.lua`. */

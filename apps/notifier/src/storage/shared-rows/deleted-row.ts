@@ -1,5 +1,5 @@
 import { fields, parseStored, time } from '@tocsin/common/shape';
-import type { RowKind } from './row-store';
+import { type RowKind, WITH_CHANGE_TIME } from './row-store';
 
 /**
  * A tombstone: the record that a notifier deleted a row in outage mode.
@@ -23,8 +23,7 @@ const bodyShape = fields<Omit<DeletedRow, 'id'>>({ changedAtMs: time, deletedAtM
 export const DELETED_ROWS: RowKind<DeletedRow> = {
   table: 'deleted-rows',
   idOf: ({ id }) => id,
-  changedAtMs: ({ changedAtMs }) => changedAtMs,
-  corrected: (row, { byMs }) => ({ ...row, changedAtMs: row.changedAtMs - byMs }),
+  ...WITH_CHANGE_TIME,
   encode: ({ changedAtMs, deletedAtMs }) => JSON.stringify({ v: 1, changedAtMs, deletedAtMs }),
   decode: (id, text) => {
     const { changedAtMs, deletedAtMs } = parseStored(text, bodyShape);

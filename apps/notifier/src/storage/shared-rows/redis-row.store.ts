@@ -1,3 +1,4 @@
+import { chunk } from '@tocsin/common/collections';
 import { createLuaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
 import readRowsLua from './commands/readRows-2.lua';
 import scanRowsLua from './commands/scanRows-2.lua';
@@ -91,8 +92,7 @@ export class RedisRowStore<Row> extends RowReplica<Row> implements RowStore<Row>
 
   /** Reads the current state of these rows from Redis into the in-memory copy. */
   async read(source: RedisSource, ids: readonly string[]): Promise<void> {
-    for (let start = 0; start < ids.length; start += READ_COUNT) {
-      const part = ids.slice(start, start + READ_COUNT);
+    for (const part of chunk(ids, READ_COUNT)) {
       const reply = await runLua(source.redis, readRows, this.keys(source), part.map(toRowKey));
       const [position, texts] = reply as [number, (string | null)[]];
       this.apply(
@@ -158,11 +158,7 @@ export class RedisRowStore<Row> extends RowReplica<Row> implements RowStore<Row>
 
   /** Decodes a flat reply of alternating keys and values. */
   private decodeStates(source: RedisSource, pairs: readonly (string | null)[]): RowState<Row>[] {
-    const states: RowState<Row>[] = [];
-    for (let at = 0; at < pairs.length; at += 2) {
-      states.push(this.decodeState(source, fromRowKey(pairs[at] ?? ''), pairs[at + 1] ?? null));
-    }
-    return states;
+    return chunk(pairs, 2).map(([key, text = null]) => this.decodeState(source, fromRowKey(key ?? ''), text));
   }
 
   /** Decodes a row. A corrupt row stays in Redis, but is treated as missing. */

@@ -221,7 +221,19 @@ export class RowReplica<Row> implements RowView<Row> {
   }
 
   private notifyListeners(changes: readonly RowChange<Row>[]): void {
-    if (changes.length === 0) return;
-    callListeners(this.listeners, changes);
+    if (changes.length > 0) callListeners(this.listeners, changes);
   }
+}
+
+/** The part of a `RowKind` for rows that keep the time of their last change in `changedAtMs`, and need no other correction. */
+export const WITH_CHANGE_TIME = {
+  changedAtMs: ({ changedAtMs }: ChangedRow): number => changedAtMs,
+  corrected: <Row extends ChangedRow>(row: Row, { byMs }: TimeAhead): Row => ({
+    ...row,
+    changedAtMs: row.changedAtMs - byMs,
+  }),
+};
+
+interface ChangedRow {
+  readonly changedAtMs: number;
 }

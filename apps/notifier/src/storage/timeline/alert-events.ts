@@ -6,6 +6,8 @@ import {
   type SuppressionDetail,
   describeNoDataEnd,
 } from '@tocsin/api/timeline';
+import { chunk } from '@tocsin/common/collections';
+import { joinShown } from '@tocsin/common/format-count';
 import { type Alert, isResolved, NO_DATA, getDisplayAnnotations, getNoDataEndReason } from '@tocsin/labels/alert';
 import { fingerprint as fingerprintOf } from '@tocsin/labels/fingerprint';
 import { type Labels, formatLabelSet, createLabels, labelValue } from '@tocsin/labels/label-set';
@@ -117,9 +119,8 @@ export function buildReceivedEvents(
     changed: [],
     ended: [],
   };
-  const isRejected = rejected.length === 0 ? () => false : (fingerprint: string) => rejected.includes(fingerprint);
   for (const write of writes) {
-    if (write.kind !== 'store' || isRejected(write.alert.fingerprint)) continue;
+    if (write.kind !== 'store' || rejected.includes(write.alert.fingerprint)) continue;
     if (!isRepeatedEnd(write, nowMs)) changed[classifyChange(write, nowMs)].push(write.alert);
   }
   const { started, resolved, changed: updated, ended } = changed;
@@ -198,25 +199,21 @@ function changeWhileFiring(before: Labels, after: Labels): Change {
 
 function buildEvents(change: Omit<ReceivedDetail, 'alerts'>, alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
   const isEnd = change.change === 'resolved' || change.change === 'ended';
-  const events: TimelineEvent[] = [];
-  for (let start = 0; start < alerts.length; start += MAX_DESCRIBED) {
-    const some = alerts.slice(start, start + MAX_DESCRIBED);
+  return chunk(alerts, MAX_DESCRIBED).map((some) => {
     const detail = { ...change, ...(isEnd && { alerts: some.map((alert) => endedAlert(alert, nowMs)) }) };
-    events.push({
+    return {
       atMs: nowMs,
       kind: 'received',
       fingerprints: some.map(({ fingerprint }) => fingerprint),
       message: formatMessage(detail, some),
       detail,
-    });
-  }
-  return events;
+    };
+  });
 }
 
 function formatMessage(detail: ReceivedDetail, alerts: readonly Alert[]): string {
   const names = alerts.slice(0, MAX_NAMES).map(({ labels }) => labels['alertname'] ?? '(no alertname)');
-  const more = alerts.length > MAX_NAMES ? ` and ${alerts.length - MAX_NAMES} more` : '';
-  return describeAlertChange(detail, `: ${names.join(', ')}${more}`);
+  return describeAlertChange(detail, `: ${joinShown(names, alerts.length)}`);
 }
 
 /** Copies an ended alert's details into its event, because the store deletes the alert soon afterward. */
@@ -258,6 +255,5 @@ export function describeNotifyReason(
     const own = Object.entries(labels).filter(([name, value]) => !isShared(name, value));
     return formatLabelSet(own.length === 0 ? labels : createLabels(own));
   });
-  const more = added.length > MAX_SHOWN ? ` and ${added.length - MAX_SHOWN} more` : '';
-  return `${reason}: ${shown.join(', ')}${more}`;
+  return `${reason}: ${joinShown(shown, added.length)}`;
 }

@@ -1,3 +1,4 @@
+import { chunk, sumBy } from '@tocsin/common/collections';
 import { time } from '@tocsin/common/shape';
 import type { Clock } from '@tocsin/common/time/clock';
 import { waitForCommitIfPossible, type LargeTable, readRow, type TableStore } from '@tocsin/state/disk/disk-table';
@@ -50,7 +51,7 @@ export class DiskTimeline implements TimelineStore {
       readRow(this.table, key, value, (batch) => {
         const { keptAtMs, text } = decode(batch);
         const states = readEventStates(text);
-        this.add(key, keptAtMs, entriesIn(text.split('\n')));
+        this.add(key, keptAtMs, sumBy(text.split('\n'), countEntries));
         for (const state of states) this.states.update(state, key);
       });
     }
@@ -74,8 +75,7 @@ export class DiskTimeline implements TimelineStore {
   }
 
   private async *readPages(keys: readonly string[]): AsyncGenerator<readonly TimelineBatch[]> {
-    for (let start = 0; start < keys.length; start += PAGE) {
-      const ids = keys.slice(start, start + PAGE);
+    for (const ids of chunk(keys, PAGE)) {
       const values = await this.table.read(ids);
       yield ids.flatMap((id, at) => {
         const value = values[at];
@@ -92,7 +92,7 @@ export class DiskTimeline implements TimelineStore {
     if (texts.length === 0) return;
     const keptAtMs = Math.max(this.lastMs, clock.nowMs());
     const value = `${keptAtMs}\n${texts.join('\n')}`;
-    this.add(batch, keptAtMs, entriesIn(texts));
+    this.add(batch, keptAtMs, sumBy(texts, countEntries));
     this.table.put(batch, value);
     this.trim(keptAtMs);
   }
@@ -122,8 +122,4 @@ function decode(value: string): { keptAtMs: number; text: string } {
   const keptAtMs = Number(value.slice(0, end));
   if (end < 1 || time(keptAtMs) !== null) throw new Error('it is not a batch of timeline events');
   return { keptAtMs, text: value.slice(end + 1) };
-}
-
-function entriesIn(texts: readonly string[]): number {
-  return texts.reduce((sum, text) => sum + countEntries(text), 0);
 }

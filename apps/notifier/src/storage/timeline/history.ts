@@ -191,7 +191,7 @@ function collectEvents(traces: readonly Trace[], toMs: number | null): TimelineE
   return all.filter(({ atMs }) => atMs <= (toMs ?? Infinity)).sort((a, b) => b.atMs - a.atMs);
 }
 
-function listEndedAlerts({ detail }: TimelineEvent): readonly api.EndedAlert[] {
+export function listEndedAlerts({ detail }: TimelineEvent): readonly api.EndedAlert[] {
   return (detail as Partial<api.ReceivedDetail> | undefined)?.alerts ?? [];
 }
 

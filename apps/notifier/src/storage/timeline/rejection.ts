@@ -1,4 +1,5 @@
 import type { RejectedDetail } from '@tocsin/api/timeline';
+import { joinShown } from '@tocsin/common/format-count';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { type Labels, createLabels, labelValue } from '@tocsin/labels/label-set';
 import type { TimelineEvent } from './timeline-event';
@@ -66,8 +67,7 @@ export function toReasonKey(reason: string): string {
 /** Lists the names of the alerts, such as `A, B, C and 2 more`. Empty if there are no alerts. */
 export function listAlertNames(labelSets: readonly Labels[]): string {
   const names = [...new Set(labelSets.map((labels) => labelValue(labels, 'alertname') ?? '(no alertname)'))];
-  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
-  return names.slice(0, MAX_NAMES).join(', ') + more;
+  return joinShown(names.slice(0, MAX_NAMES), names.length);
 }
 
 /** Returns the sender and the reason, such as `from 10.0.0.7 (status 400): start time must be before end time`. */

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Injectable } from '@nestjs/common';
-import type { EndedAlert, History, NotificationHistory, ReceivedDetail, TimelineKind } from '@tocsin/api/timeline';
+import type { EndedAlert, History, NotificationHistory, TimelineKind } from '@tocsin/api/timeline';
 import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
 import { readAhead } from '@tocsin/common/time/read-ahead';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
@@ -8,7 +8,7 @@ import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { AlertStore } from '../alerts/alert-store';
 import { narrowEventToAlert } from './alert-events';
-import { HISTORY_KINDS, buildHistory, type HistoryQuery, isForHistory } from './history';
+import { buildHistory, HISTORY_KINDS, type HistoryQuery, isForHistory, listEndedAlerts } from './history';
 import { fromRejectedEvent } from './rejection';
 import type { TimelineEvent } from './timeline-event';
 import {
@@ -87,7 +87,7 @@ export class TimelineQueriesService {
     const search = new TimelineSearch(query, alerts);
     const events: FoundEvent[] = [];
     let latest: string | null = null;
-    for await (const { id, keptAtMs, text } of this.batches(before?.batch ?? null, after)) {
+    for await (const { id, keptAtMs, text } of iterateBatches(this.store.batches(before?.batch ?? null, after))) {
       latest ??= id;
       if (search.isPast(keptAtMs)) break;
       const lines = id === before?.batch ? before.line : Infinity;
@@ -146,7 +146,7 @@ export class TimelineQueriesService {
     }
     await runInSlices(add([...this.alertStore.alerts.values()]));
     const search = new TimelineSearch({ ...ANY_EVENT, kinds: ['received', 'rejected'], fromMs });
-    for await (const { id, keptAtMs, text } of this.batches(null)) {
+    for await (const { id, keptAtMs, text } of iterateBatches(this.store.batches(null))) {
       if (search.isPast(keptAtMs)) break;
       const alerts = [...search.find(id, text)].flatMap(({ event }) => listLabeledAlerts(event));
       await runInSlices(add(alerts));
@@ -177,10 +177,6 @@ export class TimelineQueriesService {
     }
     return oldestMs;
   }
-
-  private batches(upTo: string | null, after: string | null = null): AsyncGenerator<TimelineBatch> {
-    return iterateBatches(this.store.batches(upTo, after));
-  }
 }
 
 /** Yields each batch of a store's pages, and regularly lets other work run. */
@@ -199,7 +195,7 @@ async function* iterateBatches(pages: AsyncIterable<readonly TimelineBatch[]>): 
 
 /** Returns the alerts whose labels a `received` or `rejected` event has. */
 function listLabeledAlerts(event: TimelineEvent): readonly Pick<EndedAlert, 'fingerprint' | 'labels'>[] {
-  if (event.kind !== 'rejected') return (event.detail as Partial<ReceivedDetail> | undefined)?.alerts ?? [];
+  if (event.kind !== 'rejected') return listEndedAlerts(event);
   return fromRejectedEvent(event).labelSets.map((labels, index) => ({
     fingerprint: event.fingerprints?.[index] ?? '',
     labels,

@@ -1,3 +1,4 @@
+import { chunk } from '@tocsin/common/collections';
 import { fields, listOf, mapOf, optional, parseStored, type Shape, text, time } from '@tocsin/common/shape';
 import type { TimelineEvent } from './timeline-event';
 
@@ -32,8 +33,7 @@ export const MAX_BATCH = 256;
 
 /** Divides events into batches of at most 256, in order. */
 export function splitIntoBatches(events: readonly TimelineEvent[]): TimelineEvent[][] {
-  const count = Math.ceil(events.length / MAX_BATCH);
-  return Array.from({ length: count }, (_, index) => events.slice(index * MAX_BATCH, (index + 1) * MAX_BATCH));
+  return chunk(events, MAX_BATCH);
 }
 
 /** The notification history, shared by all instances of a cluster. The oldest batches are deleted first. */
@@ -78,7 +78,9 @@ export function decodeEvent(line: string): TimelineEvent | null {
   }
 }
 
-const stateShape = fields<NonNullable<TimelineEvent['state']>>({ key: text, value: text });
+type State = NonNullable<TimelineEvent['state']>;
+
+const stateShape = fields<State>({ key: text, value: text });
 
 const eventShape = fields<TimelineEvent>({
   atMs: time,
@@ -94,7 +96,7 @@ const eventShape = fields<TimelineEvent>({
 });
 
 /** Returns the `state` fields in a batch's lines, without parsing the rest of each event. */
-export function readEventStates(batch: string): NonNullable<TimelineEvent['state']>[] {
+export function readEventStates(batch: string): State[] {
   if (!batch.includes(STATE)) return [];
   return batch.split('\n').flatMap((line) => (line.startsWith(STATE) ? readEventState(line) : []));
 }
@@ -102,13 +104,11 @@ export function readEventStates(batch: string): NonNullable<TimelineEvent['state
 /** The prefix of an encoded event that has a `state` field. */
 const STATE = '{"state":';
 
-function readEventState(line: string): NonNullable<TimelineEvent['state']> {
+function readEventState(line: string): State {
   // Quotes inside strings are escaped, so this is the field after the state.
   const end = line.indexOf(',"atMs":');
   return parseStored(line.slice(STATE.length, end), stateShape);
 }
-
-type State = NonNullable<TimelineEvent['state']>;
 
 /** The last state that timeline events reported for each key, such as what suppresses the alerts of a group. */
 export class EventStates {
