@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { buildJsonSchema } from '@tocsin/config/json-schema';
+import { buildJsonSchema } from '@tocsin/config/testing/json-schema';
 import { schemaValidator } from '@tocsin/config/testing/schema-validator';
 import { describe, expect, it } from 'vitest';
 import { createSilencesFileDecoder } from './silences-file.schema';

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { isSchemaError, schemaValidator } from '@tocsin/config/testing/schema-validator';
-import { buildJsonSchema } from '@tocsin/config/json-schema';
+import { buildJsonSchema } from '@tocsin/config/testing/json-schema';
 import { describe, expect, it } from 'vitest';
 import { readRuleFile } from './read-rule-file';
 import { ruleFile } from './rule-file.schema';

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { isSchemaError, schemaValidator } from '@tocsin/config/testing/schema-validator';
 import { runToCompletion } from '@tocsin/common/time/slices';
-import { buildJsonSchema } from '@tocsin/config/json-schema';
+import { buildJsonSchema } from '@tocsin/config/testing/json-schema';
 import { accessConfig } from '@tocsin/http/server/access/access-config.schema';
 import { describe, expect, it } from 'vitest';
 import { onCallForm } from '../on-call/people.schema';

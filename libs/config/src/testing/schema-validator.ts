@@ -1,6 +1,6 @@
 import { Ajv } from 'ajv';
 import { parseAllDocuments } from 'yaml';
-import type { JsonSchema } from '../json-schema';
+import type { JsonSchema } from './json-schema';
 import { isUnknownField } from '../yaml-mistakes';
 
 /** Returns a function that validates YAML with a schema, as editors do. */

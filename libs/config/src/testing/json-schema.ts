@@ -1,4 +1,4 @@
-import type { Decoder, Shape } from './decode';
+import type { Decoder, Shape } from '../decode';
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
