@@ -101,3 +101,10 @@ export function splitBySize<Item>(
   }
   return parts;
 }
+
+/** Counts how often each item occurs. The keys are in the order of their first occurrence. */
+export function countEach<Item>(items: Iterable<Item>): Map<Item, number> {
+  const counts = new Map<Item, number>();
+  for (const item of items) addCount(counts, item);
+  return counts;
+}

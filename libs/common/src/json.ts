@@ -11,3 +11,10 @@ export function parseJson(text: string): unknown {
 export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
+
+/** Returns the message in the body of an error response: a JSON string, its `message` or `error`, or the plain text. */
+export function extractErrorMessage(body: string): string {
+  const json = parseJson(body);
+  if (typeof json === 'string') return json;
+  return isRecord(json) ? String(json['message'] ?? json['error'] ?? body.trim()) : body.trim();
+}

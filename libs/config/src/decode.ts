@@ -107,11 +107,9 @@ export class DecodeContext {
    */
   findings(): YamlFinding[] {
     const once = new Map(this.found.map((one) => [`${one.offset} ${one.message}`, one]));
-    const findings = [...once.values()].map(({ offset, path, message }) => ({
-      ...this.document.position(offset),
-      path,
-      message,
-    }));
+    const findings = [...once.values()].map(({ offset, path, message }) =>
+      this.document.findingAt({ offset, path }, message),
+    );
     return findings.sort(comparePositions);
   }
 }

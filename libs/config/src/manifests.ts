@@ -108,8 +108,7 @@ export function extractManifestFiles(
 ): ExtractedConfigText[] {
   const { document, place } = manifest;
   return ['data', 'stringData', 'binaryData'].flatMap((section) => {
-    const files = document.at(place, section);
-    const entries = isMap(files?.node) ? document.entries(files.node, files.path) : [];
+    const entries = document.entriesAt(place, section);
     const isEncoded = section === 'binaryData' || (section === 'data' && manifest.kind === 'Secret');
     return entries.flatMap(({ key, value }) => {
       if (key === null || !isScalar(value.node)) return [];

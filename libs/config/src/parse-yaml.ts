@@ -76,7 +76,7 @@ const CONTROL_CHARACTER = /[\0-\x08\v\f\x0e-\x1f\x7f-\x84\x86-\x9f\ufffe\uffff]/
 function controlFinding({ 0: character, index }: RegExpExecArray, document: YamlDocument): YamlFinding {
   const code = character.charCodeAt(0).toString(16).padStart(4, '0');
   const message = `control character U+${code.toUpperCase()}: remove it, or write "\\u${code}" in double quotes`;
-  return { ...document.position(index), path: [], message };
+  return document.findingAt({ offset: index, path: [] }, message);
 }
 
 function countLines(text: string, lines: LineCounter): void {
@@ -98,7 +98,7 @@ function checkDocument(
     ...aliases.problems(),
   ];
   if (problems.length === 0) return withoutManifest(document, options);
-  const findings = problems.map(({ offset, message }) => ({ ...document.position(offset), path: [], message }));
+  const findings = problems.map(({ offset, message }) => document.findingAt({ offset, path: [] }, message));
   return { ok: false, findings };
 }
 

@@ -1,3 +1,4 @@
+import { appendTo } from '@tocsin/common/collections';
 import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { quote } from '@tocsin/go/text/quote';
 import { isScalar, parse, type Scalar, visit } from 'yaml';
@@ -99,9 +100,7 @@ export function addUnexpandedVariableHints(
     for (const { 0: word, index: offset } of line.matchAll(WORD)) {
       if (!/[$%]\{[A-Za-z_]\w*\}/.test(word) && !BARE_REFERENCE.test(word)) continue;
       const start = inFile({ line: index + 1, column: offset + 1 });
-      const columns = columnsByLine.get(toKey(start)) ?? [];
-      columns.push({ from: start.column, to: start.column + word.length });
-      columnsByLine.set(toKey(start), columns);
+      appendTo(columnsByLine, toKey(start), { from: start.column, to: start.column + word.length });
     }
   }
   return errors.map((error) => {

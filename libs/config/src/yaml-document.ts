@@ -145,7 +145,7 @@ export class YamlDocument {
   }
 
   finding(path: YamlPath, message: string): YamlFinding {
-    return { ...this.findPosition(path), path, message };
+    return this.findingAt({ offset: this.findOffset(path), path }, message);
   }
 
   /** Creates a finding at a known offset in the file. */

@@ -15,11 +15,6 @@ export interface YamlValues {
 /** Converts a document into plain values, reading every scalar as a string. */
 export function toYamlValues(document: YamlDocument): YamlValues {
   const findings: YamlFinding[] = [];
-  const at = (offset: number, path: YamlPath, message: string): YamlFinding => ({
-    ...document.position(offset),
-    path,
-    message,
-  });
 
   const read = ({ node, path }: YamlLocation): unknown => {
     if (isScalar(node)) return getSourceText(node);
@@ -28,10 +23,11 @@ export function toYamlValues(document: YamlDocument): YamlValues {
     const entries = new Map<string, unknown>();
     for (const { key, keyOffset, value } of document.entries(node, path)) {
       if (key === null) {
-        findings.push(at(keyOffset, path, 'expected a string as key'));
+        findings.push(document.findingAt({ offset: keyOffset, path }, 'expected a string as key'));
         continue;
       }
-      if (entries.has(key)) findings.push(at(keyOffset, value.path, `key ${quote(key)} is repeated`));
+      if (entries.has(key))
+        findings.push(document.findingAt({ offset: keyOffset, path: value.path }, `key ${quote(key)} is repeated`));
       entries.set(key, read(value));
     }
     return Object.fromEntries(entries);
@@ -40,7 +36,8 @@ export function toYamlValues(document: YamlDocument): YamlValues {
   const finding = (path: YamlPath, message: string): YamlFinding => {
     const place = document.findClosest(path);
     const siblings = document.entriesAt(document.findClosest(place.path.slice(0, -1)));
-    return at(siblings.find(({ key }) => key === place.path.at(-1))?.keyOffset ?? place.offset, path, message);
+    const offset = siblings.find(({ key }) => key === place.path.at(-1))?.keyOffset ?? place.offset;
+    return document.findingAt({ offset, path }, message);
   };
   return { value: read(document.root), findings, finding };
 }

@@ -18,59 +18,56 @@ export interface Tree {
   readonly height: number;
 }
 
-export interface ListNode {
-  readonly kind: 'list';
+interface BaseNode {
+  /** Where the node starts in its `Source`. */
   readonly pos: number;
+}
+
+interface NodeWithLine extends BaseNode {
+  readonly line: number;
+}
+
+export interface ListNode extends BaseNode {
+  readonly kind: 'list';
   readonly nodes: readonly Node[];
 }
 
-export interface TextNode {
+export interface TextNode extends BaseNode {
   readonly kind: 'text';
-  readonly pos: number;
   readonly text: string;
 }
 
 /** `{{pipeline}}`. Prints the value unless it declares or assigns variables. */
-export interface ActionNode {
+export interface ActionNode extends NodeWithLine {
   readonly kind: 'action';
-  readonly pos: number;
-  readonly line: number;
   readonly pipe: PipeNode;
 }
 
 /** An `{{if}}`, `{{range}}`, or `{{with}}` block. `{{else if}}` is stored as an `if` node inside `elseList`. */
-export interface BranchNode {
+export interface BranchNode extends NodeWithLine {
   readonly kind: 'if' | 'range' | 'with';
-  readonly pos: number;
-  readonly line: number;
   readonly pipe: PipeNode;
   readonly list: ListNode;
   readonly elseList: ListNode | null;
 }
 
 /** `{{template "name" pipeline}}`, or the call of a `{{block}}`. */
-export interface TemplateNode {
+export interface TemplateNode extends NodeWithLine {
   readonly kind: 'template';
-  readonly pos: number;
-  readonly line: number;
   readonly name: string;
   readonly pipe: PipeNode | null;
 }
 
-export interface BreakNode {
+export interface BreakNode extends NodeWithLine {
   readonly kind: 'break' | 'continue';
-  readonly pos: number;
-  readonly line: number;
 }
 
 /** An element of a list. Comments are removed by the parser. */
 export type Node = TextNode | ActionNode | BranchNode | TemplateNode | BreakNode;
 
 /** `$x := command | command`. */
-export interface PipeNode {
+export interface PipeNode extends NodeWithLine {
   readonly kind: 'pipe';
-  readonly pos: number;
-  readonly line: number;
   /** Whether variables are assigned (`=`) instead of declared (`:=`). */
   readonly isAssign: boolean;
   readonly decl: readonly VariableNode[];
@@ -78,70 +75,60 @@ export interface PipeNode {
 }
 
 /** One command of a pipeline, such as `printf "%d" .Count`. It has at least one operand. */
-export interface CommandNode {
+export interface CommandNode extends BaseNode {
   readonly kind: 'command';
-  readonly pos: number;
   readonly args: readonly Operand[];
 }
 
 /** The name of a function. */
-export interface IdentifierNode {
+export interface IdentifierNode extends BaseNode {
   readonly kind: 'identifier';
-  readonly pos: number;
   readonly name: string;
 }
 
 /** `$x.a.b`: the name with its dollar sign, then the fields. */
-export interface VariableNode {
+export interface VariableNode extends BaseNode {
   readonly kind: 'variable';
-  readonly pos: number;
   readonly ident: readonly [string, ...string[]];
 }
 
 /** A chain of field accesses on dot, such as `.Labels.job`. `ident` holds the names without the dots. */
-export interface FieldNode {
+export interface FieldNode extends BaseNode {
   readonly kind: 'field';
-  readonly pos: number;
   readonly ident: readonly [string, ...string[]];
 }
 
 /** `(pipeline).a.b` or `function.a.b`. */
-export interface ChainNode {
+export interface ChainNode extends BaseNode {
   readonly kind: 'chain';
-  readonly pos: number;
   readonly node: Operand;
   readonly fields: readonly [string, ...string[]];
 }
 
-export interface DotNode {
+export interface DotNode extends BaseNode {
   readonly kind: 'dot';
-  readonly pos: number;
 }
 
-export interface NilNode {
+export interface NilNode extends BaseNode {
   readonly kind: 'nil';
-  readonly pos: number;
 }
 
-export interface BoolNode {
+export interface BoolNode extends BaseNode {
   readonly kind: 'bool';
-  readonly pos: number;
   readonly value: boolean;
 }
 
 /** A number literal. `int` and `float` hold its value as each Go type, or null if that type can't represent it. */
-export interface NumberNode {
+export interface NumberNode extends BaseNode {
   readonly kind: 'number';
-  readonly pos: number;
   /** Source text. */
   readonly text: string;
   readonly int: bigint | null;
   readonly float: number | null;
 }
 
-export interface StringNode {
+export interface StringNode extends BaseNode {
   readonly kind: 'string';
-  readonly pos: number;
   /** Source text with quotes. */
   readonly quoted: string;
   readonly text: string;

@@ -23,21 +23,22 @@ import { sprint, sprintf, sprintln } from './fmt/sprintf';
 import {
   Boxed,
   FunctionFailure,
-  type GoFunc,
+  getString,
   GoList,
   GoMap,
   isTrue,
   Scalar,
-  type Slot,
-  getString,
   unbox,
+  unwrapScalar,
+  type GoFunc,
+  type Slot,
   type Value,
 } from './value';
 
 const variadic = { isVariadic: true };
 const anyNumber = signature([REFLECT, REFLECT], REFLECT, variadic);
 const compared = signature([REFLECT, REFLECT], BOOL);
-const printed = signature([ANY], STRING, { isVariadic: true });
+const printed = signature([ANY], STRING, variadic);
 
 /**
  * Go's built-in template functions, by name. For `and`, `or`, `call`, `len`, and `slice`, only the signature here is
@@ -55,7 +56,7 @@ export const BUILTINS: ReadonlyMap<string, GoFunc> = new Map([
   ['println', goFunc(printed, sprintln)],
   [
     'printf',
-    goFunc(signature([STRING, ANY], STRING, { isVariadic: true }), ([format, ...args], budget) =>
+    goFunc(signature([STRING, ANY], STRING, variadic), ([format, ...args], budget) =>
       sprintf(getString(format), args, budget),
     ),
   ],
@@ -95,7 +96,7 @@ export function builtinLen(slot: Slot): Value | FunctionFailure {
   }
   if (value instanceof GoList) return BigInt(value.items.length);
   if (value instanceof GoMap) return BigInt(value.size);
-  const plain = value instanceof Scalar ? value.value : value;
+  const plain = unwrapScalar(value);
   return typeof plain === 'string'
     ? BigInt(byteLength(plain))
     : new FunctionFailure(`len of type ${pointeeName(value)}`);
@@ -171,7 +172,7 @@ export function sliceValue([slot = null, ...indexes]: readonly Slot[]): Value | 
 
 function toIndex(index: Value, length: number): number | FunctionFailure {
   if (index === null) return new FunctionFailure('cannot index slice/array with nil');
-  const plain = index instanceof Scalar ? index.value : index;
+  const plain = unwrapScalar(index);
   if (typeof plain !== 'bigint') return badIndex(getGoType(index).name);
   return plain < 0n || plain > length ? new FunctionFailure(`index out of range: ${plain}`) : Number(plain);
 }
@@ -182,6 +183,6 @@ function badIndex(type: string): FunctionFailure {
 
 /** The text of a string value; null for others. */
 function tryGetString(item: Value): string | null {
-  const plain = item instanceof Scalar ? item.value : item;
+  const plain = unwrapScalar(item);
   return typeof plain === 'string' ? plain : null;
 }

@@ -7,11 +7,11 @@ import {
   Boxed,
   FunctionFailure,
   GoList,
+  unbox,
+  unwrapScalar,
   type GoType,
-  Scalar,
   type Signature,
   type Slot,
-  unbox,
   type Value,
 } from './value';
 
@@ -23,7 +23,7 @@ export function chargeForArguments(budget: Budget, values: readonly Slot[]): voi
 }
 
 function readingSteps(value: Value): number {
-  const plain = value instanceof Scalar ? value.value : value;
+  const plain = unwrapScalar(value);
   if (typeof plain === 'string') return plain.length >> 4;
   return plain instanceof GoList ? plain.items.length >> 4 : 0;
 }

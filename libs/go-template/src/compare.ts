@@ -3,7 +3,7 @@ import { compareBytes } from '@tocsin/go/text/strings';
 import { getGoType } from './basic-types';
 import type { Budget } from './budget';
 import { sprintf } from './fmt/sprintf';
-import { FunctionFailure, GoList, GoMap, GoStruct, Scalar, type Value } from './value';
+import { FunctionFailure, GoList, GoMap, GoStruct, Scalar, unwrapScalar, type Value } from './value';
 
 /** A value of a basic type. */
 type Comparable = boolean | bigint | number | string;
@@ -45,7 +45,7 @@ export function negated(result: boolean | FunctionFailure): boolean | FunctionFa
 const BAD_TYPE = new FunctionFailure('invalid type for comparison');
 
 function comparable(value: Value): Comparable | null {
-  const plain = value instanceof Scalar ? value.value : value;
+  const plain = unwrapScalar(value);
   return typeof plain === 'object' ? null : plain;
 }
 

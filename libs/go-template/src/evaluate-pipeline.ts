@@ -7,17 +7,17 @@ import { canBeNil, invoke, literal, literalArg, toSlot, chargeForArguments, vali
 import type { Execution } from './execution';
 import {
   Boxed,
-  GoMap,
-  GoList,
-  GoStruct,
-  type GoType,
-  isTrue,
-  type Method,
   getReceiver,
-  Scalar,
+  GoList,
+  GoMap,
+  GoStruct,
+  isTrue,
+  unbox,
+  unwrapScalar,
+  type GoType,
+  type Method,
   type Signature,
   type Slot,
-  unbox,
   type Value,
 } from './value';
 
@@ -116,7 +116,7 @@ function shortCircuit(execution: Execution, dot: Slot, { args, piped }: Given, s
 
 /** Describes a value that was piped into `call`, for the error message. Source: Go's `reflect.Value.String`. */
 function calleeText(value: Value): string {
-  const plain = value instanceof Scalar ? value.value : value;
+  const plain = unwrapScalar(value);
   if (typeof plain === 'string') return plain;
   return value === null ? '<invalid Value>' : `<${getGoType(value).name} Value>`;
 }

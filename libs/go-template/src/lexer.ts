@@ -370,12 +370,10 @@ export class TokenStream {
   }
 }
 
-const KEYWORD = /^(?:\.|block|break|continue|define|else|end|if|range|nil|template|with)$/;
-
 /** The name of a token in errors. */
 export function tokenText({ kind, text }: Token): string {
   if (kind === 'eof') return 'EOF';
   if (kind === 'error') return text;
-  if (KEYWORD.test(kind)) return `<${text}>`;
+  if (kind === '.' || keywords.has(kind)) return `<${text}>`;
   return byteLength(text) > 10 ? `${quote(firstRunes(text, 10))}...` : quote(text);
 }

@@ -7,7 +7,7 @@ import { evaluatePipeline } from './evaluate-pipeline';
 import type { Execution } from './execution';
 import { indirect } from './fmt/print-value';
 import { sprint } from './fmt/sprintf';
-import { GoList, GoMap, isTrue, Scalar, type Slot, sortedKeys, type Value } from './value';
+import { GoList, GoMap, isTrue, Scalar, sortedKeys, unwrapScalar, type Slot, type Value } from './value';
 
 /** How a statement ended. `break` and `continue` are handled by the surrounding range. */
 type Signal = 'next' | 'break' | 'continue';
@@ -115,7 +115,7 @@ function eachItem(execution: Execution, node: BranchNode, value: Value, iterate:
     }
     return keys.length > 0;
   }
-  const count = value instanceof Scalar ? value.value : value;
+  const count = unwrapScalar(value);
   if (typeof count !== 'bigint') {
     return execution.fail(`range can't iterate over ${sprint([indirect(value)], execution.budget)}`);
   }

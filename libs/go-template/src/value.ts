@@ -186,15 +186,20 @@ export interface GoFunc extends Signature {
   readonly call: (args: readonly Value[], budget: Budget) => Value | FunctionFailure;
 }
 
+/** Returns the plain value of a `Scalar`, without its Go type. Other values are returned as they are. */
+export function unwrapScalar<Other>(value: Scalar | Other): Scalar['value'] | Other {
+  return value instanceof Scalar ? value.value : value;
+}
+
 /** Returns the content of a string value, or `''` for any other value. */
 export function getString(value: Value | undefined): string {
-  const plain = value instanceof Scalar ? value.value : value;
+  const plain = unwrapScalar(value);
   return typeof plain === 'string' ? plain : '';
 }
 
 /** Returns a numeric value as a number, or NaN for any other value. Large integers lose precision. */
 export function getNumber(value: Value | undefined): number {
-  const plain = value instanceof Scalar ? value.value : value;
+  const plain = unwrapScalar(value);
   return typeof plain === 'number' ? plain : typeof plain === 'bigint' ? Number(plain) : NaN;
 }
 
@@ -205,7 +210,7 @@ export function getItems(value: Value | undefined): readonly Value[] {
 
 /** The content of a `[]byte`. */
 export function getBytes(list: GoList): Uint8Array {
-  return Uint8Array.from(list.items, (item) => Number(item instanceof Scalar ? item.value : item));
+  return Uint8Array.from(list.items, (item) => Number(unwrapScalar(item)));
 }
 
 /** Returns what a method of this value receives as `self`. */

@@ -1,7 +1,7 @@
 import { runToCompletion, type Sliced } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { Expression } from '@tocsin/promql/ast';
-import { describeValueType, getValueType, withoutParentheses } from '@tocsin/promql/expressions';
+import { describeValueType, getStringValue, getValueType, withoutParentheses } from '@tocsin/promql/expressions';
 import { type Budget, runInBatches, LABELS_COST } from './budget';
 import { Evaluator } from './evaluation/evaluator';
 import { appendWithEnds } from './functions/extended-rates';
@@ -119,11 +119,6 @@ function withEnds(range: RangeVector, expression: Expression, atMs: number): Ran
       appendWithEnds(into, samples, times, edges);
     },
   };
-}
-
-function getStringValue(expression: Expression): string {
-  const inner = withoutParentheses(expression);
-  return inner.kind === 'string' ? inner.value : '';
 }
 
 function* rangeValue(evaluator: Evaluator, expression: Expression, range: QueryTimes): Sliced<QueryValue> {

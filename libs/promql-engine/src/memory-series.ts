@@ -1,4 +1,4 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { appendTo } from '@tocsin/common/collections';
 import { type Labels, labelValue, sortedNames } from '@tocsin/labels/label-set';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import { SampleColumns } from './sample-columns';
@@ -55,7 +55,7 @@ export class MemorySeries implements SeriesSource {
     this.samples.push(samples);
     this.numbers.set(key, number);
     const metric = labelValue(labels, METRIC_NAME) ?? '';
-    getOrAdd(this.byName, metric, () => []).push(number);
+    appendTo(this.byName, metric, number);
   }
 }
 

@@ -131,7 +131,9 @@ export type EvaluationTime = null | { readonly timestampMs: number } | 'start' |
 /** A length of time: ms, possibly with a fraction, or an expression that depends on the query. */
 export type TimeSpan = number | DurationExpression;
 
-interface TimeModifiers {
+export type Edges = 'anchored' | 'smoothed';
+
+export interface TimeModifiers {
   readonly at: EvaluationTime;
   /** 0 without an offset. */
   readonly offset: TimeSpan;
@@ -145,7 +147,7 @@ export interface VectorSelector extends SourceRange, TimeModifiers {
   /** The matchers in written order. If `name` is set, a `__name__` matcher for it is appended at the end. */
   readonly matchers: readonly LabelMatcher[];
   /** The modifier that controls how values at the boundaries of a range are computed. Null if there is none. */
-  readonly edges: null | 'anchored' | 'smoothed';
+  readonly edges: Edges | null;
 }
 
 /** A range vector selector, such as `up[5m]`. */

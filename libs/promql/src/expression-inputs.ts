@@ -1,4 +1,4 @@
-import type { Expression, TimeSpan, VectorMatching, VectorSelector } from './ast';
+import type { Expression, TimeModifiers, TimeSpan, VectorMatching, VectorSelector } from './ast';
 import { listOperands, getValueType } from './expressions';
 
 /** A selector that an expression reads its data from, and how the selected series relate to the expression's result. */
@@ -30,7 +30,7 @@ export function listInputs(expression: Expression): readonly ExpressionInput[] {
 const OUTERMOST = { shares: () => true, rangeMs: 0, isOptional: false };
 
 /** Returns whether a selector or subquery reads at the evaluation time, meaning that it has no `offset` or `@`. */
-export function isAtQueryTime({ offset, at }: Pick<VectorSelector, 'offset' | 'at'>): boolean {
+export function isAtQueryTime({ offset, at }: TimeModifiers): boolean {
   return offset === 0 && at === null;
 }
 
@@ -131,6 +131,6 @@ export function getLookbackMs(expression: Expression, subqueryMs = 0): number {
   }
 }
 
-function getOffsetMs({ at, offset }: Pick<VectorSelector, 'at' | 'offset'>): number {
+function getOffsetMs({ at, offset }: TimeModifiers): number {
   return typeof at === 'object' && at !== null ? -Infinity : getSpanMs(offset);
 }

@@ -121,3 +121,9 @@ export function getArgument(call: Call, index: number): Expression {
   if (argument === undefined) throw new Error(`${call.name}() has no argument ${index + 1}`);
   return argument;
 }
+
+/** Returns the value of a string literal, which may be in parentheses, or '' for any other expression. */
+export function getStringValue(expression: Expression): string {
+  const inner = withoutParentheses(expression);
+  return inner.kind === 'string' ? inner.value : '';
+}

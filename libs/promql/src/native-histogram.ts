@@ -32,9 +32,9 @@ export function toSampleNumber(value: number | NativeHistogram): number {
 /** Formats a histogram as Prometheus does: `{count:3, sum:2.5, (0.5,1]:3}`. */
 export function formatHistogram({ count, sum, buckets }: NativeHistogram): string {
   const parts = buckets.map(({ lower, upper, hasLower, hasUpper, count: inside }) => {
-    return `${hasLower ? '[' : '('}${formatNumber(lower)},${formatNumber(upper)}${hasUpper ? ']' : ')'}:${formatNumber(inside)}`;
+    return `${hasLower ? '[' : '('}${formatFloat(lower)},${formatFloat(upper)}${hasUpper ? ']' : ')'}:${formatFloat(inside)}`;
   });
-  return `{${[`count:${formatNumber(count)}`, `sum:${formatNumber(sum)}`, ...parts].join(', ')}}`;
+  return `{${[`count:${formatFloat(count)}`, `sum:${formatFloat(sum)}`, ...parts].join(', ')}}`;
 }
 
 /**
@@ -57,8 +57,4 @@ function parseBucket(value: unknown, numberIn: (text: unknown) => number | null)
   // In Prometheus's HTTP API, `bounds` says which bounds the bucket includes: 0 for only the upper one, 1 for only the
   // lower one, 2 for neither, and 3 for both.
   return { lower, upper, hasLower: bounds === 1 || bounds === 3, hasUpper: bounds === 0 || bounds === 3, count };
-}
-
-function formatNumber(value: number): string {
-  return formatFloat(value);
 }

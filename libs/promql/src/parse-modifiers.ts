@@ -1,5 +1,14 @@
 import { formatFloat } from '@tocsin/go/number/format-float';
-import type { EvaluationTime, Expression, MatrixSelector, SourceRange, Subquery, VectorSelector } from './ast';
+import type {
+  Edges,
+  EvaluationTime,
+  Expression,
+  MatrixSelector,
+  SourceRange,
+  Subquery,
+  TimeModifiers,
+  VectorSelector,
+} from './ast';
 import { roundHalfAway, signedNumber } from './literals';
 import { parseOffset, parseRange } from './parse-duration';
 import type { ErrorContext, TokenStream } from './token-stream';
@@ -84,7 +93,6 @@ function parseTime(tokens: TokenStream, operand: Expression): EvaluationTime {
 }
 
 type Selecting = VectorSelector | MatrixSelector | Subquery;
-type Times = Pick<VectorSelector, 'at' | 'offset'>;
 
 function requireSelecting(tokens: TokenStream, operand: Expression, modifier: string): Selecting {
   const { kind } = operand;
@@ -93,16 +101,14 @@ function requireSelecting(tokens: TokenStream, operand: Expression, modifier: st
   return tokens.fail(operand, `${modifier} modifier must be preceded by ${allowed}`);
 }
 
-function getTimeModifiers(selecting: Selecting): Times {
+function getTimeModifiers(selecting: Selecting): TimeModifiers {
   return selecting.kind === 'matrixSelector' ? selecting.selector : selecting;
 }
 
-function withTimes(selecting: Selecting, change: Partial<Times>, end: number): Selecting {
+function withTimes(selecting: Selecting, change: Partial<TimeModifiers>, end: number): Selecting {
   if (selecting.kind !== 'matrixSelector') return { ...selecting, ...change, end };
   return { ...selecting, selector: { ...selecting.selector, ...change }, end };
 }
-
-type Edges = NonNullable<VectorSelector['edges']>;
 
 function parseEdges(tokens: TokenStream, operand: Expression, edges: Edges): Expression {
   tokens.take();

@@ -15,6 +15,7 @@ import type {
   VectorMatching,
   VectorSelector,
 } from './ast';
+import { listOperands } from './expressions';
 
 /**
  * Prints an expression in Prometheus's normal form, as used in its API and links. Source: Prometheus
@@ -32,13 +33,10 @@ export function printExpression(expression: Expression): string {
       return expression.operator + printExpression(expression.operand);
     case 'binary':
       return `${printExpression(expression.left)} ${printOperator(expression)} ${printExpression(expression.right)}`;
-    case 'aggregation': {
-      const { operator, parameter, body } = expression;
-      const first = parameter === null ? '' : `${printExpression(parameter)}, `;
-      return `${operator}${printGrouping(expression)}(${first}${printExpression(body)})`;
-    }
+    case 'aggregation':
+      return `${expression.operator}${printGrouping(expression)}(${printOperands(expression)})`;
     case 'call':
-      return `${expression.name}(${expression.args.map(printExpression).join(', ')})`;
+      return `${expression.name}(${printOperands(expression)})`;
     case 'vectorSelector': {
       const { at, offset, edges } = expression;
       return printLabels(expression) + printTime(at) + printEdges(edges) + printOffset(offset);
@@ -73,14 +71,14 @@ function printMatching({ by, labels, group, fillLeft, fillRight }: VectorMatchin
   const isListed = by === 'on' || labels.length > 0 || group !== null;
   const matched = isListed ? ` ${by} (${printNames(labels)})` : '';
   const grouped = group === null ? '' : ` group_${group.many} (${printNames(group.include)})`;
-  if (fillLeft !== null && fillLeft === fillRight) return `${matched}${grouped} fill (${printFill(fillLeft)})`;
-  const left = fillLeft === null ? '' : ` fill_left (${printFill(fillLeft)})`;
-  const right = fillRight === null ? '' : ` fill_right (${printFill(fillRight)})`;
+  if (fillLeft !== null && fillLeft === fillRight) return `${matched}${grouped} fill (${formatFloat(fillLeft)})`;
+  const left = fillLeft === null ? '' : ` fill_left (${formatFloat(fillLeft)})`;
+  const right = fillRight === null ? '' : ` fill_right (${formatFloat(fillRight)})`;
   return matched + grouped + left + right;
 }
 
-function printFill(value: number): string {
-  return formatFloat(value);
+function printOperands(expression: Expression): string {
+  return listOperands(expression).map(printExpression).join(', ');
 }
 
 function printNames(labels: readonly string[]): string {
@@ -169,26 +167,22 @@ export function formatExpression(expression: Expression, level = 0): string {
       return isShort ? line : formatExpression(expression.inner, level) + printSubqueryTimes(expression);
     case 'binary': {
       if (isShort) return indent + line;
-      const { left, right } = expression;
-      const operands = [left, right].map((operand) => formatExpression(operand, level + 1));
+      const operands = listOperands(expression).map((operand) => formatExpression(operand, level + 1));
       return operands.join(`\n${indent}${printOperator(expression)}\n`);
     }
     case 'parentheses':
-      return isShort ? indent + line : indent + inParentheses([expression.inner], level);
+      return isShort ? indent + line : indent + formatOperands(expression, level);
     case 'call':
-      return isShort ? indent + line : indent + expression.name + inParentheses(expression.args, level);
-    case 'aggregation': {
+      return isShort ? indent + line : indent + expression.name + formatOperands(expression, level);
+    case 'aggregation':
       if (isShort) return indent + line;
-      const { operator, parameter, body } = expression;
-      const inner = parameter === null ? [body] : [parameter, body];
-      return indent + operator + printGrouping(expression) + inParentheses(inner, level);
-    }
+      return indent + expression.operator + printGrouping(expression) + formatOperands(expression, level);
     default:
       return indent + line;
   }
 }
 
-function inParentheses(expressions: readonly Expression[], level: number): string {
-  const lines = expressions.map((expression) => formatExpression(expression, level + 1));
+function formatOperands(expression: Expression, level: number): string {
+  const lines = listOperands(expression).map((operand) => formatExpression(operand, level + 1));
   return `(\n${lines.join(',\n')}\n${'  '.repeat(level)})`;
 }

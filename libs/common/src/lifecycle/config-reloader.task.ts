@@ -1,16 +1,14 @@
+import type { Failure } from '@tocsin/go/failure';
 import { describeError } from '../log/log';
 import { type Backoff, getBackoffMs } from '../time/backoff';
 import type { Clock, Timer } from '../time/clock';
-
-/** The result of a failed configuration reload. `error` is a message for the operator. */
-export type ReloadFailure = { readonly ok: false; readonly error: string };
 
 const RETRY_BACKOFF: Backoff = { firstMs: 5_000, maxMs: 5 * 60_000 };
 
 /** Runs configuration reloads one at a time, and retries failed ones with exponential backoff on request. */
 export class ConfigReloader<Result extends { readonly ok: boolean }> {
   private running: Promise<Result> | null = null;
-  private next: Promise<Result | ReloadFailure> | null = null;
+  private next: Promise<Result | Failure> | null = null;
   private repetition: Timer | null = null;
   private isStopped = false;
 
@@ -23,7 +21,7 @@ export class ConfigReloader<Result extends { readonly ok: boolean }> {
    * Starts a reload. Calls that arrive during a reload share one follow-up reload, because the running one may have
    * read the files before they changed.
    */
-  reload(): Promise<Result | ReloadFailure> {
+  reload(): Promise<Result | Failure> {
     if (this.isStopped) return Promise.resolve({ ok: false, error: 'not reloaded: shutting down' });
     if (this.running === null) return this.start();
     const ended = this.running.catch(() => undefined);
@@ -38,7 +36,7 @@ export class ConfigReloader<Result extends { readonly ok: boolean }> {
    * Reloads, and keeps retrying in the background until a reload succeeds. Returns the result of the first attempt. Use
    * it for changes that Tocsin detects by itself, where no operator would retry.
    */
-  reloadUntilDone(): Promise<Result | ReloadFailure> {
+  reloadUntilDone(): Promise<Result | Failure> {
     return this.reloadOrRepeat(0);
   }
 
@@ -58,7 +56,7 @@ export class ConfigReloader<Result extends { readonly ok: boolean }> {
     await this.running?.catch(() => undefined);
   }
 
-  private async reloadOrRepeat(earlierFailures: number): Promise<Result | ReloadFailure> {
+  private async reloadOrRepeat(earlierFailures: number): Promise<Result | Failure> {
     const result = await this.reload().catch((error: unknown) => ({ ok: false as const, error: describeError(error) }));
     if (!result.ok) this.repeatLater(earlierFailures + 1);
     return result;

@@ -1,6 +1,5 @@
 import type { Zone } from '@tocsin/go/time/zone';
-
-const DAY_MS = 86_400_000;
+import { DAY_MS } from './units';
 
 /**
  * Converts epoch ms to local time: ms since 1970-01-01 00:00 on the zone's wall clock, where every day has 24 hours.

@@ -1,11 +1,8 @@
+import type { Failure } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from './units';
 
-export type ParsedPrometheusDuration = { ok: true; ms: number } | { ok: false; error: string };
-
-const SECOND_MS = 1_000;
-const MINUTE_MS = 60 * SECOND_MS;
-const HOUR_MS = 60 * MINUTE_MS;
-const DAY_MS = 24 * HOUR_MS;
+export type ParsedPrometheusDuration = { ok: true; ms: number } | Failure;
 
 /**
  * The units from largest to smallest, which is the only valid order. A unit with `isWhole` is printed only if it

@@ -4,18 +4,18 @@ import { fromBytes } from '@tocsin/go/text/strings';
 import { STRING, getGoType, UINT8 } from '../basic-types';
 import { type Budget, LimitExceeded } from '../budget';
 import {
-  getBytes,
   FunctionFailure,
+  getBytes,
+  getReceiver,
+  getString,
   GoList,
   GoMap,
   GoStruct,
+  sortedKeys,
+  unwrapScalar,
   type GoType,
   type Method,
-  getReceiver,
-  Scalar,
-  sortedKeys,
   type StructType,
-  getString,
   type TypedValue,
   type Value,
 } from '../value';
@@ -71,7 +71,7 @@ class Printer {
   }
 
   private value(value: Exclude<Value, null>, depth: number): string {
-    const plain = value instanceof Scalar ? value.value : value;
+    const plain = unwrapScalar(value);
     switch (typeof plain) {
       case 'string':
         return this.text(plain, value);

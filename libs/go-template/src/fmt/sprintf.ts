@@ -1,7 +1,7 @@
 import { decodeSplitUtf8 } from '@tocsin/go/text/strings';
 import { getGoType } from '../basic-types';
 import type { Budget } from '../budget';
-import { Scalar, type Value } from '../value';
+import { unwrapScalar, type Value } from '../value';
 import { PLAIN, type Spec } from './format-verbs';
 import { printArg } from './print-value';
 
@@ -131,7 +131,7 @@ class Formatting {
     const arg = this.args[this.arg];
     if (arg === undefined) return null;
     this.arg++;
-    const value = arg instanceof Scalar ? arg.value : arg;
+    const value = unwrapScalar(arg);
     if (typeof value !== 'bigint' || value > MAX_NUMBER || value < -MAX_NUMBER) return null;
     return Number(value);
   }
@@ -199,5 +199,5 @@ function printAll(args: readonly Value[], budget: Budget, hasSpaceBefore: (place
 }
 
 function isText(value: Value | undefined): boolean {
-  return typeof (value instanceof Scalar ? value.value : value) === 'string';
+  return typeof unwrapScalar(value) === 'string';
 }

@@ -1,3 +1,4 @@
+import { sumBy } from '@tocsin/common/collections';
 import { decodeBase64Url, encodeBase64Url } from '@tocsin/go/encoding/base64-url';
 import { queryUnescape, type DecodedText } from '@tocsin/go/net/url';
 import { titleWords, trimSpace } from '@tocsin/go/text/letter-case';
@@ -91,7 +92,7 @@ function joinArgs([separator, list = null]: readonly Value[], budget: Budget): s
   if (!(list instanceof GoList))
     return new FunctionFailure(`join expects a slice or array, got ${getGoType(list).name}`);
   const texts = list.items.map((item) => sprint([item], budget));
-  const length = texts.reduce((sum, text) => sum + text.length + getString(separator).length, 0);
+  const length = sumBy(texts, (text) => text.length + getString(separator).length);
   budget.allowLength(length);
   return texts.join(getString(separator));
 }

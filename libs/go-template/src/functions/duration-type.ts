@@ -11,7 +11,7 @@ import {
   SECOND,
   truncateDuration,
 } from '@tocsin/go/time/duration';
-import { type Method, Scalar, type ScalarType, type Value } from '../value';
+import { Scalar, unwrapScalar, type Method, type ScalarType, type Value } from '../value';
 
 const methods = new Map<string, Method<Scalar>>();
 
@@ -25,7 +25,7 @@ export function durationValue(ns: bigint): Scalar {
 
 /** The ns of a duration or another integer; 0 for other values. */
 export function getNanoseconds(value: Value | undefined): bigint {
-  const plain = value instanceof Scalar ? value.value : value;
+  const plain = unwrapScalar(value);
   return typeof plain === 'bigint' ? plain : 0n;
 }
 

@@ -1,3 +1,4 @@
+import type { Failure } from '@tocsin/go/failure';
 import { type Instant, instantFromMs } from '@tocsin/go/time/instant';
 import { floatToInt64 } from '@tocsin/go/time/duration';
 import { formatFloat } from '@tocsin/go/number/format-float';
@@ -47,7 +48,7 @@ export function humanizeDuration(seconds: number): string {
   return minutes !== 0n ? `${sign}${minutes}m ${rest}` : `${sign}${fourDigits(size)}s`;
 }
 
-export type HumanizeResult = { ok: true; text: string } | { ok: false; error: string };
+export type HumanizeResult = { ok: true; text: string } | Failure;
 
 /** Formats seconds since 1970 as `2015-06-23 13:19:44.128 +0000 UTC`. Source: prometheus/common `HumanizeTimestamp`. */
 export function humanizeTimestamp(seconds: number): HumanizeResult {
@@ -56,7 +57,7 @@ export function humanizeTimestamp(seconds: number): HumanizeResult {
   return read.ok ? { ok: true, text: formatTimeString(read.instant) } : read;
 }
 
-export type InstantResult = { ok: true; instant: Instant } | { ok: false; error: string };
+export type InstantResult = { ok: true; instant: Instant } | Failure;
 
 /**
  * Converts seconds since 1970 to an instant, rounded towards 1970 to whole ms. Source: prometheus/common `FloatToTime`.

@@ -1,3 +1,4 @@
+import type { Failure } from '../failure';
 import { quote } from '../text/quote';
 import { fromBytes, toBytes, toWellFormed } from '../text/strings';
 
@@ -83,7 +84,7 @@ function hex(byte: number): string {
 }
 
 /** A decoded string, or Go's error text. */
-export type DecodedText = { ok: true; text: string } | { ok: false; error: string };
+export type DecodedText = { ok: true; text: string } | Failure;
 
 /** Undoes `queryEscape`. Source: Go `url.QueryUnescape`. */
 export function queryUnescape(text: string): DecodedText {

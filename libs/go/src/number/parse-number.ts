@@ -1,7 +1,8 @@
+import type { Failure } from '../failure';
 import { quote } from '../text/quote';
 
 /** A parsed number, or Go's error text. */
-export type ParsedNumberResult = { ok: true; value: number } | { ok: false; error: string };
+export type ParsedNumberResult = { ok: true; value: number } | Failure;
 
 /**
  * Reads a float: decimal or hexadecimal, with underscores between digits, `Inf`, `NaN`. Source: Go

@@ -1,8 +1,9 @@
 import { RE2JS, RE2JSException, RE2JSSyntaxException } from 're2js';
+import type { Failure } from '../failure';
 import { canBackquote, quote } from './quote';
 
 /** The result of compiling a regular expression in Go's RE2 syntax, or the reason why it is invalid. */
-export type CompiledRegex<Regex = RE2JS> = { ok: true; regex: Regex } | { ok: false; error: string };
+export type CompiledRegex<Regex = RE2JS> = { ok: true; regex: Regex } | Failure;
 
 /**
  * Compiles a pattern with RE2 semantics, unanchored. Errors read as in Go: `error parsing regexp: …`. Recent patterns
@@ -58,7 +59,7 @@ function describe(error: RE2JSException, pattern: string): string {
   return `error parsing regexp: ${what}: \`${where}\``;
 }
 
-export type MatchResult = { ok: true; isMatch: boolean } | { ok: false; error: string };
+export type MatchResult = { ok: true; isMatch: boolean } | Failure;
 
 /** Whether a text contains a match of a pattern. Source: Go `regexp.MatchString`. */
 export function matchString(pattern: string, text: string): MatchResult {
@@ -66,7 +67,7 @@ export function matchString(pattern: string, text: string): MatchResult {
   return compiled.ok ? { ok: true, isMatch: compiled.regex.matcher(text).find() } : compiled;
 }
 
-export type ReplaceResult = { ok: true; text: string } | { ok: false; error: string };
+export type ReplaceResult = { ok: true; text: string } | Failure;
 
 /**
  * Replaces all matches of a pattern; see `parseReplacement` for what `replacement` can contain. `checkLength` is called

@@ -1,3 +1,5 @@
+import type { Failure } from '../failure';
+
 /** Offset and abbreviation of a time zone at an instant. */
 export interface ZoneOffset {
   readonly offsetSec: number;
@@ -21,7 +23,7 @@ export function fixedZone(name: string, offsetSec: number): Zone {
   return { name, at: () => reading };
 }
 
-export type LoadedZone = { ok: true; zone: Zone } | { ok: false; error: string };
+export type LoadedZone = { ok: true; zone: Zone } | Failure;
 
 /**
  * Loads a time zone by its IANA name. `''` means UTC, and `Local` means this machine's zone. An unknown name returns

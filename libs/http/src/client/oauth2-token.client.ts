@@ -4,7 +4,7 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { isSecretName } from '@tocsin/config/secret';
 import { type OAuth2, SIGNED_GRANT, type SignedGrant } from './http-config';
 import { basicCredentials, CredentialError, resolveSecret } from './http-credentials.client';
-import { excerpt, type HttpResult } from './http-result';
+import { excerpt, isSuccess, type HttpResult } from './http-result';
 import { redact } from './redact';
 
 /** Posts a form to the token endpoint. */
@@ -110,7 +110,7 @@ function signed(grant: SignedGrant): AuthMethod {
 }
 
 function parseToken(response: HttpResult, secret: string, nowMs: number): Token | null {
-  if (response.kind === 'error' || response.status < 200 || response.status > 299) return null;
+  if (response.kind === 'error' || !isSuccess(response.status)) return null;
   const fields = parseJson(response.body);
   if (!isRecord(fields)) return null;
   const text = fields['access_token'];
@@ -122,7 +122,7 @@ function parseToken(response: HttpResult, secret: string, nowMs: number): Token 
 
 function describeTokenError(response: HttpResult, secrets: readonly string[]): string {
   if (response.kind === 'error') return redact(response.message, secrets);
-  if (response.status >= 200 && response.status <= 299) return 'server response missing access_token';
+  if (isSuccess(response.status)) return 'server response missing access_token';
   return `status ${response.status}: ${excerpt(redact(response.body, secrets))}`;
 }
 

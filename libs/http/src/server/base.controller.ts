@@ -2,6 +2,7 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { Controller, Get, Head, Headers, HttpCode, Post, Res } from '@nestjs/common';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
+import type { Failure } from '@tocsin/go/failure';
 import type { FastifyReply } from 'fastify';
 import { Caller, OpenWithoutPassword, Requires } from './access/access.decorator';
 import { AuditLog } from './access/audit-log';
@@ -27,7 +28,7 @@ export abstract class Readiness {
 
 /** The action behind `/-/reload`. */
 export abstract class Reloader {
-  abstract reload(): Promise<{ ok: true } | { ok: false; error: string }>;
+  abstract reload(): Promise<{ ok: true } | Failure>;
 }
 
 const compress = promisify(gzip);

@@ -9,6 +9,7 @@ import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFileSync } from '@tocsin/config/text-file.loader';
 import { formatFindings, type YamlFinding } from '@tocsin/config/yaml-document';
+import type { Failure } from '@tocsin/go/failure';
 import { secureVersions, readFilesSignature } from '../client/tls-options.client';
 import { WEB_CONFIG_INVALID } from './http.errors';
 import type { ClientAuth, PemSource, ServerTlsConfig, WebConfig } from './web-config';
@@ -22,7 +23,7 @@ export interface ServerTls {
   readonly http2: boolean;
 }
 
-type Result<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: string };
+type Result<T> = { readonly ok: true; readonly value: T } | Failure;
 
 /**
  * The current content of a `--web.config.file`. `tls` is a separate result, so that an invalid certificate only blocks

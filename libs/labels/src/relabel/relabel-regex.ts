@@ -1,3 +1,4 @@
+import type { Failure } from '@tocsin/go/failure';
 import {
   type CompiledRegex,
   compileRegex,
@@ -19,7 +20,7 @@ export interface RelabelRegex {
 /** A text with references to groups, such as `$1` and `${name}`. */
 export type RelabelTemplate = Replacement;
 
-export type CompiledRelabelRegex = { ok: true; regex: RelabelRegex } | { ok: false; error: string };
+export type CompiledRelabelRegex = { ok: true; regex: RelabelRegex } | Failure;
 
 type CompiledPattern = (CompiledRegex & { ok: true })['regex'];
 

@@ -199,13 +199,9 @@ function checkCounts(k: Float64Array): boolean {
   const smallest = k.reduce((a, b) => Math.min(a, b));
   if (largest < 1) return false;
   if (Number.isNaN(largest)) throw new EvaluationError('Parameter value is NaN');
-  if (smallest <= -(2 ** 63)) throw new EvaluationError(`Scalar value ${shown(smallest)} underflows int64`);
-  if (largest >= 2 ** 63 - 1024) throw new EvaluationError(`Scalar value ${shown(largest)} overflows int64`);
+  if (smallest <= -(2 ** 63)) throw new EvaluationError(`Scalar value ${formatFloat(smallest)} underflows int64`);
+  if (largest >= 2 ** 63 - 1024) throw new EvaluationError(`Scalar value ${formatFloat(largest)} overflows int64`);
   return true;
-}
-
-function shown(value: number): string {
-  return formatFloat(value);
 }
 
 /** Collects the `count` series that `topk`, `bottomk`, or `limitk` selects from one group at one time step. */

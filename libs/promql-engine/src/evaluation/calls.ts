@@ -1,7 +1,7 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
 import type { Call, Expression, SourceRange } from '@tocsin/promql/ast';
-import { getArgument, getValueType, withoutParentheses } from '@tocsin/promql/expressions';
+import { getArgument, getStringValue, getValueType, withoutParentheses } from '@tocsin/promql/expressions';
 import { runInBatches } from '../budget';
 import { EXTENDED_FUNCTIONS } from '../functions/extended-rates';
 import type { RangeFunction } from '../functions/over-range';
@@ -48,9 +48,9 @@ export function* evaluateCall(context: Context, call: Call, steps: Steps): Slice
     case 'info':
       return yield* evaluateInfo(context, arg(0), call.args.length > 1 ? arg(1) : undefined, steps);
     case 'label_join':
-      return yield* joinLabels(yield* context.vector(arg(0), steps), getStringArgs(call.args.slice(1)));
+      return yield* joinLabels(yield* context.vector(arg(0), steps), call.args.slice(1).map(getStringValue));
     case 'label_replace':
-      return yield* replaceLabel(yield* context.vector(arg(0), steps), getStringArgs(call.args.slice(1)));
+      return yield* replaceLabel(yield* context.vector(arg(0), steps), call.args.slice(1).map(getStringValue));
     case 'sort':
     case 'sort_by_label':
     case 'sort_by_label_desc':
@@ -63,10 +63,6 @@ export function* evaluateCall(context: Context, call: Call, steps: Steps): Slice
     default:
       throw new EvaluationError(`function ${call.name}() is not supported`);
   }
-}
-
-function getStringArgs(args: readonly Expression[]): string[] {
-  return args.map(withoutParentheses).map((arg) => (arg.kind === 'string' ? arg.value : ''));
 }
 
 /** The default value of the optional scalar argument, by function name. */
@@ -179,5 +175,5 @@ function* sort(context: Context, call: Call, steps: Steps): Sliced<StepVector> {
   }
   const direction = call.name.endsWith('_desc') ? 'descending' : 'ascending';
   if (!call.name.startsWith('sort_by_label')) return yield* sortByValue(vector, direction);
-  return yield* sortByLabelValues(vector, getStringArgs(call.args.slice(1)), direction);
+  return yield* sortByLabelValues(vector, call.args.slice(1).map(getStringValue), direction);
 }

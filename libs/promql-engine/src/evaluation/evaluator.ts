@@ -3,7 +3,7 @@ import type { Aggregation, Call, Expression } from '@tocsin/promql/ast';
 import { listOperands, withoutParentheses } from '@tocsin/promql/expressions';
 import { aggregate, countValues, selectTop } from '../aggregation/aggregate';
 import { SAMPLES_BETWEEN_PAUSES } from '../budget';
-import { mapValues } from '../functions/value-functions';
+import { DATE_FUNCTIONS, mapValues } from '../functions/value-functions';
 import type { QueryOptions } from '../query-options';
 import { EvaluationError, TooManySamples } from '../query-result';
 import { SampleColumns } from '../sample-columns';
@@ -130,19 +130,7 @@ export class Evaluator implements Context {
  * Functions whose result depends on the evaluation time even if their arguments do not. Source: Prometheus
  * `AtModifierUnsafeFunctions`.
  */
-const DEPENDS_ON_TIME: ReadonlySet<string> = new Set([
-  'day_of_month',
-  'day_of_week',
-  'day_of_year',
-  'days_in_month',
-  'hour',
-  'minute',
-  'month',
-  'predict_linear',
-  'time',
-  'timestamp',
-  'year',
-]);
+const DEPENDS_ON_TIME: ReadonlySet<string> = new Set([...DATE_FUNCTIONS.keys(), 'predict_linear', 'time', 'timestamp']);
 
 /**
  * Whether an expression has the same value at each step, because all its selectors have a fixed time. It is then

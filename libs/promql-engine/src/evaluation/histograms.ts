@@ -1,7 +1,7 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import type { Call, Expression } from '@tocsin/promql/ast';
-import { getArgument, withoutParentheses } from '@tocsin/promql/expressions';
+import { getArgument, getStringValue, withoutParentheses } from '@tocsin/promql/expressions';
 import { LABELS_COST } from '../budget';
 import { bucketFraction, bucketQuantile, makeMonotonic, overHistograms } from '../functions/histograms';
 import { METRIC_NAME, type SeriesLabels } from '../vectors/series-labels';
@@ -27,8 +27,8 @@ export function* histogramQuantile(
 /** `histogram_quantiles(buckets, "label", phi…)`: several quantiles, each with its phi in a label. */
 export function* histogramQuantiles(context: Context, call: Call, steps: Steps): Sliced<StepVector> {
   const argument = withoutParentheses(getArgument(call, 0));
-  const [label, ...quantiles] = call.args.slice(1).map(withoutParentheses);
-  const name = label?.kind === 'string' ? label.value : '';
+  const name = getStringValue(getArgument(call, 1));
+  const quantiles = call.args.slice(2).map(withoutParentheses);
   const vector = yield* context.vector(argument, steps);
   const builder = new VectorBuilder(context, steps.count, quantiles.length);
   for (const quantile of quantiles) {

@@ -1,6 +1,6 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { quoteMeta } from '@tocsin/go/text/quote';
-import type { Expression, LabelMatcher, VectorSelector } from '@tocsin/promql/ast';
+import type { Expression, LabelMatcher, TimeModifiers, VectorSelector } from '@tocsin/promql/ast';
 import { listOperands, getValueType } from '@tocsin/promql/expressions';
 import { runInBatches, LABELS_COST } from '../budget';
 import { addInfoLabels, IDENTIFYING_LABELS, identifyingKey } from '../functions/info-labels';
@@ -120,7 +120,7 @@ function readTimes(expression: Expression, times: QueryTimes): readonly (ReadTim
 }
 
 /** Applies `@` and `offset` to a read time. If the inner time is already fixed, the outer modifiers have no effect. */
-function shifted(inner: ReadTime, { at, offset }: Pick<VectorSelector, 'at' | 'offset'>, times: QueryTimes): ReadTime {
+function shifted(inner: ReadTime, { at, offset }: TimeModifiers, times: QueryTimes): ReadTime {
   if (inner.fixedMs !== null) return inner;
   const fixedMs = fixedTime(at, times);
   const beforeMs = inner.offsetMs + offsetMs(offset, times);

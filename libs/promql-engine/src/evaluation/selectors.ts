@@ -1,5 +1,5 @@
 import type { Sliced } from '@tocsin/common/time/slices';
-import type { Expression, Subquery, VectorSelector } from '@tocsin/promql/ast';
+import type { Expression, Subquery, TimeModifiers, VectorSelector } from '@tocsin/promql/ast';
 import { smoothedValue } from '../functions/extended-rates';
 import { addOverRange, type RangeFunction } from '../functions/over-range';
 import {
@@ -78,11 +78,7 @@ function* evaluateSubquery(context: Context, subquery: Subquery, steps: Steps): 
   return rangeOfSubquery(yield* context.vector(subquery.inner, innerSteps), innerSteps, window);
 }
 
-function createWindow(
-  { times }: Context,
-  { at, offset }: Pick<VectorSelector, 'at' | 'offset'>,
-  rangeMs: number,
-): WindowTimes {
+function createWindow({ times }: Context, { at, offset }: TimeModifiers, rangeMs: number): WindowTimes {
   return { rangeMs, offsetMs: offsetMs(offset, times), atMs: fixedTime(at, times), beforeMs: 0, afterMs: 0 };
 }
 

@@ -1,9 +1,7 @@
-import type { VectorSelector } from '@tocsin/promql/ast';
+import type { Edges } from '@tocsin/promql/ast';
 import type { SampleColumns } from '../sample-columns';
 import type { RangeFunction, Window } from './over-range';
 import { changes, resets } from './rates';
-
-type Edges = NonNullable<VectorSelector['edges']>;
 
 /**
  * The range functions for selectors with the `anchored` or `smoothed` modifier. Instead of extrapolating, they use

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { parseFloat64 } from '@tocsin/go/number/parse-number';
 import { quote } from '@tocsin/go/text/quote';
@@ -149,9 +150,7 @@ function* findHistograms(
         continue;
       }
       const labels = series.without([UPPER_BOUND]);
-      const histogram = byKey.get(labels.key) ?? { labels, buckets: [] };
-      histogram.buckets.push({ row, bound: bound.value });
-      byKey.set(labels.key, histogram);
+      getOrAdd(byKey, labels.key, () => ({ labels, buckets: [] })).buckets.push({ row, bound: bound.value });
     }
   };
   yield* runInBatches(budget, list.length, addPart, LABELS_COST);

@@ -1,4 +1,4 @@
-import { civilFromDays, daysInMonth, getWeekday, getYearDay } from '@tocsin/go/time/civil';
+import { civilFromDays, daySec, daysInMonth, getWeekday, getYearDay } from '@tocsin/go/time/civil';
 import { runInBatches } from '../budget';
 import { larger, smaller } from '../numbers/arithmetic';
 import type { StepVector } from '../vectors/step-vector';
@@ -51,8 +51,6 @@ function round(value: number, to: number): number {
   return Math.floor(value * inverse + 0.5) / inverse;
 }
 
-const SECONDS_PER_DAY = 86_400;
-
 /**
  * The PromQL functions that extract a UTC calendar field from a Unix time in seconds, by name. Without an argument,
  * they use the evaluation time.
@@ -70,13 +68,12 @@ export const DATE_FUNCTIONS: ReadonlyMap<string, ValueFunction> = new Map<string
 
 /** Creates a date function from `compute`, which receives the number of whole days since 1970. */
 function ofDay(compute: (days: number) => number): ValueFunction {
-  return (seconds) => whenExact(seconds, (whole) => compute(Math.floor(whole / SECONDS_PER_DAY)));
+  return (seconds) => whenExact(seconds, (whole) => compute(Math.floor(whole / daySec)));
 }
 
 /** Creates a time-of-day function from `compute`, which receives the number of seconds since midnight UTC. */
 function ofSecond(compute: (second: number) => number): ValueFunction {
-  return (seconds) =>
-    whenExact(seconds, (whole) => compute(whole - Math.floor(whole / SECONDS_PER_DAY) * SECONDS_PER_DAY));
+  return (seconds) => whenExact(seconds, (whole) => compute(whole - Math.floor(whole / daySec) * daySec));
 }
 
 /** Calls `compute` with the whole seconds, or returns NaN if the value is infinite, too large, or NaN. */
@@ -91,7 +88,7 @@ function whenExact(seconds: number, compute: (whole: number) => number): number 
  */
 export function mapValues(
   vector: StepVector,
-  compute: (value: number, first: number, second: number) => number | null,
+  compute: ValueFunction,
   first?: Float64Array,
   second?: Float64Array,
 ): Iterable<void> {

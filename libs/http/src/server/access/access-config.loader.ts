@@ -6,6 +6,7 @@ import { parseYaml } from '@tocsin/config/parse-yaml';
 import { Secret } from '@tocsin/config/secret';
 import { readTextFileSync } from '@tocsin/config/text-file.loader';
 import { formatFindings, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
+import type { Failure } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import type { AccessConfig } from './access-config';
 import { accessConfig } from './access-config.schema';
@@ -20,7 +21,7 @@ export interface LoadedAccessConfig {
   readonly warnings: readonly YamlFinding[];
 }
 
-export type AccessLoadResult = ({ ok: true } & LoadedAccessConfig) | { ok: false; error: string };
+export type AccessLoadResult = ({ ok: true } & LoadedAccessConfig) | Failure;
 
 /** What a process does with the `openid` section. */
 export interface AccessFileUse {
