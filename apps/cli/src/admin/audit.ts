@@ -8,10 +8,8 @@ const FILTERS = ['login', 'limit'];
 
 /** Runs `tocsin audit`, which prints who changed what. */
 export const audit: RunCommand = async (flags, _args, console) => {
-  const query = readPeriodQuery(flags, Date.now());
-  for (const name of FILTERS) if (flags.text(name) !== '') query.set(name, flags.text(name));
-  const path = `/api/tocsin/v1/audit?${query.toString()}`;
-  const response = await callNotifier<AuditEntries>(flags, { method: 'GET', path });
+  const path = `/api/tocsin/v1/audit?${readPeriodQuery(flags, FILTERS, Date.now())}`;
+  const response = await callNotifier<AuditEntries>(flags, { path });
   console.out(formatOutput(flags, response, formatEntries));
   const oldest = response.entries.at(-1);
   if (response.hasMore && oldest) console.err(`There are older entries. To see them, add --to=${oldest.at}\n`);

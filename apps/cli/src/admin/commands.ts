@@ -14,7 +14,6 @@ const REDIS_FLAGS = SERVER_COMMANDS.filter(({ name }) => name === 'notifier')
 export const ADMIN_COMMANDS: readonly Command[] = [
   {
     name: 'status',
-    args: null,
     summary: 'Checks that monitoring works: targets, rules, senders, configuration, and notifications.',
     details:
       'These are the checks that the web UI shows. The exit code is 1 if one of them fails, and 4 if one has no result yet.',
@@ -23,7 +22,6 @@ export const ADMIN_COMMANDS: readonly Command[] = [
   },
   {
     name: 'reload',
-    args: null,
     summary: 'Reloads the files of a running notifier and evaluator, and prints their errors.',
     details:
       'A server with invalid files keeps its previous configuration, and the exit code is 1. A server whose URL you did not set is skipped if it is not running.',
@@ -32,7 +30,6 @@ export const ADMIN_COMMANDS: readonly Command[] = [
   },
   {
     name: 'audit',
-    args: null,
     summary: 'Shows who changed what, newest first.',
     details: 'With --access.file, it needs the role admin.',
     sections: singleSection(

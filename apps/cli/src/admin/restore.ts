@@ -1,9 +1,9 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { nullLog, describeError } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
 import { createRuleStateWriters, RULE_STATE_ENTRIES } from '@tocsin/evaluator/state/rule-state-snapshot.store';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { openPushedGroupWriters, PUSHED_GROUP_ENTRIES } from '@tocsin/metrics/pushing/pushed-group-snapshot.store';
 import { HEARTBEAT, NOTIFIER_ENTRIES } from '@tocsin/notifier/app/backup/notifier-entries';
 import { replaceRedisState } from '@tocsin/notifier/app/backup/replace-redis.service';
@@ -16,6 +16,7 @@ import { hasState } from '@tocsin/state/disk/state-file.store';
 import { type Backend, type BackendOptions, openBackend } from '@tocsin/state/instance/backend.client';
 import { toDisplayRedisUrl } from '@tocsin/state/redis/redis-url';
 import { type RunCommand, UsageError } from '../command-line/command';
+import { failToRead } from '../command-line/read-input';
 import { formatUtcTime } from '../command-line/text-output';
 import { readBackendOptions } from '../servers/platform';
 import { describeSnapshot } from './describe-snapshot';
@@ -42,9 +43,7 @@ interface Snapshot extends SnapshotSummary {
 export const restore: RunCommand = async (flags, [path = '', extra], console) => {
   if (extra !== undefined) throw new UsageError(`unexpected ${extra}, try --help`);
   const options = { ...readBackendOptions(flags), clock: machineClock, log: nullLog };
-  const file = await open(path).catch((error: unknown) => {
-    throw new UsageError(`cannot read ${path}: ${describeFileError(error)}`);
-  });
+  const file = await open(path).catch(failToRead(path));
   try {
     const { summary, unreadableRecords } = await checkBackup(file);
     const isRecent = machineClock.nowMs() - summary.createdAtMs < PLANNED_MOVE_MS;
@@ -52,7 +51,7 @@ export const restore: RunCommand = async (flags, [path = '', extra], console) =>
     const snapshot = { ...summary, file, isPlannedMove };
     const previous = await (options.redisUrl === null ? restoreToDisk : restoreToRedis)(snapshot, options);
     const place = options.redisUrl === null ? resolve(options.storagePath) : toDisplayRedisUrl(options.redisUrl);
-    const time = formatUtcTime(new Date(snapshot.createdAtMs).toISOString());
+    const time = formatUtcTime(formatRfc3339Millis(snapshot.createdAtMs));
     console.out(`Restored the backup of ${time} to ${place}.\n${describeSnapshot(snapshot)}`);
     if (previous !== null) console.out(`The previous state is in ${previous}.\n`);
     if (unreadableRecords > 0) {

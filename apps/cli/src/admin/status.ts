@@ -22,7 +22,6 @@ const RESULTS: Readonly<Record<CheckStatus, string>> = {
 /** Runs `tocsin status`, which prints the notifier's health checks. Returns 0 only if all of them pass. */
 export const status: RunCommand = async (flags, _args, console) => {
   const health = await callNotifier<Health>(flags, {
-    method: 'GET',
     path: '/api/tocsin/v1/health',
     expectedField: 'checks',
   });

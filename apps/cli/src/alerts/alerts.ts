@@ -1,6 +1,6 @@
 import type { Labels } from '@tocsin/api/labels';
 import { NO_DATA } from '@tocsin/labels/alert';
-import { formatLabelSet } from '@tocsin/labels/label-set';
+import { formatLabelSet, readAlertName } from '@tocsin/labels/label-set';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { callNotifier, callServer } from '../client/call-api';
 import { parseLabelArguments, parseMatcherArguments, parsePairs } from '../command-line/arguments';
@@ -50,7 +50,7 @@ export const queryAlerts: RunCommand = async (flags, args, console) => {
   for (const state of STATES) query.set(state, String(isAnyChosen ? flags.isOn(state) : state === 'active'));
   if (flags.isSet('receiver')) query.set('receiver', flags.text('receiver'));
   for (const matcher of parseMatcherArguments(args)) query.append('filter', formatMatcher(matcher));
-  const alerts = await callNotifier<ListedAlert[]>(flags, { method: 'GET', path: `/api/v2/alerts?${query}` });
+  const alerts = await callNotifier<ListedAlert[]>(flags, { path: `/api/v2/alerts?${query}` });
   alerts.sort((a, b) => Date.parse(a.startsAt) - Date.parse(b.startsAt));
   console.out(formatOutput(flags, alerts, alertTable));
   return 0;
@@ -59,7 +59,7 @@ export const queryAlerts: RunCommand = async (flags, args, console) => {
 /** Formats alerts with amtool's columns. */
 function alertTable(alerts: readonly ListedAlert[]): string {
   const rows = alerts.map(({ labels, annotations, startsAt, status }) => [
-    labels['alertname'] ?? '',
+    readAlertName(labels),
     formatUtcTime(startsAt),
     annotations['summary'] ?? '',
     annotations[NO_DATA] === undefined ? status.state : `${status.state} (no data: ${annotations[NO_DATA]})`,

@@ -1,12 +1,13 @@
 import type * as api from '@tocsin/api/explanation';
 import { describeIntegration } from '@tocsin/api/timeline';
+import { formatCount } from '@tocsin/common/format-count';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, formatLabelSet, pickLabels } from '@tocsin/labels/label-set';
 import { callNotifier } from '../client/call-api';
 import { parseLabelArguments } from '../command-line/arguments';
 import type { RunCommand } from '../command-line/command';
 import { formatLocalDateTime, formatLocalOffset, formatLocalTime } from '../command-line/local-time';
-import { formatOutput, stripControlCharacters } from '../command-line/text-output';
+import { formatOutput, stripControlCharacters, toLines } from '../command-line/text-output';
 import { readTimeParameter } from '../command-line/time-flags';
 
 /** Runs `tocsin explain`. Text output shows times in the user's time zone; JSON output is the raw API response. */
@@ -60,7 +61,7 @@ function localizeSentences(explanation: api.Explanation): api.Explanation {
 /** Returns the summary, one line for each integration, and what else nearly applied. */
 function formatExplanation({ labels, summary, answers, notes }: api.Explanation): string {
   const first = `${describeAlert(labels)}: ${statementText(summary)}`;
-  return `${[first, ...answers.map(describeDelivery), ...notes.map(statementText)].join('\n')}\n`;
+  return toLines([first, ...answers.map(describeDelivery), ...notes.map(statementText)]);
 }
 
 /** Returns the alert's name followed by its other labels, such as `DiskFull{instance="db1"}`. */
@@ -139,7 +140,7 @@ function groupLines(group: api.ExplainedGroup, formatTime: FormatTime): string[]
   return [
     `Group of ${receiver}: ${key}  ${id}`,
     exists
-      ? `  ${alerts} ${alerts === 1 ? 'alert' : 'alerts'}, next checked for changes at ${nextCheck}`
+      ? `  ${formatCount(alerts, 'alert')}, next checked for changes at ${nextCheck}`
       : `  no such group yet; it would first be checked at ${nextCheck}`,
     ...integrations.flatMap((integration) => integrationLines(integration, formatTime)),
   ];

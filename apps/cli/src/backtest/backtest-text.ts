@@ -1,9 +1,10 @@
 // Formats a backtest for a terminal or for a comment on a pull request, with the same sentences in both.
+import { sumBy } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { quote } from '@tocsin/go/text/quote';
 import type { AlertRow, ReceiverRow } from '@tocsin/notifier/insights/backtest/comparison';
 import type { Sides } from '@tocsin/notifier/insights/backtest/side';
-import { formatMarkdownTable, shortenList, toCode } from '../command-line/markdown';
+import { formatMarkdownTable, plain, shortenList, toCode, type Literal } from '../command-line/markdown';
 import {
   describeGap,
   describeLateTimeline,
@@ -11,11 +12,8 @@ import {
   formatTime,
   type TimeFormat,
 } from '../command-line/period-text';
-import { formatTable, toLines } from '../command-line/text-output';
+import { formatTable, formatTitledTable, toLines } from '../command-line/text-output';
 import type { BacktestView } from './backtest-view';
-
-/** Formats text that comes from an alert or a file: as it is for a terminal, and as code for Markdown. */
-type Literal = (text: string) => string;
 
 const NO_DIFFERENCE = 'The change makes no difference to the numbers of alerts, pages, and notifications.';
 const NO_NOTIFICATIONS = 'Neither side notifies anyone in this period, so nothing was compared.';
@@ -24,10 +22,7 @@ const LOST = 'these alerts were acknowledged, would still fire, and would notify
 
 /** Formats a backtest for a terminal. */
 export function formatBacktest(view: BacktestView, format: TimeFormat): string {
-  const plain: Literal = (text) => text;
-  const tables = listTables(view, plain).map(([header = [], ...rows]) => {
-    return formatTable([header.map((title) => title.toUpperCase()), ...rows]);
-  });
+  const tables = listTables(view, plain).map(formatTitledTable);
   const untested = view.notTested.map(({ alertname, reason }) => [`  ${alertname}`, reason]);
   const unexamined = view.inconclusive.map(({ alertname, reason }) => [`  ${alertname}`, reason]);
   const lost = view.lost.flatMap((alert) => [
@@ -132,7 +127,7 @@ function describeNoDifference({ lost, notTested, inconclusive, receivers, check 
 
 function describeUpperBound({ check, alerts }: BacktestView): string[] {
   if (check === null) return ['Without --notifier.url, no one acknowledges or silences, so pages are an upper bound.'];
-  const invented = alerts.reduce((sum, { neverFired }) => sum + neverFired, 0);
+  const invented = sumBy(alerts, ({ neverFired }) => neverFired);
   if (invented === 0) return [];
   return [`No one responds to alerts that never really fired (${invented} here), so their pages are an upper bound.`];
 }

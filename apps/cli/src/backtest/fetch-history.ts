@@ -1,9 +1,9 @@
 import type { Labels } from '@tocsin/api/labels';
 import type { Schedule, Schedules } from '@tocsin/api/receivers';
-import type { Silence, SilenceMatcher } from '@tocsin/api/silences';
+import type { Silence } from '@tocsin/api/silences';
 import type { TimelineKind, TimelinePage } from '@tocsin/api/timeline';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import type { Matcher } from '@tocsin/labels/matchers/matcher';
+import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
 import type { CurrentAlert } from '@tocsin/notifier/insights/backtest/recorded-firings';
 import type { PastSilence } from '@tocsin/notifier/insights/backtest/recorded-silences';
 import type { NotifierHistory, OverriddenShift } from '@tocsin/notifier/insights/backtest/recording';
@@ -31,11 +31,11 @@ const PAGE_SIZE = 1_000;
 /** Reads the past from the notifier at `--notifier.url`, with the notifications and shifts since `fromMs`. */
 export async function fetchHistory(flags: FlagValues, fromMs: number): Promise<NotifierHistory> {
   // The alerts come first, so that one that ends in the meantime is in the timeline.
-  const alerts = await callNotifier<ListedAlert[]>(flags, { method: 'GET', path: '/api/v2/alerts' });
-  const silences = await callNotifier<Silence[]>(flags, { method: 'GET', path: '/api/v2/silences' });
+  const alerts = await callNotifier<ListedAlert[]>(flags, { path: '/api/v2/alerts' });
+  const silences = await callNotifier<Silence[]>(flags, { path: '/api/v2/silences' });
   const from = formatRfc3339Millis(fromMs);
-  const path = `/api/tocsin/v1/schedules?${new URLSearchParams({ from, weeks: '1' }).toString()}`;
-  const { schedules } = await callNotifier<Schedules>(flags, { method: 'GET', path });
+  const path = `/api/tocsin/v1/schedules?${new URLSearchParams({ from, weeks: '1' })}`;
+  const { schedules } = await callNotifier<Schedules>(flags, { path });
   const inputs = await fetchEvents(flags, { kind: INPUT_KINDS.join(',') });
   const deliveries = await fetchEvents(flags, { kind: 'delivered', from });
   // The notifiers of a cluster store their events in batches, so the timeline is only roughly ordered by time.
@@ -49,8 +49,8 @@ async function fetchEvents(flags: FlagValues, filter: Readonly<Record<string, st
   const query = new URLSearchParams({ ...filter, limit: String(PAGE_SIZE) });
   const events: TimelineEvent[] = [];
   for (;;) {
-    const path = `/api/tocsin/v1/timeline?${query.toString()}`;
-    const page = await callNotifier<TimelinePage>(flags, { method: 'GET', path });
+    const path = `/api/tocsin/v1/timeline?${query}`;
+    const page = await callNotifier<TimelinePage>(flags, { path });
     for (const { at, id: _, ...event } of page.events) events.push({ ...event, atMs: Date.parse(at) });
     if (page.next === null) return events.reverse();
     query.set('before', page.next);
@@ -71,11 +71,6 @@ function toCurrentAlert({ fingerprint, labels, annotations, startsAt, generatorU
 }
 
 function toPastSilence({ id, matchers, startsAt, endsAt, createdBy, comment }: Silence): PastSilence {
-  const set = matchers.map((matcher) => ({ name: matcher.name, op: toOperator(matcher), value: matcher.value }));
+  const set = matchers.map(matcherFromApi);
   return { id, matcherSets: [set], startsAtMs: Date.parse(startsAt), endsAtMs: Date.parse(endsAt), createdBy, comment };
-}
-
-function toOperator({ isEqual, isRegex }: SilenceMatcher): Matcher['op'] {
-  if (isRegex) return isEqual ? '=~' : '!~';
-  return isEqual ? '=' : '!=';
 }

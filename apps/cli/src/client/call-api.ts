@@ -1,6 +1,6 @@
 import { STATUS_CODES } from 'node:http';
 import type { Readable } from 'node:stream';
-import { isRecord, parseJson } from '@tocsin/common/json';
+import { extractErrorMessage, parseJson } from '@tocsin/common/json';
 import { describeError } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
@@ -29,7 +29,8 @@ export const HTTP_OPTIONS: HttpClientOptions = {
 export interface CliRequest {
   /** A field that a notifier's response always has, so that another server's JSON isn't mistaken for a result. */
   readonly expectedField?: string;
-  readonly method: 'GET' | 'POST' | 'DELETE';
+  /** Default: `GET`. */
+  readonly method?: 'GET' | 'POST' | 'DELETE';
   /** The path and optional query string, which are appended to the server's URL. */
   readonly path: string;
   /** Sent as JSON. */
@@ -109,7 +110,7 @@ export async function callApi(baseUrl: string, call: CliRequest, options: CallOp
   const { url, headers } = toTarget(baseUrl, call, options);
   const client = await openClient(options.httpConfigFile);
   const hasBody = call.body !== undefined;
-  const response = await client.request(call.method, url.href, {
+  const response = await client.request(call.method ?? 'GET', url.href, {
     headers: { ...headers, ...(hasBody && { 'content-type': 'application/json' }) },
     ...(hasBody && { body: JSON.stringify(call.body) }),
     timeoutMs: options.timeoutMs,
@@ -135,7 +136,7 @@ export async function downloadFromServer<Result>(
   const { url, headers } = toTarget(flags.text(urlFlag), call, options);
   const client = await openClient(options.httpConfigFile);
   try {
-    const response = await client.stream(call.method, url.href, { headers, timeoutMs: options.timeoutMs });
+    const response = await client.stream(call.method ?? 'GET', url.href, { headers, timeoutMs: options.timeoutMs });
     if (response.kind !== 'stream') throw withAdvice(toUsageError(response, url, headers, options), urlFlag);
     return await read(response.body).finally(() => response.body.destroy());
   } finally {
@@ -205,14 +206,7 @@ function describeProblem(response: HttpResponse, { pathname }: URL): string {
   const byStatus = STATUS_CODES[response.status] ?? 'unknown status';
   if (isHtml(response)) return isSuccess(response.status) ? "got HTML, possibly a proxy's login form" : byStatus;
   if (response.body.trim() === UNKNOWN_PATH) return `this server does not have ${pathname}: check its address`;
-  return errorMessage(response.body) || byStatus;
-}
-
-/** Extracts the message from an error body in Alertmanager's or Prometheus's JSON format, or in plain text. */
-function errorMessage(response: string): string {
-  const json = parseJson(response);
-  if (typeof json === 'string') return json;
-  return isRecord(json) ? String(json['message'] ?? json['error'] ?? response.trim()) : response.trim();
+  return extractErrorMessage(response.body) || byStatus;
 }
 
 /** Moves credentials from the URL to a header, so that they stay out of errors and survive a redirect to HTTPS. */

@@ -3,6 +3,7 @@ import { quote } from '@tocsin/go/text/quote';
 import { type Matcher, formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { parseMatcher, parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { type Console, UsageError } from './command';
+import type { FlagValues } from './parse-flags';
 
 /**
  * Parses labels given as `name=value` arguments or as `{name="value", …}`. A first argument without `=` is the alert
@@ -79,4 +80,16 @@ export function getUserName(): string {
   } catch {
     return '';
   }
+}
+
+/** Returns who makes a change: `--by`, or else the user of this process. Empty if neither is known. */
+export function readActor(flags: FlagValues): string {
+  return flags.isSet('by') ? flags.text('by') : getUserName();
+}
+
+/** Like `readActor`, but throws a `UsageError` if the name is unknown. */
+export function requireActor(flags: FlagValues): string {
+  const name = readActor(flags);
+  if (name === '') throw new UsageError('cannot determine your user name; add --by=NAME');
+  return name;
 }

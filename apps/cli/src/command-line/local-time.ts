@@ -1,3 +1,5 @@
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+
 /** Returns the time of day in the user's time zone (`TZ`), such as `03:00:30`. */
 export function formatLocalClock(ms: number): string {
   return new Date(ms).toTimeString().slice(0, 8);
@@ -6,7 +8,7 @@ export function formatLocalClock(ms: number): string {
 /** Returns the date in the user's time zone, such as `2027-01-05`. */
 export function formatLocalDate(ms: number): string {
   const offsetMs = new Date(ms).getTimezoneOffset() * 60_000;
-  return new Date(ms - offsetMs).toISOString().slice(0, 10);
+  return formatRfc3339Millis(ms - offsetMs).slice(0, 10);
 }
 
 /** Returns the weekday, date, and time in the user's time zone, such as `Tue 2027-01-05 03:00:30`. */
@@ -28,6 +30,6 @@ export function formatLocalTime(ms: number, nowMs: number): string {
 export function formatLocalOffset(ms: number): string {
   const eastMin = -new Date(ms).getTimezoneOffset();
   if (eastMin === 0) return 'UTC';
-  const hoursAndMinutes = new Date(Math.abs(eastMin) * 60_000).toISOString().slice(11, 16);
+  const hoursAndMinutes = formatRfc3339Millis(Math.abs(eastMin) * 60_000).slice(11, 16);
   return `UTC${eastMin > 0 ? '+' : '-'}${hoursAndMinutes}`;
 }

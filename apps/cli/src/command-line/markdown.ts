@@ -1,4 +1,5 @@
 // Formats command output as GitHub's Markdown.
+import { toLines } from './text-output';
 
 /** A comment on GitHub can have 65,536 characters, so the Markdown shows at most this many rows of each list. */
 const MAX_MARKDOWN_ROWS = 50;
@@ -6,8 +7,7 @@ const MAX_MARKDOWN_ROWS = 50;
 /** Formats a table whose first row is the header. */
 export function formatMarkdownTable([header = [], ...rows]: readonly (readonly string[])[]): string {
   const toRow = (cells: readonly string[]) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
-  const lines = [toRow(header), toRow(header.map(() => '---')), ...shortenList(rows.map(toRow))];
-  return `${lines.join('\n')}\n`;
+  return toLines([toRow(header), toRow(header.map(() => '---')), ...shortenList(rows.map(toRow))]);
 }
 
 /** Returns the first lines of a list or table, followed by a note if there are more. */
@@ -22,3 +22,8 @@ export function toCode(text: string): string {
   const line = text.replaceAll(/[\r\n]+/g, ' ');
   return `\`${line.replaceAll('`', "'")}\``;
 }
+
+/** Formats text that comes from an alert or a file: `plain` for a terminal, and `toCode` for Markdown. */
+export type Literal = (text: string) => string;
+
+export const plain: Literal = (text) => text;

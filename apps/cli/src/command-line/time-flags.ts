@@ -1,11 +1,11 @@
 import { localToEpochMs, toLocalMs } from '@tocsin/common/time/local-time';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { DAY_MS } from '@tocsin/common/time/units';
 import { describeInvalidTime, parseWrittenTime, resolveTime } from '@tocsin/common/time/written-time';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { loadZone, LOCAL, type Zone } from '@tocsin/go/time/zone';
 import { UsageError } from './command';
 import type { FlagValues } from './parse-flags';
-
-const DAY_MS = 86_400_000;
 
 /** What a time is relative to if it is a duration such as `2h`, or a time of day such as `03:00`. */
 export interface TimeOrigin {
@@ -33,7 +33,7 @@ export function readTimeFlag(flags: FlagValues, name: string, origin: TimeOrigin
 /** Like `readTimeFlag`, but returns RFC 3339 for a request, or undefined if the flag is empty. */
 export function readTimeParameter(flags: FlagValues, name: string, origin: TimeOrigin): string | undefined {
   const ms = readTimeFlag(flags, name, origin);
-  return ms === null ? undefined : new Date(ms).toISOString();
+  return ms === null ? undefined : formatRfc3339Millis(ms);
 }
 
 function parseRelativeTime(text: string, { ms, side, zone = LOCAL }: TimeOrigin): number | null {
@@ -58,13 +58,14 @@ export function readPeriod(flags: FlagValues, nowMs: number, zone = LOCAL): { fr
   return { fromMs, toMs };
 }
 
-/** Returns those of `--from` and `--to` that are set, as the parameters of a request. */
-export function readPeriodQuery(flags: FlagValues, nowMs: number): URLSearchParams {
+/** Returns `--from`, `--to`, and the flags in `filters` as query parameters. Flags without a value are left out. */
+export function readPeriodQuery(flags: FlagValues, filters: readonly string[], nowMs: number): URLSearchParams {
   const query = new URLSearchParams();
   for (const name of ['from', 'to']) {
     const time = readTimeParameter(flags, name, { ms: nowMs, side: 'before' });
     if (time !== undefined) query.set(name, time);
   }
+  for (const name of filters) if (flags.text(name) !== '') query.set(name, flags.text(name));
   return query;
 }
 

@@ -1,5 +1,5 @@
-import { formatFindings } from '@tocsin/config/yaml-document';
 import type { Console } from '../command-line/command';
+import { printFailure, printWarnings } from './print-check';
 
 /** Returns whether a text has a section that only an access file has. */
 export function isAccessFile(text: string): boolean {
@@ -14,14 +14,11 @@ export async function checkAccessFile(file: string, text: string, console: Conso
   const { parseAccessConfig } = await import('@tocsin/http/server/access/access-config.loader');
   const loaded = parseAccessConfig(text, file, { signsIn: false, hasExternalUrl: false });
   if (!loaded.ok) {
-    console.out(`Checking '${file}'  FAILED\n\n`);
-    console.err(`${loaded.error}\n`);
+    printFailure(file, loaded.error, console);
     return false;
   }
   const { rules, tokenNamesByHash } = loaded.config;
   console.out(`Checking '${file}'  SUCCESS\nFound:\n - ${rules.length} roles\n - ${tokenNamesByHash.size} tokens\n\n`);
-  for (const warning of loaded.warnings) {
-    console.err(`${formatFindings(file, [{ ...warning, message: `warning: ${warning.message}` }])}\n`);
-  }
+  printWarnings(file, loaded.warnings, console);
   return true;
 }

@@ -1,20 +1,20 @@
 import { dirname } from 'node:path';
 import { nullLog, describeError } from '@tocsin/common/log/log';
 import { formatFindings } from '@tocsin/config/yaml-document';
-import type { LoadedConfig } from '@tocsin/notifier/config/config.loader';
+import { loadConfigs, type LoadedConfig } from '@tocsin/notifier/config/config.loader';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
 import { describeInput, readInput, STANDARD_INPUT } from '../command-line/read-input';
 import { readEnabledFeatures } from '../options/features';
 import { readConfigOptions } from '../options/local-config';
 import { checkAccessFile, isAccessFile } from './check-access-file';
+import { readChartContents } from './check-chart';
 import { checkPrometheusConfig, isPrometheusConfig } from './check-prometheus-config';
+import { printFailure, printWarnings } from './print-check';
 
 /**
  * Runs `tocsin check config`. The output follows `amtool check-config`, or `promtool check config` for prometheus.yml.
  */
 export const checkConfig: RunCommand = async (flags, files, console) => {
-  const { loadConfigs } = await import('@tocsin/notifier/config/config.loader');
-  const { readChartContents } = await import('./check-chart');
   const { matcherMode } = readEnabledFeatures(flags);
   const options = { matcherMode, ...readConfigOptions(flags), isForOtherMachine: true };
   const lints = new Set(['duplicate-rules'] as const);
@@ -52,8 +52,7 @@ export const checkConfig: RunCommand = async (flags, files, console) => {
     }
     const advice = findAdviceForOtherFile(name, text);
     if (advice !== null) {
-      console.out(`Checking '${name}'  FAILED\n\n`);
-      console.err(`${name}: ${advice}\n`);
+      printFailure(name, `${name}: ${advice}`, console);
       invalid++;
       continue;
     }
@@ -62,8 +61,7 @@ export const checkConfig: RunCommand = async (flags, files, console) => {
     hasNotifierConfig ||= configs.length > 0;
     const isEmpty = configs.length + prometheusConfigs.length === 0;
     if (isEmpty) {
-      console.out(`Checking '${name}'  FAILED\n\n`);
-      console.err(`${name}: no manifest in this file contains a configuration: ${EXPECTED}\n`);
+      printFailure(name, `${name}: no manifest in this file contains a configuration: ${EXPECTED}`, console);
     }
     for (const config of configs) printResult(name, config.name, config.loaded, flags.isOn('lint'), console);
     let isValid = !isEmpty && flagErrors.length === 0 && configs.every(({ loaded }) => loaded.ok);
@@ -91,8 +89,7 @@ async function checkWebConfig(file: string, console: Console): Promise<boolean> 
   try {
     new WebConfigFile(file, nullLog).current();
   } catch (error) {
-    console.out(`Checking '${file}'  FAILED\n\n`);
-    console.err(`${describeError(error)}\n`);
+    printFailure(file, describeError(error), console);
     return false;
   }
   console.out(`Checking '${file}'  SUCCESS\n\n`);
@@ -146,7 +143,5 @@ function printResult(file: string, resource: string, loaded: LoadedConfig, lints
   }
   console.out('\n');
   const lint = lints ? config.lint.map((one) => ({ ...one, message: `${one.message} (${one.code})` })) : [];
-  for (const warning of [...warnings, ...lint]) {
-    console.err(`${formatFindings(file, [{ ...warning, message: `warning: ${warning.message}` }])}\n`);
-  }
+  printWarnings(file, [...warnings, ...lint], console);
 }

@@ -2,11 +2,10 @@ import { access } from 'node:fs/promises';
 import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { describeError } from '@tocsin/common/log/log';
 import { parseYaml } from '@tocsin/config/parse-yaml';
-import { formatFinding, type YamlLocation } from '@tocsin/config/yaml-document';
+import { formatFinding } from '@tocsin/config/yaml-document';
 import type { HttpConfig } from '@tocsin/http/client/http-config';
 import type { LintOptions } from '@tocsin/prometheus-config/lint-prometheus-config.loader';
 import type { PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';
-import { isMap } from 'yaml';
 import { HTTP_OPTIONS } from '../client/call-api';
 import type { CheckOutcome, RuleChecks } from '../rules/check-rules';
 
@@ -22,10 +21,10 @@ export function isPrometheusConfig(text: string): boolean {
   const parsed = parseYaml(text);
   if (!parsed.ok) return /^(?:alerting|rule_files|scrape_configs|remote_write):/m.test(text);
   const { document } = parsed;
-  const listEntries = ({ node, path }: YamlLocation) => (isMap(node) ? document.entries(node, path) : []);
-  return listEntries(document.root).some(({ key, value }) => {
+
+  return document.entriesAt(document.root).some(({ key, value }) => {
     if (key !== 'global') return new RegExp(`^(?:${KEYS})$`).test(key ?? '');
-    return listEntries(value).some((entry) => new RegExp(`^(?:${GLOBALS})$`).test(entry.key ?? ''));
+    return document.entriesAt(value).some((entry) => new RegExp(`^(?:${GLOBALS})$`).test(entry.key ?? ''));
   });
 }
 

@@ -1,3 +1,4 @@
+import { MINUTE_MS } from '@tocsin/common/time/units';
 import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
 import type { RuleSample } from '@tocsin/promql-engine/metrics-store';
 
@@ -43,7 +44,6 @@ export interface Action {
   readonly repeat?: string;
 }
 
-export const MINUTE_MS = 60_000;
 export const DAY_MINUTES = 24 * 60;
 
 /** Returns a target's scrape response at `ago` minutes before the start. Null if the target is down then. */

@@ -10,7 +10,9 @@ import type { Rules } from '@tocsin/api/rules';
 import { REPEAT } from '@tocsin/api/silences';
 import { type Clock, machineClock, sleep, type Timer } from '@tocsin/common/time/clock';
 import { CronSchedule } from '@tocsin/common/time/cron-schedule';
+import { MINUTE_MS } from '@tocsin/common/time/units';
 import type { RunningEvaluator } from '@tocsin/evaluator/main';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { RunningMetrics } from '@tocsin/metrics/main';
 import { loadConfig } from '@tocsin/notifier/config/config.loader';
 import type { Timeline } from '@tocsin/notifier/storage/timeline/timeline-event';
@@ -20,7 +22,6 @@ import {
   type Action,
   type Day,
   DAY_MINUTES,
-  MINUTE_MS,
   renderScrapeResponse,
   listSimulatedMinutes,
   buildScrapedSamples,
@@ -92,7 +93,7 @@ export async function openDemo(example: (name: string) => string, { out }: Conso
       const summarizeTargets: RunningMetrics['summarizeTargets'] = async () => {
         const targets = await metrics.summarizeTargets();
         if (targets === null || clock.nowMs() >= startMs - MINUTE_MS) return targets;
-        const scrapedAt = new Date(clock.nowMs()).toISOString();
+        const scrapedAt = formatRfc3339Millis(clock.nowMs());
         return { total: targets.total, up: targets.total, down: 0, longestDown: [], scrapedAt };
       };
       return { ...metrics, queryAll, summarizeTargets };

@@ -1,5 +1,6 @@
 // Simulates the four weeks before the demo's day, so that the report has something to show.
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
+import { MINUTE_MS } from '@tocsin/common/time/units';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
@@ -10,7 +11,7 @@ import { SimulatedNotifier } from '@tocsin/notifier/insights/explain/simulation/
 import type { SimulatedResponse } from '@tocsin/notifier/insights/explain/simulation/simulation';
 import type { TimelineEvent } from '@tocsin/notifier/storage/timeline/timeline-event';
 import { BUILD } from '../command-line/version';
-import { MINUTE_MS, type PastAlert } from './day';
+import type { PastAlert } from './day';
 
 /**
  * Returns the timeline events of these alerts, oldest first. `nowMs` is the start of the demo. It runs the notifier's

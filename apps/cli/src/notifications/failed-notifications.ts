@@ -1,6 +1,6 @@
 import type { FailedNotification, FailedNotifications, RetryResult } from '@tocsin/api/receivers';
 import { formatLabelSet } from '@tocsin/labels/label-set';
-import { type CliRequest, callNotifier } from '../client/call-api';
+import { callNotifier } from '../client/call-api';
 import { forEachId } from '../command-line/arguments';
 import { type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
@@ -72,6 +72,6 @@ async function loadAll(flags: FlagValues): Promise<FailedNotification[]> {
 /**
  * Sends a request to the API for failed notifications, which keeps its released path. `rest` is appended to that path.
  */
-function request<Response>(flags: FlagValues, method: CliRequest['method'], rest: string): Promise<Response> {
+function request<Response>(flags: FlagValues, method: 'GET' | 'POST' | 'DELETE', rest: string): Promise<Response> {
   return callNotifier<Response>(flags, { method, path: `/api/tocsin/v1/failed-notifications${rest}` });
 }

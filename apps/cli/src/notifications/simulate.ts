@@ -2,7 +2,9 @@ import { dirname, resolve } from 'node:path';
 import type { Simulation } from '@tocsin/api/explanation';
 import { machineClock } from '@tocsin/common/time/clock';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
+import { parseScenario } from '@tocsin/notifier/insights/explain/simulation/scenario.schema';
 import type { Scenario } from '@tocsin/notifier/insights/explain/simulation/simulation';
+import { loadYamlFile } from '@tocsin/notifier/insights/explain/yaml-file.loader';
 import { callNotifier } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { formatOutput } from '../command-line/text-output';
@@ -17,8 +19,6 @@ import { formatSimulation, formatVerboseSimulation } from './simulation-text';
 export const simulate: RunCommand = async (flags, args, console) => {
   const [file = '', unexpected] = args;
   if (unexpected !== undefined) throw new UsageError(`unexpected ${unexpected}: expected one file`);
-  const { loadYamlFile } = await import('@tocsin/notifier/insights/explain/yaml-file.loader');
-  const { parseScenario } = await import('@tocsin/notifier/insights/explain/simulation/scenario.schema');
   const nowMs = machineClock.nowMs();
   const loaded = await loadYamlFile(file, (body) => ({ ...parseScenario(body, nowMs), body }));
   if (!loaded.ok) throw new UsageError(loaded.error);

@@ -4,7 +4,7 @@ import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duratio
 import { NO_DATA } from '@tocsin/labels/alert';
 import { type Labels, formatLabelSet, labelValue } from '@tocsin/labels/label-set';
 import { formatLocalDateTime, formatLocalOffset } from '../command-line/local-time';
-import { stripControlCharacters, formatTable } from '../command-line/text-output';
+import { formatTable, stripControlCharacters, toLines } from '../command-line/text-output';
 import { formatEventLine } from './timeline';
 
 /** The most alert names, and the most alerts per name, that an output line lists before it says "and 3 more". */
@@ -62,7 +62,7 @@ export function formatVerboseSimulation({ start, end, notifications, events }: S
     '',
     'Timeline',
   ];
-  return `${lines.join('\n')}\n${events.map((event) => `  ${formatEventLine(event)}`).join('')}`;
+  return `${toLines(lines)}${events.map((event) => `  ${formatEventLine(event)}`).join('')}`;
 }
 
 function listNotificationDetails(notification: SimulatedNotification, startMs: number): string[] {

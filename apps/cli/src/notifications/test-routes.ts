@@ -1,17 +1,25 @@
 import { dirname, resolve } from 'node:path';
+import { formatCount } from '@tocsin/common/format-count';
 import { describeError } from '@tocsin/common/log/log';
+import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
-import type {
-  ActualGroup,
-  ActualNotification,
-  Difference,
-  RouteTestDifferences,
+import { NotifierMetrics } from '@tocsin/notifier/dispatch/notifier.metrics';
+import {
+  findDifferences,
+  hasDifferences,
+  type ActualGroup,
+  type ActualNotification,
+  type Difference,
+  type RouteTestDifferences,
 } from '@tocsin/notifier/insights/explain/route-tests/route-test';
-import type {
-  ExpectedGroup,
-  ExpectedNotification,
+import {
+  parseRouteTests,
+  type ExpectedGroup,
+  type ExpectedNotification,
 } from '@tocsin/notifier/insights/explain/route-tests/route-test.schema';
+import { runRouteTest } from '@tocsin/notifier/insights/explain/route-tests/run-route-test.service';
+import { loadYamlFile } from '@tocsin/notifier/insights/explain/yaml-file.loader';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { BUILD } from '../command-line/version';
@@ -32,8 +40,7 @@ export const testRoutes: RunCommand = async (flags, files, console) => {
     }
   }
   const { passed, failed } = count;
-  const unreadableText =
-    unreadable === 0 ? '' : `, ${unreadable} ${unreadable === 1 ? 'file' : 'files'} could not be run`;
+  const unreadableText = unreadable === 0 ? '' : `, ${formatCount(unreadable, 'file')} could not be run`;
   console.out(`\n${passed} passed, ${failed} failed${unreadableText}\n`);
   return failed + unreadable === 0 ? 0 : 1;
 };
@@ -44,13 +51,6 @@ async function testFile(
   console: Console,
   count: { passed: number; failed: number },
 ): Promise<void> {
-  const { loadYamlFile } = await import('@tocsin/notifier/insights/explain/yaml-file.loader');
-  const { parseRouteTests } = await import('@tocsin/notifier/insights/explain/route-tests/route-test.schema');
-  const { findDifferences, hasDifferences } = await import('@tocsin/notifier/insights/explain/route-tests/route-test');
-  const { runRouteTest } = await import('@tocsin/notifier/insights/explain/route-tests/run-route-test.service');
-  const { NotifierMetrics } = await import('@tocsin/notifier/dispatch/notifier.metrics');
-  const { MetricsRegistry } = await import('@tocsin/common/metrics/registry.metrics');
-
   const configFile = flags.text('config.file');
   const loaded = await loadYamlFile(file, parseRouteTests);
   if (!loaded.ok) throw new UsageError(loaded.error);

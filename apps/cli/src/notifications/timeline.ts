@@ -8,10 +8,8 @@ const FILTERS = ['fingerprint', 'group', 'receiver', 'integration', 'kind', 'lim
 
 /** Runs `tocsin timeline`, which prints the notifier's event history. */
 export const timeline: RunCommand = async (flags, _args, console) => {
-  const query = readPeriodQuery(flags, Date.now());
-  for (const name of FILTERS) if (flags.text(name) !== '') query.set(name, flags.text(name));
-  const path = `/api/tocsin/v1/timeline?${query.toString()}`;
-  const page = await callNotifier<TimelinePage>(flags, { method: 'GET', path });
+  const path = `/api/tocsin/v1/timeline?${readPeriodQuery(flags, FILTERS, Date.now())}`;
+  const page = await callNotifier<TimelinePage>(flags, { path });
   console.out(formatOutput(flags, page, formatTimeline));
   if (page.next !== null)
     console.err('These are only the latest events. For earlier ones, set --to or raise --limit.\n');
@@ -21,7 +19,7 @@ export const timeline: RunCommand = async (flags, _args, console) => {
 /** Formats the events oldest first, like a log. The API returns them newest first. */
 export function formatTimeline({ events }: TimelinePage): string {
   if (events.length === 0) return 'no events\n';
-  return [...events].reverse().map(formatEventLine).join('');
+  return events.toReversed().map(formatEventLine).join('');
 }
 
 /** Formats an event as one line, with its time, kind, message, receiver, and group key. */

@@ -73,3 +73,8 @@ function readRedisCredentials(flags: FlagValues, url: string): RedisCredentials 
   }
   return credentials;
 }
+
+/** Returns the values of a repeatable flag. Throws a `UsageError` unless each is an HTTP URL. */
+export function readUrls(flags: FlagValues, name: string): string[] {
+  return flags.texts(name).map((text) => checkHttpUrl(name, text));
+}

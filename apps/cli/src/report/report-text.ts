@@ -2,7 +2,7 @@
 import type { AlertAdvice, AlertLoad, LongerFor, Report } from '@tocsin/api/report';
 import { formatCount } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { formatMarkdownTable, shortenList, toCode } from '../command-line/markdown';
+import { formatMarkdownTable, plain, shortenList, toCode, type Literal } from '../command-line/markdown';
 import {
   describeGap,
   describeLateTimeline,
@@ -10,17 +10,11 @@ import {
   formatTime,
   type TimeFormat,
 } from '../command-line/period-text';
-import { formatTable, toLines } from '../command-line/text-output';
-
-/** Formats a name or a setting: as it is for a terminal, and as code for Markdown. */
-type Literal = (text: string) => string;
+import { formatTitledTable, toLines } from '../command-line/text-output';
 
 /** Formats a report for a terminal. */
 export function formatReport(report: Report, format: TimeFormat): string {
-  const plain: Literal = (text) => text;
-  const tables = listTables(report, plain).map(([header = [], ...rows]) => {
-    return formatTable([header.map((title) => title.toUpperCase()), ...rows]);
-  });
+  const tables = listTables(report, plain).map(formatTitledTable);
   const advice = report.advice.map((one) => {
     const options = one.longerFor.map((option) => {
       const remaining = String(option.remaining).padStart(3);

@@ -1,6 +1,7 @@
 import type { Report } from '@tocsin/api/report';
 import { machineClock } from '@tocsin/common/time/clock';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { toIanaName } from '@tocsin/go/time/zone';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { callNotifier } from '../client/call-api';
@@ -18,12 +19,12 @@ export const report: RunCommand = async (flags, args, console) => {
   const matchers = parseMatcherArguments(args);
   // Durations are sent as they are, so that they count from the notifier's clock.
   const toParameter = (name: string, ms: number): string =>
-    parsePrometheusDuration(flags.text(name)).ok ? flags.text(name) : new Date(ms).toISOString();
+    parsePrometheusDuration(flags.text(name)).ok ? flags.text(name) : formatRfc3339Millis(ms);
   const period = { from: toParameter('from', fromMs), to: toParameter('to', toMs) };
   const query = new URLSearchParams({ ...period, location: toIanaName(zone) });
   if (matchers.length > 0) query.set('filter', formatMatchers(matchers));
-  const path = `/api/tocsin/v1/report?${query.toString()}`;
-  const result = await callNotifier<Report>(flags, { method: 'GET', path });
+  const path = `/api/tocsin/v1/report?${query}`;
+  const result = await callNotifier<Report>(flags, { path });
   const format = flags.text('output') === 'markdown' ? formatReportMarkdown : formatReport;
   console.out(formatOutput(flags, result, (shown) => format(shown, { zone, endsNow: toMs >= nowMs })));
   return 0;

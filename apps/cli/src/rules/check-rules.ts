@@ -22,6 +22,7 @@ import { HTTP_OPTIONS } from '../client/call-api';
 import type { Console, RunCommand } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { describeInput, readInput, STANDARD_INPUT } from '../command-line/read-input';
+import { toLines } from '../command-line/text-output';
 import { readDatasourceOptions } from '../options/datasource-options';
 
 /**
@@ -83,7 +84,7 @@ export async function checkRuleFiles(files: readonly string[], checks: RuleCheck
   for (const file of files.length === 0 ? [STANDARD_INPUT] : files) {
     console.out(`Checking ${describeInput(file)}\n`);
     const checked = await checkOne(file, checks);
-    if (checked.problems.length > 0) console.err(`  FAILED:\n${checked.problems.map((line) => `${line}\n`).join('')}`);
+    if (checked.problems.length > 0) console.err(`  FAILED:\n${toLines(checked.problems)}`);
     else if (checked.rules.length > 0 || files.length > 1)
       console.out(`  SUCCESS: ${checked.rules.length} rules found\n`);
     console.out('\n');

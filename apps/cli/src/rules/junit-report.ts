@@ -1,3 +1,4 @@
+import { sumBy } from '@tocsin/common/collections';
 import { escapeHtml } from '@tocsin/go/text/escape';
 
 /** The results of a test file. */
@@ -15,7 +16,7 @@ export function formatJunitReport(suites: readonly JunitSuite[]): string {
 }
 
 function suiteText({ name, startedAt, error, cases }: JunitSuite): string {
-  const failures = cases.reduce((sum, one) => sum + one.failures.length, 0);
+  const failures = sumBy(cases, (one) => one.failures.length);
   const attributes = {
     name,
     tests: error === null ? cases.length : 1,

@@ -1,11 +1,12 @@
 import type { Rule, RuleEvaluation, RuleEvaluations, RuleGroup, Rules, TriedRule } from '@tocsin/api/rules';
+import { formatCount } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatSeries } from '@tocsin/evaluator/datasource/datasource';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { callEvaluator } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { formatOutput, formatTable } from '../command-line/text-output';
+import { formatOutput, formatTable, toLines } from '../command-line/text-output';
 import { readTimeParameter } from '../command-line/time-flags';
 
 interface ListedRule {
@@ -27,7 +28,7 @@ export const listEvaluations: RunCommand = async (flags, names, console) => {
   const evaluated: EvaluatedRule[] = [];
   for (const { group, rule } of await loadRules(flags, names)) {
     const path = `/api/tocsin/v1/rules/${group.id}/${rule.id}/evaluations`;
-    const { evaluations } = await callEvaluator<RuleEvaluations>(flags, { method: 'GET', path });
+    const { evaluations } = await callEvaluator<RuleEvaluations>(flags, { path });
     evaluated.push({ group, rule, evaluations });
   }
   console.out(formatOutput(flags, evaluated, (rules) => rules.map(evaluationsText).join('\n')));
@@ -38,8 +39,8 @@ export const listEvaluations: RunCommand = async (flags, names, console) => {
 async function loadRules(flags: FlagValues, names: readonly string[]): Promise<ListedRule[]> {
   const query = new URLSearchParams({ exclude_alerts: 'true' });
   for (const name of names) query.append('rule_name[]', name);
-  const path = `/api/v1/rules?${query.toString()}`;
-  const { groups } = await callEvaluator<Rules>(flags, { method: 'GET', path });
+  const path = `/api/v1/rules?${query}`;
+  const { groups } = await callEvaluator<Rules>(flags, { path });
   const listed = groups.flatMap(({ rules, ...group }) => rules.map((rule) => ({ group, rule })));
   const missing = names.find((name) => !listed.some(({ rule }) => rule.name === name));
   if (missing !== undefined) throw new UsageError(`there is no rule named '${missing}'`);
@@ -147,14 +148,14 @@ function triedRuleText(view: TriedRule, hasName: boolean): string {
   const { time, query, sampleCount, samples, warnings, error, evaluationTime } = view;
   const lines = [
     query,
-    `${sampleCount} ${sampleCount === 1 ? 'sample' : 'samples'} at ${time}, in ${formatSeconds(evaluationTime)}`,
+    `${formatCount(sampleCount, 'sample')} at ${time}, in ${formatSeconds(evaluationTime)}`,
     ...samples.map(({ labels, value }) => `  ${formatSeries(labels)}  ${numberText(value)}`),
     ...(samples.length < sampleCount ? [`  and ${sampleCount - samples.length} more`] : []),
     ...warnings.map((warning) => `warning: ${warning}`),
     ...(hasName ? alertOrSeriesLines(view) : []),
     ...(error === undefined ? [] : [`error: ${error}`]),
   ];
-  return `${lines.join('\n')}\n`;
+  return toLines(lines);
 }
 
 /** Turns the API's `1e+00` into `1`. Leaves histograms unchanged. */

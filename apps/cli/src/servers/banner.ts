@@ -1,3 +1,4 @@
+import { formatCount } from '@tocsin/common/format-count';
 import { hideUrlSecrets } from '@tocsin/config/secret';
 
 interface BannerFacts {
@@ -45,7 +46,7 @@ export function formatBanner(facts: BannerFacts): string {
 }
 
 function describeRestoredState({ alerts, silences }: BannerFacts['restored']): string[] {
-  const counted = (count: number, noun: string) => (count === 0 ? [] : [`${count} ${noun}${count === 1 ? '' : 's'}`]);
+  const counted = (count: number, noun: string) => (count === 0 ? [] : [formatCount(count, noun)]);
   const parts = [...counted(alerts, 'alert'), ...counted(silences, 'silence')];
   return parts.length === 0 ? [] : [`Restored ${parts.join(' and ')} from the previous run.`];
 }

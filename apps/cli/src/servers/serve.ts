@@ -86,7 +86,7 @@ function reload(server: RunningServer, console: Console): void {
 
 async function stopAll(servers: readonly RunningServer[], console: Console): Promise<number> {
   let code = 0;
-  for (const server of [...servers].reverse()) {
+  for (const server of servers.toReversed()) {
     try {
       await server.stop();
     } catch (error) {

@@ -1,5 +1,5 @@
 import { notifierFlags } from '../client/client-flags';
-import type { Command } from '../command-line/command';
+import { listFlags, type Command } from '../command-line/command';
 import { duration, type Flag, singleSection, text, texts } from '../command-line/flag';
 import { outputFlag } from '../command-line/text-output';
 import { localConfigFlag } from '../options/local-config';
@@ -8,9 +8,7 @@ import { SERVER_COMMANDS } from '../servers/commands';
 /** It isn't 9093, so that a shadow can run on Alertmanager's machine, and no sender mistakes it for Alertmanager. */
 const SHADOW_PORT = 9193;
 
-const NOTIFIER_FLAGS = SERVER_COMMANDS.filter(({ name }) => name === 'notifier')
-  .flatMap(({ sections }) => sections)
-  .flatMap(({ flags }) => flags);
+const NOTIFIER_FLAGS = SERVER_COMMANDS.filter(({ name }) => name === 'notifier').flatMap(listFlags);
 
 /** The flags that a shadow passes on to its notifier as they are. */
 const PASSED_FLAGS: readonly Flag[] = [
@@ -22,7 +20,6 @@ const PASSED_FLAGS: readonly Flag[] = [
 export const SHADOW_COMMANDS: readonly Command[] = [
   {
     name: 'shadow report',
-    args: null,
     summary: 'Shows where a shadow differs from its Alertmanager.',
     details: 'The exit code is 1 if there is a difference, and 4 if no alert has been compared yet.',
     sections: singleSection(outputFlag(), ...notifierFlags('URL of the shadow').map(withShadowPort)),
@@ -30,7 +27,6 @@ export const SHADOW_COMMANDS: readonly Command[] = [
   },
   {
     name: 'shadow',
-    args: null,
     summary: 'Follows a running Alertmanager and compares it with Tocsin, without sending anything.',
     details: "It reads the configuration, silences, and alerts from Alertmanager's API, and ignores REDIS_URL.",
     sections: singleSection(

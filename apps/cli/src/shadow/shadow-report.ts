@@ -1,7 +1,8 @@
 import type { ShadowDifference, ShadowReport } from '@tocsin/api/shadow';
+import { formatCount } from '@tocsin/common/format-count';
 import { callNotifier } from '../client/call-api';
 import { INCONCLUSIVE_EXIT_CODE, type RunCommand } from '../command-line/command';
-import { formatOutput, formatTable, formatUtcTime } from '../command-line/text-output';
+import { formatOutput, formatTable, formatUtcTime, toLines } from '../command-line/text-output';
 
 const LIMITS = 'Counts are approximate. Message texts are not compared, and receivers are not tested.';
 
@@ -11,7 +12,6 @@ const LIMITS = 'Counts are approximate. Message texts are not compared, and rece
  */
 export const shadowReport: RunCommand = async (flags, _args, console) => {
   const report = await callNotifier<ShadowReport>(flags, {
-    method: 'GET',
     path: '/api/tocsin/v1/shadow',
     expectedField: 'differences',
   });
@@ -32,7 +32,7 @@ function formatReport(report: ShadowReport): string {
   const omitted = omittedDifferences > 0 ? ` (the last ${differences.length} are listed)` : '';
   const isInconclusive = !report.hasCompared && differences.length === 0;
   const lines = [
-    `${following}: ${alerts} ${alerts === 1 ? 'alert' : 'alerts'}, ${notComparedSeconds} s not compared.`,
+    `${following}: ${formatCount(alerts, 'alert')}, ${notComparedSeconds} s not compared.`,
     '',
     formatTable([['Integration', 'Alertmanager sent', 'Tocsin would have sent'], ...counts]),
     isInconclusive
@@ -43,7 +43,7 @@ function formatReport(report: ShadowReport): string {
     ...warnings.map((warning) => `Warning: ${warning}`),
     LIMITS,
   ];
-  return `${lines.join('\n')}\n`;
+  return toLines(lines);
 }
 
 function formatDifference({ at, subject, alertmanager, tocsin }: ShadowDifference): string[] {

@@ -1,4 +1,5 @@
 import { didYouMean } from '@tocsin/common/errors/input-errors';
+import { MINUTE_MS } from '@tocsin/common/time/units';
 import { quote } from '@tocsin/go/text/quote';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { Zone } from '@tocsin/go/time/zone';
@@ -15,7 +16,6 @@ import { nameEventPeople, type PersonNames } from './name-event-people';
 import { findSchedule } from './on-call';
 import { type CalendarEvent, readCalendar } from './read-calendar';
 
-const MINUTE_MS = 60_000;
 const YEAR_MS = 365 * 24 * 60 * MINUTE_MS;
 
 /** How many unclear summaries an error lists. */

@@ -5,7 +5,6 @@ import { outputFlag } from '../command-line/text-output';
 import { LOCAL_CONFIG_FLAGS, localConfigFlag } from '../options/local-config';
 
 const QUERY: Omit<Command, 'name' | 'summary'> = {
-  args: null,
   sections: singleSection(outputFlag('table'), ...notifierFlags()),
   load: async () => (await import('./overrides')).queryOverrides,
 };

@@ -1,3 +1,4 @@
+import { sumBy } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { localToEpochMs, toLocalMs } from '@tocsin/common/time/local-time';
 import type { Zone } from '@tocsin/go/time/zone';
@@ -24,7 +25,7 @@ export function formatComparison(comparison: Comparison): string {
   const counts = `${formatCount(calendar.length, 'shift')}, ${formatCount(differences.length, 'difference')}`;
   const summary = `Compared until ${formatZonedShiftTime(toMs, schedule.zone)}: ${counts}\n`;
   if (differences.length === 0) return summary;
-  const differentMs = differences.filter(hasWrongPerson).reduce((sum, { startMs, endMs }) => sum + endMs - startMs, 0);
+  const differentMs = sumBy(differences.filter(hasWrongPerson), ({ startMs, endMs }) => endMs - startMs);
   const isRotationWrong = differentMs > (toMs - fromMs) / 2;
   const shown = isRotationWrong ? differences.slice(0, MAX_EXAMPLES) : differences;
   const more = differences.length > shown.length ? `  and ${differences.length - shown.length} more\n` : '';

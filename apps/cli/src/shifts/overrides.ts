@@ -4,7 +4,7 @@ import { LOCAL, type Zone } from '@tocsin/go/time/zone';
 import { formatShiftTime, formatZonedShiftTime } from '@tocsin/notifier/on-call/schedules/shift-time';
 import { getZone } from '@tocsin/notifier/suppression/time-intervals/time-interval';
 import { callNotifier } from '../client/call-api';
-import { getUserName } from '../command-line/arguments';
+import { readActor, requireActor } from '../command-line/arguments';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { formatOutput, formatTable, stripControlCharacters } from '../command-line/text-output';
@@ -20,8 +20,7 @@ export const addOverride: RunCommand = async (flags, [schedule, other], console)
   if (schedule === undefined && !flags.isSet('instead-of')) {
     throw new UsageError('name a schedule, or add --instead-of=NAME to replace that person in all schedules');
   }
-  const by = getUser(flags);
-  if (by === '') throw new UsageError('cannot determine your user name; add --by=NAME');
+  const by = requireActor(flags);
   const zone = schedule === undefined ? LOCAL : getZone(findSchedule(await fetchSchedules(flags), schedule).location);
   const from = readTimeParameter(flags, 'from', { ms: Date.now(), side: 'after', zone });
   const body: NewOverride = {
@@ -41,7 +40,7 @@ export const addOverride: RunCommand = async (flags, [schedule, other], console)
 
 /** Runs `tocsin override query`. */
 export const queryOverrides: RunCommand = async (flags, _, console) => {
-  const { overrides } = await callNotifier<Overrides>(flags, { method: 'GET', path: PATH });
+  const { overrides } = await callNotifier<Overrides>(flags, { path: PATH });
   const findZone = await fetchZones(flags);
   console.out(formatOutput(flags, overrides, (listed) => formatOverrides(listed, findZone)));
   return 0;
@@ -51,17 +50,13 @@ export const queryOverrides: RunCommand = async (flags, _, console) => {
 export const expireOverrides: RunCommand = async (flags, ids, console) => {
   const findZone = await fetchZones(flags);
   for (const id of ids) {
-    const path = `${PATH}/${encodeURIComponent(id)}?${new URLSearchParams({ by: getUser(flags) })}`;
+    const path = `${PATH}/${encodeURIComponent(id)}?${new URLSearchParams({ by: readActor(flags) })}`;
     const effect = stripControlCharacters(await callNotifier<OverrideEffect>(flags, { method: 'DELETE', path }));
     console.out(formatChanges(effect, findZone));
     printWarnings(effect, console);
   }
   return 0;
 };
-
-function getUser(flags: FlagValues): string {
-  return flags.isSet('by') ? flags.text('by') : getUserName();
-}
 
 /** Returns the time zone of a schedule, or the user's for null or an unknown name. */
 type FindZone = (schedule: string | null) => Zone;

@@ -3,6 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { describeError } from '@tocsin/common/log/log';
 import { localToEpochMs, toLocalMs } from '@tocsin/common/time/local-time';
+import { DAY_MS, MINUTE_MS } from '@tocsin/common/time/units';
 import { decodeFileText } from '@tocsin/config/file-text';
 import { quote } from '@tocsin/go/text/quote';
 import { loadZone, type Zone } from '@tocsin/go/time/zone';
@@ -21,8 +22,6 @@ export interface CalendarEvent {
 }
 
 const MAX_BYTES = 5 * 1024 * 1024;
-const MINUTE_MS = 60_000;
-const DAY_MS = 24 * 60 * MINUTE_MS;
 
 /** Matches each event up to its last property. */
 const EVENT = /^BEGIN:VEVENT[^]*?(?=^(?:BEGIN|END):(?:VEVENT|VCALENDAR))/gm;

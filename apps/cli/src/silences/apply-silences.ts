@@ -1,11 +1,10 @@
 import { type Silence } from '@tocsin/api/silences';
-import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { callNotifier, ResponseError } from '../client/call-api';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { describeInput, readInput } from '../command-line/read-input';
+import { describeInput, failToRead, readInput } from '../command-line/read-input';
 import { formatUtcTime } from '../command-line/text-output';
 import { checkSilencesFile } from './check-silences-file';
 import { type ApplyStep, planApply } from './plan-apply';
@@ -23,13 +22,11 @@ const VERBS = {
  */
 export const applySilences: RunCommand = async (flags, [path = '', extra], console) => {
   if (extra !== undefined) throw new UsageError(`unexpected ${extra}: apply one file at a time`);
-  const text = await readInput(path).catch((error: unknown) => {
-    throw new UsageError(`cannot read ${path}: ${describeFileError(error)}`);
-  });
+  const text = await readInput(path).catch(failToRead(path));
   const read = checkSilencesFile(describeInput(path), text, console);
   if (read === null) return 1;
   const { file, locate } = read;
-  const existing = await callNotifier<Silence[]>(flags, { method: 'GET', path: '/api/v2/silences' });
+  const existing = await callNotifier<Silence[]>(flags, { path: '/api/v2/silences' });
   const steps = planApply(file, existing, flags.isSet('author') ? flags.text('author') : file.name, Date.now());
   const isDryRun = flags.isOn('dry-run');
   let code = 0;

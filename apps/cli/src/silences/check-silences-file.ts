@@ -33,8 +33,7 @@ function parseFile(
   const { document } = parsed;
   const decoded = decodeDocument(document, createSilencesFileDecoder(Date.now()));
   if (!decoded.ok) return decoded;
-  const locate: Locate = (path, message) =>
-    formatFinding(name, { ...document.position(document.findOffset(path)), path, message });
+  const locate: Locate = (path, message) => formatFinding(name, document.finding(path, message));
   return { ok: true, file: decoded.value, locate };
 }
 

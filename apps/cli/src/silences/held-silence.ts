@@ -1,4 +1,5 @@
 import type { Silence } from '@tocsin/api/silences';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { callNotifier, ResponseError, UnreachableError } from '../client/call-api';
 import type { Console } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
@@ -51,24 +52,22 @@ export class HeldSilence {
   /** Returns the silence with any changes that people have made, or null unless it is active or pending. */
   private async read(): Promise<Silence | null> {
     if (this.id === null || this.isReleased) return null;
-    const silence = await callNotifier<Silence>(this.flags, { method: 'GET', path: silencePath(this.id) }).catch(
-      (error: unknown) => {
-        if (error instanceof ResponseError && error.status === 404) return null;
-        throw error;
-      },
-    );
+    const silence = await callNotifier<Silence>(this.flags, { path: silencePath(this.id) }).catch((error: unknown) => {
+      if (error instanceof ResponseError && error.status === 404) return null;
+      throw error;
+    });
     if (silence?.status.state !== 'expired') return silence;
     if (wasExpiredEarly(silence)) this.release();
     return null;
   }
 
   private async setEnd(current: Silence, durationMs: number): Promise<void> {
-    const silence = { ...toPostableSilence(current), endsAt: new Date(Date.now() + durationMs).toISOString() };
+    const silence = { ...toPostableSilence(current), endsAt: formatRfc3339Millis(Date.now() + durationMs) };
     // The server's warnings were printed when the silence was created.
     this.id = await postSilence(this.flags, silence, { ...this.console, err: () => undefined });
     if (this.id === current.id) return;
     // The silence expired between the two requests, so the server has created another one.
-    const replaced = await callNotifier<Silence>(this.flags, { method: 'GET', path: silencePath(current.id) });
+    const replaced = await callNotifier<Silence>(this.flags, { path: silencePath(current.id) });
     if (!wasExpiredEarly(replaced)) return;
     this.release();
     await expireSilence(this.flags, this.id);

@@ -5,6 +5,7 @@ import { formatTime } from '@tocsin/go/time/format-time';
 import { instantFromMs } from '@tocsin/go/time/instant';
 import { localZone } from '@tocsin/go/time/zone';
 import { UsageError } from '../command-line/command';
+import { toLines } from '../command-line/text-output';
 import { formatPeriod } from './silences';
 
 const PRINTED_OCCURRENCES = 3;
@@ -61,5 +62,5 @@ function describeOccurrences(starts: readonly number[], lengthMs: number, locati
   if (activeStartMs !== undefined) lines.push(`Active now, until ${format(activeStartMs + lengthMs)} ${location}.`);
   lines.push(upcoming.length === 0 ? 'There are no further occurrences.' : `Next occurrences (${location}):`);
   for (const startMs of upcoming) lines.push(`  ${format(startMs)} to ${format(startMs + lengthMs)}`);
-  return `${lines.join('\n')}\n`;
+  return toLines(lines);
 }

@@ -15,6 +15,7 @@ import {
   type Report,
   string,
 } from '@tocsin/config/decode';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { matcherToApi } from '@tocsin/labels/matchers/api-matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { getZone } from '@tocsin/notifier/suppression/time-intervals/time-interval';
@@ -128,7 +129,7 @@ function toSeries(fields: EntryFields, cron: string, nowMs: number, report: Repo
   const schedule = {
     [REPEAT]: cron,
     ...(location !== undefined && { [REPEAT_LOCATION]: location }),
-    ...(until !== undefined && { [REPEAT_UNTIL]: new Date(until).toISOString().replace('.000Z', 'Z') }),
+    ...(until !== undefined && { [REPEAT_UNTIL]: formatRfc3339Millis(until).replace('.000Z', 'Z') }),
   };
   return { kind: 'series', matchers, comment, startMs: start ?? null, lengthMs: duration, recurrence, schedule };
 }

@@ -1,6 +1,6 @@
 import { type PostableSilence, REPEAT, REPEAT_LOCATION, type SavedSilence, type Silence } from '@tocsin/api/silences';
-import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { isRecord, parseJson } from '@tocsin/common/json';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { LOCAL, type Zone } from '@tocsin/go/time/zone';
 import { matcherFromApi, matcherToApi } from '@tocsin/labels/matchers/api-matcher';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
@@ -8,8 +8,8 @@ import { callNotifier, callServer } from '../client/call-api';
 import { forEachId, parseMatcherArguments, parsePairs, getUserName } from '../command-line/arguments';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { describeInput, readInput } from '../command-line/read-input';
-import { formatOutput, formatTable, formatUtcTime } from '../command-line/text-output';
+import { describeInput, failToRead, readInput } from '../command-line/read-input';
+import { formatOutput, formatTable, formatUtcTime, toLines } from '../command-line/text-output';
 import { readTimeFlag, readZone } from '../command-line/time-flags';
 
 /**
@@ -33,7 +33,7 @@ export type SilenceContent = Omit<PostableSilence, 'startsAt' | 'endsAt'>;
 
 /** Converts epoch ms to the times of a silence. */
 export function formatPeriod(startMs: number, endMs: number): Pick<Silence, 'startsAt' | 'endsAt'> {
-  return { startsAt: new Date(startMs).toISOString(), endsAt: new Date(endMs).toISOString() };
+  return { startsAt: formatRfc3339Millis(startMs), endsAt: formatRfc3339Millis(endMs) };
 }
 
 /** Like `parseSilenceArguments`, but reads no times. */
@@ -57,7 +57,7 @@ export const querySilences: RunCommand = async (flags, args, console) => {
     parseMatcherArguments(args).map((matcher): [string, string] => ['filter', formatMatcher(matcher)]),
   );
   for (const state of flags.isOn('expired') ? ['active', 'pending'] : ['expired']) query.set(state, 'false');
-  const silences = await callNotifier<Silence[]>(flags, { method: 'GET', path: `/api/v2/silences?${query}` });
+  const silences = await callNotifier<Silence[]>(flags, { path: `/api/v2/silences?${query}` });
   const nowMs = Date.now();
   const selected = silences.filter((silence) => isSelected(silence, flags, nowMs));
   console.out(formatSilences(flags, selected));
@@ -83,7 +83,7 @@ function isSelected({ id, createdBy, endsAt }: Silence, flags: FlagValues, nowMs
 export const updateSilences: RunCommand = async (flags, ids, console) => {
   const updated: Silence[] = [];
   const code = await forEachId(ids, console, async (id) => {
-    const current = await callNotifier<Silence>(flags, { method: 'GET', path: silencePath(id) });
+    const current = await callNotifier<Silence>(flags, { path: silencePath(id) });
     const silence = updatedSilence(current, flags);
     updated.push({ ...silence, id: await postSilence(flags, toPostableSilence(silence), console) });
   });
@@ -161,7 +161,7 @@ function checkOrder(startMs: number, endMs: number): void {
 /** Updates the silences that the server has, and creates the others. Source: `amtool silence import`. */
 export const importSilences: RunCommand = async (flags, files, console) => {
   const silences = new Map((await Promise.all(files.map(readSilences))).flat().map((silence) => [silence.id, silence]));
-  const existing = await callNotifier<Silence[]>(flags, { method: 'GET', path: '/api/v2/silences' });
+  const existing = await callNotifier<Silence[]>(flags, { path: '/api/v2/silences' });
   const known = new Set(existing.map(({ id }) => id));
   return forEachId([...silences.keys()], console, async (id) => {
     const silence = silences.get(id);
@@ -172,9 +172,7 @@ export const importSilences: RunCommand = async (flags, files, console) => {
 };
 
 async function readSilences(file: string): Promise<readonly Silence[]> {
-  const text = await readInput(file).catch((error: unknown) => {
-    throw new UsageError(`cannot read ${file}: ${describeFileError(error)}`);
-  });
+  const text = await readInput(file).catch(failToRead(file));
   const silences = parseJson(text);
   if (Array.isArray(silences) && silences.every(hasId)) return silences;
   throw new UsageError(`${describeInput(file)}: expected the output of 'tocsin silence query --output=json'`);
@@ -187,8 +185,8 @@ function hasId(value: unknown): value is Silence {
 
 /** Formats silences according to `--quiet` and `--output`, sorted by when they expire. */
 export function formatSilences(flags: FlagValues, silences: readonly Silence[]): string {
-  const sorted = [...silences].sort((a, b) => Date.parse(a.endsAt) - Date.parse(b.endsAt));
-  if (flags.isOn('quiet')) return sorted.map(({ id }) => `${id}\n`).join('');
+  const sorted = silences.toSorted((a, b) => Date.parse(a.endsAt) - Date.parse(b.endsAt));
+  if (flags.isOn('quiet')) return toLines(sorted.map(({ id }) => id));
   return formatOutput(flags, sorted, silenceTable);
 }
 
