@@ -9,7 +9,7 @@ import type { Alert } from '@tocsin/api/live-events';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { mapConcurrently, requestChange, RequestError } from '../api/request.client';
 import { rememberUserName, getUserName } from '../browser/local-storage.client';
-import type { Snapshot } from '../live/snapshot';
+import type { AlertsAndGroups } from '../live/snapshot';
 
 /** A 404 doesn't say whether the alerts resolved or timed out with no data. */
 const ALERTS_ENDED =
@@ -120,10 +120,7 @@ function toAcknowledgementPath(groupId: string): string {
  * Describes groups by the alert name and `group_by` labels that all of their alerts share: `DiskFull cluster="eu1"`.
  * Returns '' if they share none.
  */
-export function describeGroups(
-  ids: readonly string[],
-  { alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>,
-): string {
+export function describeGroups(ids: readonly string[], { alerts, groups }: AlertsAndGroups): string {
   const [first, ...others] = alerts.filter((alert) => alert.groups.some((id) => ids.includes(id)));
   const names = new Set(['alertname', ...ids.flatMap((id) => Object.keys(groups.get(id)?.labels ?? {}))]);
   const common = [...names].flatMap((name) => {

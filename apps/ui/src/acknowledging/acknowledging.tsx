@@ -1,6 +1,8 @@
 import { Button, TextInput } from '@mantine/core';
+import { useInputState } from '@mantine/hooks';
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert } from '@tocsin/api/live-events';
+import { formatCount } from '@tocsin/common/format-count';
 import { useState } from 'react';
 import { getAccess } from '../access/use-access';
 import { getErrorMessage, NoResponseError } from '../api/request.client';
@@ -10,7 +12,6 @@ import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/d
 import classes from '../components/dialog.module.css';
 import { LinkedText } from '../components/links';
 import { Toast, showFailure, showToast, UndoToast } from '../components/toast';
-import { plural } from '../components/texts';
 import { getAcknowledgement, isActive, findLatest } from '../live/alert-properties';
 import type { LiveState } from '../live/live.store';
 import { live, useLive } from '../live/use-live';
@@ -127,7 +128,7 @@ function runOnceAcknowledged({ alerts }: AcknowledgeTarget, then: () => void): v
 /** Shows a confirmation with an Undo button, replacing the previous confirmation. */
 function showAcknowledged({ groups, alerts, by }: Acknowledged): void {
   const { length: count } = alerts;
-  const text = `${toPrefix(describeTarget({ groups, alerts }))}${count} ${plural(count, 'alert')} acknowledged as ${by}.`;
+  const text = `${toPrefix(describeTarget({ groups, alerts }))}${formatCount(count, 'alert')} acknowledged as ${by}.`;
   const change = (): void => {
     close();
     // Pass `by` instead of looking it up, because the live data may not show the new acknowledgement yet.
@@ -185,7 +186,7 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
   const { length: count } = alerts;
   const groupCount = target.groups.filter((id) => alerts.some(({ groups }) => groups.includes(id))).length;
   const [name, setName] = useState(getUserName);
-  const [note, setNote] = useState(current?.by === name ? (current.note ?? '') : '');
+  const [note, setNote] = useInputState(current?.by === name ? (current.note ?? '') : '');
   const { isSending, failure, setFailure, send: sendChange } = useSending();
   // After a request that got no response, this holds the acknowledgement from before the request. If the live
   // acknowledgement then changes, the request succeeded after all, and the dialog hides the error.
@@ -222,7 +223,7 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
 
   return (
     <Dialog
-      title={`Acknowledge ${count} ${plural(count, 'alert')}${groupCount > 1 ? ` in ${groupCount} groups` : ''}`}
+      title={`Acknowledge ${formatCount(count, 'alert')}${groupCount > 1 ? ` in ${groupCount} groups` : ''}`}
       isSending={isSending}
       onClose={closeDialog}
     >
@@ -244,7 +245,7 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
           value={note}
           mt="xs"
           data-autofocus={current !== null || undefined}
-          onChange={(event) => setNote(event.currentTarget.value)}
+          onChange={setNote}
         />
         {failure !== '' && !hasWorked && (
           <p className={classes.error} role="alert">
@@ -295,10 +296,10 @@ export function AcknowledgedText({ acknowledgement: { by, at, until, note }, rec
   return (
     <>
       Acknowledged by {by}
-      {receiver !== undefined && ` for ${receiver} only`}, <TimeFromNow ms={at} /> ago
+      {receiver !== undefined && ` for ${receiver} only`}, <TimeFromNow at={at} /> ago
       {until !== undefined && (
         <>
-          , until <ClockTime ms={until} />
+          , until <ClockTime at={until} />
         </>
       )}
       {note !== undefined && (

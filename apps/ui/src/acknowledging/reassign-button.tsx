@@ -1,4 +1,5 @@
 import { Button, NativeSelect, TextInput } from '@mantine/core';
+import { useInputState } from '@mantine/hooks';
 import type { Alert } from '@tocsin/api/live-events';
 import { useState } from 'react';
 import { useAccess } from '../access/use-access';
@@ -42,8 +43,8 @@ function ReassignDialog({ target, alertName, onClose }: DialogProps) {
   const { person } = useAccess();
   const people = usePeople();
   const [name, setName] = useState(getUserName);
-  const [to, setTo] = useState('');
-  const [note, setNote] = useState('');
+  const [to, setTo] = useInputState('');
+  const [note, setNote] = useInputState('');
   const { isSending, failure, setFailure, send } = useSending();
   const choices = [{ value: '', label: 'The next person' }, ...people.map((one) => ({ value: one, label: one }))];
 
@@ -69,20 +70,8 @@ function ReassignDialog({ target, alertName, onClose }: DialogProps) {
         }}
       >
         {person === null && <UserNameField value={name} onChange={setName} />}
-        <NativeSelect
-          label="Reassign to"
-          data={choices}
-          value={to}
-          mt="xs"
-          data-autofocus
-          onChange={(event) => setTo(event.currentTarget.value)}
-        />
-        <TextInput
-          label="Note (optional)"
-          value={note}
-          mt="xs"
-          onChange={(event) => setNote(event.currentTarget.value)}
-        />
+        <NativeSelect label="Reassign to" data={choices} value={to} mt="xs" data-autofocus onChange={setTo} />
+        <TextInput label="Note (optional)" value={note} mt="xs" onChange={setNote} />
         {failure !== '' && (
           <p className={classes.error} role="alert">
             {failure}

@@ -1,4 +1,5 @@
 import { type Query, type QueryCache, type QueryState, useQuery, type UseQueryOptions } from '@tanstack/react-query';
+import { extractErrorMessage } from '@tocsin/common/json';
 
 /** Resolves a path under `api/` relative to the document, so that it works behind any proxy and route prefix. */
 export function apiUrl(path: string): URL {
@@ -125,23 +126,8 @@ export function getErrorMessage(error: unknown): string {
 /** Describes an error response for the user. A proxy may respond with HTML or with a redirect to its login form. */
 export function describeErrorResponse({ status, type }: Pick<Response, 'status' | 'type'>, text: string): string {
   if (status === 401 || type === 'opaqueredirect') return 'You are signed out. Reload the page to sign in.';
-  const message = text.trimStart().startsWith('<') ? '' : extractMessage(text);
+  const message = text.trimStart().startsWith('<') ? '' : extractErrorMessage(text);
   return message || `The notifier returned HTTP status ${status}.`;
-}
-
-/** API errors are plain text, a JSON string, `{"code","message"}`, or `{"errorType","error"}` as in Prometheus. */
-function extractMessage(text: string): string {
-  try {
-    const value: unknown = JSON.parse(text);
-    if (typeof value === 'string') return value;
-    if (typeof value === 'object' && value !== null) {
-      if ('message' in value) return String(value.message);
-      if ('error' in value) return String(value.error);
-    }
-  } catch {
-    // The body isn't JSON, so treat it as plain text.
-  }
-  return text.trim();
 }
 
 type Failure = Pick<QueryState, 'error' | 'errorUpdatedAt'>;

@@ -1,5 +1,5 @@
 import { EyeIcon } from '../components/icons';
-import { plural } from '../components/texts';
+import { formatLargeCount } from '../components/texts';
 import classes from './shadow-banner.module.css';
 import { countDifferences, useShadowReport } from '../shadow/shadow.client';
 
@@ -18,9 +18,7 @@ export function ShadowBanner() {
           <span className={classes.advice}>Tocsin is following your Alertmanager. Create silences there.</span>
         )}
       </span>
-      <a href="#/comparison">
-        {count === undefined ? 'Comparison' : `${count.toLocaleString('en')} ${plural(count, 'difference')}`}
-      </a>
+      <a href="#/comparison">{count === undefined ? 'Comparison' : formatLargeCount(count, 'difference')}</a>
     </div>
   );
 }

@@ -3,6 +3,7 @@ import type { Me } from '@tocsin/api/access';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { cloneElement, type ReactElement, type ReactNode, useState } from 'react';
 import { signIn } from '../access/session.client';
+import { toOptions } from '../components/texts';
 import { signOut } from './sign-out.client';
 import { useAccess } from '../access/use-access';
 import { changeSettings, rememberUserName, useSettings, useUserName } from '../browser/local-storage.client';
@@ -187,12 +188,11 @@ interface SettingProps<Name extends string> {
 }
 
 function Setting<Name extends string>({ title, options, value, select, children }: SettingProps<Name>) {
-  const data = (Object.keys(options) as Name[]).map((name) => ({ value: name, label: options[name] }));
   return (
     <div>
       {children}
       {title}
-      <SegmentedControl size="xs" aria-label={title} data={data} value={value} onChange={select} />
+      <SegmentedControl size="xs" aria-label={title} data={toOptions(options)} value={value} onChange={select} />
     </div>
   );
 }

@@ -1,3 +1,5 @@
+import { tryDecodeUriComponent } from '@tocsin/go/net/url';
+
 /** The parsed hash of the browser's URL, such as `#/alerts?filter=…`. The web UI uses it for routing. */
 export interface Address {
   /** The decoded path segments, such as `['silences', 'new']`. */
@@ -15,7 +17,7 @@ export function parseAddress(hash: string): Address {
     path: path
       .split('/')
       .filter((part) => part !== '')
-      .map(decode),
+      .map(tryDecodeUriComponent),
     params: [...new URLSearchParams(query.join('?'))],
   };
 }
@@ -57,12 +59,4 @@ export function timeParam(params: Params, name: string): number | null {
 export function withParams(params: Params, changes: Readonly<Record<string, string>>): Params {
   const unchanged = params.filter(([name]) => !Object.hasOwn(changes, name));
   return [...unchanged, ...Object.entries(changes).filter(([, value]) => value !== '')];
-}
-
-function decode(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
 }

@@ -1,6 +1,5 @@
-import { type Address, formatAddress, type Params, parseAddress } from './address';
+import { type Address, formatAddress, type Params, parseAddress, withParams } from './address';
 import { SharedValue } from './shared-value';
-import { withParams } from './address';
 
 const current = new SharedValue<Address>(parseAddress(location.hash));
 
@@ -41,8 +40,13 @@ export function navigate(path: readonly string[], params: Params = [], { replace
   refreshAddress();
 }
 
+/** Replaces the parameters of the current screen without adding a history entry. */
+export function replaceParams(params: Params): void {
+  const [screen = 'alerts'] = current.get().path;
+  navigate([screen], params, { replace: true });
+}
+
 /** Changes parameters of the current screen without adding a history entry. An empty value removes a parameter. */
 export function changeParams(changes: Readonly<Record<string, string>>): void {
-  const { path, params } = current.get();
-  navigate(path.slice(0, 1), withParams(params, changes), { replace: true });
+  replaceParams(withParams(current.get().params, changes));
 }

@@ -210,3 +210,12 @@ export function LimitedRows<Entry>({ entries, limit, children }: LimitedRowsProp
     </>
   );
 }
+
+/** A list that consists only of `LimitedRows`. */
+export function LimitedList<Entry>(props: Omit<RowsProps, 'children'> & LimitedRowsProps<Entry>) {
+  return (
+    <Rows {...props}>
+      <LimitedRows {...props} />
+    </Rows>
+  );
+}

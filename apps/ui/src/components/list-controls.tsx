@@ -5,21 +5,16 @@ import { changeParams, closeOverlay, openOverlay, useAddress } from '../browser/
 import { useIsWide } from '../browser/use-width';
 import classes from './screen.module.css';
 
-interface SearchFieldProps {
-  readonly label: string;
-  readonly placeholder: string;
-  readonly value: string;
-  readonly onChange: (text: string) => void;
-}
-
-/** Renders a search input for the `actions` of a `Screen`. */
-export function SearchField({ label, onChange, ...input }: SearchFieldProps) {
+/** A search field for the list on a screen. Its text is the URL parameter `text`. */
+export function SearchField({ label, placeholder }: { label: string; placeholder: string }) {
+  const { params } = useAddress();
   return (
     <TextInput
       className={classes.search ?? ''}
       aria-label={label}
-      {...input}
-      onChange={(event) => onChange(event.currentTarget.value)}
+      placeholder={placeholder}
+      value={param(params, 'text')}
+      onChange={(event) => changeParams({ text: event.currentTarget.value })}
     />
   );
 }

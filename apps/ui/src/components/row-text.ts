@@ -1,4 +1,5 @@
-import type { Labels } from '@tocsin/labels/label-set';
+import { countEach, getOrAdd } from '@tocsin/common/collections';
+import { readAlertName, type Labels } from '@tocsin/labels/label-set';
 import { commonLabels, getLabel } from '../live/alert-properties';
 import { compareTexts } from './texts';
 
@@ -73,7 +74,7 @@ export class RowTexts {
   /** Returns the text for one alert. `groupLabels` are the labels of the group that it is listed in. */
   describeAlert(alert: Alert, groupLabels: Labels = {}): RowText {
     const labels = omitExporterLabels(alert);
-    const name = getLabel(labels, 'alertname');
+    const name = readAlertName(labels);
     // Group labels usually say where an alert is. Ignore a long list, because `group_by: ['...']` includes every label.
     const placeNames = this.placeNames(labels, Object.keys(groupLabels).length > 4 ? {} : groupLabels);
     const isLeft = (one: string): boolean =>
@@ -95,15 +96,13 @@ export class RowTexts {
 
   /** Returns the text for a group. Alerts for which `isUrgent` returns true are named first. */
   describeGroup<One extends Alert>(group: Group<One>, isUrgent: (alert: One) => boolean = () => true): RowText {
-    const text = this.groups.get(group) ?? this.describe(group, group.alerts.map(isUrgent));
-    this.groups.set(group, text);
-    return text;
+    return getOrAdd(this.groups, group, () => this.describe(group, group.alerts.map(isUrgent)));
   }
 
   private describe({ alerts, labels: groupLabels, total = alerts.length }: Group, isUrgent: boolean[]): RowText {
     const all = alerts.map(omitExporterLabels);
     const common = commonLabels(all);
-    const name = getLabel(common, 'alertname');
+    const name = readAlertName(common);
     const places = this.placeNames(common, groupLabels).map((one) => labelText(one, getLabel(common, one)));
     const hasSeveralNames = name === '' && all.some((labels) => labels['alertname']);
     const [differing = ''] = hasSeveralNames ? ['alertname'] : findDistinguishingLabels(all.slice(0, SAMPLE_SIZE));
@@ -126,12 +125,10 @@ export class RowTexts {
   }
 
   private getDistinguishingLabels(name: string): readonly string[] {
-    const cached = this.distinguishing.get(name);
-    if (cached !== undefined) return cached;
-    const alike = this.alerts.filter(({ labels }) => (labels['alertname'] ?? '') === name);
-    const names = findDistinguishingLabels(alike.slice(0, SAMPLE_SIZE).map(omitExporterLabels));
-    this.distinguishing.set(name, names);
-    return names;
+    return getOrAdd(this.distinguishing, name, () => {
+      const alike = this.alerts.filter(({ labels }) => readAlertName(labels) === name);
+      return findDistinguishingLabels(alike.slice(0, SAMPLE_SIZE).map(omitExporterLabels));
+    });
   }
 }
 
@@ -178,8 +175,7 @@ function labelText(name: string, value: string): string {
  * Returns an empty list if there are no values.
  */
 function listText(name: string, values: readonly string[], first: ReadonlySet<string>, total: number): string[] {
-  const counts = new Map<string, number>();
-  for (const value of values.filter(Boolean)) counts.set(value, (counts.get(value) ?? 0) + 1);
+  const counts = countEach(values.filter(Boolean));
   const order = ([value, count]: [string, number]): number => count + (first.has(value) ? values.length : 0);
   const named = [...counts].sort((a, b) => order(b) - order(a) || (a[0] < b[0] ? -1 : 1)).slice(0, 2);
   const more = named.reduce((left, [, count]) => left - count, total);

@@ -75,7 +75,7 @@ export function LoadError({ title = DEFAULT_TITLE, error, sinceMs, retry, retryT
       <p>{error.message}</p>
       {sinceMs !== undefined && (
         <p>
-          Failing since <ClockTime ms={sinceMs} />
+          Failing since <ClockTime at={sinceMs} />
         </p>
       )}
       <Button variant="default" size="xs" loading={isRetrying} onClick={() => void press()}>
@@ -130,7 +130,7 @@ export function StaleDataWarning({ query, everyMs = 10_000 }: StaleDataWarningPr
   const note = (
     <p className={classes.stale} role="status" data-failed={error !== null || undefined}>
       <span>
-        Last updated <TimeFromNow ms={updatedMs} /> ago. {error?.message}
+        Last updated <TimeFromNow at={updatedMs} /> ago. {error?.message}
       </span>
       <Button size="compact-xs" variant="default" onClick={() => void retryLostRequests(refetch)}>
         Refresh

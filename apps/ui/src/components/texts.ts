@@ -15,3 +15,15 @@ export function toSentence(clause: string): string {
 
 /** Sorts `node 9` before `node 10`. */
 export const compareTexts: (a: string, b: string) => number = new Intl.Collator('en', { numeric: true }).compare;
+
+/** Returns a number with thousands separators and its noun, such as `1,200 rules`. */
+export function formatLargeCount(count: number, singular: string): string {
+  return `${count.toLocaleString('en')} ${plural(count, singular)}`;
+}
+
+/** Converts labels by value to the options of a select or a segmented control. */
+export function toOptions<Value extends string>(
+  labels: Readonly<Record<Value, string>>,
+): { value: Value; label: string }[] {
+  return Object.entries<string>(labels).map(([value, label]) => ({ value: value as Value, label }));
+}

@@ -1,5 +1,5 @@
 import type { ExplainedRoute } from '@tocsin/api/explanation';
-import { plural } from '../components/texts';
+import { formatCount } from '@tocsin/common/format-count';
 
 /** Splits sibling routes into consecutive runs that either all matched the alert or all didn't. */
 export function splitByPath(routes: readonly ExplainedRoute[]): ExplainedRoute[][] {
@@ -21,7 +21,7 @@ export function isOnPath(route: Pick<ExplainedRoute, 'outcome'> | undefined): bo
 export function describeRoutes(routes: readonly Pick<ExplainedRoute, 'outcome'>[]): string {
   const unmatched = routes.filter(({ outcome }) => outcome === 'not matched').length;
   const skipped = routes.filter(({ outcome }) => outcome === 'not asked').length;
-  if (unmatched === 0) return `${skipped} ${plural(skipped, 'route')} not evaluated`;
+  if (unmatched === 0) return `${formatCount(skipped, 'route')} not evaluated`;
   const text = unmatched === 1 ? '1 route does not match' : `${unmatched} routes do not match`;
   return skipped === 0 ? text : `${text}, ${skipped} not evaluated`;
 }

@@ -2,6 +2,7 @@ import { useQuery, useQueryClient } from '@tanstack/react-query';
 import type { ExplainedGroup, Explanation, ExplanationSentence } from '@tocsin/api/explanation';
 import type { Alert } from '@tocsin/api/live-events';
 import { toIntegrationName } from '@tocsin/api/timeline';
+import { formatCount } from '@tocsin/common/format-count';
 import type { Labels } from '@tocsin/labels/label-set';
 import { useEffect } from 'react';
 import { request } from '../api/request.client';
@@ -9,8 +10,8 @@ import { formatAlertAddress, formatAddress } from '../browser/address';
 import { useAddress } from '../browser/use-address';
 import { LabelList } from '../components/label-list';
 import { LinkedText } from '../components/links';
-import { plural } from '../components/texts';
 import { formatFilterAddress } from '../filter/filter-params';
+import { toIsoTime } from '../time/format-time';
 import { ClockTime } from '../time/times';
 import classes from './explain-alert.module.css';
 
@@ -32,7 +33,7 @@ export function useExplanation(labels: Labels, { atMs = null, isExact = true }: 
     enabled: Object.keys(labels).length > 0,
     queryKey: ['explain', labels, atMs, isExact],
     queryFn: ({ signal }) => {
-      const body = { labels, exact: isExact, ...(atMs !== null && { at: new Date(atMs).toISOString() }) };
+      const body = { labels, exact: isExact, ...(atMs !== null && { at: toIsoTime(atMs) }) };
       return request<Explanation>('tocsin/v1/explain', { method: 'POST', body, signal });
     },
     refetchInterval: REFRESH_MS,
@@ -96,7 +97,7 @@ function Receiver({ explanation, group, headingLevel }: DeliveryExplanationsProp
         {receiver}
         <span className={classes.group}>
           <LabelList labels={labels} />
-          {others > 0 && <span>{`and ${others} more ${plural(others, 'alert')} in the group`}</span>}
+          {others > 0 && <span>{`and ${formatCount(others, 'more alert')} in the group`}</span>}
         </span>
       </h4>
       <ul className={classes.answers}>
@@ -130,7 +131,7 @@ function Silences({ silences }: { silences: Explanation['silencedBy'] }) {
           <li key={id} data-state="suppressed">
             <span className="dimmed">{createdBy || '(no author)'}</span>
             <span>
-              <a href={formatAddress(['silences', id])}>until</a> <ClockTime ms={Date.parse(endsAt)} />:{' '}
+              <a href={formatAddress(['silences', id])}>until</a> <ClockTime at={endsAt} />:{' '}
               <LinkedText>{comment}</LinkedText>
             </span>
           </li>
@@ -144,7 +145,7 @@ function Silences({ silences }: { silences: Explanation['silencedBy'] }) {
 function Sentence({ parts, errors = [] }: ExplanationSentence) {
   const sentence = parts.map((part, index) => {
     if (typeof part === 'string') return <LinkedText key={index}>{part}</LinkedText>;
-    if ('time' in part) return <ClockTime key={index} ms={Date.parse(part.time)} seconds />;
+    if ('time' in part) return <ClockTime key={index} at={part.time} seconds />;
     const address = 'silence' in part ? formatAddress(['silences', part.silence]) : formatAlertAddress(part.alert);
     return (
       <a key={index} href={address}>

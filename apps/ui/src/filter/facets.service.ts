@@ -1,6 +1,6 @@
 import type { Alert } from '@tocsin/api/live-events';
 import { useEffect, useState } from 'react';
-import type { LiveState } from '../live/live.store';
+import type { AlertsAndGroups } from '../live/snapshot';
 import { type Facet, selectFacets, indexLabels, listSelectedValues, withoutValues } from './facets';
 import { createAlertFilter, type FilterTerm } from './term';
 
@@ -8,7 +8,7 @@ const MAX_FACETS = 9;
 /** The batch size for counting labels. One batch blocks the main thread for about 10 ms. */
 const ALERTS_PER_STEP = 2_000;
 
-interface Listed extends Pick<LiveState, 'alerts' | 'groups'> {
+interface Listed extends AlertsAndGroups {
   /** All alerts, before filtering. `alerts` holds those that match `terms`. */
   readonly all: readonly Alert[];
   readonly terms: readonly FilterTerm[];

@@ -1,8 +1,10 @@
-import type { Alert, Group } from '@tocsin/api/live-events';
+import type { Alert } from '@tocsin/api/live-events';
+import { addCount } from '@tocsin/common/collections';
 import { quoteMeta } from '@tocsin/go/text/quote';
 import { createMatcher } from '@tocsin/labels/matchers/matcher';
 import { compareTexts } from '../components/texts';
 import { isActive, rankByUrgency } from '../live/alert-properties';
+import type { Groups } from '../live/snapshot';
 import { alertFields, type FilterTerm } from './term';
 
 /** The number of active alerts by label name and then value. It is 0 if only inactive alerts have the value. */
@@ -14,13 +16,13 @@ export type LabelIndex = ReadonlyMap<string, ReadonlyMap<string, number>>;
  */
 export function indexLabels(
   alerts: readonly Alert[],
-  groups: ReadonlyMap<string, Group>,
+  groups: Groups,
   index = new Map<string, Map<string, number>>(),
 ): LabelIndex {
   const count = (name: string, value: string, more: number): void => {
     let values = index.get(name);
     if (values === undefined) index.set(name, (values = new Map()));
-    values.set(value, (values.get(value) ?? 0) + more);
+    addCount(values, value, more);
   };
   for (const alert of alerts) {
     const { labels } = alert;

@@ -1,41 +1,39 @@
 import { Combobox, Pill, PillsInput, useCombobox } from '@mantine/core';
 import { type KeyboardEvent, type RefObject, useMemo, useState } from 'react';
 import { readStored, writeStored } from '../browser/local-storage.client';
-import type { LiveState } from '../live/live.store';
+import type { AlertsAndGroups } from '../live/snapshot';
 import { useShownState } from '../live/use-live';
 import { useNow } from '../time/times';
 import { indexLabels, type LabelIndex } from './facets';
 import classes from './filter-bar.module.css';
 import { isRegexEngineLoading, loadRegexEngine } from './regex-engine.client';
 import { suggest, type Suggestion } from './suggest';
-import { parseTerms, type FilterTerm, formatTerm } from './term';
+import { parseTerms, formatTerm } from './term';
+import { useFilter } from './use-filter';
 
 const HISTORY_KEY = 'tocsin.filters';
 const MAX_HISTORY = 30;
 
 interface Props {
-  readonly terms: readonly FilterTerm[];
-  readonly onChange: (terms: readonly FilterTerm[]) => void;
   readonly inputRef?: RefObject<HTMLInputElement | null>;
   readonly label: string;
   readonly placeholder?: string;
-  /** Errors from parsing the filter in the URL. */
+  /** Why the screen ignores some terms, shown after the errors in the URL. Empty strings are left out. */
   readonly errors?: readonly string[];
 }
 
 /** Renders the filter input: each condition as a removable pill, then a text field with suggestions. */
 export function FilterBar({
-  terms,
-  onChange,
   inputRef,
   label,
   placeholder = 'severity="critical", @state=active, or text',
   errors = [],
 }: Props) {
+  const { terms, errors: addressErrors, setTerms } = useFilter();
   const [typed, setTyped] = useState('');
   const [error, setError] = useState('');
   const combobox = useCombobox({ onDropdownClose: () => combobox.resetSelectedOption() });
-  const shownErrors = [...errors, error].filter((one) => one !== '');
+  const shownErrors = [...addressErrors, ...errors, error].filter((one) => one !== '');
   const options = useSuggestions(typed, combobox.dropdownOpened);
 
   const changeText = (text: string): void => {
@@ -51,7 +49,7 @@ export function FilterBar({
       return setError(parsed.error);
     }
     const present = new Set(terms.map(formatTerm));
-    onChange([...terms, ...parsed.terms.filter((term) => !present.has(formatTerm(term)))]);
+    setTerms([...terms, ...parsed.terms.filter((term) => !present.has(formatTerm(term)))]);
     if (text.trim() !== '') addToHistory(text.trim());
     changeText('');
     combobox.closeDropdown();
@@ -64,7 +62,7 @@ export function FilterBar({
     } else if (event.key === 'Backspace' && typed === '' && terms.length > 0) {
       event.preventDefault();
       const last = terms.at(-1);
-      onChange(terms.slice(0, -1));
+      setTerms(terms.slice(0, -1));
       if (last !== undefined) setTyped(formatTerm(last));
     } else if (event.key === 'Escape' && !combobox.dropdownOpened) {
       if (event.currentTarget instanceof HTMLElement) event.currentTarget.blur();
@@ -93,7 +91,7 @@ export function FilterBar({
                 withRemoveButton
                 className={classes.pill ?? ''}
                 removeButtonProps={{ 'aria-label': `Remove ${formatTerm(term)}`, tabIndex: 0, 'aria-hidden': false }}
-                onRemove={() => onChange(terms.filter((_, other) => other !== at))}
+                onRemove={() => setTerms(terms.filter((_, other) => other !== at))}
               >
                 {formatTerm(term)}
               </Pill>
@@ -157,7 +155,7 @@ function addToHistory(text: string): void {
 const EMPTY: LabelIndex = new Map();
 
 /** Returns the label values to suggest. Recounts only every 30 seconds, because counting 20,000 alerts takes 100 ms. */
-export function useLabelIndex({ alerts, groups }: Pick<LiveState, 'alerts' | 'groups'>, isNeeded = true): LabelIndex {
+export function useLabelIndex({ alerts, groups }: AlertsAndGroups, isNeeded = true): LabelIndex {
   const nowMs = useNow(30_000);
   const hasAlerts = alerts.length > 0;
   return useMemo(() => (isNeeded && hasAlerts ? indexLabels(alerts, groups) : EMPTY), [isNeeded, hasAlerts, nowMs]);

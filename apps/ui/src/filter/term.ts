@@ -1,5 +1,6 @@
-import type { Alert, Group } from '@tocsin/api/live-events';
+import type { Alert } from '@tocsin/api/live-events';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import type { Failure } from '@tocsin/go/failure';
 import type { Labels } from '@tocsin/labels/label-set';
 import { createMatcher, type Matcher, formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
@@ -12,6 +13,7 @@ import {
   listRouteIds,
   getSuppression,
 } from '../live/alert-properties';
+import type { Groups } from '../live/snapshot';
 
 /** One condition of a filter. An alert must meet all of them. */
 export type FilterTerm =
@@ -22,9 +24,9 @@ export type FilterTerm =
   /** A case-insensitive search in all label and annotation values. */
   | { readonly kind: 'text'; readonly text: string };
 
-export type ParsedTerms = { ok: true; terms: readonly FilterTerm[] } | { ok: false; error: string };
+type MatcherTerm = Extract<FilterTerm, { kind: 'matcher' }>;
 
-type Groups = ReadonlyMap<string, Group>;
+export type ParsedTerms = { ok: true; terms: readonly FilterTerm[] } | Failure;
 
 /** The pseudo-labels that a filter can match on, each with a function that returns an alert's values for it. */
 export const alertFields: Readonly<Record<string, (alert: Alert, groups: Groups) => readonly string[]>> = {
@@ -113,22 +115,32 @@ export function createEqualityTerm(name: string, value: string, op: '=' | '!=' =
 }
 
 /** Returns whether a term is a matcher on a real label, as opposed to one of the `alertFields`. */
-export function isOnLabel(term: FilterTerm): term is Extract<FilterTerm, { kind: 'matcher' }> {
+export function isOnLabel(term: FilterTerm): term is MatcherTerm {
   return term.kind === 'matcher' && !term.matcher.name.startsWith('@');
 }
 
 /** Returns whether a filter condition is a matcher on the `@receiver` pseudo-label. */
-export function isOnReceiver(term: FilterTerm): term is Extract<FilterTerm, { kind: 'matcher' }> {
+export function isOnReceiver(term: FilterTerm): term is MatcherTerm {
   return term.kind === 'matcher' && term.matcher.name === '@receiver';
 }
 
+/** Returns the matchers that apply to labels, without those for fields such as `@state`. */
+export function listLabelMatchers(terms: readonly FilterTerm[]): Matcher[] {
+  return terms.filter(isOnLabel).map(({ matcher }) => matcher);
+}
+
+/** Returns the matchers that the history understands: those for labels and for `@receiver`. */
+export function listHistoryMatchers(terms: readonly FilterTerm[]): Matcher[] {
+  return terms.flatMap((term) => (isOnLabel(term) || isOnReceiver(term) ? [term.matcher] : []));
+}
+
 /** Returns whether a term has the form `label="value"`. */
-export function isLabel(term: FilterTerm): term is Extract<FilterTerm, { kind: 'matcher' }> {
+export function isLabel(term: FilterTerm): term is MatcherTerm {
   return isOnLabel(term) && term.matcher.op === '=';
 }
 
 /** Converts the `label="value"` terms to a label set, ignoring other terms and empty values. */
-export function toLabels(terms: readonly FilterTerm[]): Readonly<Record<string, string>> {
+export function toLabels(terms: readonly FilterTerm[]): Labels {
   const pairs = terms.filter(isLabel).map(({ matcher: { name, value } }) => [name, value] as const);
   return Object.fromEntries(pairs.filter(([, value]) => value !== ''));
 }

@@ -82,7 +82,7 @@ export default function ConditionGraph({ expr, alert, firing }: ConditionGraphPr
           <span>
             {isOld ? 'Was' : 'Now'} <strong>{formatShortNumber(Number(value))}</strong>
             {isOld && ' at '}
-            {isOld && <ClockTime ms={seconds * 1_000} />}.
+            {isOld && <ClockTime at={seconds * 1_000} />}.
           </span>
         )}
         {hasData && condition.thresholds.length > 0 && <span>{describeThresholds(expr, condition)}</span>}

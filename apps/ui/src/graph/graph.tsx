@@ -100,7 +100,7 @@ function PointTooltip({ pointed: { series: at, at: step, left, top }, series, da
   return (
     <div className={classes.pointed} style={{ left, top }} data-left={step > data.times.length / 2 || undefined}>
       <div>
-        <strong>{formatShortNumber(value)}</strong> at <ClockTime ms={time * 1_000} seconds />
+        <strong>{formatShortNumber(value)}</strong> at <ClockTime at={time * 1_000} seconds />
       </div>
       <SeriesLabels labels={series[at]?.metric ?? {}} without={without} />
     </div>

@@ -58,7 +58,7 @@ type Success<Data> = Extract<PrometheusResponse<Data>, { status: 'success' }> & 
 };
 
 async function query<Data>(name: string, params: Record<string, string>, signal: AbortSignal) {
-  const path = `tocsin/v1/metrics/${name}?${new URLSearchParams(params).toString()}`;
+  const path = `tocsin/v1/metrics/${name}?${new URLSearchParams(params)}`;
   const result = await request<Success<Data> | null>(path, { signal });
   return result && { data: result.data, notes: [...(result.warnings ?? []), ...(result.infos ?? [])] };
 }

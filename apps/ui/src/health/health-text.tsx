@@ -9,14 +9,14 @@ export function HealthSentence({ text }: { text: HealthText }) {
 
 function renderPart(part: HealthText[number]) {
   if (typeof part === 'string') return part;
-  return 'time' in part ? <ClockTime ms={Date.parse(part.time)} /> : <Age time={part.ago} />;
+  return 'time' in part ? <ClockTime at={part.time} /> : <Age time={part.ago} />;
 }
 
 /** Renders an RFC 3339 time as an age, such as `4s ago`. */
 export function Age({ time }: { time: string }) {
   return (
     <>
-      <TimeFromNow ms={Date.parse(time)} isShort /> ago
+      <TimeFromNow at={time} isShort /> ago
     </>
   );
 }

@@ -4,6 +4,7 @@ import type { HealthProblem } from '@tocsin/api/health';
 import { useAccess } from '../access/use-access';
 import { requestChange } from '../api/request.client';
 import { ProblemRow, Rows } from '../components/card';
+import { LinkButton } from '../components/link-button';
 import { showFailure } from '../components/toast';
 import { HealthSentence } from './health-text';
 import { CHECKS } from './health-view';
@@ -22,9 +23,9 @@ export function ProblemRows({ problems }: { problems: readonly HealthProblem[] }
           detail={<HealthSentence text={detail} />}
         >
           {sender !== undefined && <ForgetButton sender={sender} />}
-          <Button className="for-desktop" variant="default" size="xs" component="a" href={CHECKS[check].href}>
+          <LinkButton className="for-desktop" size="xs" href={CHECKS[check].href}>
             {CHECKS[check].linkText}
-          </Button>
+          </LinkButton>
         </ProblemRow>
       ))}
     </Rows>

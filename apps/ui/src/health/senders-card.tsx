@@ -1,5 +1,5 @@
 import type { Sender } from '@tocsin/api/health';
-import { Card, Cell, Item, LimitedRows, Row, Rows } from '../components/card';
+import { Card, Cell, Item, LimitedList, Row } from '../components/card';
 import { StatusText, type Tone } from '../components/tones';
 import { formatShortDuration } from '../time/format-time';
 import { HistoryTicks } from './check-chain';
@@ -17,23 +17,21 @@ export function SendersCard({ senders }: { senders: readonly Sender[] }) {
   if (senders.length === 0) return null;
   return (
     <Card title="Senders" action={<small>Last alert received</small>}>
-      <Rows columns="minmax(0, 17rem) minmax(6rem, 1fr) 6.5rem">
-        <LimitedRows entries={senders} limit={8}>
-          {({ name, state, lastAlertAt, heartbeat, history }) => (
-            <Row key={name}>
-              <Item title={name} detail={describeHabit(heartbeat)} />
-              <Cell isBelow>
-                <HistoryTicks history={history} />
-              </Cell>
-              <Cell>
-                <StatusText tone={TONES_BY_STATE[state]}>
-                  <Age time={lastAlertAt} />
-                </StatusText>
-              </Cell>
-            </Row>
-          )}
-        </LimitedRows>
-      </Rows>
+      <LimitedList columns="minmax(0, 17rem) minmax(6rem, 1fr) 6.5rem" entries={senders} limit={8}>
+        {({ name, state, lastAlertAt, heartbeat, history }) => (
+          <Row key={name}>
+            <Item title={name} detail={describeHabit(heartbeat)} />
+            <Cell isBelow>
+              <HistoryTicks history={history} />
+            </Cell>
+            <Cell>
+              <StatusText tone={TONES_BY_STATE[state]}>
+                <Age time={lastAlertAt} />
+              </StatusText>
+            </Cell>
+          </Row>
+        )}
+      </LimitedList>
     </Card>
   );
 }

@@ -69,7 +69,7 @@ function Row({ row, text, openAlert, getAddress = formatAlertAddress }: Props & 
   const place = text.places.join(' · ');
   const affected = text.affected.join(' · ');
   const [isOpen, setOpen] = useState(false);
-  const duration = endsAtMs === null ? <TimeFromNow ms={startsAtMs} /> : formatShortDuration(endsAtMs - startsAtMs);
+  const duration = endsAtMs === null ? <TimeFromNow at={startsAtMs} /> : formatShortDuration(endsAtMs - startsAtMs);
   // If people were paged, list only them and the receivers that had a problem, and omit the team's chat channels.
   const named = receivers.filter(({ pages, problem }) => pages > 0 || problem || receivers.every((one) => !one.pages));
   // List people in the order they were paged. Put "not notified" last, so it doesn't seem to apply to other names.
@@ -84,7 +84,7 @@ function Row({ row, text, openAlert, getAddress = formatAlertAddress }: Props & 
       aria-current={alerts.some((alert) => alert.fingerprint === openAlert) || undefined}
     >
       <Head className={classes.row} {...(total === 1 ? { href: getAddress(fingerprint) } : action)}>
-        <ClockTime ms={startsAtMs} />
+        <ClockTime at={startsAtMs} />
         <span className={classes.name}>
           <b>{text.name}</b> {(place || affected) && <span>· {place || affected}</span>}
         </span>

@@ -2,15 +2,15 @@ import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert, Group } from '@tocsin/api/live-events';
 import { NO_DATA } from '@tocsin/labels/alert';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
-import type { Snapshot } from './snapshot';
+import type { AlertsAndGroups, Groups, Snapshot } from './snapshot';
 
 /** Returns whether every group of the alert is muted by a time interval. */
-export function isMuted({ groups: ids }: Alert, groups: ReadonlyMap<string, Group>): boolean {
+export function isMuted({ groups: ids }: Alert, groups: Groups): boolean {
   return ids.length > 0 && ids.every((id) => groups.get(id)?.mutedBy !== undefined);
 }
 
 /** Returns the IDs of the routes that the alert's groups belong to. */
-export function listRouteIds({ groups: ids }: Alert, groups: ReadonlyMap<string, Group>): readonly string[] {
+export function listRouteIds({ groups: ids }: Alert, groups: Groups): readonly string[] {
   return ids.flatMap((id) => groups.get(id)?.route ?? []);
 }
 
@@ -27,7 +27,7 @@ export function getNoDataReason({ annotations }: Pick<Alert, 'annotations'>): st
 export type SuppressedBy = 'silenced' | 'inhibited' | 'muted';
 
 /** Returns whether the alert is silenced, inhibited, or muted, in that order of precedence, or null if it is none. */
-export function getSuppression(alert: Alert, groups: ReadonlyMap<string, Group>): SuppressedBy | null {
+export function getSuppression(alert: Alert, groups: Groups): SuppressedBy | null {
   if (alert.silencedBy !== undefined) return 'silenced';
   if (alert.inhibitedBy !== undefined) return 'inhibited';
   return isMuted(alert, groups) ? 'muted' : null;
@@ -39,7 +39,7 @@ export function getSuppression(alert: Alert, groups: ReadonlyMap<string, Group>)
  */
 export function getInactiveReason(
   alert: Alert,
-  groups: ReadonlyMap<string, Group>,
+  groups: Groups,
   within?: readonly string[],
 ): Acknowledgement | SuppressedBy | null {
   // Check the acknowledgement first: the karma dashboard acknowledges an alert by silencing it, so both can apply.
@@ -50,11 +50,7 @@ export function getInactiveReason(
  * Returns when the next page is due, in epoch ms, if an escalation of the alert has run out without an acknowledgement.
  * Returns null otherwise, and for a suppressed alert. For `within`, see `getAcknowledgement`.
  */
-export function getNextPageMs(
-  alert: Alert,
-  groups: ReadonlyMap<string, Group>,
-  within: readonly string[] = alert.groups,
-): number | null {
+export function getNextPageMs(alert: Alert, groups: Groups, within: readonly string[] = alert.groups): number | null {
   let earliestMs = Infinity;
   for (const id of alert.groups) {
     const { nextPageAt, mutedBy } = groups.get(id) ?? {};
@@ -66,17 +62,17 @@ export function getNextPageMs(
 }
 
 /** Returns whether an alert is neither acknowledged nor suppressed. */
-export function isActive(alert: Alert, groups: ReadonlyMap<string, Group>): boolean {
+export function isActive(alert: Alert, groups: Groups): boolean {
   return getInactiveReason(alert, groups) === null;
 }
 
 /**
  * Caches the last result of `listActiveAlerts`, because the menu, the favicon, and the list all call it on each update.
  */
-let activeCache: (Pick<Snapshot, 'alerts' | 'groups'> & { readonly active: readonly Alert[] }) | undefined;
+let activeCache: (AlertsAndGroups & { readonly active: readonly Alert[] }) | undefined;
 
 /** Returns the alerts that are neither acknowledged nor suppressed. The same snapshot yields the same array. */
-export function listActiveAlerts({ alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>): readonly Alert[] {
+export function listActiveAlerts({ alerts, groups }: AlertsAndGroups): readonly Alert[] {
   if (activeCache?.alerts !== alerts || activeCache.groups !== groups)
     activeCache = { alerts, groups, active: alerts.filter((alert) => isActive(alert, groups)) };
   return activeCache.active;
@@ -85,7 +81,7 @@ export function listActiveAlerts({ alerts, groups }: Pick<Snapshot, 'alerts' | '
 /** Counts the alerts that became active between two snapshots. */
 export function countNewActiveAlerts(
   before: Pick<Snapshot, 'alertById' | 'groups'>,
-  { alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>,
+  { alerts, groups }: AlertsAndGroups,
 ): number {
   return alerts.filter((alert) => {
     const known = before.alertById.get(alert.fingerprint);
@@ -99,7 +95,7 @@ export function countNewActiveAlerts(
  */
 export function getAcknowledgement(
   { groups: ids, acknowledgements }: Pick<Alert, 'groups' | 'acknowledgements'>,
-  groups: ReadonlyMap<string, Group>,
+  groups: Groups,
   within: readonly string[] = ids,
 ): Acknowledgement | null {
   if (acknowledgements === undefined) return null;

@@ -11,7 +11,7 @@ import type { Silence } from '@tocsin/api/silences';
 export interface Snapshot {
   readonly alerts: readonly Alert[];
   readonly alertById: ReadonlyMap<string, Alert>;
-  readonly groups: ReadonlyMap<string, Group>;
+  readonly groups: Groups;
   readonly silences: ReadonlyMap<string, Silence>;
   /** The number of failed notifications whose groups still have firing alerts. */
   readonly failedNotifications: number;
@@ -22,6 +22,11 @@ export interface Snapshot {
   /** Why health checks fail. */
   readonly problems: NonNullable<Changes['problems']>;
 }
+
+/** Alert groups by their ID. */
+export type Groups = ReadonlyMap<string, Group>;
+
+export type AlertsAndGroups = Pick<Snapshot, 'alerts' | 'groups'>;
 
 export const EMPTY_SNAPSHOT: Snapshot = {
   alerts: [],

@@ -1,8 +1,9 @@
 import type { Integration } from '@tocsin/api/receivers';
 import type { IntegrationHistory, NotificationHour } from '@tocsin/api/timeline';
+import { sumBy } from '@tocsin/common/collections';
+import { HOUR_MS } from '@tocsin/common/time/units';
 import { IS_SHADOW } from '../shadow/shadow.client';
 
-const HOUR_MS = 3_600_000;
 export const CHART_HOURS = 24;
 export const CHART_HEIGHT = 20;
 
@@ -65,7 +66,7 @@ export function sumByHour(hours: readonly NotificationHour[]): NotificationHour[
 
 /** Sums up the hours as `12 sent (3 retried), 1 failed`. */
 export function describeCounts(hours: readonly NotificationHour[]): string {
-  const sum = (count: 'sent' | 'retried' | 'failed') => hours.reduce((total, hour) => total + hour[count], 0);
+  const sum = (count: 'sent' | 'retried' | 'failed') => sumBy(hours, (hour) => hour[count]);
   const sent = sum('sent');
   const retried = sum('retried');
   const failed = sum('failed');

@@ -34,7 +34,7 @@ export function ContactStatus({ integration: { integration, lastAttempt } }: { i
   return (
     <StatusText tone={isFailed ? 'critical' : 'good'}>
       {name} {isFailed && 'failed '}
-      <TimeFromNow ms={Date.parse(lastAttempt.at)} isShort /> ago
+      <TimeFromNow at={lastAttempt.at} isShort /> ago
     </StatusText>
   );
 }

@@ -1,6 +1,7 @@
 import type { ExplainedRoute } from '@tocsin/api/explanation';
 import type { Route } from '@tocsin/api/routes';
-import { plural } from '../components/texts';
+import { formatCount } from '@tocsin/common/format-count';
+import { formatLargeCount } from '../components/texts';
 
 /** A route as the picture of the tree shows it. */
 export interface RouteNode {
@@ -95,8 +96,8 @@ export function foldSiblings(
 
 /** Describes the routes below a folded route, such as `3 child routes, 2 alerts`. */
 export function describeChildren({ below: { routes, alerts } }: RouteNode): string {
-  const text = `${routes.toLocaleString('en')} child ${plural(routes, 'route')}`;
-  return alerts === 0 ? text : `${text}, ${alerts} ${plural(alerts, 'alert')}`;
+  const text = formatLargeCount(routes, 'child route');
+  return alerts === 0 ? text : `${text}, ${formatCount(alerts, 'alert')}`;
 }
 
 /** Splits `actual` into what it shares with `expected` at its start, the part that differs, and the shared end. */

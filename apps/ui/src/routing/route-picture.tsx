@@ -1,8 +1,8 @@
 import type { RouteNearMiss } from '@tocsin/api/explanation';
 import type { Receiver } from '@tocsin/api/receivers';
+import { formatCount } from '@tocsin/common/format-count';
 import { useState } from 'react';
 import { CheckIcon, ChevronIcon } from '../components/icons';
-import { plural } from '../components/texts';
 import { describeRoutes } from '../explain/evaluated-route';
 import { formatFilterAddress } from '../filter/filter-params';
 import { ReceiverIcon } from '../receivers/receiver-parts';
@@ -138,7 +138,7 @@ function RouteText({ node, view }: BranchProps) {
         )}
         {!view.isTested && alerts > 0 && (
           <a className={classes.alerts} href={formatFilterAddress('alerts', { '@route': route.id })}>
-            {alerts} {plural(alerts, 'alert')}
+            {formatCount(alerts, 'alert')}
           </a>
         )}
       </p>

@@ -1,6 +1,7 @@
 import type { Route } from '@tocsin/api/routes';
+import { countEach } from '@tocsin/common/collections';
 import { listRouteIds } from '../live/alert-properties';
-import type { Snapshot } from '../live/snapshot';
+import type { AlertsAndGroups } from '../live/snapshot';
 
 /** Lists the settings in which a route differs from its parent. For the root route, it lists all of them. */
 export function listRouteSettings(route: Route, parent: Route | null): string[] {
@@ -21,10 +22,6 @@ function groupByText(groupBy: readonly string[]): string {
 }
 
 /** Counts the firing alerts by route ID, in the same way as the `@route` filter. */
-export function countByRoute({ alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>): ReadonlyMap<string, number> {
-  const counts = new Map<string, number>();
-  for (const alert of alerts) {
-    for (const route of listRouteIds(alert, groups)) counts.set(route, (counts.get(route) ?? 0) + 1);
-  }
-  return counts;
+export function countByRoute({ alerts, groups }: AlertsAndGroups): ReadonlyMap<string, number> {
+  return countEach(alerts.flatMap((alert) => listRouteIds(alert, groups)));
 }

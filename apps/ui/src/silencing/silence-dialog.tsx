@@ -1,6 +1,9 @@
 import { Button, TextInput } from '@mantine/core';
+import { useInputState } from '@mantine/hooks';
 import type { Alert } from '@tocsin/api/live-events';
 import { isUntilResolved } from '@tocsin/api/silences';
+import { formatCount } from '@tocsin/common/format-count';
+import { HOUR_MS } from '@tocsin/common/time/units';
 import type { PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
 import { createMatcher, formatMatchers, formatMatcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { useMemo, useState } from 'react';
@@ -10,14 +13,12 @@ import { getUserName, useSettings } from '../browser/local-storage.client';
 import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/dialog';
 import classes from '../components/dialog.module.css';
 import { showToast, UndoToast } from '../components/toast';
-import { plural } from '../components/texts';
 import { useLive } from '../live/use-live';
 import { findNextClockTimeMs, type Zone } from '../time/format-time';
 import { ClockTime, useNow } from '../time/times';
 import { limitProposal, type SilenceProposal } from './silence-proposal';
 import { expireSilence, type QuickSilence, silenceNow } from './silences.client';
 
-const HOUR_MS = 3_600_000;
 const MORNING = '09:00';
 
 /** Returns the duration buttons, each as its label, its duration, and the wording for the confirmation. */
@@ -37,7 +38,7 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
   );
   const [selected, setSelected] = useState(preselected);
   const [createdBy, setCreatedBy] = useState(getUserName);
-  const [comment, setComment] = useState('');
+  const [comment, setComment] = useInputState('');
   const { isSending, failure, setFailure, send } = useSending();
   const nowMs = useNow();
   const durations = durationsAt(nowMs, useSettings().zone);
@@ -53,7 +54,7 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
       const alertname = selected.find(({ name, op }) => name === 'alertname' && op === '=')?.value;
       const name = alertname === undefined ? '' : `${alertname}: `;
       onClose();
-      showCreated(id, `${name}${count} ${plural(count, 'alert')} silenced ${period}.`);
+      showCreated(id, `${name}${formatCount(count, 'alert')} silenced ${period}.`);
     };
     await send(silence, (reason) => `Not silenced: ${reason}`);
   };
@@ -61,7 +62,7 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
     setSelected(selected.includes(matcher) ? selected.filter((other) => other !== matcher) : [...selected, matcher]);
 
   return (
-    <Dialog title={`Silence ${count} ${plural(count, 'alert')}`} isSending={isSending} onClose={onClose}>
+    <Dialog title={`Silence ${formatCount(count, 'alert')}`} isSending={isSending} onClose={onClose}>
       <div className={classes.matchers} role="group" aria-label="Matchers">
         {matchers.map((matcher) => (
           <button
@@ -85,12 +86,7 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
         </p>
       )}
       <UserNameField value={createdBy} onChange={setCreatedBy} />
-      <TextInput
-        label="Comment (optional)"
-        value={comment}
-        mt="xs"
-        onChange={(event) => setComment(event.currentTarget.value)}
-      />
+      <TextInput label="Comment (optional)" value={comment} mt="xs" onChange={setComment} />
       {failure !== '' && (
         <p className={classes.error} role="alert">
           {failure}
@@ -130,7 +126,7 @@ export function Silences({ ids = [] }: { ids: readonly string[] | undefined }) {
   return (
     <p className={classes.silenced}>
       <a href={formatAddress(['silences', last.id])}>Silenced</a> until{' '}
-      {isUntilResolved(last) ? 'resolved' : <ClockTime ms={Date.parse(last.endsAt)} />}
+      {isUntilResolved(last) ? 'resolved' : <ClockTime at={last.endsAt} />}
       {last.createdBy && ` by ${last.createdBy}`}
       {last.comment && `: ${last.comment.slice(0, 200)}`}
     </p>

@@ -2,7 +2,7 @@ import type { Me } from '@tocsin/api/access';
 import type { Labels } from '@tocsin/api/labels';
 import type { PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
 import { proposeMatchers } from '../access/only';
-import { isOnLabel, type FilterTerm, formatTerm } from '../filter/term';
+import { formatTerm, isOnLabel, listLabelMatchers, type FilterTerm } from '../filter/term';
 
 /** The matchers that the quick silence dialog starts with. */
 export interface SilenceProposal {
@@ -29,7 +29,7 @@ export function proposeSilenceForGroup(
   common: Labels,
   terms: readonly FilterTerm[] = [],
 ): SilenceProposal {
-  const filter = terms.filter(isOnLabel).map(({ matcher }) => matcher);
+  const filter = listLabelMatchers(terms);
   const added = filter.filter(({ name }) => !Object.hasOwn(labels, name));
   const others = Object.entries(common).filter(([name]) => added.every((matcher) => matcher.name !== name));
   const hasMatchers = added.length > 0 || Object.values(labels).some((value) => value !== '');
@@ -42,7 +42,7 @@ export function proposeSilenceForGroup(
 
 /** Proposes a silence for the alerts that match a filter. Returns null if the filter has no label matcher. */
 export function proposeSilenceForFilter(terms: readonly FilterTerm[]): SilenceProposal | null {
-  const matchers = terms.filter(isOnLabel).map(({ matcher }) => matcher);
+  const matchers = listLabelMatchers(terms);
   const ignored = terms.filter((term) => !isOnLabel(term)).map(formatTerm);
   return matchers.length === 0 ? null : { matchers, selected: matchers, ignored };
 }

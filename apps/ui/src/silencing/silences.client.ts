@@ -8,6 +8,7 @@ import {
 import { matcherToApi, type PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
 import { getErrorMessage, mapConcurrently, requestChange } from '../api/request.client';
 import { rememberUserName, getUserName } from '../browser/local-storage.client';
+import { toIsoTime } from '../time/format-time';
 
 /** Returns the query string that names who is changing a silence, or '' if this browser has no user name. */
 function changedBy(): string {
@@ -30,8 +31,8 @@ export async function silenceNow({ matchers, lasts, createdBy, comment, nowMs }:
   const isOpenEnded = lasts === 'until resolved';
   return saveSilence({
     matchers: matchers.map(matcherToApi),
-    startsAt: new Date(nowMs).toISOString(),
-    endsAt: new Date(nowMs + (isOpenEnded ? MAX_UNTIL_RESOLVED_MS : lasts.ms)).toISOString(),
+    startsAt: toIsoTime(nowMs),
+    endsAt: toIsoTime(nowMs + (isOpenEnded ? MAX_UNTIL_RESOLVED_MS : lasts.ms)),
     createdBy,
     comment,
     ...(isOpenEnded && { annotations: UNTIL_RESOLVED }),
@@ -60,7 +61,7 @@ export async function moveSilence(silence: Silence, startMs: number): Promise<vo
 
 async function saveTimes(silence: Silence, startMs: number, endMs: number): Promise<void> {
   const { id, matchers, createdBy, comment, annotations } = silence;
-  const times = { startsAt: new Date(startMs).toISOString(), endsAt: new Date(endMs).toISOString() };
+  const times = { startsAt: toIsoTime(startMs), endsAt: toIsoTime(endMs) };
   await saveSilence({ id, matchers, ...times, createdBy, comment, ...(annotations && { annotations }) });
 }
 

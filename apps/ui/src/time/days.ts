@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { formatClockTime, parseDateTimeInput, formatDateTimeInput, type Zone } from './format-time';
 
 /**
@@ -35,9 +36,7 @@ export function getDayOfMonth(ms: number, zone: Zone): number {
 /** Formats a date as `Mon 28 Dec`, or with only the given `parts`. */
 export function formatDay(ms: number, zone: Zone, parts: Intl.DateTimeFormatOptions = WHOLE_DAY): string {
   const options = { ...parts, ...(zone === 'utc' && { timeZone: 'UTC' }) };
-  const key = JSON.stringify(options);
-  const format = formatsByOptions.get(key) ?? new Intl.DateTimeFormat(undefined, options);
-  formatsByOptions.set(key, format);
+  const format = getOrAdd(formatsByOptions, JSON.stringify(options), () => new Intl.DateTimeFormat(undefined, options));
   return format.format(ms).replace(',', '');
 }
 

@@ -1,3 +1,5 @@
+import { getOrAdd } from '@tocsin/common/collections';
+
 /** The time zone in which the web UI shows times: the browser's own, or UTC. */
 export type Zone = 'browser' | 'utc';
 
@@ -6,27 +8,31 @@ export function getTimeZoneName(zone: Zone): string {
   return zone === 'utc' ? 'UTC' : new Intl.DateTimeFormat().resolvedOptions().timeZone;
 }
 
+/** Formats epoch ms as `2027-01-05T02:00:00.000Z`, for requests and URLs. */
+export function toIsoTime(ms: number): string {
+  return new Date(ms).toISOString();
+}
+
 const formats = new Map<string, Intl.DateTimeFormat>();
 
 /** How much of the date precedes the time. */
 type DateParts = 'none' | 'day' | 'year';
 
 function format(zone: Zone, date: DateParts, withSeconds: boolean): Intl.DateTimeFormat {
-  const key = `${zone} ${date} ${withSeconds}`;
-  let cached = formats.get(key);
-  if (cached === undefined) {
-    cached = new Intl.DateTimeFormat(undefined, {
-      hour: '2-digit',
-      minute: '2-digit',
-      ...(withSeconds && { second: '2-digit' }),
-      hourCycle: 'h23',
-      ...(date !== 'none' && { month: 'short', day: 'numeric' }),
-      ...(date === 'year' && { year: 'numeric' }),
-      ...(zone === 'utc' && { timeZone: 'UTC' }),
-    });
-    formats.set(key, cached);
-  }
-  return cached;
+  return getOrAdd(
+    formats,
+    `${zone} ${date} ${withSeconds}`,
+    () =>
+      new Intl.DateTimeFormat(undefined, {
+        hour: '2-digit',
+        minute: '2-digit',
+        ...(withSeconds && { second: '2-digit' }),
+        hourCycle: 'h23',
+        ...(date !== 'none' && { month: 'short', day: 'numeric' }),
+        ...(date === 'year' && { year: 'numeric' }),
+        ...(zone === 'utc' && { timeZone: 'UTC' }),
+      }),
+  );
 }
 
 /** Formats a time as `14:03`, adding the date unless it is today and the year unless it is this year. */
@@ -39,7 +45,7 @@ export function formatClockTime(ms: number, nowMs: number, zone: Zone, withSecon
 
 /** Formats a time as `2026-01-31 14:03:05 UTC`. */
 export function formatUtcTime(ms: number): string {
-  return `${new Date(ms).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+  return `${toIsoTime(ms).slice(0, 19).replace('T', ' ')} UTC`;
 }
 
 /** Replaces the UTC times in a text from the notifier, such as `2026-01-31T14:03:05Z` or `2026-01-31 14:03 UTC`. */
@@ -97,7 +103,7 @@ export function formatShortDuration(ms: number): string {
 /** Formats a time as the value of a `TimeField`, such as `2026-01-31T14:03`. */
 export function formatDateTimeInput(ms: number, zone: Zone): string {
   const shiftMs = zone === 'utc' ? 0 : new Date(ms).getTimezoneOffset() * 60_000;
-  return new Date(ms - shiftMs).toISOString().slice(0, 16);
+  return toIsoTime(ms - shiftMs).slice(0, 16);
 }
 
 /** Parses the value of a `TimeField` into epoch ms. Returns null if it is incomplete, or if there is no such date. */

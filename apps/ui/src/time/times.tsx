@@ -2,7 +2,7 @@ import { useSyncExternalStore } from 'react';
 import { useSettings } from '../browser/local-storage.client';
 import { SharedValue } from '../browser/shared-value';
 import { live } from '../live/use-live';
-import { formatClockTime, formatShortDuration, formatUtcTime } from './format-time';
+import { formatClockTime, formatShortDuration, formatUtcTime, toIsoTime } from './format-time';
 
 const browserMs = new SharedValue(Date.now());
 setInterval(() => document.hidden || browserMs.set(Date.now()), 1_000);
@@ -21,25 +21,36 @@ export function currentMs(): number {
   return Date.now() + live.get().clockOffsetMs;
 }
 
-/** Renders a time such as `14:03` in the user's time zone, with UTC in the tooltip. */
-export function ClockTime({ ms, seconds = false }: { ms: number; seconds?: boolean }) {
+/** Returns a function that formats a time such as `14:03` in the user's time zone, with the date unless it is today. */
+export function useClockFormat(): (ms: number, withSeconds?: boolean) => string {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
+  return (ms, withSeconds) => formatClockTime(ms, nowMs, zone, withSeconds);
+}
+
+/** A time in epoch ms or in RFC 3339 format. The API has both. */
+type Time = number | string;
+
+/** Renders a time such as `14:03` in the user's time zone, with UTC in the tooltip. */
+export function ClockTime({ at, seconds }: { at: Time; seconds?: boolean }) {
+  const ms = new Date(at).getTime();
+  const formatTime = useClockFormat();
   return (
-    <time dateTime={new Date(ms).toISOString()} title={formatUtcTime(ms)}>
-      {formatClockTime(ms, nowMs, zone, seconds)}
+    <time dateTime={toIsoTime(ms)} title={formatUtcTime(ms)}>
+      {formatTime(ms, seconds)}
     </time>
   );
 }
 
 /** Renders the distance from now to a past or future time as `2h 5m`, or as `2h` with `isShort`. */
-export function TimeFromNow({ ms, isShort = false }: { ms: number; isShort?: boolean }) {
+export function TimeFromNow({ at, isShort }: { at: Time; isShort?: boolean }) {
+  const ms = new Date(at).getTime();
   const { zone } = useSettings();
   // Subscribe to the text instead of the time, so that the many instances in a list rerender only when it changes.
   const text = useSyncExternalStore(browserMs.subscribe, () => formatShortDuration(Math.abs(serverMs(1_000) - ms)));
   return (
     <time
-      dateTime={new Date(ms).toISOString()}
+      dateTime={toIsoTime(ms)}
       // Otherwise screen readers read the whole banner again whenever its time changes.
       aria-live="off"
       title={`${formatClockTime(ms, serverMs(1_000), zone, true)} (${formatUtcTime(ms)})`}

@@ -1,13 +1,13 @@
+import { formatCount } from '@tocsin/common/format-count';
 import { Fragment, type ReactNode, useState } from 'react';
 import { useSettings } from '../browser/local-storage.client';
 import { BellIcon, CheckIcon, ClockIcon, NoDataIcon, SendIcon, SuppressedIcon, WarningIcon } from '../components/icons';
 import { LinkedText } from '../components/links';
 import { Avatar } from '../components/person';
 import { NotLoaded } from '../components/states';
-import { plural } from '../components/texts';
 import { Mark, type Tone } from '../components/tones';
 import { formatDay } from '../time/days';
-import { formatClockTime, formatShortDuration, formatUtcTime } from '../time/format-time';
+import { formatClockTime, formatShortDuration, formatUtcTime, toIsoTime } from '../time/format-time';
 import { useNow } from '../time/times';
 import classes from './alert-story.module.css';
 import { foldPages, type Story, type StoryEntry, type StoryKind, tellStory } from './story';
@@ -50,7 +50,7 @@ export default function AlertStory({ fingerprint, startsAtMs, upcoming, hasFigur
   const past = story.entries.map((entry) =>
     entry.kind === 'firing' ? { ...entry, atMs: Math.min(entry.atMs, startsAtMs ?? Infinity) } : entry,
   );
-  const allEvents = page.next === null ? `All ${count} ${plural(count, 'event')}` : 'All events';
+  const allEvents = page.next === null ? `All ${formatCount(count, 'event')}` : 'All events';
   const isPartial = page.next !== null && !story.hasStart;
   return (
     <div className={classes.story}>
@@ -91,7 +91,7 @@ function Entries({ past, upcoming }: { past: readonly StoryEntry[]; upcoming: re
   const nowMs = useNow(60_000);
   const entries = [...past, ...upcoming];
   return (
-    <ol className={classes.entries}>
+    <ol>
       {entries.map((entry, index) => {
         const day = formatDay(entry.atMs, zone);
         const startsDay = day !== formatDay(entries[index - 1]?.atMs ?? nowMs, zone);
@@ -111,7 +111,7 @@ function Entry({ entry, isUpcoming }: { entry: StoryEntry; isUpcoming: boolean }
   const { zone } = useSettings();
   return (
     <li className={classes.entry} data-upcoming={isUpcoming || undefined}>
-      <time dateTime={new Date(atMs).toISOString()} title={formatUtcTime(atMs)}>
+      <time dateTime={toIsoTime(atMs)} title={formatUtcTime(atMs)}>
         {formatClockTime(atMs, atMs, zone)}
       </time>
       {kind === 'person' ? <Avatar name={subject} /> : <Mark tone={MARKS[kind][0]}>{MARKS[kind][1]}</Mark>}

@@ -1,4 +1,6 @@
 import { getEventTimeMs, type TimelinePage } from '@tocsin/api/timeline';
+import { DAY_MS } from '@tocsin/common/time/units';
+import { toIsoTime } from '../time/format-time';
 
 /** How many new events the first page can accumulate before its oldest ones are dropped. */
 const MAX_NEW = 100;
@@ -18,11 +20,9 @@ export function mergeNewerEvents(known: TimelinePage, newer: TimelinePage, limit
 
 /** Sorts events newest first by when they happened, which can be earlier than when they were recorded. */
 export function sortByEventTime(events: TimelinePage['events']): TimelinePage['events'] {
-  const dated = events.map((event) => ({ ...event, at: new Date(getEventTimeMs(event)).toISOString() }));
+  const dated = events.map((event) => ({ ...event, at: toIsoTime(getEventTimeMs(event)) }));
   return dated.sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
 }
-
-const DAY_MS = 86_400_000;
 
 /**
  * Returns an event's message with its times of day in the user's time zone. The notifier writes those of an escalation

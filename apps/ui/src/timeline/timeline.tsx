@@ -21,13 +21,13 @@ export function Timeline({ query, limit }: { query: TimelineQuery; limit?: numbe
       <ol className={classes.events}>
         {foldRepeated(events).map(({ latest: { id, at, kind, message }, count, since }) => (
           <li key={id} data-kind={kind}>
-            <ClockTime ms={Date.parse(at)} seconds />
+            <ClockTime at={at} seconds />
             <span>
               <LinkedText>{localizeMessage({ at, message }, (ms) => formatClockTime(ms, ms, zone))}</LinkedText>
               {count > 1 && (
                 <span className="dimmed">
                   {' '}
-                  ({count} times since <ClockTime ms={Date.parse(since)} seconds />)
+                  ({count} times since <ClockTime at={since} seconds />)
                 </span>
               )}
             </span>

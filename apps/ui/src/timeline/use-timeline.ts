@@ -7,8 +7,8 @@ import { mergeNewerEvents } from './events';
 export type TimelineQuery = Readonly<Record<string, string>>;
 
 /** Polls the timeline with pagination, newest events first. `limit` is the page size. */
-export function useTimeline(query: TimelineQuery, limit = 25, refreshMs = 5_000) {
-  return useInfiniteQuery({ ...timelineOptions(query, limit), refetchInterval: refreshMs });
+export function useTimeline(query: TimelineQuery, limit = 25) {
+  return useInfiniteQuery({ ...timelineOptions(query, limit), refetchInterval: 5_000 });
 }
 
 /** Enough events for a night of repeated pages. Older ones are in the list of all events. */
@@ -75,5 +75,5 @@ async function requestNewest(
 
 function requestPage(query: TimelineQuery, limit: number, signal: AbortSignal): Promise<TimelinePage> {
   const params = new URLSearchParams({ ...query, limit: String(limit) });
-  return request<TimelinePage>(`tocsin/v1/timeline?${params.toString()}`, { signal });
+  return request<TimelinePage>(`tocsin/v1/timeline?${params}`, { signal });
 }

@@ -5,8 +5,8 @@ import { useSettings } from '../../browser/local-storage.client';
 import { useExplanation } from '../../explain/explain-alert';
 import type { Period } from '../../graph/chart-data';
 import { useShownState } from '../../live/use-live';
-import { formatAxisTime, formatClockTime } from '../../time/format-time';
-import { useNow } from '../../time/times';
+import { formatAxisTime } from '../../time/format-time';
+import { useClockFormat, useNow } from '../../time/times';
 import { useNewestEvents, useTimeline } from '../../timeline/use-timeline';
 import { buildAlertChart, chooseAxisTicks, type ChartRow, listSilencedSpans } from './alert-chart';
 import classes from './alert-chart.module.css';
@@ -58,9 +58,8 @@ export function AlertChart({ alert, isResolved }: { alert: Alert; isResolved: bo
 type ToPosition = (ms: number) => string;
 
 function Row({ row: { name, spans, notifications }, toPosition }: { row: ChartRow; toPosition: ToPosition }) {
-  const { zone } = useSettings();
-  const nowMs = useNow(60_000);
-  const timeText = (ms: number): string => formatClockTime(ms, nowMs, zone, true);
+  const formatTime = useClockFormat();
+  const timeText = (ms: number): string => formatTime(ms, true);
   const texts = [
     ...spans.map(({ state, startMs, endMs }) => `${state} ${timeText(startMs)} to ${timeText(endMs)}`),
     ...notifications.map(({ outcome, atMs }) => `${outcome} ${timeText(atMs)}`),

@@ -9,6 +9,8 @@ import {
   type SuppressionKind,
   type TimelineEvent,
 } from '@tocsin/api/timeline';
+import { appendTo } from '@tocsin/common/collections';
+import { HOUR_MS, MINUTE_MS } from '@tocsin/common/time/units';
 import type { Period } from '../../graph/chart-data';
 import type { FiringPeriod } from './firing-periods';
 
@@ -216,9 +218,7 @@ function pastNotifications(events: readonly TimelineEvent[]): Map<string, ChartN
     const notification = `${integration} ${String(detail?.['sequence'])}`;
     if (seen.has(notification)) continue;
     seen.add(notification);
-    const dots = byIntegration.get(integration) ?? [];
-    dots.push({ atMs: Date.parse(at), outcome: kind === 'delivered' ? 'sent' : 'failed' });
-    byIntegration.set(integration, dots);
+    appendTo(byIntegration, integration, { atMs: Date.parse(at), outcome: kind === 'delivered' ? 'sent' : 'failed' });
   }
   return byIntegration;
 }
@@ -237,8 +237,6 @@ function scheduledNotifications({ explanation, endsAtMs }: AlertHistory): Map<st
   return scheduled;
 }
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 const TICK_STEPS_MS = [
   ...[1, 2, 5, 10, 15, 30].map((minutes) => minutes * MINUTE_MS),
   ...[1, 2, 3, 6, 12, 24, 48, 168].map((hours) => hours * HOUR_MS),

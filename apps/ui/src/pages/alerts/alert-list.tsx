@@ -1,11 +1,12 @@
 import { useElementSize, useMergedRef } from '@mantine/hooks';
 import { useVirtualizer } from '@tanstack/react-virtual';
-import type { Alert, Group } from '@tocsin/api/live-events';
+import type { Alert } from '@tocsin/api/live-events';
 import { type KeyboardEvent, useEffect, useMemo, useRef } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
 import { useKeys } from '../../browser/use-keys';
 import type { RowTexts } from '../../components/row-text';
 import { getLabel, rankByUrgency } from '../../live/alert-properties';
+import type { Groups } from '../../live/snapshot';
 import classes from './alert-list.module.css';
 import { ListRow, type RowActions, WIDE } from './alert-rows';
 import type { Sorting } from './alerts-view';
@@ -125,7 +126,7 @@ export function focusAlert(fingerprint: string): void {
 interface AlertColumnsProps extends AlertListSharedProps {
   readonly label: string;
   readonly alerts: readonly Alert[];
-  readonly groups: ReadonlyMap<string, Group>;
+  readonly groups: Groups;
   readonly sorting: Sorting;
 }
 

@@ -2,6 +2,7 @@ import { ActionIcon, Button, Menu } from '@mantine/core';
 import { useMediaQuery } from '@mantine/hooks';
 import type { Alert } from '@tocsin/api/live-events';
 import type { EndedAlert } from '@tocsin/api/timeline';
+import { readAlertName } from '@tocsin/labels/label-set';
 import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
 import { formatAlertAddress, formatAddress, param } from '../../browser/address';
 import { changeParams, useAddress } from '../../browser/use-address';
@@ -16,7 +17,7 @@ import { Loading, NotLoaded } from '../../components/states';
 import { DeliveryExplanations, useCurrentExplanation, useExplanation } from '../../explain/explain-alert';
 import { RouteTree } from '../../explain/route-tree';
 import { LazyConditionGraph } from '../../graph/lazy-condition-graph';
-import { getLabel, getNextPageMs } from '../../live/alert-properties';
+import { getNextPageMs } from '../../live/alert-properties';
 import { useShownState } from '../../live/use-live';
 import { proposeSilenceForAlert, type SilenceProposal } from '../../silencing/silence-proposal';
 import { formatShortDuration } from '../../time/format-time';
@@ -61,7 +62,7 @@ export function AlertPanel(props: Props) {
   // Move the focus into the panel, so that keyboard navigation continues there.
   const panel = useRef<HTMLElement>(null);
   useEffect(() => panel.current?.focus({ preventScroll: true }), []);
-  const title = shown === undefined ? fingerprint : getLabel(shown.labels, 'alertname') || 'Alert';
+  const title = shown === undefined ? fingerprint : readAlertName(shown.labels) || 'Alert';
   usePageTitle(title);
   // The timeline and the sections below it appear together, so that none of them shifts the others.
   const sources = [useExplanation(shown?.labels ?? {}), useStoryEvents(fingerprint)];
@@ -291,10 +292,10 @@ function PreviouslyFiring({ alert, isResolved }: { alert: Alert; isResolved: boo
 }
 
 function PeriodText({ period: { startMs, endMs } }: { period: FiringPeriod }) {
-  if (startMs === null) return <>until {endMs !== null && <ClockTime ms={endMs} />}</>;
+  if (startMs === null) return <>until {endMs !== null && <ClockTime at={endMs} />}</>;
   return (
     <>
-      <ClockTime ms={startMs} />
+      <ClockTime at={startMs} />
       {endMs === null ? ', end unknown' : ` for ${formatShortDuration(endMs - startMs)}`}
     </>
   );

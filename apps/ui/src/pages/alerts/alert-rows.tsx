@@ -91,7 +91,7 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
           </span>
         )}
         <span className={classes.age}>
-          <TimeFromNow ms={alert?.startsAt ?? section.oldestMs} isShort />
+          <TimeFromNow at={alert?.startsAt ?? section.oldestMs} isShort />
         </span>
         {inactivity === null && severity !== 'none' && <span className={classes.spoken}>{severity}</span>}
       </button>
@@ -190,7 +190,7 @@ function States({ section, alerts, inactivity, nextPageMs }: StatesProps) {
       )}
       {nextPageMs !== null && (
         <span className={classes.nextPage}>
-          next page at <ClockTime ms={nextPageMs} />
+          next page at <ClockTime at={nextPageMs} />
         </span>
       )}
       {inactivity === null && inactiveCount > 0 && (
@@ -231,7 +231,7 @@ function Silenced({ alert: { silencedBy = [] } }: { alert: Alert }) {
   return (
     <>
       <span className={classes.detail}>silenced</span> until{' '}
-      {known.some(isUntilResolved) ? 'resolved' : <ClockTime ms={endMs} />}
+      {known.some(isUntilResolved) ? 'resolved' : <ClockTime at={endMs} />}
     </>
   );
 }

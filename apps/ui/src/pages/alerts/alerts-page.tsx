@@ -2,20 +2,22 @@ import { Button, Modal } from '@mantine/core';
 import { useCallbackRef, useMediaQuery } from '@mantine/hooks';
 import { isHeartbeatName } from '@tocsin/api/health';
 import type { Alert } from '@tocsin/api/live-events';
+import { formatCount } from '@tocsin/common/format-count';
+import { readAlertName } from '@tocsin/labels/label-set';
 import { lazy, useMemo, useRef, useState } from 'react';
 import { useAccess } from '../../access/use-access';
 import { openAcknowledgeDialog } from '../../acknowledging/acknowledging';
 import { param, type Params, withParams } from '../../browser/address';
-import { closeOverlay, navigate, openOverlay, useAddress } from '../../browser/use-address';
+import { closeOverlay, openOverlay, replaceParams, useAddress } from '../../browser/use-address';
 import { useKeys } from '../../browser/use-keys';
 import { PageTitle } from '../../components/page-layout';
 import { EmptyState, LoadError, Loading } from '../../components/states';
-import { plural } from '../../components/texts';
 import { FilterBar } from '../../filter/filter-bar';
 import { withFilterParams } from '../../filter/filter-params';
-import { createEqualityTerm, isOnLabel, isOnReceiver, type FilterTerm, formatTerm } from '../../filter/term';
+import { createEqualityTerm, formatTerm, isOnReceiver, listHistoryMatchers, type FilterTerm } from '../../filter/term';
+import { useFilter } from '../../filter/use-filter';
 import { HistoryList } from '../../history/history-list';
-import { commonLabels, getLabel } from '../../live/alert-properties';
+import { commonLabels } from '../../live/alert-properties';
 import { live, setPaused, useIsPaused, useLive, useShownState } from '../../live/use-live';
 import { SilenceDialog } from '../../silencing/silence-dialog';
 import {
@@ -29,7 +31,7 @@ import { AlertPanel, scrollToNotifications } from './alert-panel';
 import classes from './alerts-page.module.css';
 import { type AlertsView, parseView } from './alerts-view';
 import { type Expansion, listRows, type Section, sortAlerts, withNewSections, withToggled } from './sections';
-import { Arrangement, Counts, CriticalCount, Facets, SavedViews } from './toolbar';
+import { Arrangement, Counts, CriticalCount, FacetValues, SavedViews } from './toolbar';
 import { useFilteredAlerts } from './use-filtered-alerts';
 
 const QuietScreen = lazy(() => import('./quiet-screen'));
@@ -68,13 +70,12 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   const headers = grouping.kind === 'none' ? null : expansion;
   const rows = useMemo(() => listRows(sections, sorting, headers), [sections, sorting, headers]);
 
-  const setParams = (next: Params): void => navigate(['alerts'], next, { replace: true });
-  const setTerms = (next: readonly FilterTerm[]): void => setParams(withFilterParams(params, next));
+  const { setTerms } = useFilter();
   const setOpenAlert = (fingerprint: string, why = ''): void => {
     const next = withParams(params, { alert: fingerprint, why });
     // Add a history entry so that Back closes the panel, which fills the screen on phones.
     if (openAlert === '') openOverlay(['alerts'], next);
-    else setParams(next);
+    else replaceParams(next);
   };
   /** Closes the panel and returns the focus to the alert's row. */
   const closePanel = (): void => {
@@ -86,7 +87,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
     const isNew = terms.every((other) => formatTerm(other) !== formatTerm(term));
     // On phones, close the panel too. Otherwise it would hide the filtered list, and the tap would seem to do nothing.
     const rest = isSmall ? withParams(params, { alert: '', why: '' }) : params;
-    setParams(withFilterParams(rest, isNew ? [...terms, term] : terms));
+    replaceParams(withFilterParams(rest, isNew ? [...terms, term] : terms));
   };
   const { mayActOn } = useAccess();
   const silenceAlert = (alert: Alert): void => {
@@ -145,7 +146,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   };
   const controls = (
     <div className={classes.controls}>
-      <FilterBar terms={terms} onChange={setTerms} inputRef={input} label="Filter alerts" errors={view.errors} />
+      <FilterBar inputRef={input} label="Filter alerts" />
       {terms.length > 0 && mayActOn(alerts) && (
         <Button variant="default" aria-label="Acknowledge the alerts that match the filter" onClick={acknowledgeAll}>
           Acknowledge
@@ -156,11 +157,11 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
           Silence
         </Button>
       )}
-      <Arrangement params={params} view={view} found={found} onChange={setParams} />
-      <SavedViews params={params} onChange={setParams} />
+      <Arrangement params={params} view={view} found={found} />
+      <SavedViews params={params} />
     </div>
   );
-  const facetList = <Facets facets={facets} terms={terms} onChange={setTerms} />;
+  const facetList = facets.map((facet) => <FacetValues key={facet.name} facet={facet} />);
 
   return (
     <div className={classes.page} data-has-panel={openAlert !== '' || undefined}>
@@ -210,9 +211,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
           <Button variant="default" onClick={() => setTerms([])}>
             Clear
           </Button>
-          <Button onClick={() => setFiltersOpen(false)}>
-            Show {alerts.length} {plural(alerts.length, 'alert')}
-          </Button>
+          <Button onClick={() => setFiltersOpen(false)}>Show {formatCount(alerts.length, 'alert')}</Button>
         </footer>
       </Modal>
       {openAlert !== '' && (
@@ -238,7 +237,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
 }
 
 function isHeartbeat({ labels }: Alert): boolean {
-  return isHeartbeatName(getLabel(labels, 'alertname'));
+  return isHeartbeatName(readAlertName(labels));
 }
 
 /**
@@ -262,7 +261,7 @@ function NoAlerts({ terms, onClearFilter }: { terms: readonly FilterTerm[]; onCl
 
 /** Lists past alerts that match the filter's labels and, with `@receiver`, that were sent to that receiver. */
 function PastAlerts({ terms }: { terms: readonly FilterTerm[] }) {
-  const matchers = terms.flatMap((term) => (isOnLabel(term) || isOnReceiver(term) ? [term.matcher] : []));
+  const matchers = listHistoryMatchers(terms);
   if (matchers.length === 0) return null;
   return (
     <section>

@@ -71,6 +71,6 @@ async function sendTestAlert(): Promise<void> {
   const annotations = { summary: 'This is a test alert. Its notification is printed in the terminal.' };
   await requestChange('v2/alerts', 'POST', [{ labels, annotations }]);
   const query = new URLSearchParams({ filter: `id="${labels.id}"` });
-  const [alert] = await request<{ fingerprint: string }[]>(`v2/alerts?${query.toString()}`);
+  const [alert] = await request<{ fingerprint: string }[]>(`v2/alerts?${query}`);
   if (alert !== undefined) navigate(['alerts'], [['alert', alert.fingerprint]]);
 }

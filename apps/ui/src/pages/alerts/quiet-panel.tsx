@@ -6,7 +6,7 @@ import { useAccess } from '../../access/use-access';
 import { request, useApi } from '../../api/request.client';
 import { formatAddress } from '../../browser/address';
 import { useUserName } from '../../browser/local-storage.client';
-import { Item, LimitedRows, Row, Rows } from '../../components/card';
+import { Item, LimitedList, Row, Rows } from '../../components/card';
 import { PagerIcon, SuppressedIcon, SwapIcon, WarningIcon } from '../../components/icons';
 import { Avatar, usePeople } from '../../components/person';
 import { ButtonRow, Panel, PanelSection } from '../../components/screen';
@@ -32,11 +32,9 @@ export function QuietPanel() {
   );
   return (
     <Panel title="On call now" action={link}>
-      <Rows>
-        <LimitedRows entries={schedules} limit={6}>
-          {(schedule) => <DutyRow key={schedule.name} schedule={schedule} me={me} />}
-        </LimitedRows>
-      </Rows>
+      <LimitedList entries={schedules} limit={6}>
+        {(schedule) => <DutyRow key={schedule.name} schedule={schedule} me={me} />}
+      </LimitedList>
       {me !== undefined && <TestPage person={me} />}
       {upcoming.length > 0 && <PanelSection title="Coming up">{upcomingRows}</PanelSection>}
     </Panel>
@@ -60,7 +58,7 @@ function DutyRow({ schedule: { name, shifts }, me }: { schedule: Schedule; me: s
     <>
       {name}
       {until !== null && ' · until '}
-      {until !== null && <ClockTime ms={Date.parse(until)} />}
+      {until !== null && <ClockTime at={until} />}
     </>
   );
   return (
@@ -128,7 +126,7 @@ function renderUpcoming({ kind, title, href, atMs }: Upcoming) {
   const detail = (
     <>
       {isSilence && 'Silence from '}
-      <ClockTime ms={atMs} />
+      <ClockTime at={atMs} />
     </>
   );
   return (

@@ -1,6 +1,7 @@
 import { type CheckStatus, isFailing } from '@tocsin/api/health';
 import type { Alert } from '@tocsin/api/live-events';
 import type { History, HistoryRow } from '@tocsin/api/timeline';
+import { readAlertName } from '@tocsin/labels/label-set';
 import type { ReactNode } from 'react';
 import { useApi } from '../../api/request.client';
 import { formatAddress, formatAlertAddress } from '../../browser/address';
@@ -15,7 +16,6 @@ import { TONES } from '../../health/health-view';
 import { ProblemRows } from '../../health/problem-rows';
 import { SendersCard } from '../../health/senders-card';
 import { useHealth } from '../../health/use-health';
-import { getLabel } from '../../live/alert-properties';
 import { useLive } from '../../live/use-live';
 import { IS_SHADOW, useShadowReport } from '../../shadow/shadow.client';
 import { TimeFromNow } from '../../time/times';
@@ -83,7 +83,7 @@ export default function QuietScreen({ heartbeats }: { heartbeats: readonly Alert
             {last !== undefined && (status === 'ok' || last.state === 'no data') && (
               <>
                 {' '}
-                The last alert ended <TimeFromNow ms={last.endsAtMs} isShort /> ago
+                The last alert ended <TimeFromNow at={last.endsAtMs} isShort /> ago
                 {last.state === 'no data' && ' with no data, so its problem may go on'}.
               </>
             )}
@@ -115,7 +115,7 @@ function QuietShadow({ state }: { state: ReactNode }) {
     <Screen title="Alerts" state={state}>
       <Card>
         <Verdict status={status} icon={VERDICTS[status].icon} title={title}>
-          Alertmanager last responded <TimeFromNow ms={Date.parse(checkedAt)} /> ago.
+          Alertmanager last responded <TimeFromNow at={checkedAt} /> ago.
         </Verdict>
       </Card>
     </Screen>
@@ -143,7 +143,7 @@ function Verdict({ status, icon, title, children }: VerdictProps) {
 
 /** Links to the list of the alerts that always fire, which this screen takes the place of. */
 function HeartbeatLink({ heartbeats }: { heartbeats: readonly Alert[] }) {
-  const names = [...new Set(heartbeats.map(({ labels }) => getLabel(labels, 'alertname')))];
+  const names = [...new Set(heartbeats.map(({ labels }) => readAlertName(labels)))];
   const href = formatAddress(['alerts'], [['filter', `alertname=~"${names.join('|')}"`]]);
   return (
     <>
@@ -185,7 +185,7 @@ function RecentlyEnded({ rows }: { rows: readonly EndedRow[] }) {
               </Cell>
               <Cell>
                 <span className="dimmed">
-                  <TimeFromNow ms={endsAtMs} isShort /> ago
+                  <TimeFromNow at={endsAtMs} isShort /> ago
                 </span>
               </Cell>
             </Row>

@@ -1,6 +1,7 @@
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
-import type { Alert, Group } from '@tocsin/api/live-events';
-import type { Labels } from '@tocsin/labels/label-set';
+import type { Alert } from '@tocsin/api/live-events';
+import { sumBy } from '@tocsin/common/collections';
+import { readAlertName, type Labels } from '@tocsin/labels/label-set';
 import { compareTexts } from '../../components/texts';
 import {
   type AlertClass,
@@ -13,6 +14,7 @@ import {
   getSeverity,
   type SuppressedBy,
 } from '../../live/alert-properties';
+import type { Groups } from '../../live/snapshot';
 import type { Grouping, Sorting } from './alerts-view';
 
 /** Alerts that the list shows below one header. */
@@ -43,7 +45,7 @@ export interface Section {
 /** Divides alerts into sections and sorts the sections. An alert in several groups can appear in several sections. */
 export function groupIntoSections(
   alerts: readonly Alert[],
-  groups: ReadonlyMap<string, Group>,
+  groups: Groups,
   grouping: Grouping,
   sorting: Sorting,
 ): Section[] {
@@ -75,7 +77,7 @@ function toSectionKey(labels: Labels): string {
 }
 
 /** Returns a section for each alert group, merging groups that have the same labels or the same alerts. */
-function groupByNotification(alerts: readonly Alert[], groups: ReadonlyMap<string, Group>): SectionDraft[] {
+function groupByNotification(alerts: readonly Alert[], groups: Groups): SectionDraft[] {
   const byLabels = new Map<string, SectionDraft>();
   const byGroup = new Map<string, SectionDraft>();
   const getDraft = (id: string): SectionDraft => {
@@ -128,7 +130,7 @@ function groupByLabels(alerts: readonly Alert[], names: readonly string[]): Sect
   return [...drafts.values()];
 }
 
-function completeSection(draft: SectionDraft, groups: ReadonlyMap<string, Group>): Section {
+function completeSection(draft: SectionDraft, groups: Groups): Section {
   const classes = new Set<AlertClass>();
   const inactive = new Map<string, Acknowledgement | SuppressedBy>();
   const unanswered = new Map<string, number>();
@@ -159,7 +161,7 @@ function completeSection(draft: SectionDraft, groups: ReadonlyMap<string, Group>
 
 /** Returns a sorted copy of a section's alerts. */
 export function sortAlerts(section: Section, sorting: Sorting): Alert[] {
-  return [...section.alerts].sort(alertOrder(sorting, section));
+  return section.alerts.toSorted(alertOrder(sorting, section));
 }
 
 function alertOrder(sorting: Sorting, { inactive, unanswered }: Section): (a: Alert, b: Alert) => number {
@@ -208,7 +210,7 @@ function sectionOrder(sorting: Sorting): (a: Section, b: Section) => number {
 
 /** Returns the `alertname`, or '' for a section that isn't grouped by it. */
 function getAlertName({ labels }: { readonly labels: Labels }): string {
-  return getLabel(labels, 'alertname');
+  return readAlertName(labels);
 }
 
 /** Returns whether a section holds only the Watchdog alert, which always fires to prove that alerting works. */
@@ -251,7 +253,7 @@ export function withNewSections(before: Expansion, filter: string, sections: rea
   const known = before.filter === filter ? before.isExpanded : new Map<string, boolean>();
   const added = sections.filter(({ key }) => !known.has(key));
   if (before.filter === filter && added.length === 0) return before;
-  const rows = sections.reduce((count, { alerts }) => count + alerts.length + Number(alerts.length > 1), 0);
+  const rows = sumBy(sections, ({ alerts }) => alerts.length + Number(alerts.length > 1));
   const areExpanded = sections.length === 1 || rows <= MAX_EXPANDED_ROWS;
   return { filter, isExpanded: new Map([...known, ...added.map(({ key }) => [key, areExpanded] as const)]) };
 }

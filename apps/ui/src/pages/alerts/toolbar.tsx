@@ -1,12 +1,15 @@
 import { ActionIcon, Button, Menu, NativeSelect, Popover, TextInput } from '@mantine/core';
+import { useInputState } from '@mantine/hooks';
 import { type FormEvent, useState } from 'react';
 import { formatAddress, param, type Params, parseAddress, withParams } from '../../browser/address';
 import { readStored, writeStored } from '../../browser/local-storage.client';
+import { changeParams, replaceParams } from '../../browser/use-address';
 import { CloseIcon } from '../../components/icons';
 import { LabelList } from '../../components/label-list';
 import { type Facet, listSelectedValues, withValueToggled } from '../../filter/facets';
 import { withFilterParams } from '../../filter/filter-params';
 import { createEqualityTerm, type FilterTerm } from '../../filter/term';
+import { useFilter } from '../../filter/use-filter';
 import { getLabel } from '../../live/alert-properties';
 import { type AlertsView, sortings } from './alerts-view';
 import classes from './alerts-page.module.css';
@@ -16,7 +19,6 @@ interface Props {
   readonly params: Params;
   readonly view: AlertsView;
   readonly found: FilteredAlerts;
-  readonly onChange: (params: Params) => void;
 }
 
 /** Renders the number of active critical alerts as a link to them, or nothing if there are none. */
@@ -39,7 +41,7 @@ export function CriticalCount({ found: { critical } }: Pick<Props, 'found'>) {
 }
 
 /** Renders the number of alerts in each state, and the labels that all listed alerts share. */
-export function Counts({ params, view, found }: Omit<Props, 'onChange'>) {
+export function Counts({ params, view, found }: Props) {
   const { active, inactive, total, texts } = found;
   const others = view.terms.filter((term) => term.kind !== 'matcher' || term.matcher.name !== '@state');
   const linkTo = (state: string) =>
@@ -67,7 +69,7 @@ export function Counts({ params, view, found }: Omit<Props, 'onChange'>) {
 }
 
 /** Renders the "Group and sort" menu. */
-export function Arrangement({ params, view, found, onChange }: Props) {
+export function Arrangement({ params, view, found }: Props) {
   const grouping = param(params, 'group');
   const labelNames = found.facets.map(({ name }) => name).filter((name) => !name.startsWith('@'));
   const byLabel = (text: string, current: string): string[][] =>
@@ -79,7 +81,7 @@ export function Arrangement({ params, view, found, onChange }: Props) {
       mb="xs"
       value={value}
       data={options.map(([value = '', label = '']) => ({ value, label }))}
-      onChange={(event) => onChange(withParams(params, { ...reset, [name]: event.currentTarget.value }))}
+      onChange={(event) => changeParams({ ...reset, [name]: event.currentTarget.value })}
     />
   );
   const byLabels = byLabel('Group by', view.grouping.kind === 'labels' ? grouping : '');
@@ -107,9 +109,9 @@ interface SavedView {
 const VIEWS_KEY = 'tocsin.views';
 
 /** Renders a menu of named filters with their grouping and sort order, which are stored in this browser. */
-export function SavedViews({ params, onChange }: { params: Params; onChange: (params: Params) => void }) {
+export function SavedViews({ params }: { params: Params }) {
   const [views, setViews] = useState(() => readStored<SavedView[]>(VIEWS_KEY) ?? []);
-  const [name, setName] = useState('');
+  const [name, setName] = useInputState('');
   const address = formatAddress(['alerts'], withParams(params, { alert: '', why: '' }));
   const current = views.find((view) => view.address === address);
 
@@ -133,7 +135,7 @@ export function SavedViews({ params, onChange }: { params: Params; onChange: (pa
           <Menu.Item
             key={view.name}
             component="div"
-            onClick={() => onChange(parseAddress(view.address).params)}
+            onClick={() => replaceParams(parseAddress(view.address).params)}
             rightSection={
               <ActionIcon
                 size="sm"
@@ -156,7 +158,7 @@ export function SavedViews({ params, onChange }: { params: Params; onChange: (pa
             label="Save current view as"
             placeholder="My team, critical"
             value={name}
-            onChange={(event) => setName(event.currentTarget.value)}
+            onChange={setName}
             onKeyDown={(event) => event.stopPropagation()}
           />
         </form>
@@ -165,27 +167,18 @@ export function SavedViews({ params, onChange }: { params: Params; onChange: (pa
   );
 }
 
-interface FacetsProps {
-  readonly facets: readonly Facet[];
-  readonly terms: readonly FilterTerm[];
-  readonly onChange: (terms: readonly FilterTerm[]) => void;
-}
-
 /** How many values of a label are listed before and after the user selects "more". */
 const COLLAPSED_COUNT = 6;
 const EXPANDED_COUNT = 60;
 
-/** Renders the filter sidebar: labels with the number of active alerts per value. Users can select several values. */
-export function Facets({ facets, terms, onChange }: FacetsProps) {
-  return facets.map((facet) => <FacetValues key={facet.name} facet={facet} terms={terms} onChange={onChange} />);
-}
-
-function FacetValues({ facet: { name, values }, terms, onChange }: { facet: Facet } & Omit<FacetsProps, 'facets'>) {
+/** Lists the values of a label or field with their counts. Pressing a value adds it to the filter, or removes it. */
+export function FacetValues({ facet: { name, values } }: { facet: Facet }) {
+  const { terms, setTerms } = useFilter();
   const [isExpanded, setExpanded] = useState(false);
   const selected = listSelectedValues(terms, name);
   const title = name.replace(/^@/, '');
   const toggle = (value: string, isAlt: boolean): void =>
-    onChange(withValueToggled(terms, name, value, isAlt ? 'without' : 'only'));
+    setTerms(withValueToggled(terms, name, value, isAlt ? 'without' : 'only'));
   return (
     <section className={classes.facet} aria-label={`Filter by ${title}`}>
       <h3>{title}</h3>

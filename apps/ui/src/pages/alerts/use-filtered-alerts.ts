@@ -1,11 +1,12 @@
 import type { Alert } from '@tocsin/api/live-events';
+import { getOrAdd } from '@tocsin/common/collections';
 import { useDeferredValue, useMemo } from 'react';
 import { RowTexts } from '../../components/row-text';
 import type { Facet } from '../../filter/facets';
 import { useFacets } from '../../filter/facets.service';
 import { createAlertFilter, hasAge, formatTerm } from '../../filter/term';
 import { listActiveAlerts, getInactiveReason, getSeverity } from '../../live/alert-properties';
-import type { LiveState } from '../../live/live.store';
+import type { Groups } from '../../live/snapshot';
 import { useShownState } from '../../live/use-live';
 import { useNow } from '../../time/times';
 import type { AlertsView } from './alerts-view';
@@ -19,7 +20,7 @@ export interface FilteredAlerts {
   /** The same alerts, grouped and sorted. */
   readonly sections: readonly Section[];
   /** All alert groups by ID, from the same snapshot as `alerts`. */
-  readonly groups: LiveState['groups'];
+  readonly groups: Groups;
   /** The label counts for the filter sidebar. */
   readonly facets: readonly Facet[];
   /** The number of matching alerts that are active. */
@@ -50,12 +51,10 @@ export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
   );
   // Cache by array identity, so that clearing the filter reuses the result for all alerts if they haven't changed.
   const known = useMemo(() => new WeakMap<object, Arranged>(), [groups, JSON.stringify(grouping), sorting]);
-  let arranged = known.get(alerts);
-  if (arranged === undefined) {
+  const arranged = getOrAdd(known, alerts, () => {
     const sections = groupIntoSections(alerts, groups, grouping, sorting);
-    arranged = { sections, texts: new RowTexts(alerts), ...countStates(alerts, groups) };
-    known.set(alerts, arranged);
-  }
+    return { sections, texts: new RowTexts(alerts), ...countStates(alerts, groups) };
+  });
   const allActive = useMemo(() => listActiveAlerts({ alerts: all, groups }), [all, groups]);
   const critical = useMemo(() => allActive.filter(({ labels }) => getSeverity(labels) === 'critical'), [allActive]);
 
@@ -64,7 +63,7 @@ export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
   return { alerts, filter, groups, facets, total: allActive.length, critical, ...arranged };
 }
 
-function countStates(alerts: readonly Alert[], groups: LiveState['groups']) {
+function countStates(alerts: readonly Alert[], groups: Groups) {
   const reasons = alerts.map((alert) => getInactiveReason(alert, groups)).filter((why) => why !== null);
   const suppressed = reasons.filter((why) => typeof why === 'string');
   const word = new Set(suppressed).size === 1 ? suppressed[0]! : 'suppressed';

@@ -1,11 +1,11 @@
 import type { ShadowCounts, ShadowDifference, ShadowReport } from '@tocsin/api/shadow';
 import { useState } from 'react';
 import { useIsWide } from '../../browser/use-width';
-import { Card, Cell, Item, LimitedRows, Row, Rows } from '../../components/card';
+import { Card, Cell, Item, LimitedList, LimitedRows, Row, Rows } from '../../components/card';
 import { CheckIcon, ClockIcon, InfoIcon, SwapIcon } from '../../components/icons';
 import { Screen } from '../../components/screen';
 import { NotLoaded } from '../../components/states';
-import { plural } from '../../components/texts';
+import { formatLargeCount } from '../../components/texts';
 import { Mark, Note } from '../../components/tones';
 import { KindIcon } from '../../receivers/receiver-parts';
 import { countDifferences, useShadowReport } from '../../shadow/shadow.client';
@@ -29,9 +29,9 @@ export default function ComparisonPage() {
   const hosts = report.alertmanagers.map((url) => url.replace(/^https?:\/\//, '')).join(', ');
   const state = (
     <>
-      Following {hosts} since <ClockTime ms={Date.parse(report.since)} />
+      Following {hosts} since <ClockTime at={report.since} />
       {report.isSinceConfigChange && ', when the configuration changed'}, last checked{' '}
-      <TimeFromNow ms={Date.parse(report.checkedAt)} /> ago
+      <TimeFromNow at={report.checkedAt} /> ago
     </>
   );
   const panel = selected && <DifferencePanel difference={selected} onClose={() => setChosen(null)} />;
@@ -45,23 +45,21 @@ export default function ComparisonPage() {
       <Card>
         <Verdict report={report} />
         {differences.length > 0 && (
-          <Rows label="Differences">
-            <LimitedRows entries={differences} limit={10}>
-              {(difference) => (
-                <Row key={toKey(difference)} isSelected={selected !== null && toKey(selected) === toKey(difference)}>
-                  <Item
-                    title={getDifferenceTitle(difference)}
-                    note={describePlace(difference)}
-                    detail={summarizeDifference(difference)}
-                    onSelect={() => setChosen(difference)}
-                  />
-                  <Cell>
-                    <ClockTime ms={Date.parse(difference.at)} />
-                  </Cell>
-                </Row>
-              )}
-            </LimitedRows>
-          </Rows>
+          <LimitedList label="Differences" entries={differences} limit={10}>
+            {(difference) => (
+              <Row key={toKey(difference)} isSelected={selected !== null && toKey(selected) === toKey(difference)}>
+                <Item
+                  title={getDifferenceTitle(difference)}
+                  note={describePlace(difference)}
+                  detail={summarizeDifference(difference)}
+                  onSelect={() => setChosen(difference)}
+                />
+                <Cell>
+                  <ClockTime at={difference.at} />
+                </Cell>
+              </Row>
+            )}
+          </LimitedList>
         )}
       </Card>
       <NotificationCounts countsByKind={report.notifications} />
@@ -76,22 +74,16 @@ function toKey({ subject, alertmanager, tocsin }: ShadowDifference): string {
 
 function Verdict({ report }: { report: ShadowReport }) {
   const count = countDifferences(report);
-  const alerts = `${report.alerts.toLocaleString('en')} ${plural(report.alerts, 'alert')}`;
-  if (count > 0) {
-    return (
-      <div className={classes.verdict} data-tone="warning">
-        <SwapIcon />
-        <h2>{`${count.toLocaleString('en')} ${plural(count, 'difference')} in ${alerts}`}</h2>
-        <p>The shadow compares receivers, groups, silencing, and inhibition.</p>
-      </div>
-    );
-  }
+  const alerts = formatLargeCount(report.alerts, 'alert');
   // Until an alert has been compared, there is no proof, so the verdict isn't green.
-  const { hasCompared } = report;
+  let verdict = { tone: 'plain', icon: <ClockIcon />, title: 'No alerts compared yet' };
+  if (count > 0)
+    verdict = { tone: 'warning', icon: <SwapIcon />, title: `${formatLargeCount(count, 'difference')} in ${alerts}` };
+  else if (report.hasCompared) verdict = { tone: 'good', icon: <CheckIcon />, title: `No differences in ${alerts}` };
   return (
-    <div className={classes.verdict} data-tone={hasCompared ? 'good' : 'plain'}>
-      {hasCompared ? <CheckIcon /> : <ClockIcon />}
-      <h2>{hasCompared ? `No differences in ${alerts}` : 'No alerts compared yet'}</h2>
+    <div className={classes.verdict} data-tone={verdict.tone}>
+      {verdict.icon}
+      <h2>{verdict.title}</h2>
       <p>The shadow compares receivers, groups, silencing, and inhibition.</p>
     </div>
   );
@@ -168,7 +160,7 @@ function NotCompared({ gaps }: Pick<ShadowReport, 'gaps'>) {
                 lead={<ClockIcon />}
                 title={
                   <>
-                    {formatShortDuration(Date.parse(to) - Date.parse(from))} from <ClockTime ms={Date.parse(from)} />
+                    {formatShortDuration(Date.parse(to) - Date.parse(from))} from <ClockTime at={from} />
                   </>
                 }
                 detail={GAP_REASONS[reason]}

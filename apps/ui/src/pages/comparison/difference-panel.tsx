@@ -22,7 +22,7 @@ export function DifferencePanel({ difference, onClose }: { difference: ShadowDif
     >
       <p className={classes.place}>{describePlace(difference)}</p>
       <p className={classes.when}>
-        <Badge tone="warning">Difference</Badge> <ClockTime ms={Date.parse(at)} />
+        <Badge tone="warning">Difference</Badge> <ClockTime at={at} />
       </p>
       <dl className={classes.sides}>
         {Object.entries({ Alertmanager: difference.alertmanager, Tocsin: difference.tocsin }).map(([name, text]) => (

@@ -1,15 +1,14 @@
 import type { Explanation } from '@tocsin/api/explanation';
-import type { Labels } from '@tocsin/labels/label-set';
+import { readAlertName, type Labels } from '@tocsin/labels/label-set';
 import { useMemo } from 'react';
-import { navigate, useAddress } from '../../browser/use-address';
-import { Card, Cell, Item, LimitedRows, Row, Rows } from '../../components/card';
+import { Card, Cell, Item, LimitedList, Row } from '../../components/card';
 import { LabelList } from '../../components/label-list';
 import { RowTexts, withName } from '../../components/row-text';
 import { Panel, Screen } from '../../components/screen';
 import { NotLoaded } from '../../components/states';
 import { DeliveryExplanations, useExplanation } from '../../explain/explain-alert';
 import { FilterBar } from '../../filter/filter-bar';
-import { formatFilterAddress, parseFilterParams, withFilterParams } from '../../filter/filter-params';
+import { formatFilterAddress } from '../../filter/filter-params';
 import {
   createAlertFilter,
   createEqualityTerm,
@@ -18,6 +17,7 @@ import {
   toExplainLabels,
   type FilterTerm,
 } from '../../filter/term';
+import { useFilter } from '../../filter/use-filter';
 import { getLabel } from '../../live/alert-properties';
 import { useShownState } from '../../live/use-live';
 import { buildRouteNodes } from '../../routing/route-nodes';
@@ -32,8 +32,7 @@ const MAX_LISTED = 100;
 
 /** Renders `#/explain?filter={…}`, which explains why an alert did or didn't notify anyone. Notifications link here. */
 export default function ExplainPage() {
-  const { params } = useAddress();
-  const { terms, errors } = useMemo(() => parseFilterParams(params), [params]);
+  const { terms } = useFilter();
   const labels = useMemo(() => toExplainLabels(terms), [terms]);
   const query = useExplanation(labels, { isExact: false });
   const { data } = query;
@@ -45,13 +44,7 @@ export default function ExplainPage() {
       panel={hasLabels && data?.matching.length === 0 && <RoutePanel explanation={data} />}
     >
       <Card isPadded>
-        <FilterBar
-          terms={terms}
-          onChange={(next) => navigate(['explain'], withFilterParams(params, next), { replace: true })}
-          label="Labels of the alert"
-          placeholder={'alertname="DiskFull", node="db-3"'}
-          errors={errors}
-        />
+        <FilterBar label="Labels of the alert" placeholder={'alertname="DiskFull", node="db-3"'} />
       </Card>
       {terms.length === 0 &&
         OFFERS.map(([title, name, value]) => (
@@ -71,7 +64,7 @@ function Explained({ explanation }: { explanation: Explanation }) {
   const { labels, matching } = explanation;
   if (matching.length > 0) return <Choices title="Several alerts have these labels. Choose one:" alerts={matching} />;
   return (
-    <Card title={getLabel(labels, 'alertname') || 'Alert without a name'} isPadded>
+    <Card title={readAlertName(labels) || 'Alert without a name'} isPadded>
       <div className={classes.labels}>
         <LabelList labels={labels} without={['alertname']} />
       </div>
@@ -132,20 +125,18 @@ function Choices({ title, alerts, limit = MAX_CHOICES }: ChoicesProps) {
   const hidden = alerts.length - listed.length;
   return (
     <Card title={title} footer={hidden > 0 ? `Add labels to see the other ${hidden}.` : undefined}>
-      <Rows isTight>
-        <LimitedRows entries={listed} limit={limit}>
-          {(alert) => {
-            const { name, places, affected } = withName(texts.describeAlert(alert));
-            const address = formatFilterAddress('explain', alert.labels);
-            return (
-              <Row key={address} severity={getLabel(alert.labels, 'severity')}>
-                <Item title={[name, ...places, ...affected].join(' · ')} href={address} />
-                <Cell>{alert.state}</Cell>
-              </Row>
-            );
-          }}
-        </LimitedRows>
-      </Rows>
+      <LimitedList isTight entries={listed} limit={limit}>
+        {(alert) => {
+          const { name, places, affected } = withName(texts.describeAlert(alert));
+          const address = formatFilterAddress('explain', alert.labels);
+          return (
+            <Row key={address} severity={getLabel(alert.labels, 'severity')}>
+              <Item title={[name, ...places, ...affected].join(' · ')} href={address} />
+              <Cell>{alert.state}</Cell>
+            </Row>
+          );
+        }}
+      </LimitedList>
     </Card>
   );
 }

@@ -1,20 +1,22 @@
 import { Button } from '@mantine/core';
+import { HOUR_MS } from '@tocsin/common/time/units';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { useState } from 'react';
 import { formatAddress, param, timeParam, withParams } from '../../browser/address';
 import { useSettings } from '../../browser/local-storage.client';
-import { changeParams, navigate, useAddress } from '../../browser/use-address';
+import { changeParams, replaceParams, useAddress } from '../../browser/use-address';
 import { Card } from '../../components/card';
 import { Screen } from '../../components/screen';
 import { FilterBar } from '../../filter/filter-bar';
 import { parseFilterParams, withFilterParams } from '../../filter/filter-params';
-import { createEqualityTerm, type FilterTerm, isOnLabel, isOnReceiver, formatTerm } from '../../filter/term';
+import { createEqualityTerm, formatTerm, isOnLabel, listHistoryMatchers, type FilterTerm } from '../../filter/term';
 import { HistoryList, useHistory } from '../../history/history-list';
 import { useShownState } from '../../live/use-live';
 import { SilenceDialog } from '../../silencing/silence-dialog';
 import type { SilenceProposal } from '../../silencing/silence-proposal';
 import { getLastNight } from '../../time/days';
 import { TimeInput } from '../../components/time-field';
+import { toIsoTime } from '../../time/format-time';
 import { ClockTime, useNow } from '../../time/times';
 import { Timeline } from '../../timeline/timeline';
 import { type TimelineQuery, useTimeline } from '../../timeline/use-timeline';
@@ -22,9 +24,7 @@ import { AlertPanel } from '../alerts/alert-panel';
 import classes from './history-page.module.css';
 import { PagesChart } from './pages-chart';
 
-const HOUR_MS = 3_600_000;
-
-const timeText = (ms: number | null): string => (ms === null ? '' : new Date(ms).toISOString());
+const timeText = (ms: number | null): string => (ms === null ? '' : toIsoTime(ms));
 
 /** Renders `#/history`: the alerts of one day or of last night, and who was paged for them. */
 export default function HistoryPage() {
@@ -38,10 +38,10 @@ export default function HistoryPage() {
   const nightPeriod = getLastNight(useNow(60_000), useSettings().zone);
   const day = { fromMs: (untilMs ?? nowMs) - 24 * HOUR_MS, toMs: untilMs };
   const { fromMs, toMs } = night ? nightPeriod : day;
-  const { terms, errors } = parseFilterParams(params);
+  const { terms } = parseFilterParams(params);
   const text = terms.find((term) => term.kind === 'text');
   const failed = terms.find((term) => formatTerm(term) === '@notification="failed"');
-  const matchers = terms.flatMap((term) => (isOnLabel(term) || isOnReceiver(term) ? [term.matcher] : []));
+  const matchers = listHistoryMatchers(terms);
   const isUnused = terms.length > matchers.length + Number(!!text) + Number(!!failed);
   const endAt = (ms: number | null): void => changeParams({ until: timeText(ms), night: '' });
   const period = { from: timeText(fromMs), to: timeText(toMs) };
@@ -51,12 +51,12 @@ export default function HistoryPage() {
   const showsRejected = !people && terms.every(isOnLabel);
   const filter = matchers.length === 0 ? '' : formatMatchers(matchers);
   const openAlert = param(params, 'alert');
-  const setTerms = (next: readonly FilterTerm[], alert = openAlert): void =>
-    navigate(['history'], withFilterParams(withParams(params, { alert }), next), { replace: true });
+  const addTerm = (term: FilterTerm): void =>
+    replaceParams(withFilterParams(withParams(params, { alert: '' }), [...terms, term]));
   const getAddress = (alert: string): string => formatAddress(['history'], withParams(params, { alert }));
   const periodText = (
     <>
-      <ClockTime ms={fromMs} /> – {toMs === null ? 'now' : <ClockTime ms={toMs} />}
+      <ClockTime at={fromMs} /> – {toMs === null ? 'now' : <ClockTime at={toMs} />}
     </>
   );
   const actions = (
@@ -68,19 +68,15 @@ export default function HistoryPage() {
       </span>
     </>
   );
-  const panel = openAlert !== '' && (
-    <OpenAlert key={openAlert} fingerprint={openAlert} onFilter={(term) => setTerms([...terms, term], '')} />
-  );
+  const panel = openAlert !== '' && <OpenAlert key={openAlert} fingerprint={openAlert} onFilter={addTerm} />;
   return (
     <Screen title="History" state={periodText} actions={actions} panel={panel}>
       <div className={classes.filters} data-closed={(!isOpen && terms.length === 0) || undefined}>
         <div>
           <FilterBar
-            terms={terms}
-            onChange={(next) => setTerms(next)}
             label="Filter history"
             placeholder="Name, label, person or text"
-            errors={[...errors, isUnused ? UNUSED_TERMS : '']}
+            errors={[isUnused ? UNUSED_TERMS : '']}
           />
         </div>
         <TimeInput label="Until" prefix="to" ms={toMs} onChange={endAt} />

@@ -1,12 +1,11 @@
 import type { History } from '@tocsin/api/timeline';
+import { formatCount } from '@tocsin/common/format-count';
+import { HOUR_MS } from '@tocsin/common/time/units';
 import { Fragment } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
 import { getPersonColor, Person, usePeople } from '../../components/person';
-import { plural } from '../../components/texts';
 import { formatClockTime } from '../../time/format-time';
 import classes from './history-page.module.css';
-
-const HOUR_MS = 3_600_000;
 
 /** Charts the pages in a period, with a line for each person and a dot for each page. A failed page is a ring. */
 export function PagesChart({ pages, fromMs, toMs }: Pick<History, 'pages'> & { fromMs: number; toMs: number }) {
@@ -29,7 +28,7 @@ export function PagesChart({ pages, fromMs, toMs }: Pick<History, 'pages'> & { f
                 <i key={index} style={at(atMs)} title={formatClockTime(atMs, toMs, zone)} data-failed={!isDelivered} />
               ))}
             </span>
-            <span className="dimmed">{count === 0 ? 'unreachable' : `${count} ${plural(count, 'page')}`}</span>
+            <span className="dimmed">{count === 0 ? 'unreachable' : formatCount(count, 'page')}</span>
           </Fragment>
         );
       })}

@@ -1,18 +1,20 @@
 import { Button, SegmentedControl } from '@mantine/core';
 import type { Insights } from '@tocsin/api/report';
 import { RETENTION_ADVICE } from '@tocsin/api/timeline';
+import { DAY_MS } from '@tocsin/common/time/units';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { useState } from 'react';
 import { useApi } from '../../api/request.client';
 import { param } from '../../browser/address';
 import { useSettings } from '../../browser/local-storage.client';
-import { changeParams, navigate, useAddress } from '../../browser/use-address';
+import { changeParams, useAddress } from '../../browser/use-address';
 import { Card } from '../../components/card';
 import { Screen } from '../../components/screen';
 import { EmptyState, NotLoaded } from '../../components/states';
+import { toOptions } from '../../components/texts';
 import { FilterBar } from '../../filter/filter-bar';
-import { parseFilterParams, withFilterParams } from '../../filter/filter-params';
-import { isOnLabel } from '../../filter/term';
+import { parseFilterParams } from '../../filter/filter-params';
+import { listLabelMatchers } from '../../filter/term';
 import { formatDay } from '../../time/days';
 import { getTimeZoneName } from '../../time/format-time';
 import { ClockTime } from '../../time/times';
@@ -21,14 +23,10 @@ import { AlertRanking, Figures } from './load-cards';
 import { NightsCard } from './nights-card';
 import { SuggestionPanel, SuggestionTeaser } from './suggestion-panel';
 
-const PERIODS = [
-  { value: '7', label: '7 days' },
-  { value: '28', label: '28 days' },
-];
+const PERIODS = toOptions<string>({ '7': '7 days', '28': '28 days' });
 
 /** A report is a lot of work for the notifier, and changes slowly. */
 const FRESH_MS = 60_000;
-const DAY_MS = 86_400_000;
 
 /** Renders `#/insights`: who was paged how often, by which alerts, and the one change that would help most. */
 export default function InsightsPage() {
@@ -37,10 +35,10 @@ export default function InsightsPage() {
   const [isFilterOpen, setFilterOpen] = useState(false);
   const days = param(params, 'days') === '7' ? 7 : 28;
   const { terms, errors } = parseFilterParams(params);
-  const matchers = terms.flatMap((term) => (isOnLabel(term) ? [term.matcher] : []));
+  const matchers = listLabelMatchers(terms);
   const search = new URLSearchParams({ from: `${days}d`, location: getTimeZoneName(zone) });
   if (matchers.length > 0) search.set('filter', formatMatchers(matchers));
-  const query = useApi<Insights>(`tocsin/v1/report/insights?${search.toString()}`, { staleTime: FRESH_MS });
+  const query = useApi<Insights>(`tocsin/v1/report/insights?${search}`, { staleTime: FRESH_MS });
   const { data } = query;
 
   const formatEnd = (time: string): string => formatDay(Date.parse(time), zone, { day: 'numeric', month: 'long' });
@@ -74,11 +72,9 @@ export default function InsightsPage() {
       {hasFilter && (
         <div className={classes.filter}>
           <FilterBar
-            terms={terms}
-            onChange={(next) => navigate(['insights'], withFilterParams(params, next), { replace: true })}
             label="Filter insights"
             placeholder='team="db"'
-            errors={[...errors, terms.length > matchers.length ? 'Insights can filter only by labels' : '']}
+            errors={[terms.length > matchers.length ? 'Insights can filter only by labels' : '']}
           />
         </div>
       )}
@@ -113,13 +109,13 @@ function Caveats({ insights: { from, shortenedBy, isCutByRetention, gaps } }: { 
     <div className={classes.caveats}>
       {shortenedBy !== null && (
         <p>
-          The timeline begins only at <ClockTime ms={Date.parse(from)} />. {isCutByRetention && RETENTION_ADVICE}
+          The timeline begins only at <ClockTime at={from} />. {isCutByRetention && RETENTION_ADVICE}
         </p>
       )}
       {gaps.slice(-MAX_GAPS).map((gap) => (
         <p key={`${gap.from} ${gap.to}`}>
-          Alerts may be missing from <ClockTime ms={Date.parse(gap.from)} /> to <ClockTime ms={Date.parse(gap.to)} />,
-          because {gap.reason === 'downtime' ? 'no notifier was running' : 'the timeline dropped events'}.
+          Alerts may be missing from <ClockTime at={gap.from} /> to <ClockTime at={gap.to} />, because{' '}
+          {gap.reason === 'downtime' ? 'no notifier was running' : 'the timeline dropped events'}.
         </p>
       ))}
       {gaps.length > MAX_GAPS && (

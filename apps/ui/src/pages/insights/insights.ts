@@ -1,11 +1,10 @@
 // Prepares the report for the Insights screen.
 import type { EscalationDay, Insights, Suggestion } from '@tocsin/api/report';
 import type { Schedule } from '@tocsin/api/receivers';
+import { sumBy } from '@tocsin/common/collections';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { formatDateTimeInput, parseDateTimeInput, type Zone } from '../../time/format-time';
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
+import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
+import { formatDateTimeInput, parseDateTimeInput, toIsoTime, type Zone } from '../../time/format-time';
 
 /** What a longer `for` would have done. */
 export type Replay = Suggestion['replays'][number];
@@ -22,7 +21,7 @@ export function listDates(fromMs: number, toMs: number, zone: Zone): string[] {
   const toDayMs = (ms: number): number => Date.parse(formatDateTimeInput(ms, zone).slice(0, 10));
   const firstMs = toDayMs(fromMs);
   const length = (toDayMs(toMs) - firstMs) / DAY_MS + 1;
-  return Array.from({ length }, (_, day) => new Date(firstMs + day * DAY_MS).toISOString().slice(0, 10));
+  return Array.from({ length }, (_, day) => toIsoTime(firstMs + day * DAY_MS).slice(0, 10));
 }
 
 /** Returns the dates on which the nights of a period begin. A night lasts from 22:00 to 08:00. */
@@ -60,7 +59,7 @@ export function listNightRows(
 
 /** Returns the number of escalations on these days. */
 export function countEscalations(days: readonly EscalationDay[]): number {
-  return days.reduce((sum, { atNight, byDay }) => sum + atNight + byDay, 0);
+  return sumBy(days, ({ atNight, byDay }) => atNight + byDay);
 }
 
 /**

@@ -1,10 +1,10 @@
 import type { Report } from '@tocsin/api/report';
+import { sumBy } from '@tocsin/common/collections';
+import { DAY_MS } from '@tocsin/common/time/units';
 import { Card, Cell, HeadingRow, Item, LimitedRows, Row, Rows } from '../../components/card';
 import { plural } from '../../components/texts';
 import { formatShortDuration } from '../../time/format-time';
 import classes from './insights.module.css';
-
-const DAY_MS = 86_400_000;
 
 /** The number of alerts that are shown at first. */
 const ALERT_LIMIT = 5;
@@ -17,7 +17,7 @@ const TITLES = { pages: 'Pages', notifications: 'Notifications' };
 /** Renders the four numbers that sum up the period. */
 export function Figures({ report: { from, to, counts, total, people } }: { report: Report }) {
   const days = Math.max(1, (Date.parse(to) - Date.parse(from)) / DAY_MS);
-  const nights = people.reduce((sum, { nightsInterrupted }) => sum + nightsInterrupted, 0);
+  const nights = sumBy(people, ({ nightsInterrupted }) => nightsInterrupted);
   const interrupted = people.filter(({ nightsInterrupted }) => nightsInterrupted > 0).length;
   const who = counts === 'pages' ? (interrupted === 1 ? 'person' : 'people') : plural(interrupted, 'receiver');
   const autoResolved = `${Math.round((100 * total.autoResolved) / total.escalations)}%`;

@@ -1,11 +1,13 @@
 import type { Schedules } from '@tocsin/api/receivers';
 import type { Insights } from '@tocsin/api/report';
+import { formatCount } from '@tocsin/common/format-count';
 import { type CSSProperties, Fragment } from 'react';
 import { useApi } from '../../api/request.client';
 import { useSettings } from '../../browser/local-storage.client';
 import { Card } from '../../components/card';
 import { getPersonColor, Person, usePeople } from '../../components/person';
 import { plural } from '../../components/texts';
+import { toIsoTime } from '../../time/format-time';
 import { formatDate, listNightDates, listNightRows } from './insights';
 import classes from './insights.module.css';
 
@@ -23,7 +25,7 @@ export function NightsCard({ insights, period: { fromMs, toMs }, showsShifts }: 
   const people = usePeople();
   const { counts } = insights;
   const hasShifts = showsShifts && counts === 'pages';
-  const path = `tocsin/v1/schedules?from=${new Date(fromMs).toISOString()}&weeks=5`;
+  const path = `tocsin/v1/schedules?from=${toIsoTime(fromMs)}&weeks=5`;
   const { data } = useApi<Schedules>(path, { enabled: hasShifts });
   const dates = listNightDates(fromMs, toMs, zone);
   const rows = listNightRows(insights, hasShifts ? (data?.schedules ?? []) : [], dates, zone);
@@ -39,7 +41,7 @@ export function NightsCard({ insights, period: { fromMs, toMs }, showsShifts }: 
               {nights.map(({ date, pages, wasOnCall }) => (
                 <i
                   key={date}
-                  title={`Night of ${formatDate(date)}: ${pages} ${plural(pages, counts.slice(0, -1))}`}
+                  title={`Night of ${formatDate(date)}: ${formatCount(pages, counts.slice(0, -1))}`}
                   data-on-call={wasOnCall}
                   data-pages={pages > 99 ? '99' : pages || undefined}
                 />

@@ -1,5 +1,6 @@
 import { Button } from '@mantine/core';
 import type { EscalationDay, Insights, Suggestion } from '@tocsin/api/report';
+import { formatCount } from '@tocsin/common/format-count';
 import { type CSSProperties, useState } from 'react';
 import { formatAddress } from '../../browser/address';
 import { useSettings } from '../../browser/local-storage.client';
@@ -8,7 +9,6 @@ import { Card, Item, Row, Rows } from '../../components/card';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { ChevronIcon, IdeaIcon } from '../../components/icons';
 import { ButtonRow, Panel, PanelSection } from '../../components/screen';
-import { plural } from '../../components/texts';
 import { Mark } from '../../components/tones';
 import { chooseReplay, countEscalations, describeChange, listDates, type Replay, type RuleChange } from './insights';
 import classes from './insights.module.css';
@@ -23,8 +23,6 @@ interface Props {
   /** In epoch ms. */
   readonly period: { readonly fromMs: number; readonly toMs: number };
 }
-
-const formatCount = (count: number, noun: string): string => `${count} ${plural(count, noun)}`;
 
 function describeProposal({ alertname, keepFiringFor }: Suggestion, replay: Replay | null): string {
   if (replay === null) return `Keep ${alertname} firing for ${keepFiringFor}`;

@@ -1,13 +1,13 @@
 import type { Escalations } from '@tocsin/api/receivers';
+import { readAlertName } from '@tocsin/labels/label-set';
 import { useMemo } from 'react';
 import { useApi } from '../../api/request.client';
 import { formatAlertAddress } from '../../browser/address';
-import { Card, Item, LimitedRows, Row, Rows } from '../../components/card';
+import { Card, Item, LimitedList, Row } from '../../components/card';
 import { AcknowledgeIcon, PagerIcon } from '../../components/icons';
 import { NotLoaded } from '../../components/states';
 import { Mark } from '../../components/tones';
 import { formatFilterAddress } from '../../filter/filter-params';
-import { getLabel } from '../../live/alert-properties';
 import { useLive } from '../../live/use-live';
 import { ClockTime } from '../../time/times';
 import { type ActiveEscalation, listActiveEscalations } from './on-call';
@@ -29,23 +29,19 @@ export function ActiveEscalations() {
   if (active.length === 0) return null;
   return (
     <Card title="Active escalations" footer={data?.more ? `${data.more} more groups are not shown.` : undefined}>
-      <Rows>
-        <LimitedRows entries={active} limit={4}>
-          {(escalation) => <EscalationRow key={escalation.group.id} {...escalation} />}
-        </LimitedRows>
-      </Rows>
+      <LimitedList entries={active} limit={4}>
+        {(escalation) => <EscalationRow key={escalation.group.id} {...escalation} />}
+      </LimitedList>
     </Card>
   );
 }
 
 function EscalationRow({ group: { labels, receiver }, summary, alerts, people }: ActiveEscalation) {
-  const names = new Set(alerts.map((alert) => getLabel(alert.labels, 'alertname')));
+  const names = new Set(alerts.map((alert) => readAlertName(alert.labels)));
   const places = Object.values(labels).filter((value) => !names.has(value));
   const only = alerts.length === 1 ? alerts[0] : undefined;
   const isAcknowledged = people.length > 0;
-  const progress = summary.map((part, at) =>
-    typeof part === 'string' ? part : <ClockTime key={at} ms={Date.parse(part.time)} />,
-  );
+  const progress = summary.map((part, at) => (typeof part === 'string' ? part : <ClockTime key={at} at={part.time} />));
   return (
     <Row>
       <Item

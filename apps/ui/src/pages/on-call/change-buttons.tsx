@@ -1,22 +1,23 @@
 import { Button, NativeSelect } from '@mantine/core';
+import { useInputState } from '@mantine/hooks';
+import { DAY_MS } from '@tocsin/common/time/units';
 import { useState } from 'react';
 import { rememberUserName, useSettings } from '../../browser/local-storage.client';
 import { Dialog } from '../../components/dialog';
 import { usePeople } from '../../components/person';
 import { formatDateTimeInput, parseDateTimeInput } from '../../time/format-time';
 import { TimeField } from '../../components/time-field';
-import { isShiftOf, type Shift } from './on-call';
+import { isShiftOf, type ShiftsBySchedule } from './on-call';
 import { OverrideDialog } from './override-dialog';
 import { toRequestPeriod } from './overrides';
 import { useOwnName } from './overrides.client';
 import { useSelectShift } from './shift-actions';
 
-const DAY_MS = 86_400_000;
 const NO_PERSON = { value: '', label: 'Select a person' };
 
 interface DialogProps {
   /** The shifts of each schedule. */
-  readonly schedules: readonly (readonly Shift[])[];
+  readonly schedules: ShiftsBySchedule;
   readonly onClose: () => void;
 }
 
@@ -73,8 +74,8 @@ function AddOverrideDialog({ schedules, onClose }: DialogProps) {
   const me = useOwnName();
   const [nowMs] = useState(Date.now);
   const names = schedules.flatMap(([first]) => first?.schedule ?? []);
-  const [schedule, setSchedule] = useState(names[0] ?? '');
-  const [person, setPerson] = useState('');
+  const [schedule, setSchedule] = useInputState(names[0] ?? '');
+  const [person, setPerson] = useInputState('');
   const [from, setFrom] = useState(formatDateTimeInput(nowMs, zone));
   const [until, setUntil] = useState(formatDateTimeInput(nowMs + DAY_MS, zone));
   const fromMs = parseDateTimeInput(from, zone);
@@ -93,17 +94,12 @@ function AddOverrideDialog({ schedules, onClose }: DialogProps) {
       submitText="Add override"
       onClose={onClose}
     >
-      <NativeSelect
-        label="Schedule"
-        data={names}
-        value={schedule}
-        onChange={(event) => setSchedule(event.currentTarget.value)}
-      />
+      <NativeSelect label="Schedule" data={names} value={schedule} onChange={setSchedule} />
       <NativeSelect
         label={me === '' ? 'Your name' : 'Who is on call'}
         data={[NO_PERSON, ...people]}
         value={person}
-        onChange={(event) => setPerson(event.currentTarget.value)}
+        onChange={setPerson}
       />
       <TimeField label="Start" value={from} onChange={setFrom} />
       <TimeField label="End" value={until} onChange={setUntil} />

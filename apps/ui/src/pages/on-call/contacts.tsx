@@ -1,16 +1,16 @@
 import { useSettings } from '../../browser/local-storage.client';
-import { Card, Cell, Item, LimitedRows, Row, Rows } from '../../components/card';
+import { Card, Cell, Item, LimitedList, Row } from '../../components/card';
 import { Avatar } from '../../components/person';
 import { ContactStatus, formatReceiverAddress } from '../../receivers/receiver-parts';
 import { isFailing, type ReceiverStatus } from '../../receivers/receiver-status';
 import { formatDayAndTime } from '../../time/days';
 import { useNow } from '../../time/times';
-import type { Shift } from './on-call';
+import type { ShiftsBySchedule } from './on-call';
 import classes from './on-call.module.css';
 
 interface Props {
   readonly people: readonly ReceiverStatus[];
-  readonly schedules: readonly (readonly Shift[])[];
+  readonly schedules: ShiftsBySchedule;
 }
 
 /** Lists each person's contact methods: people with a failing one first, then in the order of their next shifts. */
@@ -31,27 +31,25 @@ export function Contacts({ people, schedules }: Props) {
   };
   return (
     <Card title="Contact methods" note="With the last delivery or failure. Select a person to send a test.">
-      <Rows columns="minmax(0, 1fr) minmax(0, 1.3fr)" isTight>
-        <LimitedRows entries={entries} limit={12}>
-          {({ person: { name, integrations }, nextMs }) => (
-            <Row key={name}>
-              <Item
-                lead={<Avatar name={name} />}
-                title={name}
-                note={describeDuty(nextMs)}
-                href={formatReceiverAddress(name)}
-              />
-              <Cell isBelow>
-                <div className={classes.contacts}>
-                  {integrations.map((integration) => (
-                    <ContactStatus key={integration.integration} integration={integration} />
-                  ))}
-                </div>
-              </Cell>
-            </Row>
-          )}
-        </LimitedRows>
-      </Rows>
+      <LimitedList columns="minmax(0, 1fr) minmax(0, 1.3fr)" isTight entries={entries} limit={12}>
+        {({ person: { name, integrations }, nextMs }) => (
+          <Row key={name}>
+            <Item
+              lead={<Avatar name={name} />}
+              title={name}
+              note={describeDuty(nextMs)}
+              href={formatReceiverAddress(name)}
+            />
+            <Cell isBelow>
+              <div className={classes.contacts}>
+                {integrations.map((integration) => (
+                  <ContactStatus key={integration.integration} integration={integration} />
+                ))}
+              </div>
+            </Cell>
+          </Row>
+        )}
+      </LimitedList>
     </Card>
   );
 }

@@ -1,6 +1,7 @@
 import { ActionIcon, Button } from '@mantine/core';
 import { keepPreviousData } from '@tanstack/react-query';
 import type { CalendarLink, People, Schedules } from '@tocsin/api/receivers';
+import { formatCount } from '@tocsin/common/format-count';
 import { useState } from 'react';
 import { useAccess } from '../../access/use-access';
 import { apiUrl, useApi } from '../../api/request.client';
@@ -10,7 +11,6 @@ import { BackIcon, ChevronIcon } from '../../components/icons';
 import { PEOPLE_PATH } from '../../components/person';
 import { Panel, Screen } from '../../components/screen';
 import { EmptyState, NotLoaded, StaleDataWarning } from '../../components/states';
-import { plural } from '../../components/texts';
 import { useLive } from '../../live/use-live';
 import { isUnreachable } from '../../receivers/receiver-status';
 import { useReceiverStatuses } from '../../receivers/receivers.client';
@@ -18,7 +18,7 @@ import { useNow } from '../../time/times';
 import { ActiveEscalations, useEscalations } from './active-escalations';
 import { ChangeButtons } from './change-buttons';
 import { Contacts } from './contacts';
-import { isShiftOf, listShifts, type Shift } from './on-call';
+import { isShiftOf, listShifts, type ShiftsBySchedule } from './on-call';
 import { useOverrides, useOwnName } from './overrides.client';
 import { ShiftActions } from './shift-actions';
 import { ShiftCalendar } from './shift-calendar';
@@ -109,9 +109,9 @@ function AddToCalendar({ person }: { person: string | null }) {
   );
 }
 
-function describeCoverage(schedules: readonly (readonly Shift[])[]): string {
+function describeCoverage(schedules: ShiftsBySchedule): string {
   const withGaps = schedules.filter((shifts) => shifts.some(({ person }) => person === null)).length;
-  const total = `${schedules.length} ${plural(schedules.length, 'schedule')}`;
+  const total = formatCount(schedules.length, 'schedule');
   return withGaps === 0 ? `${total}, no gaps in the next five weeks` : `${total}, ${withGaps} with gaps`;
 }
 

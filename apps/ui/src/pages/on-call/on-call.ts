@@ -1,7 +1,7 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
 import type { Escalations, Schedule } from '@tocsin/api/receivers';
 import { getInactiveReason } from '../../live/alert-properties';
-import type { Snapshot } from '../../live/snapshot';
+import type { AlertsAndGroups } from '../../live/snapshot';
 import { formatDayAndTime } from '../../time/days';
 import type { Zone } from '../../time/format-time';
 
@@ -16,6 +16,9 @@ export interface Shift {
   /** Whether a live override put the person on call. */
   readonly isOverride: boolean;
 }
+
+/** For each schedule, its shifts in order, starting with the current one. */
+export type ShiftsBySchedule = readonly (readonly Shift[])[];
 
 /** Returns the current and future shifts of a schedule, dropping any that have ended since it was fetched. */
 export function listShifts({ name: schedule, shifts, currentSince }: Schedule, nowMs: number): Shift[] {
@@ -58,10 +61,7 @@ export interface ActiveEscalation {
 }
 
 /** Joins the API's escalations with the live alerts, and lists the unacknowledged ones first. */
-export function listActiveEscalations(
-  { escalations }: Escalations,
-  live: Pick<Snapshot, 'alerts' | 'groups'>,
-): ActiveEscalation[] {
+export function listActiveEscalations({ escalations }: Escalations, live: AlertsAndGroups): ActiveEscalation[] {
   const open = escalations.flatMap(({ group: id, summary }) => {
     const group = live.groups.get(id);
     const inactivity = (alert: Alert) => getInactiveReason(alert, live.groups, [id]);

@@ -1,5 +1,6 @@
 import { Button, TextInput } from '@mantine/core';
-import { type ReactNode, type SyntheticEvent, useState } from 'react';
+import { useInputState } from '@mantine/hooks';
+import type { ReactNode, SyntheticEvent } from 'react';
 import { getErrorMessage } from '../../api/request.client';
 import { rememberUserName, useSettings } from '../../browser/local-storage.client';
 import { Dialog, useSending } from '../../components/dialog';
@@ -39,7 +40,7 @@ interface Props extends ShiftDialogProps {
 export function OverrideDialog(props: Props) {
   const { title, draft, consequence = '', submitText, onClose, children } = props;
   const me = useOwnName();
-  const [note, setNote] = useState('');
+  const [note, setNote] = useInputState('');
   const { isSending, failure, send } = useSending();
   const { add } = useOverrideChanges();
   const preview = useOverridePreview(isSending ? null : draft);
@@ -67,7 +68,7 @@ export function OverrideDialog(props: Props) {
           </Note>
         ))}
         {consequence !== '' && <Note tone="plain">{consequence}</Note>}
-        <TextInput label="Note (optional)" value={note} onChange={(event) => setNote(event.currentTarget.value)} />
+        <TextInput label="Note (optional)" value={note} onChange={setNote} />
         {problem !== '' && (
           <p className="error" role="alert">
             {problem}

@@ -4,7 +4,7 @@ import type { Override } from '@tocsin/api/overrides';
 import { useAccess } from '../../access/use-access';
 import { getErrorMessage } from '../../api/request.client';
 import { useSettings } from '../../browser/local-storage.client';
-import { Item, LimitedRows, Row, Rows } from '../../components/card';
+import { Item, LimitedList, Row } from '../../components/card';
 import { Avatar } from '../../components/person';
 import { PanelSection } from '../../components/screen';
 import { showFailure } from '../../components/toast';
@@ -19,11 +19,13 @@ export function OverrideList() {
   if (overrides.length === 0) return null;
   return (
     <PanelSection title="Overrides">
-      <Rows label="Overrides">
-        <LimitedRows entries={overrides.toSorted((a, b) => Date.parse(a.from) - Date.parse(b.from))} limit={5}>
-          {(override) => <OverrideRow key={override.id} {...override} />}
-        </LimitedRows>
-      </Rows>
+      <LimitedList
+        label="Overrides"
+        entries={overrides.toSorted((a, b) => Date.parse(a.from) - Date.parse(b.from))}
+        limit={5}
+      >
+        {(override) => <OverrideRow key={override.id} {...override} />}
+      </LimitedList>
     </PanelSection>
   );
 }

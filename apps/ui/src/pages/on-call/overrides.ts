@@ -1,5 +1,5 @@
 import type { NewOverride } from '@tocsin/api/overrides';
-import { findNextClockTimeMs, type Zone } from '../../time/format-time';
+import { findNextClockTimeMs, toIsoTime, type Zone } from '../../time/format-time';
 import type { Shift } from './on-call';
 
 /** A period in which a dialog is about to put someone on call. Times are epoch ms. */
@@ -24,7 +24,7 @@ function cutShift(shift: Shift, { person, ...period }: PlannedShift): Shift[] {
 
 /** Converts a period to the fields of a request. A period that has begun starts when the request arrives. */
 export function toRequestPeriod({ fromMs, toMs }: Pick<Shift, 'fromMs' | 'toMs'>): { from: string; until: string } {
-  return { from: new Date(Math.max(fromMs, 0)).toISOString(), until: new Date(toMs).toISOString() };
+  return { from: toIsoTime(Math.max(fromMs, 0)), until: toIsoTime(toMs) };
 }
 
 /** A request for an override, without the fields that every dialog adds. */

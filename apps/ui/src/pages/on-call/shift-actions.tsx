@@ -1,7 +1,7 @@
 import { Button } from '@mantine/core';
 import { createContext, type ReactNode, use, useState } from 'react';
 import { useAccess } from '../../access/use-access';
-import { isShiftOf, type Shift } from './on-call';
+import { isShiftOf, type Shift, type ShiftsBySchedule } from './on-call';
 import { useOwnName } from './overrides.client';
 import { SwapDialog } from './swap-dialog';
 import { TakeOverDialog } from './take-over-dialog';
@@ -15,7 +15,7 @@ export function useSelectShift(): ((shift: Shift) => void) | null {
 
 interface Props {
   /** The shifts of each schedule. */
-  readonly schedules: readonly (readonly Shift[])[];
+  readonly schedules: ShiftsBySchedule;
   readonly children: ReactNode;
 }
 

@@ -1,13 +1,14 @@
 import { NativeSelect, SegmentedControl } from '@mantine/core';
-import { useState } from 'react';
+import { useInputState } from '@mantine/hooks';
 import { useSettings } from '../../browser/local-storage.client';
 import { useIsPhone } from '../../browser/use-width';
 import { Card } from '../../components/card';
 import { getPersonColor, usePeople } from '../../components/person';
 import { Calendar, CalendarKey, type CalendarRow, type CalendarSpan, WeekCalendar } from '../../time/calendar';
 import { midnights } from '../../time/days';
+import { getTimeZoneName } from '../../time/format-time';
 import { useNow } from '../../time/times';
-import type { Shift } from './on-call';
+import type { Shift, ShiftsBySchedule } from './on-call';
 import classes from './on-call.module.css';
 import { useOwnName } from './overrides.client';
 import { useSelectShift } from './shift-actions';
@@ -19,7 +20,7 @@ const MAX_TAB_CHARACTERS = 32;
 
 interface Props {
   /** The shifts of each schedule. */
-  readonly schedules: readonly (readonly Shift[])[];
+  readonly schedules: ShiftsBySchedule;
   /** How many weeks after today the calendar starts. */
   readonly offsetWeeks: number;
 }
@@ -47,9 +48,7 @@ export function ShiftCalendar({ schedules, offsetWeeks }: Props) {
       {rows.some(hasOwnShift) && <CalendarKey kind="mine" color={getPersonColor(people, me)} text="You" />}
       {schedules.flat().some(({ isOverride }) => isOverride) && <CalendarKey kind="plain" isOverride text="Override" />}
       <CalendarKey kind="gap" text="No one on call" />
-      <span className={classes.zone}>
-        Times in {zone === 'utc' ? 'UTC' : new Intl.DateTimeFormat().resolvedOptions().timeZone}
-      </span>
+      <span className={classes.zone}>Times in {getTimeZoneName(zone)}</span>
     </>
   );
   return (
@@ -65,18 +64,18 @@ function hasOwnShift({ spans }: CalendarRow): boolean {
 
 /** Renders the schedule that the user chooses, starting with one of their own. */
 function OneSchedule({ rows, startMs }: { rows: readonly CalendarRow[]; startMs: number }) {
-  const [chosen, setChosen] = useState('');
+  const [chosen, setChosen] = useInputState('');
   const current = rows.find(({ spans }) => spans[0]?.kind === 'mine');
   const row = rows.find(({ name }) => name === chosen) ?? current ?? rows.find(hasOwnShift) ?? rows[0];
   if (row === undefined) return null;
   const names = rows.map(({ name }) => name);
-  const choice = { 'aria-label': 'Schedule', data: names, value: row.name };
+  const choice = { 'aria-label': 'Schedule', data: names, value: row.name, onChange: setChosen };
   return (
     <>
       {names.join('  ').length <= MAX_TAB_CHARACTERS ? (
-        <SegmentedControl fullWidth {...choice} onChange={setChosen} />
+        <SegmentedControl fullWidth {...choice} />
       ) : (
-        <NativeSelect {...choice} onChange={(event) => setChosen(event.currentTarget.value)} />
+        <NativeSelect {...choice} />
       )}
       <WeekCalendar row={row} startMs={startMs} days={DAYS} />
     </>

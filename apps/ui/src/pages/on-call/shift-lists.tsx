@@ -1,7 +1,7 @@
 import type { Receiver } from '@tocsin/api/receivers';
 import type { ReactNode } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
-import { Item, LimitedRows, Row, Rows } from '../../components/card';
+import { Item, LimitedList, Row, Rows } from '../../components/card';
 import { WarningIcon } from '../../components/icons';
 import { Avatar } from '../../components/person';
 import { Folded, PanelSection } from '../../components/screen';
@@ -10,7 +10,7 @@ import { Mark, StatusText } from '../../components/tones';
 import { formatReceiverAddress } from '../../receivers/receiver-parts';
 import { formatShortDuration } from '../../time/format-time';
 import { useNow } from '../../time/times';
-import { describeHandoff, formatShiftPeriod, isShiftOf, type Shift } from './on-call';
+import { describeHandoff, formatShiftPeriod, isShiftOf, type Shift, type ShiftsBySchedule } from './on-call';
 import classes from './on-call.module.css';
 import { OverrideList } from './override-list';
 import { useOwnName } from './overrides.client';
@@ -19,9 +19,6 @@ import { ShiftButton } from './shift-actions';
 /** The number of gaps or shifts to list at first. An office-hours schedule has a gap every night. */
 const MAX_LISTED = 3;
 
-/** The shifts of each schedule, starting with the current one. */
-type Schedules = readonly (readonly Shift[])[];
-
 const gapMark = (
   <Mark tone="warning">
     <WarningIcon />
@@ -29,7 +26,13 @@ const gapMark = (
 );
 
 /** Renders who is on call in each schedule, starting with the user. `unreachable` holds names of people. */
-export function OnCallNow({ schedules, unreachable }: { schedules: Schedules; unreachable: ReadonlySet<string> }) {
+export function OnCallNow({
+  schedules,
+  unreachable,
+}: {
+  schedules: ShiftsBySchedule;
+  unreachable: ReadonlySet<string>;
+}) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
   const me = useOwnName();
@@ -83,7 +86,7 @@ export function OnCallNow({ schedules, unreachable }: { schedules: Schedules; un
 }
 
 interface UpcomingShiftsProps {
-  readonly schedules: Schedules;
+  readonly schedules: ShiftsBySchedule;
   readonly receivers: readonly Receiver[];
   /** What comes first. */
   readonly children: ReactNode;
@@ -138,21 +141,19 @@ export function UpcomingShifts({ schedules, receivers, children }: UpcomingShift
       </Folded>
       {policies.length > 0 && (
         <Folded title="Escalation policies" summary={policies.map(({ name }) => name).join(', ')}>
-          <Rows>
-            <LimitedRows entries={policies} limit={20}>
-              {({ name, escalation = [] }) => (
-                <Row key={name}>
-                  <Item
-                    title={name}
-                    href={formatReceiverAddress(name)}
-                    detail={escalation
-                      .map(({ after, notify }) => `${after === '0s' ? '' : `after ${after} `}${notify.join(' and ')}`)
-                      .join(', ')}
-                  />
-                </Row>
-              )}
-            </LimitedRows>
-          </Rows>
+          <LimitedList entries={policies} limit={20}>
+            {({ name, escalation = [] }) => (
+              <Row key={name}>
+                <Item
+                  title={name}
+                  href={formatReceiverAddress(name)}
+                  detail={escalation
+                    .map(({ after, notify }) => `${after === '0s' ? '' : `after ${after} `}${notify.join(' and ')}`)
+                    .join(', ')}
+                />
+              </Row>
+            )}
+          </LimitedList>
         </Folded>
       )}
     </>
@@ -168,15 +169,13 @@ interface ShiftRowsProps {
 
 function ShiftRows({ shifts, limit, children }: ShiftRowsProps) {
   return (
-    <Rows>
-      <LimitedRows entries={shifts} limit={limit}>
-        {(shift) => (
-          <Row key={`${shift.schedule} ${shift.fromMs}`}>
-            {children(shift)}
-            <ShiftButton shift={shift} />
-          </Row>
-        )}
-      </LimitedRows>
-    </Rows>
+    <LimitedList entries={shifts} limit={limit}>
+      {(shift) => (
+        <Row key={`${shift.schedule} ${shift.fromMs}`}>
+          {children(shift)}
+          <ShiftButton shift={shift} />
+        </Row>
+      )}
+    </LimitedList>
   );
 }

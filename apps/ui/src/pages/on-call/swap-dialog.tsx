@@ -1,7 +1,9 @@
 import { NativeSelect, SegmentedControl } from '@mantine/core';
+import { useInputState } from '@mantine/hooks';
 import { useState } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
 import { Avatar, usePeople } from '../../components/person';
+import { toOptions } from '../../components/texts';
 import { formatDateTimeInput, parseDateTimeInput } from '../../time/format-time';
 import { TimeField } from '../../components/time-field';
 import { formatShiftPeriod, type Shift } from './on-call';
@@ -9,10 +11,7 @@ import { OverrideDialog, type ShiftDialogProps } from './override-dialog';
 import classes from './override-dialog.module.css';
 import { listEndChoices, listSwapChoices, type OverrideDraft, type PlannedShift, toRequestPeriod } from './overrides';
 
-const MODES = [
-  { value: 'swap', label: 'Swap' },
-  { value: 'give', label: 'Give to someone' },
-];
+const MODES = toOptions<string>({ swap: 'Swap', give: 'Give to someone' });
 
 /** Renders the dialog that trades one of the user's shifts for someone else's, or gives it away. */
 export function SwapDialog(props: ShiftDialogProps) {
@@ -24,7 +23,7 @@ export function SwapDialog(props: ShiftDialogProps) {
   const [choices] = useState(() => listSwapChoices(shifts, shift, nowMs));
   const [mode, setMode] = useState(choices.length > 0 ? 'swap' : 'give');
   const [chosenShift, setChosenShift] = useState(choices[0]);
-  const [recipient, setRecipient] = useState('');
+  const [recipient, setRecipient] = useInputState('');
   const usualEndMs = listEndChoices(shift, Math.max(shift.fromMs, nowMs), zone).at(-1)?.endMs ?? nowMs;
   const [until, setUntil] = useState(formatDateTimeInput(usualEndMs, zone));
 
@@ -54,7 +53,7 @@ export function SwapDialog(props: ShiftDialogProps) {
           label="Give to"
           data={[{ value: '', label: 'Select a person' }, ...others]}
           value={recipient}
-          onChange={(event) => setRecipient(event.currentTarget.value)}
+          onChange={setRecipient}
         />
       ) : (
         <fieldset className={classes.field}>

@@ -1,4 +1,5 @@
 import { NativeSelect, SegmentedControl } from '@mantine/core';
+import { useInputState } from '@mantine/hooks';
 import { useState } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
 import { usePeople } from '../../components/person';
@@ -18,7 +19,7 @@ export function TakeOverDialog(props: ShiftDialogProps) {
   const me = useOwnName();
   const people = usePeople();
   const ownPerson = people.find((name) => name.toLowerCase() === me.toLowerCase());
-  const [chosenPerson, setChosenPerson] = useState('');
+  const [chosenPerson, setChosenPerson] = useInputState('');
   const person = ownPerson ?? chosenPerson;
 
   const startMs = Math.max(shift.fromMs, nowMs);
@@ -56,7 +57,7 @@ export function TakeOverDialog(props: ShiftDialogProps) {
           label={me === '' ? 'Your name' : 'Who takes over'}
           data={[{ value: '', label: 'Select a person' }, ...people.filter((name) => name !== shift.person)]}
           value={chosenPerson}
-          onChange={(event) => setChosenPerson(event.currentTarget.value)}
+          onChange={setChosenPerson}
         />
       )}
       <div className={classes.field}>

@@ -7,11 +7,12 @@ import { formatLabelSet } from '@tocsin/labels/label-set';
 import { type ReactNode, useMemo } from 'react';
 import { param, withParams } from '../../browser/address';
 import { navigate, useAddress } from '../../browser/use-address';
-import { Card, Cell, LimitedRows, Row, Rows } from '../../components/card';
+import { Card, Cell, LimitedList, Row } from '../../components/card';
 import { SeriesLabels } from '../../components/label-list';
 import { NoEvaluator } from '../../components/no-evaluator';
 import { Screen } from '../../components/screen';
 import { EmptyState, NotLoaded, StaleDataWarning } from '../../components/states';
+import { toOptions } from '../../components/texts';
 import { useRetry } from '../../components/use-retry';
 import { DEFAULT_RANGE, parseRangeMs, RANGES, createTimeRange } from '../../graph/chart-data';
 import { LazyGraph } from '../../graph/lazy-graph';
@@ -44,10 +45,7 @@ export default function QueryPage() {
         aria-label="View"
         value={isTable ? 'table' : 'graph'}
         onChange={(view) => change({ view: view === 'graph' ? '' : view })}
-        data={[
-          { value: 'graph', label: 'Graph' },
-          { value: 'table', label: 'Table' },
-        ]}
+        data={toOptions({ graph: 'Graph', table: 'Table' })}
       />
       <TimeControls />
     </div>
@@ -111,7 +109,7 @@ function TimeControls() {
       </Button.Group>
       {!isNow && (
         <span className={classes.time}>
-          {param(params, 'view') === 'table' ? 'at' : 'until'} <ClockTime ms={endMs} seconds />
+          {param(params, 'view') === 'table' ? 'at' : 'until'} <ClockTime at={endMs} seconds />
         </span>
       )}
     </>
@@ -185,7 +183,7 @@ function QueryResult<Data extends NonNullable<MetricsResult<InstantQueryData>>>(
     <>
       {error !== null && (
         <p className={classes.warning} role="alert">
-          Not refreshed since <ClockTime ms={dataUpdatedAt} seconds />: {error.message}
+          Not refreshed since <ClockTime at={dataUpdatedAt} seconds />: {error.message}
         </p>
       )}
       {isNow && error === null && (
@@ -247,22 +245,20 @@ interface ResultRow {
 function ResultTable({ data }: { data: InstantQueryData }) {
   const rows = toRows(data).map((row, at) => ({ ...row, key: String(at) }));
   return (
-    <Rows label="Result" isTight>
-      <LimitedRows entries={rows} limit={100}>
-        {({ key, labels, samples }) => (
-          <Row key={key}>
-            <Cell>
-              <SeriesLabels labels={labels} />
-            </Cell>
-            <span className={classes.values}>
-              {samples.map(([time, value]) => (
-                <span key={time}>{samples.length === 1 ? value : `${value} @${time}`}</span>
-              ))}
-            </span>
-          </Row>
-        )}
-      </LimitedRows>
-    </Rows>
+    <LimitedList label="Result" isTight entries={rows} limit={100}>
+      {({ key, labels, samples }) => (
+        <Row key={key}>
+          <Cell>
+            <SeriesLabels labels={labels} />
+          </Cell>
+          <span className={classes.values}>
+            {samples.map(([time, value]) => (
+              <span key={time}>{samples.length === 1 ? value : `${value} @${time}`}</span>
+            ))}
+          </span>
+        </Row>
+      )}
+    </LimitedList>
   );
 }
 

@@ -2,11 +2,11 @@ import { Button } from '@mantine/core';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { FailedNotification, FailedNotifications } from '@tocsin/api/receivers';
 import { toIntegrationName } from '@tocsin/api/timeline';
+import { formatCount } from '@tocsin/common/format-count';
 import { type ReactElement, useMemo } from 'react';
 import { useAccess } from '../../access/use-access';
 import { requestChange } from '../../api/request.client';
-import { Card, LimitedRows, ProblemRow, Rows } from '../../components/card';
-import { plural } from '../../components/texts';
+import { Card, LimitedList, ProblemRow } from '../../components/card';
 import { useLive } from '../../live/use-live';
 import { describeFallback } from '../../receivers/notification-history';
 import { formatReceiverAddress } from '../../receivers/receiver-parts';
@@ -52,11 +52,9 @@ export function DeliveryProblems({ failed, receiversByName }: Props) {
   if (rows.length === 0) return null;
   return (
     <Card footer={failed?.next ? `Only the first ${MAX_FAILED} failed notifications are listed.` : undefined}>
-      <Rows label="Problems">
-        <LimitedRows entries={rows} limit={4}>
-          {(row) => row}
-        </LimitedRows>
-      </Rows>
+      <LimitedList label="Problems" entries={rows} limit={4}>
+        {(row) => row}
+      </LimitedList>
     </Card>
   );
 }
@@ -76,8 +74,8 @@ function renderFailing(receiver: ReceiverStatus, listed: ReadonlySet<string>): R
   const methods = failures.map(({ method }) => method).join(' or ');
   const detail = failures.map(({ method, waiting, at, error }) => (
     <div key={method}>
-      {method} failed at <ClockTime ms={Date.parse(at)} />
-      {waiting > 0 && `, and Tocsin is retrying ${waiting} ${plural(waiting, 'notification')}`}: {error}
+      {method} failed at <ClockTime at={at} />
+      {waiting > 0 && `, and Tocsin is retrying ${formatCount(waiting, 'notification')}`}: {error}
     </div>
   ));
   return [
@@ -103,7 +101,7 @@ function renderFallbacks({ name, integrations }: ReceiverStatus): ReactElement[]
         title={`${name} did not get your message`}
         detail={
           <>
-            {describeFallback(history.fallback)}, last at <ClockTime ms={Date.parse(at)} />: {error}
+            {describeFallback(history.fallback)}, last at <ClockTime at={at} />: {error}
           </>
         }
         href={formatReceiverAddress(name)}
@@ -138,13 +136,12 @@ function FailedRow({ notification, receiver, hasEnded }: FailedRowProps) {
   // An escalation that paged no one is also listed. It has no integration, and made no attempts.
   const { receiver: name } = toIntegrationName(integration);
   const cannotBePaged = receiver?.isPerson === true && isUnreachable(receiver);
-  const attemptsText =
-    attempts === 0 ? 'before an attempt could finish' : `after ${attempts} ${plural(attempts, 'attempt')}`;
+  const attemptsText = attempts === 0 ? 'before an attempt could finish' : `after ${formatCount(attempts, 'attempt')}`;
   const subject = Object.values(groupLabels).join(', ');
   const accessibleName = [integration, ...Object.values(groupLabels)].join(', ');
   const detail = (
     <>
-      {name === '' ? 'Failed' : `${formatIntegration(integration)} failed`} at <ClockTime ms={Date.parse(failedAt)} />
+      {name === '' ? 'Failed' : `${formatIntegration(integration)} failed`} at <ClockTime at={failedAt} />
       {name === '' ? '' : ` ${attemptsText}`}: {error}
       {mutation.error && (
         <span className="error" role="alert">

@@ -1,11 +1,10 @@
 import type { NotificationHour } from '@tocsin/api/timeline';
+import { formatCount } from '@tocsin/common/format-count';
 import { Fragment } from 'react';
-import { useSettings } from '../../browser/local-storage.client';
 import { Cell, HeadingRow, Item, LimitedRows, Row, Rows } from '../../components/card';
 import { ChevronIcon } from '../../components/icons';
 import type { Selection } from '../../components/list-controls';
 import { Avatar, Person } from '../../components/person';
-import { plural } from '../../components/texts';
 import { Mark, StatusText } from '../../components/tones';
 import {
   buildHourBars,
@@ -25,8 +24,7 @@ import {
   type ReceiverStatus,
 } from '../../receivers/receiver-status';
 import { IS_SHADOW } from '../../shadow/shadow.client';
-import { formatClockTime } from '../../time/format-time';
-import { TimeFromNow, useNow } from '../../time/times';
+import { TimeFromNow, useClockFormat, useNow } from '../../time/times';
 import type { ReceiverSection } from './receiver-sections';
 import classes from './receivers.module.css';
 
@@ -81,7 +79,7 @@ function renderLead(receiver: ReceiverStatus) {
 
 function describeReceiver(receiver: ReceiverStatus): string {
   const steps = receiver.escalation?.length ?? 0;
-  const parts = [steps === 0 ? '' : `${steps} ${plural(steps, 'step')}`, describeKinds(receiver)];
+  const parts = [steps === 0 ? '' : formatCount(steps, 'step'), describeKinds(receiver)];
   return parts.filter((part) => part !== '').join(', ') || 'Notifies no one';
 }
 
@@ -154,7 +152,7 @@ function LastDelivery({ receiver, receiversByName }: ReceiverProps) {
   if (last.outcome === 'failed') return <StatusText tone="critical">Failed</StatusText>;
   return (
     <StatusText tone="good">
-      <TimeFromNow ms={Date.parse(last.at)} isShort /> ago
+      <TimeFromNow at={last.at} isShort /> ago
     </StatusText>
   );
 }
@@ -164,7 +162,7 @@ const HOUR_WIDTH = 7;
 
 /** Charts notifications per hour. */
 function NotificationChart({ hours }: { hours: readonly NotificationHour[] }) {
-  const { zone } = useSettings();
+  const formatTime = useClockFormat();
   const nowMs = useNow(60_000);
   return (
     <svg
@@ -177,7 +175,7 @@ function NotificationChart({ hours }: { hours: readonly NotificationHour[] }) {
       <line x2="100%" y1={CHART_HEIGHT - 1} y2={CHART_HEIGHT - 1} strokeDasharray={`${HOUR_WIDTH - 2} 2`} />
       {buildHourBars(hours, nowMs).map(({ index, atMs, text, parts }) => (
         <g key={index}>
-          <title>{`${formatClockTime(atMs, nowMs, zone)}: ${text}`}</title>
+          <title>{`${formatTime(atMs)}: ${text}`}</title>
           {parts.map(({ kind, y, height }) => (
             <rect key={kind} data-kind={kind} x={index * HOUR_WIDTH} y={y} width={HOUR_WIDTH - 2} height={height} />
           ))}

@@ -12,6 +12,7 @@ import { request } from '../../api/request.client';
 import { formatAddress } from '../../browser/address';
 import { Cell, Item, Row, Rows } from '../../components/card';
 import { RouteIcon, SendIcon, WarningIcon } from '../../components/icons';
+import { LinkButton } from '../../components/link-button';
 import { Avatar } from '../../components/person';
 import { ButtonRow, Panel, PanelSection } from '../../components/screen';
 import { NotLoaded } from '../../components/states';
@@ -57,14 +58,9 @@ export function ReceiverPanel({ receiver, receiversByName, onBack }: Props) {
           </Button>
         )}
         {!isPerson && (
-          <Button
-            component="a"
-            variant="default"
-            leftSection={<RouteIcon />}
-            href={formatAddress(['routing'], [['text', name]])}
-          >
+          <LinkButton leftSection={<RouteIcon />} href={formatAddress(['routing'], [['text', name]])}>
             Show routes
-          </Button>
+          </LinkButton>
         )}
       </ButtonRow>
       <div className={classes.testResults} role="status" aria-label="Test result">
@@ -158,7 +154,7 @@ function IntegrationRow({ integration }: { integration: IntegrationStatus }) {
       {waiting > 0 && `, ${waiting} pending`}
       {pausedUntil !== null && (
         <div className="warning">
-          Rate limited until <ClockTime ms={Date.parse(pausedUntil)} seconds />
+          Rate limited until <ClockTime at={pausedUntil} seconds />
         </div>
       )}
       {lastAttempt?.outcome === 'failed' && <div className="error">{lastAttempt.error}</div>}
@@ -171,7 +167,7 @@ function IntegrationRow({ integration }: { integration: IntegrationStatus }) {
         {lastAttempt !== null && (
           <StatusText tone={lastAttempt.outcome === 'failed' ? 'critical' : 'good'}>
             {lastAttempt.outcome === 'failed' && 'Failed '}
-            <TimeFromNow ms={Date.parse(lastAttempt.at)} isShort /> ago
+            <TimeFromNow at={lastAttempt.at} isShort /> ago
           </StatusText>
         )}
       </Cell>
@@ -217,7 +213,7 @@ function NotificationRow({ event, name }: { event: TimelineEvent; name: string }
       <Item title={subject || 'All alerts'} detail={isDelivered ? way : `${way} failed: ${extractError(message)}`} />
       <Cell>
         <StatusText tone={isDelivered ? 'good' : 'critical'}>
-          <ClockTime ms={Date.parse(at)} />
+          <ClockTime at={at} />
         </StatusText>
       </Cell>
     </Row>

@@ -1,15 +1,16 @@
 import type { FailedNotifications } from '@tocsin/api/receivers';
 import type { NotificationHistory } from '@tocsin/api/timeline';
+import { sumBy } from '@tocsin/common/collections';
 import { useDeferredValue } from 'react';
 import { useAccess } from '../../access/use-access';
 import { useApi } from '../../api/request.client';
 import { param } from '../../browser/address';
-import { changeParams, useAddress } from '../../browser/use-address';
+import { useAddress } from '../../browser/use-address';
 import { Card } from '../../components/card';
 import { SearchField, useSelection } from '../../components/list-controls';
 import { Screen } from '../../components/screen';
 import { EmptyState, MissingRowWarning, NotLoaded, StaleDataWarning } from '../../components/states';
-import { plural } from '../../components/texts';
+import { formatLargeCount } from '../../components/texts';
 import { useReceiverStatuses } from '../../receivers/receivers.client';
 import { IS_SHADOW } from '../../shadow/shadow.client';
 import { ClockTime } from '../../time/times';
@@ -34,14 +35,7 @@ export default function ReceiversPage() {
   if (receivers === undefined || failedQuery.isPending || isLoading) return <NotLoaded query={query} />;
   const receiversByName = new Map(receivers.map((receiver) => [receiver.name, receiver]));
   const { selected, onBack } = selection;
-  const search = (
-    <SearchField
-      label="Search receivers"
-      placeholder="Name or integration"
-      value={param(params, 'text')}
-      onChange={(value) => changeParams({ text: value })}
-    />
-  );
+  const search = <SearchField label="Search receivers" placeholder="Name or integration" />;
   const panel = selected && (
     <ReceiverPanel key={selected.name} receiver={selected} receiversByName={receiversByName} onBack={onBack} />
   );
@@ -64,15 +58,15 @@ export default function ReceiversPage() {
 
 function Totals({ history }: { history: NotificationHistory }) {
   const hours = history.integrations.flatMap((integration) => integration.hours);
-  const failed = hours.reduce((sum, hour) => sum + hour.failed, 0);
-  const total = hours.reduce((sum, hour) => sum + hour.sent, failed);
-  const notifications = `${total.toLocaleString('en')} ${plural(total, 'notification')}`;
+  const failed = sumBy(hours, (hour) => hour.failed);
+  const total = failed + sumBy(hours, (hour) => hour.sent);
+  const notifications = formatLargeCount(total, 'notification');
   return (
     <>
       {failed === 0
         ? `${notifications} ${IS_SHADOW ? 'would have been sent' : 'delivered'}`
         : `${failed} of ${notifications} failed`}{' '}
-      since <ClockTime ms={Date.parse(history.from)} />
+      since <ClockTime at={history.from} />
     </>
   );
 }

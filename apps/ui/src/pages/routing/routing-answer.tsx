@@ -1,15 +1,16 @@
-import { Button } from '@mantine/core';
 import type { Explanation, RouteNearMiss } from '@tocsin/api/explanation';
 import type { Labels } from '@tocsin/api/labels';
 import type { Receiver } from '@tocsin/api/receivers';
 import type { Route } from '@tocsin/api/routes';
+import { formatCount } from '@tocsin/common/format-count';
+import { readAlertName } from '@tocsin/labels/label-set';
 import { type ReactNode, useMemo } from 'react';
 import { formatAddress, formatAlertAddress, timeParam } from '../../browser/address';
 import { useAddress } from '../../browser/use-address';
-import { Cell, Item, LimitedRows, Row, Rows } from '../../components/card';
+import { Cell, Item, LimitedList, Row } from '../../components/card';
+import { LinkButton } from '../../components/link-button';
 import { Fact } from '../../components/page-layout';
 import { ButtonRow, Facts, Folded, Panel, PanelSection } from '../../components/screen';
-import { plural } from '../../components/texts';
 import { Mark, Note, StatusText } from '../../components/tones';
 import { DeliveryExplanations, useExplanation } from '../../explain/explain-alert';
 import { withFilterParams } from '../../filter/filter-params';
@@ -40,7 +41,7 @@ export function AlertsToTest() {
   const formatTestAddress = useTestAddress();
   const offered = useMemo(() => {
     const oldestFirst = alerts.toSorted((a, b) => a.startsAt - b.startsAt);
-    const newestByName = new Map(oldestFirst.map((alert) => [getLabel(alert.labels, 'alertname'), alert]));
+    const newestByName = new Map(oldestFirst.map((alert) => [readAlertName(alert.labels), alert]));
     return [...newestByName.values()].sort((a, b) => b.startsAt - a.startsAt);
   }, [alerts]);
   return (
@@ -48,20 +49,18 @@ export function AlertsToTest() {
       <p className="dimmed">Enter its labels to see its receivers, and the routes that it nearly matches.</p>
       {offered.length > 0 && (
         <PanelSection title="Test a firing alert">
-          <Rows>
-            <LimitedRows entries={offered} limit={MAX_OFFERED_ALERTS}>
-              {({ fingerprint, labels, groups: ids }) => (
-                <Row key={fingerprint}>
-                  <Item
-                    title={getLabel(labels, 'alertname') || fingerprint}
-                    note={getLabel(labels, 'severity')}
-                    detail={`Goes to ${[...new Set(ids.map((id) => groups.get(id)?.receiver))].join(', ')}`}
-                    href={formatTestAddress(labels)}
-                  />
-                </Row>
-              )}
-            </LimitedRows>
-          </Rows>
+          <LimitedList entries={offered} limit={MAX_OFFERED_ALERTS}>
+            {({ fingerprint, labels, groups: ids }) => (
+              <Row key={fingerprint}>
+                <Item
+                  title={readAlertName(labels) || fingerprint}
+                  note={getLabel(labels, 'severity')}
+                  detail={`Goes to ${[...new Set(ids.map((id) => groups.get(id)?.receiver))].join(', ')}`}
+                  href={formatTestAddress(labels)}
+                />
+              </Row>
+            )}
+          </LimitedList>
         </PanelSection>
       )}
     </Panel>
@@ -99,14 +98,12 @@ export function ShortAnswer({ root }: { root: RouteNode }) {
 /** Renders the panel that says who would be notified of the tested labels, who nearly would, and when. */
 export function RoutingAnswer({ explanation, root }: { explanation: Explanation; root: RouteNode }) {
   const { receiversByName, delivering, nearMisses, names, isPageMissed } = useOutcome(root);
-  const title = `${names.length} ${plural(names.length, 'receiver')}${isPageMissed ? ', no one is paged' : ''}`;
+  const title = `${formatCount(names.length, 'receiver')}${isPageMissed ? ', no one is paged' : ''}`;
   return (
     <Panel title={title} label="Test result">
-      <Rows>
-        <LimitedRows entries={delivering} limit={10}>
-          {({ route }) => <ReceiverRow key={route.id} route={route} receiver={receiversByName.get(route.receiver)} />}
-        </LimitedRows>
-      </Rows>
+      <LimitedList entries={delivering} limit={10}>
+        {({ route }) => <ReceiverRow key={route.id} route={route} receiver={receiversByName.get(route.receiver)} />}
+      </LimitedList>
       {nearMisses.length > 0 && (
         <PanelSection title={nearMisses.length === 1 ? 'Near miss' : 'Near misses'}>
           {nearMisses.slice(0, MAX_NEAR_MISSES).map(({ route, ...nearMiss }) => (
@@ -176,9 +173,9 @@ function NearMiss({ nearMiss, explanation }: { nearMiss: RouteNearMiss; explanat
       <ActualLabel nearMiss={nearMiss} />: {reason}.
       {expected !== null && (
         <ButtonRow>
-          <Button component="a" size="xs" variant="default" href={formatTestAddress(corrected)}>
+          <LinkButton size="xs" href={formatTestAddress(corrected)}>
             Test with "{expected.name === actual.name ? expected.value : expected.name}"
-          </Button>
+          </LinkButton>
         </ButtonRow>
       )}
     </Note>
@@ -200,7 +197,7 @@ function Suppression({ explanation: { silencedBy, inhibitedBy, groups } }: { exp
   );
   const inhibited = inhibitedBy && (
     <a href={formatAlertAddress(inhibitedBy.fingerprint)}>
-      Inhibited by {getLabel(inhibitedBy.labels, 'alertname') || 'another alert'}
+      Inhibited by {readAlertName(inhibitedBy.labels) || 'another alert'}
     </a>
   );
   return (

@@ -2,18 +2,19 @@ import { Button } from '@mantine/core';
 import type { Routes, TimeInterval } from '@tocsin/api/routes';
 import { type ReactNode, useDeferredValue, useMemo, useState } from 'react';
 import { param, timeParam } from '../../browser/address';
-import { changeParams, navigate, useAddress } from '../../browser/use-address';
+import { changeParams, useAddress } from '../../browser/use-address';
 import { useIsWide } from '../../browser/use-width';
 import { Card } from '../../components/card';
 import { ClockIcon } from '../../components/icons';
 import { SearchField } from '../../components/list-controls';
 import { Screen } from '../../components/screen';
 import { NotLoaded, StaleDataWarning } from '../../components/states';
-import { plural } from '../../components/texts';
+import { formatLargeCount } from '../../components/texts';
 import { useExplanation } from '../../explain/explain-alert';
 import { FilterBar } from '../../filter/filter-bar';
-import { parseFilterParams, withFilterParams } from '../../filter/filter-params';
+import { parseFilterParams } from '../../filter/filter-params';
 import { formatTerm, isLabel, toLabels } from '../../filter/term';
+import { useFilter } from '../../filter/use-filter';
 import { useShownState } from '../../live/use-live';
 import { buildRouteNodes } from '../../routing/route-nodes';
 import { RoutePicture } from '../../routing/route-picture';
@@ -21,6 +22,7 @@ import { ROUTES_REFRESH_MS, useRoutes } from '../../routing/routes.client';
 import { countByRoute } from '../../routing/routing';
 import { Calendar, type CalendarRow } from '../../time/calendar';
 import { TimeInput } from '../../components/time-field';
+import { toIsoTime } from '../../time/format-time';
 import { useNow } from '../../time/times';
 import { AlertsToTest, RoutingAnswer, ShortAnswer } from './routing-answer';
 import classes from './routing.module.css';
@@ -57,17 +59,12 @@ function TestedRoutes({ route, timeIntervals, warning }: Routes & { warning: Rea
   const count = root.below.routes + 1;
   const isLarge = count > MAX_OPEN_ROUTES;
   const search = (isLarge || param(params, 'text') !== '') && (
-    <SearchField
-      label="Search routes"
-      placeholder="Matcher or receiver"
-      value={param(params, 'text')}
-      onChange={(value) => changeParams({ text: value })}
-    />
+    <SearchField label="Search routes" placeholder="Matcher or receiver" />
   );
   return (
     <Screen
       title="Routing"
-      state={`${count.toLocaleString('en')} ${plural(count, 'route')}. Enter labels to see where an alert would go.`}
+      state={`${formatLargeCount(count, 'route')}. Enter labels to see where an alert would go.`}
       actions={search}
       panel={explanation === null ? <AlertsToTest /> : <RoutingAnswer explanation={explanation} root={root} />}
     >
@@ -105,25 +102,23 @@ function TestedRoutes({ route, timeIntervals, warning }: Routes & { warning: Rea
 /** Renders the inputs for an alert's labels and the evaluation time, both of which are stored in the URL. */
 function AlertInput() {
   const { params } = useAddress();
-  const { terms, errors } = useMemo(() => parseFilterParams(params), [params]);
+  const { terms } = useFilter();
   const atMs = timeParam(params, 'at');
   const [isChoosingTime, setChoosingTime] = useState(atMs !== null);
   const unused = terms.filter((term) => !isLabel(term)).map(formatTerm);
   return (
     <div className={classes.alert}>
       <FilterBar
-        terms={terms}
-        onChange={(next) => navigate(['routing'], withFilterParams(params, next), { replace: true })}
         label="Labels of the alert"
         placeholder={'alertname="DiskFull", severity="critical"'}
-        errors={[...errors, ...unused.map((text) => `${text} is not a label; use the form team="storage"`)]}
+        errors={unused.map((text) => `${text} is not a label; use the form team="storage"`)}
       />
       {atMs !== null || isChoosingTime ? (
         <TimeInput
           label="Evaluate at"
           prefix="at"
           ms={atMs}
-          onChange={(ms) => changeParams({ at: ms === null ? '' : new Date(ms).toISOString() })}
+          onChange={(ms) => changeParams({ at: ms === null ? '' : toIsoTime(ms) })}
         />
       ) : (
         <Button

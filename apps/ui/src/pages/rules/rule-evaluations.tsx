@@ -1,9 +1,7 @@
 import type { RuleEvaluation, RuleEvaluations } from '@tocsin/api/rules';
 import { useApi } from '../../api/request.client';
-import { useSettings } from '../../browser/local-storage.client';
 import { Loading } from '../../components/states';
-import { formatClockTime } from '../../time/format-time';
-import { useNow } from '../../time/times';
+import { useClockFormat } from '../../time/times';
 import { formatSeconds } from './rules';
 import classes from './rules.module.css';
 
@@ -41,8 +39,7 @@ interface BarChartProps {
 }
 
 function BarChart({ title, evaluations, getValue, format }: BarChartProps) {
-  const { zone } = useSettings();
-  const nowMs = useNow(60_000);
+  const formatTime = useClockFormat();
   const max = Math.max(...evaluations.map(getValue));
   const last = evaluations.at(-1);
   return (
@@ -59,7 +56,7 @@ function BarChart({ title, evaluations, getValue, format }: BarChartProps) {
       >
         {evaluations.map((evaluation, at) => {
           const height = max === 0 ? 1 : Math.max(1, (getValue(evaluation) / max) * (CHART_HEIGHT - 2));
-          const time = formatClockTime(Date.parse(evaluation.time), nowMs, zone, true);
+          const time = formatTime(Date.parse(evaluation.time), true);
           return (
             <rect
               key={evaluation.time}

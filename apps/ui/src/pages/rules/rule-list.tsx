@@ -1,12 +1,14 @@
 import type { AlertingRule } from '@tocsin/api/rules';
-import { getOrAdd } from '@tocsin/common/collections';
+import { appendTo } from '@tocsin/common/collections';
+import { formatCount } from '@tocsin/common/format-count';
 import { Fragment, useState } from 'react';
 import { Cell, HeadingRow, Item, LimitedRows, Row, Rows } from '../../components/card';
 import { ChevronIcon, NoDataIcon } from '../../components/icons';
 import type { Selection } from '../../components/list-controls';
-import { compareTexts, plural } from '../../components/texts';
+import { compareTexts } from '../../components/texts';
 import { Badge, StatusText } from '../../components/tones';
 import type { Period } from '../../graph/chart-data';
+import { getSeverity } from '../../live/alert-properties';
 import { formatShortDuration } from '../../time/format-time';
 import { TimeFromNow, useNow } from '../../time/times';
 import { HISTORY_MS } from './firing-history.client';
@@ -17,7 +19,7 @@ import {
   formatWorstValue,
   listFiringPeriods,
 } from './rule-summary';
-import { formatSeconds, getRuleSeverity, type RuleEntry, type Sorting, sortings } from './rules';
+import { formatSeconds, type RuleEntry, type Sorting, sortings } from './rules';
 import classes from './rules.module.css';
 
 /** With more inactive rules than this, they fold into their groups. */
@@ -80,7 +82,7 @@ function RuleRows({ entries, ...context }: ListContext & { entries: readonly Rul
 /** Renders a row for each rule group, which expands to its rules. */
 function Groups({ entries, ...context }: ListContext & { entries: readonly RuleEntry[] }) {
   const entriesByGroupId = new Map<string, RuleEntry[]>();
-  for (const entry of entries) getOrAdd(entriesByGroupId, entry.group.id, () => []).push(entry);
+  for (const entry of entries) appendTo(entriesByGroupId, entry.group.id, entry);
   // The order of `entries` changes as rules are first evaluated, which must not move the groups.
   const groups = [...entriesByGroupId].sort(([, [a]], [, [b]]) =>
     compareTexts(a?.group.name ?? '', b?.group.name ?? ''),
@@ -102,7 +104,7 @@ function Group({ entries, isOnly, ...context }: ListContext & { entries: readonl
         <Item
           lead={<ChevronIcon />}
           title={entries[0]?.group.name}
-          note={`${entries.length} ${plural(entries.length, 'rule')}`}
+          note={formatCount(entries.length, 'rule')}
           isExpanded={isOpen}
           onSelect={() => setOpen(!isOpen)}
         />
@@ -119,7 +121,7 @@ function RuleRow({ entry, history, selection, sorting }: ListContext & { entry: 
   const { rule, group, status } = entry;
   const isActive = status === 'firing' || status === 'pending';
   const periods = history === null ? null : listFiringPeriods(history, rule);
-  const severity = getRuleSeverity(rule);
+  const severity = getSeverity(rule.labels);
   const bar = periods !== null && rule.type === 'alerting' && (
     <FiringBar periods={periods} sinceMs={getFiringSinceMs(rule)} severity={severity} />
   );
@@ -166,7 +168,7 @@ export function RuleState({ entry: { rule, status }, periods }: RuleStateProps) 
   if (status === 'unknown') return <span className="dimmed">Not evaluated yet</span>;
   if (rule.type === 'recording') return <span className="dimmed">Recording</span>;
   if (status === 'firing') {
-    const severity = getRuleSeverity(rule);
+    const severity = getSeverity(rule.labels);
     return (
       <Badge tone={severity === 'none' ? 'plain' : severity}>
         {rule.active?.firing.toLocaleString('en')} {severity === 'none' ? 'firing' : severity}
@@ -185,7 +187,7 @@ function LastFired({ periods }: { periods: readonly Period[] }) {
   const lastEndMs = periods.reduce((latestMs, { endMs }) => Math.max(latestMs, endMs), 0);
   return (
     <span className="dimmed">
-      Fired <TimeFromNow ms={lastEndMs} isShort /> ago
+      Fired <TimeFromNow at={lastEndMs} isShort /> ago
     </span>
   );
 }

@@ -1,9 +1,10 @@
-import { Button } from '@mantine/core';
 import type { Labels } from '@tocsin/api/labels';
 import type { AlertingRule } from '@tocsin/api/rules';
+import { readAlertName } from '@tocsin/labels/label-set';
 import { Fragment } from 'react';
 import { formatAddress } from '../../browser/address';
 import { BellIcon, BookIcon, GraphIcon, NoDataIcon } from '../../components/icons';
+import { LinkButton } from '../../components/link-button';
 import { extractExpression, toSafeUrl } from '../../components/links';
 import { Fact } from '../../components/page-layout';
 import { ButtonRow, Facts, Folded, Panel, PanelSection } from '../../components/screen';
@@ -34,7 +35,7 @@ export function RulePanel({ entry, history, onBack }: Props) {
   const { alerts: all, groups } = useShownState();
   const alerts = all.filter(
     ({ labels, generatorURL = '' }) =>
-      getLabel(labels, 'alertname') === rule.name && extractExpression(generatorURL) === rule.query,
+      readAlertName(labels) === rule.name && extractExpression(generatorURL) === rule.query,
   );
   const startMs = alerts.reduce((earliestMs, { startsAt }) => Math.min(earliestMs, startsAt), Infinity);
   const firing = alerts.length === 0 ? [] : [{ startMs, endMs: null }];
@@ -49,7 +50,7 @@ export function RulePanel({ entry, history, onBack }: Props) {
         <RuleState entry={entry} periods={history && listFiringPeriods(history, rule)} />
         {alerts.length > 0 && (
           <span>
-            Firing since <ClockTime ms={startMs} />
+            Firing since <ClockTime at={startMs} />
           </span>
         )}
       </div>
@@ -66,14 +67,9 @@ export function RulePanel({ entry, history, onBack }: Props) {
       )}
       <ButtonRow>
         {alerting === null ? (
-          <Button
-            component="a"
-            variant="default"
-            leftSection={<GraphIcon />}
-            href={formatAddress(['query'], [['expr', rule.query]])}
-          >
+          <LinkButton leftSection={<GraphIcon />} href={formatAddress(['query'], [['expr', rule.query]])}>
             Show graph
-          </Button>
+          </LinkButton>
         ) : (
           <AlertLinks rule={alerting} />
         )}
@@ -94,7 +90,7 @@ export function RulePanel({ entry, history, onBack }: Props) {
             Every {formatShortDuration(group.interval * 1_000)}
             {status !== 'unknown' && (
               <>
-                , last <TimeFromNow ms={Date.parse(rule.lastEvaluation)} /> ago in {formatSeconds(rule.evaluationTime)}
+                , last <TimeFromNow at={rule.lastEvaluation} /> ago in {formatSeconds(rule.evaluationTime)}
               </>
             )}
           </Fact>
@@ -125,25 +121,16 @@ function AlertLinks({ rule: { name, state, annotations } }: { rule: AlertingRule
   const runbookUrl = runbook.includes('{{') ? null : toSafeUrl(runbook);
   return (
     <>
-      <Button
-        component="a"
-        variant="default"
+      <LinkButton
         leftSection={<BellIcon />}
         href={formatFilterAddress(isFiring ? 'alerts' : 'explain', { alertname: name })}
       >
         {isFiring ? 'Show alerts' : 'Why is it not firing?'}
-      </Button>
+      </LinkButton>
       {runbookUrl !== null && (
-        <Button
-          component="a"
-          variant="default"
-          leftSection={<BookIcon />}
-          href={runbookUrl}
-          target="_blank"
-          rel="noreferrer"
-        >
+        <LinkButton leftSection={<BookIcon />} href={runbookUrl} target="_blank" rel="noreferrer">
           Runbook
-        </Button>
+        </LinkButton>
       )}
     </>
   );

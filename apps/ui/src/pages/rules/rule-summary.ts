@@ -1,7 +1,9 @@
 import type { MatrixSeries } from '@tocsin/api/queries';
 import type { AlertingRule, Rule } from '@tocsin/api/rules';
+import { appendTo } from '@tocsin/common/collections';
+import { formatCount } from '@tocsin/common/format-count';
+import { readAlertName } from '@tocsin/labels/label-set';
 import { findComparison } from '@tocsin/promql/condition';
-import { plural } from '../../components/texts';
 import { formatShortNumber, type Period } from '../../graph/chart-data';
 import { getLabel } from '../../live/alert-properties';
 import { formatShortDuration } from '../../time/format-time';
@@ -36,7 +38,7 @@ export function formatWorstValue({ query, active }: AlertingRule): string | null
 export function describeNoData(rule: Rule): string {
   if (rule.type !== 'alerting' || rule.noData === undefined) return '';
   const { alerts, reason } = rule.noData;
-  return `No data for ${alerts} ${plural(alerts, 'alert')}${alerts > 1 ? ', for example' : ''}: ${reason}`;
+  return `No data for ${formatCount(alerts, 'alert')}${alerts > 1 ? ', for example' : ''}: ${reason}`;
 }
 
 /** The periods in which alerts of one name and severity were firing, oldest first. */
@@ -58,8 +60,7 @@ export function toFiringHistory(series: readonly MatrixSeries[], stepMs: number)
       const continued = periods.at(-1)?.endMs === endMs - stepMs ? periods.pop() : undefined;
       periods.push({ startMs: continued?.startMs ?? endMs - stepMs, endMs });
     }
-    const name = getLabel(metric, 'alertname');
-    history.set(name, [...(history.get(name) ?? []), { severity: getLabel(metric, 'severity'), periods }]);
+    appendTo(history, readAlertName(metric), { severity: getLabel(metric, 'severity'), periods });
   }
   return history;
 }

@@ -1,14 +1,16 @@
-import { Button, NativeSelect, SegmentedControl } from '@mantine/core';
+import { NativeSelect, SegmentedControl } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
+import { sumBy } from '@tocsin/common/collections';
 import { useDeferredValue, useMemo } from 'react';
 import { choiceParam, formatAddress, param } from '../../browser/address';
 import { changeParams, useAddress } from '../../browser/use-address';
-import { Card, LimitedRows, ProblemRow, Rows } from '../../components/card';
+import { Card, LimitedList, ProblemRow } from '../../components/card';
+import { LinkButton } from '../../components/link-button';
 import { SearchField, useSelection } from '../../components/list-controls';
 import { NoEvaluator } from '../../components/no-evaluator';
 import { Screen } from '../../components/screen';
 import { EmptyState, MissingRowWarning, NotLoaded, StaleDataWarning } from '../../components/states';
-import { plural } from '../../components/texts';
+import { formatLargeCount, toOptions } from '../../components/texts';
 import { TimeFromNow } from '../../time/times';
 import { useFiringHistory } from './firing-history.client';
 import { RuleList } from './rule-list';
@@ -35,15 +37,10 @@ export default function RulesPage() {
   if (data === null) return <NoEvaluator title="Rules" purpose="show rules" />;
   const controls = (
     <>
-      <SearchField
-        label="Search rules"
-        placeholder="Name or expression"
-        value={param(params, 'text')}
-        onChange={(value) => changeParams({ text: value })}
-      />
+      <SearchField label="Search rules" placeholder="Name or expression" />
       <SegmentedControl
         aria-label="State"
-        data={Object.entries(statusFilters).map(([value, label]) => ({ value, label }))}
+        data={toOptions(statusFilters)}
         value={filter}
         onChange={(state) => changeParams({ state: state === 'all' ? '' : state })}
       />
@@ -56,7 +53,7 @@ export default function RulesPage() {
       aria-label="Sort"
       value={sorting}
       onChange={(event) => changeParams({ sort: event.currentTarget.value })}
-      data={Object.entries(sortings).map(([value, label]) => ({ value, label }))}
+      data={toOptions(sortings)}
     />
   );
   const failing = entries.filter(({ status }) => status === 'failing');
@@ -89,7 +86,7 @@ export default function RulesPage() {
 }
 
 function countFiring(entries: readonly RuleEntry[]): number {
-  return entries.reduce((sum, { rule }) => sum + (rule.type === 'alerting' ? (rule.active?.firing ?? 0) : 0), 0);
+  return sumBy(entries, ({ rule }) => (rule.type === 'alerting' ? (rule.active?.firing ?? 0) : 0));
 }
 
 function Totals({ entries }: { entries: readonly RuleEntry[] }) {
@@ -97,10 +94,10 @@ function Totals({ entries }: { entries: readonly RuleEntry[] }) {
   const evaluatedMs = Math.max(0, ...Array.from(groups, ({ lastEvaluation }) => Date.parse(lastEvaluation)));
   return (
     <>
-      {entries.length.toLocaleString('en')} {plural(entries.length, 'rule')}
+      {formatLargeCount(entries.length, 'rule')}
       {evaluatedMs > 0 && (
         <>
-          , evaluated <TimeFromNow ms={evaluatedMs} /> ago
+          , evaluated <TimeFromNow at={evaluatedMs} /> ago
         </>
       )}
     </>
@@ -115,20 +112,18 @@ interface DatasourceWarningsProps {
 function DatasourceWarnings({ warnings, onSelect }: DatasourceWarningsProps) {
   return (
     <Card>
-      <Rows label="Warnings">
-        <LimitedRows entries={warnings} limit={3}>
-          {({ text, first, count }) => (
-            <ProblemRow
-              key={text}
-              tone="warning"
-              title="Warning from the datasource"
-              note={count === 1 ? first.rule.name : `${count.toLocaleString('en')} rules`}
-              detail={text}
-              onSelect={() => onSelect(first)}
-            />
-          )}
-        </LimitedRows>
-      </Rows>
+      <LimitedList label="Warnings" entries={warnings} limit={3}>
+        {({ text, first, count }) => (
+          <ProblemRow
+            key={text}
+            tone="warning"
+            title="Warning from the datasource"
+            note={count === 1 ? first.rule.name : `${count.toLocaleString('en')} rules`}
+            detail={text}
+            onSelect={() => onSelect(first)}
+          />
+        )}
+      </LimitedList>
     </Card>
   );
 }
@@ -136,33 +131,25 @@ function DatasourceWarnings({ warnings, onSelect }: DatasourceWarningsProps) {
 function FailingRules({ entries, onSelect }: { entries: readonly RuleEntry[]; onSelect: (entry: RuleEntry) => void }) {
   return (
     <Card>
-      <Rows label="Problems">
-        <LimitedRows entries={entries} limit={4}>
-          {(entry) => {
-            const { type, name, query, lastError } = entry.rule;
-            return (
-              <ProblemRow
-                key={entry.key}
-                tone="critical"
-                title={`${name} ${type === 'alerting' ? 'cannot fire or resolve' : 'is not recorded'}`}
-                note={entry.group.name}
-                detail={`Its evaluation fails: ${lastError}`}
-                onSelect={() => onSelect(entry)}
-              >
-                <Button
-                  className="for-desktop"
-                  component="a"
-                  size="xs"
-                  variant="default"
-                  href={formatAddress(['query'], [['expr', query]])}
-                >
-                  Open query
-                </Button>
-              </ProblemRow>
-            );
-          }}
-        </LimitedRows>
-      </Rows>
+      <LimitedList label="Problems" entries={entries} limit={4}>
+        {(entry) => {
+          const { type, name, query, lastError } = entry.rule;
+          return (
+            <ProblemRow
+              key={entry.key}
+              tone="critical"
+              title={`${name} ${type === 'alerting' ? 'cannot fire or resolve' : 'is not recorded'}`}
+              note={entry.group.name}
+              detail={`Its evaluation fails: ${lastError}`}
+              onSelect={() => onSelect(entry)}
+            >
+              <LinkButton className="for-desktop" size="xs" href={formatAddress(['query'], [['expr', query]])}>
+                Open query
+              </LinkButton>
+            </ProblemRow>
+          );
+        }}
+      </LimitedList>
     </Card>
   );
 }

@@ -1,5 +1,6 @@
 import type { Labels } from '@tocsin/api/labels';
 import type { Rule, RuleGroup } from '@tocsin/api/rules';
+import { readAlertName } from '@tocsin/labels/label-set';
 import { formatAddress } from '../../browser/address';
 import { getLabel, getSeverity } from '../../live/alert-properties';
 
@@ -71,7 +72,7 @@ export function countFailingRules(alerts: readonly { readonly labels: Labels }[]
 }
 
 function isAboutFailingRule(labels: Labels): boolean {
-  return getLabel(labels, 'alertname') === 'TocsinRuleFailing';
+  return readAlertName(labels) === 'TocsinRuleFailing';
 }
 
 export function getRuleStatus(rule: Rule): RuleStatus {
@@ -80,17 +81,11 @@ export function getRuleStatus(rule: Rule): RuleStatus {
   return rule.health;
 }
 
-/** Returns the severity in a rule's labels, or `none` if there is no usual one. */
-export function getRuleSeverity({ labels }: Rule): keyof typeof severityRank {
-  const severity = getSeverity(labels);
-  return severity === 'critical' || severity === 'warning' || severity === 'info' ? severity : 'none';
-}
-
 /** Orders rules by state, and active ones by severity. Inactive rules stay together in their groups. */
 function compareUrgency(a: RuleEntry, b: RuleEntry): number {
   if (a.status !== b.status) return statusRank[a.status] - statusRank[b.status];
   if (a.status === 'ok' || a.status === 'unknown') return 0;
-  return severityRank[getRuleSeverity(a.rule)] - severityRank[getRuleSeverity(b.rule)];
+  return severityRank[getSeverity(a.rule.labels)] - severityRank[getSeverity(b.rule.labels)];
 }
 
 /** Filters and sorts rules. It searches for `text` in each rule's name, group, file, and expression. */

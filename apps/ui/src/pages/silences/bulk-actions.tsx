@@ -1,13 +1,13 @@
 import { Button } from '@mantine/core';
 import { useQueryClient } from '@tanstack/react-query';
 import type { Silence } from '@tocsin/api/silences';
+import { formatCount } from '@tocsin/common/format-count';
+import { HOUR_MS } from '@tocsin/common/time/units';
 import { useState } from 'react';
-import { plural } from '../../components/texts';
 import { expireSilence, extendSilence, type UpdateResult, updateSilences } from '../../silencing/silences.client';
 import { formatSilenceMatchers } from './silence-draft';
 import classes from './silence-list.module.css';
 
-const HOUR_MS = 3_600_000;
 const extensions = [
   ['1h', HOUR_MS],
   ['4h', 4 * HOUR_MS],
@@ -41,7 +41,7 @@ export function BulkActions({ selected, all, onSelect, onClose }: BulkActionsPro
     <div className={classes.bulkActions} role="region" aria-label="Selected silences">
       {result !== null && (
         <p role="status">
-          {countText(result.updated)} updated.
+          {formatCount(result.updated, 'silence')} updated.
           {result.failures.map(({ silence, message }) => (
             <span key={silence.id} className={classes.failure}>
               {formatSilenceMatchers(silence)}: {message}
@@ -75,7 +75,7 @@ export function BulkActions({ selected, all, onSelect, onClose }: BulkActionsPro
           )}
           {isConfirming && (
             <Button size="compact-xs" color="red" autoFocus onClick={() => void update(expireSilence)}>
-              Expire {countText(selected.length)}
+              Expire {formatCount(selected.length, 'silence')}
             </Button>
           )}
         </>
@@ -85,8 +85,4 @@ export function BulkActions({ selected, all, onSelect, onClose }: BulkActionsPro
       </Button>
     </div>
   );
-}
-
-function countText(count: number): string {
-  return `${count} ${plural(count, 'silence')}`;
 }

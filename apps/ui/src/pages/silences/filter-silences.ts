@@ -36,5 +36,5 @@ export function sortSilences(silences: readonly Silence[], state: SilenceState):
     if (state === 'pending') return Date.parse(startsAt);
     return state === 'active' ? Date.parse(endsAt) : -Date.parse(endsAt);
   };
-  return [...silences].sort((a, b) => sortKey(a) - sortKey(b) || (a.id < b.id ? -1 : 1));
+  return silences.toSorted((a, b) => sortKey(a) - sortKey(b) || (a.id < b.id ? -1 : 1));
 }

@@ -1,14 +1,9 @@
 import { getSeriesKey, hasSchedule, type Silence } from '@tocsin/api/silences';
 import { ProgressCheck } from '@tocsin/common/time/progress';
 import { parseRecurrence, type Recurrence } from '@tocsin/common/time/recurrence';
+import type { Period } from '../../graph/chart-data';
 import { getSilenceState } from './filter-silences';
 import { formatDay, WHOLE_DAY } from '../../time/days';
-
-/** A span of time, in epoch ms. */
-export interface Period {
-  readonly startMs: number;
-  readonly endMs: number;
-}
 
 export function getPeriod({ startsAt, endsAt }: Pick<Silence, 'startsAt' | 'endsAt'>): Period {
   return { startMs: Date.parse(startsAt), endMs: Date.parse(endsAt) };

@@ -1,15 +1,16 @@
 import type { Labels } from '@tocsin/api/labels';
 import { omitSchedule, type PostableSilence } from '@tocsin/api/silences';
 import { parseRecurrence } from '@tocsin/common/time/recurrence';
+import type { Failure } from '@tocsin/go/failure';
 import { toSentence } from '../../components/texts';
-import { Occurrences, type Period } from './occurrences';
+import type { Period } from '../../graph/chart-data';
+import { Occurrences } from './occurrences';
 import { getLengthMs, type Repeat, toCron, toScheduleAnnotations } from './repeat';
 import { type Draft, toPostableSilence, withoutUntilResolved } from './silence-draft';
 
 /** The series that the silence form would save. `error` is a sentence. */
 export type PlannedSeries =
-  | { readonly ok: true; readonly first: Period; readonly occurrences: Occurrences; readonly schedule: Labels }
-  | { readonly ok: false; readonly error: string };
+  { readonly ok: true; readonly first: Period; readonly occurrences: Occurrences; readonly schedule: Labels } | Failure;
 
 /**
  * Validates the form's schedule, and finds its first occurrence. A new series may begin with one that is under way. An

@@ -1,10 +1,11 @@
 import type { Alert } from '@tocsin/api/live-events';
 import { REPEAT, REPEAT_LOCATION } from '@tocsin/api/silences';
+import { formatCount } from '@tocsin/common/format-count';
 import { findCronWarning } from '@tocsin/common/time/cron-schedule';
 import { memo } from 'react';
 import { LabelList } from '../../components/label-list';
 import { Panel, PanelSection } from '../../components/screen';
-import { plural, toSentence } from '../../components/texts';
+import { toSentence } from '../../components/texts';
 import { Note } from '../../components/tones';
 import type { PlannedSeries } from './plan-series';
 import type { Preview } from './preview';
@@ -52,7 +53,7 @@ export function PreviewPanel({ filter, preview, warnings, isUntilResolved, serie
 function describeCount(alerts: readonly Alert[] | undefined, isRecurring: boolean): string {
   if (alerts === undefined) return 'Affected alerts';
   if (alerts.length === 0) return 'No firing alerts affected';
-  return `${isRecurring ? 'Matches' : 'Silences'} ${alerts.length} firing ${plural(alerts.length, 'alert')}`;
+  return `${isRecurring ? 'Matches' : 'Silences'} ${formatCount(alerts.length, 'firing alert')}`;
 }
 
 interface SeriesPreviewProps extends Pick<PreviewPanelProps, 'filter' | 'nowMs'> {

@@ -1,4 +1,5 @@
-import type { Alert, Group } from '@tocsin/api/live-events';
+import type { Alert } from '@tocsin/api/live-events';
+import { countEach } from '@tocsin/common/collections';
 import { labelValue } from '@tocsin/labels/label-set';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import {
@@ -7,6 +8,7 @@ import {
   findIneffectiveReasons,
 } from '@tocsin/labels/matchers/ineffective-reasons';
 import { getSuppression } from '../../live/alert-properties';
+import type { Groups } from '../../live/snapshot';
 
 /** What a silence would do to the alerts that are firing. */
 export interface Preview {
@@ -18,11 +20,7 @@ export interface Preview {
 }
 
 /** Returns the firing alerts that a silence with these matchers would silence, and the receivers that this affects. */
-export function previewSilence(
-  matchers: readonly Matcher[],
-  alerts: readonly Alert[],
-  groups: ReadonlyMap<string, Group>,
-): Preview {
+export function previewSilence(matchers: readonly Matcher[], alerts: readonly Alert[], groups: Groups): Preview {
   const matching = alerts.filter(({ labels }) => matchesLabels(matchers, labels));
   const countBefore = countByReceiver(alerts, groups);
   const countSilenced = countByReceiver(matching, groups);
@@ -71,13 +69,7 @@ function toSentence({ message }: IneffectiveReason): string {
 }
 
 /** Counts alerts that are not suppressed. */
-function countByReceiver(alerts: readonly Alert[], groups: ReadonlyMap<string, Group>): ReadonlyMap<string, number> {
-  const counts = new Map<string, number>();
-  for (const alert of alerts) {
-    if (getSuppression(alert, groups) !== null) continue;
-    for (const receiver of new Set(alert.groups.flatMap((id) => groups.get(id)?.receiver ?? []))) {
-      counts.set(receiver, (counts.get(receiver) ?? 0) + 1);
-    }
-  }
-  return counts;
+function countByReceiver(alerts: readonly Alert[], groups: Groups): ReadonlyMap<string, number> {
+  const listReceivers = (alert: Alert) => [...new Set(alert.groups.flatMap((id) => groups.get(id)?.receiver ?? []))];
+  return countEach(alerts.filter((alert) => getSuppression(alert, groups) === null).flatMap(listReceivers));
 }

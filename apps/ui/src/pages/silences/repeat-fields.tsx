@@ -1,19 +1,20 @@
 import { Button, NativeSelect, SegmentedControl, TextInput } from '@mantine/core';
 import { useMemo } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
+import { toOptions } from '../../components/texts';
 import { getTimeZoneName } from '../../time/format-time';
 import { TimeField, TimeInput } from '../../components/time-field';
 import { DEFAULT_REPEAT, MONDAY_FIRST, type Repeat, type Week, WEEKDAYS, WEEKS, withKind } from './repeat';
 import classes from './silence-form.module.css';
 
-const KINDS = [
-  { value: 'never', label: 'Never' },
-  { value: 'daily', label: 'Daily' },
-  { value: 'weekdays', label: 'Weekdays' },
-  { value: 'weekly', label: 'Weekly' },
-  { value: 'monthly', label: 'Monthly' },
-  { value: 'cron', label: 'Cron' },
-];
+const KINDS = toOptions<string>({
+  never: 'Never',
+  daily: 'Daily',
+  weekdays: 'Weekdays',
+  weekly: 'Weekly',
+  monthly: 'Monthly',
+  cron: 'Cron',
+});
 
 const WEEK_OPTIONS = [
   { value: '', label: 'Day of the month' },

@@ -3,7 +3,8 @@ import { REPEAT, REPEAT_LOCATION, REPEAT_UNTIL } from '@tocsin/api/silences';
 import { splitCron } from '@tocsin/common/time/cron-schedule';
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { parseTimeWithOffset } from '@tocsin/common/time/recurrence';
-import { parseDateTimeInput } from '../../time/format-time';
+import { DAY_MS, MINUTE_MS } from '@tocsin/common/time/units';
+import { parseDateTimeInput, toIsoTime } from '../../time/format-time';
 
 /** The names of the weekdays, by their number in cron. */
 export const WEEKDAYS = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday'] as const;
@@ -12,9 +13,6 @@ export const MONDAY_FIRST = [1, 2, 3, 4, 5, 6, 0] as const;
 /** The weeks of a month, by their suffix in cron's weekday field. */
 export const WEEKS = { '#1': 'first', '#2': 'second', '#3': 'third', '#4': 'fourth', L: 'last' } as const;
 export type Week = keyof typeof WEEKS;
-
-const MINUTE_MS = 60_000;
-const DAY_MS = 86_400_000;
 
 /** The schedule in the silence form. It has the fields of every kind, so that trying another kind loses no input. */
 export interface Repeat {
@@ -51,7 +49,7 @@ export const DEFAULT_REPEAT: Repeat = {
 
 const toCronDay = (weekday: number): string => (WEEKDAYS[weekday] ?? '').slice(0, 3).toLowerCase();
 const toMs = (clock: string): number => parseDateTimeInput(`1970-01-01T${clock}`, 'utc') ?? NaN;
-const toClock = (ms: number): string => new Date(ms).toISOString().slice(11, 16);
+const toClock = (ms: number): string => toIsoTime(ms).slice(11, 16);
 
 /** Returns the schedule as five cron fields, such as `0 2 * * tue`. */
 export function toCron(repeat: Repeat): string {
@@ -84,7 +82,7 @@ export function toScheduleAnnotations(repeat: Repeat): Labels {
   return {
     [REPEAT]: toCron(repeat),
     [REPEAT_LOCATION]: repeat.location,
-    ...(repeat.untilMs !== null && { [REPEAT_UNTIL]: new Date(repeat.untilMs).toISOString() }),
+    ...(repeat.untilMs !== null && { [REPEAT_UNTIL]: toIsoTime(repeat.untilMs) }),
   };
 }
 

@@ -1,13 +1,16 @@
 import { useDebouncedValue } from '@mantine/hooks';
 import { useQuery } from '@tanstack/react-query';
 import type { History } from '@tocsin/api/timeline';
+import { formatCount } from '@tocsin/common/format-count';
+import { DAY_MS } from '@tocsin/common/time/units';
 import { request } from '../../api/request.client';
-import { Cell, Item, LimitedRows, Row, Rows } from '../../components/card';
+import { Cell, Item, LimitedList, Row, Rows } from '../../components/card';
 import { ClockIcon } from '../../components/icons';
 import { PanelSection } from '../../components/screen';
-import { plural } from '../../components/texts';
+import type { Period } from '../../graph/chart-data';
+import { toIsoTime } from '../../time/format-time';
 import { TimeFromNow } from '../../time/times';
-import { formatPeriod, type Occurrences, type Period, toDayNumber } from './occurrences';
+import { formatPeriod, type Occurrences, toDayNumber } from './occurrences';
 import { sumPastAlerts } from './past-alerts';
 import { MONDAY_FIRST, WEEKDAYS } from './repeat';
 import classes from './silence-list.module.css';
@@ -33,7 +36,7 @@ export function NextTimes({ occurrences, location, nowMs }: SeriesProps) {
                   'now'
                 ) : (
                   <>
-                    in <TimeFromNow ms={period.startMs} />
+                    in <TimeFromNow at={period.startMs} />
                   </>
                 )}
               </span>
@@ -46,7 +49,6 @@ export function NextTimes({ occurrences, location, nowMs }: SeriesProps) {
 }
 
 const CALENDAR_DAYS = 21;
-const DAY_MS = 86_400_000;
 
 /** Renders three weeks from this Monday on, and marks the days on which an occurrence begins. */
 export function SeriesCalendar({ occurrences, location, nowMs }: SeriesProps) {
@@ -90,7 +92,7 @@ const MAX_INSTANCES = 4;
 /** Renders the alerts of the history that match in these periods, or nothing if there are none. */
 export function PastAlertsSection({ title, note, filter, periods }: PastAlertsProps) {
   const paths = periods.map(({ startMs, endMs }) => {
-    const query = { filter, from: new Date(startMs).toISOString(), to: new Date(endMs).toISOString() };
+    const query = { filter, from: toIsoTime(startMs), to: toIsoTime(endMs) };
     return `tocsin/v1/timeline/history?${new URLSearchParams(query)}`;
   });
   const [settled] = useDebouncedValue(paths.join(' '), TYPING_PAUSE_MS);
@@ -105,21 +107,17 @@ export function PastAlertsSection({ title, note, filter, periods }: PastAlertsPr
   if (data.length === 0) return null;
   return (
     <PanelSection title={title} action={<small>{note}</small>}>
-      <Rows label={title}>
-        <LimitedRows entries={data} limit={5}>
-          {({ name, instances, alerts, pages }) => (
-            <Row key={name}>
-              <Item
-                title={name}
-                detail={instances.slice(0, MAX_INSTANCES).join(', ') + (instances.length > MAX_INSTANCES ? ', …' : '')}
-              />
-              <Cell detail={pages > 0 && `${pages} ${plural(pages, 'page')}`}>
-                {alerts} {plural(alerts, 'alert')}
-              </Cell>
-            </Row>
-          )}
-        </LimitedRows>
-      </Rows>
+      <LimitedList label={title} entries={data} limit={5}>
+        {({ name, instances, alerts, pages }) => (
+          <Row key={name}>
+            <Item
+              title={name}
+              detail={instances.slice(0, MAX_INSTANCES).join(', ') + (instances.length > MAX_INSTANCES ? ', …' : '')}
+            />
+            <Cell detail={pages > 0 && formatCount(pages, 'page')}>{formatCount(alerts, 'alert')}</Cell>
+          </Row>
+        )}
+      </LimitedList>
     </PanelSection>
   );
 }

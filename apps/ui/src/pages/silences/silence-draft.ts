@@ -25,6 +25,7 @@ import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { proposeMatchers } from '../../access/only';
 import { param, type Params, timeParam } from '../../browser/address';
 import { buildAlternativesRegex, parseAlternatives } from '../../filter/facets';
+import { toIsoTime } from '../../time/format-time';
 import { getLengthMs, parseRepeat, type Repeat, toScheduleAnnotations } from './repeat';
 
 /** The operators that the form offers. `one of` and `none of` stand for regexes of literal alternatives, like `a|b`. */
@@ -242,8 +243,8 @@ export function toPostableSilence(draft: Draft, nowMs: number): PostableSilence 
   return {
     ...(id !== null && { id }),
     matchers: rows.map((row) => matcherToApi(matcherFromRow(row))),
-    startsAt: new Date(startsAt ?? nowMs).toISOString(),
-    endsAt: new Date(getDraftEndMs(draft, nowMs) ?? nowMs).toISOString(),
+    startsAt: toIsoTime(startsAt ?? nowMs),
+    endsAt: toIsoTime(getDraftEndMs(draft, nowMs) ?? nowMs),
     // Keep an existing author unchanged, because tools find the silences they created by the exact author string.
     createdBy: id === null ? createdBy.trim() : createdBy,
     comment: comment.trim(),
@@ -258,8 +259,8 @@ export function toLinkParams(draft: Draft): Params {
   if (repeat) return [['filter', filter], ...toRepeatParams(repeat), ['comment', comment]];
   return [
     ['filter', filter],
-    ['start', startsAt === null ? '' : new Date(startsAt).toISOString()],
-    end.kind === 'at' ? ['end', new Date(end.ms).toISOString()] : ['duration', end.text],
+    ['start', startsAt === null ? '' : toIsoTime(startsAt)],
+    end.kind === 'at' ? ['end', toIsoTime(end.ms)] : ['duration', end.text],
     ['until', isUntilResolved(draft) ? 'resolved' : ''],
     ['comment', comment],
   ];

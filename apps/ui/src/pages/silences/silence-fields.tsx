@@ -3,6 +3,7 @@ import { isUntilResolved, MAX_UNTIL_RESOLVED_MS, UNTIL_RESOLVED } from '@tocsin/
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { useMemo } from 'react';
 import { CloseIcon } from '../../components/icons';
+import { toOptions } from '../../components/texts';
 import type { LabelIndex } from '../../filter/facets';
 import { useLabelIndex } from '../../filter/filter-bar';
 import { useLive } from '../../live/use-live';
@@ -85,7 +86,7 @@ function MatcherRowFields({ row, names, index, error, onChange, onRemove }: RowP
       <NativeSelect
         aria-label="Operator"
         value={condition}
-        data={(Object.keys(conditions) as Condition[]).map((value) => ({ value, label: conditions[value] }))}
+        data={toOptions(conditions)}
         onChange={(event) => onChange(withCondition(row, event.currentTarget.value as Condition))}
       />
       {hasValueList(condition) ? (

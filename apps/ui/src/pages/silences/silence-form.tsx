@@ -9,6 +9,7 @@ import { navigate } from '../../browser/use-address';
 import { Card } from '../../components/card';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { useSending } from '../../components/dialog';
+import { LinkButton } from '../../components/link-button';
 import { usePageTitle } from '../../components/page-layout';
 import { Screen } from '../../components/screen';
 import { Note } from '../../components/tones';
@@ -188,21 +189,15 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
             )}
             {changed !== null && (
               <p className="dimmed" role="alert">
-                {changed.changedBy ?? 'Someone'} changed this silence at{' '}
-                <ClockTime ms={Date.parse(changed.updatedAt)} />.{' '}
+                {changed.changedBy ?? 'Someone'} changed this silence at <ClockTime at={changed.updatedAt} />.{' '}
                 <Button size="compact-xs" variant="default" onClick={() => startOver(createDraft())}>
                   Load their version
                 </Button>
               </p>
             )}
-            <Button
-              variant="default"
-              component="a"
-              href={formatAddress(['silences'])}
-              onClick={() => writeStored(key, null)}
-            >
+            <LinkButton href={formatAddress(['silences'])} onClick={() => writeStored(key, null)}>
               Cancel
-            </Button>
+            </LinkButton>
             <Button type="submit" loading={isSending}>
               {draft.id === null ? createText : changed === null ? 'Save' : 'Overwrite their version'}
             </Button>

@@ -10,7 +10,8 @@ import { PlusIcon } from '../../components/icons';
 import { Screen } from '../../components/screen';
 import { Loading } from '../../components/states';
 import { useLive } from '../../live/use-live';
-import { formatDateTimeInput, getTimeZoneName, parseDateTimeInput } from '../../time/format-time';
+import { midnights } from '../../time/days';
+import { getTimeZoneName } from '../../time/format-time';
 import { useNow } from '../../time/times';
 import { BulkActions } from './bulk-actions';
 import { filterSilences, type SilenceState, sortSilences } from './filter-silences';
@@ -45,7 +46,7 @@ export function SilenceList({ openId }: { openId: string }) {
     return { active, scheduled, expired, heads: findHeads(silences, nowMs) };
   }, [silences, text, nowMs, showsAllExpired]);
   const changeable = [...active, ...scheduled].filter(mayChangeSilence);
-  const todayMs = parseDateTimeInput(`${formatDateTimeInput(nowMs, zone).slice(0, 10)}T00:00`, zone) ?? nowMs;
+  const [todayMs = nowMs] = midnights(nowMs, zone, 0);
 
   const findHead = ({ id }: Silence) => heads.get(getSeriesKey(id));
   const getMatches = ({ id }: Silence): Matches => ({

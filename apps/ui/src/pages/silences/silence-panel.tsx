@@ -14,6 +14,7 @@ import { useAccess } from '../../access/use-access';
 import { getErrorMessage } from '../../api/request.client';
 import { formatAddress } from '../../browser/address';
 import { CopyTextButton } from '../../components/copy-text-button';
+import { LinkButton } from '../../components/link-button';
 import { LinkedText } from '../../components/links';
 import { Fact } from '../../components/page-layout';
 import { ButtonRow, Facts, Panel, PanelSection } from '../../components/screen';
@@ -95,20 +96,20 @@ function SilenceFacts({ silence }: { silence: Silence }) {
       {!hasSchedule(silence) && (
         <>
           <Fact name="Starts">
-            <ClockTime ms={Date.parse(startsAt)} />
+            <ClockTime at={startsAt} />
           </Fact>
           <Fact name={isUntilResolved(silence) ? 'Latest end' : 'Expires'}>
-            <ClockTime ms={Date.parse(endsAt)} />
+            <ClockTime at={endsAt} />
           </Fact>
         </>
       )}
       {!Number.isNaN(untilMs) && (
         <Fact name="Repeats until">
-          <ClockTime ms={untilMs} />
+          <ClockTime at={untilMs} />
         </Fact>
       )}
       <Fact name="Updated">
-        <ClockTime ms={Date.parse(updatedAt)} />
+        <ClockTime at={updatedAt} />
         {changedBy !== undefined && ` by ${changedBy}`}
       </Fact>
     </>
@@ -129,9 +130,7 @@ function SingleActions({ silence, state }: { silence: Silence; state: SilenceSta
       </p>
       {mayChange && (
         <ButtonRow>
-          <Button variant="default" component="a" href={formatAddress(['silences', silence.id, action.toLowerCase()])}>
-            {action}
-          </Button>
+          <LinkButton href={formatAddress(['silences', silence.id, action.toLowerCase()])}>{action}</LinkButton>
           {state !== 'expired' && (
             <ConfirmedButton
               text="Expire"
@@ -158,9 +157,9 @@ function SeriesActions({ head, isOpened }: { head: Silence; isOpened: boolean })
       </p>
       {mayChange && (
         <ButtonRow>
-          <Button variant="default" component="a" href={formatAddress(['silences', head.id, 'edit'])}>
+          <LinkButton href={formatAddress(['silences', head.id, 'edit'])}>
             {isOpened ? 'Edit' : 'Edit series'}
-          </Button>
+          </LinkButton>
           {following && (
             <Button
               variant="default"
@@ -258,19 +257,19 @@ function Expiry({ silence, state }: { silence: Silence; state: SilenceState }) {
       if (isUntilResolved(silence)) return <span>expires when resolved</span>;
       return (
         <span>
-          expires in <TimeFromNow ms={Date.parse(endsAt)} />
+          expires in <TimeFromNow at={endsAt} />
         </span>
       );
     case 'pending':
       return (
         <span>
-          starts at <ClockTime ms={Date.parse(startsAt)} />
+          starts at <ClockTime at={startsAt} />
         </span>
       );
     case 'expired':
       return (
         <span>
-          expired <TimeFromNow ms={Date.parse(endsAt)} /> ago{isExpiredByHand && ` by ${changedBy}`}
+          expired <TimeFromNow at={endsAt} /> ago{isExpiredByHand && ` by ${changedBy}`}
         </span>
       );
   }

@@ -1,16 +1,18 @@
-import { Button, Checkbox } from '@mantine/core';
+import { Checkbox } from '@mantine/core';
 import { describeAuthor, isUntilResolved, type Silence } from '@tocsin/api/silences';
+import { formatCount } from '@tocsin/common/format-count';
 import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { useMemo } from 'react';
 import { formatAddress } from '../../browser/address';
 import { Cell, Item, Row } from '../../components/card';
 import { RepeatIcon, SuppressedIcon } from '../../components/icons';
-import { plural } from '../../components/texts';
+import { LinkButton } from '../../components/link-button';
 import { Mark } from '../../components/tones';
 import { formatFilterAddress } from '../../filter/filter-params';
+import type { Period } from '../../graph/chart-data';
 import { ClockTime, TimeFromNow } from '../../time/times';
-import { getPeriod, type Period, readOccurrences } from './occurrences';
+import { getPeriod, readOccurrences } from './occurrences';
 import { describeSchedule } from './repeat';
 import { formatSilenceMatchers } from './silence-draft';
 import classes from './silence-list.module.css';
@@ -78,7 +80,7 @@ export function SilenceRow({ silence, isActive, head, todayMs, isOpen, href, sel
             <MatchSummary id={silence.id} {...matches} />
           ) : (
             <>
-              {head ? 'Next' : 'Starts'} in <TimeFromNow ms={period.startMs} />
+              {head ? 'Next' : 'Starts'} in <TimeFromNow at={period.startMs} />
             </>
           )
         }
@@ -89,12 +91,12 @@ export function SilenceRow({ silence, isActive, head, todayMs, isOpen, href, sel
             'Ends when resolved'
           ) : (
             <>
-              Ends <ClockTime ms={period.endMs} />
+              Ends <ClockTime at={period.endMs} />
             </>
           ))}
         {!isActive && !head && (
           <>
-            <ClockTime ms={period.startMs} /> to <ClockTime ms={period.endMs} />
+            <ClockTime at={period.startMs} /> to <ClockTime at={period.endMs} />
           </>
         )}
       </Cell>
@@ -105,7 +107,7 @@ export function SilenceRow({ silence, isActive, head, todayMs, isOpen, href, sel
 export function ExpiredSilenceRow({ silence, isOpen, href, lastMatch }: RowProps) {
   const detail = (
     <>
-      {describeAuthor(silence) || '(no author)'} · ended <TimeFromNow ms={Date.parse(silence.endsAt)} /> ago
+      {describeAuthor(silence) || '(no author)'} · ended <TimeFromNow at={silence.endsAt} /> ago
       {lastMatch !== null && (
         <>
           {' '}
@@ -121,15 +123,13 @@ export function ExpiredSilenceRow({ silence, isOpen, href, lastMatch }: RowProps
         detail={detail}
         href={href}
       />
-      <Button
+      <LinkButton
         size="xs"
-        variant="default"
-        component="a"
         aria-label={`Recreate ${formatSilenceMatchers(silence)}`}
         href={formatAddress(['silences', silence.id, 'recreate'])}
       >
         Recreate
-      </Button>
+      </LinkButton>
     </Row>
   );
 }
@@ -158,9 +158,7 @@ export function MatcherChips({ silence }: { silence: Silence }) {
 export function MatchSummary({ id, alertCount, lastMatch }: Matches & { id: string }) {
   if (alertCount === 0) return <LastMatch at={lastMatch} />;
   return (
-    <a href={formatFilterAddress('alerts', { '@silenced_by': id })}>
-      Silencing {alertCount} {plural(alertCount, 'alert')}
-    </a>
+    <a href={formatFilterAddress('alerts', { '@silenced_by': id })}>Silencing {formatCount(alertCount, 'alert')}</a>
   );
 }
 
@@ -169,7 +167,7 @@ function LastMatch({ at }: { at: Matches['lastMatch'] }) {
   if (at === undefined) return <span>no alerts matched</span>;
   return (
     <span>
-      last matched <TimeFromNow ms={Date.parse(at)} /> ago
+      last matched <TimeFromNow at={at} /> ago
     </span>
   );
 }

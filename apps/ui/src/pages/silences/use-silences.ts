@@ -1,4 +1,5 @@
 import type { Silence, SilenceMatches } from '@tocsin/api/silences';
+import { countEach } from '@tocsin/common/collections';
 import { useMemo } from 'react';
 import { useApi } from '../../api/request.client';
 import { useLive } from '../../live/use-live';
@@ -29,11 +30,7 @@ export function useSilences({ withOld }: { withOld: boolean }): Silences {
     for (const [id, silence] of recent) byId.set(id, silence);
     return [...byId.values()];
   }, [old, recent]);
-  const alertCounts = useMemo(() => {
-    const counts = new Map<string, number>();
-    for (const { silencedBy = [] } of alerts) for (const id of silencedBy) counts.set(id, (counts.get(id) ?? 0) + 1);
-    return counts;
-  }, [alerts]);
+  const alertCounts = useMemo(() => countEach(alerts.flatMap(({ silencedBy = [] }) => silencedBy)), [alerts]);
   return { silences, isLoading: isLoading || !isLoaded, alertCounts, lastMatches };
 }
 

@@ -1,18 +1,18 @@
+import { keepPreviousData } from '@tanstack/react-query';
 import type { AuditEntries, AuditEntry, LoginMethod } from '@tocsin/api/access';
+import { DAY_MS } from '@tocsin/common/time/units';
 import { useState } from 'react';
 import { useApi } from '../../api/request.client';
 import { formatAddress } from '../../browser/address';
-import { useSettings } from '../../browser/local-storage.client';
-import { Card, Cell, Item, LimitedRows, Row, Rows } from '../../components/card';
+import { Card, Cell, Item, LimitedList, Row } from '../../components/card';
 import { WebhookIcon } from '../../components/icons';
 import { Avatar } from '../../components/person';
 import { Mark } from '../../components/tones';
-import { formatClockTime, localizeTimes } from '../../time/format-time';
-import { ClockTime, useNow } from '../../time/times';
+import { localizeTimes } from '../../time/format-time';
+import { ClockTime, useClockFormat } from '../../time/times';
 import { describeAuditEntry } from './audit-entry';
 
 const REFRESH_MS = 10_000;
-const DAY_MS = 86_400_000;
 const FIRST_ENTRIES = 6;
 /** The maximum number of entries that the API returns. */
 const ALL_ENTRIES = 1_000;
@@ -31,7 +31,7 @@ export function AuditCard() {
   const [limit, setLimit] = useState(FIRST_ENTRIES);
   const { data, error } = useApi<AuditEntries>(`tocsin/v1/audit?limit=${limit}`, {
     refetchInterval: REFRESH_MS,
-    placeholderData: (previous) => previous,
+    placeholderData: keepPreviousData,
   });
   if (data === undefined) {
     if (error === null) return null;
@@ -60,11 +60,9 @@ export function AuditCard() {
       {entries.length === 0 ? (
         'No one has changed anything yet.'
       ) : (
-        <Rows columns="minmax(0, 1fr) 8rem auto" isTight>
-          <LimitedRows entries={[...entries.entries()]} limit={100}>
-            {([index, entry]) => <AuditRow key={index} entry={entry} />}
-          </LimitedRows>
-        </Rows>
+        <LimitedList columns="minmax(0, 1fr) 8rem auto" isTight entries={[...entries.entries()]} limit={100}>
+          {([index, entry]) => <AuditRow key={index} entry={entry} />}
+        </LimitedList>
       )}
     </Card>
   );
@@ -73,8 +71,7 @@ export function AuditCard() {
 function AuditRow({ entry }: { entry: AuditEntry }) {
   const { at, login, via, action, id } = entry;
   const { who, what } = describeAuditEntry(entry);
-  const { zone } = useSettings();
-  const nowMs = useNow(60_000);
+  const formatTime = useClockFormat();
   const isProgram = via === 'token' || via === 'basic_auth' || via === 'anonymous';
   const lead = isProgram ? (
     <Mark tone="plain">
@@ -86,13 +83,13 @@ function AuditRow({ entry }: { entry: AuditEntry }) {
   const link = action.startsWith('silence.') && id !== undefined && { href: formatAddress(['silences', id]) };
   return (
     <Row>
-      <Item lead={lead} title={who} detail={localizeTimes(what, (ms) => formatClockTime(ms, nowMs, zone))} {...link} />
+      <Item lead={lead} title={who} detail={localizeTimes(what, formatTime)} {...link} />
       <Cell>
         <span className="dimmed">{METHODS[via]}</span>
       </Cell>
       <Cell>
         <span className="dimmed">
-          <ClockTime ms={Date.parse(at)} />
+          <ClockTime at={at} />
         </span>
       </Cell>
     </Row>

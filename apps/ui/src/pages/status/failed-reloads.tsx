@@ -37,15 +37,15 @@ function FailureCard({ failed, isCluster }: { failed: readonly FailedMember[]; i
   const where = isCluster ? ` on ${role} ${[...new Set(failed.map(({ hostname }) => hostname))].join(', ')}` : '';
   const title = (
     <>
-      The last reload failed{where} at <ClockTime ms={Date.parse(at)} />
+      The last reload failed{where} at <ClockTime at={at} />
     </>
   );
   // An evaluator can start with the last valid rules, but a notifier needs valid files.
   const isRestartBlocked = role === 'notifier' && location !== undefined;
   const detail = (
     <>
-      Your changes are not in effect. The {role} still uses the configuration from{' '}
-      <ClockTime ms={Date.parse(loadedAt)} />.{isRestartBlocked && ' A restart would fail.'}
+      Your changes are not in effect. The {role} still uses the configuration from <ClockTime at={loadedAt} />.
+      {isRestartBlocked && ' A restart would fail.'}
     </>
   );
   const mark = (

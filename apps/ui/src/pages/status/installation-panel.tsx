@@ -1,6 +1,6 @@
 import type { ConfigFile, Health } from '@tocsin/api/health';
 import type { Cluster } from '@tocsin/api/status';
-import { Cell, Item, LimitedRows, Row, Rows } from '../../components/card';
+import { Cell, Item, LimitedList, Row, Rows } from '../../components/card';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { FileIcon } from '../../components/icons';
 import { Fact } from '../../components/page-layout';
@@ -31,7 +31,7 @@ export function InstallationPanel({ health, cluster, running: { status, config }
         <Fact name="API">Alertmanager {apiVersion}</Fact>
         <Fact name="Runtime">{runtime.replace(/^node/, 'Node.js ')}</Fact>
         <Fact name="Uptime">
-          <TimeFromNow ms={startMs} />, since <ClockTime ms={startMs} />
+          <TimeFromNow at={startMs} />, since <ClockTime at={startMs} />
         </Fact>
       </Facts>
       <PanelSection title="Storage">
@@ -48,11 +48,9 @@ export function InstallationPanel({ health, cluster, running: { status, config }
         </Rows>
       </PanelSection>
       <PanelSection title="Configuration files">
-        <Rows>
-          <LimitedRows entries={health.files.toSorted((a, b) => Number(b.hasError) - Number(a.hasError))} limit={8}>
-            {(file) => <FileRow key={file.path} file={file} />}
-          </LimitedRows>
-        </Rows>
+        <LimitedList entries={health.files.toSorted((a, b) => Number(b.hasError) - Number(a.hasError))} limit={8}>
+          {(file) => <FileRow key={file.path} file={file} />}
+        </LimitedList>
       </PanelSection>
       <Folded title="Running configuration" summary="without secrets">
         <p className="small-print">Defaults are filled in, so line numbers differ from your file.</p>
@@ -76,7 +74,7 @@ function StorageState({ cluster, isSaving }: { cluster: Cluster; isSaving: boole
 }
 
 function FileRow({ file: { path, summary, loadedAt, hasError } }: { file: ConfigFile }) {
-  const loaded = <ClockTime ms={Date.parse(loadedAt)} />;
+  const loaded = <ClockTime at={loadedAt} />;
   return (
     <Row>
       <Item lead={<FileIcon />} title={<span title={path}>{getFileName(path)}</span>} detail={summary} />

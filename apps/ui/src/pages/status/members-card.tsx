@@ -33,7 +33,7 @@ export function MembersCard({ members, cluster }: { members: readonly Member[]; 
                 detail={address}
               />
               <Cell>{report?.version}</Cell>
-              <Cell>{report && <TimeFromNow ms={Date.parse(report.startedAt)} isShort />}</Cell>
+              <Cell>{report && <TimeFromNow at={report.startedAt} isShort />}</Cell>
               <ConfigurationCell member={member} isDifferent={isDifferent(member)} />
             </Row>
           );
@@ -47,7 +47,7 @@ export function MembersCard({ members, cluster }: { members: readonly Member[]; 
 function ConfigurationCell({ member: { report }, isDifferent }: { member: Member; isDifferent: boolean }) {
   const loaded = report && (
     <>
-      Loaded <ClockTime ms={Date.parse(report.reload.loadedAt)} />
+      Loaded <ClockTime at={report.reload.loadedAt} />
     </>
   );
   const hasFailed = report?.reload.failure !== undefined;

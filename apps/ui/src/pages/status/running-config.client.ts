@@ -1,4 +1,4 @@
-import { useQuery } from '@tanstack/react-query';
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import type { Health } from '@tocsin/api/health';
 import type { ConfigLint, RunningConfig, Status } from '@tocsin/api/status';
 import { request } from '../../api/request.client';
@@ -26,6 +26,6 @@ export function useRunningConfig(health: Health | undefined) {
     },
     enabled: health !== undefined,
     staleTime: Infinity,
-    placeholderData: (previous) => previous,
+    placeholderData: keepPreviousData,
   });
 }

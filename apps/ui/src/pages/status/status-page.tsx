@@ -4,7 +4,7 @@ import type { Health } from '@tocsin/api/health';
 import type { AlertsQueue, Cluster, LintFinding } from '@tocsin/api/status';
 import { useAccess } from '../../access/use-access';
 import { requestChange, useApi } from '../../api/request.client';
-import { Card, LimitedRows, ProblemRow, Rows } from '../../components/card';
+import { Card, LimitedList, ProblemRow } from '../../components/card';
 import { RepeatIcon } from '../../components/icons';
 import { Fact } from '../../components/page-layout';
 import { Facts, Screen } from '../../components/screen';
@@ -72,7 +72,7 @@ function LoadedTime({ health }: { health: Health }) {
   if (loadedAt === undefined) return null;
   return (
     <>
-      Running with the configuration from <ClockTime ms={Date.parse(loadedAt)} />.
+      Running with the configuration from <ClockTime at={loadedAt} />.
     </>
   );
 }
@@ -107,22 +107,20 @@ function Warnings({ warnings, mainFile }: { warnings: readonly LintFinding[]; ma
   const nowMs = useNow(60_000);
   return (
     <Card title="Warnings" note="Settings that are valid, but probably a mistake">
-      <Rows>
-        <LimitedRows entries={warnings} limit={5}>
-          {({ file = mainFile, line, path, message }) => (
-            <ProblemRow
-              key={`${path} ${message}`}
-              tone="warning"
-              title={<span className={classes.warning}>{toSentence(reformatLocalTimes(message, nowMs))}</span>}
-              detail={
-                <>
-                  {getFileName(file)}, line {line}: <code>{path}</code>
-                </>
-              }
-            />
-          )}
-        </LimitedRows>
-      </Rows>
+      <LimitedList entries={warnings} limit={5}>
+        {({ file = mainFile, line, path, message }) => (
+          <ProblemRow
+            key={`${path} ${message}`}
+            tone="warning"
+            title={<span className={classes.warning}>{toSentence(reformatLocalTimes(message, nowMs))}</span>}
+            detail={
+              <>
+                {getFileName(file)}, line {line}: <code>{path}</code>
+              </>
+            }
+          />
+        )}
+      </LimitedList>
     </Card>
   );
 }

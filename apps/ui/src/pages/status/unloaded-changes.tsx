@@ -1,5 +1,5 @@
 import type { UnloadedChange } from '@tocsin/api/reloads';
-import { Card, LimitedRows, ProblemRow, Rows } from '../../components/card';
+import { Card, LimitedList, ProblemRow } from '../../components/card';
 import { getFileName } from '../../health/health-view';
 import { ClockTime } from '../../time/times';
 
@@ -7,11 +7,9 @@ import { ClockTime } from '../../time/times';
 export function UnloadedChanges({ changes }: { changes: readonly UnloadedChange[] }) {
   return (
     <Card title="Not reloaded" note="These changes take effect when you run tocsin reload">
-      <Rows>
-        <LimitedRows entries={changes} limit={5}>
-          {(change) => <ChangeRow key={change.file} change={change} />}
-        </LimitedRows>
-      </Rows>
+      <LimitedList entries={changes} limit={5}>
+        {(change) => <ChangeRow key={change.file} change={change} />}
+      </LimitedList>
     </Card>
   );
 }
@@ -21,7 +19,7 @@ function ChangeRow({ change: { file, change, at } }: { change: UnloadedChange })
     <>
       {getFileName(file)} was {change}
       {at !== undefined && ' at '}
-      {at !== undefined && <ClockTime ms={Date.parse(at)} />}
+      {at !== undefined && <ClockTime at={at} />}
     </>
   );
   return <ProblemRow tone="warning" title={title} detail={file} />;

@@ -1,18 +1,16 @@
-import { Button } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import type { Labels } from '@tocsin/api/labels';
 import type { ActiveTarget } from '@tocsin/api/targets';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { formatAddress } from '../../browser/address';
-import { useSettings } from '../../browser/local-storage.client';
 import { BellIcon, GraphIcon } from '../../components/icons';
+import { LinkButton } from '../../components/link-button';
 import { Fact } from '../../components/page-layout';
 import { ButtonRow, Facts, Folded, Panel, PanelSection } from '../../components/screen';
 import { Note } from '../../components/tones';
 import { formatFilterAddress } from '../../filter/filter-params';
 import { findLastSeenMs } from '../../graph/metrics.client';
-import { formatClockTime } from '../../time/format-time';
-import { currentMs, TimeFromNow, useNow } from '../../time/times';
+import { currentMs, TimeFromNow, useClockFormat } from '../../time/times';
 import { formatSeconds } from '../rules/rules';
 import { getTargetName } from './targets';
 
@@ -22,8 +20,7 @@ function formatUpSeries({ labels }: ActiveTarget): string {
 
 /** Returns a text such as `Down since 03:12`. The time comes from the `up` series, so it survives a restart. */
 export function useDownText(target: ActiveTarget): string {
-  const nowMs = useNow(60_000);
-  const { zone } = useSettings();
+  const formatTime = useClockFormat();
   const { data: upMs } = useQuery({
     queryKey: ['last up', target.labels, target.health],
     queryFn: ({ signal }) => findLastSeenMs(`${formatUpSeries(target)} == 1`, currentMs(), signal),
@@ -31,7 +28,7 @@ export function useDownText(target: ActiveTarget): string {
     gcTime: 0,
   });
   if (upMs === undefined) return 'Down';
-  return upMs === null ? 'Down, and never seen up' : `Down since ${formatClockTime(upMs, nowMs, zone)}`;
+  return upMs === null ? 'Down, and never seen up' : `Down since ${formatTime(upMs)}`;
 }
 
 /** Renders a target's last scrape, and its labels before and after relabeling. */
@@ -48,22 +45,12 @@ export function TargetPanel({ target, onBack }: { target: ActiveTarget; onBack: 
         </Note>
       )}
       <ButtonRow>
-        <Button
-          component="a"
-          variant="default"
-          leftSection={<GraphIcon />}
-          href={formatAddress(['query'], [['expr', formatUpSeries(target)]])}
-        >
+        <LinkButton leftSection={<GraphIcon />} href={formatAddress(['query'], [['expr', formatUpSeries(target)]])}>
           Show when it was up
-        </Button>
-        <Button
-          component="a"
-          variant="default"
-          leftSection={<BellIcon />}
-          href={formatFilterAddress('alerts', { instance: name })}
-        >
+        </LinkButton>
+        <LinkButton leftSection={<BellIcon />} href={formatFilterAddress('alerts', { instance: name })}>
           Show alerts
-        </Button>
+        </LinkButton>
       </ButtonRow>
       <PanelSection title="Scrape">
         <Facts>
@@ -75,7 +62,7 @@ export function TargetPanel({ target, onBack }: { target: ActiveTarget; onBack: 
               'None yet'
             ) : (
               <>
-                <TimeFromNow ms={Date.parse(lastScrape)} /> ago, took {formatSeconds(target.lastScrapeDuration)}
+                <TimeFromNow at={lastScrape} /> ago, took {formatSeconds(target.lastScrapeDuration)}
               </>
             )}
           </Fact>

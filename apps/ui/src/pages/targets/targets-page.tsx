@@ -6,11 +6,12 @@ import { Fragment, useDeferredValue, useMemo } from 'react';
 import { useApi } from '../../api/request.client';
 import { choiceParam, param } from '../../browser/address';
 import { changeParams, useAddress } from '../../browser/use-address';
-import { Card, Cell, HeadingRow, Item, LimitedRows, ProblemRow, Row, Rows } from '../../components/card';
+import { Card, Cell, HeadingRow, Item, LimitedList, LimitedRows, ProblemRow, Row, Rows } from '../../components/card';
 import { SearchField, type Selection, useSelection } from '../../components/list-controls';
 import { NoEvaluator } from '../../components/no-evaluator';
 import { Screen } from '../../components/screen';
 import { EmptyState, MissingRowWarning, NotLoaded, StaleDataWarning } from '../../components/states';
+import { toOptions } from '../../components/texts';
 import { StatusText } from '../../components/tones';
 import { useLastPushes } from '../../graph/metrics.client';
 import { TimeFromNow, useNow } from '../../time/times';
@@ -45,15 +46,10 @@ export default function TargetsPage() {
   const { selected, select, onBack } = selection;
   const controls = (
     <>
-      <SearchField
-        label="Search targets"
-        placeholder="Job, URL, or label"
-        value={param(params, 'text')}
-        onChange={(value) => changeParams({ text: value })}
-      />
+      <SearchField label="Search targets" placeholder="Job, URL, or label" />
       <SegmentedControl
         aria-label="State"
-        data={Object.entries(healthFilters).map(([value, label]) => ({ value, label }))}
+        data={toOptions(healthFilters)}
         value={filter}
         onChange={(health) => changeParams({ health: health === 'all' ? '' : health })}
       />
@@ -70,17 +66,15 @@ export default function TargetsPage() {
       {selection.isMissing && <MissingRowWarning noun="target" />}
       {problems.length > 0 && (
         <Card>
-          <Rows label="Problems">
-            <LimitedRows entries={problems} limit={5}>
-              {(problem) =>
-                'lateAtMs' in problem ? (
-                  <LatePushRow key={formatLabelSet(problem.labels)} push={problem} />
-                ) : (
-                  <DownRow key={getTargetKey(problem)} target={problem} onSelect={() => select(problem)} />
-                )
-              }
-            </LimitedRows>
-          </Rows>
+          <LimitedList label="Problems" entries={problems} limit={5}>
+            {(problem) =>
+              'lateAtMs' in problem ? (
+                <LatePushRow key={formatLabelSet(problem.labels)} push={problem} />
+              ) : (
+                <DownRow key={getTargetKey(problem)} target={problem} onSelect={() => select(problem)} />
+              )
+            }
+          </LimitedList>
         </Card>
       )}
       {others.length > 0 && <Jobs targets={others} selection={selection} />}
@@ -160,7 +154,7 @@ function TargetRow({ target, selection }: { target: ActiveTarget; selection: Sel
       <Cell>
         {health === 'up' ? (
           <StatusText tone="good">
-            <TimeFromNow ms={Date.parse(lastScrape)} /> ago
+            <TimeFromNow at={lastScrape} /> ago
           </StatusText>
         ) : (
           <span className="dimmed">Not scraped yet</span>

@@ -1,4 +1,5 @@
 import type { ActiveTarget } from '@tocsin/api/targets';
+import { appendTo } from '@tocsin/common/collections';
 import { compareTexts } from '../../components/texts';
 
 export const healthFilters = { all: 'All', down: 'Down', unknown: 'Not scraped', up: 'Up' } as const;
@@ -22,11 +23,7 @@ export function filterTargets(targets: readonly ActiveTarget[], filter: HealthFi
 /** Returns each job's name with its targets, keeping their order. */
 export function groupByJob(targets: readonly ActiveTarget[]): [job: string, targets: ActiveTarget[]][] {
   const targetsByJob = new Map<string, ActiveTarget[]>();
-  for (const target of targets) {
-    const own = targetsByJob.get(target.scrapePool) ?? [];
-    own.push(target);
-    targetsByJob.set(target.scrapePool, own);
-  }
+  for (const target of targets) appendTo(targetsByJob, target.scrapePool, target);
   return [...targetsByJob];
 }
 
