@@ -52,6 +52,11 @@ export class InProcessNotifier<C extends Clock = Clock> {
     return this.backend?.kind === 'redis' && this.backend.redis.commands.status === 'ready';
   }
 
+  /** Waits until the commands that it has sent to Redis have succeeded or failed. */
+  async waitForCommands(): Promise<void> {
+    if (this.backend?.kind === 'redis') await this.backend.redis.commands.ping().catch(() => undefined);
+  }
+
   /** Starts it again on its directory, and on another Redis if there is one. */
   async resume(redis = this.redis, options: Partial<NotifierOptions> = {}): Promise<void> {
     this.redis = redis;
