@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import type { Explanation } from '@tocsin/api/explanation';
 import { anyCharacter } from '@tocsin/go/testing/any-character';
 import fc from 'fast-check';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
@@ -192,8 +193,8 @@ describe('silences', () => {
             [matching, isEqual],
             [other, !isEqual],
           ] as const) {
-            const explained = JSON.stringify(await notifier.request('POST', '/api/tocsin/v1/explain', question));
-            expect([question, explained.includes(silenceID)]).toEqual([question, isSilenced]);
+            const { silencedBy } = (await notifier.request('POST', '/api/tocsin/v1/explain', question)) as Explanation;
+            expect([question, silencedBy.some(({ id }) => id === silenceID)]).toEqual([question, isSilenced]);
           }
           await notifier.request('DELETE', `/api/v2/silence/${silenceID}`);
         },
