@@ -138,9 +138,11 @@ function pause({ startMs, step, pages }: Escalation, nowMs: number): Escalation 
  * Ends a pause, and moves the times of the steps forward by its length. Changes nothing if the escalation isn't paused.
  */
 function resume({ pausedSinceMs, ...escalation }: Escalation, nowMs: number): Escalation {
-  const { startMs, step } = escalation;
-  const pausedMs = nowMs - (pausedSinceMs ?? nowMs);
-  return { ...escalation, startMs: startMs + pausedMs, step: step && { ...step, atMs: step.atMs + pausedMs } };
+  if (pausedSinceMs === undefined) return escalation;
+  // The merge after a Redis outage can bring back a page that the pause had forgotten. It would seem to have timed out.
+  const { startMs, step, pages } = pause(escalation, pausedSinceMs);
+  const pausedMs = nowMs - pausedSinceMs;
+  return { ...escalation, startMs: startMs + pausedMs, step: step && { ...step, atMs: step.atMs + pausedMs }, pages };
 }
 
 /**
