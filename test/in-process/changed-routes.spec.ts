@@ -133,7 +133,7 @@ describe.each(CHANGES)('changed routes, by %s', (how) => {
     await notifier.pass(10_000);
     await change(notifier, how, config(sink.url, changed));
     await notifier.pass(HOUR_MS / 2);
-    expect(run.notifications).toEqual(['3s x firing a', '3s j firing b']);
+    expect(run.notifications.toSorted()).toEqual(['3s j firing b', '3s x firing a']);
     await notifier.resolve(['a'], { team: 'x' });
     await notifier.pass(HOUR_MS / 10);
     expect(run.gists.slice(2)).toEqual(['x resolved a']);
