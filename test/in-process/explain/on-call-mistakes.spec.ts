@@ -14,12 +14,16 @@ afterEach(() => started.stopAll());
 
 const NAME = { alertname: 'DiskFull', instance: 'db1' };
 
-async function play(situation: Omit<OnCallMistake, 'what' | 'summary'>, isLoaded = true): Promise<NotifierRun> {
+async function play(
+  situation: Omit<OnCallMistake, 'what' | 'summary'>,
+  isLoaded = true,
+  files?: TempDirectory,
+): Promise<NotifierRun> {
   const { routes = '', labels = { severity: 'critical' }, before = [], after = [passes('1m')] } = situation;
   const { schedules = `db: { rotations: [{ people: [alice] }] }` } = situation;
   const { policies = 'db: { steps: [{ notify: [schedule: db] }, { after: 10m, notify: [person: carol] }] }' } =
     situation;
-  const directory = await started.add(new TempDirectory());
+  const directory = files ?? (await started.add(new TempDirectory()));
   const configFile = directory.file('alertmanager.yml');
   const writeFiles = (url: string): string => {
     // Nothing listens on Erin's port.
@@ -63,6 +67,16 @@ describe('the first sentence about a firing alert', () => {
     expect(await summarize(await play({}, false))).toMatch(
       /^Firing since 12:00, but no one is paged, because Tocsin was started without --oncall.file, so \S+oncall.yml is not loaded\.$/,
     );
+  });
+
+  it.each([
+    { receiver: 'db', expected: /^Firing since 12:00, and alice was paged .*\. \S+ was edited .* not reloaded/ },
+    { receiver: 'chat', expected: /^\S+ was edited .* not reloaded.*\. Firing since 12:00, but no one is paged/ },
+  ])("leads with a file that wasn't reloaded only if no one is paged: $receiver", async ({ receiver, expected }) => {
+    const directory = await started.add(new TempDirectory());
+    const run = await play({ receiver }, true, directory);
+    directory.write('oncall.yml', '# edited');
+    expect(await summarize(run)).toMatch(expected);
   });
 
   it("doesn't mistake a rule file for an on-call file", async () => {

@@ -26,7 +26,8 @@ const MISTAKES: ReadonlySet<Hint['kind']> = new Set(['route', 'silence', 'inhibi
 
 /**
  * Chooses the first sentence of an explanation. In order of precedence, it is about a configuration that isn't in
- * effect, a problem with the alert's rule or data, or the most important hint. It ends with who is being paged.
+ * effect, a problem with the alert's rule or data, or the most important hint. It ends with who is being paged. If an
+ * escalation policy is working, that sentence comes before the one about the configuration.
  */
 export function summarize(explanation: Explanation, deliveries: readonly Delivery[]): Summary {
   const { configs, earlier, matching, nowMs } = explanation;
@@ -40,13 +41,16 @@ export function summarize(explanation: Explanation, deliveries: readonly Deliver
   const hints = [...explanation.hints, ...listDeliveryHints(deliveries)];
   hints.sort((a, b) => HINT_KINDS.indexOf(a.kind) - HINT_KINDS.indexOf(b.kind));
   const first = chooseLeadingHint(explanation, hints);
-  const state = describeState(explanation, first, describePaging(explanation));
+  const paging = describePaging(explanation);
+  const state = describeState(explanation, first, paging);
+  const isPolicyWorking = paging?.isProblem === false && explanation.groups.some(({ effect }) => effect === 'pages');
+  const lead = joinSentences(isPolicyWorking ? [state, ...stale] : [...stale, state], ' ');
   const notes = hints.filter((hint) => hint !== first && !REPEATS.has(hint.kind)).map(toSentence);
   if (earlier?.reloadedAtMs) {
     const loaded = sentence`The configuration was loaded again at ${{ atMs: earlier.reloadedAtMs }}`;
     notes.push(sentence`${loaded}, so the routes and rules may have been different.`);
   }
-  return { lead: joinSentences([...stale, state], ' '), notes: [...notes, ...warnings] };
+  return { lead, notes: [...notes, ...warnings] };
 }
 
 function chooseLeadingHint(explanation: Explanation, hints: readonly Hint[]): Hint | undefined {
