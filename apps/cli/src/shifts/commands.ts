@@ -15,8 +15,7 @@ export const SHIFT_COMMANDS: readonly Command[] = [
     name: 'oncall',
     args: '[SCHEDULE]',
     summary: 'Shows who is on call, or the shifts of a schedule.',
-    details:
-      "A TIME is written as 2026-11-01 or '2026-11-01 09:00' in the schedule's time zone, or in RFC 3339 format.",
+    details: "A date is in the schedule's time zone, and a time of day without a date is in yours.",
     sections: singleSection(
       text('from', 'TIME', 'List the shifts from this time on. Past shifts are kept for 400 days. Default: now.'),
       text('until', 'TIME', 'List the shifts up to this time. Default: four weeks from now.'),
@@ -30,7 +29,7 @@ export const SHIFT_COMMANDS: readonly Command[] = [
     args: '[SCHEDULE]',
     summary: 'Puts someone on call without editing the on-call file.',
     details:
-      "Prints the shifts that change. Without SCHEDULE, the override applies to all schedules and needs --instead-of. A TIME is written as 2027-01-08 or '2027-01-08 18:00' in the schedule's time zone (without a schedule, in yours), or in RFC 3339 format.",
+      "Prints the shifts that change. Without SCHEDULE, the override applies to all schedules and needs --instead-of. Times are in the schedule's time zone, or in yours if you name no schedule.",
     sections: singleSection(
       text('person', 'NAME', 'Who goes on call. Required.'),
       text('instead-of', 'NAME', 'Apply the override only while this person would be on call.'),
