@@ -43,29 +43,29 @@ export class ImportAlertmanagerService {
     const { storagePath } = this.options;
     // If Tocsin has used the directory without Redis, Alertmanager's files in it are out of date.
     const isOutdated = backend.kind === 'redis' && storagePath !== null && hasState(storagePath);
-    const folder = isOutdated ? null : storagePath;
+    const directory = isOutdated ? null : storagePath;
     const progress = openProgress(backend);
-    if (folder === null && !this.peers.hasPeers) return;
+    if (directory === null && !this.peers.hasPeers) return;
     try {
       const before = await progress.read();
       if (before === 'done') return;
-      const files = await loadSnapshotFiles(folder);
+      const files = await loadSnapshotFiles(directory);
       if (files.silences === null && files.nflog === null && files.faults.length === 0) {
         if (before === 'begun' || this.isUnused()) await this.importFromPeers(progress);
         return;
       }
       if (before === null && !this.isUnused()) {
-        log.warn('Alertmanager files not imported: there are alerts or silences already', { directory: folder });
+        log.warn('Alertmanager files not imported: there are alerts or silences already', { directory });
       } else {
         await progress.write('begun');
         await this.hold.start();
-        this.report(folder, await this.writer.importFiles(files));
+        this.report(directory, await this.writer.importFiles(files));
       }
       // Files that could not be opened are tried again at the next start.
       if (files.faults.length === 0) await progress.write('done');
     } catch (error) {
       log.warn('Import from Alertmanager failed; retrying at the next start', {
-        directory: folder,
+        directory,
         err: describeError(error),
       });
     }
@@ -98,12 +98,12 @@ export class ImportAlertmanagerService {
     return this.target.alertStore.alerts.size === 0 && this.target.silences.size === 0;
   }
 
-  private report(folder: string | null, { faults, ...counts }: ImportReport): void {
+  private report(directory: string | null, { faults, ...counts }: ImportReport): void {
     const { backend, log } = this.platform;
     for (const fault of faults.slice(0, MAX_LINES)) {
-      log.warn('Cannot read Alertmanager data', { directory: folder, fault });
+      log.warn('Cannot read Alertmanager data', { directory, fault });
     }
-    log.info('Imported from Alertmanager', { directory: folder, ...counts, unreadable: faults.length });
+    log.info('Imported from Alertmanager', { directory, ...counts, unreadable: faults.length });
     this.timeline.record({
       atMs: backend.clock.nowMs(),
       kind: 'system',
@@ -125,12 +125,12 @@ function openProgress(backend: Backend): StoredText {
   return createRedisText(backend.redis.commands, backend.keys.importProgress());
 }
 
-async function loadSnapshotFiles(folder: string | null): Promise<SnapshotFiles> {
+async function loadSnapshotFiles(directory: string | null): Promise<SnapshotFiles> {
   const faults: string[] = [];
   const load = async (name: string): Promise<Uint8Array | null> => {
-    if (folder === null) return null;
+    if (directory === null) return null;
     try {
-      return await readFile(join(folder, name));
+      return await readFile(join(directory, name));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') faults.push(`${name}: ${describeError(error)}`);
       return null;
