@@ -32,7 +32,7 @@ export class McpController {
   async post(@Req() { headers }: FastifyRequest, @Body() body: Buffer | undefined): Promise<Response> {
     if (!this.options.isMcpEnabled) throw new NotFoundException('MCP is disabled; start Tocsin with --web.enable-mcp');
     if (headers.origin !== undefined && !this.isOwnOrigin(headers.origin)) {
-      throw new ForbiddenException('web pages of this origin may not use MCP; add it to --web.allowed-origins');
+      throw new ForbiddenException('this origin may not use MCP; add it to --web.allowed-origins');
     }
     const text = body?.toString() ?? '';
     // A batch would count as one request toward the rate limit. The protocol has had no batches since 2025-06-18.

@@ -89,7 +89,7 @@ export function combineCallParts(parts: readonly CallPart[]): CallPart {
   };
 }
 
-/** Several routes can match an alert, so it can be in several groups. */
+/** Lists each alert once. Several routes can match an alert, so it can be in several groups. */
 function withoutDuplicates(alerts: readonly NotifiedAlert[]): NotifiedAlert[] {
   return [...new Map(alerts.map((alert) => [alert.fingerprint, alert])).values()];
 }

@@ -71,7 +71,7 @@ export class ScheduleRetryService {
       ? getCallDueMs(next, pending.alerts.filter(isNotifiedAsFiring), pending.decidedAtMs, flood)
       : getDeliveryDueMs(next, pending.decidedAtMs, flood);
     const dueMs = keepsPlace ? claim.dueMs : this.getRetryDueMs(claim.partition, next, nextAttemptMs, placeMs);
-    // A phone needs no order, because one call takes all pages that are due.
+    // The pages of a failed call are retried together, so they don't get their priority back one by one.
     const hasLostPlace = retryAtMs !== null && dueMs === retryAtMs && callRetryAtMs === undefined;
     return { next, retryAtMs, dueMs, priorityDueMs: hasLostPlace ? getDeliveryDueMs(next, nowMs, flood) : null };
   }

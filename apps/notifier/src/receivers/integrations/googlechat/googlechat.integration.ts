@@ -34,7 +34,7 @@ export async function send(config: GoogleChatConfig, attempt: HttpAttempt): Prom
 }
 
 /**
- * Returns the key of the group's thread. A first notification has no `receiverData`, so each outage starts a new
+ * Returns the key of the group's thread. A first notification has no `receiverData`, so it starts a new
  * thread. A retry computes the same key.
  */
 function getThreadKey({ receiverData, groupKey, sequence }: Notification): string {
