@@ -5,6 +5,7 @@ import { HttpServer } from '@tocsin/http/server/http-server.handler';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { FailedNotificationPage } from '../../storage/notifications/notification-log';
 import { FailedNotificationsController } from './failed-notifications.controller';
+import { FailedNotificationRequestsService } from './failed-notification-requests.service';
 import { FailedNotificationsService } from './failed-notifications.service';
 
 const page: FailedNotificationPage = {
@@ -54,6 +55,7 @@ const service: Pick<FailedNotificationsService, 'list' | 'retry' | 'retryReceive
 @Module({
   controllers: [FailedNotificationsController],
   providers: [
+    FailedNotificationRequestsService,
     { provide: AuditLog, useValue: NO_AUDIT_LOG },
     { provide: FailedNotificationsService, useValue: service },
   ],

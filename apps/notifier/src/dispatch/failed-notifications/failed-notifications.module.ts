@@ -1,12 +1,13 @@
 import { Module } from '@nestjs/common';
 import { TimelineModule } from '../../storage/timeline/timeline.module';
 import { FailedNotificationsController } from './failed-notifications.controller';
+import { FailedNotificationRequestsService } from './failed-notification-requests.service';
 import { FailedNotificationsService } from './failed-notifications.service';
 
 /** Lists the notifications that could not be delivered, and retries or dismisses them. */
 @Module({
   imports: [TimelineModule],
   controllers: [FailedNotificationsController],
-  providers: [FailedNotificationsService],
+  providers: [FailedNotificationsService, FailedNotificationRequestsService],
 })
 export class FailedNotificationsModule {}
