@@ -175,6 +175,8 @@ export interface ExplainedGroup {
     /** Present if this is a delayed contact method of someone who was paged, such as `Phone call`. */
     readonly contact?: string;
   }[];
+  /** When the escalation policy pages again unless someone acknowledges. Present only if all its steps have run. */
+  readonly nextReminder?: string;
 }
 
 /** The notification state of one integration for one group. */

@@ -87,6 +87,12 @@ schedules: { db: { rotations: [{ people: [alice, bob], start: 2026-01-05 11:00, 
     ]);
   });
 
+  it('has the time of the reminder as soon as the last step has run', async () => {
+    const run = await NotifierRun.start(started, config);
+    for (const step of [fires(), passes('1m')]) await step(run);
+    expect((await explain(run)).groups).toMatchObject([{ nextReminder: '2026-01-05T16:00:30.000Z' }]);
+  });
+
   it('promises no update to a phone, which never gets one', async () => {
     const twilio = await started.add(HttpPeer.start((_, response) => response.end('{}')));
     const global = `global: ${JSON.stringify({ ...TWILIO, twilio_api_url: twilio.origin() })}`;

@@ -137,6 +137,7 @@ describe('the health checks in the web UI', () => {
       .getByText(/no more steps\. The next page is due at .*\d\d:\d\d\.$/)
       .first()
       .waitFor();
+    await panel.getByText('Next page', { exact: true }).waitFor();
     await checkLayout(page, 'nobody acknowledged');
 
     await panel.getByRole('button', { name: 'Acknowledge' }).click();

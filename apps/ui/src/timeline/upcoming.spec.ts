@@ -15,19 +15,22 @@ const group = {
   integrations: [{ verdict: 'none', pending: null, nextRepeat: '2026-01-05T07:05:00Z' }],
 };
 
-function anOutlook(state: IntegrationSummary['state'], policy: { pages?: typeof pages } = { pages }): Outlook {
+function anOutlook(
+  state: IntegrationSummary['state'],
+  policy: Partial<Outlook['groups'][number]> = { pages },
+): Outlook {
   return { groups: [{ ...group, ...policy }], answers: [{ group: 'g', state }] };
 }
 
 describe('listUpcoming', () => {
   it('lists the pages that are still to come, the earliest first', () => {
-    expect(listUpcoming(anOutlook('notified'), null)).toMatchObject([
+    expect(listUpcoming(anOutlook('notified'))).toMatchObject([
       { subject: 'alice', detail: 'Phone call.' },
       { subject: 'bob' },
     ]);
   });
 
-  it('announces no page for a suppressed alert', () => expect(listUpcoming(anOutlook('suppressed'), null)).toEqual([]));
+  it('announces no page for a suppressed alert', () => expect(listUpcoming(anOutlook('suppressed'))).toEqual([]));
 
   it.each([
     ['scheduled', [{ action: 'will be notified', atMs: Date.parse(group.nextFlush) }]],
@@ -35,13 +38,16 @@ describe('listUpcoming', () => {
     ['failing', []],
     ['suppressed', []],
   ] as const)('without an escalation policy, says what follows a notification that is %s', (state, expected) =>
-    expect(listUpcoming(anOutlook(state, {}), null)).toMatchObject(expected),
+    expect(listUpcoming(anOutlook(state, {}))).toMatchObject(expected),
   );
 
   it('announces no reminder for an acknowledged alert', () =>
-    expect(listUpcoming(anOutlook('notified', {}), null, ['g'])).toEqual([]));
+    expect(listUpcoming(anOutlook('notified', {}), ['g'])).toEqual([]));
 
   it('ends with the next page after the escalation policy has run out', () => {
-    expect(listUpcoming({ groups: [], answers: [] }, 5)).toMatchObject([{ atMs: 5, subject: 'Next page' }]);
+    const nextReminder = '2026-01-05T07:00:00Z';
+    const outlook = anOutlook('notified', { pages: [pages[0]], nextReminder });
+    expect(listUpcoming(outlook)).toMatchObject([{ atMs: Date.parse(nextReminder), subject: 'Next page' }]);
+    expect(listUpcoming(outlook, ['g'])).toEqual([]);
   });
 });

@@ -1,7 +1,7 @@
 import type { ExplainedGroup, ExplainedIntegration, IntegrationSummary } from '@tocsin/api/explanation';
 import type { StoryEntry } from './story';
 
-interface GroupOutlook extends Pick<ExplainedGroup, 'id' | 'receiver' | 'nextFlush' | 'pages'> {
+interface GroupOutlook extends Pick<ExplainedGroup, 'id' | 'receiver' | 'nextFlush' | 'pages' | 'nextReminder'> {
   readonly integrations: readonly Pick<ExplainedIntegration, 'verdict' | 'pending' | 'nextRepeat'>[];
 }
 
@@ -13,23 +13,22 @@ export interface Outlook {
 
 /**
  * Returns the pages that follow unless someone acknowledges, or else each group's next notification, the earliest first.
- * Groups in which the alert is suppressed have none. `nextPageMs` is null unless the escalation policy has run out of
- * steps.
+ * Groups in which the alert is suppressed have none.
  */
-export function listUpcoming(
-  { groups, answers }: Outlook,
-  nextPageMs: number | null,
-  acknowledgedGroupIds: readonly string[] = [],
-): StoryEntry[] {
+export function listUpcoming({ groups, answers }: Outlook, acknowledgedGroupIds: readonly string[] = []): StoryEntry[] {
   const own = groups.filter(({ id }) => answers.some(({ group, state }) => group === id && state !== 'suppressed'));
   const next = own.flatMap(({ pages = [] }) => pages.filter(({ state }) => state === 'next'));
   const entries = next.map(({ name, at, contact }): StoryEntry => {
     const entry = { atMs: Date.parse(at), subject: name, action: 'is paged unless someone acknowledges' };
     return { ...entry, kind: 'waiting', ...(contact !== undefined && { detail: `${contact}.` }) };
   });
-  if (nextPageMs !== null) entries.push({ atMs: nextPageMs, kind: 'waiting', subject: 'Next page', action: 'is due' });
+  const open = own.filter(({ id }) => !acknowledgedGroupIds.includes(id));
+  const [reminder] = open.flatMap(({ nextReminder }) => nextReminder ?? []).sort();
+  if (reminder !== undefined) {
+    entries.push({ atMs: Date.parse(reminder), kind: 'waiting', subject: 'Next page', action: 'is due' });
+  }
   if (entries.length === 0) {
-    const plain = own.filter(({ id, pages }) => pages === undefined && !acknowledgedGroupIds.includes(id));
+    const plain = open.filter(({ pages }) => pages === undefined);
     entries.push(...plain.flatMap((group) => findNextNotification(group, answers) ?? []));
   }
   return entries.sort((a, b) => a.atMs - b.atMs);

@@ -134,8 +134,8 @@ function describeNextStep(explanation: Explanation, { delivered, nextStep }: Pag
   return isSoon ? [] : sentence`; the next step is ${listNames(names)} at ${{ atMs }}`;
 }
 
-function describeReminder({ group }: GroupTrace, { reminderMs }: PagingTrace): Sentence {
-  if (reminderMs === null) return [];
+function describeReminder({ group }: GroupTrace, { reminderMs, isOverdue }: PagingTrace): Sentence {
+  if (reminderMs === null || !isOverdue) return [];
   const setting = formatSetting('repeat_interval', group.route.repeatIntervalMs);
   return sentence`; the escalation policy has no more steps, so the next page is at ${{ atMs: reminderMs }} (${setting})`;
 }

@@ -133,6 +133,7 @@ function silenceJson({ id, matcherSets, createdBy, comment, startsAtMs, endsAtMs
 function groupJson(trace: GroupTrace): api.ExplainedGroup {
   const { group, members, timeMute, nextFlushMs, exists, integrations } = trace;
   const pages = trace.pages.map(({ name, atMs, ...others }) => ({ name, at: formatRfc3339Millis(atMs), ...others }));
+  const reminderMs = trace.paging?.reminderMs ?? null;
   return {
     id: group.id,
     key: group.key,
@@ -149,6 +150,7 @@ function groupJson(trace: GroupTrace): api.ExplainedGroup {
     },
     integrations: integrations.map(integrationJson),
     ...(pages.length > 0 && { pages }),
+    ...(reminderMs !== null && { nextReminder: formatRfc3339Millis(reminderMs) }),
   };
 }
 

@@ -28,8 +28,10 @@ export interface PagingTrace {
   readonly pending: readonly string[];
   /** Whether Tocsin has found everyone in the steps to be unreachable. */
   readonly isUnreached: boolean;
-  /** When the next reminder is due, once the last step has had time to respond. Otherwise null. */
+  /** When the next reminder is due. Null unless all steps have run. */
   readonly reminderMs: number | null;
+  /** Whether the people who were paged last have had time to respond. */
+  readonly isOverdue: boolean;
   readonly acknowledgement: AcknowledgementSummary | null;
   readonly reassignment: Reassignment | null;
 }
@@ -55,7 +57,6 @@ export function tracePaging(
   const pages = Object.entries(escalation?.pages ?? {}).sort(([, a], [, b]) => a.atMs - b.atMs);
   const traced = pages.map(([name, page]) => ({ name, page, contacts: listContacts(name, page, alert, context) }));
   const firstStep = steps.find(({ names }) => names.length > 0) ?? null;
-  const isOverdue = escalation !== null && isResponseOverdue(escalation, steps, nowMs);
   // If the steps have not started, they do so at the next flush.
   const coming = findNextStep(escalation ?? { startMs: nextFlushMs, step: null }, steps);
   const isFirstStepAhead = coming !== null && firstStep !== null && firstStep.afterMs >= coming.next.afterMs;
@@ -71,7 +72,8 @@ export function tracePaging(
       (outcome ?? getPageOutcome(context, name, atMs)) === null ? name : [],
     ),
     isUnreached: escalation?.unreachedMs !== undefined,
-    reminderMs: isOverdue ? findRepeatPageMs(escalation, steps, repeatIntervalMs) : null,
+    reminderMs: escalation && findRepeatPageMs(escalation, steps, repeatIntervalMs),
+    isOverdue: escalation !== null && isResponseOverdue(escalation, steps, nowMs),
     acknowledgement: context.onCall.findAcknowledgement(alert, nowMs),
     reassignment: findReassignment(acknowledgements, alert, nowMs),
   };

@@ -17,8 +17,6 @@ import { Loading, NotLoaded } from '../../components/states';
 import { DeliveryExplanations, useCurrentExplanation, useExplanation } from '../../explain/explain-alert';
 import { RouteTree } from '../../explain/route-tree';
 import { LazyConditionGraph } from '../../graph/lazy-condition-graph';
-import { getNextPageMs } from '../../live/alert-properties';
-import { useShownState } from '../../live/use-live';
 import { proposeSilenceForAlert, type SilenceProposal } from '../../silencing/silence-proposal';
 import { formatShortDuration } from '../../time/format-time';
 import { ClockTime } from '../../time/times';
@@ -198,12 +196,9 @@ function CollapsedSection({ id, title, summary, children }: SectionProps) {
 
 /** Tells what happened to the alert and, if it is firing, what happens next. `children` go with the raw events. */
 function Story({ fingerprint, alert, children }: Pick<Props, 'fingerprint' | 'alert'> & { children: ReactNode }) {
-  const { groups } = useShownState();
   const { data } = useExplanation(alert?.labels ?? {});
   const upcoming =
-    alert === undefined || data === undefined
-      ? []
-      : listUpcoming(data, getNextPageMs(alert, groups), Object.keys(alert.acknowledgements ?? {}));
+    alert === undefined || data === undefined ? [] : listUpcoming(data, Object.keys(alert.acknowledgements ?? {}));
   return (
     <section className={classes.timeline}>
       <h3>Timeline</h3>
