@@ -49,16 +49,11 @@ for (const kind of KINDS) {
     retried: [429, 500, 503],
     rejected: [400, 401, 404],
     tooLarge: ([request]) => (Buffer.byteLength(limitedPart(request!.body)) > maxBytes ? 'too large' : undefined),
-    ...(kind === 'googlechat'
-      ? { kept: { receiverData: { threadKey: expect.any(String) } } }
-      : {
-          refusals: [
-            ['a login screen', respondWith('<html>Sign in</html>'), 'retryable'],
-            ['an empty response', respondWith(''), 'retryable'],
-            ['JSON without a code', respondWith({ ok: true, errcode: null, code: '' }), 'retryable'],
-            ['a list as the code', respondWith({ errcode: [0], code: [0] }), 'retryable'],
-          ],
-        }),
+    ...(kind === 'googlechat' && { kept: { receiverData: { threadKey: expect.any(String) } } }),
+    refusals: [
+      ['a login screen', respondWith('<html>Sign in</html>'), 'retryable'],
+      ['an empty response', respondWith(''), 'retryable'],
+    ],
   });
 }
 
@@ -126,6 +121,11 @@ describe('group chats', () => {
     expect(json).toEqual({ text, thread: { threadKey: 't1' } });
   });
 
+  it("accepts a response of Google Chat that repeats a long message, and can't be read to its end", async () => {
+    const answer = respondWith({ name: 'spaces/A/messages/B', text: 'a'.repeat(100_000) });
+    expect((await notify('googlechat', {}, {}, answer)).outcome).toMatchObject({ kind: 'delivered' });
+  });
+
   it.each(['dingtalk', 'feishu'] as const)("doesn't sign for %s without a secret", async (kind) => {
     const { query, json } = await notify(kind);
     expect({ ...query, ...(json as object) }).not.toHaveProperty('sign');
@@ -140,6 +140,9 @@ describe('group chats', () => {
     ['dingtalk', { errcode: 130101, errmsg: 'send too fast, exceed 20 times per minute' }, paused],
     ['dingtalk', { errcode: 660026, errmsg: 'sending too many messages per minute' }, paused],
     ['dingtalk', { errcode: -1, errmsg: '系统繁忙' }, { kind: 'retryable', reason: 'serverError' }],
+    ['dingtalk', { ok: true, errcode: null }, { kind: 'retryable' }],
+    ['feishu', { code: '' }, { kind: 'retryable' }],
+    ['wecom', { errcode: [0] }, { kind: 'retryable' }],
     ['feishu', { code: 19024, msg: 'Key Words Not Found' }, { kind: 'rejected' }],
     ['feishu', { code: 9499, msg: 'Bad Request' }, { kind: 'rejected' }],
     ['feishu', { code: 9499, msg: 'too many request' }, paused],

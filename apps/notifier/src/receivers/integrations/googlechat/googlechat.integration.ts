@@ -4,7 +4,7 @@ import type { Notification } from '../../../storage/notifications/integration';
 import { findErrorInBody, RETRY_429 } from '../../sending/http-outcome';
 import { sendJson, withQuery } from '../../sending/http.sender';
 import { loadSetting } from '../../sending/secret-file.loader';
-import type { HttpAttempt } from '../../sending/sender';
+import { DELIVERED, type HttpAttempt, retryable } from '../../sending/sender';
 import { truncateJson } from '../../templates/field-rules';
 import { type ChatMarkup, renderGroupChatMessage } from '../../templates/group-chat-message';
 import type { GoogleChatConfig } from './googlechat.schema';
@@ -29,6 +29,11 @@ export async function send(config: GoogleChatConfig, attempt: HttpAttempt): Prom
   const outcome = await sendJson(attempt, url, message, {
     retryCodes: RETRY_429,
     describeError: ({ body }) => findErrorInBody(body) ?? '',
+    // Google Chat responds with the message, which may be too long to parse. A proxy's login screen isn't JSON.
+    successOutcome: ({ body }) =>
+      body.trimStart().startsWith('{')
+        ? DELIVERED
+        : retryable(`not a response from Google Chat: ${body || 'it is empty'}`),
   });
   return outcome.kind === 'delivered' ? { ...outcome, receiverData: { threadKey } } : outcome;
 }
