@@ -40,6 +40,7 @@ receivers:
   - { name: broken, webhook_configs: [{ url: '${url}/broken' }] }
 `;
 
+/** Trudy is the last resort of `db`, but the test ends before that step would page her. */
 const ON_CALL = `
 people:
 ${['dora', 'erin', 'mallory', 'trudy'].map((name) => `  ${name}: { contacts: [{ ntfy: ${name} }], handoff_message: false }`).join('\n')}
@@ -47,7 +48,7 @@ schedules:
   db: { rotations: [{ people: [dora] }] }
   web: { rotations: [{ people: [mallory] }] }
 escalation_policies:
-  db: { steps: [{ notify: [schedule: db] }] }
+  db: { steps: [{ notify: [schedule: db] }, { after: 1h, notify: [person: trudy] }] }
   web: { steps: [{ notify: [schedule: web] }] }
 `;
 

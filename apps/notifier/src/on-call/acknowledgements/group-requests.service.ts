@@ -28,7 +28,7 @@ interface GroupRequest {
 }
 
 const SHARED_GROUP =
-  "Other teams' alerts can be in this group, so you may reassign only to someone else in its escalation policy.";
+  "Other teams' alerts can be in this group, so you may not reassign in it. Use the link in your page, or ask an admin.";
 
 /** Changes a group's alerts for a caller of the API, and writes the audit entry. A rejection throws an HTTP error. */
 @Injectable()
@@ -91,8 +91,7 @@ export class GroupRequestsService {
     caller: Identity,
   ): Promise<Reassigned> {
     if (by === '' && caller.person === null) throw badRequest('by: expected who reassigns the alerts');
-    const group = this.active.groups.group(id);
-    const mayNameAnyone = group !== undefined && isGroupWithinOnly(caller, group, this.active.config.routes.root);
+    this.requireOwnGroup(id, caller);
     const result = await this.reassignments
       .reassign(id, {
         by: describeRequester(caller, by) ?? by,
@@ -100,15 +99,20 @@ export class GroupRequestsService {
         to,
         note,
         alerts: alerts && new Set(alerts),
-        mayActOn: (labels) => mayActOnAlert(caller, labels),
-        mayNameAnyone,
       })
       .catch(recordIfApplied(this.audit, caller, describeGroupChange('reassign', id)));
     if (result.kind === 'rejected') throw toProblemError(id, result.reason, caller);
-    if (result.kind === 'forbidden person') throw new ForbiddenException(SHARED_GROUP);
     if (result.kind === 'impossible') throw badRequest(result.message);
     if (result.change) await this.audit.record(caller, withGivenName(result.change, caller, by));
     return { to: result.to };
+  }
+
+  /** Throws unless `only` covers the whole group. An assignee gets links for all of its alerts, even later ones. */
+  private requireOwnGroup(id: string, caller: Identity): void {
+    if (caller.only === null) return;
+    const group = this.active.groups.group(id);
+    if (group === undefined) throw toProblemError(id, 'unknown group', caller);
+    if (!isGroupWithinOnly(caller, group, this.active.config.routes.root)) throw new ForbiddenException(SHARED_GROUP);
   }
 }
 

@@ -2,7 +2,6 @@ import { Injectable } from '@nestjs/common';
 import { quote } from '@tocsin/go/text/quote';
 import type { AuditedChange } from '@tocsin/http/server/access/audit-log';
 import { isResolved } from '@tocsin/labels/alert';
-import type { Labels } from '@tocsin/labels/label-set';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { resolveSteps } from '../policies/escalation-policy';
 import { describeUnknownName } from '../unknown-name';
@@ -27,13 +26,6 @@ export interface ReassignRequest {
   readonly alerts: ReadonlySet<string> | null;
   /** Whether to leave out the alerts that someone other than `by` has acknowledged. Defaults to false. */
   readonly keepsOthersAcknowledgements?: boolean;
-  /** Returns whether the user may act on an alert with these labels. By default, every alert is allowed. */
-  readonly mayActOn?: (labels: Labels) => boolean;
-  /**
-   * If false, the assignee must be in the policy's steps, and can't be the requester. An assignee gets links for all
-   * alerts of the group, even later ones, which could exceed a limited requester's role. Defaults to true.
-   */
-  readonly mayNameAnyone?: boolean;
 }
 
 /** The outcome of a `ReassignRequest`. */
@@ -41,8 +33,6 @@ export type ReassignResult =
   /** `change` is the entry for the audit log. It is absent if the request only repeated a recent one. */
   | { readonly kind: 'reassigned'; readonly to: string; readonly change?: AuditedChange }
   | { readonly kind: 'rejected'; readonly reason: 'unknown group' | 'nothing fires' | 'not permitted' }
-  /** See `ReassignRequest.mayNameAnyone`. */
-  | { readonly kind: 'forbidden person' }
   /** No one could be paged. `message` says why, and what to do. */
   | { readonly kind: 'impossible'; readonly message: string };
 
@@ -72,19 +62,18 @@ export class ReassignmentsService {
 
   private decide(state: GroupState, request: ReassignRequest): AcknowledgementChange<ReassignResult> {
     const { group, current, nowMs } = state;
-    const { by, note, alerts: requested, mayActOn = () => true, keepsOthersAcknowledgements = false } = request;
+    const { by, note, alerts: requested, keepsOthersAcknowledgements = false } = request;
     const firing = group.members.filter(
       (alert) => !isResolved(alert, nowMs) && (requested?.has(alert.fingerprint) ?? true),
     );
     if (firing.length === 0) return { result: { kind: 'rejected', reason: 'nothing fires' } };
     const isKept = (alert: StoredAlert): boolean =>
       keepsOthersAcknowledgements && (findAcknowledgement(current, alert, nowMs)?.by ?? by) !== by;
-    const alerts = firing.filter((alert) => mayActOn(alert.labels) && !isKept(alert));
+    const alerts = firing.filter((alert) => !isKept(alert));
     if (alerts.length === 0) return { result: { kind: 'rejected', reason: 'not permitted' } };
     const target = this.findTarget(state, request, alerts);
     if ('message' in target) return { result: { kind: 'impossible', message: target.message } };
     const { to } = target;
-    if (!this.mayReassignTo(to, state, request)) return { result: { kind: 'forbidden person' } };
     const acknowledgements = markReassigned(current, alerts, { by, to, note }, group.members, nowMs);
     if (acknowledgements === null) return { result: { kind: 'reassigned', to } };
     const message = `reassigned to ${to} by ${by}${note && `: ${note}`}`;
@@ -94,13 +83,6 @@ export class ReassignmentsService {
       write: { acknowledgements, event: toTimelineEvent(group, nowMs, alerts, message, detail) },
       result: { kind: 'reassigned', to, change: { ...audited, summary: `${audited.summary} to ${to}` } },
     };
-  }
-
-  private mayReassignTo(to: string, { group, nowMs }: GroupState, request: ReassignRequest): boolean {
-    const { by, person = by, mayNameAnyone = true } = request;
-    if (mayNameAnyone) return true;
-    const rounds = this.groups.findPolicy(group.receiver)?.steps ?? [];
-    return to !== person && resolveSteps({ rounds }, nowMs).some(({ people }) => people.includes(to));
   }
 
   private findTarget(
