@@ -108,3 +108,23 @@ export function countEach<Item>(items: Iterable<Item>): Map<Item, number> {
   for (const item of items) addCount(counts, item);
   return counts;
 }
+
+/** Returns the items without duplicates, in the order of their first occurrence. */
+export function unique<Item>(items: Iterable<Item>): Item[] {
+  return [...new Set(items)];
+}
+
+/** Returns the items by the value of one of their fields. Of several items with the same value, the last one wins. */
+export function indexBy<Item, Field extends keyof Item>(items: readonly Item[], field: Field): Map<Item[Field], Item> {
+  return new Map(items.map((item) => [item[field], item]));
+}
+
+/** Counts the items that pass the test. */
+export function countIf<Item>(items: Iterable<Item>, test: (item: Item) => boolean): number {
+  return sumBy(items, (item) => Number(test(item)));
+}
+
+/** Returns the largest value of all items, but at least `floor`. Unlike a spread into `Math.max`, it can't overflow. */
+export function findMax<Item>(items: readonly Item[], getValue: (item: Item) => number, floor = 0): number {
+  return items.reduce((max, item) => Math.max(max, getValue(item)), floor);
+}

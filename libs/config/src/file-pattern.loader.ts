@@ -1,5 +1,6 @@
 import { readdir, realpath, stat } from 'node:fs/promises';
 import { dirname, join, parse, relative } from 'node:path';
+import { unique } from '@tocsin/common/collections';
 import { quote } from '@tocsin/go/text/quote';
 import { expandBraces, compileFileNamePattern, hasWildcard } from './file-pattern';
 
@@ -17,7 +18,7 @@ export async function globFilesDeep(pattern: string): Promise<string[]> {
       ),
     ),
   );
-  return [...new Set(found.flat())];
+  return unique(found.flat());
 }
 
 async function walkPattern(pattern: string, step: (directory: string, element: string) => Promise<string[]>) {

@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import type { HistogramBucket, NativeHistogram } from '@tocsin/promql/native-histogram';
 import { encodeBytesField, encodeDoubleField, encodeIntegerField } from './protobuf-fields';
 
@@ -43,7 +44,7 @@ function encodeExponentialBuckets(buckets: ExponentialBuckets): Uint8Array[] {
 /** A custom bucket's index is that of its upper bound. The bucket after the last bound ends at infinity. */
 function encodeCustomBuckets({ buckets, customBounds = [] }: NativeHistogram): Uint8Array[] {
   const splitsBucket = (bound: number): boolean => buckets.some(({ lower, upper }) => lower < bound && bound < upper);
-  const bounds = [...new Set([...listFiniteBounds(buckets), ...customBounds.filter((bound) => !splitsBucket(bound))])];
+  const bounds = unique([...listFiniteBounds(buckets), ...customBounds.filter((bound) => !splitsBucket(bound))]);
   bounds.sort((a, b) => a - b);
   const indexByBound = new Map(bounds.map((bound, index) => [bound, index]));
   const counts = buckets.map(({ upper, count }) => [indexByBound.get(upper) ?? bounds.length, count] as const);

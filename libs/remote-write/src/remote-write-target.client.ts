@@ -1,4 +1,4 @@
-import { chunk } from '@tocsin/common/collections';
+import { chunk, findMax } from '@tocsin/common/collections';
 import { type Log, createFailureLog } from '@tocsin/common/log/log';
 import { getBackoffMs } from '@tocsin/common/time/backoff';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
@@ -161,7 +161,7 @@ export class RemoteWriteTarget {
 
   /** Updates the metrics after a successful write. The series in `part` that weren't `sent` count as too old. */
   private countWritten(part: readonly EncodedSeries[], sent: readonly EncodedSeries[]) {
-    const newestMs = sent.reduce((newest, { atMs }) => Math.max(newest, atMs), 0);
+    const newestMs = findMax(sent, ({ atMs }) => atMs);
     this.metrics.written(this.config, sent.length, newestMs);
     this.metrics.dropped(this.config, part.length - sent.length, 'too_old');
     return { kind: 'written' } as const;

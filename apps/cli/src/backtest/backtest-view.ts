@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { BacktestResult } from '@tocsin/notifier/insights/backtest/backtest.task';
 import type { AlertRow } from '@tocsin/notifier/insights/backtest/comparison';
@@ -75,7 +76,7 @@ function listMissingLabels(recorded: readonly Firing[], replayed: readonly Firin
     const common = Object.keys(real[0]?.labels ?? {}).filter((name) => real.every(({ labels }) => name in labels));
     return common.filter((name) => !own.some(({ labels }) => name in labels));
   });
-  return [...new Set(missing)].sort();
+  return unique(missing).sort();
 }
 
 function formatPeriod({ fromMs, toMs }: Period): { from: string; to: string } {

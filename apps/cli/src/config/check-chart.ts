@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import { runInSlices } from '@tocsin/common/time/slices';
 import { type Manifest, readFilesInManifest, formatResourceName, extractTexts } from '@tocsin/config/manifests';
 import { listFlags } from '../command-line/command';
@@ -30,7 +31,7 @@ export async function readChartContents(text: string): Promise<ChartContents> {
   return {
     flagErrors: manifests.filter(({ kind }) => kind === 'StatefulSet').flatMap(checkFlags),
     prometheusConfigs: secrets.flatMap((secret) => readFilesInManifest(secret).get('prometheus.yaml') || []),
-    accessFiles: [...new Set(secrets.flatMap((secret) => readFilesInManifest(secret).get('access.yaml') ?? []))],
+    accessFiles: unique(secrets.flatMap((secret) => readFilesInManifest(secret).get('access.yaml') ?? [])),
   };
 }
 

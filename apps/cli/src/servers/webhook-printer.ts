@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { countIf } from '@tocsin/common/collections';
 import { parseJson } from '@tocsin/common/json';
 import { describeError } from '@tocsin/common/log/log';
 import { formatHostPort, type TcpAddress } from '@tocsin/http/server/listen-address';
@@ -116,7 +117,7 @@ export function formatWebhook(received: WebhookBody, time: string): string {
     isUnknown && one.status !== 'firing' && NO_DATA in one.annotations ? { ...one, status: 'unknown' } : one,
   );
   const counts = ['firing', 'unknown', 'resolved']
-    .map((name) => `${alerts.filter(({ status }) => status === name).length} ${name}`)
+    .map((name) => `${countIf(alerts, ({ status }) => status === name)} ${name}`)
     .filter((text) => !text.startsWith('0 '));
   const state = isUnknown && body.status !== 'firing' ? 'unknown' : body.status;
   const facts = [time, `[${state.toUpperCase()}]`, counts.join(', '), `to ${body.receiver}`];

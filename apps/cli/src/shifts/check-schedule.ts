@@ -1,3 +1,4 @@
+import { findMax } from '@tocsin/common/collections';
 import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { MINUTE_MS } from '@tocsin/common/time/units';
 import { quote } from '@tocsin/go/text/quote';
@@ -38,7 +39,7 @@ export const checkSchedule: RunCommand = async (flags, [name, file, ...others], 
   }
   const names = { people: config.people, emails: listEmails(config), aliases, schedule: name };
   const calendar = assignPeople(events, names, schedule.zone);
-  const lastEndMs = calendar.reduce((latestMs, { endMs }) => Math.max(latestMs, endMs), fromMs);
+  const lastEndMs = findMax(calendar, ({ endMs }) => endMs, fromMs);
   const toMs = Math.min(lastEndMs, fromMs + YEAR_MS);
   const allSteps = [...config.escalationPolicies.values()].flatMap((policy) => policy.steps);
   const steps = allSteps.filter(({ schedules }) => schedules.some((one) => one.name === name));

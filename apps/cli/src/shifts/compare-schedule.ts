@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import { runToCompletion } from '@tocsin/common/time/slices';
 import type { EscalationStep } from '@tocsin/notifier/on-call/policies/escalation-policy';
 import { findPersonOnCall, listShifts, type Schedule } from '@tocsin/notifier/on-call/schedules/schedule';
@@ -36,10 +37,12 @@ export function compareSchedule(
   toMs: number,
 ): Difference[] {
   const shifts = runToCompletion(listShifts(schedule, fromMs, toMs));
-  const others = [...new Set(steps.flatMap(({ schedules }) => schedules))].filter((other) => other !== schedule);
+  const others = unique(steps.flatMap(({ schedules }) => schedules)).filter((other) => other !== schedule);
   const otherShifts = others.flatMap((other) => runToCompletion(listShifts(other, fromMs, toMs)));
   const edges = [...shifts, ...otherShifts, ...calendar].flatMap(({ startMs, endMs }) => [startMs, endMs]);
-  const ends = [...new Set(edges)].filter((atMs) => atMs > fromMs && atMs <= toMs).sort((a, b) => a - b);
+  const ends = unique(edges)
+    .filter((atMs) => atMs > fromMs && atMs <= toMs)
+    .sort((a, b) => a - b);
   const differences: Difference[] = [];
   let startMs = fromMs;
   let running: CalendarShift[] = [];
@@ -48,7 +51,7 @@ export function compareSchedule(
     const firstStarted = next;
     while ((calendar[next]?.startMs ?? Infinity) <= startMs) next++;
     running = [...running, ...calendar.slice(firstStarted, next)].filter((shift) => shift.endMs >= endMs);
-    const people = [...new Set(running.map(({ person }) => person))].sort();
+    const people = unique(running.map(({ person }) => person)).sort();
     const person = shifts[findShiftIndex(shifts, startMs)]?.person ?? null;
     const dropped = people.filter((name) => name !== person && !isPagedByAll(steps, name, startMs));
     const period = { startMs, endMs, calendar: people, schedule: person, dropped };

@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import type { CalendarEvent } from './read-calendar';
 
 /** The ways in which an event can name a person of the on-call file. */
@@ -37,7 +38,7 @@ function findNamed(text: string, candidates: readonly (readonly [text: string, p
     ({ start, end }) =>
       !matches.some((other) => other.start <= start && other.end >= end && other.end - other.start > end - start),
   );
-  return [...new Set(outermost.flatMap(({ person }) => person ?? []))];
+  return unique(outermost.flatMap(({ person }) => person ?? []));
 }
 
 const WORD_CHARACTER = /[\p{L}\p{M}\p{N}_]/u;

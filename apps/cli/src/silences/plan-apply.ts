@@ -10,6 +10,7 @@ import {
   type Silence,
   SOURCE,
 } from '@tocsin/api/silences';
+import { unique } from '@tocsin/common/collections';
 import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { formatPeriod } from './silences';
@@ -51,7 +52,7 @@ export function planApply(
   const ofFile = existing.filter((silence) => getSource(silence).startsWith(prefix));
   const ownedByKey = Map.groupBy(ofFile, (silence) => getSource(silence).slice(prefix.length));
   const entries = new Map(Object.entries(silences));
-  const steps = [...new Set([...entries.keys(), ...ownedByKey.keys()])].flatMap((key) => {
+  const steps = unique([...entries.keys(), ...ownedByKey.keys()]).flatMap((key) => {
     const state = { owned: ownedByKey.get(key) ?? [], source: prefix + key, author, nowMs };
     return planEntry(entries.get(key), state).map((step) => ({ ...step, key }));
   });

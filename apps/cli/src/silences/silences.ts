@@ -1,4 +1,5 @@
 import { type PostableSilence, REPEAT, REPEAT_LOCATION, type SavedSilence, type Silence } from '@tocsin/api/silences';
+import { indexBy } from '@tocsin/common/collections';
 import { isRecord, parseJson } from '@tocsin/common/json';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { LOCAL, type Zone } from '@tocsin/go/time/zone';
@@ -160,7 +161,7 @@ function checkOrder(startMs: number, endMs: number): void {
 
 /** Updates the silences that the server has, and creates the others. Source: `amtool silence import`. */
 export const importSilences: RunCommand = async (flags, files, console) => {
-  const silences = new Map((await Promise.all(files.map(readSilences))).flat().map((silence) => [silence.id, silence]));
+  const silences = indexBy((await Promise.all(files.map(readSilences))).flat(), 'id');
   const existing = await callNotifier<Silence[]>(flags, { path: '/api/v2/silences' });
   const known = new Set(existing.map(({ id }) => id));
   return forEachId([...silences.keys()], console, async (id) => {

@@ -1,6 +1,6 @@
 import type { ConfigFile, RulesHealth } from '@tocsin/api/health';
 import type { ReloadStatus } from '@tocsin/api/reloads';
-import { sumBy } from '@tocsin/common/collections';
+import { countIf, findMax, sumBy } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { toConfigFile } from '@tocsin/config/error-location';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
@@ -19,14 +19,14 @@ export function summarizeRules(groups: readonly KnownGroup[], nowMs: number): Ru
     ({ health, problems = [] }) => health === 'err' && !problems.includes('no-remote-write'),
   );
   const [first] = failing;
-  const latestMs = groups.reduce((latest, group) => Math.max(latest, group.latest?.summary.evaluatedAtMs ?? 0), 0);
+  const latestMs = findMax(groups, (group) => group.latest?.summary.evaluatedAtMs ?? 0);
   return {
     total: countRules(groups),
     pending: countRules(pending),
     overdue: countRules(overdue),
     failing: failing.length,
     firstFailure: first === undefined ? null : { rule: first.name, error: first.lastError },
-    withoutData: results.filter(({ kept = [] }) => kept.length > 0).length,
+    withoutData: countIf(results, ({ kept = [] }) => kept.length > 0),
     evaluatedAt: latestMs === 0 ? null : formatRfc3339Millis(latestMs),
   };
 }

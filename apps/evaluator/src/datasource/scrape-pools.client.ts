@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import { isRecord, parseJson } from '@tocsin/common/json';
 import type { DatasourceServers } from './datasource-servers.client';
 
@@ -41,7 +42,7 @@ export class ScrapePoolsClient implements ScrapePoolsApi {
     const targets = response.kind === 'success' ? readDataField(response.body, 'activeTargets') : null;
     if (!Array.isArray(targets)) return null;
     const jobs = targets.map(readJob).filter((job) => typeof job === 'string');
-    return [...new Set(jobs)].sort();
+    return unique(jobs).sort();
   }
 
   async listConfiguredPools(signal: AbortSignal): Promise<ConfiguredPools> {

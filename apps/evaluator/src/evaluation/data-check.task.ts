@@ -1,4 +1,4 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { getOrAdd, unique } from '@tocsin/common/collections';
 import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { printExpression } from '@tocsin/promql/print-expression';
@@ -57,7 +57,7 @@ export class DataCheck {
     if (result.seriesFetched !== undefined) return result.seriesFetched > 0;
     if (rule.reads === null || rule.reads.length === 0) return true;
     const counts = rule.reads.map((selector) => `count(${printExpression(selector)})`);
-    const expr = [...new Set(counts)].join(' or ');
+    const expr = unique(counts).join(' or ');
     await this.checks.run(evaluation, rule, () => this.checkSeries(evaluation, rule, expr));
     return !this.rulesWithoutSeries.has(rule);
   }

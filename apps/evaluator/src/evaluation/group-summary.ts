@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import { excerpt } from '@tocsin/http/client/http-result';
 import type { Rule, RuleGroup } from '../rules/rule-group';
 import type { RuleAlerts } from '../state/alert-state';
@@ -104,7 +105,9 @@ function collectHealth(
 }
 
 function shortenWarnings(warnings: readonly string[]): string[] {
-  return [...new Set(warnings)].slice(0, MAX_WARNINGS).map((warning) => excerpt(warning, MAX_WARNING_LENGTH));
+  return unique(warnings)
+    .slice(0, MAX_WARNINGS)
+    .map((warning) => excerpt(warning, MAX_WARNING_LENGTH));
 }
 
 /** Lists the rules that were skipped because of an empty result, and divides the group's remaining time among them. */

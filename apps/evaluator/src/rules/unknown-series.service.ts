@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import type { VectorSelector } from '@tocsin/promql/ast';
 import { listSelectors } from '@tocsin/promql/expressions';
 import { printExpression } from '@tocsin/promql/print-expression';
@@ -27,7 +28,7 @@ export async function findUnknownSeries(
       if (problem !== null) problems.push(`${place}: ${problem.text} (unknown-series)`);
     }
   }
-  return { problems: [...new Set(problems)], hasFailed: [...known.values()].some((one) => one?.hasFailed) };
+  return { problems: unique(problems), hasFailed: [...known.values()].some((one) => one?.hasFailed) };
 }
 
 interface SelectorProblem {

@@ -1,4 +1,4 @@
-import { appendTo, getOrAdd } from '@tocsin/common/collections';
+import { appendTo, countIf, getOrAdd } from '@tocsin/common/collections';
 import { type Labels, labelValue, sortedNames } from '@tocsin/labels/label-set';
 import type { Sample } from '../datasource/datasource';
 import type { AlertingRule, RuleGroup } from '../rules/rule-group';
@@ -32,7 +32,7 @@ export class Successors {
     let mostEqual = -1;
     for (const { names, byValues } of this.byNames.values()) {
       for (const other of byValues.get(toValuesKey(labels, names)) ?? []) {
-        const equal = Object.keys(labels).filter((name) => labelValue(other, name) === labelValue(labels, name)).length;
+        const equal = countIf(Object.keys(labels), (name) => labelValue(other, name) === labelValue(labels, name));
         if (equal <= mostEqual) continue;
         best = other;
         mostEqual = equal;

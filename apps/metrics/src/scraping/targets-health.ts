@@ -1,4 +1,5 @@
 import type { TargetsHealth } from '@tocsin/api/health';
+import { findMax } from '@tocsin/common/collections';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { ScrapeTarget } from './target-labels';
 import type { LastScrape } from './target-loop.task';
@@ -15,7 +16,7 @@ const MAX_NAMED = 3;
 export function summarizeTargets(targets: readonly ScrapedTarget[]): TargetsHealth {
   const scraped = targets.flatMap(({ target, last }) => (last === null ? [] : [{ labels: target.labels, ...last }]));
   const down = scraped.filter(({ isUp }) => !isUp).sort((a, b) => a.sinceMs - b.sinceMs);
-  const latestMs = scraped.reduce((latest, { atMs }) => Math.max(latest, atMs), 0);
+  const latestMs = findMax(scraped, ({ atMs }) => atMs);
   return {
     total: targets.length,
     up: scraped.length - down.length,

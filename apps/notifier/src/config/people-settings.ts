@@ -1,3 +1,4 @@
+import { countIf } from '@tocsin/common/collections';
 import { decodeDocument } from '@tocsin/config/decode';
 import type { YamlDocument } from '@tocsin/config/yaml-document';
 import { type Contact, onCallFile } from '../on-call/people.schema';
@@ -27,7 +28,7 @@ export function readPeopleSettings(onCall: YamlDocument | null): PeopleSettings 
     for (const [at, contact] of contacts.entries()) {
       const { kind, afterMs } = contact;
       if (afterMs === 0) continue;
-      const index = contacts.slice(0, at).filter((other) => other.kind === kind).length;
+      const index = countIf(contacts.slice(0, at), (other) => other.kind === kind);
       contactDelays.set(integrationKey(name, kind, index), afterMs);
       if (!hasOnlyEmailBefore(contact, contacts)) continue;
       const finding = onCall.finding(['people', name, 'contacts', at, 'after'], USED_IMMEDIATELY);

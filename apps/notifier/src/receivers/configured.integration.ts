@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto';
+import { indexBy } from '@tocsin/common/collections';
 import { Secret } from '@tocsin/config/secret';
 import { excerpt } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
@@ -142,7 +143,7 @@ export class IntegrationRegistry {
     /** Why each configured integration could not be built, by integration key. No route uses these integrations. */
     private readonly unusable: ReadonlyMap<string, string> = new Map(),
   ) {
-    this.integrationsByKey = new Map(integrations.map((integration) => [integration.key, integration]));
+    this.integrationsByKey = indexBy(integrations, 'key');
     this.integrationsByReceiver = Map.groupBy(integrations, ({ receiver }) => receiver);
     for (const phone of integrations.filter(({ takesOnlyPages }) => takesOnlyPages)) {
       const settingsHash = phone.hashSettings?.();

@@ -2,6 +2,7 @@ import { Button, TextInput } from '@mantine/core';
 import { useInputState } from '@mantine/hooks';
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert } from '@tocsin/api/live-events';
+import { countIf } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { useState } from 'react';
 import { getAccess } from '../access/use-access';
@@ -184,7 +185,7 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
   const alertsName = describeTarget(target);
   const current = findLatestAcknowledgement(alerts, state);
   const { length: count } = alerts;
-  const groupCount = target.groups.filter((id) => alerts.some(({ groups }) => groups.includes(id))).length;
+  const groupCount = countIf(target.groups, (id) => alerts.some(({ groups }) => groups.includes(id)));
   const [name, setName] = useState(getUserName);
   const [note, setNote] = useInputState(current?.by === name ? (current.note ?? '') : '');
   const { isSending, failure, setFailure, send: sendChange } = useSending();

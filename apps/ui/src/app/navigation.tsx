@@ -1,3 +1,4 @@
+import { countIf } from '@tocsin/common/collections';
 import { type ReactNode, useMemo } from 'react';
 import { MODE } from '../browser/mode.client';
 import { DotsIcon } from '../components/icons';
@@ -17,12 +18,12 @@ const HIDDEN_PATHS = MODE === 'no-evaluator' ? ['rules', 'targets', 'query'] : [
 export function Navigation({ current, onHelp }: { current: string; onHelp: () => void }) {
   const { alerts, groups, failedNotifications, evaluator, problems: failedChecks } = useLive();
   const active = listActiveAlerts({ alerts, groups });
-  const critical = useMemo(() => active.filter(({ labels }) => getSeverity(labels) === 'critical').length, [active]);
+  const critical = useMemo(() => countIf(active, ({ labels }) => getSeverity(labels) === 'critical'), [active]);
   const failingRules = useMemo(() => countFailingRules(alerts), [alerts]);
   const { targetsDown = 0 } = evaluator;
-  const statusProblems = failedChecks.filter(({ check }) =>
+  const statusProblems = countIf(failedChecks, ({ check }) =>
     ['configuration', 'senders', 'processes'].includes(check),
-  ).length;
+  );
   const problems = failedNotifications + failingRules + targetsDown + statusProblems;
   const { data: report } = useShadowReport();
   const differences = report === undefined ? 0 : countDifferences(report);

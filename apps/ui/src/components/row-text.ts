@@ -1,4 +1,4 @@
-import { countEach, getOrAdd } from '@tocsin/common/collections';
+import { countEach, getOrAdd, unique } from '@tocsin/common/collections';
 import { readAlertName, type Labels } from '@tocsin/labels/label-set';
 import { commonLabels, getLabel } from '../live/alert-properties';
 import { compareTexts } from './texts';
@@ -136,7 +136,7 @@ export class RowTexts {
 function findDistinguishingLabels(all: readonly Labels[]): string[] {
   const countDistinct = (names: readonly string[]): number =>
     new Set(all.map((labels) => names.map((name) => getLabel(labels, name)).join('\0'))).size;
-  const names = [...new Set(all.flatMap(Object.keys))].sort(bySpecificity).slice(0, 50);
+  const names = unique(all.flatMap(Object.keys)).sort(bySpecificity).slice(0, 50);
   const counts = new Map(names.map((name) => [name, countDistinct([name])]));
   names.sort(
     (a, b) =>

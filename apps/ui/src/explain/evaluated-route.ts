@@ -1,4 +1,5 @@
 import type { ExplainedRoute } from '@tocsin/api/explanation';
+import { countIf } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 
 /** Splits sibling routes into consecutive runs that either all matched the alert or all didn't. */
@@ -19,8 +20,8 @@ export function isOnPath(route: Pick<ExplainedRoute, 'outcome'> | undefined): bo
 
 /** Summarizes collapsed routes as `2 routes do not match, 1 not evaluated`. */
 export function describeRoutes(routes: readonly Pick<ExplainedRoute, 'outcome'>[]): string {
-  const unmatched = routes.filter(({ outcome }) => outcome === 'not matched').length;
-  const skipped = routes.filter(({ outcome }) => outcome === 'not asked').length;
+  const unmatched = countIf(routes, ({ outcome }) => outcome === 'not matched');
+  const skipped = countIf(routes, ({ outcome }) => outcome === 'not asked');
   if (unmatched === 0) return `${formatCount(skipped, 'route')} not evaluated`;
   const text = unmatched === 1 ? '1 route does not match' : `${unmatched} routes do not match`;
   return skipped === 0 ? text : `${text}, ${skipped} not evaluated`;

@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import type { LabelIndex } from './facets';
 import { alertFields } from './term';
@@ -24,7 +25,7 @@ export function suggest(typed: string, index: LabelIndex, history: readonly stri
     .filter((filter) => filter.toLowerCase().includes(wanted))
     .slice(0, text === '' ? 5 : 2)
     .map((filter) => ({ text: filter, isComplete: true, count: null }));
-  const names = [...new Set([...index.keys(), ...Object.keys(alertFields)])]
+  const names = unique([...index.keys(), ...Object.keys(alertFields)])
     .filter((name) => name.toLowerCase().includes(wanted))
     .sort((a, b) => Number(b.toLowerCase().startsWith(wanted)) - Number(a.toLowerCase().startsWith(wanted)))
     .map((name) => ({ text: `${name}=`, isComplete: false, count: null }));

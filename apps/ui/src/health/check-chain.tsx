@@ -1,4 +1,5 @@
 import { type CheckName, type HealthCheck, isFailing, type StatusHistory } from '@tocsin/api/health';
+import { countIf } from '@tocsin/common/collections';
 import type { ComponentType } from 'react';
 import { ChevronIcon, FileIcon, PulseIcon, SendIcon, ServerIcon, TargetIcon } from '../components/icons';
 import { HealthSentence } from './health-text';
@@ -55,7 +56,7 @@ export function CheckChain({ checks }: { checks: readonly HealthCheck[] }) {
 
 /** Renders one tick for each of the last 24 hours, in the color of its worst status. */
 export function HistoryTicks({ history }: { history: StatusHistory }) {
-  const failed = history.filter((status) => status !== null && isFailing(status)).length;
+  const failed = countIf(history, (status) => status !== null && isFailing(status));
   const label = failed === 0 ? 'No known failure in the last 24 hours' : `Failed in ${failed} of the last 24 hours`;
   return (
     <span className={classes.ticks} role="img" aria-label={label} title={label}>

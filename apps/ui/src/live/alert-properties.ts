@@ -1,5 +1,6 @@
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert, Group } from '@tocsin/api/live-events';
+import { countIf } from '@tocsin/common/collections';
 import { NO_DATA } from '@tocsin/labels/alert';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { AlertsAndGroups, Groups, Snapshot } from './snapshot';
@@ -83,10 +84,10 @@ export function countNewActiveAlerts(
   before: Pick<Snapshot, 'alertById' | 'groups'>,
   { alerts, groups }: AlertsAndGroups,
 ): number {
-  return alerts.filter((alert) => {
+  return countIf(alerts, (alert) => {
     const known = before.alertById.get(alert.fingerprint);
     return isActive(alert, groups) && (known === undefined || !isActive(known, before.groups));
-  }).length;
+  });
 }
 
 /**

@@ -5,6 +5,7 @@ import {
   type NotificationHistory,
   toIntegrationName,
 } from '@tocsin/api/timeline';
+import { unique } from '@tocsin/common/collections';
 import { capitalize } from '../components/texts';
 
 /** A receiver with what is known about its deliveries. */
@@ -86,7 +87,7 @@ export function formatIntegration(key: string): string {
 
 /** Lists a receiver's kinds of integrations, such as `Slack, Email`. */
 export function describeKinds({ integrations }: Receiver): string {
-  return [...new Set(integrations.map(({ kind }) => formatKind(kind)))].join(', ');
+  return unique(integrations.map(({ kind }) => formatKind(kind))).join(', ');
 }
 
 /** Returns whether the receiver is meant to wake someone, through an escalation policy or a paging service. */

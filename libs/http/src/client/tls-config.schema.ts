@@ -1,3 +1,4 @@
+import { countIf } from '@tocsin/common/collections';
 import { bool, custom, type Decoder, object, optional, secret, string, withDefault } from '@tocsin/config/decode';
 import { NO_TLS_CONFIG, type TlsConfig, type TlsVersion } from './http-config';
 
@@ -66,7 +67,7 @@ export const NO_SECRET_MANAGER = 'cannot use secret ref without manager';
 
 /** Returns whether more than one of the values is non-empty. */
 export function hasSeveral(...values: readonly string[]): boolean {
-  return values.filter((value) => value !== '').length > 1;
+  return countIf(values, (value) => value !== '') > 1;
 }
 
 /** Validation rules, each as a pair of its result and its error message. */

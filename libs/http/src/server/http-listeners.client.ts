@@ -8,6 +8,7 @@ import {
 } from 'node:http2';
 import type { Socket } from 'node:net';
 import { createServer as createTlsServer, type Server as TlsServer, type TLSSocket } from 'node:tls';
+import { addCount } from '@tocsin/common/collections';
 import type { Log } from '@tocsin/common/log/log';
 import { AnonymousConnections } from './anonymous-connections';
 import { formatHostPort } from './listen-address';
@@ -107,7 +108,7 @@ export class HttpListeners {
       // client reconnect now, so that a later request isn't cut off at the limit.
       if (this.anonymous.isLarge(socket)) response.shouldKeepAlive = false;
       this.requests.add(request);
-      this.busy.set(socket, (this.busy.get(socket) ?? 0) + 1);
+      addCount(this.busy, socket);
       onRequestEnd(request, response, () => {
         this.requests.delete(request);
         this.ends(socket);

@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { quote } from '@tocsin/go/text/quote';
 import { type Matcher, formatMatchers } from './matcher';
@@ -27,7 +28,9 @@ export function findIneffectiveReasons(matchers: readonly Matcher[], labels: Lab
   }
   const required = matchers.filter((matcher) => !matcher.matches('')).map(({ name }) => name);
   // Checking an unknown label scans all alerts, so only the first ten labels are checked.
-  const unknown = [...new Set(required)].slice(0, 10).filter((name) => !labels.has(name));
+  const unknown = unique(required)
+    .slice(0, 10)
+    .filter((name) => !labels.has(name));
   return unknown.map((name) => ({
     kind: 'unknown label',
     message: `no alert has the label ${quote(name)}${didYouMean(name, labels.names())}`,

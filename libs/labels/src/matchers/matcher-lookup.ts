@@ -1,4 +1,4 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { addCount, getOrAdd, sumBy } from '@tocsin/common/collections';
 import { type Labels, labelValue } from '../label-set';
 import type { Matcher } from './matcher';
 
@@ -58,7 +58,7 @@ function countUses(lists: readonly (readonly Matcher[])[]): ReadonlyMap<string, 
     const condition = toCondition(matcher);
     for (const value of condition?.values ?? []) {
       const use = useKey(matcher.name, value);
-      uses.set(use, (uses.get(use) ?? 0) + 1);
+      addCount(uses, use);
     }
   }
   return uses;
@@ -73,7 +73,7 @@ function mostSelective(list: readonly Matcher[], uses: ReadonlyMap<string, numbe
     // Avoid indexing by the empty value, because it matches every alert that lacks the label.
     const cost = condition.values.includes('')
       ? Number.MAX_VALUE
-      : condition.values.reduce((sum, value) => sum + uses.get(useKey(condition.name, value))!, 0);
+      : sumBy(condition.values, (value) => uses.get(useKey(condition.name, value))!);
     if (cost < fewest) [best, fewest] = [condition, cost];
   }
   return best;

@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib';
+import { findMax } from '@tocsin/common/collections';
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { MemorySeriesStore } from '../memory-series-store';
 import type { SampleBatch } from '../series-sink';
@@ -27,7 +28,7 @@ export function* loadLog(file: Buffer, store: MemorySeriesStore): Sliced<LoadedF
   const found = new FoundSeries(reader.table, store);
   let newestMs = -Infinity;
   for (const [range, records] of ranges) {
-    const lastMs = records.reduce((newest, record) => Math.max(newest, record?.lastMs ?? -Infinity), -Infinity);
+    const lastMs = findMax(records, (record) => record?.lastMs ?? -Infinity, -Infinity);
     const series = found.numbers.subarray(getRangeStart(range), getRangeStart(range + 1));
     store.addSamplesWhenUsed(series, lastMs, () => {
       for (const record of records) {

@@ -1,4 +1,4 @@
-import { chunk, getOrAdd } from '@tocsin/common/collections';
+import { chunk, getOrAdd, sumBy } from '@tocsin/common/collections';
 import { callListeners } from '@tocsin/common/errors/isolate';
 import { type LuaCommand, createLuaCommand, runLua } from '../redis/lua-command.loader';
 import type { RedisAccess } from '../redis/redis-connection.client';
@@ -184,7 +184,7 @@ export class RedisDueQueue implements DueQueue {
     for (const [at, partition] of partitions.entries()) {
       if ((corrected[at] ?? 0) > 0) this.notify(partition, nowMs);
     }
-    return corrected.reduce((total, count) => total + count, 0);
+    return sumBy(corrected, (count) => count);
   }
 
   async removeUnchanged(members: readonly MemberRevision[]): Promise<void> {
@@ -213,7 +213,7 @@ export class RedisDueQueue implements DueQueue {
   async size(partitions: readonly string[]): Promise<number> {
     const { keys, queue, redis } = this.options;
     const sizes = await Promise.all(partitions.map((partition) => redis.commands.zcard(keys.due(queue, partition))));
-    return sizes.reduce((total, size) => total + size, 0);
+    return sumBy(sizes, (size) => size);
   }
 
   private readonly onWake = (message: string): void => {

@@ -1,5 +1,6 @@
 import type { Member, MemberReport } from '@tocsin/api/health';
 import type { ReloadStatus } from '@tocsin/api/reloads';
+import { unique } from '@tocsin/common/collections';
 import { isRecord, parseJson } from '@tocsin/common/json';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { Instance } from './instance-registry';
@@ -34,7 +35,7 @@ export function toMember(instance: Instance, role: Member['role'], isSelf = fals
 export function listHostsToRestart(instances: readonly Instance[]): string[] {
   const reports = instances.flatMap((instance) => decodeMemberReport(instance) ?? []);
   const affected = reports.filter(({ unhandledErrors = 0 }) => unhandledErrors > 0);
-  return [...new Set(affected.map(({ hostname }) => hostname))];
+  return unique(affected.map(({ hostname }) => hostname));
 }
 
 /** Returns the annotations of the built-in alert `TocsinNeedsRestart`. */

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { unique } from '@tocsin/common/collections';
 import { isRedisCommandDenied, isRedisRejecting, isRedisUnreachable } from '@tocsin/common/errors/redis-unreachable';
 import type { Log } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
@@ -87,7 +88,7 @@ export class RedisPermissions {
       .catch((error: unknown) => missing.push(...this.missingRules('subscribe', error)));
     redis.unsubscribe(key, ignore);
     if (missing.length === 0) return null;
-    const rules = [...new Set(missing)].join(' ');
+    const rules = unique(missing).join(' ');
     const sufficient = [...listAclRules(prefix), ...(redis.commands.isCluster ? CLUSTER_RULES : [])];
     return `Redis does not allow everything that Tocsin needs. Missing: ${rules}. Sufficient rules for the user: ${sufficient.join(' ')}`;
   }

@@ -1,4 +1,5 @@
 // Compares two versions of the rules for a backtest. Rules are compared by name, because their alerts have only that.
+import { unique } from '@tocsin/common/collections';
 import { formatLabelSet, type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';
 import { mayRead } from '../../evaluation/rule-order';
@@ -68,7 +69,7 @@ export function compareRuleVersions(before: RuleVersion, after: RuleVersion): Ru
 function pairByName(before: RuleVersion, after: RuleVersion, kind: Rule['kind']): NamedRules[] {
   const beforeByName = groupByName(before, kind);
   const afterByName = groupByName(after, kind);
-  const names = [...new Set([...beforeByName.keys(), ...afterByName.keys()])].sort();
+  const names = unique([...beforeByName.keys(), ...afterByName.keys()]).sort();
   return names.map((name) => {
     const rules = { before: beforeByName.get(name) ?? [], after: afterByName.get(name) ?? [] };
     return { name, ...rules, isChanged: describeRules(rules.before) !== describeRules(rules.after) };

@@ -1,3 +1,4 @@
+import { countIf } from '@tocsin/common/collections';
 import { quote } from '@tocsin/go/text/quote';
 import { compareSeriesLabels, type Labels, labelSetsEqual } from '@tocsin/labels/label-set';
 import { toSampleNumber } from '@tocsin/promql/native-histogram';
@@ -104,7 +105,7 @@ function pairUp(missing: readonly AlertTexts[], extra: readonly AlertTexts[]): A
 }
 
 function commonTexts(a: Labels, b: Labels): number {
-  return Object.keys(a).filter((name) => a[name] === b[name]).length;
+  return countIf(Object.keys(a), (name) => a[name] === b[name]);
 }
 
 /** Compares samples, ignoring their order. Returns null if they match, and an error message if `written` is invalid. */

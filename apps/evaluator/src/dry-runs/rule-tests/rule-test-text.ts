@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { quote } from '@tocsin/go/text/quote';
@@ -204,7 +205,7 @@ function jsonDifference(before: Json | undefined, after: Json | undefined, inden
   const isList = Array.isArray(before);
   const left = new Map(Object.entries(before));
   const right = new Map(Object.entries(after));
-  const keys = [...new Set([...left.keys(), ...right.keys()])];
+  const keys = unique([...left.keys(), ...right.keys()]);
   if (!isList) keys.sort(compareBytes);
   const lines = keys.map((key) => {
     return `${inner}${isList ? '' : `${JSON.stringify(key)}: `}${jsonDifference(left.get(key), right.get(key), inner)}`;

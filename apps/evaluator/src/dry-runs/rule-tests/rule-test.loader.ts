@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';
+import { unique } from '@tocsin/common/collections';
 import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { isBadPattern } from '@tocsin/config/file-pattern';
 import { globFiles } from '@tocsin/config/file-pattern.loader';
@@ -41,7 +42,7 @@ export async function loadRuleTests(path: string): Promise<LoadedRuleTests> {
   if (patterns.some(isBadPattern)) return { ok: false, error: 'syntax error in pattern' };
   const found = await Promise.all(patterns.map(globFiles));
   const unmatched = patterns.filter((_, at) => found[at]?.length === 0);
-  return { ok: true, file, ruleFiles: [...new Set(found.flat())], unmatched };
+  return { ok: true, file, ruleFiles: unique(found.flat()), unmatched };
 }
 
 /** Reads the rule files of a test file. Groups are in the order of their evaluation. */

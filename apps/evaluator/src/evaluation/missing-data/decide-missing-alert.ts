@@ -1,3 +1,4 @@
+import { countIf } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Resolution } from '@tocsin/labels/alert';
@@ -89,7 +90,7 @@ export function decideMissingAlert(
 ): Verdict {
   const { atMs, refillMs } = context;
   const { silent, value } = evidence;
-  const endingTargets = silent.filter(isSeriesGone).length;
+  const endingTargets = countIf(silent, isSeriesGone);
   const doubt = changed(alert.doubt, endingTargets, null);
 
   if (evidence.isLost && !context.isRuleChanged) {
@@ -122,7 +123,7 @@ export function decideMissingAlert(
  */
 export function listHoldingTargets(alert: MissingAlert, silent: readonly SilentTarget[], atMs: number): SilentTarget[] {
   const { doubt, isPending } = alert;
-  const isConfirmed = isPending || silent.filter(isSeriesGone).length <= doubt.endingTargets;
+  const isConfirmed = isPending || countIf(silent, isSeriesGone) <= doubt.endingTargets;
   const followsOutage = doubt.sinceMs - doubt.seenMs > OUTAGE_MS && atMs - doubt.sinceMs < USUAL_DELAY_MS;
   return silent.filter(({ why }) => {
     if (why === 'target-removed') return false;

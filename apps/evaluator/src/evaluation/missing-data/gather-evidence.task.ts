@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import { type Labels, labelSetsEqual, pickLabels } from '@tocsin/labels/label-set';
 import type { LabelMatcher, VectorSelector } from '@tocsin/promql/ast';
 import { DEFAULT_LOOKBACK_MS, type ExpressionInput } from '@tocsin/promql/expression-inputs';
@@ -113,7 +114,7 @@ class EvidenceCollector {
     // A sample that has already left the rule's range doesn't count as new.
     this.span = { sinceMs, beforeMs, freshMs: Math.min(sinceMs, rule.rangeMs || Infinity) };
     const labelSets = alerts.map(({ labels }) => labels);
-    this.names = [...new Set(labelSets.flatMap(Object.keys))].filter((name) => !droppedLabels.includes(name));
+    this.names = unique(labelSets.flatMap(Object.keys)).filter((name) => !droppedLabels.includes(name));
     this.matchers = queries.buildMatchers(this.names, labelSets);
     this.inputs = rule.inputs.map((input) => this.narrow(input));
   }
@@ -167,7 +168,7 @@ class EvidenceCollector {
     const { alerts, atMs, keepsWithoutSource } = this.request;
     const listSeries = (alert: MissingAlert) =>
       silent.flatMap((found) => this.of(alert, found).map(({ labels }) => labels));
-    const targetsBySeries = await findSilentTargets([...new Set(alerts.flatMap(listSeries))], span, this.checkQueries);
+    const targetsBySeries = await findSilentTargets(unique(alerts.flatMap(listSeries)), span, this.checkQueries);
     const getTarget = (labels: Labels): SilentTarget => {
       const target = targetsBySeries.get(labels)!;
       return keepsWithoutSource && target.why === 'no-source' ? { ...target, why: 'silent' } : target;

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { getOrAdd } from '@tocsin/common/collections';
+import { findMax, getOrAdd, unique } from '@tocsin/common/collections';
 import { Clock } from '@tocsin/common/time/clock';
 import { NO_LABELS } from '@tocsin/labels/label-set';
 import { Datasource } from '../../datasource/datasource';
@@ -186,7 +186,7 @@ export class MissingAlertService implements MissingAlertDecider {
       compared: inputs.compared,
       annotations: rule.annotations,
     };
-    const activeAtMs = entries.reduce((latest, [, { state }]) => Math.max(latest, state.activeAtMs), 0);
+    const activeAtMs = findMax(entries, ([, { state }]) => state.activeAtMs);
     const keepsWithoutSource = this.getNoDataPolicy(rule) !== null;
     const request = { rule: inputs, alerts, atMs, activeAtMs, keepsWithoutSource, droppedLabels };
     const createCheckQueries = () =>
@@ -226,7 +226,7 @@ export class MissingAlertService implements MissingAlertDecider {
       // Keep `job` and `instance` even if relabeling drops them, because alerts of different targets aren't duplicates.
       return Object.keys(labels).filter((name) => !Object.hasOwn(sent, name) && name !== 'job' && name !== 'instance');
     });
-    return { droppedLabels: [...new Set(dropped)], hasPending: (alert: TrackedAlert) => pending.has(keyOf(alert)) };
+    return { droppedLabels: unique(dropped), hasPending: (alert: TrackedAlert) => pending.has(keyOf(alert)) };
   }
 
   private getInputs(rule: AlertingRule): RuleInputs | null {

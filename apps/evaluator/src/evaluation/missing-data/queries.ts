@@ -1,5 +1,6 @@
 // Builds the PromQL for missing-data checks. All are instant queries that work the same in Prometheus and
 // VictoriaMetrics.
+import { unique } from '@tocsin/common/collections';
 import { quote, quoteMeta } from '@tocsin/go/text/quote';
 import { isValidLabelName, type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { Expression, LabelMatcher, MatrixSelector, VectorSelector } from '@tocsin/promql/ast';
@@ -165,7 +166,7 @@ const MAX_VALUES_LENGTH = 300;
  */
 export function buildMatchers(names: readonly string[], labelSets: readonly Labels[]): LabelMatcher[] {
   return names.flatMap((name): LabelMatcher[] => {
-    const values = [...new Set(labelSets.map((labels) => labelValue(labels, name) ?? ''))].sort();
+    const values = unique(labelSets.map((labels) => labelValue(labels, name) ?? '')).sort();
     if (values.length === 1) return values.map((value) => ({ name, operator: '=', value }));
     const value = values.map((one) => quoteMeta(one)).join('|');
     return value.length > MAX_VALUES_LENGTH ? [] : [{ name, operator: '=~', value }];

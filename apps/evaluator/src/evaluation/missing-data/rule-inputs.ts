@@ -1,4 +1,4 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { getOrAdd, indexBy } from '@tocsin/common/collections';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, createLabels, labelValue } from '@tocsin/labels/label-set';
 import { compileSeriesMatcher } from '@tocsin/promql-engine/series-source';
@@ -132,7 +132,7 @@ function withLabels(text: string, labels: Labels, replaced: string): string {
 
 /** Adds each matcher to the selectors from which the matcher's label reaches the expression's result unchanged. */
 export function narrowExpression(expression: Expression, matchers: readonly LabelMatcher[]): Expression {
-  const inputs = new Map(listInputs(expression).map((input) => [input.selector, input]));
+  const inputs = indexBy(listInputs(expression), 'selector');
   return replaceSelectors(expression, (selector) => {
     return withMatchers(
       selector,

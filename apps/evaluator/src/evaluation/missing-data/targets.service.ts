@@ -1,3 +1,4 @@
+import { findMax, sumBy, unique } from '@tocsin/common/collections';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import { DEFAULT_LOOKBACK_MS } from '@tocsin/promql/expression-inputs';
@@ -119,7 +120,7 @@ async function findOtherStates(
   ]);
   const known = new SeriesByLabels([...current.samples, ...before.samples]);
   const reportsBySeries = new Map(series.map((labels) => [labels, findReport(labels, known)]));
-  const reports = [...new Set(reportsBySeries.values())].filter((report) => report !== null);
+  const reports = unique(reportsBySeries.values()).filter((report) => report !== null);
   const ended = reports.filter(({ labels }) => !current.has(labels));
   const unreported = series.filter((labels) => reportsBySeries.get(labels) === null);
   const [ends, withDeliveringSource] = await Promise.all([
@@ -168,7 +169,7 @@ function findReport(labels: Labels, known: SeriesByLabels): Sample | null {
   // An `up` without `instance` does not come from a scraper.
   const candidates = known.find({ job, instance }).filter((report) => instance || report.labels['__name__'] !== 'up');
   const fit = ({ labels: own }: Sample): number => {
-    return Object.keys(own).reduce((sum, name) => sum + (own[name] === labelValue(labels, name) ? 1 : -1), 0);
+    return sumBy(Object.keys(own), (name) => (own[name] === labelValue(labels, name) ? 1 : -1));
   };
   return candidates.reduce<Sample | null>((best, one) => (best === null || fit(one) > fit(best) ? one : best), null);
 }
@@ -243,7 +244,7 @@ export async function findSeriesEnds(
     let open = await lastSamples(selector, ofName, backMs, checkQueries);
     for (const { report, lastMs } of open) ends.set(report, { lastMs });
     for (let probe = 0; probe < MAX_PROBES && open.length > 0; probe++) {
-      const probedMs = open.reduce((latest, { lastMs, afterMs }) => Math.max(latest, lastMs + afterMs), 0);
+      const probedMs = findMax(open, ({ lastMs, afterMs }) => lastMs + afterMs);
       const times = await checkQueries.ask(
         `timestamp(${selector}) and ${selector}`,
         Math.min(probedMs, checkQueries.atMs),

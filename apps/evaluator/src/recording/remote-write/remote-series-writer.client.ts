@@ -1,3 +1,4 @@
+import { findMax } from '@tocsin/common/collections';
 import { type Log, describeError } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
@@ -83,7 +84,7 @@ export class RemoteSeriesWriter implements SeriesWriter {
   }
 
   private additionsFor(batch: SeriesBatch): SampleAddition[] {
-    const newestMs = batch.rules.reduce((newest, { samples }) => Math.max(newest, samples.at(-1)?.atMs ?? 0), 0);
+    const newestMs = findMax(batch.rules, ({ samples }) => samples.at(-1)?.atMs ?? 0);
     return Array.from(this.targets.values(), (target) => {
       const { additions, dropped } = toSampleAdditions(target, batch);
       this.metrics.dropped(target.config, dropped, 'dropped_series');

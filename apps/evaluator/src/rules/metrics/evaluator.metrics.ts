@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { countIf } from '@tocsin/common/collections';
 import { BUILD_INFO_LABELS } from '@tocsin/common/metrics/build-info';
 import { counter, gauge, histogram, type MetricDefinition, summary } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
@@ -215,7 +216,10 @@ export class EvaluatorMetrics {
       metrics.ruleDurationHistogram.observe(ruleMs / 1000);
     }
     metrics.evaluations.inc(labels, durationsMs.length);
-    metrics.failures.inc(labels, rules.filter(({ health }) => health === 'err').length);
+    metrics.failures.inc(
+      labels,
+      countIf(rules, ({ health }) => health === 'err'),
+    );
     metrics.samples.set(labels, sampleCount);
     metrics.evaluatedAt.set(labels, evaluatedAtMs / 1000);
     metrics.duration.set(labels, durationMs / 1000);

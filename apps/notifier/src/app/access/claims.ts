@@ -1,4 +1,5 @@
 import type { ReceivedClaims } from '@tocsin/api/access';
+import { unique } from '@tocsin/common/collections';
 import { isRecord } from '@tocsin/common/json';
 import { quote } from '@tocsin/go/text/quote';
 import { isValidLogin, type OpenIdConfig } from '@tocsin/http/server/access/access-config';
@@ -62,7 +63,7 @@ export function readPerson(idToken: Claims, userInfo: UserInfo, settings: ClaimS
   }
   const value = find(groupsClaim);
   // Some providers send a single group without a list.
-  const groups = [...new Set([value].flat().filter((group) => typeof group === 'string'))];
+  const groups = unique([value].flat().filter((group) => typeof group === 'string'));
   const noGroupsReason = groups.length > 0 ? null : explainNoGroups(value, idToken, userInfo, groupsClaim);
   return { ok: true, login, received: { claims, groups, noGroupsReason } };
 }
@@ -126,5 +127,5 @@ function shortenList(names: readonly string[], maxLength: number): readonly stri
 /** Returns the scopes to ask for. Some providers need the scope `groups`, and others reject it. */
 export function chooseScopes(configured: OpenIdConfig['scopes'], supported: readonly string[] = []): string {
   const byDefault = supported.includes('groups') ? ['email', 'profile', 'groups'] : ['email', 'profile'];
-  return [...new Set(['openid', ...(configured ?? byDefault)])].join(' ');
+  return unique(['openid', ...(configured ?? byDefault)]).join(' ');
 }

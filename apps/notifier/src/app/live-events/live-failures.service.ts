@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { toIntegrationName } from '@tocsin/api/timeline';
+import { unique } from '@tocsin/common/collections';
 import { Clock, resultWithin } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { ActiveConfig } from '../../config/active-config';
@@ -105,7 +106,7 @@ export class LiveFailuresService {
       this.waitingGroups(),
     ]);
     const groupIds = entries.map(({ groupId }) => groupId);
-    const ids = [...new Set([...groupIds, ...waiting])];
+    const ids = unique([...groupIds, ...waiting]);
     if (ids.length === 0) return NO_FAILURES;
     const { records } = await this.records.load(ids);
     const groups = new Map<string, GroupFailures>();

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
+import { countIf } from '@tocsin/common/collections';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log, describeError } from '@tocsin/common/log/log';
 import { Clock, sleep, type Timer } from '@tocsin/common/time/clock';
@@ -108,9 +109,9 @@ export class LiveFeedService {
 
   private hasRoomFor(owner: string | null): boolean {
     const owners = Array.from(this.clients, (client) => client.owner);
-    const own = owners.filter((one) => one === owner).length;
+    const own = countIf(owners, (one) => one === owner);
     if (owner === null) return own < MAX_CLIENTS;
-    return own < MAX_CLIENTS_PER_LOGIN && owners.filter((one) => one !== null).length < MAX_CLIENTS;
+    return own < MAX_CLIENTS_PER_LOGIN && countIf(owners, (one) => one !== null) < MAX_CLIENTS;
   }
 
   private async *eventsFor(client: LiveClient, lastId: string | null): AsyncGenerator<string> {

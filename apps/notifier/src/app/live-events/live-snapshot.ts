@@ -6,6 +6,7 @@ import {
   type Group,
   type ScheduleGap,
 } from '@tocsin/api/live-events';
+import { countIf } from '@tocsin/common/collections';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { notifiedFields } from '@tocsin/labels/alert';
 import { type GroupIndex, type GroupRef } from '../../dispatch/groups';
@@ -187,7 +188,7 @@ function* currentSilences({ silences }: LiveSource, nowMs: number): Generator<[s
 /** Counts the failed notifications of groups that are still firing. The others need no attention. */
 function countFailedWhileFiring({ failures, groups, alerts }: LiveSource, nowMs: number): number {
   const isFiring = (fingerprint: string): boolean => (alerts.get(fingerprint)?.endsAtMs ?? 0) >= nowMs;
-  return failures.count - failures.groupIds.filter((id) => ![...groups.members(id)].some(isFiring)).length;
+  return failures.count - countIf(failures.groupIds, (id) => ![...groups.members(id)].some(isFiring));
 }
 
 /** Returns whether every group of the alert has a lasting failure and hasn't notified anyone of the alert. */

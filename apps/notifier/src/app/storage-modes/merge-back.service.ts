@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { chunk } from '@tocsin/common/collections';
+import { chunk, unique } from '@tocsin/common/collections';
 import { Clock } from '@tocsin/common/time/clock';
 import type { Alert } from '@tocsin/labels/alert';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
@@ -156,7 +156,7 @@ export class MergeBackService {
     const current = new Map(
       alerts.map(({ fingerprint }) => [fingerprint, this.shared.alertStore.alerts.get(fingerprint)]),
     );
-    const { records } = await this.shared.records.load([...new Set(alerts.flatMap(({ settledIn }) => settledIn))]);
+    const { records } = await this.shared.records.load(unique(alerts.flatMap(({ settledIn }) => settledIn)));
     const writes = alerts.flatMap((alert) => {
       const { fingerprint, endsAtMs, updatedAtMs } = alert;
       const known = current.get(fingerprint);
@@ -180,7 +180,7 @@ export class MergeBackService {
   private async reopenSent({ ports }: LocalState, groupIds: ReadonlySet<string>): Promise<void> {
     const { records } = await ports.records.load([...groupIds]);
     const all = [...records.values()].flatMap((ofGroup) => [...ofGroup.values()]);
-    const open = [...new Set(all.flatMap(({ lastNotified }) => openFingerprints(lastNotified)))];
+    const open = unique(all.flatMap(({ lastNotified }) => openFingerprints(lastNotified)));
     await reopenAlerts(this.shared.alertStore, open, this.clock.nowMs());
   }
 

@@ -1,3 +1,4 @@
+import { findMax } from '@tocsin/common/collections';
 import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { DAY_MS } from '@tocsin/common/time/units';
@@ -155,6 +156,6 @@ export class BacktestRun {
 /** Returns the period from the first start to the last end of these firings, but no later than `latestMs`. */
 function findSpan(firings: readonly Firing[], latestMs: number): Period {
   const fromMs = firings.reduce((earliestMs, { receivedAtMs }) => Math.min(earliestMs, receivedAtMs), latestMs);
-  const toMs = firings.reduce((lastMs, { endsAtMs }) => Math.max(lastMs, endsAtMs), 0);
+  const toMs = findMax(firings, ({ endsAtMs }) => endsAtMs);
   return { fromMs, toMs: Math.min(toMs, latestMs) };
 }

@@ -1,5 +1,5 @@
 // Compares the notifications of a backtest's two simulations with each other, and with those that were really sent.
-import { addCount, getOrAdd } from '@tocsin/common/collections';
+import { addCount, countIf, getOrAdd, unique } from '@tocsin/common/collections';
 import type { Zone } from '@tocsin/go/time/zone';
 import { isNight } from '../../storage/timeline/night';
 import { createPersonTest, type DeliveredPage, listDeliveredPages } from '../../storage/timeline/pages';
@@ -139,7 +139,7 @@ function listReceiverRows(outcomes: Sides<Outcome>, zone: Zone): ReceiverRow[] {
     return {
       name,
       pages: mapSides(pages, ({ length }) => length),
-      atNight: mapSides(pages, (some) => some.filter(({ atMs }) => isNight(atMs, zone)).length),
+      atNight: mapSides(pages, (some) => countIf(some, ({ atMs }) => isNight(atMs, zone))),
       notifications: mapSides(outcomes, ({ deliveriesByReceiver }) => deliveriesByReceiver.get(name)?.length ?? 0),
     };
   });
@@ -159,8 +159,8 @@ function listAlertRows(outcomes: Sides<Outcome>, { recording, sides }: Compariso
       alertname,
       fired: mapSides(firings, ({ length }) => length),
       pages: mapSides(outcomes, ({ pageCountsByName }) => pageCountsByName.get(alertname) ?? 0),
-      noLongerFiring: { total: gone.length, acknowledged: gone.filter(wasAcknowledged).length },
-      neverFired: firings.after.filter((firing) => recording.firings.listCounterparts(firing).length === 0).length,
+      noLongerFiring: { total: gone.length, acknowledged: countIf(gone, wasAcknowledged) },
+      neverFired: countIf(firings.after, (firing) => recording.firings.listCounterparts(firing).length === 0),
     };
   });
   return rows.sort(byMostPages);
@@ -168,7 +168,7 @@ function listAlertRows(outcomes: Sides<Outcome>, { recording, sides }: Compariso
 
 /** Returns the names that occur on either side, in alphabetical order. */
 function listNames({ before, after }: Sides<Outcome>, list: (outcome: Outcome) => readonly string[]): string[] {
-  return [...new Set([...list(before), ...list(after)])].sort();
+  return unique([...list(before), ...list(after)]).sort();
 }
 
 function byMostPages(a: Pick<AlertRow, 'pages'>, b: Pick<AlertRow, 'pages'>): number {

@@ -1,4 +1,5 @@
 // Finds the alerts that someone cared about, and that the change hides.
+import { unique } from '@tocsin/common/collections';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { NotifierConfig } from '../../config/notifier-config';
 import { matchRoutes } from '../../routing/route';
@@ -86,7 +87,7 @@ export function toLostAlert({ recorded, acknowledgement }: UnnotifiedAlert, reas
 }
 
 function listReceivers(labels: Labels, { routes }: NotifierConfig): string[] {
-  return [...new Set(matchRoutes(routes, labels).map(({ receiver }) => receiver))];
+  return unique(matchRoutes(routes, labels).map(({ receiver }) => receiver));
 }
 
 function formatNames(names: readonly string[]): string {

@@ -1,5 +1,5 @@
 // Decides when the people in a simulation do what they did in reality.
-import { getOrAdd } from '@tocsin/common/collections';
+import { getOrAdd, indexBy } from '@tocsin/common/collections';
 import type { NotifierConfig } from '../../config/notifier-config';
 import { matchRoutes } from '../../routing/route';
 import { createPersonTest } from '../../storage/timeline/pages';
@@ -69,7 +69,7 @@ export function scheduleLateResponses(late: LateResponses, triggerMs: number): S
 function listFirstCounterparts(firings: FiringIndex, recorded: Firing, atMs: number): Firing[] {
   const open = firings.listCounterparts(recorded).filter(({ endsAtMs }) => endsAtMs >= atMs);
   const newestFirst = open.sort((a, b) => b.receivedAtMs - a.receivedAtMs);
-  return [...new Map(newestFirst.map((firing) => [firing.fingerprint, firing])).values()];
+  return [...indexBy(newestFirst, 'fingerprint').values()];
 }
 
 function startLateResponses(deliveries: FirstDeliveries, recorded: Firing, { atMs }: RecordedResponse): LateResponses {

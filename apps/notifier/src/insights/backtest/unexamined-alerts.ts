@@ -1,6 +1,6 @@
 // Finds the alerts for which a backtest can't tell what the change does. Without this, a base that pages no one would
 // make every change look harmless.
-import { getOrAdd } from '@tocsin/common/collections';
+import { getOrAdd, indexBy } from '@tocsin/common/collections';
 import type { Labels } from '@tocsin/labels/label-set';
 import { formatMatchers, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import type { NotifierConfig } from '../../config/notifier-config';
@@ -49,7 +49,7 @@ export function listUnexaminedAlerts(input: UnexaminedInput): UnexaminedAlert[] 
     ...withReason(unreproducedFirings.map(getAlertName), REASONS.firing),
   ];
   // The first reason for a name is the most specific one.
-  const byName = new Map(found.toReversed().map((alert) => [alert.alertname, alert]));
+  const byName = indexBy(found.toReversed(), 'alertname');
   return [...byName.values()].sort((a, b) => (a.alertname < b.alertname ? -1 : 1));
 }
 
@@ -60,7 +60,7 @@ function withReason(names: readonly string[], reason: string): UnexaminedAlert[]
 /** Returns the alerts of the recorded pages that the change may affect, but that the backtest hasn't tested. */
 function listFromPages(input: UnexaminedInput, recording: Recording): UnexaminedAlert[] {
   const { sides, recordedPages, unreproducedPages, changedNames, untestedNames } = input;
-  const firingsByFingerprint = new Map(recording.firings.all.map((firing) => [firing.fingerprint, firing]));
+  const firingsByFingerprint = indexBy(recording.firings.all, 'fingerprint');
   const listFirings = ({ fingerprints }: DeliveredPage) =>
     fingerprints.flatMap((id) => firingsByFingerprint.get(id) ?? []);
   const listNames = (pages: readonly DeliveredPage[]) => pages.flatMap(listFirings).map(getAlertName);

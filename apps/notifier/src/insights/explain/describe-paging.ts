@@ -1,4 +1,5 @@
 import { toIntegrationName } from '@tocsin/api/timeline';
+import { unique } from '@tocsin/common/collections';
 import { labelValue } from '@tocsin/labels/label-set';
 import { listSchedules } from '../../on-call/escalations/escalation-text';
 import { findPersonOnCall } from '../../on-call/schedules/schedule';
@@ -51,7 +52,7 @@ function explainMissingPolicy({ onCall, configs, groups, labels }: Explanation):
     if (file) return problem(`Tocsin was started without --oncall.file, so ${file} is not loaded`);
     return onCall.schedules.length > 0 ? problem('the on-call file has no escalation_policies') : null;
   }
-  const receivers = [...new Set(groups.map(({ group }) => group.route.receiver))].slice(0, MAX_NAMED);
+  const receivers = unique(groups.map(({ group }) => group.route.receiver)).slice(0, MAX_NAMED);
   const routed = new Set(Array.from(onCall.routes.byId.values(), ({ receiver }) => receiver));
   const unused = policies.filter((name) => !routed.has(name));
   const isProblem = isUrgentSeverity(labelValue(labels, 'severity')) || unused.length === policies.length;

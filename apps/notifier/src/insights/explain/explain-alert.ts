@@ -1,4 +1,4 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { getOrAdd, unique } from '@tocsin/common/collections';
 import { ProgressCheck } from '@tocsin/common/time/progress';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { isResolved } from '@tocsin/labels/alert';
@@ -139,7 +139,7 @@ function suppressionLater(source: ExplainSource, later: Suppression, atMs: numbe
     inhibitedBy: now.inhibitedBy,
     silencedBy: (alert) => {
       const lasting = now.silencedBy(alert).filter(isActiveThen);
-      return [...new Set([...later.silencedBy(alert), ...lasting])];
+      return unique([...later.silencedBy(alert), ...lasting]);
     },
     endMs: (by, route, untilMs) => (by.kind === 'inhibition' ? Infinity : later.endMs(by, route, untilMs)),
   };

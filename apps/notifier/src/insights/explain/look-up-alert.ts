@@ -1,3 +1,4 @@
+import { countIf } from '@tocsin/common/collections';
 import { quote } from '@tocsin/go/text/quote';
 import { isResolved } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
@@ -88,7 +89,7 @@ export function findSimilar(labels: Labels, alerts: AlertView, nowMs: number): S
   let most = 0;
   for (const alert of alertname === undefined ? [] : alerts.values()) {
     if (labelValue(alert.labels, 'alertname') !== alertname || isResolved(alert, nowMs)) continue;
-    const same = Object.keys(alert.labels).filter((name) => labelValue(labels, name) === alert.labels[name]).length;
+    const same = countIf(Object.keys(alert.labels), (name) => labelValue(labels, name) === alert.labels[name]);
     if (same <= most) continue;
     similar = alert;
     most = same;

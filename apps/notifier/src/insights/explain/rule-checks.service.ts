@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { findLatePush } from '@tocsin/api/pushes';
 import type { ConfigState, Omissions } from '@tocsin/api/reloads';
 import type { Rules } from '@tocsin/api/rules';
+import { unique } from '@tocsin/common/collections';
 import { findSimilarName } from '@tocsin/common/errors/input-errors';
 import { type Labels, labelValue, readAlertName } from '@tocsin/labels/label-set';
 import { DatasourceClient } from '../../ingest/evaluator-client/datasource.client';
@@ -84,7 +85,7 @@ export class RuleChecksService {
     // Use the evaluator's rule only if it has this alert. Otherwise, another sender may have a rule of the same name.
     const rule = found?.rule;
     const evaluated = found?.alert.evaluatedLabels ?? labels;
-    const missing = [...new Set(hints.flatMap(({ missingLabels = [] }) => missingLabels))];
+    const missing = unique(hints.flatMap(({ missingLabels = [] }) => missingLabels));
     const [series, droppedByJob] = await Promise.all([
       rule?.health === 'ok' ? this.datasource.sampleSeries(rule, evaluated) : [],
       rule === undefined ? [] : this.listDroppedLabels(labelValue(labels, 'job'), missing),

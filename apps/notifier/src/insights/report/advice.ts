@@ -1,4 +1,5 @@
 // Works out what a longer `for`, or `keep_firing_for`, would have done to the escalations of one alert.
+import { countIf, findMax } from '@tocsin/common/collections';
 import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { MINUTE_MS } from '@tocsin/common/time/units';
 import { compareReceived, type Firing, getAlertName } from '../backtest/firing';
@@ -50,9 +51,9 @@ export function* replayLongerFor(
   outcomes: readonly Outcome[],
   responses: Responses,
 ): Sliced<Replay[]> {
-  const autoResolved = outcomes.filter(({ isAutoResolved }) => isAutoResolved).length;
+  const autoResolved = countIf(outcomes, ({ isAutoResolved }) => isAutoResolved);
   if (outcomes.length < MIN_ESCALATIONS || autoResolved * 2 < outcomes.length) return [];
-  const acknowledged = outcomes.filter(({ acknowledgedAtMs }) => acknowledgedAtMs !== null).length;
+  const acknowledged = countIf(outcomes, ({ acknowledgedAtMs }) => acknowledgedAtMs !== null);
   const replays = EXTENSIONS_MS.map((byMs): GrowingReplay => ({
     byMs,
     startsMs: [],
@@ -60,7 +61,7 @@ export function* replayLongerFor(
   }));
   for (const groupOutcomes of splitByGroup(outcomes)) {
     // Most groups of a noisy alert have no firing that outlasts the extension, and need no replay.
-    const longestMs = groupOutcomes.reduce((ms, { longestFiringMs }) => Math.max(ms, longestFiringMs), 0);
+    const longestMs = findMax(groupOutcomes, ({ longestFiringMs }) => longestFiringMs);
     const outlasted = replays.filter(({ byMs }) => byMs < longestMs);
     yield;
     if (outlasted.length === 0) continue;

@@ -1,5 +1,6 @@
 // The report, as a pure function over the timeline. docs/reference/report.md defines its terms.
 import type { AlertAdvice, AlertLoad, Insights, LongerFor, Report, Suggestion, TimelineGap } from '@tocsin/api/report';
+import { findMax } from '@tocsin/common/collections';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
@@ -136,7 +137,7 @@ function* advise(
   rules: readonly KnownRule[],
   responses: Responses,
 ): Sliced<Finding | null> {
-  const keepFiringForMs = rules.reduce((longestMs, rule) => Math.max(longestMs, rule.keepFiringForMs), 0);
+  const keepFiringForMs = findMax(rules, (rule) => rule.keepFiringForMs);
   // With `keep_firing_for`, an alert's duration no longer shows how long its condition was true.
   const replays = keepFiringForMs > 0 ? [] : yield* replayLongerFor(alertname, outcomes, responses);
   const gapMs = findGapToBridgeMs(alertname, outcomes);

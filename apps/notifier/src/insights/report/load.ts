@@ -1,6 +1,6 @@
 // Counts pages by person and by alert name.
 import type { AlertLoad, EscalationDay, Insights, PersonLoad, Report } from '@tocsin/api/report';
-import { addCount, getOrAdd, sumBy } from '@tocsin/common/collections';
+import { addCount, countIf, getOrAdd, sumBy } from '@tocsin/common/collections';
 import { toLocalMs } from '@tocsin/common/time/local-time';
 import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { Zone } from '@tocsin/go/time/zone';
@@ -86,8 +86,8 @@ function listAlertNames({ firings }: FiringPage): Iterable<string> {
 
 /** Converts a tally to the numbers that the report has both for each alert name and in total. */
 export function toTotal({ outcomes, pages, atNight }: Tally): Report['total'] {
-  const acknowledged = outcomes.filter(({ acknowledgedAtMs }) => acknowledgedAtMs !== null).length;
-  const autoResolved = outcomes.filter(({ isAutoResolved }) => isAutoResolved).length;
+  const acknowledged = countIf(outcomes, ({ acknowledgedAtMs }) => acknowledgedAtMs !== null);
+  const autoResolved = countIf(outcomes, ({ isAutoResolved }) => isAutoResolved);
   return { escalations: outcomes.length, pages, atNight, acknowledged, autoResolved };
 }
 
@@ -126,7 +126,7 @@ export function countByDay(startsMs: readonly number[], calendar: LocalCalendar)
   const starts = startsMs.toSorted((a, b) => a - b).map((atMs) => calendar.locate(atMs));
   const startsByDate = Map.groupBy(starts, ({ date }) => date);
   return Array.from(startsByDate, ([date, startsOnDate]) => {
-    const byDay = startsOnDate.filter(({ night }) => night === null).length;
+    const byDay = countIf(startsOnDate, ({ night }) => night === null);
     return { date, atNight: startsOnDate.length - byDay, byDay };
   });
 }

@@ -1,6 +1,6 @@
 // Finds out what people did about an escalation, and how it ended.
 import type { AcknowledgementDetail } from '@tocsin/api/timeline';
-import { appendTo } from '@tocsin/common/collections';
+import { appendTo, findMax } from '@tocsin/common/collections';
 import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
 import { compareReceived, type Firing } from '../backtest/firing';
@@ -51,7 +51,7 @@ export function* findOutcome(escalation: PastEscalation, responses: Responses): 
   const acknowledgedAtMs = firstResponseMs <= untilMs ? firstResponseMs : null;
   const isAutoResolved = acknowledgedAtMs === null && escalation.endMs <= toMs && hasResolved(escalation.firings);
   const longestGapMsByName = yield* measureFlapping(escalation);
-  const longestFiringMs = escalation.firings.reduce((ms, one) => Math.max(ms, one.endsAtMs - one.startsAtMs), 0);
+  const longestFiringMs = findMax(escalation.firings, (one) => one.endsAtMs - one.startsAtMs);
   return { escalation, acknowledgedAtMs, isAutoResolved, longestFiringMs, longestGapMsByName };
 }
 

@@ -1,5 +1,5 @@
 // Connects each page with the firings that it was about.
-import { countUpTo } from '@tocsin/common/collections';
+import { countUpTo, unique } from '@tocsin/common/collections';
 import { type Sliced, sortInSlices } from '@tocsin/common/time/slices';
 import type { DeliveredPage } from '../../storage/timeline/pages';
 import type { Firing } from '../backtest/firing';
@@ -67,7 +67,7 @@ export function* sortAndMergePages(pages: readonly FiringPage[]): Sliced<readonl
   for (const page of yield* sortInSlices(pages, comparePages)) {
     const last = merged.at(-1);
     if (last === undefined || comparePages(last, page) !== 0) merged.push(page);
-    else merged[merged.length - 1] = { ...last, firings: [...new Set([...last.firings, ...page.firings])] };
+    else merged[merged.length - 1] = { ...last, firings: unique([...last.firings, ...page.firings]) };
     yield;
   }
   return merged;

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
+import { countIf } from '@tocsin/common/collections';
 import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
 import { type Alert, isResolved } from '@tocsin/labels/alert';
@@ -53,7 +54,7 @@ export class ComparisonService {
     if (!this.store.useConfig(`${reportedHash} ${loadedHash}`, nowMs)) return;
     this.streaksByKey = new Map();
     this.hasSeenAlerts = false;
-    this.store.addAlerts([...this.alertStore.alerts.values()].filter((alert) => !isResolved(alert, nowMs)).length);
+    this.store.addAlerts(countIf(this.alertStore.alerts.values(), (alert) => !isResolved(alert, nowMs)));
   }
 
   /** Counts the alerts that have started, and reports those that Tocsin rejects. */

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { indexBy } from '@tocsin/common/collections';
 import { HttpClient, HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
 import { AddressOptions } from '../../dispatch/network/address-options';
@@ -48,7 +49,7 @@ export class PeerSilencesClient {
     if (reasons.length === results.length) return { ok: false, reasons };
     const versions = results.flatMap((result) => (result.ok ? result.silences : []));
     versions.sort((a, b) => a.updatedAtMs - b.updatedAtMs);
-    const newestById = new Map(versions.map((silence) => [silence.id, silence]));
+    const newestById = indexBy(versions, 'id');
     return { ok: true, silences: [...newestById.values()] };
   }
 

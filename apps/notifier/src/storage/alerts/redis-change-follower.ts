@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { RedisClient } from '@tocsin/state/redis/lua-command.loader';
@@ -181,7 +182,7 @@ export class RedisChangeFollower {
     for (const { position, states } of await readStates(this.options, [...unknown]))
       replica.applyStates(position, states);
     const rowLines = lines.filter(isAboutRow);
-    for (const table of tables) await table.read(this.options, [...new Set(listRowIds(rowLines, 'row stored', table))]);
+    for (const table of tables) await table.read(this.options, unique(listRowIds(rowLines, 'row stored', table)));
   }
 
   /** Reads the next entries. Waits up to `blockMs` for one, or not at all if that is 0. */

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { unique } from '@tocsin/common/collections';
 import { type DeliveredNotification, openFingerprints } from './notification-record';
 
 /**
@@ -31,7 +32,7 @@ export function combineNotifications(
   const firing = [...later.firing, ...earlier.firing.filter(isNew)].filter((one) => !maybeResolved.has(one));
   const resolved = [...later.resolved, ...earlier.resolved.filter(isNew)];
   const openBefore = openFingerprints(earlier);
-  const open = [...new Set([...openFingerprints(later), ...(isOrderKnown ? openBefore.filter(isNew) : openBefore)])];
+  const open = unique([...openFingerprints(later), ...(isOrderKnown ? openBefore.filter(isNew) : openBefore)]);
   const addsNothing =
     firing.length === later.firing.length &&
     resolved.length === later.resolved.length &&

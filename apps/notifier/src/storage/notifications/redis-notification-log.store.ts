@@ -1,4 +1,4 @@
-import { chunk, getOrAdd, splitBySize, sumBy } from '@tocsin/common/collections';
+import { chunk, getOrAdd, splitBySize, sumBy, unique } from '@tocsin/common/collections';
 import type { Clock } from '@tocsin/common/time/clock';
 import { toArmArgs, dueSnippets, toNextDueArgs, type RedisDueQueue } from '@tocsin/state/due-queue/redis-due-queue';
 import { createLuaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
@@ -109,7 +109,7 @@ export class RedisNotificationLog implements NotificationLog, FailedNotification
     const from = cursor === '' ? '-' : `(${cursor}`;
     const names = await redis.zrangebylex(keys.failedNotifications(), from, '+', 'LIMIT', 0, limit);
     const places = names.map(parseFailedNotificationKey);
-    const { records } = await this.load([...new Set(places.map(({ groupId }) => groupId))]);
+    const { records } = await this.load(unique(places.map(({ groupId }) => groupId)));
     const entries: FailedNotificationEntry[] = [];
     const outdated: typeof places = [];
     for (const place of places) {

@@ -1,6 +1,6 @@
 // Builds the History screen's rows by joining the timeline events of a period by alert.
 import * as api from '@tocsin/api/timeline';
-import { getOrAdd } from '@tocsin/common/collections';
+import { countIf, getOrAdd, unique } from '@tocsin/common/collections';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { getNoDataEndReason } from '@tocsin/labels/alert';
@@ -167,7 +167,7 @@ function summarizeReceivers(events: readonly TimelineEvent[]): api.HistoryRow['r
       const bad = own.find(({ kind, detail }) => kind === 'failed' || detail?.['fallbackReason'] !== undefined);
       const problem =
         bad && ({ kind: bad.kind === 'delivered' ? 'fallback message' : 'failed', message: bad.message } as const);
-      const sent = own.filter(({ kind }) => kind === 'delivered').length;
+      const sent = countIf(own, ({ kind }) => kind === 'delivered');
       return { name, sent, pages: listPages(own).length, ...(problem && { problem }) };
     },
   );
@@ -187,7 +187,7 @@ function listPages(events: readonly TimelineEvent[]): api.History['pages'] {
 
 /** Returns the distinct events of these alerts up to `toMs`, newest first. */
 function collectEvents(traces: readonly Trace[], toMs: number | null): TimelineEvent[] {
-  const all = [...new Set(traces.flatMap(({ events }) => events))];
+  const all = unique(traces.flatMap(({ events }) => events));
   return all.filter(({ atMs }) => atMs <= (toMs ?? Infinity)).sort((a, b) => b.atMs - a.atMs);
 }
 

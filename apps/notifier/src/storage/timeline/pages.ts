@@ -1,5 +1,6 @@
 // Defines what counts as a page, for the backtest and the report.
 import { isTestNotification } from '@tocsin/api/timeline';
+import { unique } from '@tocsin/common/collections';
 import type { TimelineEvent } from './timeline-event';
 
 /** A delivered notification that was meant to wake someone. */
@@ -48,7 +49,7 @@ export function listDeliveredPages(events: Iterable<TimelineEvent>, isPerson: Pe
     if (page === null) continue;
     const key = `${page.atMs} ${page.group} ${page.receiver}`;
     const known = pagesByKey.get(key)?.fingerprints ?? [];
-    pagesByKey.set(key, { ...page, fingerprints: [...new Set([...known, ...page.fingerprints])] });
+    pagesByKey.set(key, { ...page, fingerprints: unique([...known, ...page.fingerprints]) });
   }
   return [...pagesByKey.values()].sort((a, b) => a.atMs - b.atMs);
 }

@@ -1,4 +1,5 @@
 import type { RejectedDetail } from '@tocsin/api/timeline';
+import { unique } from '@tocsin/common/collections';
 import { joinShown } from '@tocsin/common/format-count';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { type Labels, createLabels, labelValue } from '@tocsin/labels/label-set';
@@ -66,7 +67,7 @@ export function toReasonKey(reason: string): string {
 
 /** Lists the names of the alerts, such as `A, B, C and 2 more`. Empty if there are no alerts. */
 export function listAlertNames(labelSets: readonly Labels[]): string {
-  const names = [...new Set(labelSets.map((labels) => labelValue(labels, 'alertname') ?? '(no alertname)'))];
+  const names = unique(labelSets.map((labels) => labelValue(labels, 'alertname') ?? '(no alertname)'));
   return joinShown(names.slice(0, MAX_NAMES), names.length);
 }
 

@@ -6,6 +6,7 @@ import {
   isTestNotification,
   type TimelineKind,
 } from '@tocsin/api/timeline';
+import { countIf } from '@tocsin/common/collections';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { TimelineEvent } from './timeline-event';
 import { decodeEvent } from './timeline-store';
@@ -165,7 +166,7 @@ function summarizeOutcomes(events: readonly TimelineEvent[]): Pick<IntegrationHi
   const byHour = [...Map.groupBy(counted, ({ atMs }) => startOfHour(atMs))].sort(([a], [b]) => a - b);
   const hours = byHour.map(([fromMs, all]) => {
     const sent = all.filter(({ kind }) => kind === 'delivered');
-    const retried = sent.filter(({ detail }) => Number(detail?.['attempts']) > 1).length;
+    const retried = countIf(sent, ({ detail }) => Number(detail?.['attempts']) > 1);
     return { from: formatRfc3339Millis(fromMs), sent: sent.length, retried, failed: all.length - sent.length };
   });
   return { hours, last: toOutcome(events.reduce((a, b) => (b.atMs > a.atMs ? b : a))) };

@@ -9,7 +9,7 @@ import {
   type SuppressionKind,
   type TimelineEvent,
 } from '@tocsin/api/timeline';
-import { appendTo } from '@tocsin/common/collections';
+import { appendTo, unique } from '@tocsin/common/collections';
 import { HOUR_MS, MINUTE_MS } from '@tocsin/common/time/units';
 import type { Period } from '../../graph/chart-data';
 import type { FiringPeriod } from './firing-periods';
@@ -191,7 +191,7 @@ function isSuppressedNow({ explanation }: AlertHistory, kinds: readonly Suppress
 function notificationRows(history: AlertHistory, { startMs, endMs }: Period): ChartRow[] {
   const scheduled = scheduledNotifications(history);
   const past = pastNotifications(history.events);
-  const integrations = [...new Set([...scheduled.keys(), ...past.keys()])];
+  const integrations = unique([...scheduled.keys(), ...past.keys()]);
   return integrations.map((integration) => {
     const { receiver, name } = toIntegrationName(integration);
     const isOnlyOne = integrations.every(

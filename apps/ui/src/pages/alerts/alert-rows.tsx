@@ -1,6 +1,7 @@
 import { type Alert, NO_ONE_ON_CALL } from '@tocsin/api/live-events';
 import { isUntilResolved } from '@tocsin/api/silences';
 import { toIntegrationName } from '@tocsin/api/timeline';
+import { countIf, unique } from '@tocsin/common/collections';
 import { type ComponentProps, memo, useMemo } from 'react';
 import { useAccess } from '../../access/use-access';
 import { acknowledge } from '../../acknowledging/acknowledging';
@@ -162,7 +163,7 @@ interface StatesProps extends Pick<Section, 'alerts' | 'inactivity'> {
 function States({ section, alerts, inactivity, nextPageMs }: StatesProps) {
   const [first] = alerts as [Alert];
   const { groups: all } = useShownState();
-  const ids = section.groups.length > 0 ? section.groups : [...new Set(alerts.flatMap((alert) => alert.groups))];
+  const ids = section.groups.length > 0 ? section.groups : unique(alerts.flatMap((alert) => alert.groups));
   const own = ids.filter((id) => alerts.length > 1 || first.groups.includes(id)).map((id) => all.get(id));
   const groups = own.filter(hasFailure);
   const failed = groups.flatMap((group) => group.failed ?? []);
@@ -171,7 +172,7 @@ function States({ section, alerts, inactivity, nextPageMs }: StatesProps) {
   const isInGap = groups.some((group) => group.unreachable === NO_ONE_ON_CALL);
   const noDataReasons = alerts.flatMap((alert) => getNoDataReason(alert) ?? []);
   const lastPushed = useLastPushed(first.labels);
-  const inactiveCount = alerts.filter(({ fingerprint }) => section.inactive.has(fingerprint)).length;
+  const inactiveCount = countIf(alerts, ({ fingerprint }) => section.inactive.has(fingerprint));
   return (
     <>
       {groups.length > 0 && (

@@ -2,6 +2,7 @@ import { Button, Modal } from '@mantine/core';
 import { useCallbackRef, useMediaQuery } from '@mantine/hooks';
 import { isHeartbeatName } from '@tocsin/api/health';
 import type { Alert } from '@tocsin/api/live-events';
+import { unique } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { readAlertName } from '@tocsin/labels/label-set';
 import { lazy, useMemo, useRef, useState } from 'react';
@@ -138,7 +139,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   const acknowledgeAll = (): void => {
     setFiltersOpen(false);
     // Always confirm in the dialog, which shows how many groups are affected.
-    openAcknowledgeDialog({ groups: [...new Set(alerts.flatMap(({ groups }) => groups))], alerts });
+    openAcknowledgeDialog({ groups: unique(alerts.flatMap(({ groups }) => groups)), alerts });
   };
   const silenceAll = (): void => {
     setFiltersOpen(false);

@@ -1,6 +1,7 @@
 import { type CheckStatus, isFailing } from '@tocsin/api/health';
 import type { Alert } from '@tocsin/api/live-events';
 import type { History, HistoryRow } from '@tocsin/api/timeline';
+import { unique } from '@tocsin/common/collections';
 import { readAlertName } from '@tocsin/labels/label-set';
 import type { ReactNode } from 'react';
 import { useApi } from '../../api/request.client';
@@ -143,7 +144,7 @@ function Verdict({ status, icon, title, children }: VerdictProps) {
 
 /** Links to the list of the alerts that always fire, which this screen takes the place of. */
 function HeartbeatLink({ heartbeats }: { heartbeats: readonly Alert[] }) {
-  const names = [...new Set(heartbeats.map(({ labels }) => readAlertName(labels)))];
+  const names = unique(heartbeats.map(({ labels }) => readAlertName(labels)));
   const href = formatAddress(['alerts'], [['filter', `alertname=~"${names.join('|')}"`]]);
   return (
     <>

@@ -1,5 +1,6 @@
 import { ActionIcon, Button, Menu, NativeSelect, Popover, TextInput } from '@mantine/core';
 import { useInputState } from '@mantine/hooks';
+import { unique } from '@tocsin/common/collections';
 import { type FormEvent, useState } from 'react';
 import { formatAddress, param, type Params, parseAddress, withParams } from '../../browser/address';
 import { readStored, writeStored } from '../../browser/local-storage.client';
@@ -24,7 +25,7 @@ interface Props {
 /** Renders the number of active critical alerts as a link to them, or nothing if there are none. */
 export function CriticalCount({ found: { critical } }: Pick<Props, 'found'>) {
   if (critical.length === 0) return null;
-  const values = [...new Set(critical.map(({ labels }) => getLabel(labels, 'severity')))];
+  const values = unique(critical.map(({ labels }) => getLabel(labels, 'severity')));
   const terms = values.reduce<readonly FilterTerm[]>(
     (all, value) => withValueToggled(all, 'severity', value, 'only'),
     [],
@@ -73,7 +74,9 @@ export function Arrangement({ params, view, found }: Props) {
   const grouping = param(params, 'group');
   const labelNames = found.facets.map(({ name }) => name).filter((name) => !name.startsWith('@'));
   const byLabel = (text: string, current: string): string[][] =>
-    [...new Set([...labelNames, current])].filter(Boolean).map((name) => [name, `${text} ${name}`]);
+    unique([...labelNames, current])
+      .filter(Boolean)
+      .map((name) => [name, `${text} ${name}`]);
   // `options` are `[value, text]` pairs, and `reset` holds other URL parameters to change at the same time.
   const select = (label: string, name: string, value: string, options: string[][], reset = {}) => (
     <NativeSelect

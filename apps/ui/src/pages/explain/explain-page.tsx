@@ -1,4 +1,5 @@
 import type { Explanation } from '@tocsin/api/explanation';
+import { unique } from '@tocsin/common/collections';
 import { readAlertName, type Labels } from '@tocsin/labels/label-set';
 import { useMemo } from 'react';
 import { Card, Cell, Item, LimitedList, Row } from '../../components/card';
@@ -109,7 +110,7 @@ function FoundAlerts({ title, terms, limit }: { title: string; terms: readonly F
   // List one alert of each name first, so that five suggestions aren't five pods with the same problem.
   const names = new Set<string | undefined>();
   const firsts = found.filter(({ labels: { alertname } }) => !names.has(alertname) && names.add(alertname));
-  return found.length > 0 && <Choices title={title} alerts={[...new Set([...firsts, ...found])]} limit={limit} />;
+  return found.length > 0 && <Choices title={title} alerts={unique([...firsts, ...found])} limit={limit} />;
 }
 
 interface ChoicesProps {

@@ -1,4 +1,5 @@
 import type { History } from '@tocsin/api/timeline';
+import { countIf } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { HOUR_MS } from '@tocsin/common/time/units';
 import { Fragment } from 'react';
@@ -19,7 +20,7 @@ export function PagesChart({ pages, fromMs, toMs }: Pick<History, 'pages'> & { f
     <section className={classes.pages} aria-label="Pages by person">
       {Array.from(new Set(pages.map(({ receiver }) => receiver)), (name) => {
         const own = pages.filter(({ receiver }) => receiver === name);
-        const count = own.filter(({ isDelivered }) => isDelivered).length;
+        const count = countIf(own, ({ isDelivered }) => isDelivered);
         return (
           <Fragment key={name}>
             <Person name={name} />

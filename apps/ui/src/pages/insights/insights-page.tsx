@@ -1,6 +1,7 @@
 import { Button, SegmentedControl } from '@mantine/core';
 import type { Insights } from '@tocsin/api/report';
 import { RETENTION_ADVICE } from '@tocsin/api/timeline';
+import { unique } from '@tocsin/common/collections';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { useState } from 'react';
@@ -65,7 +66,7 @@ export default function InsightsPage() {
   return (
     <Screen
       title="Insights"
-      state={data && [...new Set([data.from, data.to].map(formatEnd))].join(' to ')}
+      state={data && unique([data.from, data.to].map(formatEnd)).join(' to ')}
       actions={actions}
       panel={panel}
     >

@@ -1,5 +1,5 @@
 import type { Report } from '@tocsin/api/report';
-import { sumBy } from '@tocsin/common/collections';
+import { countIf, sumBy } from '@tocsin/common/collections';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { Card, Cell, HeadingRow, Item, LimitedRows, Row, Rows } from '../../components/card';
 import { plural } from '../../components/texts';
@@ -18,7 +18,7 @@ const TITLES = { pages: 'Pages', notifications: 'Notifications' };
 export function Figures({ report: { from, to, counts, total, people } }: { report: Report }) {
   const days = Math.max(1, (Date.parse(to) - Date.parse(from)) / DAY_MS);
   const nights = sumBy(people, ({ nightsInterrupted }) => nightsInterrupted);
-  const interrupted = people.filter(({ nightsInterrupted }) => nightsInterrupted > 0).length;
+  const interrupted = countIf(people, ({ nightsInterrupted }) => nightsInterrupted > 0);
   const who = counts === 'pages' ? (interrupted === 1 ? 'person' : 'people') : plural(interrupted, 'receiver');
   const autoResolved = `${Math.round((100 * total.autoResolved) / total.escalations)}%`;
   return (

@@ -1,6 +1,7 @@
 import { ActionIcon, Button } from '@mantine/core';
 import { keepPreviousData } from '@tanstack/react-query';
 import type { CalendarLink, People, Schedules } from '@tocsin/api/receivers';
+import { countIf } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { useState } from 'react';
 import { useAccess } from '../../access/use-access';
@@ -110,7 +111,7 @@ function AddToCalendar({ person }: { person: string | null }) {
 }
 
 function describeCoverage(schedules: ShiftsBySchedule): string {
-  const withGaps = schedules.filter((shifts) => shifts.some(({ person }) => person === null)).length;
+  const withGaps = countIf(schedules, (shifts) => shifts.some(({ person }) => person === null));
   const total = formatCount(schedules.length, 'schedule');
   return withGaps === 0 ? `${total}, no gaps in the next five weeks` : `${total}, ${withGaps} with gaps`;
 }

@@ -1,5 +1,6 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
 import type { Escalations, Schedule } from '@tocsin/api/receivers';
+import { unique } from '@tocsin/common/collections';
 import { getInactiveReason } from '../../live/alert-properties';
 import type { AlertsAndGroups } from '../../live/snapshot';
 import { formatDayAndTime } from '../../time/days';
@@ -68,7 +69,7 @@ export function listActiveEscalations({ escalations }: Escalations, live: Alerts
     const alerts = live.alerts.filter((alert) => alert.groups.includes(id) && typeof inactivity(alert) !== 'string');
     if (group === undefined || group.mutedBy !== undefined || alerts.length === 0) return [];
     const names = alerts.map(inactivity).flatMap((one) => (one !== null && typeof one === 'object' ? [one.by] : []));
-    return [{ group, summary, alerts, people: names.length === alerts.length ? [...new Set(names)] : [] }];
+    return [{ group, summary, alerts, people: names.length === alerts.length ? unique(names) : [] }];
   });
   return open.sort((a, b) => Math.sign(a.people.length) - Math.sign(b.people.length));
 }

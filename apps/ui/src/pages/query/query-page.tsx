@@ -3,6 +3,7 @@ import { useQuery, useQueryClient, type UseQueryResult } from '@tanstack/react-q
 import type { Labels } from '@tocsin/api/labels';
 import { describeLastPush, findLatePush } from '@tocsin/api/pushes';
 import type { InstantQueryData, SampleText } from '@tocsin/api/queries';
+import { unique } from '@tocsin/common/collections';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { type ReactNode, useMemo } from 'react';
 import { param, withParams } from '../../browser/address';
@@ -220,7 +221,7 @@ function LatePushes({ data }: { data: InstantQueryData }) {
   const nowMs = useNow(REFRESH_MS);
   const late = useMemo(() => {
     const series = data.resultType === 'vector' || data.resultType === 'matrix' ? data.result : [];
-    return [...new Set(series.flatMap(({ metric }) => findLatePush(metric, pushes) ?? []))];
+    return unique(series.flatMap(({ metric }) => findLatePush(metric, pushes) ?? []));
   }, [data, pushes]);
   if (late.length === 0) return null;
   return (

@@ -1,4 +1,5 @@
 import type { NotificationHour } from '@tocsin/api/timeline';
+import { countIf } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { Fragment } from 'react';
 import { Cell, HeadingRow, Item, LimitedRows, Row, Rows } from '../../components/card';
@@ -143,7 +144,7 @@ function LastDelivery({ receiver, receiversByName }: ReceiverProps) {
   const contacts = [...names].flatMap((name) => receiversByName.get(name)?.integrations ?? []);
   const all = [...integrations, ...contacts];
   // One integration that works must not hide another one that fails.
-  const failing = all.filter(isFailing).length;
+  const failing = countIf(all, isFailing);
   if (failing > 0) {
     return <StatusText tone="critical">{all.length === 1 ? 'Failing' : `${failing} failing`}</StatusText>;
   }

@@ -1,6 +1,6 @@
 import type { FailedNotifications } from '@tocsin/api/receivers';
 import type { NotificationHistory } from '@tocsin/api/timeline';
-import { sumBy } from '@tocsin/common/collections';
+import { indexBy, sumBy } from '@tocsin/common/collections';
 import { useDeferredValue } from 'react';
 import { useAccess } from '../../access/use-access';
 import { useApi } from '../../api/request.client';
@@ -33,7 +33,7 @@ export default function ReceiversPage() {
   const { isLoading } = useAccess();
   // Wait for the failed notifications and their buttons, which appear at the top and would push everything down.
   if (receivers === undefined || failedQuery.isPending || isLoading) return <NotLoaded query={query} />;
-  const receiversByName = new Map(receivers.map((receiver) => [receiver.name, receiver]));
+  const receiversByName = indexBy(receivers, 'name');
   const { selected, onBack } = selection;
   const search = <SearchField label="Search receivers" placeholder="Name or integration" />;
   const panel = selected && (

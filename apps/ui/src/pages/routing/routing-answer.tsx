@@ -2,6 +2,7 @@ import type { Explanation, RouteNearMiss } from '@tocsin/api/explanation';
 import type { Labels } from '@tocsin/api/labels';
 import type { Receiver } from '@tocsin/api/receivers';
 import type { Route } from '@tocsin/api/routes';
+import { unique } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { readAlertName } from '@tocsin/labels/label-set';
 import { type ReactNode, useMemo } from 'react';
@@ -55,7 +56,7 @@ export function AlertsToTest() {
                 <Item
                   title={readAlertName(labels) || fingerprint}
                   note={getLabel(labels, 'severity')}
-                  detail={`Goes to ${[...new Set(ids.map((id) => groups.get(id)?.receiver))].join(', ')}`}
+                  detail={`Goes to ${unique(ids.map((id) => groups.get(id)?.receiver)).join(', ')}`}
                   href={formatTestAddress(labels)}
                 />
               </Row>
@@ -77,7 +78,7 @@ function useOutcome(root: RouteNode) {
     const receiver = receiversByName.get(route.receiver);
     return receiver !== undefined && isPaging(receiver);
   };
-  const names = [...new Set(delivering.map(({ route }) => route.receiver))];
+  const names = unique(delivering.map(({ route }) => route.receiver));
   const missed = nodes.filter(({ result }) => result?.nearMiss).flatMap(listRouteNodes);
   const isPageMissed = missed.some(isPagingRoute) && !delivering.some(isPagingRoute);
   return { receiversByName, delivering, nearMisses, names, isPageMissed };

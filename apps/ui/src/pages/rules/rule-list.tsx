@@ -1,5 +1,5 @@
 import type { AlertingRule } from '@tocsin/api/rules';
-import { appendTo } from '@tocsin/common/collections';
+import { appendTo, findMax } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { Fragment, useState } from 'react';
 import { Cell, HeadingRow, Item, LimitedRows, Row, Rows } from '../../components/card';
@@ -184,7 +184,7 @@ export function RuleState({ entry: { rule, status }, periods }: RuleStateProps) 
 
 function LastFired({ periods }: { periods: readonly Period[] }) {
   if (periods.length === 0) return <span className="dimmed">Quiet</span>;
-  const lastEndMs = periods.reduce((latestMs, { endMs }) => Math.max(latestMs, endMs), 0);
+  const lastEndMs = findMax(periods, ({ endMs }) => endMs);
   return (
     <span className="dimmed">
       Fired <TimeFromNow at={lastEndMs} isShort /> ago

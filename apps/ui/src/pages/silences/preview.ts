@@ -1,5 +1,5 @@
 import type { Alert } from '@tocsin/api/live-events';
-import { countEach } from '@tocsin/common/collections';
+import { countEach, unique } from '@tocsin/common/collections';
 import { labelValue } from '@tocsin/labels/label-set';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import {
@@ -70,6 +70,6 @@ function toSentence({ message }: IneffectiveReason): string {
 
 /** Counts alerts that are not suppressed. */
 function countByReceiver(alerts: readonly Alert[], groups: Groups): ReadonlyMap<string, number> {
-  const listReceivers = (alert: Alert) => [...new Set(alert.groups.flatMap((id) => groups.get(id)?.receiver ?? []))];
+  const listReceivers = (alert: Alert) => unique(alert.groups.flatMap((id) => groups.get(id)?.receiver ?? []));
   return countEach(alerts.filter((alert) => getSuppression(alert, groups) === null).flatMap(listReceivers));
 }

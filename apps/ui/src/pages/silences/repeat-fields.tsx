@@ -1,4 +1,5 @@
 import { Button, NativeSelect, SegmentedControl, TextInput } from '@mantine/core';
+import { unique } from '@tocsin/common/collections';
 import { useMemo } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
 import { toOptions } from '../../components/texts';
@@ -58,7 +59,7 @@ interface FieldsProps {
 /** Renders the days, times, time zone, and end of a schedule. */
 export function RepeatFields({ repeat, onChange }: FieldsProps) {
   const { kind, location, untilMs } = repeat;
-  const zones = useMemo(() => [...new Set(['UTC', ...Intl.supportedValuesOf('timeZone'), location])], [location]);
+  const zones = useMemo(() => unique(['UTC', ...Intl.supportedValuesOf('timeZone'), location]), [location]);
   const bind = (name: 'cron' | 'duration' | 'location') => ({
     value: repeat[name],
     onChange: (event: { currentTarget: { value: string } }) => onChange({ [name]: event.currentTarget.value }),

@@ -1,5 +1,6 @@
 import { Button, TextInput } from '@mantine/core';
 import { getSeriesKey, type Silence } from '@tocsin/api/silences';
+import { countIf } from '@tocsin/common/collections';
 import { useDeferredValue, useMemo, useState } from 'react';
 import { useAccess } from '../../access/use-access';
 import { formatAddress, param } from '../../browser/address';
@@ -149,7 +150,7 @@ export function SilenceList({ openId }: { openId: string }) {
 
 function SilencedCount() {
   const { alerts, isLoaded } = useLive();
-  const count = alerts.filter(({ silencedBy = [] }) => silencedBy.length > 0).length;
+  const count = countIf(alerts, ({ silencedBy = [] }) => silencedBy.length > 0);
   if (!isLoaded) return null;
   return count === 1 ? '1 alert is silenced right now.' : `${count || 'No'} alerts are silenced right now.`;
 }

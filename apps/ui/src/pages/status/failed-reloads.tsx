@@ -1,5 +1,6 @@
 import type { Member } from '@tocsin/api/health';
 import type { ErrorLocation, FailedReload } from '@tocsin/api/reloads';
+import { unique } from '@tocsin/common/collections';
 import { Card, Item } from '../../components/card';
 import { FileIcon } from '../../components/icons';
 import { Mark } from '../../components/tones';
@@ -23,7 +24,7 @@ export function FailedReloads({ members }: { members: readonly Member[] }) {
     return [{ role, hostname: report.hostname, loadedAt: report.reload.loadedAt, failure }];
   });
   const isCluster = new Set(members.map(({ name }) => name)).size > 1;
-  const errors = [...new Set(failed.map(({ failure }) => failure.error))];
+  const errors = unique(failed.map(({ failure }) => failure.error));
   return errors.map((error) => (
     <FailureCard key={error} failed={failed.filter(({ failure }) => failure.error === error)} isCluster={isCluster} />
   ));
@@ -34,7 +35,7 @@ function FailureCard({ failed, isCluster }: { failed: readonly FailedMember[]; i
   if (first === undefined) return null;
   const { role, loadedAt, failure } = first;
   const { at, error, location } = failure;
-  const where = isCluster ? ` on ${role} ${[...new Set(failed.map(({ hostname }) => hostname))].join(', ')}` : '';
+  const where = isCluster ? ` on ${role} ${unique(failed.map(({ hostname }) => hostname)).join(', ')}` : '';
   const title = (
     <>
       The last reload failed{where} at <ClockTime at={at} />

@@ -1,6 +1,7 @@
 import { SegmentedControl } from '@mantine/core';
 import { describeLastPush, isLate, type LatePush } from '@tocsin/api/pushes';
 import type { ActiveTarget, Targets } from '@tocsin/api/targets';
+import { countIf } from '@tocsin/common/collections';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { Fragment, useDeferredValue, useMemo } from 'react';
 import { useApi } from '../../api/request.client';
@@ -42,7 +43,7 @@ export default function TargetsPage() {
   const down = targets.filter(({ health }) => health === 'down');
   const problems = [...down, ...pushes.filter(isLate).filter(isListed)];
   const others = targets.slice(down.length);
-  const up = data.filter(({ health }) => health === 'up').length;
+  const up = countIf(data, ({ health }) => health === 'up');
   const { selected, select, onBack } = selection;
   const controls = (
     <>

@@ -1,5 +1,6 @@
 // A matcher often fails even though the metric has the right label, because scraping, the rule, or relabeling has
 // dropped or replaced that label on the way to the notifier.
+import { unique } from '@tocsin/common/collections';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { formatMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
@@ -63,7 +64,7 @@ function listRelabeled({ evaluated, received }: LabelStages): LostLabel[] {
 function listLostInRule({ series, expression, ruleLabels, evaluated }: LabelStages): LostLabel[] {
   const names = new Set(series.flatMap((labels) => Object.keys(labels)));
   return [...names].flatMap((name) => {
-    const values = [...new Set(series.map((labels) => labelValue(labels, name) ?? ''))];
+    const values = unique(series.map((labels) => labelValue(labels, name) ?? ''));
     const ownValue = labelValue(evaluated, name);
     if (ownValue === undefined) {
       const operation = expression && findDroppingOperation(expression, name);

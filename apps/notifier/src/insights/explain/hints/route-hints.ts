@@ -1,4 +1,4 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { getOrAdd, unique } from '@tocsin/common/collections';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
@@ -62,7 +62,7 @@ function listReceivers(route: Route, labels: Labels): string[] {
 function listNearMisses({ children }: RouteTrace, labels: Labels): Hint[] {
   return children.flatMap(({ route, nearMiss }): Hint[] => {
     if (nearMiss === null) return [];
-    const receivers = [...new Set(listReceivers(route, labels))].join(', ');
+    const receivers = unique(listReceivers(route, labels)).join(', ');
     return [{ kind: 'route', clause: [`not routed to ${receivers}: that route ${describeNearMiss(nearMiss)}`] }];
   });
 }

@@ -1,4 +1,5 @@
 // Finds the mistakes that come from expecting the routing tree to work differently than it does.
+import { countIf } from '@tocsin/common/collections';
 import type { Labels } from '@tocsin/labels/label-set';
 import { formatMatchers, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import type { Route } from '../../../routing/route';
@@ -62,7 +63,7 @@ function findRepeatedReceiver(notifying: readonly RouteTrace[]): Hint[] {
   const receivers = notifying.map(({ route }) => route.receiver);
   const repeated = receivers.find((receiver, index) => receivers.indexOf(receiver) < index);
   if (repeated === undefined) return [];
-  const count = receivers.filter((receiver) => receiver === repeated).length;
+  const count = countIf(receivers, (receiver) => receiver === repeated);
   const why = `${count} routes to that receiver match because of continue: true`;
   return [{ kind: 'no route', clause: [`routed to ${repeated} more than once: ${why}`] }];
 }

@@ -4,7 +4,7 @@ import {
   getFailureReason,
   isFailedNotification,
 } from '@tocsin/api/timeline';
-import { appendTo } from '@tocsin/common/collections';
+import { appendTo, unique } from '@tocsin/common/collections';
 import { quote } from '@tocsin/go/text/quote';
 import { getFiringSinceMs } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../../../storage/alerts/alert-store';
@@ -48,7 +48,7 @@ export function explainPastDeliveries(explanation: Explanation, alert: StoredAle
   const isConfigKnown = earlier.reloadedAtMs === null;
   const traces = new Map(explanation.groups.map((trace) => [trace.group.id, trace]));
   const currentIds = isConfigKnown || eventsByGroup.size === 0 ? traces.keys() : [];
-  return [...new Set([...currentIds, ...eventsByGroup.keys()])].flatMap((groupId): Delivery[] => {
+  return unique([...currentIds, ...eventsByGroup.keys()]).flatMap((groupId): Delivery[] => {
     const events = eventsByGroup.get(groupId) ?? [];
     const trace = traces.get(groupId);
     const group = { explanation, alert, events, trace: isConfigKnown ? (trace ?? null) : null };

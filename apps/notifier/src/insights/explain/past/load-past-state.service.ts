@@ -1,3 +1,4 @@
+import { indexBy } from '@tocsin/common/collections';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { DAY_MS } from '@tocsin/common/time/units';
 import type { NotifierConfig } from '../../../config/notifier-config';
@@ -33,7 +34,7 @@ export async function loadPastState(atMs: number, present: PresentState): Promis
   const { config } = present;
   const { events, oldestMs } = await present.history.listSince(['received', 'silence'], atMs - LOOKBACK_MS);
   const alerts = await runInSlices(listAlertsAt(atMs, present.alerts.values(), events));
-  const silences = new Map(listSilencesAt(atMs, present.silences, events).map((one) => [one.id, one]));
+  const silences = indexBy(listSilencesAt(atMs, present.silences, events), 'id');
   const groups = new GroupIndex(config.routes);
   const inhibition = indexInhibition(config.inhibitRules, []);
   await runInSlices(indexFiringAlerts(alerts.values(), atMs, groups, inhibition));

@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import type { NotifierConfig } from '../../../config/notifier-config';
 import { GroupIndex } from '../../../dispatch/groups';
 import type { NotifierMetrics } from '../../../dispatch/notifier.metrics';
@@ -13,7 +14,7 @@ export async function runRouteTest(
   metrics: NotifierMetrics,
 ): Promise<RouteTestOutcome> {
   const groups = routeAlerts(config, scenario);
-  const receivers = [...new Set(groups.map(({ receiver }) => receiver))];
+  const receivers = unique(groups.map(({ receiver }) => receiver));
   if (expect.notifications === undefined) return { receivers, groups, notifications: null };
   const { notifications } = await new SimulatedNotifier(config, scenario, metrics).run();
   return { receivers, groups, notifications: distinct(notifications) };

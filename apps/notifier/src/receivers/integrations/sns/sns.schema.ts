@@ -1,3 +1,4 @@
+import { countIf } from '@tocsin/common/collections';
 import { isSet } from '../../settings/checks';
 import { flag, httpConfigField, secretText, subsection, text, textMap, textOr } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
@@ -44,7 +45,7 @@ export const sns = integrationSettings({
   checks: (own) => [
     [
       // Alertmanager accepts exactly one of these three settings, or all three, so an even count is an error.
-      [own.targetArn, own.topicArn, own.phoneNumber].filter(isSet).length % 2 === 0,
+      countIf([own.targetArn, own.topicArn, own.phoneNumber], isSet) % 2 === 0,
       'must provide either a Target ARN, Topic ARN, or Phone Number for SNS config',
     ],
   ],
