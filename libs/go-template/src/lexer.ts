@@ -1,4 +1,5 @@
 // Splits a template into tokens. Source: Go `text/template/parse`.
+import { clamp } from '@tocsin/common/order';
 import { quote } from '@tocsin/go/text/quote';
 import { byteLength, firstRunes } from '@tocsin/go/text/strings';
 import { formatUnicode, PLAIN } from './fmt/format-verbs';
@@ -366,7 +367,7 @@ export class TokenStream {
   }
 
   private token(place: number): Token {
-    return this.tokens[Math.min(Math.max(place, 0), this.tokens.length - 1)] ?? END;
+    return this.tokens[clamp(place, 0, this.tokens.length - 1)] ?? END;
   }
 }
 

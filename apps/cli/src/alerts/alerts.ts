@@ -1,4 +1,5 @@
 import type { Labels } from '@tocsin/api/labels';
+import { ascending } from '@tocsin/common/order';
 import { NO_DATA } from '@tocsin/labels/alert';
 import { formatLabelSet, readAlertName } from '@tocsin/labels/label-set';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
@@ -51,7 +52,7 @@ export const queryAlerts: RunCommand = async (flags, args, console) => {
   if (flags.isSet('receiver')) query.set('receiver', flags.text('receiver'));
   for (const matcher of parseMatcherArguments(args)) query.append('filter', formatMatcher(matcher));
   const alerts = await callNotifier<ListedAlert[]>(flags, { path: `/api/v2/alerts?${query}` });
-  alerts.sort((a, b) => Date.parse(a.startsAt) - Date.parse(b.startsAt));
+  alerts.sort(ascending(({ startsAt }) => Date.parse(startsAt)));
   console.out(formatOutput(flags, alerts, alertTable));
   return 0;
 };

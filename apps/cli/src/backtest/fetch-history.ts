@@ -2,6 +2,7 @@ import type { Labels } from '@tocsin/api/labels';
 import type { Schedule, Schedules } from '@tocsin/api/receivers';
 import type { Silence } from '@tocsin/api/silences';
 import type { TimelineKind, TimelinePage } from '@tocsin/api/timeline';
+import { ascending } from '@tocsin/common/order';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
 import type { CurrentAlert } from '@tocsin/notifier/insights/backtest/recorded-firings';
@@ -39,7 +40,7 @@ export async function fetchHistory(flags: FlagValues, fromMs: number): Promise<N
   const inputs = await fetchEvents(flags, { kind: INPUT_KINDS.join(',') });
   const deliveries = await fetchEvents(flags, { kind: 'delivered', from });
   // The notifiers of a cluster store their events in batches, so the timeline is only roughly ordered by time.
-  const events = [...inputs, ...deliveries].sort((a, b) => a.atMs - b.atMs);
+  const events = [...inputs, ...deliveries].sort(ascending('atMs'));
   const overriddenShifts = schedules.flatMap(listOverriddenShifts);
   return { events, alerts: alerts.map(toCurrentAlert), silences: silences.map(toPastSilence), overriddenShifts };
 }

@@ -1,5 +1,6 @@
 // Simulates the four weeks before the demo's day, so that the report has something to show.
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
+import { ascending } from '@tocsin/common/order';
 import { MINUTE_MS } from '@tocsin/common/time/units';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
@@ -35,7 +36,7 @@ export async function simulatePastWeeks(
     }
   }
   const messages = listFiringMessages(firings, nowMs);
-  const acknowledgements = responses.sort((a, b) => a.atMs - b.atMs);
+  const acknowledgements = responses.sort(ascending('atMs'));
   const scenario = {
     startMs: messages[0]?.atMs ?? nowMs,
     endMs: nowMs,

@@ -2,6 +2,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { describeError } from '@tocsin/common/log/log';
+import { ascending } from '@tocsin/common/order';
 import { localToEpochMs, toLocalMs } from '@tocsin/common/time/local-time';
 import { DAY_MS, MINUTE_MS } from '@tocsin/common/time/units';
 import { decodeFileText } from '@tocsin/config/file-text';
@@ -51,7 +52,7 @@ export async function readCalendar(file: string, zone: Zone, fromMs: number, toM
   return current
     .map((instance) => toCalendarEvent(instance, zone))
     .filter(({ startMs, endMs }) => Math.max(startMs, fromMs) < Math.min(endMs, toMs))
-    .sort((a, b) => a.startMs - b.startMs);
+    .sort(ascending('startMs'));
 }
 
 async function readCalendarText(file: string): Promise<string> {

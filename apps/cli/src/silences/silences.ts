@@ -1,6 +1,7 @@
 import { type PostableSilence, REPEAT, REPEAT_LOCATION, type SavedSilence, type Silence } from '@tocsin/api/silences';
 import { indexBy } from '@tocsin/common/collections';
 import { isRecord, parseJson } from '@tocsin/common/json';
+import { ascending } from '@tocsin/common/order';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { LOCAL, type Zone } from '@tocsin/go/time/zone';
 import { matcherFromApi, matcherToApi } from '@tocsin/labels/matchers/api-matcher';
@@ -186,7 +187,7 @@ function hasId(value: unknown): value is Silence {
 
 /** Formats silences according to `--quiet` and `--output`, sorted by when they expire. */
 export function formatSilences(flags: FlagValues, silences: readonly Silence[]): string {
-  const sorted = silences.toSorted((a, b) => Date.parse(a.endsAt) - Date.parse(b.endsAt));
+  const sorted = silences.toSorted(ascending(({ endsAt }) => Date.parse(endsAt)));
   if (flags.isOn('quiet')) return toLines(sorted.map(({ id }) => id));
   return formatOutput(flags, sorted, silenceTable);
 }

@@ -1,4 +1,5 @@
 import { sumBy } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { formatRfc3339Nano, GO_ZERO_TIME_MS } from '@tocsin/go/time/rfc3339';
 import { NO_DATA } from '@tocsin/labels/alert';
@@ -47,7 +48,7 @@ export function listAlertViews(groups: readonly ViewedGroup[]): api.RuleAlert[] 
 /** Returns the jobs that send no data, oldest first, each with the number of alerts that keep firing because of it. */
 export function listJobsWithoutData(latest: readonly (LatestEvaluation | null)[]): api.JobWithoutData[] {
   const kept = latest.flatMap((group) => Object.values(group?.summary.rules ?? {}).flatMap((rule) => rule.kept ?? []));
-  kept.sort((a, b) => a.sinceMs - b.sinceMs);
+  kept.sort(ascending('sinceMs'));
   const byJob = Map.groupBy(kept, ({ job }) => job);
   return Array.from(byJob, ([job, entries]) => ({
     job,

@@ -1,3 +1,4 @@
+import { ascending } from '@tocsin/common/order';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import type { HttpResult } from '@tocsin/http/client/http-result';
 import type { PrometheusError } from './prometheus-response.schema';
@@ -39,7 +40,7 @@ export class ReplicaOrder {
     const replicas = this.failedAtMs.map((failedAtMs, index) => ({ index, failedAtMs }));
     const healthy = replicas.filter(({ failedAtMs }) => hasPassed(DEMOTED_MS, failedAtMs, nowMs));
     const demoted = replicas.filter((replica) => !healthy.includes(replica));
-    demoted.sort((a, b) => a.failedAtMs - b.failedAtMs);
+    demoted.sort(ascending('failedAtMs'));
     return [...healthy, ...demoted].map(({ index }) => index);
   }
 

@@ -1,4 +1,5 @@
 import { getOrAdd } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import { fnv1a64Hex } from '@tocsin/labels/fingerprint';
 import type { AlertMessage } from '@tocsin/state/queue/alerts.queue';
 import { type DatasourceResult, EMPTY_RESULT, type QueryVector } from '../datasource/datasource';
@@ -132,6 +133,6 @@ export function countKeptAlerts(alerts: RuleAlerts, verdicts: Verdicts): readonl
     return verdict.kind === 'doubt' && alerts.get(key)?.state.phase === 'firing' ? (verdict.silentJob ?? []) : [];
   });
   if (jobs.length === 0) return undefined;
-  jobs.sort((a, b) => a.sinceMs - b.sinceMs);
+  jobs.sort(ascending('sinceMs'));
   return Array.from(Map.groupBy(jobs, ({ job }) => job).values(), (same) => ({ ...same[0]!, count: same.length }));
 }

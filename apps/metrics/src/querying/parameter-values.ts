@@ -1,3 +1,4 @@
+import { clamp } from '@tocsin/common/order';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { parseFloat64, parseInteger } from '@tocsin/go/number/parse-number';
 import { quote } from '@tocsin/go/text/quote';
@@ -36,15 +37,15 @@ export function readTime(parameters: RequestParameters, name: string, missing?: 
   const text = parameters.text(name);
   if (text === '' && missing !== undefined) return missing;
   const seconds = parseFloat64(text);
-  if (seconds.ok) return clamp(Math.round(seconds.value * 1000));
+  if (seconds.ok) return clampTime(Math.round(seconds.value * 1000));
   const time = parseTime(RFC3339_NANO, text);
   if (time.ok) return time.instant.epochSec * 1000 + Math.floor(time.instant.nanosecond / 1e6);
   const before = missing === undefined ? '' : `invalid time value for '${name}': `;
   return TIME_LIMITS.get(text) ?? throwBadData(`${before}cannot parse ${quote(text)} to a valid timestamp`, name);
 }
 
-function clamp(ms: number): number {
-  return Number.isNaN(ms) ? MIN_TIME_MS : Math.min(Math.max(ms, MIN_TIME_MS), MAX_TIME_MS);
+function clampTime(ms: number): number {
+  return Number.isNaN(ms) ? MIN_TIME_MS : clamp(ms, MIN_TIME_MS, MAX_TIME_MS);
 }
 
 /** Go keeps durations as ns in 64 bits. */

@@ -2,6 +2,7 @@ import { STATUS_CODES } from 'node:http';
 import { promisify } from 'node:util';
 import { gunzip, gunzipSync } from 'node:zlib';
 import { describeError } from '@tocsin/common/log/log';
+import { clamp } from '@tocsin/common/order';
 import { runInSlices } from '@tocsin/common/time/slices';
 import type { CallMain } from '@tocsin/common/worker/channel.client';
 import { quote } from '@tocsin/go/text/quote';
@@ -125,7 +126,7 @@ async function unpacked(bytes: Uint8Array, maxBytes: number): Promise<Uint8Array
 
 /** Returns a buffer size that fits most responses in one piece, given that they expand about tenfold. */
 function chunkSizeFor(packedBytes: number): number {
-  return Math.min(Math.max(16 * 1024, 16 * packedBytes), 4 * 1024 * 1024);
+  return clamp(16 * packedBytes, 16 * 1024, 4 * 1024 * 1024);
 }
 
 const FORMATS: ReadonlyMap<string, ExpositionFormat | 'protobuf'> = new Map([

@@ -1,5 +1,6 @@
 import type { TargetsHealth } from '@tocsin/api/health';
 import { findMax } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { ScrapeTarget } from './target-labels';
 import type { LastScrape } from './target-loop.task';
@@ -15,7 +16,7 @@ const MAX_NAMED = 3;
 /** Counts the targets that are up and down, and names those that have been down for longest. */
 export function summarizeTargets(targets: readonly ScrapedTarget[]): TargetsHealth {
   const scraped = targets.flatMap(({ target, last }) => (last === null ? [] : [{ labels: target.labels, ...last }]));
-  const down = scraped.filter(({ isUp }) => !isUp).sort((a, b) => a.sinceMs - b.sinceMs);
+  const down = scraped.filter(({ isUp }) => !isUp).sort(ascending('sinceMs'));
   const latestMs = findMax(scraped, ({ atMs }) => atMs);
   return {
     total: targets.length,

@@ -3,6 +3,7 @@ import { sumBy } from '@tocsin/common/collections';
 import { readHeapLimitBytes } from '@tocsin/common/lifecycle/heap.client';
 import type { Log } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
+import { descending } from '@tocsin/common/order';
 import { type Clock, machineClock } from '@tocsin/common/time/clock';
 import type { CallMain } from '@tocsin/common/worker/channel.client';
 import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
@@ -219,7 +220,7 @@ export function rejectLargestResults(results: readonly RuleResult[], maxSeries: 
   let total = sumBy(results, countSeries);
   if (total <= maxSeries) return results;
   const rejected = new Set<RuleResult>();
-  for (const one of results.toSorted((a, b) => countSeries(b) - countSeries(a))) {
+  for (const one of results.toSorted(descending(countSeries))) {
     if (total <= maxSeries) break;
     total -= countSeries(one);
     rejected.add(one);

@@ -1,5 +1,6 @@
 import type { Alert } from '@tocsin/api/live-events';
 import { addCount } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import { quoteMeta } from '@tocsin/go/text/quote';
 import { createMatcher } from '@tocsin/labels/matchers/matcher';
 import { compareTexts } from '../components/texts';
@@ -142,11 +143,7 @@ function createValueTerms(name: string, values: readonly string[], choice: Choic
   const created =
     values.length === 1
       ? createMatcher(name, equal, first)
-      : createMatcher(
-          name,
-          regex,
-          buildAlternativesRegex(values.toSorted((a, b) => Number(a !== '') - Number(b !== ''))),
-        );
+      : createMatcher(name, regex, buildAlternativesRegex(values.toSorted(ascending((one) => one !== ''))));
   return created.ok ? [{ kind: 'matcher', matcher: created.matcher }] : [];
 }
 

@@ -1,4 +1,5 @@
 import { unique } from '@tocsin/common/collections';
+import { descending } from '@tocsin/common/order';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import type { LabelIndex } from './facets';
 import { alertFields } from './term';
@@ -27,7 +28,7 @@ export function suggest(typed: string, index: LabelIndex, history: readonly stri
     .map((filter) => ({ text: filter, isComplete: true, count: null }));
   const names = unique([...index.keys(), ...Object.keys(alertFields)])
     .filter((name) => name.toLowerCase().includes(wanted))
-    .sort((a, b) => Number(b.toLowerCase().startsWith(wanted)) - Number(a.toLowerCase().startsWith(wanted)))
+    .sort(descending((one) => one.toLowerCase().startsWith(wanted)))
     .map((name) => ({ text: `${name}=`, isComplete: false, count: null }));
   const values = text.length < 2 ? [] : suggestValuesOfAnyLabel(wanted, index);
   return [...earlier, ...values.slice(0, 5), ...names].slice(0, MAX_SUGGESTIONS);
@@ -36,7 +37,7 @@ export function suggest(typed: string, index: LabelIndex, history: readonly stri
 function suggestValues(name: string, op: string, typedValue: string, index: LabelIndex): Suggestion[] {
   const wanted = typedValue.toLowerCase();
   const values = [...(index.get(name) ?? [])].filter(([value]) => value.toLowerCase().includes(wanted));
-  values.sort((a, b) => b[1] - a[1]);
+  values.sort(descending(([, count]) => count));
   return values.slice(0, MAX_SUGGESTIONS).map(([value, count]) => ({
     text: formatMatcher({ name, op: op.startsWith('!') ? '!=' : '=', value }),
     isComplete: true,

@@ -1,4 +1,5 @@
 import type { MatrixSeries } from '@tocsin/api/queries';
+import { clamp } from '@tocsin/common/order';
 
 /** A period between two times in epoch ms. */
 export interface Period {
@@ -56,7 +57,7 @@ export function chooseRangeAround(periods: readonly Period[], nowMs: number): Ti
   const lastMs = Math.max(...periods.map((period) => period.endMs));
   const firingMs = lastMs - startMs;
   const wantedMs = Math.max(Math.min(firingMs * 3, USUAL_RANGE_MS), firingMs * 1.25);
-  const lengthMs = Math.min(Math.max(wantedMs, MIN_RANGE_MS), MAX_RANGE_MS);
+  const lengthMs = clamp(wantedMs, MIN_RANGE_MS, MAX_RANGE_MS);
   return createTimeRange(lengthMs, Math.min(nowMs, lastMs + lengthMs / 10));
 }
 

@@ -1,6 +1,7 @@
 import { useComputedColorScheme } from '@mantine/core';
 import { useElementSize, useMergedRef } from '@mantine/hooks';
 import type { MatrixSeries } from '@tocsin/api/queries';
+import { clamp } from '@tocsin/common/order';
 import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
 import uPlot from 'uplot';
 import { useSettings } from '../browser/local-storage.client';
@@ -204,7 +205,7 @@ function createLine(series: number, show: boolean): uPlot.Series {
 function drawPeriods(plot: uPlot, periods: readonly Period[], color: string): void {
   const { ctx, bbox } = plot;
   const toPosition = (ms: number): number =>
-    Math.min(Math.max(plot.valToPos(ms / 1_000, 'x', true), bbox.left), bbox.left + bbox.width);
+    clamp(plot.valToPos(ms / 1_000, 'x', true), bbox.left, bbox.left + bbox.width);
   ctx.fillStyle = color;
   for (const { startMs, endMs } of periods) {
     const left = toPosition(startMs);

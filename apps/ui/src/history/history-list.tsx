@@ -1,4 +1,5 @@
 import type { History, HistoryRow } from '@tocsin/api/timeline';
+import { ascending } from '@tocsin/common/order';
 import { pickLabels } from '@tocsin/labels/label-set';
 import { type Matcher, formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { useState } from 'react';
@@ -73,7 +74,7 @@ function Row({ row, text, openAlert, getAddress = formatAlertAddress }: Props & 
   // If people were paged, list only them and the receivers that had a problem, and omit the team's chat channels.
   const named = receivers.filter(({ pages, problem }) => pages > 0 || problem || receivers.every((one) => !one.pages));
   // List people in the order they were paged. Put "not notified" last, so it doesn't seem to apply to other names.
-  named.reverse().sort((a, b) => Number(a.sent === 0) - Number(b.sent === 0));
+  named.reverse().sort(ascending(({ sent }) => sent === 0));
   const Head = total === 1 ? 'a' : 'button';
   const action = { onClick: () => setOpen(!isOpen), 'aria-expanded': isOpen };
   return (

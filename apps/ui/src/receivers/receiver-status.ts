@@ -6,6 +6,7 @@ import {
   toIntegrationName,
 } from '@tocsin/api/timeline';
 import { unique } from '@tocsin/common/collections';
+import { descending } from '@tocsin/common/order';
 import { capitalize } from '../components/texts';
 
 /** A receiver with what is known about its deliveries. */
@@ -46,7 +47,7 @@ type Attempt = Integration['lastAttempt'];
 /** Returns the latest of the attempts, or null if there is none. */
 export function findLatest(attempts: readonly Attempt[]): Attempt {
   const made = attempts.filter((attempt) => attempt !== null);
-  return made.toSorted((a, b) => Date.parse(b.at) - Date.parse(a.at))[0] ?? null;
+  return made.toSorted(descending(({ at }) => Date.parse(at)))[0] ?? null;
 }
 
 /** Returns whether an integration's last attempt failed. */

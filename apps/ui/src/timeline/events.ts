@@ -1,4 +1,5 @@
 import { getEventTimeMs, type TimelinePage } from '@tocsin/api/timeline';
+import { descending } from '@tocsin/common/order';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { toIsoTime } from '../time/format-time';
 
@@ -21,7 +22,7 @@ export function mergeNewerEvents(known: TimelinePage, newer: TimelinePage, limit
 /** Sorts events newest first by when they happened, which can be earlier than when they were recorded. */
 export function sortByEventTime(events: TimelinePage['events']): TimelinePage['events'] {
   const dated = events.map((event) => ({ ...event, at: toIsoTime(getEventTimeMs(event)) }));
-  return dated.sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
+  return dated.sort(descending(({ at }) => Date.parse(at)));
 }
 
 /**

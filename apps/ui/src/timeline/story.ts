@@ -10,6 +10,7 @@ import {
   type TimelineEvent,
   toIntegrationName,
 } from '@tocsin/api/timeline';
+import { ascending } from '@tocsin/common/order';
 import { capitalize, toSentence } from '../components/texts';
 
 /** What an entry is about, which decides its icon. For `person`, the icon is the avatar of `subject`. */
@@ -118,7 +119,7 @@ class StoryTeller {
   }
 
   finish(): Story {
-    const entries = this.entries.toSorted((a, b) => a.atMs - b.atMs);
+    const entries = this.entries.toSorted(ascending('atMs'));
     const startMs = entries.find(({ kind }) => kind === 'firing')?.atMs;
     const { acknowledgedAtMs } = this;
     const acknowledgedAfterMs = startMs === undefined || acknowledgedAtMs === null ? null : acknowledgedAtMs - startMs;

@@ -1,3 +1,4 @@
+import { descending } from '@tocsin/common/order';
 import { tryDecodeUriComponent } from '@tocsin/go/net/url';
 import { quoteMeta } from '@tocsin/go/text/quote';
 
@@ -12,7 +13,7 @@ const MIN_PART_OF_WORD = 4;
 /** Replaces secrets in a text. The longest come first, because one secret can contain another. */
 export function redact(text: string, secrets: readonly string[]): string {
   let redacted = text;
-  for (const secret of new Set(secrets.flatMap(spellings).sort((a, b) => b.length - a.length))) {
+  for (const secret of new Set(secrets.flatMap(spellings).sort(descending('length')))) {
     if (secret !== '')
       redacted = redacted.replaceAll(secret.length < MIN_PART_OF_WORD ? toWordPattern(secret) : secret, HIDDEN);
   }

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_IN_USE } from '@tocsin/common/errors/disk.errors';
+import { ascending } from '@tocsin/common/order';
 
 /** A lock that ends with `release`, or with the process. */
 export interface DirectoryLock {
@@ -135,7 +136,7 @@ function listHolders(directory: string): Holder[] {
         (number !== undefined && /^(\d+):(.+)$/.exec(readLinkTarget(join(directory, name)))) || [];
       return socket === undefined ? [] : [{ number: Number(number), pid: Number(pid), socket }];
     })
-    .sort((a, b) => a.number - b.number);
+    .sort(ascending('number'));
 }
 
 /** Returns the target of a symbolic link, or '' if the link has been removed in the meantime. */

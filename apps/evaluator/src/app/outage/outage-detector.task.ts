@@ -1,5 +1,6 @@
 import { callListeners } from '@tocsin/common/errors/isolate';
 import { type Log, describeError } from '@tocsin/common/log/log';
+import { clamp } from '@tocsin/common/order';
 import { type Clock, resultWithin } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import type { OutageMode } from '../../state/outage-mode';
@@ -105,7 +106,7 @@ export class OutageDetector implements OutageMode {
     } else {
       if (before.kind === 'outage') return;
       // Cap the duration, so that a suspended process or a clock change doesn't use up the grace period.
-      const tookMs = Math.min(Math.max(0, clock.nowMs() - startedAtMs), CHECK_TIMEOUT_MS);
+      const tookMs = clamp(clock.nowMs() - startedAtMs, 0, CHECK_TIMEOUT_MS);
       const waitedMs = tookMs + (before.kind === 'waiting' ? before.waitedMs + CHECK_INTERVAL_MS : 0);
       this.phase = waitedMs < graceMs ? { kind: 'waiting', waitedMs } : { kind: 'outage', sinceMs: clock.nowMs() };
       if (!this.isInOutageMode) return;

@@ -1,6 +1,7 @@
 import { chunk } from '@tocsin/common/collections';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
+import { ascending } from '@tocsin/common/order';
 import { sleep } from '@tocsin/common/time/clock';
 import { stepThroughTime } from '@tocsin/common/time/progress';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
@@ -216,6 +217,6 @@ class FiringPeriods {
 
   /** Sorted by start. */
   all(): readonly FiringPeriod[] {
-    return [...this.known.values()].sort((a, b) => a.firedAtMs - b.firedAtMs);
+    return [...this.known.values()].sort(ascending('firedAtMs'));
   }
 }

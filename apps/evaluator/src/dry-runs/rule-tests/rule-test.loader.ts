@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';
 import { unique } from '@tocsin/common/collections';
 import { describeFileError } from '@tocsin/common/errors/input-errors';
+import { ascending } from '@tocsin/common/order';
 import { isBadPattern } from '@tocsin/config/file-pattern';
 import { globFiles } from '@tocsin/config/file-pattern.loader';
 import type { LoadedRules } from '../../rules/parse-rule-files';
@@ -54,5 +55,5 @@ export async function loadTestedRules(
   const loaded = await new RuleFiles().load(ruleFiles, options);
   if (!loaded.ok) return loaded;
   const rank = ({ name }: RuleGroup): number => Math.max(0, groupOrder.indexOf(name));
-  return { ...loaded, groups: [...loaded.groups].sort((a, b) => rank(a) - rank(b)) };
+  return { ...loaded, groups: [...loaded.groups].sort(ascending(rank)) };
 }

@@ -1,4 +1,5 @@
 import { nullLog } from '@tocsin/common/log/log';
+import { ascending } from '@tocsin/common/order';
 import { stepThroughTime } from '@tocsin/common/time/progress';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { SimulatedClock } from '@tocsin/common/time/simulated-clock';
@@ -125,7 +126,7 @@ class RuleTestRunner {
   async run(): Promise<RuleTestRun> {
     const { startMs, expressions } = this.test;
     const { intervalMs } = this.file;
-    const alerts = [...this.test.alerts].sort((a, b) => a.evalTimeMs - b.evalTimeMs);
+    const alerts = [...this.test.alerts].sort(ascending('evalTimeMs'));
     const evaluator = this.createEvaluator();
     const endMs = startMs + getLastEvalTimeMs(this.test);
     for (const atMs of stepThroughTime(startMs, endMs + 1, intervalMs)) {

@@ -1,4 +1,5 @@
 import { unique } from '@tocsin/common/collections';
+import { clamp } from '@tocsin/common/order';
 import { type Labels, labelSetsEqual, pickLabels } from '@tocsin/labels/label-set';
 import type { LabelMatcher, VectorSelector } from '@tocsin/promql/ast';
 import { DEFAULT_LOOKBACK_MS, type ExpressionInput } from '@tocsin/promql/expression-inputs';
@@ -52,7 +53,7 @@ const MAX_REFILL_MS = 2 * 3_600_000;
 
 /** Returns the longest time that a rule's data needs to be complete again after a gap, in ms. */
 export function getRefillMs({ rangeMs, isAggregated }: RuleInputs): number {
-  return Math.min(Math.max(rangeMs, isAggregated ? 60_000 : 0), MAX_REFILL_MS);
+  return clamp(rangeMs, isAggregated ? 60_000 : 0, MAX_REFILL_MS);
 }
 
 /**

@@ -1,6 +1,7 @@
 // Builds the PromQL for missing-data checks. All are instant queries that work the same in Prometheus and
 // VictoriaMetrics.
 import { unique } from '@tocsin/common/collections';
+import { clamp } from '@tocsin/common/order';
 import { quote, quoteMeta } from '@tocsin/go/text/quote';
 import { isValidLabelName, type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { Expression, LabelMatcher, MatrixSelector, VectorSelector } from '@tocsin/promql/ast';
@@ -64,7 +65,7 @@ export function buildGapsQuery(selector: string, rangeMs: number, span: Span, by
   const count = `count_over_time(${selector}[${rangeMs}ms])`;
   // The alert may last have been seen between two outages, so look back far enough to find a full range: an hour, but
   // at least 3 and at most 12 ranges.
-  const backMs = Math.min(Math.max(3_600_000, 3 * rangeMs), 12 * rangeMs);
+  const backMs = clamp(3 * rangeMs, 3_600_000, 12 * rangeMs);
   const usual = `max_over_time(${count}[${backMs}ms:${halfMs}ms] offset ${span.sinceMs}ms)`;
   // A series with a short history has no reliable `usual` count, so also check whether the first half of its range is
   // empty. `isOlder` excludes series that are simply new, which doesn't count as a gap.

@@ -1,3 +1,4 @@
+import { descending } from '@tocsin/common/order';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { type DatasourceResult, EMPTY_RESULT } from '../../datasource/datasource';
 import { CheckQueries, type CheckSources, CheckQueryError } from './check-queries.client';
@@ -73,7 +74,7 @@ export class SilentJobs {
     const ends = await findSeriesEnds(reports.samples, span, checkQueries);
     return jobs.filter((job) => {
       const ofJob = reports.find({ job }).flatMap((report) => ends.get(report) ?? []);
-      return ofJob.sort((a, b) => b.lastMs - a.lastMs)[0]?.isRemoved === true;
+      return ofJob.sort(descending('lastMs'))[0]?.isRemoved === true;
     });
   }
 }

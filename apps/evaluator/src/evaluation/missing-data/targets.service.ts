@@ -1,4 +1,5 @@
 import { findMax, sumBy, unique } from '@tocsin/common/collections';
+import { clamp } from '@tocsin/common/order';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import { DEFAULT_LOOKBACK_MS } from '@tocsin/promql/expression-inputs';
@@ -298,10 +299,7 @@ async function lastSamples(selector: string, reports: readonly Sample[], backMs:
     const lastMs = readTimeMs(last, report);
     if (lastMs === undefined) return [];
     // The lookback of other servers is not known, but it is longer than two scrape intervals.
-    const guessedMs = Math.min(
-      Math.max(1.6 * (readTimeMs(intervals, report) || 60_000), stepMs / 2),
-      0.8 * DEFAULT_LOOKBACK_MS,
-    );
+    const guessedMs = clamp(1.6 * (readTimeMs(intervals, report) || 60_000), stepMs / 2, 0.8 * DEFAULT_LOOKBACK_MS);
     return [{ report, lastMs, afterMs: Math.round(lookbackMs === undefined ? guessedMs : 0.8 * lookbackMs) }];
   });
 }

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { Log, createFailureLog, type FailureLog } from '@tocsin/common/log/log';
+import { clamp } from '@tocsin/common/order';
 import { Clock, type Timer } from '@tocsin/common/time/clock';
 import { IGNORE_FAILURES, PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { MAX_AHEAD_MS } from '@tocsin/common/time/set-back';
@@ -225,7 +226,7 @@ export class GroupSchedulerService {
       const nowMs = this.clock.nowMs();
       const nextMs = getNextEvaluationTime(entry.schedule, nowMs);
       // Another evaluator holds the lease on the group, or has already evaluated it.
-      if (result?.dueMs != null) return Math.min(Math.max(result.dueMs, nowMs + 1), nextMs);
+      if (result?.dueMs != null) return clamp(result.dueMs, nowMs + 1, nextMs);
       if (entry.isRemoved) return this.forget(entry);
       await this.setDueTimes([entry.group]);
       return nextMs;

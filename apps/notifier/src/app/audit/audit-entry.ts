@@ -1,4 +1,5 @@
 import type { AuditEntry } from '@tocsin/api/access';
+import { descending } from '@tocsin/common/order';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { type Actor, type AuditedChange, shortenAuditText } from '@tocsin/http/server/access/audit-log';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
@@ -75,7 +76,7 @@ export class AuditSearch {
     const matching = events.filter((event) => this.matches(event));
     if (matching.length === 0) return;
     const eventsByKey = new Map([...this.found, ...matching].map((event) => [getAuditKey(event), event]));
-    this.found = [...eventsByKey.values()].sort((a, b) => b.atMs - a.atMs).slice(0, this.query.limit + 1);
+    this.found = [...eventsByKey.values()].sort(descending('atMs')).slice(0, this.query.limit + 1);
   }
 
   /** Returns whether events that were stored at or before this time can't change the result. */

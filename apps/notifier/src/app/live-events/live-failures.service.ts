@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { toIntegrationName } from '@tocsin/api/timeline';
 import { unique } from '@tocsin/common/collections';
+import { ascending, clamp } from '@tocsin/common/order';
 import { Clock, resultWithin } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { ActiveConfig } from '../../config/active-config';
@@ -95,7 +96,7 @@ export class LiveFailuresService {
     // If the records cannot be loaded, the last known failures stay. The API reports that Redis is unavailable.
     this.loaded = await this.load().catch(() => before);
     this.loadedAtMs = this.clock.nowMs();
-    this.intervalMs = Math.min(Math.max(MIN_INTERVAL_MS, 10 * (this.loadedAtMs - startMs)), MAX_INTERVAL_MS);
+    this.intervalMs = clamp(10 * (this.loadedAtMs - startMs), MIN_INTERVAL_MS, MAX_INTERVAL_MS);
     this.loading = null;
     if (toChangeKey(before) !== toChangeKey(this.loaded)) this.onChange();
   }
@@ -121,7 +122,7 @@ export class LiveFailuresService {
     const { active, deliveryQueue } = this;
     const members = await Promise.all(active.integrations.all().map(({ key }) => deliveryQueue.members(key)));
     // Short queues come first, so that many notifications to one receiver don't hide a few to another.
-    const fewestFirst = members.toSorted((a, b) => a.length - b.length);
+    const fewestFirst = members.toSorted(ascending('length'));
     return fewestFirst.flat().slice(0, MAX_MARKED);
   }
 

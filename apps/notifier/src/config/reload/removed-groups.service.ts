@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { createFailureLog, Log } from '@tocsin/common/log/log';
+import { clamp } from '@tocsin/common/order';
 import { Clock, type Timer } from '@tocsin/common/time/clock';
 import { CarryOverService } from '../../on-call/carry-over/carry-over.service';
 import { StateConnection } from '../../storage/cluster/state-connection';
@@ -69,7 +70,7 @@ export class RemovedGroupsService {
   private intervalMs(): number {
     const removedAtMs = Math.max(...this.waiting.map((removed) => removed.removedAtMs));
     const waitedMs = this.clock.nowMs() - removedAtMs;
-    return Math.min(Math.max(waitedMs * WAIT_RATIO, MIN_INTERVAL_MS), MAX_INTERVAL_MS);
+    return clamp(waitedMs * WAIT_RATIO, MIN_INTERVAL_MS, MAX_INTERVAL_MS);
   }
 
   private async processAll(): Promise<void> {

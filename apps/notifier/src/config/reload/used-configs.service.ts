@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { describeError, Log } from '@tocsin/common/log/log';
+import { ascending } from '@tocsin/common/order';
 import { EarlyFlushesService } from '../../dispatch/flush/early-flushes.service';
 import { GroupTimersService } from '../../dispatch/group-timers.service';
 import { decodeRoutes, encodeRoutes, keepRouteIds } from '../../routing/earlier-routes';
@@ -162,7 +163,7 @@ async function loadRoutesWithKeptIds(
   const same = decodeTrees(used.filter((config) => config.hash === hash));
   if (same.length > 0) return keepRouteIds(routes, same);
   // Sort by hash, so that every notifier picks the same IDs.
-  const others = used.filter((config) => config.hash !== running?.hash).sort((a, b) => a.hash - b.hash);
+  const others = used.filter((config) => config.hash !== running?.hash).sort(ascending('hash'));
   const earlier = [...(running ? [running.routes] : []), ...decodeTrees(others)];
   return keepRouteIds(routes, earlier, retired);
 }

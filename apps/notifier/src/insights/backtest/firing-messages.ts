@@ -1,3 +1,4 @@
+import { ascending } from '@tocsin/common/order';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { NO_DATA } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
@@ -12,7 +13,7 @@ export function listFiringMessages(firings: readonly Firing[], simulationEndMs: 
   // The sort is stable, so the end of a firing stays before a new firing of the same alert at the same time.
   const oldestFirst = firings.toSorted(compareReceived);
   const sent = oldestFirst.filter(({ replay }) => replay?.isDropped !== true);
-  return sent.flatMap((firing) => toMessages(firing, simulationEndMs + BEYOND_END_MS)).sort((a, b) => a.atMs - b.atMs);
+  return sent.flatMap((firing) => toMessages(firing, simulationEndMs + BEYOND_END_MS)).sort(ascending('atMs'));
 }
 
 function toMessages(firing: Firing, farMs: number): ReceivedAlert[] {

@@ -1,5 +1,6 @@
 // Finds the alerts that someone cared about, and that the change hides.
 import { unique } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { NotifierConfig } from '../../config/notifier-config';
 import { matchRoutes } from '../../routing/route';
@@ -45,7 +46,7 @@ export function listUnnotified(recording: Recording, sides: Sides<SimulatedSide>
     const baseFirings = sides.before.firings.listCounterparts(recorded);
     unnotified.push({ recorded, acknowledgement, baseFirings, firings: [first, ...others] });
   }
-  return unnotified.sort((a, b) => a.recorded.startsAtMs - b.recorded.startsAtMs);
+  return unnotified.sort(ascending(({ recorded }) => recorded.startsAtMs));
 }
 
 /** Returns whether any of these firings was in a notification. */

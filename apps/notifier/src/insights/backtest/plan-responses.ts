@@ -1,5 +1,6 @@
 // Decides when the people in a simulation do what they did in reality.
 import { getOrAdd, indexBy } from '@tocsin/common/collections';
+import { descending } from '@tocsin/common/order';
 import type { NotifierConfig } from '../../config/notifier-config';
 import { matchRoutes } from '../../routing/route';
 import { createPersonTest } from '../../storage/timeline/pages';
@@ -68,7 +69,7 @@ export function scheduleLateResponses(late: LateResponses, triggerMs: number): S
 /** Returns the counterparts that a response at `atMs` is about: of each alert, the first one that isn't over by then. */
 function listFirstCounterparts(firings: FiringIndex, recorded: Firing, atMs: number): Firing[] {
   const open = firings.listCounterparts(recorded).filter(({ endsAtMs }) => endsAtMs >= atMs);
-  const newestFirst = open.sort((a, b) => b.receivedAtMs - a.receivedAtMs);
+  const newestFirst = open.sort(descending('receivedAtMs'));
   return [...indexBy(newestFirst, 'fingerprint').values()];
 }
 

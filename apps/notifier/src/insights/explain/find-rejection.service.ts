@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { descending } from '@tocsin/common/order';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { type Labels, labelSetsEqual, readAlertName } from '@tocsin/labels/label-set';
 import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
@@ -47,7 +48,7 @@ export class FindRejectionService {
     const fromMs = Math.max(nowMs - LOOKBACK_MS, alert === null ? -Infinity : alert.updatedAtMs + 1);
     const events = await this.queryEvents({ kinds: ['rejected'], fromMs, toMs: nowMs, limit: MAX_EVENTS });
     const remembered = this.rejectedAlerts.listRecent().filter(({ atMs }) => atMs >= fromMs && atMs <= nowMs);
-    const rejections = [...remembered, ...events.map(fromRejectedEvent)].sort((a, b) => b.atMs - a.atMs);
+    const rejections = [...remembered, ...events.map(fromRejectedEvent)].sort(descending('atMs'));
 
     const isMeant = (rejected: Labels): boolean =>
       isExact || isFiring ? labelSetsEqual(rejected, labels) : hasLabels(rejected, typed);

@@ -1,3 +1,4 @@
+import { ascending } from '@tocsin/common/order';
 import { getFiringSinceMs } from '@tocsin/labels/alert';
 import { labelValue } from '@tocsin/labels/label-set';
 import { resolvedText } from '../../storage/alerts/why-resolved';
@@ -39,7 +40,7 @@ export function summarize(explanation: Explanation, deliveries: readonly Deliver
     return { lead: describeFiringState(explanation), notes: [...notes, ...warnings] };
   }
   const hints = [...explanation.hints, ...listDeliveryHints(deliveries)];
-  hints.sort((a, b) => HINT_KINDS.indexOf(a.kind) - HINT_KINDS.indexOf(b.kind));
+  hints.sort(ascending(({ kind }) => HINT_KINDS.indexOf(kind)));
   const first = chooseLeadingHint(explanation, hints);
   const paging = describePaging(explanation);
   const state = describeState(explanation, first, paging);

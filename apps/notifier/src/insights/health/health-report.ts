@@ -1,4 +1,5 @@
 import type { ConfigFile, Health, Member, Sender } from '@tocsin/api/health';
+import { descending } from '@tocsin/common/order';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { getSenderState, type SenderRecord } from '../../ingest/senders/sender';
 import { findWorstStatus } from './check-result';
@@ -86,7 +87,7 @@ export class HealthReporter {
         ...check,
         history: this.checkHistories.read(check.name, nowMs),
       })),
-      problems: problems.toSorted((a, b) => Number(b.status === 'critical') - Number(a.status === 'critical')),
+      problems: problems.toSorted(descending(({ status }) => status === 'critical')),
       senders,
       members,
       files: [...facts.files, ...(reported?.files ?? [])],

@@ -1,5 +1,6 @@
 // Finds the past silences for an alert without testing every silence.
 import { appendTo, countUpTo } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
 import { createMatcher, type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
@@ -26,7 +27,7 @@ export class SilenceIndex {
     const required = silence.matchers.filter(({ op, value }) => op === '=' && value !== '');
     const keys = required.map(({ name, value }) => toLabelKey(name, value));
     // Any of these keys would do. The one with the fewest silences keeps the lists short.
-    const [key = ANY_LABEL] = keys.sort((a, b) => this.get(a).length - this.get(b).length);
+    const [key = ANY_LABEL] = keys.sort(ascending((one) => this.get(one).length));
     appendTo(this.byLabel, key, silence);
     this.all.push(silence);
   }

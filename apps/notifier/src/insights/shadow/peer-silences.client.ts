@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { indexBy } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import { HttpClient, HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
 import { AddressOptions } from '../../dispatch/network/address-options';
@@ -48,7 +49,7 @@ export class PeerSilencesClient {
     const reasons = results.flatMap((result) => (result.ok ? [] : result.reasons));
     if (reasons.length === results.length) return { ok: false, reasons };
     const versions = results.flatMap((result) => (result.ok ? result.silences : []));
-    versions.sort((a, b) => a.updatedAtMs - b.updatedAtMs);
+    versions.sort(ascending('updatedAtMs'));
     const newestById = indexBy(versions, 'id');
     return { ok: true, silences: [...newestById.values()] };
   }

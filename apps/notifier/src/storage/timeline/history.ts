@@ -1,6 +1,7 @@
 // Builds the History screen's rows by joining the timeline events of a period by alert.
 import * as api from '@tocsin/api/timeline';
 import { countIf, getOrAdd, unique } from '@tocsin/common/collections';
+import { ascending, descending } from '@tocsin/common/order';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { getNoDataEndReason } from '@tocsin/labels/alert';
@@ -71,7 +72,7 @@ export function* buildHistory(
     if (row !== null) rows.push(row);
     yield;
   }
-  rows.sort((a, b) => b.startsAtMs - a.startsAtMs);
+  rows.sort(descending('startsAtMs'));
   return { rows: rows.slice(0, limit), total: rows.length, pages: listPages(collectEvents(wanted, toMs)) };
 }
 
@@ -81,7 +82,7 @@ export function* buildHistory(
  */
 function buildRow(traces: readonly Trace[], toMs: number | null, nowMs: number): api.HistoryRow | null {
   const all = traces.flatMap(({ alerts }) => alerts).filter(({ startsAtMs }) => startsAtMs <= (toMs ?? Infinity));
-  all.sort((a, b) => a.startsAtMs - b.startsAtMs);
+  all.sort(ascending('startsAtMs'));
   let [last] = all;
   if (last === undefined) return null;
   // Overlapping firings count as one. `last` is the alert that ends last.
@@ -188,7 +189,7 @@ function listPages(events: readonly TimelineEvent[]): api.History['pages'] {
 /** Returns the distinct events of these alerts up to `toMs`, newest first. */
 function collectEvents(traces: readonly Trace[], toMs: number | null): TimelineEvent[] {
   const all = unique(traces.flatMap(({ events }) => events));
-  return all.filter(({ atMs }) => atMs <= (toMs ?? Infinity)).sort((a, b) => b.atMs - a.atMs);
+  return all.filter(({ atMs }) => atMs <= (toMs ?? Infinity)).sort(descending('atMs'));
 }
 
 export function listEndedAlerts({ detail }: TimelineEvent): readonly api.EndedAlert[] {

@@ -1,6 +1,7 @@
 // Defines what counts as a page, for the backtest and the report.
 import { isTestNotification } from '@tocsin/api/timeline';
 import { unique } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import type { TimelineEvent } from './timeline-event';
 
 /** A delivered notification that was meant to wake someone. */
@@ -51,7 +52,7 @@ export function listDeliveredPages(events: Iterable<TimelineEvent>, isPerson: Pe
     const known = pagesByKey.get(key)?.fingerprints ?? [];
     pagesByKey.set(key, { ...page, fingerprints: unique([...known, ...page.fingerprints]) });
   }
-  return [...pagesByKey.values()].sort((a, b) => a.atMs - b.atMs);
+  return [...pagesByKey.values()].sort(ascending('atMs'));
 }
 
 /** Returns the page that an event reports, or null if it reports none. Several events can report the same page. */

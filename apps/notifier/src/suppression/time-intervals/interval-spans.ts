@@ -1,4 +1,5 @@
 import { countUpTo } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import { getOffsetMs } from '@tocsin/common/time/local-time';
 import { stepThroughTime } from '@tocsin/common/time/progress';
 import { DAY_MS, MINUTE_MS } from '@tocsin/common/time/units';
@@ -85,7 +86,7 @@ function findClockChangeMs(zone: Zone, fromMs: number, toMs: number): number {
 /** Sorts spans, and joins those that overlap or touch. */
 function joinSpans(spans: readonly Span[]): Span[] {
   const joined: Span[] = [];
-  for (const span of spans.toSorted((a, b) => a.fromMs - b.fromMs)) {
+  for (const span of spans.toSorted(ascending('fromMs'))) {
     const last = joined.at(-1);
     if (last === undefined || last.toMs < span.fromMs) joined.push(span);
     else if (last.toMs < span.toMs) joined[joined.length - 1] = { fromMs: last.fromMs, toMs: span.toMs };

@@ -1,5 +1,6 @@
 import type { Alert } from '@tocsin/api/live-events';
 import type { TimelineEvent, TimelineKind } from '@tocsin/api/timeline';
+import { descending } from '@tocsin/common/order';
 import { useMemo } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
 import { useExplanation } from '../../explain/explain-alert';
@@ -121,6 +122,6 @@ function useEvents(fingerprint: string): readonly TimelineEvent[] {
   return useMemo(() => {
     const pages = [...(older ?? []), ...(latest?.pages ?? [])];
     const byId = new Map(pages.flatMap(({ events }) => events.map((event) => [event.id, event])));
-    return [...byId.values()].sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
+    return [...byId.values()].sort(descending(({ at }) => Date.parse(at)));
   }, [latest, older]);
 }

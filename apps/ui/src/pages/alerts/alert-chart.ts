@@ -10,6 +10,7 @@ import {
   type TimelineEvent,
 } from '@tocsin/api/timeline';
 import { appendTo, unique } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import { HOUR_MS, MINUTE_MS } from '@tocsin/common/time/units';
 import type { Period } from '../../graph/chart-data';
 import type { FiringPeriod } from './firing-periods';
@@ -117,7 +118,7 @@ function clipSpans<Part extends Period>(spans: readonly Part[], { startMs, endMs
 /** Merges overlapping spans. */
 function mergeSpans(spans: readonly Period[]): Period[] {
   const result: Period[] = [];
-  for (const span of spans.toSorted((a, b) => a.startMs - b.startMs)) {
+  for (const span of spans.toSorted(ascending('startMs'))) {
     const last = result.at(-1);
     if (last === undefined || span.startMs > last.endMs) result.push(span);
     else result[result.length - 1] = { startMs: last.startMs, endMs: Math.max(last.endMs, span.endMs) };

@@ -1,6 +1,7 @@
 import { useElementSize, useMergedRef } from '@mantine/hooks';
 import { useVirtualizer } from '@tanstack/react-virtual';
 import type { Alert } from '@tocsin/api/live-events';
+import { ascending, descending } from '@tocsin/common/order';
 import { type KeyboardEvent, useEffect, useMemo, useRef } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
 import { useKeys } from '../../browser/use-keys';
@@ -140,9 +141,8 @@ export function AlertColumns({ label, alerts, groups, sorting, ...parts }: Alert
     const activeIn = (section: Section): number => section.alerts.length - section.inactive.size;
     // Sort by severity or name instead of size, so that columns don't move as alerts change.
     const all = groupIntoSections(alerts, groups, { kind: 'labels', names: [label] }, 'name');
-    all.sort((a, b) => rankByUrgency(label, valueOf(a)) - rankByUrgency(label, valueOf(b)));
-    const smallest =
-      all.length > MAX_COLUMNS ? all.toSorted((a, b) => activeIn(b) - activeIn(a)).slice(MAX_COLUMNS - 1) : [];
+    all.sort(ascending((one) => rankByUrgency(label, valueOf(one))));
+    const smallest = all.length > MAX_COLUMNS ? all.toSorted(descending(activeIn)).slice(MAX_COLUMNS - 1) : [];
     const others = groupIntoSections(
       smallest.flatMap((section) => section.alerts),
       groups,

@@ -2,6 +2,7 @@ import { Button } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
 import type { ReceiverTest, Schedule, Schedules } from '@tocsin/api/receivers';
 import type { Silence } from '@tocsin/api/silences';
+import { ascending } from '@tocsin/common/order';
 import { useAccess } from '../../access/use-access';
 import { request, useApi } from '../../api/request.client';
 import { formatAddress } from '../../browser/address';
@@ -117,7 +118,7 @@ function listUpcoming(schedules: readonly Schedule[], silences: Iterable<Silence
     return { kind: 'silence', title: comment, href: formatAddress(['silences', id]), atMs: Date.parse(startsAt) };
   });
   const future = [...handovers, ...starts].filter(({ atMs }) => atMs > nowMs);
-  return future.sort((a, b) => a.atMs - b.atMs).slice(0, MAX_UPCOMING);
+  return future.sort(ascending('atMs')).slice(0, MAX_UPCOMING);
 }
 
 function renderUpcoming({ kind, title, href, atMs }: Upcoming) {

@@ -2,6 +2,7 @@ import { type CheckStatus, isFailing } from '@tocsin/api/health';
 import type { Alert } from '@tocsin/api/live-events';
 import type { History, HistoryRow } from '@tocsin/api/timeline';
 import { unique } from '@tocsin/common/collections';
+import { descending } from '@tocsin/common/order';
 import { readAlertName } from '@tocsin/labels/label-set';
 import type { ReactNode } from 'react';
 import { useApi } from '../../api/request.client';
@@ -158,7 +159,7 @@ type EndedRow = HistoryRow & { readonly endsAtMs: number };
 /** Returns the rows whose alerts have ended, the latest end first. */
 function listEnded(rows: readonly HistoryRow[]): EndedRow[] {
   const ended = rows.filter((row): row is EndedRow => row.endsAtMs !== null);
-  return ended.sort((a, b) => b.endsAtMs - a.endsAtMs);
+  return ended.sort(descending('endsAtMs'));
 }
 
 function RecentlyEnded({ rows }: { rows: readonly EndedRow[] }) {

@@ -1,5 +1,6 @@
 import type { Explanation } from '@tocsin/api/explanation';
 import { unique } from '@tocsin/common/collections';
+import { descending } from '@tocsin/common/order';
 import { readAlertName, type Labels } from '@tocsin/labels/label-set';
 import { useMemo } from 'react';
 import { Card, Cell, Item, LimitedList, Row } from '../../components/card';
@@ -106,7 +107,7 @@ const OFFERS = [
 function FoundAlerts({ title, terms, limit }: { title: string; terms: readonly FilterTerm[]; limit?: number }) {
   const { alerts, groups } = useShownState();
   const nowMs = useNow(hasAge(terms) ? 10_000 : 86_400_000);
-  const found = alerts.filter(createAlertFilter(terms, groups, nowMs)).sort((a, b) => b.startsAt - a.startsAt);
+  const found = alerts.filter(createAlertFilter(terms, groups, nowMs)).sort(descending('startsAt'));
   // List one alert of each name first, so that five suggestions aren't five pods with the same problem.
   const names = new Set<string | undefined>();
   const firsts = found.filter(({ labels: { alertname } }) => !names.has(alertname) && names.add(alertname));

@@ -2,6 +2,7 @@
 import type { EscalationDay, Insights, Suggestion } from '@tocsin/api/report';
 import type { Schedule } from '@tocsin/api/receivers';
 import { sumBy } from '@tocsin/common/collections';
+import { descending } from '@tocsin/common/order';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
 import { formatDateTimeInput, parseDateTimeInput, toIsoTime, type Zone } from '../../time/format-time';
@@ -54,7 +55,7 @@ export function listNightRows(
   const shown = rows.filter(({ name, nights: own }) => {
     return people.some((person) => person.name === name) || own.some(({ wasOnCall }) => wasOnCall);
   });
-  return shown.sort((a, b) => b.nightsInterrupted - a.nightsInterrupted);
+  return shown.sort(descending('nightsInterrupted'));
 }
 
 /** Returns the number of escalations on these days. */

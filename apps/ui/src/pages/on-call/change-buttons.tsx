@@ -1,5 +1,6 @@
 import { Button, NativeSelect } from '@mantine/core';
 import { useInputState } from '@mantine/hooks';
+import { ascending } from '@tocsin/common/order';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { useState } from 'react';
 import { rememberUserName, useSettings } from '../../browser/local-storage.client';
@@ -47,7 +48,7 @@ export function ChangeButtons({ schedules }: Pick<DialogProps, 'schedules'>) {
 /** Asks who the user is, and continues with the swap dialog for their first shift. */
 function NameDialog({ schedules, onClose }: DialogProps) {
   const select = useSelectShift();
-  const shifts = schedules.flat().sort((a, b) => a.toMs - b.toMs);
+  const shifts = schedules.flat().sort(ascending('toMs'));
   const names = usePeople().filter((name) => shifts.some((shift) => isShiftOf(name, shift)));
   const choose = (name: string): void => {
     const shift = shifts.find((one) => isShiftOf(name, one));

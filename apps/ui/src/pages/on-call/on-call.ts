@@ -1,6 +1,7 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
 import type { Escalations, Schedule } from '@tocsin/api/receivers';
 import { unique } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import { getInactiveReason } from '../../live/alert-properties';
 import type { AlertsAndGroups } from '../../live/snapshot';
 import { formatDayAndTime } from '../../time/days';
@@ -71,5 +72,5 @@ export function listActiveEscalations({ escalations }: Escalations, live: Alerts
     const names = alerts.map(inactivity).flatMap((one) => (one !== null && typeof one === 'object' ? [one.by] : []));
     return [{ group, summary, alerts, people: names.length === alerts.length ? unique(names) : [] }];
   });
-  return open.sort((a, b) => Math.sign(a.people.length) - Math.sign(b.people.length));
+  return open.sort(ascending(({ people }) => Math.sign(people.length)));
 }

@@ -1,6 +1,7 @@
 import { Button } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
 import type { Override } from '@tocsin/api/overrides';
+import { ascending } from '@tocsin/common/order';
 import { useAccess } from '../../access/use-access';
 import { getErrorMessage } from '../../api/request.client';
 import { useSettings } from '../../browser/local-storage.client';
@@ -19,11 +20,7 @@ export function OverrideList() {
   if (overrides.length === 0) return null;
   return (
     <PanelSection title="Overrides">
-      <LimitedList
-        label="Overrides"
-        entries={overrides.toSorted((a, b) => Date.parse(a.from) - Date.parse(b.from))}
-        limit={5}
-      >
+      <LimitedList label="Overrides" entries={overrides.toSorted(ascending(({ from }) => Date.parse(from)))} limit={5}>
         {(override) => <OverrideRow key={override.id} {...override} />}
       </LimitedList>
     </PanelSection>

@@ -1,4 +1,5 @@
 import type { Receiver } from '@tocsin/api/receivers';
+import { ascending } from '@tocsin/common/order';
 import type { ReactNode } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
 import { Item, LimitedList, Row, Rows } from '../../components/card';
@@ -97,7 +98,7 @@ export function UpcomingShifts({ schedules, receivers, children }: UpcomingShift
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
   const me = useOwnName();
-  const all = schedules.flat().sort((a, b) => Math.max(a.fromMs, nowMs) - Math.max(b.fromMs, nowMs));
+  const all = schedules.flat().sort(ascending(({ fromMs }) => Math.max(fromMs, nowMs)));
   const mine = all.filter((shift) => isShiftOf(me, shift) && shift.fromMs > nowMs);
   const gaps = all.filter(({ person }) => person === null);
   const policies = receivers.filter(({ escalation }) => escalation !== undefined);

@@ -1,3 +1,4 @@
+import { descending } from '@tocsin/common/order';
 import { describeKinds, isFailing, isPaging, type ReceiverStatus } from '../../receivers/receiver-status';
 
 /** The receivers below one heading of the list. */
@@ -19,7 +20,7 @@ const HEADINGS = {
 export function listReceiverSections(receivers: readonly ReceiverStatus[], text: string): ReceiverSection[] {
   const wanted = text.trim().toLowerCase();
   const found = receivers.filter((receiver) => wanted === '' || toSearchedText(receiver).includes(wanted));
-  found.sort((a, b) => Number(b.integrations.some(isFailing)) - Number(a.integrations.some(isFailing)));
+  found.sort(descending(({ integrations }) => integrations.some(isFailing)));
   return Object.entries(HEADINGS).flatMap(([kind, heading]) => {
     const own = found.filter((receiver) => classify(receiver) === kind);
     return own.length === 0 ? [] : [{ ...heading, receivers: own }];

@@ -4,6 +4,7 @@ import type { Receiver } from '@tocsin/api/receivers';
 import type { Route } from '@tocsin/api/routes';
 import { unique } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
+import { ascending, descending } from '@tocsin/common/order';
 import { readAlertName } from '@tocsin/labels/label-set';
 import { type ReactNode, useMemo } from 'react';
 import { formatAddress, formatAlertAddress, timeParam } from '../../browser/address';
@@ -41,9 +42,9 @@ export function AlertsToTest() {
   const { alerts, groups } = useShownState();
   const formatTestAddress = useTestAddress();
   const offered = useMemo(() => {
-    const oldestFirst = alerts.toSorted((a, b) => a.startsAt - b.startsAt);
+    const oldestFirst = alerts.toSorted(ascending('startsAt'));
     const newestByName = new Map(oldestFirst.map((alert) => [readAlertName(alert.labels), alert]));
-    return [...newestByName.values()].sort((a, b) => b.startsAt - a.startsAt);
+    return [...newestByName.values()].sort(descending('startsAt'));
   }, [alerts]);
   return (
     <Panel title="Where would an alert go?">

@@ -1,5 +1,6 @@
 import type { Labels } from '@tocsin/api/labels';
 import type { Rule, RuleGroup } from '@tocsin/api/rules';
+import { descending } from '@tocsin/common/order';
 import { readAlertName } from '@tocsin/labels/label-set';
 import { formatAddress } from '../../browser/address';
 import { getLabel, getSeverity } from '../../live/alert-properties';
@@ -101,7 +102,7 @@ export function filterRules(
     return wanted === '' || `${rule.name}\n${group.name}\n${group.file}\n${rule.query}`.toLowerCase().includes(wanted);
   });
   // Sorting is stable: equal entries stay in file order.
-  if (sorting === 'slowest') found.sort((a, b) => b.rule.evaluationTime - a.rule.evaluationTime);
+  if (sorting === 'slowest') found.sort(descending(({ rule }) => rule.evaluationTime));
   if (sorting === 'urgent') found.sort(compareUrgency);
   return found;
 }

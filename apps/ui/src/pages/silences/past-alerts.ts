@@ -1,4 +1,5 @@
 import type { HistoryRow } from '@tocsin/api/timeline';
+import { descending } from '@tocsin/common/order';
 
 /** The alerts of one name that the history has for some periods. */
 export interface PastAlerts {
@@ -19,5 +20,5 @@ export function sumPastAlerts(rows: readonly Pick<HistoryRow, 'alerts' | 'total'
     const pages = receivers.reduce((sum, { pages }) => sum + pages, before.pages);
     byName.set(name, { name, instances: [...instances].sort(), alerts: before.alerts + total, pages });
   }
-  return [...byName.values()].sort((a, b) => b.alerts - a.alerts);
+  return [...byName.values()].sort(descending('alerts'));
 }

@@ -1,5 +1,6 @@
 import { ActionIcon, Autocomplete, Button, NativeSelect, TagsInput, TextInput } from '@mantine/core';
 import { isUntilResolved, MAX_UNTIL_RESOLVED_MS, UNTIL_RESOLVED } from '@tocsin/api/silences';
+import { descending } from '@tocsin/common/order';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { useMemo } from 'react';
 import { CloseIcon } from '../../components/icons';
@@ -69,7 +70,7 @@ interface RowProps {
 function MatcherRowFields({ row, names, index, error, onChange, onRemove }: RowProps) {
   const { name, condition, values } = row;
   const suggestions = useMemo(() => {
-    const byFrequency = [...(index.get(name) ?? [])].sort((a, b) => b[1] - a[1]);
+    const byFrequency = [...(index.get(name) ?? [])].sort(descending(([, count]) => count));
     return byFrequency.map(([value]) => value).filter((value) => value !== '');
   }, [index, name]);
   return (

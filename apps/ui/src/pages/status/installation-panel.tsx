@@ -1,5 +1,6 @@
 import type { ConfigFile, Health } from '@tocsin/api/health';
 import type { Cluster } from '@tocsin/api/status';
+import { descending } from '@tocsin/common/order';
 import { Cell, Item, LimitedList, Row, Rows } from '../../components/card';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { FileIcon } from '../../components/icons';
@@ -48,7 +49,7 @@ export function InstallationPanel({ health, cluster, running: { status, config }
         </Rows>
       </PanelSection>
       <PanelSection title="Configuration files">
-        <LimitedList entries={health.files.toSorted((a, b) => Number(b.hasError) - Number(a.hasError))} limit={8}>
+        <LimitedList entries={health.files.toSorted(descending(({ hasError }) => hasError))} limit={8}>
           {(file) => <FileRow key={file.path} file={file} />}
         </LimitedList>
       </PanelSection>

@@ -1,3 +1,4 @@
+import { descending } from '@tocsin/common/order';
 import { truncateRunes } from '@tocsin/common/text';
 import { quote } from '@tocsin/go/text/quote';
 import { labelValue } from '@tocsin/labels/label-set';
@@ -36,7 +37,7 @@ export function listSilenceHints(
   lostLabels: readonly LostLabel[],
 ): Hint[] {
   const nearby = [...silences].filter((one) => one.endsAtMs > nowMs - NEARBY_MS && one.startsAtMs < nowMs + NEARBY_MS);
-  const latest = nearby.sort((a, b) => b.updatedAtMs - a.updatedAtMs).slice(0, MAX_COMPARED);
+  const latest = nearby.sort(descending('updatedAtMs')).slice(0, MAX_COMPARED);
   const misses: Hint[] = [];
   const mistimed = new Map<string, Hint>();
   for (const silence of latest) {

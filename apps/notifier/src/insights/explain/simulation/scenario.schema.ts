@@ -1,4 +1,5 @@
 import { type InputError, toInputErrors } from '@tocsin/common/errors/input-errors';
+import { ascending } from '@tocsin/common/order';
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { parseWrittenTime } from '@tocsin/common/time/written-time';
@@ -140,8 +141,8 @@ export function buildScenario(input: ScenarioInput, defaultStartMs: number): Bui
     return { action: 'acknowledged', atMs, by: fields.by, note: fields.note, untilMs };
   });
   if (errors.length > 0) return { ok: false, errors };
-  alerts.sort((a, b) => a.atMs - b.atMs);
-  acknowledgements.sort((a, b) => a.atMs - b.atMs);
+  alerts.sort(ascending('atMs'));
+  acknowledgements.sort(ascending('atMs'));
   return { ok: true, scenario: { startMs, endMs, alerts, silences, acknowledgements } };
 }
 
