@@ -1,4 +1,5 @@
 /// <reference lib="es2024.string" />
+import { filterEntries } from '@tocsin/common/records';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { quote } from '@tocsin/go/text/quote';
 
@@ -33,7 +34,7 @@ export function readAlertName(labels: Labels): string {
 /** Returns the labels without those that have an empty value, which Prometheus treats as missing. */
 export function withoutEmpty(labels: Labels): Labels {
   for (const name in labels) {
-    if (labels[name] === '') return createLabels(Object.entries(labels).filter(([, value]) => value !== ''));
+    if (labels[name] === '') return filterEntries(labels, (_, value) => value !== '');
   }
   return labels;
 }

@@ -1,6 +1,7 @@
 import type * as api from '@tocsin/api/explanation';
 import { describeIntegration } from '@tocsin/api/timeline';
 import { formatCount } from '@tocsin/common/format-count';
+import { hasEntries } from '@tocsin/common/records';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, formatLabelSet, pickLabels } from '@tocsin/labels/label-set';
 import { callNotifier } from '../client/call-api';
@@ -68,7 +69,7 @@ function formatExplanation({ labels, summary, answers, notes }: api.Explanation)
 function describeAlert(labels: Labels): string {
   const { alertname, ...others } = labels;
   if (alertname === undefined) return formatLabelSet(labels);
-  return Object.keys(others).length === 0 ? alertname : `${alertname}${formatLabelSet(others)}`;
+  return !hasEntries(others) ? alertname : `${alertname}${formatLabelSet(others)}`;
 }
 
 function describeDelivery(answer: api.IntegrationSummary): string {

@@ -1,4 +1,5 @@
 import { describeTestResponse, type ReceiverTest, type IntegrationTest } from '@tocsin/api/receivers';
+import { hasEntries } from '@tocsin/common/records';
 import type { TestRequest } from '@tocsin/notifier/insights/explain/test-notifications/test-notification';
 import { callNotifier } from '../client/call-api';
 import { parsePairs } from '../command-line/arguments';
@@ -23,7 +24,7 @@ export const testReceiver: RunCommand = async (flags, args, console) => {
   if (configFile === '') {
     const path = `/api/tocsin/v1/receivers/${encodeURIComponent(name)}/test`;
     // The API rejects an empty set of labels.
-    const body = { ...request, labels: Object.keys(request.labels).length > 0 ? request.labels : undefined };
+    const body = { ...request, labels: hasEntries(request.labels) ? request.labels : undefined };
     tested = await callNotifier<ReceiverTest>(flags, { method: 'POST', path, body, expectedField: 'integrations' });
   } else {
     const { testReceiverLocally } = await import('./test-receiver-locally');

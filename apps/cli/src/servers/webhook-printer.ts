@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { countIf } from '@tocsin/common/collections';
 import { parseJson } from '@tocsin/common/json';
 import { describeError } from '@tocsin/common/log/log';
+import { filterEntries } from '@tocsin/common/records';
 import { formatHostPort, type TcpAddress } from '@tocsin/http/server/listen-address';
 import { resolveHost } from '@tocsin/http/server/listener.client';
 import { NO_DATA } from '@tocsin/labels/alert';
@@ -145,7 +146,7 @@ function alertLine(
   group: object,
 ): string {
   const { alertname = '', ...others } = own;
-  const otherLabels = Object.fromEntries(Object.entries(others).filter(([name]) => !(name in group)));
+  const otherLabels = filterEntries(others, (name) => !(name in group));
   const about = annotations['summary'] ?? annotations['message'] ?? annotations['description'];
   const taken = by === undefined ? '' : `(acknowledged by ${by})`;
   const note = annotations[NO_DATA] ?? resolution;

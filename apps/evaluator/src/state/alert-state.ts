@@ -1,5 +1,6 @@
+import { filterEntries } from '@tocsin/common/records';
 import type { Resolution } from '@tocsin/labels/alert';
-import { createLabels, type Labels, sortedNames } from '@tocsin/labels/label-set';
+import { type Labels, sortedNames } from '@tocsin/labels/label-set';
 import type { AlertingRule, NamedTemplates } from '../rules/rule-group';
 import type { ExternalSettings } from '../rules/rule-template';
 
@@ -147,9 +148,7 @@ export function getSampleLabels(rule: AlertingRule, { labels, annotationSource }
     const { __name__: _, ...sampleLabels } = annotationSource.labels;
     return sampleLabels;
   }
-  return createLabels(
-    Object.entries(labels).filter(([name]) => name !== 'alertname' && !Object.hasOwn(rule.labels, name)),
-  );
+  return filterEntries(labels, (name) => name !== 'alertname' && !Object.hasOwn(rule.labels, name));
 }
 
 /** Returns a unique map key for a label set. Names and values are prefixed with their lengths to avoid collisions. */

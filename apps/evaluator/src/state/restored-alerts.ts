@@ -1,4 +1,5 @@
-import { type Labels, createLabels, labelValue } from '@tocsin/labels/label-set';
+import { filterEntries } from '@tocsin/common/records';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { toSampleNumber } from '@tocsin/promql/native-histogram';
 import type { Sample } from '../datasource/datasource';
 import type { AlertingRule } from '../rules/rule-group';
@@ -48,9 +49,7 @@ function firingSince(activeAtMs: number, forMs: number): Firing {
 }
 
 function ownLabels(labels: Labels, external: Labels): Labels {
-  return createLabels(
-    Object.entries(labels).filter(([name, value]) => name !== '__name__' && labelValue(external, name) !== value),
-  );
+  return filterEntries(labels, (name, value) => name !== '__name__' && labelValue(external, name) !== value);
 }
 
 /** Returns whether an alert's name and labels match the rule. A label whose value is a template matches any value. */

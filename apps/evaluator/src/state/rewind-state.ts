@@ -1,3 +1,4 @@
+import { mapValues } from '@tocsin/common/records';
 import type { RuleAlerts, TrackedAlert } from './alert-state';
 import type { GroupSummary } from './rule-state-codec';
 
@@ -19,7 +20,7 @@ export function rewindState<State extends EvaluatedState>(state: State, atMs: nu
     alerts.set(ruleId, new Map(Array.from(ofRule, ([key, alert]) => [key, rewindAlert(alert, byMs, back)])));
   }
   const { summary } = state;
-  const orphans = Object.fromEntries(Object.entries(summary.orphans).map(([id, sinceMs]) => [id, back(sinceMs)]));
+  const orphans = mapValues(summary.orphans, back);
   return { ...state, evaluationTimeMs: atMs, summary: { ...summary, evaluatedAtMs: atMs, orphans }, alerts };
 }
 

@@ -1,3 +1,4 @@
+import { hasEntries } from '@tocsin/common/records';
 import { quote } from '@tocsin/go/text/quote';
 import {
   isValidLabelName,
@@ -37,7 +38,7 @@ export function buildStoredLabels(sample: Labels, target: Labels, settings: Sett
   const relabelled = relabel(own, settings.metricRelabelConfigs);
   if (relabelled === null) return { kind: 'dropped' };
   const labels = withoutEmpty(relabelled);
-  if (Object.keys(labels).length === 0) return { kind: 'dropped' };
+  if (!hasEntries(labels)) return { kind: 'dropped' };
   const error = validateLabels(labels, settings);
   return error === null ? { kind: 'labels', labels } : { kind: 'invalid', error };
 }

@@ -1,3 +1,4 @@
+import { mapValues } from '@tocsin/common/records';
 import type { YamlFinding } from '@tocsin/config/yaml-document';
 import type { PolicyFields, StepFields } from '../on-call/policies/escalation-policy.schema';
 import type { ScheduleFields } from '../on-call/schedules/schedule.schema';
@@ -31,9 +32,7 @@ export function dropMissingReferences(file: ConfigFile): ConfigFile {
       .map(([name, policy]) => [name, { ...policy, steps: dropMissingReceivers(policy.steps, receivers) }] as const)
       .filter(([name, { steps }]) => receivers.has(name) && steps.length > 0),
   );
-  const schedules = Object.fromEntries(
-    Object.entries(file.schedules).map(([name, schedule]) => [name, dropScheduleIntervals(schedule, intervals)]),
-  );
+  const schedules = mapValues(file.schedules, (schedule) => dropScheduleIntervals(schedule, intervals));
   const route = file.route && dropRouteIntervals(file.route, intervals);
   return { ...file, escalation_policies: policies, schedules, route };
 }

@@ -1,3 +1,4 @@
+import { hasEntries } from '@tocsin/common/records';
 import { type Decoder, map, object, copyShape, string, tocsinOnly, withDefault } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
 import type { ConfigView } from '@tocsin/http/client/http-config-view';
@@ -88,7 +89,7 @@ export function receiverView(receiver: ReceiverFields, global: GlobalConfig): Co
   const { name, labels, templateLanguage } = receiver;
   return {
     name,
-    ...(Object.keys(labels).length > 0 && { labels }),
+    ...(hasEntries(labels) && { labels }),
     ...(templateLanguage !== null && { template_language: templateLanguage }),
     ...Object.fromEntries(integrationKinds.flatMap((kind) => entriesView(kind, receiver, global))),
   };

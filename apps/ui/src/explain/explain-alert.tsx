@@ -3,6 +3,7 @@ import type { ExplainedGroup, Explanation, ExplanationSentence } from '@tocsin/a
 import type { Alert } from '@tocsin/api/live-events';
 import { toIntegrationName } from '@tocsin/api/timeline';
 import { formatCount } from '@tocsin/common/format-count';
+import { hasEntries } from '@tocsin/common/records';
 import type { Labels } from '@tocsin/labels/label-set';
 import { useEffect } from 'react';
 import { request } from '../api/request.client';
@@ -30,7 +31,7 @@ interface ExplanationOptions {
  */
 export function useExplanation(labels: Labels, { atMs = null, isExact = true }: ExplanationOptions = {}) {
   return useQuery({
-    enabled: Object.keys(labels).length > 0,
+    enabled: hasEntries(labels),
     queryKey: ['explain', labels, atMs, isExact],
     queryFn: ({ signal }) => {
       const body = { labels, exact: isExact, ...(atMs !== null && { at: toIsoTime(atMs) }) };

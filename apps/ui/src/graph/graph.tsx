@@ -2,6 +2,7 @@ import { useComputedColorScheme } from '@mantine/core';
 import { useElementSize, useMergedRef } from '@mantine/hooks';
 import type { MatrixSeries } from '@tocsin/api/queries';
 import { clamp } from '@tocsin/common/order';
+import { hasEntries } from '@tocsin/common/records';
 import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
 import uPlot from 'uplot';
 import { useSettings } from '../browser/local-storage.client';
@@ -54,7 +55,7 @@ export default function Graph({ series, range, marks = NO_MARKS, height = 340, h
           aggregate them, for example with <code>sum by (job) (…)</code>.
         </p>
       )}
-      {hasLegend && Object.keys(common).length > 0 && (
+      {hasLegend && hasEntries(common) && (
         <div className={classes.common}>
           <SeriesLabels labels={common} />
         </div>

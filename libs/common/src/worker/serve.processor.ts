@@ -1,5 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { type Log, type LogFields, createLog, stringifyErrors } from '../log/log';
+import { mapValues } from '../records';
 import { type CallMain, Channel, type Methods, type Tasks } from './channel.client';
 
 /**
@@ -32,6 +33,6 @@ export async function serveMethods<Data>(
 /** Runs tasks for the `WorkerThread` of the main thread, one after another. */
 export function serveTasks(tasks: Tasks): void {
   void serveMethods(async (_data, _log, callMain) =>
-    Object.fromEntries(Object.entries(tasks).map(([name, task]) => [name, (input: never) => task(input, callMain)])),
+    mapValues(tasks, (task) => (input: never) => task(input, callMain)),
   );
 }

@@ -1,3 +1,4 @@
+import { hasEntries, mapValues } from '@tocsin/common/records';
 import { hideSecretValues, hideUrlSecrets, Secret } from '@tocsin/config/secret';
 import {
   type HttpConfig,
@@ -35,7 +36,7 @@ export function tlsConfigView(tls: TlsConfig): ConfigView {
  */
 export function toOptionalTlsConfigView(tls: TlsConfig): ConfigView | undefined {
   const view = tlsConfigView(tls);
-  return Object.keys(view).length > 0 ? { ...view, insecure_skip_verify: tls.insecureSkipVerify } : undefined;
+  return hasEntries(view) ? { ...view, insecure_skip_verify: tls.insecureSkipVerify } : undefined;
 }
 
 function oauth2View(oauth2: OAuth2): ConfigView {
@@ -74,7 +75,7 @@ function proxyView({ url, noProxy, fromEnvironment, connectHeader }: ProxyConfig
 
 /** Converts `http_headers` for display. */
 export function headersView(headers: HttpConfig['headers']): ConfigView {
-  return Object.fromEntries(Object.entries(headers).map(([name, header]) => [name, sectionView(header)]));
+  return mapValues(headers, (header) => sectionView(header));
 }
 
 /** Converts a section whose fields already have the order of the file, by renaming them: `caFile` becomes `ca_file`. */
@@ -86,7 +87,7 @@ function sectionView(section: object): ConfigView {
 /** Removes empty fields, and hides secrets. */
 function set(fields: ConfigView): ConfigView {
   const entries = Object.entries(fields).map(([name, value]) => [name, shown(value)] as const);
-  return Object.fromEntries(entries.filter(([, value]) => value && (value === true || Object.keys(value).length > 0)));
+  return Object.fromEntries(entries.filter(([, value]) => value && (value === true || hasEntries(value))));
 }
 
 function shown(value: unknown): unknown {

@@ -1,3 +1,4 @@
+import { hasEntries } from '@tocsin/common/records';
 import {
   any,
   bool,
@@ -224,7 +225,7 @@ function proxyProblems(raw: Pick<Fields, keyof typeof proxyFields>): string[] {
   const fromEnvironment = raw.proxy_from_environment;
   return listViolations([
     [
-      Object.keys(raw.proxy_connect_header).length > 0 && !fromEnvironment && !hasUrl,
+      hasEntries(raw.proxy_connect_header) && !fromEnvironment && !hasUrl,
       'if proxy_connect_header is configured, proxy_url or proxy_from_environment must also be configured',
     ],
     [fromEnvironment && hasUrl, 'if proxy_from_environment is configured, proxy_url must not be configured'],

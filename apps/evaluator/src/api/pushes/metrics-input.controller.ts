@@ -1,4 +1,5 @@
 import { All, Controller, Get, Req, Res, UseFilters } from '@nestjs/common';
+import { mapValues } from '@tocsin/common/records';
 import {
   AcceptsPasswordAsToken,
   Caller,
@@ -129,7 +130,7 @@ async function askMetricsStore(
       method: request.method,
       path,
       search: request.url.slice(path.length + 1),
-      headers: Object.fromEntries(Object.entries(request.headers).map(([name, value]) => [name, String(value)])),
+      headers: mapValues(request.headers, String),
       body: Buffer.isBuffer(request.body) ? withOwnMemory(request.body) : new Uint8Array(),
     },
     signal,

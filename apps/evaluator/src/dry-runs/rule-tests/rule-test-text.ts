@@ -1,10 +1,11 @@
 import { unique } from '@tocsin/common/collections';
+import { filterEntries } from '@tocsin/common/records';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { quote } from '@tocsin/go/text/quote';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { formatDurationMs } from '@tocsin/go/time/duration';
-import { type Labels, formatLabelSet, createLabels, NO_LABELS, sortedNames } from '@tocsin/labels/label-set';
+import { formatLabelSet, type Labels, NO_LABELS, sortedNames } from '@tocsin/labels/label-set';
 import { formatSeries } from '../../datasource/datasource';
 import type {
   AlertPair,
@@ -128,7 +129,7 @@ function sampleTable({ expected, actual }: SampleDifference): string[] {
 
 /** Formats an alert's labels without `alertname`, which the heading already shows. */
 function alertText(labels: Labels): string {
-  return formatLabelSet(createLabels(Object.entries(labels).filter(([name]) => name !== 'alertname')));
+  return formatLabelSet(filterEntries(labels, (name) => name !== 'alertname'));
 }
 
 function reasonLines({ alert, pending, timesMs, conditions }: MissingAlertReason): string[] {

@@ -1,4 +1,5 @@
 import { getOrAdd } from '@tocsin/common/collections';
+import { hasEntries } from '@tocsin/common/records';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { ScrapeFailure } from '@tocsin/promql-engine/metrics-store';
 import type { Datasource, QueryExtras, Sample } from '../../datasource/datasource';
@@ -60,7 +61,7 @@ export class CheckQueries {
   /** Returns false for a server that offers Prometheus's API but has another query language or canned responses. */
   async evaluatesPromql(): Promise<boolean> {
     const { samples } = await this.ask('vector(1)');
-    return samples.length === 1 && samples.every(({ labels }) => Object.keys(labels).length === 0);
+    return samples.length === 1 && samples.every(({ labels }) => !hasEntries(labels));
   }
 
   async scrapeFailures(): Promise<readonly ScrapeFailure[]> {

@@ -1,4 +1,5 @@
 import { getOrAdd } from '@tocsin/common/collections';
+import { hasEntries } from '@tocsin/common/records';
 import { unquote } from '@tocsin/go/text/quote';
 import { type Labels, createLabels, NO_LABELS } from '@tocsin/labels/label-set';
 import { groupId, type Route, type RouteTree } from '../../routing/route';
@@ -67,7 +68,7 @@ function toRecordChange(
   { integration, atMs, firing, resolved, receiverData }: SavedNotification,
   nowMs: number,
 ): RecordChange {
-  const hasData = Object.keys(receiverData).length > 0;
+  const hasData = hasEntries(receiverData);
   const lastNotified: DeliveredNotification = {
     sequence: nowMs,
     atMs,

@@ -1,4 +1,5 @@
 import { isRecord, parseJson } from '@tocsin/common/json';
+import { hasEntries } from '@tocsin/common/records';
 import {
   type HttpResponse,
   type HttpResult,
@@ -152,7 +153,7 @@ function isErrorResponse(json: JsonObject): boolean {
  * success, as null, false, or an empty value.
  */
 function isSet(error: unknown): boolean {
-  return typeof error === 'object' && error !== null ? Object.keys(error).length > 0 : Boolean(error);
+  return typeof error === 'object' && error !== null ? hasEntries(error) : Boolean(error);
 }
 
 function errorText(json: JsonObject): string {

@@ -1,5 +1,6 @@
+import { filterEntries } from '@tocsin/common/records';
 import { getNoDataEndReason, hasNoData, NO_DATA, notifiedFields } from '@tocsin/labels/alert';
-import { createLabels, type Labels } from '@tocsin/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { AlertView, StoredAlert } from '../alerts/alert-store';
 import {
   type AlertReference,
@@ -95,7 +96,7 @@ function expandAlert(reference: AlertReference, stored: StoredAlert): NotifiedAl
 function getEndedAnnotations({ timedOutWithNoData }: AlertReference, stored: StoredAlert): Labels {
   const { annotations } = stored;
   if (hasNoData(stored) === (timedOutWithNoData === true)) return annotations;
-  if (!timedOutWithNoData) return createLabels(Object.entries(annotations).filter(([name]) => name !== NO_DATA));
+  if (!timedOutWithNoData) return filterEntries(annotations, (name) => name !== NO_DATA);
   return { ...annotations, [NO_DATA]: getNoDataEndReason(stored, stored.endsAtMs) ?? SENDER_STOPPED };
 }
 

@@ -1,5 +1,6 @@
 import { describeAuthor, isUntilResolved } from '@tocsin/api/silences';
 import type { SilenceDetail } from '@tocsin/api/timeline';
+import { hasEntries } from '@tocsin/common/records';
 import type { TimeAhead } from '@tocsin/common/time/set-back';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
@@ -113,7 +114,7 @@ export function correctSilence(silence: Silence, { fromMs, byMs }: TimeAhead): S
  */
 function annotationsAfter(known: Silence, { annotations, endsAtMs }: SilenceDraft): Silence['annotations'] {
   const isEndUnchanged = toSeconds(endsAtMs) === toSeconds(known.endsAtMs);
-  const isLeftOut = Object.keys(annotations).length === 0;
+  const isLeftOut = !hasEntries(annotations);
   return isLeftOut && isEndUnchanged && isUntilResolved(known) ? known.annotations : annotations;
 }
 

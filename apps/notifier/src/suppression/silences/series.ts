@@ -7,6 +7,7 @@ import {
   REPEAT_UNTIL,
   SOURCE,
 } from '@tocsin/api/silences';
+import { hasEntries } from '@tocsin/common/records';
 import { parseRecurrence } from '@tocsin/common/time/recurrence';
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { SilenceDraft, SilencePlan } from './change-silence';
@@ -46,7 +47,7 @@ export type SeriesEdit = { readonly ok: true; readonly draft: SilenceDraft } | {
 /** Adjusts the annotations in an edit of `known`, so that its series is neither ended nor duplicated. */
 export function toSeriesEdit(draft: SilenceDraft, known: Silence, silences: SilenceView): SeriesEdit {
   // karma and amtool 0.25 drop all annotations when they edit a silence.
-  if (Object.keys(draft.annotations).length === 0) {
+  if (!hasEntries(draft.annotations)) {
     const isKept = hasSchedule(known) || known.annotations[SOURCE] !== undefined;
     // They don't show the schedule either, so recreating the last row of a stopped series must not restart it.
     const annotations = isHead(known) ? known.annotations : omitSchedule(known.annotations);

@@ -1,3 +1,4 @@
+import { hasEntries } from '@tocsin/common/records';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { encodeHtmlSafeJson, encodeLabelsJson, streamJsonArray } from '@tocsin/http/requests/json-text';
 import { type Silence, type SilenceMatcher, getSilenceState } from './silence';
@@ -8,7 +9,7 @@ export function serializeSilence(silence: Silence, nowMs: number): string {
   const [matchers = []] = silence.matcherSets;
   return (
     `{"id":${encodeHtmlSafeJson(id)},"status":{"state":"${getSilenceState(silence, nowMs)}"},"updatedAt":"${formatRfc3339Millis(updatedAtMs)}",` +
-    (Object.keys(annotations).length === 0 ? '' : `"annotations":${encodeLabelsJson(annotations)},`) +
+    (!hasEntries(annotations) ? '' : `"annotations":${encodeLabelsJson(annotations)},`) +
     (changedBy === undefined ? '' : `"changedBy":${encodeHtmlSafeJson(changedBy)},`) +
     `"comment":${encodeHtmlSafeJson(comment)},"createdBy":${encodeHtmlSafeJson(createdBy)},"endsAt":"${formatRfc3339Millis(endsAtMs)}",` +
     (login === undefined ? '' : `"login":${encodeHtmlSafeJson(login)},`) +

@@ -1,10 +1,11 @@
 import { isRecord } from '@tocsin/common/json';
+import { mapValues } from '@tocsin/common/records';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { readPostedJson, unreadable, createWrongTypeError } from '@tocsin/http/requests/posted-body.schema';
 import { type MatcherParsing, parseBoolean, parseMatcherList, type Query } from '@tocsin/http/requests/query.schema';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import type { JsonBody } from '@tocsin/http/server/json-body';
-import { type Labels, createLabels, NO_LABELS } from '@tocsin/labels/label-set';
+import { type Labels, NO_LABELS } from '@tocsin/labels/label-set';
 import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
 import type { SilenceDraft } from './change-silence';
 import type { SilenceFilter, SilenceMatcher } from './silence';
@@ -102,7 +103,7 @@ function time(value: unknown, field: string): number {
 
 function texts(value: unknown, field: string): Labels {
   if (!isRecord(value)) return throwWrongType(value, field, 'models.LabelSet');
-  return createLabels(Object.entries(value).map(([name, one]) => [name, text(one ?? '', field)]));
+  return mapValues(value, (one) => text(one ?? '', field));
 }
 
 function matcherList(value: unknown, field: string) {

@@ -1,6 +1,7 @@
 import type { Explanation } from '@tocsin/api/explanation';
 import { unique } from '@tocsin/common/collections';
 import { descending } from '@tocsin/common/order';
+import { hasEntries } from '@tocsin/common/records';
 import { readAlertName, type Labels } from '@tocsin/labels/label-set';
 import { useMemo } from 'react';
 import { Card, Cell, Item, LimitedList, Row } from '../../components/card';
@@ -38,7 +39,7 @@ export default function ExplainPage() {
   const labels = useMemo(() => toExplainLabels(terms), [terms]);
   const query = useExplanation(labels, { isExact: false });
   const { data } = query;
-  const hasLabels = Object.keys(labels).length > 0;
+  const hasLabels = hasEntries(labels);
   return (
     <Screen
       title="Why was I (not) notified?"

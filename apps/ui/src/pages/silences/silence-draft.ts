@@ -11,6 +11,7 @@ import {
   SOURCE,
   UNTIL_RESOLVED,
 } from '@tocsin/api/silences';
+import { filterEntries } from '@tocsin/common/records';
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Labels } from '@tocsin/labels/label-set';
 import { matcherFromApi, matcherToApi, type PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
@@ -228,7 +229,7 @@ export function draftFromSilence(silence: Silence, isNew: boolean, author: strin
 
 /** Removes the annotation that makes a silence expire when its alerts resolve. */
 export function withoutUntilResolved(annotations: Labels = {}): Labels {
-  return Object.fromEntries(Object.entries(annotations).filter(([name]) => !Object.hasOwn(UNTIL_RESOLVED, name)));
+  return filterEntries(annotations, (name) => !Object.hasOwn(UNTIL_RESOLVED, name));
 }
 
 /** Returns the end of the silence in epoch ms, or null if the entered duration is invalid. */

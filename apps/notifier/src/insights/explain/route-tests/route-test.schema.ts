@@ -1,4 +1,5 @@
 import { type InputError, toInputErrors } from '@tocsin/common/errors/input-errors';
+import { hasEntries } from '@tocsin/common/records';
 import type { Labels } from '@tocsin/labels/label-set';
 import * as z from 'zod';
 import { timestamp } from '../request-fields.schema';
@@ -77,7 +78,7 @@ export function parseRouteTests(content: unknown): ParsedRouteTests {
   const errors: InputError[] = [];
   const tests = parsed.data.tests.flatMap((fields, index): RouteTest[] => {
     const startMs = fields.at ?? DEFAULT_START_MS;
-    if (Object.keys(fields.expect).length === 0) {
+    if (!hasEntries(fields.expect)) {
       errors.push({ path: ['tests', index, 'expect'], message: 'expected receivers, groups or notifications' });
     }
     if (fields.alerts.length === 0) {

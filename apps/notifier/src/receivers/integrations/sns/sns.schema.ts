@@ -1,4 +1,5 @@
 import { countIf } from '@tocsin/common/collections';
+import { hasEntries } from '@tocsin/common/records';
 import { isSet } from '../../settings/checks';
 import { flag, httpConfigField, secretText, subsection, text, textMap, textOr } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
@@ -31,7 +32,7 @@ export const sns = integrationSettings({
         ],
         [isSet(own.externalId) && !isSet(own.roleArn), 'external_id can only be used with role_arn'],
         [isSet(own.sessionName) && !isSet(own.roleArn), 'session_name can only be used with role_arn'],
-        [Object.keys(own.tags).length > 0 && !isSet(own.roleArn), 'tags can only be used with role_arn'],
+        [hasEntries(own.tags) && !isSet(own.roleArn), 'tags can only be used with role_arn'],
       ],
     ),
     topicArn: text,

@@ -1,4 +1,5 @@
 import { getOrAdd } from '@tocsin/common/collections';
+import { hasEntries } from '@tocsin/common/records';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { encodeJson, encodeStringMap, escapeJson, formatOptionalMember, omitEmpty } from '@tocsin/go/encoding/json';
 import { quoteMeta } from '@tocsin/go/text/quote';
@@ -126,7 +127,7 @@ function encodeTail(
     `,"routeLabels":${encodeStringMap(notification.routeLabels)}` +
     `,"externalURL":${JSON.stringify(facts.externalUrl)},"version":"${version}"` +
     `,"groupKey":${JSON.stringify(notification.groupKey)},"truncatedAlerts":${truncated}` +
-    `${Object.keys(metadata).length === 0 ? '' : `,"metadata":${encodeStringMap(metadata)}`}` +
+    `${!hasEntries(metadata) ? '' : `,"metadata":${encodeStringMap(metadata)}`}` +
     formatOptionalMember('suppression', omitEmpty(facts.suppression)) +
     formatOptionalMember('acknowledgement', acknowledgement && acknowledgementJson(acknowledgement)) +
     formatOptionalMember('loudness', loudness) +
