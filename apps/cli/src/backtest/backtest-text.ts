@@ -1,6 +1,7 @@
 // Formats a backtest for a terminal or for a comment on a pull request, with the same sentences in both.
 import { sumBy } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
+import { joinNonEmpty } from '@tocsin/common/text';
 import { quote } from '@tocsin/go/text/quote';
 import type { AlertRow, ReceiverRow } from '@tocsin/notifier/insights/backtest/comparison';
 import type { Sides } from '@tocsin/notifier/insights/backtest/side';
@@ -37,7 +38,7 @@ export function formatBacktest(view: BacktestView, format: TimeFormat): string {
     unexamined.length > 0 ? `INCONCLUSIVE: ${INCONCLUSIVE}\n${formatTable(unexamined)}` : '',
     lost.length > 0 ? `LOST: ${LOST}\n${formatTable(lost)}` : '',
   ];
-  return blocks.filter((block) => block !== '').join('\n');
+  return joinNonEmpty(blocks, '\n');
 }
 
 /** Formats a backtest as GitHub's Markdown, with the lost alerts first. */
@@ -60,7 +61,7 @@ export function formatBacktestMarkdown(view: BacktestView, format: TimeFormat): 
       ? `**Not tested:** the effect of these rules is unknown.\n\n${toLines(shortenList(untested))}`
       : '',
   ];
-  return blocks.filter((block) => block !== '').join('\n');
+  return joinNonEmpty(blocks, '\n');
 }
 
 function listSummary(view: BacktestView, format: TimeFormat, literal: Literal): string[] {

@@ -1,6 +1,7 @@
 // Formats a report for a terminal or as Markdown, with the same sentences in both.
 import type { AlertAdvice, AlertLoad, LongerFor, Report } from '@tocsin/api/report';
 import { formatCount } from '@tocsin/common/format-count';
+import { joinNonEmpty } from '@tocsin/common/text';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatMarkdownTable, plain, shortenList, toCode, type Literal } from '../command-line/markdown';
 import {
@@ -45,7 +46,7 @@ export function formatReportMarkdown(report: Report, format: TimeFormat): string
     ...shortenList(advice),
     advice.length > 0 ? 'Try it: `tocsin backtest`\n' : '',
   ];
-  return blocks.filter((block) => block !== '').join('\n');
+  return joinNonEmpty(blocks, '\n');
 }
 
 function listSummary(

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { countIf } from '@tocsin/common/collections';
+import { getErrorCode } from '@tocsin/common/errors/error-code';
 import { parseJson } from '@tocsin/common/json';
 import { describeError } from '@tocsin/common/log/log';
 import { filterEntries } from '@tocsin/common/records';
@@ -50,7 +51,7 @@ async function listen(server: ReturnType<typeof createServer>, address: TcpAddre
     server.listen(await resolveHost(address));
     await once(server, 'listening');
   } catch (error) {
-    const isInUse = error instanceof Error && 'code' in error && error.code === 'EADDRINUSE';
+    const isInUse = getErrorCode(error) === 'EADDRINUSE';
     const reason = isInUse ? 'the port is in use' : describeError(error);
     throw new UsageError(`cannot listen on ${text} for webhooks: ${reason}`);
   }

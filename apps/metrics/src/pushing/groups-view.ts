@@ -2,6 +2,7 @@ import { getOrAdd } from '@tocsin/common/collections';
 import { encodeJson } from '@tocsin/go/encoding/json';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { compareBytes } from '@tocsin/go/text/strings';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import {
   formatFamilyHeader,
   isHistogram,
@@ -26,7 +27,7 @@ export function serializeGroups(groups: readonly PushedGroup[]): string {
 
 function familyView(group: PushedGroup, { type, help, pushedAtMs, metrics }: PushedFamily): object {
   return {
-    time_stamp: new Date(pushedAtMs).toISOString(),
+    time_stamp: formatRfc3339Millis(pushedAtMs),
     type,
     help: help || undefined,
     metrics: metrics.map((metric) => metricView(group, metric, type)),

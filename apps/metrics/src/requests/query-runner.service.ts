@@ -1,6 +1,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { createContext, Script } from 'node:vm';
 import { Injectable } from '@nestjs/common';
+import { getErrorCode } from '@tocsin/common/errors/error-code';
 import { gauge } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { Clock } from '@tocsin/common/time/clock';
@@ -177,7 +178,7 @@ function within<Result>(timeout: number | undefined, work: () => Result): Result
   try {
     return script.runInContext(Object.assign(context, { work }), { timeout }) as Result;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return null;
+    if (getErrorCode(error) === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return null;
     throw error;
   } finally {
     context['work'] = null;

@@ -1,6 +1,7 @@
 import { STATUS_CODES } from 'node:http';
 import { promisify } from 'node:util';
 import { gunzip, gunzipSync } from 'node:zlib';
+import { getErrorCode } from '@tocsin/common/errors/error-code';
 import { describeError } from '@tocsin/common/log/log';
 import { clamp } from '@tocsin/common/order';
 import { runInSlices } from '@tocsin/common/time/slices';
@@ -119,7 +120,7 @@ async function unpacked(bytes: Uint8Array, maxBytes: number): Promise<Uint8Array
   try {
     return bytes.length > MAX_SYNC_GUNZIP_BYTES ? await gunzipAsync(bytes, options) : gunzipSync(bytes, options);
   } catch (error) {
-    const isTooLong = (error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE';
+    const isTooLong = getErrorCode(error) === 'ERR_BUFFER_TOO_LARGE';
     return isTooLong ? 'too long' : `invalid gzip data: ${describeError(error)}`;
   }
 }

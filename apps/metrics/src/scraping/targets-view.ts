@@ -1,6 +1,7 @@
 import type { ActiveTarget, TargetMetadata, Targets } from '@tocsin/api/targets';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { hideSecretValues, hideUrlSecrets } from '@tocsin/config/secret';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import { compileSeriesMatcher, type SeriesSource } from '@tocsin/promql-engine/series-source';
@@ -51,7 +52,7 @@ function listActiveTargets({ config, loops }: JobState, hostname: string): Activ
       scrapeUrl,
       globalUrl: scrapeUrl.replace(LOCAL_HOST, `$1${hostname}`),
       lastError: last?.error ?? '',
-      lastScrape: last === null ? '0001-01-01T00:00:00Z' : new Date(last.atMs).toISOString(),
+      lastScrape: last === null ? '0001-01-01T00:00:00Z' : formatRfc3339Millis(last.atMs),
       lastScrapeDuration: (last?.durationMs ?? 0) / 1_000,
       health: last === null ? 'unknown' : last.isUp ? 'up' : 'down',
       scrapeInterval: formatPrometheusDuration(target.intervalMs),

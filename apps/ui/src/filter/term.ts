@@ -1,4 +1,5 @@
 import type { Alert } from '@tocsin/api/live-events';
+import { joinNonEmpty } from '@tocsin/common/text';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Failure } from '@tocsin/go/failure';
 import type { Labels } from '@tocsin/labels/label-set';
@@ -71,7 +72,7 @@ export function parseTerms(text: string): ParsedTerms {
   for (const { name, value, matches, op } of parsed.matchers) {
     const values = Object.hasOwn(fieldValues, name) ? (fieldValues[name] ?? []) : null;
     if (values === null || values.some((one) => matches(one) !== op.startsWith('!'))) continue;
-    const available = values.filter((one) => one !== '').join(', ');
+    const available = joinNonEmpty(values, ', ');
     return { ok: false, error: `${name} cannot be ${JSON.stringify(value)}; available: ${available}` };
   }
   return { ok: true, terms: parsed.matchers.map((matcher) => ({ kind: 'matcher', matcher })) };

@@ -1,6 +1,7 @@
 import { quote } from '@tocsin/go/text/quote';
 import type { z } from 'zod';
 import { describeError } from '../log/log';
+import { getErrorCode } from './error-code';
 
 /** An error in a JSON or YAML value. */
 export interface InputError {
@@ -69,7 +70,7 @@ const REASONS: Readonly<Record<string, string>> = {
 
 /** Returns why a file could not be read, such as `no such file`. Common reasons leave out the path. */
 export function describeFileError(error: unknown): string {
-  const code = error instanceof Error && 'code' in error ? String(error.code) : '';
+  const code = getErrorCode(error);
   return REASONS[code] ?? describeError(error);
 }
 

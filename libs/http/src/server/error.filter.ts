@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { type ArgumentsHost, Catch, type ExceptionFilter, HttpException } from '@nestjs/common';
 import { isPersistenceOnlyError } from '@tocsin/common/errors/disk.errors';
+import { getErrorCode } from '@tocsin/common/errors/error-code';
 import { describeRedisProblem } from '@tocsin/common/errors/redis-unreachable';
 import { InvalidQueryError } from '@tocsin/common/errors/app-error';
 import { type Log, describeError } from '@tocsin/common/log/log';
@@ -186,7 +187,7 @@ function listAllowedMethods(request: FastifyRequest): string[] {
 }
 
 function isTimeout(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'FST_ERR_HANDLER_TIMEOUT';
+  return getErrorCode(error) === 'FST_ERR_HANDLER_TIMEOUT';
 }
 
 /** Returns the path of a request, without the query. */

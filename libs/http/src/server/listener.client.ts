@@ -1,6 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { createServer, type Server, type Socket } from 'node:net';
 import { AppError } from '@tocsin/common/errors/app-error';
+import { getErrorCode } from '@tocsin/common/errors/error-code';
 import { ANONYMOUS_LIMITS } from './anonymous-connections';
 import { formatHostPort, type ListenAddress, type TcpAddress } from './listen-address';
 
@@ -57,7 +58,7 @@ export class Listener {
       if (!('fd' in address) && address.orNext && address.host === undefined) await checkLocalhost(address.port);
       await listen(server, resolved);
     } catch (error) {
-      const isInUse = error instanceof Error && 'code' in error && error.code === 'EADDRINUSE';
+      const isInUse = getErrorCode(error) === 'EADDRINUSE';
       if (!isInUse || 'fd' in address) throw error;
       const { host = '', port, orNext } = address;
       if (orNext) return Listener.open({ ...address, port: port + 1 }, addressesOf);

@@ -1,5 +1,6 @@
 import { Resolver } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';
+import { getErrorCode } from '@tocsin/common/errors/error-code';
 import { type Log, createFailureLog, type FailureLog } from '@tocsin/common/log/log';
 import { formatHostPort } from '@tocsin/http/server/listen-address';
 import type { Labels } from '@tocsin/labels/label-set';
@@ -47,7 +48,7 @@ export class DnsTargets implements TargetSource {
         problem = null;
         break;
       } catch (error) {
-        const code = error instanceof Error && 'code' in error ? error.code : '';
+        const code = getErrorCode(error);
         // The name exists, but has no records of this type.
         if (code === 'ENODATA') {
           problem = null;

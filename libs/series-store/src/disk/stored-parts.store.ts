@@ -1,4 +1,5 @@
 import { sumBy } from '@tocsin/common/collections';
+import { getErrorCode } from '@tocsin/common/errors/error-code';
 import { runInSlices } from '@tocsin/common/time/slices';
 import type { AppendedFile } from './appended-file.store';
 import { packLog } from './pack-log';
@@ -107,7 +108,7 @@ export class StoredParts {
 
 /** Returns whether a read failed for lack of memory or file descriptors, in which case the file itself may be fine. */
 function isShortage(error: Error): boolean {
-  return ['EMFILE', 'ENFILE', 'ENOMEM', 'EAGAIN'].includes((error as NodeJS.ErrnoException).code ?? '');
+  return ['EMFILE', 'ENFILE', 'ENOMEM', 'EAGAIN'].includes(getErrorCode(error));
 }
 
 function newPart(number: number, kind: PartKind): Part {

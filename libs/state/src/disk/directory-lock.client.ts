@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_IN_USE } from '@tocsin/common/errors/disk.errors';
+import { getErrorCode } from '@tocsin/common/errors/error-code';
 import { ascending } from '@tocsin/common/order';
 
 /** A lock that ends with `release`, or with the process. */
@@ -75,7 +76,7 @@ export async function lockDirectory(path: string): Promise<DirectoryLock> {
  * disk can look writable after the kernel has made it read-only. The lock needs an inode, but no space.
  */
 export function isReadOnlyError(error: unknown): boolean {
-  return ['EROFS', 'ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '');
+  return ['EROFS', 'ENOSPC', 'EDQUOT'].includes(getErrorCode(error));
 }
 
 function inUse(path: string, holder: Holder): AppError {
@@ -154,7 +155,7 @@ function takeNumber(directory: string, number: number, socket: string): boolean 
     symlinkSync(`${process.pid}:${socket}`, getLinkPath(directory, number));
     return true;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
+    if (getErrorCode(error) === 'EEXIST') return false;
     throw error;
   }
 }

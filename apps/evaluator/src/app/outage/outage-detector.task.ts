@@ -3,6 +3,7 @@ import { type Log, describeError } from '@tocsin/common/log/log';
 import { clamp } from '@tocsin/common/order';
 import { type Clock, resultWithin } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { OutageMode } from '../../state/outage-mode';
 
 const CHECK_INTERVAL_MS = 1_000;
@@ -86,7 +87,7 @@ export class OutageDetector implements OutageMode {
 
   note(): string | null {
     if (this.phase.kind !== 'outage') return null;
-    return `Redis unavailable: this evaluator has been in outage mode since ${new Date(this.phase.sinceMs).toISOString()}`;
+    return `Redis unavailable: this evaluator has been in outage mode since ${formatRfc3339Millis(this.phase.sinceMs)}`;
   }
 
   private async check(): Promise<void> {

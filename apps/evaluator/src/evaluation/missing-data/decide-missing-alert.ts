@@ -1,6 +1,7 @@
 import { countIf } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { Resolution } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { ComparedValue } from '@tocsin/promql/compared-value';
@@ -199,7 +200,7 @@ function reasonText(
 ): string {
   const more = others === 0 ? '' : `, and data of ${formatCount(others, 'more target')} is missing`;
   if (why === 'down') return `target ${instance} is down${error ? ` (${error})` : ''}${more}`;
-  const [day, time] = new Date(sinceMs).toISOString().slice(0, 16).split('T');
+  const [day, time] = formatRfc3339Millis(sinceMs).slice(0, 16).split('T');
   const since = atMs - sinceMs < 12 * 3_600_000 ? time : `${day} ${time}`;
   return `no data${job && ` from job ${job}`} since ${since} UTC`;
 }

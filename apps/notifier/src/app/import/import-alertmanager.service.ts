@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Injectable } from '@nestjs/common';
+import { getErrorCode } from '@tocsin/common/errors/error-code';
 import { formatCount } from '@tocsin/common/format-count';
 import { describeError } from '@tocsin/common/log/log';
 import { hasState } from '@tocsin/state/disk/state-file.store';
@@ -132,7 +133,7 @@ async function loadSnapshotFiles(directory: string | null): Promise<SnapshotFile
     try {
       return await readFile(join(directory, name));
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') faults.push(`${name}: ${describeError(error)}`);
+      if (getErrorCode(error) !== 'ENOENT') faults.push(`${name}: ${describeError(error)}`);
       return null;
     }
   };

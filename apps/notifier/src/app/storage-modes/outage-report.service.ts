@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type { RedisDetail } from '@tocsin/api/timeline';
 import { createFailureLog } from '@tocsin/common/log/log';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Platform } from '@tocsin/state/instance/platform';
 import { Timeline } from '../../storage/timeline/timeline-event';
 import type { MergedCounts } from './merge-back.service';
@@ -42,7 +43,7 @@ export class OutageReportService {
   /** Logs the start of outage mode. `reachedAtMs` is null if this notifier has never reached Redis. */
   logOutageMode(reachedAtMs: number | null, alerts: number): void {
     this.platform.log.error('Redis unavailable, entering outage mode; notifications may be duplicated', {
-      reachedAt: reachedAtMs === null ? 'never' : new Date(reachedAtMs).toISOString(),
+      reachedAt: reachedAtMs === null ? 'never' : formatRfc3339Millis(reachedAtMs),
       alerts,
     });
   }

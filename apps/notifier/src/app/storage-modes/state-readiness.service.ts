@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { Readiness } from '@tocsin/http/server/base.controller';
 import { DowntimeRecoveryService } from '../../storage/alerts/downtime-recovery.service';
 import { StateConnection } from '../../storage/cluster/state-connection';
@@ -64,6 +65,6 @@ export function notReadyBecause({ phase, isAvailable }: StateStatus, graceMs: nu
 /** Returns a note for the response of `/-/ready`, or null outside of outage mode. */
 export function readyNote({ phase, reachedAtMs }: StateStatus): string | null {
   if (phase !== 'outage') return null;
-  const since = reachedAtMs === null ? 'since the start' : `since ${new Date(reachedAtMs).toISOString()}`;
+  const since = reachedAtMs === null ? 'since the start' : `since ${formatRfc3339Millis(reachedAtMs)}`;
   return `Redis unavailable ${since}: this notifier is in outage mode; notifications may be duplicated`;
 }

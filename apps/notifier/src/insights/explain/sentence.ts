@@ -1,6 +1,7 @@
 import { toLocalMs } from '@tocsin/common/time/local-time';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { formatLabelSet, labelValue } from '@tocsin/labels/label-set';
 import type { LabelledAlert } from '../../storage/notifications/suppression';
 import { getZone } from '../../suppression/time-intervals/time-interval';
@@ -75,10 +76,10 @@ export function formatSpan(ms: number): string {
 }
 
 function utcTime(ms: number, nowMs: number): string {
-  const text = new Date(ms).toISOString();
+  const text = formatRfc3339Millis(ms);
   const time = text.slice(11, 19).replace(/:00$/, '');
   const day = text.slice(0, 10);
-  return day === new Date(nowMs).toISOString().slice(0, 10) ? time : `${day} ${time}`;
+  return day === formatRfc3339Millis(nowMs).slice(0, 10) ? time : `${day} ${time}`;
 }
 
 function isSentence(value: SentencePart | Sentence | undefined): value is Sentence {

@@ -3,6 +3,7 @@ import type { AlertLoad, EscalationDay, Insights, PersonLoad, Report } from '@to
 import { addCount, countIf, getOrAdd, sumBy } from '@tocsin/common/collections';
 import { toLocalMs } from '@tocsin/common/time/local-time';
 import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { Zone } from '@tocsin/go/time/zone';
 import { findNight } from '../../storage/timeline/night';
 import { getAlertName } from '../backtest/firing';
@@ -37,7 +38,7 @@ export class LocalCalendar {
   /** Returns the local date and the night of a time. */
   locate(atMs: number): LocalDay {
     return getOrAdd(this.bySlot, Math.floor(atMs / SLOT_MS), () => ({
-      date: new Date(toLocalMs(atMs, this.zone)).toISOString().slice(0, 10),
+      date: formatRfc3339Millis(toLocalMs(atMs, this.zone)).slice(0, 10),
       night: findNight(atMs, this.zone),
     }));
   }

@@ -1,5 +1,6 @@
 import { isRecord, parseJson } from '@tocsin/common/json';
 import { hasEntries } from '@tocsin/common/records';
+import { joinNonEmpty } from '@tocsin/common/text';
 import {
   type HttpResponse,
   type HttpResult,
@@ -104,7 +105,7 @@ export function getStringProperty(object: JsonObject, name: string): string {
 export function joinErrorProperties(body: string, names: readonly string[], listSeparator: string): string {
   const json = parseJsonObject(body) ?? {};
   const parts = [...names.map((name) => getStringProperty(json, name)), stringList(json, 'errors').join(listSeparator)];
-  return parts.filter((part) => part !== '').join(': ');
+  return joinNonEmpty(parts, ': ');
 }
 
 /** Returns the strings in the named property of a JSON object, or an empty array if the property isn't an array. */

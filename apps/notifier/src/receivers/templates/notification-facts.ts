@@ -1,3 +1,4 @@
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { type Labels, createLabels, labelValue, NO_LABELS } from '@tocsin/labels/label-set';
 import { hashGroupKey } from '../../routing/route';
 import type { Notification } from '../../storage/notifications/integration';
@@ -212,7 +213,7 @@ export function commonPairs(sets: readonly Labels[]): Labels {
 
 /** Formats epoch milliseconds as `2026-02-03 14:30 UTC`. */
 export function formatUtcMinute(ms: number): string {
-  return `${new Date(ms).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+  return `${formatRfc3339Millis(ms).slice(0, 16).replace('T', ' ')} UTC`;
 }
 
 /** Describes a suppression in one line, such as `silenced by jane until 2026-02-03 14:30 UTC: moving eu1`. */

@@ -5,6 +5,7 @@ import { Clock, getMsUntilNextSecond } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { MAX_AHEAD_MS, type TimeAhead, isImplausiblyInFuture } from '@tocsin/common/time/set-back';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Platform } from '@tocsin/state/instance/platform';
 import { StateConnection } from '../cluster/state-connection';
 import { correctRows } from '../shared-rows/change-rows.service';
@@ -144,7 +145,7 @@ export class DowntimeRecoveryService {
         ? 'The clock jumped forward, or the machine was suspended'
         : 'No notifier was running for a while';
       this.log.warn(`${cause}: firing alerts time out that much later, so that none resolves by mistake`, {
-        since: new Date(outage.sinceMs).toISOString(),
+        since: formatRfc3339Millis(outage.sinceMs),
         duration: formatPrometheusDuration(outage.noticedMs - outage.sinceMs),
         alerts: fingerprints.length,
       });

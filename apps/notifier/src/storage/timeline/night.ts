@@ -1,4 +1,5 @@
 // Defines the night, for the backtest and the report.
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { Zone } from '@tocsin/go/time/zone';
 
 const HOUR_MS = 3_600_000;
@@ -17,5 +18,5 @@ export function isNight(atMs: number, zone: Zone): boolean {
 export function findNight(atMs: number, zone: Zone): string | null {
   const localMs = atMs + zone.at(Math.floor(atMs / 1000)).offsetSec * 1000;
   const shiftedMs = localMs - NIGHT_STARTS_MS;
-  return shiftedMs % DAY_MS < NIGHT_LASTS_MS ? new Date(shiftedMs).toISOString().slice(0, 10) : null;
+  return shiftedMs % DAY_MS < NIGHT_LASTS_MS ? formatRfc3339Millis(shiftedMs).slice(0, 10) : null;
 }

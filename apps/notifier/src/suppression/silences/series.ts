@@ -10,6 +10,7 @@ import {
 import { hasEntries } from '@tocsin/common/records';
 import { parseRecurrence } from '@tocsin/common/time/recurrence';
 import type { Sliced } from '@tocsin/common/time/slices';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { SilenceDraft, SilencePlan } from './change-silence';
 import type { Silence, StoredSilence } from './silence';
 import type { SilenceView, SilenceWrite } from './silence-store';
@@ -34,7 +35,7 @@ export function validateSchedule(draft: SilenceDraft, nowMs: number): string | n
   const parsed = parseRecurrence(annotations);
   if (!parsed.ok) return invalid(parsed.annotation, parsed.error);
   if (startsAtMs > parsed.recurrence.untilMs) {
-    const example = new Date(endsAtMs).toISOString();
+    const example = formatRfc3339Millis(endsAtMs);
     return invalid(REPEAT_UNTIL, `the silence begins after its series has ended; use a later time such as ${example}`);
   }
   const error = parsed.recurrence.checkLength(endsAtMs - startsAtMs, Math.max(startsAtMs, nowMs));

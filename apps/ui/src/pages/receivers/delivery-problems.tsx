@@ -3,6 +3,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { FailedNotification, FailedNotifications } from '@tocsin/api/receivers';
 import { toIntegrationName } from '@tocsin/api/timeline';
 import { formatCount } from '@tocsin/common/format-count';
+import { joinNonEmpty } from '@tocsin/common/text';
 import { type ReactElement, useMemo } from 'react';
 import { useAccess } from '../../access/use-access';
 import { requestChange } from '../../api/request.client';
@@ -157,7 +158,7 @@ function FailedRow({ notification, receiver, hasEnded }: FailedRowProps) {
     <ProblemRow
       tone={hasEnded && !cannotBePaged ? 'warning' : 'critical'}
       title={title}
-      note={[subject, hasEnded ? 'alerts ended' : ''].filter((part) => part !== '').join(' · ')}
+      note={joinNonEmpty([subject, hasEnded ? 'alerts ended' : ''], ' · ')}
       detail={detail}
     >
       {mayRespond && !hasEnded && (

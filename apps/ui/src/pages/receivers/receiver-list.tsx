@@ -1,6 +1,7 @@
 import type { NotificationHour } from '@tocsin/api/timeline';
 import { countIf } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
+import { joinNonEmpty } from '@tocsin/common/text';
 import { Fragment } from 'react';
 import { Cell, HeadingRow, Item, LimitedRows, Row, Rows } from '../../components/card';
 import { ChevronIcon } from '../../components/icons';
@@ -81,7 +82,7 @@ function renderLead(receiver: ReceiverStatus) {
 function describeReceiver(receiver: ReceiverStatus): string {
   const steps = receiver.escalation?.length ?? 0;
   const parts = [steps === 0 ? '' : formatCount(steps, 'step'), describeKinds(receiver)];
-  return parts.filter((part) => part !== '').join(', ') || 'Notifies no one';
+  return joinNonEmpty(parts, ', ') || 'Notifies no one';
 }
 
 interface ReceiverProps {

@@ -6,6 +6,7 @@ import {
   encodeQuotedPrintable,
 } from '@tocsin/go/encoding/mime-encoding';
 import type { Failure } from '@tocsin/go/failure';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { NotificationFacts } from '../../templates/notification-facts';
 import type { Rendering } from '../../templates/rendering';
 import { type ParsedAddresses, parseAddresses, parseStrictAddressList } from './email-addresses';
@@ -158,7 +159,7 @@ function threadRoot({ threading, headers }: EmailConfig, facts: NotificationFact
     const isOwn = ['References', 'In-Reply-To', 'Message-Id'].some((name) => name in headers);
     return isOwn ? null : (facts.notification.receiverData['thread']?.toString() ?? null);
   }
-  const day = threading.threadByDate === 'none' ? '' : new Date(nowMs).toISOString().slice(0, 10);
+  const day = threading.threadByDate === 'none' ? '' : formatRfc3339Millis(nowMs).slice(0, 10);
   return threading.enabled ? `<alert-${facts.keyHash.slice(0, 16)}-${day}@alertmanager>` : null;
 }
 
