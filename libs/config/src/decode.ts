@@ -1,4 +1,5 @@
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import type { Result } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { parseDurationMs } from '@tocsin/go/time/duration';
 import { isMap, isScalar, isSeq } from 'yaml';
@@ -6,12 +7,13 @@ import { Secret } from './secret';
 import {
   comparePositions,
   getSourceText,
+  type InvalidYaml,
   type YamlDocument,
   type YamlEntry,
   type YamlFinding,
+  type YamlLocation,
   type YamlNode,
   type YamlPath,
-  type YamlLocation,
 } from './yaml-document';
 import { describeUnknownField, describeWrongValue } from './yaml-mistakes';
 
@@ -46,7 +48,7 @@ export function copyShape(of: Decoder<unknown>): { readonly shape?: Shape } {
 /** The type of the value that a decoder returns. */
 export type Decoded<D> = D extends Decoder<infer T> ? T : never;
 
-export type DecodeResult<T> = { ok: true; value: T } | { ok: false; findings: readonly YamlFinding[] };
+export type DecodeResult<T> = Result<{ value: T }, InvalidYaml>;
 
 interface DecodedList {
   readonly of: Decoder<unknown>;

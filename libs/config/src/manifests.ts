@@ -4,7 +4,14 @@ import { isMap, isScalar, isSeq } from 'yaml';
 import { decodeFileText } from './file-text';
 import { parseYamlDocuments } from './parse-yaml';
 import { readPlacedValue, printJsonWithOffsets } from './placed-value';
-import { type Position, getSourceText, type YamlDocument, type YamlFinding, type YamlLocation } from './yaml-document';
+import {
+  getSourceText,
+  type InvalidYaml,
+  type Position,
+  type YamlDocument,
+  type YamlFinding,
+  type YamlLocation,
+} from './yaml-document';
 
 /** A Kubernetes resource in a YAML file. */
 export interface Manifest {
@@ -20,7 +27,7 @@ export interface Manifest {
 export type ExtractedConfigText = {
   /** Resource and key, such as `Secret monitoring/main, alertmanager.yaml`. Empty for the whole file. */
   readonly name: string;
-} & (ReadableText | { readonly ok: false; readonly findings: readonly YamlFinding[] });
+} & (ReadableText | InvalidYaml);
 
 /** A text that was successfully extracted from a file. */
 export interface ReadableText {

@@ -1,10 +1,12 @@
 import { runToCompletion, type Sliced } from '@tocsin/common/time/slices';
+import type { Result } from '@tocsin/go/failure';
 import { type Alias, type Document, isAlias, isMap, isScalar, isSeq, LineCounter, type Tags } from 'yaml';
 import { readPlainYaml, type YamlOptions } from './plain-yaml';
 import {
+  getStartOffset,
+  type InvalidYaml,
   isMergeKey,
   type Position,
-  getStartOffset,
   YamlDocument,
   type YamlFinding,
   type YamlNode,
@@ -13,7 +15,7 @@ import { parseDocuments } from './yaml-documents';
 import { explainSyntaxErrors } from './yaml-mistakes';
 
 /** A parsed YAML document, or its syntax errors. */
-export type ParsedYaml = { ok: true; document: YamlDocument } | { ok: false; findings: readonly YamlFinding[] };
+export type ParsedYaml = Result<{ document: YamlDocument }, InvalidYaml>;
 
 /** Options for parsing a YAML text. */
 export interface ParseOptions {

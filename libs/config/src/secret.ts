@@ -1,3 +1,5 @@
+import type { TextMap } from '@tocsin/go/maps';
+
 /** The text that is shown in place of a secret, as in Alertmanager. */
 export const HIDDEN = '<secret>';
 
@@ -48,7 +50,7 @@ export function isSecretName(name: string): boolean {
 }
 
 /** Returns user-defined parameters or labels with secret-looking values and URL credentials redacted. */
-export function hideSecretValues(values: Readonly<Record<string, string>>): Record<string, string> {
+export function hideSecretValues(values: TextMap): Record<string, string> {
   const shown = Object.entries(values).map(([name, text]) => [
     name,
     isSecretName(name) ? HIDDEN : hideUrlSecrets(text),

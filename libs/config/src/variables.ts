@@ -1,5 +1,6 @@
 import { appendTo } from '@tocsin/common/collections';
 import { didYouMean } from '@tocsin/common/errors/input-errors';
+import type { TextMap } from '@tocsin/go/maps';
 import { quote } from '@tocsin/go/text/quote';
 import { isScalar, parse, type Scalar, visit } from 'yaml';
 import { YAML_OPTIONS } from './parse-yaml';
@@ -19,7 +20,7 @@ const REFERENCE = /([$%])(\1?)\{([^{}\n]*)\}/g;
  * Unicode private-use characters that replace `$`, `%`, `{`, and `}` in variable references while the YAML is parsed.
  * The parser would otherwise treat the braces of an unquoted `${NAME}` as YAML syntax.
  */
-const MASKS: Readonly<Record<string, string>> = { $: '\ue000', '%': '\ue001', '{': '\ue002', '}': '\ue003' };
+const MASKS: TextMap = { $: '\ue000', '%': '\ue001', '{': '\ue002', '}': '\ue003' };
 
 const EMPTY_ADVICE = 'give it a value. Docker Compose passes on variables that are not set as empty ones';
 

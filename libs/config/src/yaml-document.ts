@@ -260,3 +260,9 @@ export function isMergeKey(key: unknown): boolean {
 export function getStartOffset(raw: unknown, aroundOffset = 0): number {
   return isAlias(raw) || isScalar(raw) || isMap(raw) || isSeq(raw) ? (raw.range?.[0] ?? aroundOffset) : aroundOffset;
 }
+
+/** The result for a YAML text that has errors. */
+export interface InvalidYaml {
+  readonly ok: false;
+  readonly findings: readonly YamlFinding[];
+}

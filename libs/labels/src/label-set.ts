@@ -1,5 +1,6 @@
 /// <reference lib="es2024.string" />
 import { filterEntries } from '@tocsin/common/records';
+import type { TextMap } from '@tocsin/go/maps';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { quote } from '@tocsin/go/text/quote';
 
@@ -7,7 +8,7 @@ import { quote } from '@tocsin/go/text/quote';
  * Names and values of labels or annotations. Names such as `__proto__` are valid: read values with `labelValue`, and
  * create label sets with `createLabels`, spread or `JSON.parse`, never by assigning to a key.
  */
-export type Labels = Readonly<Record<string, string>>;
+export type Labels = TextMap;
 
 /** Which label names are valid: ASCII letters, digits, and `_` for `classic`, or any non-empty string for `utf8`. */
 export type LabelNameMode = 'utf8' | 'classic';

@@ -6,6 +6,7 @@ import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import { addUnexpandedVariableHints } from '@tocsin/config/variables';
 import { comparePositions, formatFinding, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
+import type { Failures, Result } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { type HttpConfig, resolveFile, resolveHttpFiles } from '@tocsin/http/client/http-config';
 import type { Discovery } from './discovery/target-group';
@@ -21,7 +22,7 @@ import type { ScrapingConfig } from './scrape-config';
 import { scrapeConfigFile } from './scrape.schema';
 
 /** A loaded `prometheus.yml`, or its errors as lines for the user. */
-export type LoadedConfig = { ok: true; config: PrometheusConfig } | LoadFailure;
+export type LoadedConfig = Result<{ config: PrometheusConfig }, Failures>;
 
 /** How this process uses the configuration, which decides what is decoded and linted. */
 export interface ConfigUse extends LintOptions {
@@ -71,13 +72,11 @@ export async function readPrometheusConfig(
   };
 }
 
-type LoadFailure = { ok: false; errors: readonly string[] };
-
 function decodeFile<T>(
   text: string,
   file: string,
   decoder: Decoder<T>,
-): { ok: true; value: T; document: YamlDocument } | LoadFailure {
+): Result<{ value: T; document: YamlDocument }, Failures> {
   const parsed = parseYaml(text);
   const decoded = parsed.ok ? decodeDocument(parsed.document, decoder) : parsed;
   if (parsed.ok && decoded.ok) return { ...decoded, document: parsed.document };
@@ -89,7 +88,7 @@ function decodeFile<T>(
 async function withConfigFiles(
   scraping: ScrapingConfig,
   mainFile: string,
-): Promise<{ ok: true; value: ScrapingConfig; warnings: readonly YamlFinding[] } | LoadFailure> {
+): Promise<Result<{ value: ScrapingConfig; warnings: readonly YamlFinding[] }, Failures>> {
   const directory = dirname(mainFile);
   const configs = scraping.configs.map((config) => resolveFiles(config, directory));
   const fileOfJob = new Map(configs.map(({ jobName }) => [jobName, mainFile]));

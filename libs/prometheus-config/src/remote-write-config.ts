@@ -1,3 +1,4 @@
+import type { TextMap } from '@tocsin/go/maps';
 import type { HttpConfig } from '@tocsin/http/client/http-config';
 import type { Labels } from '@tocsin/labels/label-set';
 
@@ -13,7 +14,7 @@ export interface RemoteWriteConfig {
   readonly url: string;
   /** Timeout of a request, in milliseconds. Source: `remote_timeout`. Defaults to 30,000. */
   readonly timeoutMs: number;
-  readonly headers: Readonly<Record<string, string>>;
+  readonly headers: TextMap;
   /** Relabels a series; null if it is dropped. Source: `write_relabel_configs`. */
   readonly relabel: (labels: Labels) => Labels | null;
   readonly queue: RemoteWriteLimits;

@@ -1,4 +1,4 @@
-import type { Failure } from '@tocsin/go/failure';
+import type { Failure, Result } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import { readNumber } from './literals';
@@ -19,7 +19,7 @@ export interface SeriesDescription {
 }
 
 export type ParsedSeries = ({ ok: true } & SeriesDescription) | Failure;
-export type ParsedMetric = { ok: true; labels: Labels } | Failure;
+export type ParsedMetric = Result<{ labels: Labels }>;
 
 /**
  * Parses a series in a test: `up{job="a"} 1x5 0 _ stale`. Values after the first `limit` are left out: some tests have
@@ -53,7 +53,7 @@ export function parseMetric(text: string): ParsedMetric {
   return { ok: true, labels: createLabels(pairs) };
 }
 
-type ParsedValues = { ok: true; values: readonly SeriesValue[] } | Failure;
+type ParsedValues = Result<{ values: readonly SeriesValue[] }>;
 
 const HISTOGRAM = String.raw`\{\{.*?\}\}`;
 /** Matches a number in a test series. `Inf` and `NaN` must not be followed by a letter, so `NaNx3` is invalid. */

@@ -3,6 +3,7 @@ import type { Schedule, Schedules } from '@tocsin/api/receivers';
 import type { Silence } from '@tocsin/api/silences';
 import type { TimelineKind, TimelinePage } from '@tocsin/api/timeline';
 import { ascending } from '@tocsin/common/order';
+import type { TextMap } from '@tocsin/go/maps';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
 import type { CurrentAlert } from '@tocsin/notifier/insights/backtest/recorded-firings';
@@ -46,7 +47,7 @@ export async function fetchHistory(flags: FlagValues, fromMs: number): Promise<N
 }
 
 /** Returns the matching events in the order in which they were stored. */
-async function fetchEvents(flags: FlagValues, filter: Readonly<Record<string, string>>): Promise<TimelineEvent[]> {
+async function fetchEvents(flags: FlagValues, filter: TextMap): Promise<TimelineEvent[]> {
   const query = new URLSearchParams({ ...filter, limit: String(PAGE_SIZE) });
   const events: TimelineEvent[] = [];
   for (;;) {

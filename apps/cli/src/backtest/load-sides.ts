@@ -5,6 +5,7 @@ import { loadEvaluatorFiles } from '@tocsin/evaluator/config/evaluator-files.loa
 import type { RuleVersion } from '@tocsin/evaluator/dry-runs/replay/rule-changes';
 import type { ExpressionLanguage } from '@tocsin/evaluator/rules/check-rule-file';
 import { isRuleUrl } from '@tocsin/evaluator/rules/rule-texts.loader';
+import type { Failures, Result } from '@tocsin/go/failure';
 import { loadConfig } from '@tocsin/notifier/config/config.loader';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
 import type { Sides } from '@tocsin/notifier/insights/backtest/side';
@@ -20,7 +21,7 @@ export interface SideFiles {
 }
 
 /** `findsNoRules` says that rule files are given by patterns, and that these lead to no rules. */
-type LoadedSide = { ok: true; files: SideFiles; findsNoRules: boolean } | { ok: false; errors: readonly string[] };
+type LoadedSide = Result<{ files: SideFiles; findsNoRules: boolean }, Failures>;
 
 const NO_RULES =
   'the rule file patterns match no rules on either side; if rule_files has absolute paths, name the files as arguments';

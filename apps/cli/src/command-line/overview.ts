@@ -1,8 +1,10 @@
+import type { TextMap } from '@tocsin/go/maps';
+
 /** The commands of one task, as `tocsin --help` lists them. */
 export interface Task {
   readonly title: string;
   /** A summary of one line for each first word of a command. */
-  readonly summaries: Readonly<Record<string, string>>;
+  readonly summaries: TextMap;
 }
 
 /** The overview in `tocsin --help`. A test checks that it has every command. */

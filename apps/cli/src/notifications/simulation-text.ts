@@ -1,6 +1,7 @@
 import type { SimulatedAlert, SimulatedNotification, Simulation } from '@tocsin/api/explanation';
 import { describeIntegration } from '@tocsin/api/timeline';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import type { TextMap } from '@tocsin/go/maps';
 import { NO_DATA } from '@tocsin/labels/alert';
 import { type Labels, formatLabelSet, labelValue } from '@tocsin/labels/label-set';
 import { formatLocalDateTime, formatLocalOffset } from '../command-line/local-time';
@@ -13,7 +14,7 @@ const MAX_LISTED = 5;
 const NOTIFICATION_TYPES = { call: 'page', quiet: 'update' } as const;
 
 /** The text printed before a notification's firing alerts, keyed by why it was sent. The default is `firing`. */
-const FIRING_STATES: Readonly<Record<string, string>> = {
+const FIRING_STATES: TextMap = {
   'new alerts added': 'firing, with new alerts',
   'some alerts resolved': 'still firing',
   'repeat interval elapsed': 'still firing',

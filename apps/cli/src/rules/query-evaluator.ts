@@ -2,6 +2,7 @@ import type { Rule, RuleEvaluation, RuleEvaluations, RuleGroup, Rules, TriedRule
 import { formatCount } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatSeries } from '@tocsin/evaluator/datasource/datasource';
+import type { TextMap, ValueMap } from '@tocsin/go/maps';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { callEvaluator } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
@@ -118,7 +119,7 @@ export const tryRule: RunCommand = async (flags, [expr = ''], console) => {
 };
 
 /** Builds the request body from the flags: a rule as in a rule file, plus `time` for `--at`. */
-function ruleFromFlags(flags: FlagValues, expr: string): Readonly<Record<string, unknown>> {
+function ruleFromFlags(flags: FlagValues, expr: string): ValueMap {
   const hasText = (name: string): boolean => flags.text(name) !== '';
   const hasValues = (name: string): boolean => flags.texts(name).length > 0;
   if (hasText('alert') && hasText('record')) throw new UsageError('--alert and --record cannot be used together');
@@ -133,7 +134,7 @@ function ruleFromFlags(flags: FlagValues, expr: string): Readonly<Record<string,
 }
 
 /** Parses a flag's `name=value` pairs. The values are templates, so quotes in them are kept. */
-function parseTemplatePairs(flags: FlagValues, name: string): Readonly<Record<string, string>> {
+function parseTemplatePairs(flags: FlagValues, name: string): TextMap {
   return Object.fromEntries(
     flags.texts(name).map((text) => {
       const at = text.indexOf('=');

@@ -6,6 +6,7 @@ import { getErrorCode } from '@tocsin/common/errors/error-code';
 import { parseJson } from '@tocsin/common/json';
 import { describeError } from '@tocsin/common/log/log';
 import { filterEntries } from '@tocsin/common/records';
+import type { TextMap } from '@tocsin/go/maps';
 import { formatHostPort, type TcpAddress } from '@tocsin/http/server/listen-address';
 import { resolveHost } from '@tocsin/http/server/listener.client';
 import { NO_DATA } from '@tocsin/labels/alert';
@@ -157,7 +158,7 @@ function alertLine(
   return `  ${parts.join(' ')}${about === undefined ? '' : `: ${about}`}`;
 }
 
-function pairs(of: Readonly<Record<string, string>>): string {
+function pairs(of: TextMap): string {
   return Object.entries(of)
     .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
     .join(' ');

@@ -2,7 +2,8 @@ import { REPEAT } from '@tocsin/api/silences';
 import { findCronWarning } from '@tocsin/common/time/cron-schedule';
 import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
-import { formatFinding, formatFindings, type YamlFinding, type YamlPath } from '@tocsin/config/yaml-document';
+import { formatFinding, formatFindings, type InvalidYaml, type YamlPath } from '@tocsin/config/yaml-document';
+import type { Result } from '@tocsin/go/failure';
 import type { Console } from '../command-line/command';
 import { createSilencesFileDecoder, type SilencesFile } from './silences-file.schema';
 
@@ -24,10 +25,7 @@ export function checkSilencesFile(
   return read;
 }
 
-function parseFile(
-  name: string,
-  text: string,
-): { ok: true; file: SilencesFile; locate: Locate } | { ok: false; findings: readonly YamlFinding[] } {
+function parseFile(name: string, text: string): Result<{ file: SilencesFile; locate: Locate }, InvalidYaml> {
   const parsed = parseYaml(text);
   if (!parsed.ok) return parsed;
   const { document } = parsed;

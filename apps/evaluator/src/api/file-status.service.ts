@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type { ConfigState, Omissions } from '@tocsin/api/reloads';
 import { LastReload } from '@tocsin/config/last-reload.service';
+import type { ValueMap } from '@tocsin/go/maps';
 import { ConfigLoader, ConfigOptions } from '../config/config.loader';
 import { listJobsDroppingMetric, listJobsDroppingLabel } from '../config/dropping-jobs';
 import { ActiveFiles } from '../config/evaluator-files.loader';
@@ -24,7 +25,7 @@ export class FileStatusService {
     return { ...this.lastReload.status, changes, ruleFiles };
   }
 
-  async findOmissions({ alert, metric, label }: Readonly<Record<string, unknown>>): Promise<Omissions> {
+  async findOmissions({ alert, metric, label }: ValueMap): Promise<Omissions> {
     const { config, rulePatterns } = this.active.files;
     const patterns = rulePatterns.filter((pattern) => !isRuleUrl(pattern));
     const jobs = config.scraping?.configs ?? [];

@@ -1,5 +1,6 @@
 import { Controller, Get, Query } from '@nestjs/common';
 import type { ConfigState, Omissions } from '@tocsin/api/reloads';
+import type { ValueMap } from '@tocsin/go/maps';
 import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { PrometheusApi } from '../web/prometheus-api.decorator';
@@ -36,7 +37,7 @@ export class RuleFilesController {
     },
     response: 'Omissions',
   })
-  findOmissions(@Query() query: Readonly<Record<string, unknown>>): Promise<Omissions> {
+  findOmissions(@Query() query: ValueMap): Promise<Omissions> {
     return this.files.findOmissions(query);
   }
 }

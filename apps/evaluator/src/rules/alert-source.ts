@@ -1,3 +1,4 @@
+import type { Result } from '@tocsin/go/failure';
 import type { Labels } from '@tocsin/labels/label-set';
 import { Expansion, NO_QUERY_RESULTS } from './expansion';
 import {
@@ -50,7 +51,7 @@ export class AlertSource {
 }
 
 /** Parses the template, and tries it on a made-up alert to find unknown fields. Never throws. */
-export function parseAlertSource(text: string): { ok: true; template: RuleTemplate } | { ok: false; error: string } {
+export function parseAlertSource(text: string): Result<{ template: RuleTemplate }> {
   const error = findTemplateError(NAME, text);
   if (error !== null) return { ok: false, error };
   const template = new RuleTemplates().of(text);

@@ -8,7 +8,8 @@ import {
   type ExtractedConfigText,
   extractTexts,
 } from '@tocsin/config/manifests';
-import { formatFindingMessage, type YamlFinding } from '@tocsin/config/yaml-document';
+import { formatFindingMessage, type InvalidYaml, type YamlFinding } from '@tocsin/config/yaml-document';
+import type { Failures, Result } from '@tocsin/go/failure';
 import { isSeq } from 'yaml';
 import { compileRules, type RuleDefaults } from './compile-rules';
 import { findRuleMistakes } from './lint-rules';
@@ -17,12 +18,9 @@ import { toGroupId, type RuleGroup } from './rule-group';
 import { RuleTemplates } from './rule-template';
 import type { RuleText } from './rule-texts.loader';
 
-export type LoadedRules =
-  { ok: true; groups: readonly RuleGroup[]; warnings: readonly string[] } | { ok: false; errors: readonly string[] };
+export type LoadedRules = Result<{ groups: readonly RuleGroup[]; warnings: readonly string[] }, Failures>;
 
-type ParsedRules =
-  | { ok: true; groups: readonly RuleGroup[]; warnings: readonly YamlFinding[] }
-  | { ok: false; findings: readonly YamlFinding[] };
+type ParsedRules = Result<{ groups: readonly RuleGroup[]; warnings: readonly YamlFinding[] }, InvalidYaml>;
 
 export interface RuleParseOptions extends RuleReadOptions {
   readonly defaults: RuleDefaults;

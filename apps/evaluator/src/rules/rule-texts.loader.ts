@@ -6,13 +6,14 @@ import { expandBraces, hasWildcard } from '@tocsin/config/file-pattern';
 import { globFilesDeep } from '@tocsin/config/file-pattern.loader';
 import { hideUrlSecrets } from '@tocsin/config/secret';
 import { readTextFile } from '@tocsin/config/text-file.loader';
+import type { Failures, Result, TextResult } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
 import { NO_SHARED_TEMPLATES, parseSharedTemplates, type SharedTemplates } from './rule-template';
 
 /** The contents of a rule file, or the error from reading it. */
-export type RuleText = { ok: true; text: string } | { ok: false; error: string };
+export type RuleText = TextResult;
 
 /** Reads all rule files before any is parsed, so that they form a consistent snapshot. Returns them by file name. */
 export async function readRuleTexts(
@@ -99,7 +100,7 @@ async function fetchText(url: string, options: HttpClientOptions): Promise<strin
   }
 }
 
-export type LoadedTemplates = { ok: true; templates: SharedTemplates } | { ok: false; errors: readonly string[] };
+export type LoadedTemplates = Result<{ templates: SharedTemplates }, Failures>;
 
 /** Reads files with shared templates. Source: vmalert, flag `-rule.templates`. */
 export async function loadRuleTemplates(patterns: readonly string[]): Promise<LoadedTemplates> {

@@ -1,3 +1,4 @@
+import type { Failure } from '@tocsin/go/failure';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { isValidLabelName, isValidMetricName, type Labels, sortedNames } from '@tocsin/labels/label-set';
 import { normalizeFloatLabel } from './sample-value';
@@ -42,8 +43,7 @@ export type Point = readonly [at: number, value: number];
 
 /** The metric families of a push, or a parse error with the Pushgateway's wording. */
 export type ParsedFamilies =
-  | { readonly ok: true; /** By name. */ readonly families: ReadonlyMap<string, MetricFamily> }
-  | { readonly ok: false; readonly error: string };
+  { readonly ok: true; /** By name. */ readonly families: ReadonlyMap<string, MetricFamily> } | Failure;
 
 /** Returns whether this type is a summary or histogram, whose metrics each expand to several series. */
 export function isDistribution(type: MetricType): boolean {

@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import type { TextMap } from '@tocsin/go/maps';
 
 // Byte-level scanning helpers for Prometheus's text format and OpenMetrics. All end offsets are exclusive.
 
@@ -102,7 +103,7 @@ export function quoteLabel(text: string): string {
   return `"${text.replace(/[\\\n"]/g, (char) => ESCAPES[char] ?? char)}"`;
 }
 
-const ESCAPES: Readonly<Record<string, string>> = { '\\': '\\\\', '\n': '\\n', '"': '\\"' };
+const ESCAPES: TextMap = { '\\': '\\\\', '\n': '\\n', '"': '\\"' };
 
 /** Replaces `\\` and `\n` in HELP of Prometheus's text format. Other backslashes stay. */
 export function unescapeHelp(text: string): string {

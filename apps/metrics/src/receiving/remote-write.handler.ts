@@ -2,6 +2,7 @@ import { WireError } from '@tocsin/common/protobuf/wire-cursor';
 import { uncompress, readUncompressedLength } from '@tocsin/common/snappy/snappy';
 import type { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
+import type { TextMap } from '@tocsin/go/maps';
 import type { ApiHandler } from '@tocsin/http/server/api-handler';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';
 import type { MetadataSink } from '../formats/exposition-parser';
@@ -99,7 +100,7 @@ const VERSIONS: ReadonlyMap<string, 1 | 2> = new Map([
 ]);
 
 /** Determines the protocol version from the headers. Missing headers mean version 1.0 with Snappy. */
-function messageType(headers: Readonly<Record<string, string>>): MessageType {
+function messageType(headers: TextMap): MessageType {
   const encoding = headers['content-encoding'] || 'snappy';
   if (encoding.toLowerCase() !== 'snappy') {
     return { unsupported: `Content-Encoding ${encoding} is not supported, only snappy (block format)` };

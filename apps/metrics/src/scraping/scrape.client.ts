@@ -6,6 +6,7 @@ import { describeError } from '@tocsin/common/log/log';
 import { clamp } from '@tocsin/common/order';
 import { runInSlices } from '@tocsin/common/time/slices';
 import type { CallMain } from '@tocsin/common/worker/channel.client';
+import type { TextMap } from '@tocsin/go/maps';
 import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { getHeader, type HttpResponse, statusText } from '@tocsin/http/client/http-result';
@@ -52,7 +53,7 @@ const gunzipAsync = promisify(gunzip);
 export class ScrapeClient implements ScrapeFetcher {
   /** The HTTP client. It is created during a scrape, so that unreadable TLS files fail that scrape and are retried. */
   private client: HttpClient | null = null;
-  private readonly headers: Readonly<Record<string, string>>;
+  private readonly headers: TextMap;
 
   constructor(
     private readonly config: ScrapeConfig,

@@ -1,12 +1,12 @@
 import type { Log } from '@tocsin/common/log/log';
 import { formatFindings } from '@tocsin/config/yaml-document';
-import type { Failure } from '@tocsin/go/failure';
+import type { Result } from '@tocsin/go/failure';
 import { type IntegrationRegistry } from '../receivers/configured.integration';
 import { type ConfigOptions, loadConfig } from './config.loader';
 import type { NotifierConfig } from './notifier-config';
 
 /** The validated configuration, or all errors in it. */
-export type LoadResult = { ok: true; config: NotifierConfig } | Failure;
+export type LoadResult = Result<{ config: NotifierConfig }>;
 
 /** The origin of the notifier's configuration, which startup and every reload read from. */
 export abstract class ConfigSource {

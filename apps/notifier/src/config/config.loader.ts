@@ -5,7 +5,7 @@ import { EncodingError } from '@tocsin/config/file-text';
 import { extractTexts } from '@tocsin/config/manifests';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import { expandReferences } from '@tocsin/config/variables';
-import { comparePositions, type Position, type YamlFinding } from '@tocsin/config/yaml-document';
+import { comparePositions, type InvalidYaml, type Position, type YamlFinding } from '@tocsin/config/yaml-document';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { findShift, listShifts, MAX_LOOKAHEAD_MS } from '../on-call/schedules/schedule';
 import { openTemplates } from '../receivers/templates/open-templates.loader';
@@ -24,7 +24,7 @@ import { lintTemplateFiles } from './template-files.loader';
 export type LoadedConfig =
   | { ok: true; config: NotifierConfig; warnings: readonly YamlFinding[] }
   /** All errors, in the order of the file. */
-  | { ok: false; findings: readonly YamlFinding[] };
+  | InvalidYaml;
 
 /** How an `alertmanager.yml` is read. */
 export interface ConfigOptions extends ConfigParseOptions {

@@ -23,6 +23,7 @@ import {
   type YamlLocation,
 } from '@tocsin/config/yaml-document';
 import { describeUnknownField } from '@tocsin/config/yaml-mistakes';
+import type { TextMap, ValueMap } from '@tocsin/go/maps';
 import { quote } from '@tocsin/go/text/quote';
 import { isMap, isScalar, isSeq } from 'yaml';
 import { POST_MESSAGE } from '../receivers/integrations/slack/slack.schema';
@@ -106,7 +107,7 @@ function convertResource(manifest: Manifest): ExtractedConfigText {
 }
 
 /** The resource fields whose name in `alertmanager.yml` isn't just the snake_case form. */
-const OTHER_NAMES: Readonly<Record<string, string>> = {
+const OTHER_NAMES: TextMap = {
   sourceMatch: 'source_matchers',
   targetMatch: 'target_matchers',
   urlSecret: 'url',
@@ -116,7 +117,7 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
 };
 
 /** Renames that apply only if the section has no field with the original name, as in PagerDuty links and Discord. */
-const NAMES_IN_PLACES: Readonly<Record<string, string>> = { alt: 'text', apiURL: 'webhook_url' };
+const NAMES_IN_PLACES: TextMap = { alt: 'text', apiURL: 'webhook_url' };
 
 /**
  * The TLS settings that refer to Secrets or ConfigMaps. The conversion skips them, because it can't read their values.
@@ -230,7 +231,7 @@ function shapeOf(decoder: Decoder<unknown> | undefined): Shape | undefined {
 }
 
 /** Finds the `alertmanager.yml` field for a key of the resource, such as `api_url` for `apiURL`. */
-function fieldNamed(key: string, fields: Readonly<Record<string, unknown>>): string | undefined {
+function fieldNamed(key: string, fields: ValueMap): string | undefined {
   if (key.includes('_')) return undefined;
   const same = Object.keys(fields).find((field) => field.replaceAll('_', '') === key.toLowerCase());
   return [OTHER_NAMES[key], same, NAMES_IN_PLACES[key]].find((name) => name !== undefined && name in fields);

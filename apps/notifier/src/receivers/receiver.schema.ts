@@ -1,8 +1,9 @@
 import { hasEntries } from '@tocsin/common/records';
 import { type Decoder, map, object, copyShape, string, tocsinOnly, withDefault } from '@tocsin/config/decode';
+import type { ValueMap } from '@tocsin/go/maps';
 import { quote } from '@tocsin/go/text/quote';
 import type { ConfigView } from '@tocsin/http/client/http-config-view';
-import { labelValue } from '@tocsin/labels/label-set';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { integrationKey } from '../storage/notifications/integration';
 import { type IntegrationConfig, integrationKinds, type Kind, settings, type Written } from './integration-kinds';
 import { type GlobalConfig, templateLanguage } from './settings/global.schema';
@@ -11,7 +12,7 @@ import type { TemplateLanguage } from './templates/templates';
 /** A receiver as written in the file. */
 export interface ReceiverFields {
   readonly name: string;
-  readonly labels: Readonly<Record<string, string>>;
+  readonly labels: Labels;
   /** Null if the receiver inherits `global.template_language`. */
   readonly templateLanguage: TemplateLanguage | null;
   readonly entries: IntegrationEntriesByKind;
@@ -78,7 +79,7 @@ export function usedKinds(entries: IntegrationEntriesByKind): Kind[] {
 
 const sections = integrationKinds.map((kind) => [kind, toSectionKey(kind)] as const);
 
-function groupEntriesByKind(raw: Readonly<Record<string, unknown>>): IntegrationEntriesByKind {
+function groupEntriesByKind(raw: ValueMap): IntegrationEntriesByKind {
   const entries: Record<string, unknown> = {};
   for (const [kind, section] of sections) entries[kind] = raw[section] ?? [];
   return entries as unknown as IntegrationEntriesByKind;
@@ -153,7 +154,7 @@ function compileEntries<K extends Kind>(
 export interface Receiver {
   readonly name: string;
   /** Always contains `name`. */
-  readonly labels: Readonly<Record<string, string>>;
+  readonly labels: Labels;
   readonly templateLanguage: TemplateLanguage;
   readonly integrations: readonly IntegrationConfig[];
 }

@@ -1,5 +1,6 @@
 import { custom, type Decoder, list, map, optional, copyShape, string, withDefault } from '@tocsin/config/decode';
 import type { YamlPath } from '@tocsin/config/yaml-document';
+import type { TextMap } from '@tocsin/go/maps';
 import { quote } from '@tocsin/go/text/quote';
 import { isValidLabelName, type LabelNameMode } from '@tocsin/labels/label-set';
 import { compileLabelRegex } from '@tocsin/labels/matchers/label-regex';
@@ -18,9 +19,6 @@ export interface MatcherOptions {
   /** Called for matchers that are valid but ambiguous. */
   readonly onWarning: (path: YamlPath, message: string) => void;
 }
-
-/** Values by label name. */
-export type TextMap = Readonly<Record<string, string>>;
 
 const NO_TEXTS: TextMap = {};
 

@@ -12,7 +12,7 @@ import {
   withDefault,
 } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
-import { isValidLabelName, type LabelNameMode } from '@tocsin/labels/label-set';
+import { isValidLabelName, type LabelNameMode, type Labels } from '@tocsin/labels/label-set';
 import {
   equalities,
   getLabelNameMode,
@@ -35,7 +35,7 @@ export interface RouteFields extends WrittenMatchers {
   readonly activeTimeIntervals: readonly string[];
   readonly onMuted: OnMuted | null;
   readonly continue: boolean;
-  readonly labels: Readonly<Record<string, string>>;
+  readonly labels: Labels;
   readonly children: readonly RouteFields[];
 }
 

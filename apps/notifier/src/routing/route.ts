@@ -35,7 +35,7 @@ export interface Route {
   readonly onMuted: OnMuted;
   readonly continue: boolean;
   /** Route labels; the values may be templates. */
-  readonly labels: Readonly<Record<string, string>>;
+  readonly labels: Labels;
   readonly children: readonly Route[];
 }
 

@@ -1,3 +1,4 @@
+import type { TextMap } from '@tocsin/go/maps';
 import { tryDecodeUriComponent } from '@tocsin/go/net/url';
 
 /** The parsed hash of the browser's URL, such as `#/alerts?filter=…`. The web UI uses it for routing. */
@@ -56,7 +57,7 @@ export function timeParam(params: Params, name: string): number | null {
 }
 
 /** Returns a copy of the parameters with the changes applied. An empty value removes a parameter. */
-export function withParams(params: Params, changes: Readonly<Record<string, string>>): Params {
+export function withParams(params: Params, changes: TextMap): Params {
   const unchanged = params.filter(([name]) => !Object.hasOwn(changes, name));
   return [...unchanged, ...Object.entries(changes).filter(([, value]) => value !== '')];
 }

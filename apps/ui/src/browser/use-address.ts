@@ -1,3 +1,4 @@
+import type { TextMap } from '@tocsin/go/maps';
 import { type Address, formatAddress, type Params, parseAddress, withParams } from './address';
 import { SharedValue } from './shared-value';
 
@@ -47,6 +48,6 @@ export function replaceParams(params: Params): void {
 }
 
 /** Changes parameters of the current screen without adding a history entry. An empty value removes a parameter. */
-export function changeParams(changes: Readonly<Record<string, string>>): void {
+export function changeParams(changes: TextMap): void {
   replaceParams(withParams(current.get().params, changes));
 }

@@ -1,3 +1,4 @@
+import type { TextMap } from '@tocsin/go/maps';
 import { createMatcher, formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { formatAddress, param, type Params, withParams } from '../browser/address';
 import { createEqualityTerm, parseTerms, type FilterTerm, formatTerm } from './term';
@@ -41,10 +42,7 @@ export function withFilterParams(params: Params, terms: readonly FilterTerm[]): 
 }
 
 /** Returns the URL hash of a screen, filtered by these labels or `@` fields. */
-export function formatFilterAddress(
-  page: 'alerts' | 'explain' | 'history' | 'routing',
-  values: Readonly<Record<string, string>>,
-): string {
+export function formatFilterAddress(page: 'alerts' | 'explain' | 'history' | 'routing', values: TextMap): string {
   const terms = Object.entries(values).map(([name, value]) => createEqualityTerm(name, value));
   return formatAddress([page], withFilterParams([], terms));
 }

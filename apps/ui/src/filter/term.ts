@@ -1,7 +1,7 @@
 import type { Alert } from '@tocsin/api/live-events';
 import { joinNonEmpty } from '@tocsin/common/text';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import type { Failure } from '@tocsin/go/failure';
+import type { Result } from '@tocsin/go/failure';
 import type { Labels } from '@tocsin/labels/label-set';
 import { createMatcher, type Matcher, formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
@@ -27,7 +27,7 @@ export type FilterTerm =
 
 type MatcherTerm = Extract<FilterTerm, { kind: 'matcher' }>;
 
-export type ParsedTerms = { ok: true; terms: readonly FilterTerm[] } | Failure;
+export type ParsedTerms = Result<{ terms: readonly FilterTerm[] }>;
 
 /** The pseudo-labels that a filter can match on, each with a function that returns an alert's values for it. */
 export const alertFields: Readonly<Record<string, (alert: Alert, groups: Groups) => readonly string[]>> = {

@@ -1,5 +1,6 @@
 import type { History, HistoryRow } from '@tocsin/api/timeline';
 import { ascending } from '@tocsin/common/order';
+import type { TextMap } from '@tocsin/go/maps';
 import { pickLabels } from '@tocsin/labels/label-set';
 import { type Matcher, formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { useState } from 'react';
@@ -19,7 +20,7 @@ const REFRESH_MS = 10_000;
 
 interface Props {
   /** Parameters of `GET /api/tocsin/v1/timeline/history`. */
-  readonly query: Readonly<Record<string, string>>;
+  readonly query: TextMap;
   readonly matchers?: readonly Matcher[];
   /** Whether to omit alerts that are still firing. */
   readonly isOverOnly?: boolean;

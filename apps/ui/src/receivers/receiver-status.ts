@@ -7,6 +7,7 @@ import {
 } from '@tocsin/api/timeline';
 import { unique } from '@tocsin/common/collections';
 import { descending } from '@tocsin/common/order';
+import type { TextMap } from '@tocsin/go/maps';
 import { capitalize } from '../components/texts';
 
 /** A receiver with what is known about its deliveries. */
@@ -60,7 +61,7 @@ export function isUnreachable({ integrations }: Receiver): boolean {
   return integrations.length > 0 && integrations.every(isFailing);
 }
 
-const KIND_NAMES: Readonly<Record<string, string>> = {
+const KIND_NAMES: TextMap = {
   dingtalk: 'DingTalk',
   googlechat: 'Google Chat',
   incidentio: 'incident.io',

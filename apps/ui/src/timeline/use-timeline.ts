@@ -1,10 +1,11 @@
 import { type InfiniteData, infiniteQueryOptions, useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import type { TimelinePage } from '@tocsin/api/timeline';
+import type { TextMap } from '@tocsin/go/maps';
 import { request } from '../api/request.client';
 import { mergeNewerEvents } from './events';
 
 /** Parameters of `GET /api/tocsin/v1/timeline`, such as `fingerprint`. */
-export type TimelineQuery = Readonly<Record<string, string>>;
+export type TimelineQuery = TextMap;
 
 /** Polls the timeline with pagination, newest events first. `limit` is the page size. */
 export function useTimeline(query: TimelineQuery, limit = 25) {

@@ -1,3 +1,4 @@
+import type { TextMap } from '@tocsin/go/maps';
 import { quote } from '@tocsin/go/text/quote';
 import type { z } from 'zod';
 import { describeError } from '../log/log';
@@ -26,7 +27,7 @@ function rewordTypeError(message: string): string {
   return `expected ${TYPES[expected] ?? expected}, got ${TYPES[received] ?? received}`;
 }
 
-const TYPES: Readonly<Record<string, string>> = {
+const TYPES: TextMap = {
   object: 'an object',
   array: 'a list',
   string: 'a string',
@@ -61,7 +62,7 @@ export function formatInputPath(path: InputError['path']): string {
   }, '');
 }
 
-const REASONS: Readonly<Record<string, string>> = {
+const REASONS: TextMap = {
   ENOENT: 'no such file',
   EISDIR: 'it is a directory',
   ENOTDIR: 'part of the path is not a directory',

@@ -1,3 +1,5 @@
+import type { TextMap } from '@tocsin/go/maps';
+
 /** Version and platform, for `*_build_info` and the API. */
 export abstract class BuildInfo {
   abstract readonly version: string;
@@ -15,7 +17,7 @@ export abstract class BuildInfo {
 export const BUILD_INFO_LABELS = ['version', 'revision', 'branch', 'goversion', 'goos', 'goarch'] as const;
 
 /** Go's names for platforms and architectures, keyed by the Node.js names. */
-const goNames: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '386', win32: 'windows' };
+const goNames: TextMap = { x64: 'amd64', ia32: '386', win32: 'windows' };
 
 /** Returns the label values for `*_build_info`. `goversion` holds the Node.js version. */
 export function toBuildInfoLabels(build: BuildInfo): Record<(typeof BUILD_INFO_LABELS)[number], string> {

@@ -1,4 +1,4 @@
-import type { Failure } from '@tocsin/go/failure';
+import type { Result, TextResult } from '@tocsin/go/failure';
 import { type Instant, instantFromMs } from '@tocsin/go/time/instant';
 import { floatToInt64 } from '@tocsin/go/time/duration';
 import { formatFloat } from '@tocsin/go/number/format-float';
@@ -48,16 +48,14 @@ export function humanizeDuration(seconds: number): string {
   return minutes !== 0n ? `${sign}${minutes}m ${rest}` : `${sign}${fourDigits(size)}s`;
 }
 
-export type HumanizeResult = { ok: true; text: string } | Failure;
-
 /** Formats seconds since 1970 as `2015-06-23 13:19:44.128 +0000 UTC`. Source: prometheus/common `HumanizeTimestamp`. */
-export function humanizeTimestamp(seconds: number): HumanizeResult {
+export function humanizeTimestamp(seconds: number): TextResult {
   if (!Number.isFinite(seconds)) return { ok: true, text: fourDigits(seconds) };
   const read = instantFromSeconds(seconds);
   return read.ok ? { ok: true, text: formatTimeString(read.instant) } : read;
 }
 
-export type InstantResult = { ok: true; instant: Instant } | Failure;
+export type InstantResult = Result<{ instant: Instant }>;
 
 /**
  * Converts seconds since 1970 to an instant, rounded towards 1970 to whole ms. Source: prometheus/common `FloatToTime`.

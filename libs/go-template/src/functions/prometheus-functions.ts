@@ -1,4 +1,5 @@
 import { parseSignedPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import type { TextMap } from '@tocsin/go/maps';
 import { queryEscape } from '@tocsin/go/net/url';
 import { titleWords } from '@tocsin/go/text/letter-case';
 import { compareBytes } from '@tocsin/go/text/strings';
@@ -14,7 +15,7 @@ import { TIME, timeValue } from './time-type';
 /** One sample of a query result. */
 export interface Sample {
   /** Includes `__name__`. */
-  readonly labels: Readonly<Record<string, string>>;
+  readonly labels: TextMap;
   /** A number, or the value that represents a native histogram. */
   readonly value: Value;
 }

@@ -1,3 +1,4 @@
+import type { TextMap } from '@tocsin/go/maps';
 import { ANY, goFunc, signature, STRING } from '../basic-types';
 import { MILLISECOND } from '@tocsin/go/time/duration';
 import { formatTime } from '@tocsin/go/time/format-time';
@@ -30,7 +31,7 @@ export const VMALERT_FUNCTIONS: Functions = {
   }),
 };
 
-const HTML: Readonly<Record<string, string>> = { '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;', '&': '&amp;' };
+const HTML: TextMap = { '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;', '&': '&amp;' };
 
 /** Escapes a text for a JSON string that may be part of an HTML page: `<` and `'` become escapes. */
 function escapeJson(text: string): string {

@@ -1,3 +1,4 @@
+import type { TextMap } from '../maps';
 import { compareBytes } from '../text/strings';
 
 /**
@@ -52,7 +53,7 @@ function escapeChar(char: string): string {
 /**
  * Serializes a `map[string]string` with sorted keys, faster than `encodeJson`. Pass the result through `escapeJson`.
  */
-export function encodeStringMap(map: Readonly<Record<string, string>>): string {
+export function encodeStringMap(map: TextMap): string {
   const keys = Object.keys(map);
   if (isSorted(keys)) return JSON.stringify(map);
   // Build the JSON by hand. Copying into a sorted object wouldn't work, because JavaScript puts numeric keys first.

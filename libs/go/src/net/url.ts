@@ -1,4 +1,5 @@
-import type { Failure } from '../failure';
+import type { TextResult } from '../failure';
+import type { TextMap } from '../maps';
 import { quote } from '../text/quote';
 import { fromBytes, toBytes, toWellFormed } from '../text/strings';
 
@@ -6,7 +7,7 @@ import { fromBytes, toBytes, toWellFormed } from '../text/strings';
  * Appends a path and query parameters to a URL, escaping characters such as `?` in the path. An invalid URL is returned
  * unchanged. Source: Go's `URL.JoinPath`, but without cleaning the path.
  */
-export function joinUrl(base: string, path: string, parameters: Readonly<Record<string, string>> = {}): string {
+export function joinUrl(base: string, path: string, parameters: TextMap = {}): string {
   if (!URL.canParse(base)) return base;
   const url = new URL(base);
   // `pathEscape` is meant for a single segment, so undo its escaping of `/`, `,`, and `;`.
@@ -18,7 +19,7 @@ export function joinUrl(base: string, path: string, parameters: Readonly<Record<
 }
 
 /** Encodes parameters as a query string, sorted by name. Source: Go's `url.Values.Encode`. */
-export function encodeQuery(parameters: Readonly<Record<string, string>>): string {
+export function encodeQuery(parameters: TextMap): string {
   const names = Object.keys(parameters).sort();
   return names.map((name) => `${queryEscape(name)}=${queryEscape(parameters[name] ?? '')}`).join('&');
 }
@@ -84,7 +85,7 @@ function hex(byte: number): string {
 }
 
 /** A decoded string, or Go's error text. */
-export type DecodedText = { ok: true; text: string } | Failure;
+export type DecodedText = TextResult;
 
 /** Undoes `queryEscape`. Source: Go `url.QueryUnescape`. */
 export function queryUnescape(text: string): DecodedText {

@@ -1,8 +1,8 @@
-import type { Failure } from '../failure';
+import type { Result } from '../failure';
 import { quote } from '../text/quote';
 
 /** A parsed number, or Go's error text. */
-export type ParsedNumberResult = { ok: true; value: number } | Failure;
+export type ParsedNumberResult = Result<{ value: number }>;
 
 /**
  * Reads a float: decimal or hexadecimal, with underscores between digits, `Inf`, `NaN`. Source: Go

@@ -1,9 +1,9 @@
 import { RE2JS, RE2JSException, RE2JSSyntaxException } from 're2js';
-import type { Failure } from '../failure';
+import type { Result, TextResult } from '../failure';
 import { canBackquote, quote } from './quote';
 
 /** The result of compiling a regular expression in Go's RE2 syntax, or the reason why it is invalid. */
-export type CompiledRegex<Regex = RE2JS> = { ok: true; regex: Regex } | Failure;
+export type CompiledRegex<Regex = RE2JS> = Result<{ regex: Regex }>;
 
 /**
  * Compiles a pattern with RE2 semantics, unanchored. Errors read as in Go: `error parsing regexp: …`. Recent patterns
@@ -59,15 +59,13 @@ function describe(error: RE2JSException, pattern: string): string {
   return `error parsing regexp: ${what}: \`${where}\``;
 }
 
-export type MatchResult = { ok: true; isMatch: boolean } | Failure;
+export type MatchResult = Result<{ isMatch: boolean }>;
 
 /** Whether a text contains a match of a pattern. Source: Go `regexp.MatchString`. */
 export function matchString(pattern: string, text: string): MatchResult {
   const compiled = compileRegex(pattern);
   return compiled.ok ? { ok: true, isMatch: compiled.regex.matcher(text).find() } : compiled;
 }
-
-export type ReplaceResult = { ok: true; text: string } | Failure;
 
 /**
  * Replaces all matches of a pattern; see `parseReplacement` for what `replacement` can contain. `checkLength` is called
@@ -78,7 +76,7 @@ export function replaceAllString(
   replacement: string,
   text: string,
   checkLength: (length: number) => void,
-): ReplaceResult {
+): TextResult {
   const compiled = compileRegex(pattern);
   if (!compiled.ok) {
     const shown = canBackquote(pattern) ? `\`${pattern}\`` : quote(pattern);

@@ -1,4 +1,4 @@
-import type { Failure } from '../failure';
+import type { Result } from '../failure';
 import { quoteTime } from '../text/quote';
 
 /** Go's duration constants, in nanoseconds. */
@@ -67,7 +67,7 @@ export function floatToInt64(value: number): bigint {
 }
 
 /** The result of parsing a Go duration: its length in nanoseconds, or Go's error text. */
-export type DurationRead = { ok: true; ns: bigint } | Failure;
+export type DurationRead = Result<{ ns: bigint }>;
 
 const unitsNs: ReadonlyMap<string, bigint> = new Map([
   ['ns', NANOSECOND],
@@ -125,7 +125,7 @@ function fractionNs(digits: string, unitNs: bigint): bigint {
 /**
  * Parses a Go duration into whole ms. Fractions are rounded away from zero, so that a tiny timeout doesn't become 0.
  */
-export function parseDurationMs(text: string): { ok: true; ms: number } | Failure {
+export function parseDurationMs(text: string): Result<{ ms: number }> {
   const read = parseDuration(text);
   if (!read.ok) return read;
   const ms = Number(read.ns / MILLISECOND) + Math.sign(Number(read.ns % MILLISECOND));

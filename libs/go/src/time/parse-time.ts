@@ -1,11 +1,11 @@
-import type { Failure } from '../failure';
+import type { Result } from '../failure';
 import { quoteTime } from '../text/quote';
 import { daysInMonth, isLeapYear, monthNames, weekdayNames } from './civil';
 import { isFraction, splitLayout } from './format-time';
 import { type Instant, instantFromWallTime, type WallTime } from './instant';
 import { fixedZone, UTC, type Zone } from './zone';
 
-export type ParsedTime = { ok: true; instant: Instant } | Failure;
+export type ParsedTime = Result<{ instant: Instant }>;
 
 /** Parses a time with a layout. Without a zone it is UTC. Errors read as in Go. Source: Go `time.ParseInLocation`. */
 export function parseTime(layout: string, text: string): ParsedTime {

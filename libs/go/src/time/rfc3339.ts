@@ -1,11 +1,11 @@
-import type { Failure } from '../failure';
+import type { Result } from '../failure';
 import { daysFromCivil, daysInMonth } from './civil';
 import { parseTime } from './parse-time';
 
 /** The result of parsing an RFC 3339 timestamp. `ms` is milliseconds since the Unix epoch. */
 export type ParsedTimestamp =
   /** `offsetMin` is the UTC offset that the time was written with. API responses use the same offset. */
-  { ok: true; ms: number; offsetMin: number } | Failure;
+  Result<{ ms: number; offsetMin: number }>;
 
 /** Go's zero time, 0001-01-01T00:00:00Z, which means "no time" in JSON of Go programs. */
 export const GO_ZERO_TIME_MS = -62_135_596_800_000;

@@ -1,4 +1,4 @@
-import type { Failure } from '../failure';
+import type { Result } from '../failure';
 
 /** Offset and abbreviation of a time zone at an instant. */
 export interface ZoneOffset {
@@ -23,7 +23,7 @@ export function fixedZone(name: string, offsetSec: number): Zone {
   return { name, at: () => reading };
 }
 
-export type LoadedZone = { ok: true; zone: Zone } | Failure;
+export type LoadedZone = Result<{ zone: Zone }>;
 
 /**
  * Loads a time zone by its IANA name. `''` means UTC, and `Local` means this machine's zone. An unknown name returns

@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import { unzip } from 'node:zlib';
 import type { Clock, Timer } from '@tocsin/common/time/clock';
+import type { TextMap } from '@tocsin/go/maps';
 import type { Dispatcher } from 'undici';
 import { EgressBlockedError } from './egress.client';
 import { CredentialError } from './http-credentials.client';
@@ -9,7 +10,7 @@ import { wasIdle } from './undici.client';
 
 /** The content and options of an outgoing request. */
 export interface HttpRequest {
-  readonly headers?: Readonly<Record<string, string>> | undefined;
+  readonly headers?: TextMap | undefined;
   /** A list of chunks is sent as one body, which saves copying a large one. */
   readonly body?: string | Uint8Array | readonly Uint8Array[] | undefined;
   readonly signal?: AbortSignal | undefined;

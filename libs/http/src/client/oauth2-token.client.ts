@@ -2,6 +2,7 @@ import { createPrivateKey, type KeyObject, randomUUID, sign } from 'node:crypto'
 import { isRecord, parseJson } from '@tocsin/common/json';
 import type { Clock } from '@tocsin/common/time/clock';
 import { isSecretName } from '@tocsin/config/secret';
+import type { TextMap } from '@tocsin/go/maps';
 import { type OAuth2, SIGNED_GRANT, type SignedGrant } from './http-config';
 import { basicCredentials, CredentialError, resolveSecret } from './http-credentials.client';
 import { excerpt, isSuccess, type HttpResult } from './http-result';
@@ -21,8 +22,8 @@ interface Token {
 }
 
 interface TokenRequest {
-  readonly form: Readonly<Record<string, string>>;
-  readonly headers?: Readonly<Record<string, string>>;
+  readonly form: TextMap;
+  readonly headers?: TextMap;
   /** The values to redact from error messages. */
   readonly secrets: readonly string[];
 }

@@ -1,10 +1,10 @@
 import { custom, type Decoder, string } from '@tocsin/config/decode';
 import { VARIABLE_NOT_REPLACED } from '@tocsin/config/variables';
-import type { Failure } from '@tocsin/go/failure';
+import type { Result } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { describeNumericHost } from './http-result';
 
-export type CheckedUrl = { ok: true; url: string } | Failure;
+export type CheckedUrl = Result<{ url: string }>;
 
 /** Checks an absolute http or https URL. Source: Alertmanager configuration, type `url`. */
 export function checkHttpUrl(text: string): CheckedUrl {

@@ -1,4 +1,5 @@
 import type { PrometheusErrorType } from '@tocsin/api/rules';
+import type { TextMap } from '@tocsin/go/maps';
 
 /** An HTTP request in a form that can be passed to a worker thread. */
 export interface ApiRequest {
@@ -8,7 +9,7 @@ export interface ApiRequest {
   /** The query without `?`; '' if there is none. */
   readonly search: string;
   /** Names are in lower case. */
-  readonly headers: Readonly<Record<string, string>>;
+  readonly headers: TextMap;
   /** The raw body, which may be compressed. */
   readonly body: Uint8Array;
 }
@@ -16,7 +17,7 @@ export interface ApiRequest {
 /** The response to an `ApiRequest`. */
 export interface ApiResponse {
   readonly status: number;
-  readonly headers: Readonly<Record<string, string>>;
+  readonly headers: TextMap;
   readonly body: string | Uint8Array;
 }
 

@@ -1,4 +1,4 @@
-import type { Failure } from '@tocsin/go/failure';
+import type { Result } from '@tocsin/go/failure';
 
 /** Where a server listens: on a TCP address, or on a socket from systemd. */
 export type ListenAddress = TcpAddress | InheritedSocket;
@@ -17,7 +17,7 @@ export interface InheritedSocket {
   readonly fd: number;
 }
 
-export type ParsedListenAddress = { ok: true; address: TcpAddress } | Failure;
+export type ParsedListenAddress = Result<{ address: TcpAddress }>;
 
 /** Reads `:9093`, `host:9093` or `[::1]:9093`. Source: Go `net.Listen`, flag `--web.listen-address`. */
 export function parseListenAddress(text: string): ParsedListenAddress {
@@ -60,7 +60,7 @@ export function listSystemdSockets(
   return Array.from({ length: count }, (_, at) => ({ fd: FIRST_SYSTEMD_FD + at }));
 }
 
-export type ParsedExternalUrl = { ok: true; externalUrl: string; routePrefix: string } | Failure;
+export type ParsedExternalUrl = Result<{ externalUrl: string; routePrefix: string }>;
 
 /**
  * Determines the external URL, without a trailing slash, and the path prefix of all routes. Never throws.

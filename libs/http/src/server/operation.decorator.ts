@@ -1,4 +1,5 @@
 import { applyDecorators, HttpCode, SetMetadata } from '@nestjs/common';
+import type { TextMap } from '@tocsin/go/maps';
 
 /** The name of a type in `libs/api`, such as `Cluster` or `LastPush[]`, a zod schema, or a JSON Schema. */
 export type PayloadType = string | object;
@@ -21,7 +22,7 @@ export interface Operation {
    * Descriptions of the query parameters, by name. Begin with "Required." if one is. Default: those in the route's
    * `QueryPipe`.
    */
-  readonly query?: Readonly<Record<string, string>>;
+  readonly query?: TextMap;
   /** Default: the schema of the route's `BodyPipe`. */
   readonly body?: PayloadType;
   /** The type of a successful response's body, without Prometheus's `{status, data}` envelope. Default: no body. */

@@ -1,5 +1,6 @@
 import type { RateLimit } from '@tocsin/common/time/token-bucket';
 import type { Secret } from '@tocsin/config/secret';
+import type { TextMap } from '@tocsin/go/maps';
 import { quote } from '@tocsin/go/text/quote';
 import type { TlsVersion } from '../client/http-config';
 
@@ -10,7 +11,7 @@ export interface WebConfig {
   /** Whether TLS connections can use HTTP/2. Default true. */
   readonly http2: boolean;
   /** Added to all responses. */
-  readonly headers: Readonly<Record<string, string>>;
+  readonly headers: TextMap;
   /** Null if there is no limit. */
   readonly rateLimit: RateLimit | null;
   /** The bcrypt hashes by user name. If it is empty, no password is needed. */

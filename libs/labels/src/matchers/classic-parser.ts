@@ -1,7 +1,7 @@
-import type { Failure } from '@tocsin/go/failure';
+import type { Result } from '@tocsin/go/failure';
 import { type CreatedMatcher, createMatcher, goSpace, type Matcher, type MatcherSource, type MatchOp } from './matcher';
 
-export type ParsedList = { ok: true; matchers: Matcher[] } | Failure;
+export type ParsedList = Result<{ matchers: Matcher[] }>;
 
 // Go's \s contains neither \v nor the Unicode spaces.
 const head = /^[\t\n\f\r ]*([a-zA-Z_:][a-zA-Z0-9_:]*)[\t\n\f\r ]*(=~|=|!=|!~)/;

@@ -1,5 +1,5 @@
 import { InvalidQueryError } from '@tocsin/common/errors/app-error';
-import type { Failure } from '@tocsin/go/failure';
+import type { Result } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { type Labels, labelValue, sortedNames } from '../label-set';
@@ -19,7 +19,7 @@ export interface Matcher {
   matches(value: string): boolean;
 }
 
-export type CreatedMatcher = { ok: true; matcher: Matcher } | Failure;
+export type CreatedMatcher = Result<{ matcher: Matcher }>;
 
 /**
  * Where a matcher comes from. An `unchecked` matcher is parsed but not compiled, and matches nothing until it is passed

@@ -1,4 +1,4 @@
-import type { Failure } from '@tocsin/go/failure';
+import type { Result } from '@tocsin/go/failure';
 import { parseClassicMatcher, parseClassicMatchers, type ParsedList } from './classic-parser';
 import { compareMatchers, type Matcher, type MatcherSource, formatMatcher } from './matcher';
 import { parseUtf8Matchers } from './utf8-parser';
@@ -16,9 +16,9 @@ export type MatcherMode = 'fallback' | 'classic' | 'utf8';
 export type MatcherWarning =
   { kind: 'classic-only'; suggestion: string; reason: string } | { kind: 'disagreement'; suggestion: string };
 
-export type ParsedMatchers = { ok: true; matchers: readonly Matcher[]; warning?: MatcherWarning } | Failure;
+export type ParsedMatchers = Result<{ matchers: readonly Matcher[]; warning?: MatcherWarning }>;
 
-export type ParsedMatcher = { ok: true; matcher: Matcher; warning?: MatcherWarning } | Failure;
+export type ParsedMatcher = Result<{ matcher: Matcher; warning?: MatcherWarning }>;
 
 /** Parses a list of matchers with or without braces, as in the configuration. */
 export function parseMatchers(text: string, mode: MatcherMode, source?: MatcherSource): ParsedMatchers {

@@ -1,4 +1,4 @@
-import type { Failure } from '@tocsin/go/failure';
+import type { Result } from '@tocsin/go/failure';
 import {
   type CompiledRegex,
   compileRegex,
@@ -20,7 +20,7 @@ export interface RelabelRegex {
 /** A text with references to groups, such as `$1` and `${name}`. */
 export type RelabelTemplate = Replacement;
 
-export type CompiledRelabelRegex = { ok: true; regex: RelabelRegex } | Failure;
+export type CompiledRelabelRegex = Result<{ regex: RelabelRegex }>;
 
 type CompiledPattern = (CompiledRegex & { ok: true })['regex'];
 

@@ -1,5 +1,6 @@
 import type { Log } from '@tocsin/common/log/log';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
+import type { TextMap } from '@tocsin/go/maps';
 import type { RedisAccess } from '../redis/redis-connection.client';
 import { type Instance, INSTANCE_TTL_MS, type InstanceRegistry } from './instance-registry';
 
@@ -12,7 +13,7 @@ export interface RedisInstanceRegistryOptions extends RedisAccess {
   readonly app: string;
   readonly self: Instance;
   /** Read with every heartbeat. Default: none. */
-  readonly details?: () => Readonly<Record<string, string>>;
+  readonly details?: () => TextMap;
   readonly log: Log;
 }
 

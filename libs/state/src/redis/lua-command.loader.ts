@@ -1,5 +1,6 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import { AppError } from '@tocsin/common/errors/app-error';
+import type { TextMap } from '@tocsin/go/maps';
 import type { Cluster, Redis } from 'ioredis';
 import guardText from './commands/guard.lua';
 
@@ -23,11 +24,7 @@ const INCLUDE = /^--@include (\w+)$/gm;
  * Creates a command from a Lua file. `file` is its name without `.lua`, and `snippets` replace its `--@include NAME`
  * lines.
  */
-export function createLuaCommand(
-  file: string,
-  text: string,
-  snippets: Readonly<Record<string, string>> = {},
-): LuaCommand {
+export function createLuaCommand(file: string, text: string, snippets: TextMap = {}): LuaCommand {
   const [, name, keys] = /^(\w+)-(\d+|N)$/.exec(file) ?? [];
   if (!name || !keys)
     throw new AppError('lua_command_name', `a Lua file is named <command>-<number of keys or N>, not "${file}"`);

@@ -1,12 +1,13 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import type { Clock } from '@tocsin/common/time/clock';
 import { stepThroughTime } from '@tocsin/common/time/progress';
+import type { Result } from '@tocsin/go/failure';
 import { NO_EXTRAS, type QueryExtras } from '../../datasource/datasource';
 import type { DatasourceServers } from '../../datasource/datasource-servers.client';
 import { RangeDatasource } from './range-datasource.client';
 
 /** When the series of a selector first have a sample in a period, in epoch ms. `atMs` is Infinity if they never do. */
-export type FirstSample = { readonly ok: true; readonly atMs: number } | { readonly ok: false; readonly error: string };
+export type FirstSample = Result<{ atMs: number }>;
 
 /** A period in epoch ms. */
 interface Span {

@@ -5,6 +5,7 @@ import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { ascending } from '@tocsin/common/order';
 import { isBadPattern } from '@tocsin/config/file-pattern';
 import { globFiles } from '@tocsin/config/file-pattern.loader';
+import type { Failure } from '@tocsin/go/failure';
 import type { LoadedRules } from '../../rules/parse-rule-files';
 import { RuleFiles, type RuleLoadOptions } from '../../rules/rule-files.loader';
 import type { RuleGroup } from '../../rules/rule-group';
@@ -19,7 +20,7 @@ export type LoadedRuleTests =
       /** Patterns that match no file. */
       readonly unmatched: readonly string[];
     }
-  | { readonly ok: false; readonly error: string };
+  | Failure;
 
 /** Reads a test file and finds its rule files. */
 export async function loadRuleTests(path: string): Promise<LoadedRuleTests> {

@@ -14,7 +14,8 @@ import {
   withDefault,
 } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
-import type { YamlFinding } from '@tocsin/config/yaml-document';
+import type { InvalidYaml } from '@tocsin/config/yaml-document';
+import type { Result } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { compileRegex } from '@tocsin/go/text/regex';
 import type { Labels } from '@tocsin/labels/label-set';
@@ -85,7 +86,7 @@ const ruleTestFile = object({
   tests: withDefault(list(ruleTest), []),
 });
 
-export type ParsedRuleTests = { ok: true; file: RuleTestFile } | { ok: false; findings: readonly YamlFinding[] };
+export type ParsedRuleTests = Result<{ file: RuleTestFile }, InvalidYaml>;
 
 /** Parses a file of `promtool test rules`, with Tocsin's additions. Source: Prometheus `cmd/promtool/unittest.go`. */
 export function parseRuleTests(content: string): ParsedRuleTests {

@@ -32,7 +32,7 @@ export interface SilentTarget {
 /** An active alert that has dropped out of its rule's query result. */
 export interface MissingAlert {
   /** The labels that came from the query result, without those that the rule adds. */
-  readonly labels: Readonly<Record<string, string>>;
+  readonly labels: Labels;
   readonly doubt: NoDataState;
   readonly isPending: boolean;
   /** Whether the rule has a pending alert, such as from another HA replica, with the same labels after relabeling. */

@@ -1,3 +1,4 @@
+import type { Result } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { describeRestartAlert } from '@tocsin/state/instance/member-report';
 import { createTemplates } from '../../rules/compile-rules';
@@ -90,7 +91,7 @@ export const SYSTEM_SERIES_NAMES = Object.values(SYSTEM_ALERTS).map(({ series })
 
 export const SYSTEM_ALERT_NAMES = Object.keys(SYSTEM_ALERTS) as SystemAlertName[];
 
-export type ChosenAlerts = { ok: true; names: readonly SystemAlertName[] } | { ok: false; error: string };
+export type ChosenAlerts = Result<{ names: readonly SystemAlertName[] }>;
 
 /** Reads `--rules.system-alerts`: `default`, `all`, `none`, or names separated by commas. */
 export function parseSystemAlerts(text: string): ChosenAlerts {

@@ -3,6 +3,7 @@ import { parseJson } from '@tocsin/common/json';
 import { describeError } from '@tocsin/common/log/log';
 import { getBackoffMs } from '@tocsin/common/time/backoff';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
+import type { TextMap } from '@tocsin/go/maps';
 import type { HttpClient } from '@tocsin/http/client/http-client.client';
 import { type ApiStatus, readResourceEvent, readResourceList, type Resource, toResourceKey } from './resource-event';
 
@@ -164,7 +165,7 @@ export class ResourceWatch {
     return null;
   }
 
-  private urlWith(parameters: Readonly<Record<string, string>>): string {
+  private urlWith(parameters: TextMap): string {
     const { baseUrl, path, labelSelector } = this.options;
     const all = { ...parameters, ...(labelSelector !== '' && { labelSelector }) };
     return `${baseUrl}${path}?${new URLSearchParams(all).toString()}`;

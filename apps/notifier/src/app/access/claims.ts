@@ -1,11 +1,12 @@
 import type { ReceivedClaims } from '@tocsin/api/access';
 import { unique } from '@tocsin/common/collections';
 import { isRecord } from '@tocsin/common/json';
+import type { ValueMap } from '@tocsin/go/maps';
 import { quote } from '@tocsin/go/text/quote';
 import { isValidLogin, type OpenIdConfig } from '@tocsin/http/server/access/access-config';
 
 /** The claims of an ID token or a userinfo response, by name. */
-export type Claims = Readonly<Record<string, unknown>>;
+export type Claims = ValueMap;
 
 /** The result of a userinfo request. */
 export interface UserInfo {

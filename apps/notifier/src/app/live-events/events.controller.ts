@@ -1,6 +1,7 @@
 import { pipeline, Readable } from 'node:stream';
 import { constants, createGzip } from 'node:zlib';
 import { Controller, Get, Query, Req, Res } from '@nestjs/common';
+import type { ValueMap } from '@tocsin/go/maps';
 import { Caller, Requires } from '@tocsin/http/server/access/access.decorator';
 import { toComparableLogin } from '@tocsin/http/server/access/access-config';
 import type { Identity } from '@tocsin/http/server/access/identity';
@@ -41,7 +42,7 @@ export class EventsController {
     },
   })
   async get(
-    @Query() query: Readonly<Record<string, unknown>>,
+    @Query() query: ValueMap,
     @Req() request: FastifyRequest,
     @Res() reply: FastifyReply,
     @Caller() { login, via }: Identity,

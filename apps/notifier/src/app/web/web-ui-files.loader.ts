@@ -1,6 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { getOrAdd } from '@tocsin/common/collections';
+import type { TextMap } from '@tocsin/go/maps';
 
 interface WebUiFile {
   readonly body: Buffer;
@@ -9,7 +10,7 @@ interface WebUiFile {
   readonly encoding: 'br' | 'gzip' | null;
 }
 
-const types: Readonly<Record<string, string>> = {
+const types: TextMap = {
   js: 'text/javascript; charset=utf-8',
   css: 'text/css; charset=utf-8',
   svg: 'image/svg+xml',

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { Controller, Get, Param, Req, Res } from '@nestjs/common';
+import type { TextMap } from '@tocsin/go/maps';
 import { Open } from '@tocsin/http/server/access/access.decorator';
 import { getRequestPath } from '@tocsin/http/server/error.filter';
 import { Home, renderHomePage } from '@tocsin/http/server/home.controller';
@@ -78,7 +79,7 @@ function wantsHtml(accept: string | undefined): boolean {
  * Returns the headers of an HTML response. The policy allows only this server's scripts, so labels can't inject any.
  * `styleNonce` lets the web UI add style sheets; null forbids both scripts and styles.
  */
-function buildHtmlHeaders(styleNonce: string | null): Readonly<Record<string, string>> {
+function buildHtmlHeaders(styleNonce: string | null): TextMap {
   const policy =
     styleNonce === null
       ? ["default-src 'none'"]

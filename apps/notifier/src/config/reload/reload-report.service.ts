@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { LastReload } from '@tocsin/config/last-reload.service';
+import type { ValueMap } from '@tocsin/go/maps';
 import { NotifierMetrics } from '../../dispatch/notifier.metrics';
 import { Timeline } from '../../storage/timeline/timeline-event';
 import type { NotifierConfig } from '../notifier-config';
@@ -35,7 +36,7 @@ export class ReloadReportService {
     return this.lastReload.recordFailure(error);
   }
 
-  private record(message: string, detail: Readonly<Record<string, unknown>>): void {
+  private record(message: string, detail: ValueMap): void {
     this.timeline.record({ atMs: this.clock.nowMs(), kind: 'config', message, detail });
   }
 }

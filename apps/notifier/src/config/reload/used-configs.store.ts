@@ -1,4 +1,5 @@
 import { fields, listOf, mapOf, number, optional, parseStored, text } from '@tocsin/common/shape';
+import type { TextMap } from '@tocsin/go/maps';
 import { waitForCommitIfPossible, type DiskTable, type TableStore } from '@tocsin/state/disk/disk-table';
 import type { RedisClient } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
@@ -16,7 +17,7 @@ export interface UsedConfig {
    * The IDs that routes kept from earlier configurations, by route hash. All other routes use their hash as their ID.
    * Absent if no route kept a different ID.
    */
-  readonly keptIds?: Readonly<Record<string, string>>;
+  readonly keptIds?: TextMap;
   /** The keys of its integrations. */
   readonly integrations: readonly string[];
 }

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { formatInputErrors } from '@tocsin/common/errors/input-errors';
 import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { serveTasks } from '@tocsin/common/worker/serve.processor';
-import type { Failure } from '@tocsin/go/failure';
+import type { Result } from '@tocsin/go/failure';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { NotificationFacts } from '../../receivers/templates/notification-facts';
 import { buildTemplates, type TemplateFile, withHandlebars } from '../../receivers/templates/open-templates.loader';
@@ -42,7 +42,7 @@ export interface RenderTask {
 }
 
 /** The API response as JSON text, or why the simulation was rejected. */
-export type SimulationResponse = { readonly ok: true; readonly json: string } | Failure;
+export type SimulationResponse = Result<{ json: string }>;
 
 const tasks = { simulate, render };
 

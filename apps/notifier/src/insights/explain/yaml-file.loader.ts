@@ -3,12 +3,12 @@ import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import { comparePositions, formatFindings, type YamlFinding } from '@tocsin/config/yaml-document';
 import { toYamlValues } from '@tocsin/config/yaml-values';
-import type { Failure } from '@tocsin/go/failure';
+import type { Failures, Result } from '@tocsin/go/failure';
 
 /** A file's parsed content, or its errors with one line each, including file, line, and column. */
-export type LoadedFile<Value> = { ok: true; value: Value } | Failure;
+export type LoadedFile<Value> = Result<{ value: Value }>;
 
-type Parsed = { ok: true } | { ok: false; errors: readonly InputError[] };
+type Parsed = { ok: true } | Failures<InputError>;
 
 /** Reads a YAML file and parses its content with `parse`. */
 export async function loadYamlFile<Content extends Parsed>(

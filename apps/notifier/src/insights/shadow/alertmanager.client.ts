@@ -1,6 +1,7 @@
 import { AppError } from '@tocsin/common/errors/app-error';
 import { describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
+import type { TextMap } from '@tocsin/go/maps';
 import type { HttpClient } from '@tocsin/http/client/http-client.client';
 import type { Silence } from '../../suppression/silences/silence';
 import {
@@ -21,7 +22,7 @@ export interface Replica {
   /** The URL, without credentials or a trailing slash. */
   readonly url: string;
   /** The headers for each request, such as the credentials from the URL. */
-  readonly headers: Readonly<Record<string, string>>;
+  readonly headers: TextMap;
 }
 
 /** The state of one replica. Its parts come from consecutive requests, so they may disagree for a moment. */

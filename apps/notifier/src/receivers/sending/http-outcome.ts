@@ -1,6 +1,7 @@
 import { isRecord, parseJson } from '@tocsin/common/json';
 import { hasEntries } from '@tocsin/common/records';
 import { joinNonEmpty } from '@tocsin/common/text';
+import type { ValueMap } from '@tocsin/go/maps';
 import {
   type HttpResponse,
   type HttpResult,
@@ -84,16 +85,14 @@ function statusReason(status: number): FailureReason {
   return status >= 400 ? 'clientError' : 'other';
 }
 
-type JsonObject = Readonly<Record<string, unknown>>;
-
 /** Parses a response body as a JSON object. Null if it is anything else. */
-export function parseJsonObject(text: string): JsonObject | null {
+export function parseJsonObject(text: string): ValueMap | null {
   const value = parseJson(text);
   return isRecord(value) ? value : null;
 }
 
 /** Returns the named property of a JSON object if it is a string, and '' otherwise. */
-export function getStringProperty(object: JsonObject, name: string): string {
+export function getStringProperty(object: ValueMap, name: string): string {
   const value = object[name];
   return typeof value === 'string' ? value : '';
 }
@@ -109,7 +108,7 @@ export function joinErrorProperties(body: string, names: readonly string[], list
 }
 
 /** Returns the strings in the named property of a JSON object, or an empty array if the property isn't an array. */
-export function stringList(object: JsonObject, name: string): string[] {
+export function stringList(object: ValueMap, name: string): string[] {
   const value = object[name];
   return Array.isArray(value) ? value.filter((item) => typeof item === 'string') : [];
 }
@@ -138,7 +137,7 @@ export function findErrorInBody(body: string): string | null {
   return isErrorResponse(json) ? errorText(json) || text : null;
 }
 
-function isErrorResponse(json: JsonObject): boolean {
+function isErrorResponse(json: ValueMap): boolean {
   const isAccepted = json['ok'] ?? json['success'] ?? null;
   if (isAccepted !== null) return [false, 0, 'false', 'False'].some((no) => no === isAccepted);
   const state = json['result'] ?? json['status'];
@@ -157,7 +156,7 @@ function isSet(error: unknown): boolean {
   return typeof error === 'object' && error !== null ? hasEntries(error) : Boolean(error);
 }
 
-function errorText(json: JsonObject): string {
+function errorText(json: ValueMap): string {
   const inner = isRecord(json['error']) ? json['error'] : {};
   const texts = ['error', 'message', 'msg', 'errmsg', 'description'].map((name) => getStringProperty(json, name));
   return (

@@ -19,6 +19,7 @@ import {
 } from '@tocsin/config/decode';
 import { hideUrlSecrets, type Secret } from '@tocsin/config/secret';
 import { omitEmpty } from '@tocsin/go/encoding/json';
+import type { TextMap, ValueMap } from '@tocsin/go/maps';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { formatDurationMs, parseDurationMs } from '@tocsin/go/time/duration';
 import type { HttpConfig, TlsConfig } from '@tocsin/http/client/http-config';
@@ -150,10 +151,10 @@ export const durationMs: Field<number> = field(withDefault(duration, 0), (ms) =>
 export const texts: Field<readonly string[]> = field(withDefault(list(string), []), omitEmpty);
 
 /** A map of strings, which is empty if absent. */
-export const textMap: Field<Readonly<Record<string, string>>> = field(withDefault(map(string), {}), sorted);
+export const textMap: Field<TextMap> = field(withDefault(map(string), {}), sorted);
 
 /** A map of arbitrary YAML values, which is empty if absent. */
-export const anyMap: Field<Readonly<Record<string, unknown>>> = field(withDefault(map(any), {}), sorted);
+export const anyMap: Field<ValueMap> = field(withDefault(map(any), {}), sorted);
 
 /** Any YAML value, which is null if unset. */
 export const anything: Field<unknown> = field(withDefault(any, null), (value) => value ?? undefined);
@@ -198,7 +199,7 @@ export function orNull<T>(of: Decoder<T>): Decoder<T | null> {
 }
 
 /** Sorts a map by key, as Go does when it encodes one. Undefined if the map is empty. */
-export function sorted(map: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> | undefined {
+export function sorted(map: ValueMap): ValueMap | undefined {
   const entries = Object.entries(map).sort(([a], [b]) => compareBytes(a, b));
   return entries.length > 0 ? Object.fromEntries(entries) : undefined;
 }

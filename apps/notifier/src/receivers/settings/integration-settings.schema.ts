@@ -1,5 +1,6 @@
 import { bool, decodeDocument, type Decoder, list, withDefault } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
+import type { Failures, Result } from '@tocsin/go/failure';
 import { type HttpConfig, resolveHttpFiles } from '@tocsin/http/client/http-config';
 import type { ConfigView } from '@tocsin/http/client/http-config-view';
 import { listViolations } from '@tocsin/http/client/tls-config.schema';
@@ -41,7 +42,7 @@ export interface IntegrationSettings<Written, Config> {
 }
 
 /** An integration's settings with the defaults from `global` filled in, or the errors if they are still invalid. */
-export type Inherited<Config> = { ok: true; config: Config } | { ok: false; errors: readonly string[] };
+export type Inherited<Config> = Result<{ config: Config }, Failures>;
 
 /** The type of an integration's settings with the defaults from `global` filled in, derived from its schema `S`. */
 export type ConfigOf<S> = S extends IntegrationSettings<infer _Written, infer Config> ? Config : never;

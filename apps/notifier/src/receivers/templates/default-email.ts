@@ -1,3 +1,4 @@
+import type { TextMap } from '@tocsin/go/maps';
 import { NO_DATA } from '@tocsin/labels/alert';
 
 /**
@@ -88,7 +89,7 @@ ${row(BUTTON)}{{ with or .Suppression .Acknowledgement }}${row('<strong>{{ . }}<
 `;
 
 /** The HTML part of emails. It has the same content as in Alertmanager, with a layout for phones and dark mode. */
-export const EMAIL_TEMPLATES: Readonly<Record<string, string>> = {
+export const EMAIL_TEMPLATES: TextMap = {
   __email_alert: ALERT,
   'email.default.html': PAGE,
 };

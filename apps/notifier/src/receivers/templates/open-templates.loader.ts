@@ -5,6 +5,7 @@ import { machineClock } from '@tocsin/common/time/clock';
 import { isBadPattern } from '@tocsin/config/file-pattern';
 import { globFiles } from '@tocsin/config/file-pattern.loader';
 import { readTextFile } from '@tocsin/config/text-file.loader';
+import type { Failures, Result } from '@tocsin/go/failure';
 import { GoTemplates, NO_HANDLEBARS } from './go-templates';
 import type { TemplateLibrary } from './templates';
 
@@ -28,9 +29,10 @@ export interface TemplateFileError {
 const HANDLEBARS = /\.hbs$/;
 
 /** The compiled templates and the files that they came from, or the errors in those files. */
-export type OpenedTemplates =
-  | { readonly ok: true; readonly templates: TemplateLibrary; readonly files: readonly TemplateFile[] }
-  | { readonly ok: false; readonly errors: readonly TemplateFileError[] };
+export type OpenedTemplates = Result<
+  { templates: TemplateLibrary; files: readonly TemplateFile[] },
+  Failures<TemplateFileError>
+>;
 
 /**
  * Reads the template files that match the glob patterns, and compiles them together with the built-in templates. A

@@ -1,4 +1,4 @@
-import type { Failure } from '@tocsin/go/failure';
+import type { Result, TextResult } from '@tocsin/go/failure';
 import type { TemplateData } from './go-template-data';
 import type { NotificationFacts } from './notification-facts';
 
@@ -46,7 +46,7 @@ export interface TemplateRun {
 }
 
 /** The typed result of a template, such as a number or a map, or the template's error. */
-export type RenderedValue = { readonly ok: true; readonly value: unknown } | Failure;
+export type RenderedValue = Result<{ value: unknown }>;
 
 /** A rendered template, or an error that starts with its position, such as `template: NAME:LINE:COL: …`. */
-export type Rendered = { readonly ok: true; readonly text: string } | Failure;
+export type Rendered = TextResult;

@@ -1,5 +1,6 @@
 import { splitBySize } from '@tocsin/common/collections';
 import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
+import type { TextMap } from '@tocsin/go/maps';
 import { type Alert, alertFields, type AlertFields, isResolved } from '@tocsin/labels/alert';
 import type { AlertView, AlertWrite, StoredAlert } from './alert-store';
 import { trackReturns } from './recent-firings';
@@ -207,7 +208,7 @@ function estimatedBytes(write: AlertWrite): number {
   return 2 * FIXED_BYTES + generatorURL.length + textLength(labels) + textLength(annotations);
 }
 
-function textLength(texts: Readonly<Record<string, string>>): number {
+function textLength(texts: TextMap): number {
   let length = 0;
   for (const name in texts) length += name.length + texts[name]!.length + PAIR_BYTES;
   return length;

@@ -1,3 +1,4 @@
+import type { Labels } from '@tocsin/labels/label-set';
 import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
 
 /** A matcher as the user wrote it. */
@@ -17,7 +18,7 @@ export interface Silence {
   /** The authenticated user who sent `createdBy`. Absent if Tocsin checked no password. */
   readonly login?: string | undefined;
   readonly comment: string;
-  readonly annotations: Readonly<Record<string, string>>;
+  readonly annotations: Labels;
   /** Who last changed or expired the silence. Absent if no one has, or if the client didn't say. */
   readonly changedBy?: string | undefined;
 }

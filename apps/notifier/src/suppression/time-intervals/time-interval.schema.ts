@@ -1,5 +1,5 @@
 import { custom, type Decoder, list, object, optional, string, withDefault } from '@tocsin/config/decode';
-import type { Failure } from '@tocsin/go/failure';
+import type { Failure, Result } from '@tocsin/go/failure';
 import { parseInteger } from '@tocsin/go/number/parse-number';
 import { quote } from '@tocsin/go/text/quote';
 import { monthNames, weekdayNames } from '@tocsin/go/time/civil';
@@ -12,7 +12,7 @@ export interface NamedInterval {
   readonly elements: readonly TimeInterval[];
 }
 
-type Parsed<T> = { ok: true; value: T } | Failure;
+type Parsed<T> = Result<{ value: T }>;
 
 const failed = (error: string): Failure => ({ ok: false, error });
 

@@ -7,6 +7,7 @@ import {
   type ReceiverTest,
 } from '@tocsin/api/receivers';
 import { extractError, isFailedNotification, isTestNotification, type TimelineEvent } from '@tocsin/api/timeline';
+import type { TextMap } from '@tocsin/go/maps';
 import { useAccess } from '../../access/use-access';
 import { request } from '../../api/request.client';
 import { formatAddress } from '../../browser/address';
@@ -203,7 +204,7 @@ function RecentNotifications({ name }: { name: string }) {
 /** Renders a notification that was delivered or failed. `name` is the receiver whose panel is open. */
 function NotificationRow({ event, name }: { event: TimelineEvent; name: string }) {
   const { at, kind, receiver = name, integration = '', message, detail } = event;
-  const { alertname, ...others } = (detail?.['groupLabels'] ?? {}) as Readonly<Record<string, string>>;
+  const { alertname, ...others } = (detail?.['groupLabels'] ?? {}) as TextMap;
   const subject = isTestNotification(event) ? 'Test' : (alertname ?? Object.values(others).join(', '));
   const method = formatIntegration(integration);
   const way = receiver === name ? method : `${receiver} by ${method}`;

@@ -1,7 +1,7 @@
 import type { Labels } from '@tocsin/api/labels';
 import { omitSchedule, type PostableSilence } from '@tocsin/api/silences';
 import { parseRecurrence } from '@tocsin/common/time/recurrence';
-import type { Failure } from '@tocsin/go/failure';
+import type { Result } from '@tocsin/go/failure';
 import { toSentence } from '../../components/texts';
 import type { Period } from '../../graph/chart-data';
 import { Occurrences } from './occurrences';
@@ -9,8 +9,7 @@ import { getLengthMs, type Repeat, toCron, toScheduleAnnotations } from './repea
 import { type Draft, toPostableSilence, withoutUntilResolved } from './silence-draft';
 
 /** The series that the silence form would save. `error` is a sentence. */
-export type PlannedSeries =
-  { readonly ok: true; readonly first: Period; readonly occurrences: Occurrences; readonly schedule: Labels } | Failure;
+export type PlannedSeries = Result<{ first: Period; occurrences: Occurrences; schedule: Labels }>;
 
 /**
  * Validates the form's schedule, and finds its first occurrence. A new series may begin with one that is under way. An

@@ -1,5 +1,6 @@
 import { type InputError, toInputErrors } from '@tocsin/common/errors/input-errors';
 import { hasEntries } from '@tocsin/common/records';
+import type { Failures, Result } from '@tocsin/go/failure';
 import type { Labels } from '@tocsin/labels/label-set';
 import * as z from 'zod';
 import { timestamp } from '../request-fields.schema';
@@ -68,8 +69,7 @@ export interface RouteTest {
 }
 
 /** The tests in a file for `tocsin test routes` and the configuration file that it names, or the file's errors. */
-export type ParsedRouteTests =
-  { ok: true; config: string | null; tests: readonly RouteTest[] } | { ok: false; errors: readonly InputError[] };
+export type ParsedRouteTests = Result<{ config: string | null; tests: readonly RouteTest[] }, Failures<InputError>>;
 
 /** Parses the content of a file for `tocsin test routes`. */
 export function parseRouteTests(content: unknown): ParsedRouteTests {

@@ -3,6 +3,7 @@ import { ascending } from '@tocsin/common/order';
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { parseWrittenTime } from '@tocsin/common/time/written-time';
+import type { Failures, Result } from '@tocsin/go/failure';
 import { parseMatcher } from '@tocsin/labels/matchers/parse-matchers';
 import * as z from 'zod';
 import { createPlainAlert } from '../../../ingest/own-alert';
@@ -88,7 +89,7 @@ export const scenarioFields = {
 type ScenarioInput = z.output<z.ZodObject<typeof scenarioFields>>;
 
 /** A validated simulation scenario with its defaults filled in, or the validation errors. */
-export type BuiltScenario = { ok: true; scenario: Scenario } | { ok: false; errors: readonly InputError[] };
+export type BuiltScenario = Result<{ scenario: Scenario }, Failures<InputError>>;
 
 /** Fills in defaults and validates times and limits. `defaultStartMs` applies if the input has no `start`. */
 export function buildScenario(input: ScenarioInput, defaultStartMs: number): BuiltScenario {
@@ -161,8 +162,7 @@ export const scenarioFile = z.strictObject({
 });
 
 /** A parsed simulation scenario with its `config` field (null if absent), or the validation errors. */
-export type ParsedScenario =
-  { ok: true; config: string | null; scenario: Scenario } | { ok: false; errors: readonly InputError[] };
+export type ParsedScenario = Result<{ config: string | null; scenario: Scenario }, Failures<InputError>>;
 
 /** Parses the content of a file for `tocsin simulate`, or the body of a request. */
 export function parseScenario(content: unknown, nowMs: number): ParsedScenario {

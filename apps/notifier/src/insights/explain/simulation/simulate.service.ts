@@ -4,7 +4,7 @@ import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { runInSlices } from '@tocsin/common/time/slices';
 import { formatFinding } from '@tocsin/config/yaml-document';
-import type { Failure } from '@tocsin/go/failure';
+import type { Result } from '@tocsin/go/failure';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { decodeConfig } from '../../../config/check-config';
 import { compileConfig } from '../../../config/compile-config';
@@ -14,7 +14,7 @@ import { SimulatedNotifier } from './simulated-notifier.task';
 import type { Scenario, Simulation, SimulationResult } from './simulation';
 
 /** A parsed configuration, or its errors with one line each. */
-export type SimulatedConfig = { ok: true; config: NotifierConfig } | Failure;
+export type SimulatedConfig = Result<{ config: NotifierConfig }>;
 
 /** Runs simulations on the calling thread. A server must use `PreviewClient` instead, which runs them in a worker. */
 @Injectable()

@@ -1,7 +1,7 @@
 import { formatInputErrors, toInputErrors } from '@tocsin/common/errors/input-errors';
 import { isRecord } from '@tocsin/common/json';
 import { describeInvalidTime, parseWrittenTime, resolveTime } from '@tocsin/common/time/written-time';
-import type { Failure } from '@tocsin/go/failure';
+import type { Result } from '@tocsin/go/failure';
 import { RFC3339_NANO } from '@tocsin/go/time/format-time';
 import { type Instant, instantFromMs, ZERO_TIME } from '@tocsin/go/time/instant';
 import { parseTime } from '@tocsin/go/time/parse-time';
@@ -66,7 +66,7 @@ const templateData = goObject({
 });
 
 /** The parsed template data, or its errors with one line each. */
-export type ParsedTemplateData = { ok: true; data: TemplateData } | Failure;
+export type ParsedTemplateData = Result<{ data: TemplateData }>;
 
 /** Parses a file for `template render --template.data`. Source: Alertmanager, `template.Data` and amtool. */
 export function parseTemplateData(json: string): ParsedTemplateData {

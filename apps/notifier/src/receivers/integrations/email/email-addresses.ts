@@ -1,4 +1,4 @@
-import type { Failure } from '@tocsin/go/failure';
+import type { Result } from '@tocsin/go/failure';
 
 /** One mailbox of an address header, such as `Ops <ops@example.org>`. */
 export interface EmailAddress {
@@ -8,7 +8,7 @@ export interface EmailAddress {
 }
 
 /** The result of parsing an address list. On success, it contains at least one address. */
-export type ParsedAddresses = { readonly ok: true; readonly addresses: readonly EmailAddress[] } | Failure;
+export type ParsedAddresses = Result<{ addresses: readonly EmailAddress[] }>;
 
 /**
  * Parses a `To` or `From` header, such as `Ops <ops@example.org>, oncall@example.org`, including comments and groups.

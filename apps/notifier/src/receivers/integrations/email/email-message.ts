@@ -6,6 +6,7 @@ import {
   encodeQuotedPrintable,
 } from '@tocsin/go/encoding/mime-encoding';
 import type { Failure } from '@tocsin/go/failure';
+import type { TextMap } from '@tocsin/go/maps';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { NotificationFacts } from '../../templates/notification-facts';
 import type { Rendering } from '../../templates/rendering';
@@ -111,7 +112,7 @@ function renderParts(config: EmailConfig, rendering: Rendering): (readonly [type
   return config.html === '' ? [text] : [text, ['text/html', html]];
 }
 
-const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'", nbsp: ' ' };
+const ENTITIES: TextMap = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'", nbsp: ' ' };
 
 /** Converts HTML to plain text, with the URL of each link after its label. */
 function htmlToText(html: string): string {

@@ -1,4 +1,5 @@
 import { toCanonicalHeaderName } from '@tocsin/go/encoding/mime-encoding';
+import type { TextMap } from '@tocsin/go/maps';
 import { quote } from '@tocsin/go/text/quote';
 import { NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
 import { type Checks, firstSet, hasEither, isSet, ownOrGlobal } from '../../settings/checks';
@@ -81,7 +82,7 @@ export const email = integrationSettings({
 
 export type EmailConfig = ConfigOf<typeof email>;
 
-function repeatedHeaders(headers: Readonly<Record<string, string>>): Checks {
+function repeatedHeaders(headers: TextMap): Checks {
   const names = Object.keys(headers).map(toCanonicalHeaderName);
   const repeated = new Set(names.filter((name, index) => names.indexOf(name) !== index));
   return [...repeated].map((name) => [true, `duplicate header ${quote(name)} in email config`]);

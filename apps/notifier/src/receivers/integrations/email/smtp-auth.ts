@@ -1,4 +1,4 @@
-import type { Failure } from '@tocsin/go/failure';
+import type { Result, TextResult } from '@tocsin/go/failure';
 import type { FailureReason } from '../../../storage/notifications/delivery';
 import type { EmailConfig } from './email.schema';
 
@@ -45,7 +45,7 @@ export function smtpServer(
 }
 
 /** A password or CRAM-MD5 secret, or the error from reading its file. */
-export type Credential = { readonly ok: true; readonly text: string } | Failure;
+export type Credential = TextResult;
 
 /** The credentials for all supported SMTP authentication mechanisms. An empty `username` skips the login. */
 export interface SmtpCredentials {
@@ -58,9 +58,7 @@ export interface SmtpCredentials {
   readonly token?: string;
 }
 
-export type SmtpLogin =
-  | { readonly ok: true; readonly mechanism: 'CRAM-MD5' | 'PLAIN' | 'LOGIN' | 'XOAUTH2'; readonly secret: string }
-  | Failure;
+export type SmtpLogin = Result<{ mechanism: 'CRAM-MD5' | 'PLAIN' | 'LOGIN' | 'XOAUTH2'; secret: string }>;
 
 /** Parses the authentication mechanisms from an EHLO response. Null if the server doesn't offer `AUTH`. */
 export function parseAuthMechanisms(ehlo: string): readonly string[] | null {

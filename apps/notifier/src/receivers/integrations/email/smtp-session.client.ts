@@ -2,6 +2,7 @@ import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { lookupName } from '@tocsin/common/network/name-lookup.client';
+import type { TextMap } from '@tocsin/go/maps';
 import { quote } from '@tocsin/go/text/quote';
 import { checkAddress, type EgressPolicy, EgressBlockedError, restrictLookup } from '@tocsin/http/client/egress.client';
 import { describeNetworkError } from '@tocsin/http/client/http-result';
@@ -219,7 +220,7 @@ function connectStep({ implicitTls }: SmtpServer): string {
 }
 
 /** Names of the commands in error messages. Source: Alertmanager. */
-const commands: Readonly<Record<string, string>> = {
+const commands: TextMap = {
   STARTTLS: 'send STARTTLS command',
   EHLO: 'send EHLO command',
   HELO: 'send HELO command',

@@ -1,3 +1,4 @@
+import type { TextMap } from '@tocsin/go/maps';
 import type { HttpClient } from '@tocsin/http/client/http-client.client';
 import { type HttpFailure, isSuccess } from '@tocsin/http/client/http-result';
 
@@ -18,7 +19,7 @@ interface SdkRequest {
   readonly port?: number | undefined;
   readonly path: string;
   readonly query?: Readonly<Record<string, string | string[] | null>> | undefined;
-  readonly headers: Readonly<Record<string, string>>;
+  readonly headers: TextMap;
   readonly body?: unknown;
 }
 
@@ -58,7 +59,7 @@ export class SnsHttp {
   }
 }
 
-function lowerCase(headers: Readonly<Record<string, string>>): Record<string, string> {
+function lowerCase(headers: TextMap): Record<string, string> {
   return Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
 }
 

@@ -1,6 +1,7 @@
 import type { SNSClient } from '@aws-sdk/client-sns';
 import { runToCompletion } from '@tocsin/common/time/slices';
 import { describeError } from '@tocsin/common/log/log';
+import type { TextMap } from '@tocsin/go/maps';
 import { HttpClient } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
 import { isSuccess } from '@tocsin/http/client/http-result';
@@ -138,7 +139,7 @@ interface SdkError {
   /** `AuthorizationError`, `Throttling`, … */
   readonly name?: string;
   readonly $metadata?: { readonly httpStatusCode?: number };
-  readonly $response?: { readonly statusCode?: number; readonly headers?: Readonly<Record<string, string>> };
+  readonly $response?: { readonly statusCode?: number; readonly headers?: TextMap };
 }
 
 /** Returns the configured credentials or those of the configured role. Null leaves it to the SDK's default chain. */

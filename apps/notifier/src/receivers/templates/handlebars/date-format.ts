@@ -1,4 +1,5 @@
 import { memoize } from '@tocsin/common/collections';
+import type { TextMap } from '@tocsin/go/maps';
 import { formatTime } from '@tocsin/go/time/format-time';
 import { type Instant, instantFromMs } from '@tocsin/go/time/instant';
 import { fixedZone, loadZone, type Zone } from '@tocsin/go/time/zone';
@@ -59,7 +60,7 @@ export function formatDate(instant: Instant, format: string): string {
 }
 
 /** The named standard formats, as Go time layouts. */
-const STANDARDS: Readonly<Record<string, string>> = {
+const STANDARDS: TextMap = {
   RFC3339: '2006-01-02T15:04:05Z07:00',
   ISO8601: '2006-01-02T15:04:05Z07:00',
   ISO: '2006-01-02T15:04:05Z07:00',
@@ -75,7 +76,7 @@ function isGoLayout(format: string): boolean {
 }
 
 /** Maps Moment and Java format tokens to Go time layouts. */
-const TOKENS: Readonly<Record<string, string>> = {
+const TOKENS: TextMap = {
   YYYY: '2006',
   yyyy: '2006',
   YY: '06',
@@ -125,7 +126,7 @@ const LONG_TOKEN =
   /YYYY|yyyy|YY|yy|MMMM|MMM|MM|DDDD|DD|Do|dddd|ddd|dd|EEEE|EEE|HH|hh|mm|SSS|ss|XXX|ZZ|LTS|LT|L{2,4}|l{2,4}|T/g;
 
 /** Maps `strftime` letters to Go time layouts. */
-const STRFTIME: Readonly<Record<string, string>> = {
+const STRFTIME: TextMap = {
   Y: '2006',
   y: '06',
   B: 'January',

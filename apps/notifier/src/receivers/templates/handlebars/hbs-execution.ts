@@ -1,4 +1,5 @@
 import { findSimilarName } from '@tocsin/common/errors/input-errors';
+import type { ValueMap } from '@tocsin/go/maps';
 import Handlebars from 'handlebars';
 import { type Helper, OPTIONS } from './hbs-helpers';
 import { hasName, isEmpty, MAX_LENGTH, toText } from './hbs-values';
@@ -107,7 +108,7 @@ const RESULT_LENGTHS: Readonly<Record<string, (values: readonly unknown[]) => nu
 
 /** The last argument of every function that Handlebars calls. */
 interface CallOptions {
-  readonly hash: Readonly<Record<string, unknown>>;
+  readonly hash: ValueMap;
   readonly loc: SourceLocation;
   /** Render the content of a block and what follows `else`. Undefined if it is not a block. */
   fn?(context: unknown, options?: object): string;

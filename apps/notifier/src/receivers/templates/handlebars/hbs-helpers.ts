@@ -1,3 +1,4 @@
+import type { ValueMap } from '@tocsin/go/maps';
 import { markdownText, slackText, teamsText } from '../field-rules';
 import { httpUrl } from '../links';
 import { formatInZone } from './date-format';
@@ -8,7 +9,7 @@ import { DATE_FORMAT, HbsDuration, HbsTime, isEmpty, toNumber, listPairs, toLimi
  */
 export type Helper = (this: Options, ...values: readonly unknown[]) => unknown;
 
-type Options = Readonly<Record<string, unknown>>;
+type Options = ValueMap;
 /** The named arguments that helpers accept. Only `date` uses them. */
 export const OPTIONS: readonly string[] = ['format', 'zone'];
 

@@ -1,4 +1,5 @@
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import type { ValueMap } from '@tocsin/go/maps';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';
 import type { Labels } from '@tocsin/labels/label-set';
@@ -73,7 +74,7 @@ export function toText(value: unknown): string {
   if (value instanceof HbsTime || value instanceof HbsDuration) return value.toString();
   if (Array.isArray(value)) return value.map(toText).join(', ');
   if (HAS_ALL_NAMES in value) return listPairs(value).map(toText).join(', ');
-  const { name, value: own, title } = value as Readonly<Record<string, unknown>>;
+  const { name, value: own, title } = value as ValueMap;
   if (typeof title === 'string') return title;
   return typeof name === 'string' && typeof own === 'string' ? `${name}=${own}` : JSON.stringify(value);
 }
