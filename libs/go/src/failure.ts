@@ -15,3 +15,8 @@ export type TextResult = Result<{ text: string }>;
 
 /** The result of an operation that can fail in an expected way. `Fields` are the read-only fields of a success. */
 export type Result<Fields, Failed = Failure> = Readonly<{ ok: true } & Fields> | Failed;
+
+/** Returns the failure with this reason. */
+export function toFailure(error: string): Failure {
+  return { ok: false, error };
+}

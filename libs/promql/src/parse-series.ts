@@ -1,4 +1,4 @@
-import type { Failure, Result } from '@tocsin/go/failure';
+import { type Failure, type Result, toFailure } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import { readNumber } from './literals';
@@ -31,7 +31,7 @@ export function parseSeries(text: string, limit = Infinity): ParsedSeries {
   const metric = parseMetric(written);
   if (!metric.ok) return metric;
   const rest = trimmed.slice(written.length);
-  if (!/^(?:\s|$)/.test(rest)) return { ok: false, error: `expected a blank between the series and ${quote(rest)}` };
+  if (!/^(?:\s|$)/.test(rest)) return toFailure(`expected a blank between the series and ${quote(rest)}`);
   const sequence = parseValues(rest, limit);
   return sequence.ok ? { ok: true, labels: metric.labels, values: sequence.values } : sequence;
 }
@@ -48,7 +48,7 @@ export function parseMetric(text: string): ParsedMetric {
   const parsed = parseMetricSelector(text);
   if (!parsed.ok) return parsed;
   const other = parsed.matchers.find(({ operator }) => operator !== '=');
-  if (other !== undefined) return { ok: false, error: `unexpected ${quote(other.operator)} in labels, expected "="` };
+  if (other !== undefined) return toFailure(`unexpected ${quote(other.operator)} in labels, expected "="`);
   const pairs = parsed.matchers.flatMap(({ name, value }) => (value === '' ? [] : [[name, value] as const]));
   return { ok: true, labels: createLabels(pairs) };
 }
@@ -71,7 +71,7 @@ function parseValues(text: string, limit: number): ParsedValues {
     const parsed = parseItem(item);
     if (parsed === null) {
       const expected = 'a number, _ or stale, repeated as in 1x3, 1+2x3 or _x3';
-      return { ok: false, error: `invalid value ${quote(item)}: expected ${expected}` };
+      return toFailure(`invalid value ${quote(item)}: expected ${expected}`);
     }
     let { value } = parsed;
     for (let at = 0; at < parsed.count && values.length < limit; at++) {

@@ -17,6 +17,7 @@ import { formatRuleFinding, extractRuleTexts } from '@tocsin/evaluator/rules/par
 import { readRuleFile } from '@tocsin/evaluator/rules/read-rule-file';
 import { readRuleText, type RuleText } from '@tocsin/evaluator/rules/rule-texts.loader';
 import { findUnknownSeries } from '@tocsin/evaluator/rules/unknown-series.service';
+import { toFailure } from '@tocsin/go/failure';
 import type { LabelNameMode } from '@tocsin/labels/label-set';
 import { HTTP_OPTIONS } from '../client/call-api';
 import type { Console, RunCommand } from '../command-line/command';
@@ -107,7 +108,7 @@ async function readStandardInput(): Promise<RuleText> {
   try {
     return { ok: true, text: await readInput(STANDARD_INPUT) };
   } catch (error) {
-    return { ok: false, error: describeError(error) };
+    return toFailure(describeError(error));
   }
 }
 

@@ -1,4 +1,4 @@
-import type { Result } from '@tocsin/go/failure';
+import { type Result, toFailure } from '@tocsin/go/failure';
 import type { Labels } from '@tocsin/labels/label-set';
 import { Expansion, NO_QUERY_RESULTS } from './expansion';
 import {
@@ -61,6 +61,6 @@ export function parseAlertSource(text: string): Result<{ template: RuleTemplate 
   // Other failures may be due to the labels that the made-up alert lacks.
   const { failure } = source;
   return failure !== null && /can't evaluate field|error calling query/.test(failure)
-    ? { ok: false, error: failure }
+    ? toFailure(failure)
     : { ok: true, template };
 }

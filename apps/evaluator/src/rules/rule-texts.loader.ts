@@ -6,7 +6,7 @@ import { expandBraces, hasWildcard } from '@tocsin/config/file-pattern';
 import { globFilesDeep } from '@tocsin/config/file-pattern.loader';
 import { hideUrlSecrets } from '@tocsin/config/secret';
 import { readTextFile } from '@tocsin/config/text-file.loader';
-import type { Failures, Result, TextResult } from '@tocsin/go/failure';
+import { type Failures, type Result, type TextResult, toFailure } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
@@ -26,13 +26,13 @@ export async function readRuleTexts(
     try {
       for (const file of await expandRulePattern(pattern)) files.add(file);
     } catch (error) {
-      texts.set(pattern, { ok: false, error: describeError(error) });
+      texts.set(pattern, toFailure(describeError(error)));
     }
   }
   for (const file of files) {
     const name = toDisplayName(file, texts);
     const read = await readRuleText(file, http);
-    texts.set(name, read.ok ? read : { ok: false, error: `${name}: ${read.error}` });
+    texts.set(name, read.ok ? read : toFailure(`${name}: ${read.error}`));
   }
   return texts;
 }
@@ -83,7 +83,7 @@ export async function readRuleText(file: string, http: HttpClientOptions): Promi
     const text = await (isRuleUrl(file) ? fetchText(file, http) : readTextFile(file));
     return { ok: true, text: text.replace(/%\{([^{}\n]+)\}/g, (all, name: string) => http.environment[name] ?? all) };
   } catch (error) {
-    return { ok: false, error: isRuleUrl(file) ? describeError(error) : describeFileError(error) };
+    return toFailure(isRuleUrl(file) ? describeError(error) : describeFileError(error));
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Log } from '@tocsin/common/log/log';
 import { formatFindings } from '@tocsin/config/yaml-document';
-import type { Result } from '@tocsin/go/failure';
+import { type Result, toFailure } from '@tocsin/go/failure';
 import { type IntegrationRegistry } from '../receivers/configured.integration';
 import { type ConfigOptions, loadConfig } from './config.loader';
 import type { NotifierConfig } from './notifier-config';
@@ -18,7 +18,7 @@ export abstract class ConfigSource {
 /** Reads the configuration from disk, and logs its warnings. */
 export async function loadConfigFile(file: string, options: ConfigOptions, log: Log): Promise<LoadResult> {
   const loaded = await loadConfig(file, { ...options, ignoresConflicts: true });
-  if (!loaded.ok) return { ok: false, error: formatFindings(file, loaded.findings) };
+  if (!loaded.ok) return toFailure(formatFindings(file, loaded.findings));
   for (const { file: own = file, line, column, message } of loaded.warnings) {
     log.warn('Configuration has warnings', { file: own, line, column, finding: message });
   }

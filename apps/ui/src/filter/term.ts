@@ -1,7 +1,7 @@
 import type { Alert } from '@tocsin/api/live-events';
 import { joinNonEmpty } from '@tocsin/common/text';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import type { Result } from '@tocsin/go/failure';
+import { type Result, toFailure } from '@tocsin/go/failure';
 import type { Labels } from '@tocsin/labels/label-set';
 import { createMatcher, type Matcher, formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
@@ -60,20 +60,20 @@ export function parseTerms(text: string): ParsedTerms {
     if (!duration.ok) return duration;
     return { ok: true, terms: [{ kind: 'age', isOver: age[1] === '>', ms: duration.ms, text: age[2] ?? '' }] };
   }
-  if (/^[\w.@"]+\s*==/.test(typed)) return { ok: false, error: 'expected = instead of ==' };
+  if (/^[\w.@"]+\s*==/.test(typed)) return toFailure('expected = instead of ==');
   if (!looksLikeMatcher(typed)) return { ok: true, terms: [{ kind: 'text', text: typed }] };
   const parsed = parseMatchers(/^@\w+$/.test(typed) ? `${typed}!=""` : withCommas(typed), 'fallback');
   if (!parsed.ok) return parsed;
   const unknown = parsed.matchers.find(({ name }) => name.startsWith('@') && !Object.hasOwn(alertFields, name));
   if (unknown !== undefined) {
     const available = [...Object.keys(alertFields), '@age'].join(', ');
-    return { ok: false, error: `unknown field ${unknown.name}; available: ${available}` };
+    return toFailure(`unknown field ${unknown.name}; available: ${available}`);
   }
   for (const { name, value, matches, op } of parsed.matchers) {
     const values = Object.hasOwn(fieldValues, name) ? (fieldValues[name] ?? []) : null;
     if (values === null || values.some((one) => matches(one) !== op.startsWith('!'))) continue;
     const available = joinNonEmpty(values, ', ');
-    return { ok: false, error: `${name} cannot be ${JSON.stringify(value)}; available: ${available}` };
+    return toFailure(`${name} cannot be ${JSON.stringify(value)}; available: ${available}`);
   }
   return { ok: true, terms: parsed.matchers.map((matcher) => ({ kind: 'matcher', matcher })) };
 }

@@ -1,4 +1,4 @@
-import type { Failure } from '@tocsin/go/failure';
+import { type Failure, toFailure } from '@tocsin/go/failure';
 import { describeError } from '../log/log';
 import { type Backoff, getBackoffMs } from '../time/backoff';
 import type { Clock, Timer } from '../time/clock';
@@ -22,7 +22,7 @@ export class ConfigReloader<Result extends { readonly ok: boolean }> {
    * read the files before they changed.
    */
   reload(): Promise<Result | Failure> {
-    if (this.isStopped) return Promise.resolve({ ok: false, error: 'not reloaded: shutting down' });
+    if (this.isStopped) return Promise.resolve(toFailure('not reloaded: shutting down'));
     if (this.running === null) return this.start();
     const ended = this.running.catch(() => undefined);
     this.next ??= ended.then(() => {
@@ -57,7 +57,7 @@ export class ConfigReloader<Result extends { readonly ok: boolean }> {
   }
 
   private async reloadOrRepeat(earlierFailures: number): Promise<Result | Failure> {
-    const result = await this.reload().catch((error: unknown) => ({ ok: false as const, error: describeError(error) }));
+    const result = await this.reload().catch((error: unknown) => toFailure(describeError(error)));
     if (!result.ok) this.repeatLater(earlierFailures + 1);
     return result;
   }

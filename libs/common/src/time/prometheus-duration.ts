@@ -1,4 +1,4 @@
-import type { Result } from '@tocsin/go/failure';
+import { type Result, toFailure } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from './units';
 
@@ -26,9 +26,9 @@ const MAX_MS = 9_223_372_036_854;
  * Prometheus's `model.ParseDuration`.
  */
 export function parsePrometheusDuration(text: string): ParsedPrometheusDuration {
-  if (text === '') return { ok: false, error: 'empty duration string' };
+  if (text === '') return toFailure('empty duration string');
   if (text === '0') return { ok: true, ms: 0 };
-  const invalid = { ok: false, error: `not a valid duration string: ${quote(text)}` } as const;
+  const invalid = toFailure(`not a valid duration string: ${quote(text)}`);
   let totalMs = 0;
   let lastUnit = -1;
   for (let rest = text; rest !== '';) {
@@ -36,11 +36,11 @@ export function parsePrometheusDuration(text: string): ParsedPrometheusDuration 
     if (term === undefined || !isUint64(digits)) return invalid;
     const at = units.findIndex((unit) => unit.name === name);
     const unit = units[at];
-    if (unit === undefined) return { ok: false, error: `unknown unit ${quote(name)} in duration ${quote(text)}` };
+    if (unit === undefined) return toFailure(`unknown unit ${quote(name)} in duration ${quote(text)}`);
     if (at <= lastUnit) return invalid;
     lastUnit = at;
     totalMs += Number(digits) * unit.ms;
-    if (totalMs > MAX_MS) return { ok: false, error: 'duration out of range' };
+    if (totalMs > MAX_MS) return toFailure('duration out of range');
     rest = rest.slice(term.length);
   }
   return { ok: true, ms: totalMs };

@@ -1,4 +1,4 @@
-import type { Result, TextResult } from '@tocsin/go/failure';
+import { type Result, type TextResult, toFailure } from '@tocsin/go/failure';
 import { type Instant, instantFromMs } from '@tocsin/go/time/instant';
 import { floatToInt64 } from '@tocsin/go/time/duration';
 import { formatFloat } from '@tocsin/go/number/format-float';
@@ -61,14 +61,11 @@ export type InstantResult = Result<{ instant: Instant }>;
  * Converts seconds since 1970 to an instant, rounded towards 1970 to whole ms. Source: prometheus/common `FloatToTime`.
  */
 export function instantFromSeconds(seconds: number): InstantResult {
-  if (!Number.isFinite(seconds)) return { ok: false, error: 'value is NaN or Inf' };
+  if (!Number.isFinite(seconds)) return toFailure('value is NaN or Inf');
   const ns = seconds * 1e9;
   if (Math.abs(ns) > 2 ** 63) {
     const value = formatFloat(seconds);
-    return {
-      ok: false,
-      error: `${value} cannot be represented as a nanoseconds timestamp since it overflows int64`,
-    };
+    return toFailure(`${value} cannot be represented as a nanoseconds timestamp since it overflows int64`);
   }
   return { ok: true, instant: instantFromMs(Number(floatToInt64(ns) / 1_000_000n)) };
 }

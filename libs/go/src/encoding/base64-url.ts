@@ -1,3 +1,4 @@
+import { toFailure } from '../failure';
 import { fromBytes, toBytes } from '../text/strings';
 import type { DecodedText } from '../net/url';
 
@@ -14,7 +15,7 @@ export function encodeBase64Url(text: string): string {
 export function decodeBase64Url(text: string): DecodedText {
   const bytes = toBytes(text);
   const errorAt = errorPosition(bytes);
-  if (errorAt !== null) return { ok: false, error: `illegal base64 data at input byte ${errorAt}` };
+  if (errorAt !== null) return toFailure(`illegal base64 data at input byte ${errorAt}`);
   return { ok: true, text: fromBytes(Buffer.from(text, 'base64url')) };
 }
 

@@ -1,4 +1,4 @@
-import type { TextResult } from '../failure';
+import { type TextResult, toFailure } from '../failure';
 import type { TextMap } from '../maps';
 import { quote } from '../text/quote';
 import { fromBytes, toBytes, toWellFormed } from '../text/strings';
@@ -94,7 +94,7 @@ export function queryUnescape(text: string): DecodedText {
   const invalid = /%(?![0-9a-fA-F]{2})/.exec(text);
   if (invalid !== null) {
     const shown = fromBytes(toBytes(text.slice(invalid.index, invalid.index + 4)).subarray(0, 3));
-    return { ok: false, error: `invalid URL escape ${quote(shown)}` };
+    return toFailure(`invalid URL escape ${quote(shown)}`);
   }
   const bytes = spaced.split(/%([0-9a-fA-F]{2})/).flatMap((part, place) => {
     return place % 2 === 1 ? Number.parseInt(part, 16) : [...toBytes(part)];

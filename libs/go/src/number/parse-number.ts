@@ -1,4 +1,4 @@
-import type { Result } from '../failure';
+import { type Result, toFailure } from '../failure';
 import { quote } from '../text/quote';
 
 /** A parsed number, or Go's error text. */
@@ -39,7 +39,7 @@ export function parseIntegerLiteral(text: string): bigint | null {
 }
 
 function failed(caller: string, text: string, reason: string): ParsedNumberResult {
-  return { ok: false, error: `strconv.${caller}: parsing ${quote(text)}: ${reason}` };
+  return toFailure(`strconv.${caller}: parsing ${quote(text)}: ${reason}`);
 }
 
 function special(text: string): number | null {

@@ -1,5 +1,5 @@
 import { RE2JS, RE2JSException, RE2JSSyntaxException } from 're2js';
-import type { Result, TextResult } from '../failure';
+import { type Result, type TextResult, toFailure } from '../failure';
 import { canBackquote, quote } from './quote';
 
 /** The result of compiling a regular expression in Go's RE2 syntax, or the reason why it is invalid. */
@@ -32,7 +32,7 @@ export function compileWith<Regex>(pattern: string, compile: (pattern: string) =
   } catch (error) {
     if (!(error instanceof RE2JSException)) throw error;
     const hasTwins = error instanceof RE2JSSyntaxException && error.getDescription() === TWIN_GROUPS;
-    return hasTwins ? compileWith(nameGroupsOnce(pattern), compile) : { ok: false, error: describe(error, pattern) };
+    return hasTwins ? compileWith(nameGroupsOnce(pattern), compile) : toFailure(describe(error, pattern));
   }
 }
 
@@ -80,7 +80,7 @@ export function replaceAllString(
   const compiled = compileRegex(pattern);
   if (!compiled.ok) {
     const shown = canBackquote(pattern) ? `\`${pattern}\`` : quote(pattern);
-    return { ok: false, error: `regexp: Compile(${shown}): ${compiled.error}` };
+    return toFailure(`regexp: Compile(${shown}): ${compiled.error}`);
   }
   const matcher = compiled.regex.matcher(text);
   const parsed = parseReplacement(replacement, compiled.regex);

@@ -1,4 +1,4 @@
-import type { Result } from '../failure';
+import { type Result, toFailure } from '../failure';
 import { quoteTime } from '../text/quote';
 
 /** Go's duration constants, in nanoseconds. */
@@ -87,7 +87,7 @@ const unitsNs: ReadonlyMap<string, bigint> = new Map([
  * Source: Go's `time.ParseDuration`.
  */
 export function parseDuration(text: string): DurationRead {
-  const invalid = { ok: false, error: `time: invalid duration ${quoteTime(text)}` } as const;
+  const invalid = toFailure(`time: invalid duration ${quoteTime(text)}`);
   const isNegative = text.startsWith('-');
   const unsigned = text.replace(/^[-+]/, '');
   if (unsigned === '0') return { ok: true, ns: 0n };
@@ -96,10 +96,10 @@ export function parseDuration(text: string): DurationRead {
   for (let rest = unsigned; rest !== '';) {
     const [term = '', whole = '', fraction = '', unit = ''] = /^([0-9]*)(?:\.([0-9]*))?([^0-9.]*)/.exec(rest) ?? [];
     if (whole + fraction === '' || whole.replace(/^0+/, '').length > 19) return invalid;
-    if (unit === '') return { ok: false, error: `time: missing unit in duration ${quoteTime(text)}` };
+    if (unit === '') return toFailure(`time: missing unit in duration ${quoteTime(text)}`);
     const unitNs = unitsNs.get(unit);
     if (unitNs === undefined) {
-      return { ok: false, error: `time: unknown unit ${quoteTime(unit)} in duration ${quoteTime(text)}` };
+      return toFailure(`time: unknown unit ${quoteTime(unit)} in duration ${quoteTime(text)}`);
     }
     total += BigInt(whole) * unitNs + fractionNs(fraction, unitNs);
     if (total > 2n ** 63n) return invalid;

@@ -1,4 +1,4 @@
-import type { Result } from '../failure';
+import { type Result, toFailure } from '../failure';
 import { quoteTime } from '../text/quote';
 import { daysInMonth, isLeapYear, monthNames, weekdayNames } from './civil';
 import { isFraction, splitLayout } from './format-time';
@@ -30,11 +30,11 @@ export function parseTime(layout: string, text: string): ParsedTime {
 
 function cannotParse(text: string, layout: string, at: string, element: string): ParsedTime {
   const what = `parsing time ${quoteTime(text)} as ${quoteTime(layout)}`;
-  return { ok: false, error: `${what}: cannot parse ${quoteTime(at)} as ${quoteTime(element)}` };
+  return toFailure(`${what}: cannot parse ${quoteTime(at)} as ${quoteTime(element)}`);
 }
 
 function createParseError(text: string, why: string): ParsedTime {
-  return { ok: false, error: `parsing time ${quoteTime(text)}: ${why}` };
+  return toFailure(`parsing time ${quoteTime(text)}: ${why}`);
 }
 
 /** Skips the layout's literal text `prefix` at the start of `text`. A run of spaces matches a run of any length. */

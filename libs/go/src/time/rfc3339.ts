@@ -1,4 +1,4 @@
-import type { Result } from '../failure';
+import { type Result, toFailure } from '../failure';
 import { daysFromCivil, daysInMonth } from './civil';
 import { parseTime } from './parse-time';
 
@@ -57,7 +57,7 @@ export function parseRfc3339(text: string): ParsedTimestamp {
 /** Returns the error of the last format that go-openapi tries, which is a date without a time. */
 function invalidTime(text: string): ParsedTimestamp {
   const read = parseTime('2006-01-02', text);
-  return { ok: false, error: read.ok ? 'invalid time' : read.error };
+  return toFailure(read.ok ? 'invalid time' : read.error);
 }
 
 /** Formats epoch ms as `2006-01-02T15:04:05.000Z07:00`, the format of API responses. */

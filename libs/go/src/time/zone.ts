@@ -1,4 +1,4 @@
-import type { Result } from '../failure';
+import { type Result, toFailure } from '../failure';
 
 /** Offset and abbreviation of a time zone at an instant. */
 export interface ZoneOffset {
@@ -32,11 +32,11 @@ export type LoadedZone = Result<{ zone: Zone }>;
 export function loadZone(name: string): LoadedZone {
   if (name === '' || name === 'UTC') return { ok: true, zone: UTC };
   if (name === 'Local') return { ok: true, zone: LOCAL };
-  if (name.includes('..') || /^[/\\]/.test(name)) return { ok: false, error: 'time: invalid location name' };
+  if (name.includes('..') || /^[/\\]/.test(name)) return toFailure('time: invalid location name');
   const known = loaded.get(name);
   if (known !== undefined) return { ok: true, zone: known };
   const zone = ianaZone(name);
-  if (zone === null) return { ok: false, error: `unknown time zone ${name}` };
+  if (zone === null) return toFailure(`unknown time zone ${name}`);
   if (loaded.size < maxLoaded) loaded.set(name, zone);
   return { ok: true, zone };
 }

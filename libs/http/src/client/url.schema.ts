@@ -1,6 +1,6 @@
 import { custom, type Decoder, string } from '@tocsin/config/decode';
 import { VARIABLE_NOT_REPLACED } from '@tocsin/config/variables';
-import type { Result } from '@tocsin/go/failure';
+import { type Result, toFailure } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { describeNumericHost } from './http-result';
 
@@ -10,14 +10,14 @@ export type CheckedUrl = Result<{ url: string }>;
 export function checkHttpUrl(text: string): CheckedUrl {
   const [, scheme = '', authority = ''] = /^(?:([a-zA-Z][a-zA-Z0-9+.-]*):)?(?:\/\/([^/?#]*))?/.exec(text) ?? [];
   if (scheme.toLowerCase() !== 'http' && scheme.toLowerCase() !== 'https') {
-    return { ok: false, error: `unsupported scheme ${quote(scheme.toLowerCase())} for URL${hintFor(text)}` };
+    return toFailure(`unsupported scheme ${quote(scheme.toLowerCase())} for URL${hintFor(text)}`);
   }
-  if (authority.replace(/^.*@/, '') === '') return { ok: false, error: 'missing host for URL' };
+  if (authority.replace(/^.*@/, '') === '') return toFailure('missing host for URL');
   const escape = badEscape(text, authority);
-  if (escape !== null) return { ok: false, error: `invalid URL escape ${quote(escape)}` };
+  if (escape !== null) return toFailure(`invalid URL escape ${quote(escape)}`);
   if (URL.canParse(text)) return { ok: true, url: text };
   // The message does not contain the URL, because it may contain credentials.
-  return { ok: false, error: `cannot parse URL: ${describeNumericHost(text) ?? 'invalid host or port'}` };
+  return toFailure(`cannot parse URL: ${describeNumericHost(text) ?? 'invalid host or port'}`);
 }
 
 function hintFor(text: string): string {

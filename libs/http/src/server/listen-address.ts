@@ -1,4 +1,4 @@
-import type { Result } from '@tocsin/go/failure';
+import { type Result, toFailure } from '@tocsin/go/failure';
 
 /** Where a server listens: on a TCP address, or on a socket from systemd. */
 export type ListenAddress = TcpAddress | InheritedSocket;
@@ -23,10 +23,9 @@ export type ParsedListenAddress = Result<{ address: TcpAddress }>;
 export function parseListenAddress(text: string): ParsedListenAddress {
   const [, bracketed, plain, portText = ''] = /^(?:\[([^\]]*)\]|([^:[\]]*)):(\d+)$/.exec(text) ?? [];
   const port = Number(portText);
-  if (text.startsWith('vsock://'))
-    return { ok: false, error: `listen address ${JSON.stringify(text)}: vsock is not supported` };
+  if (text.startsWith('vsock://')) return toFailure(`listen address ${JSON.stringify(text)}: vsock is not supported`);
   if (portText === '' || port > 65_535) {
-    return { ok: false, error: `listen address ${JSON.stringify(text)}: expected host:port or :port` };
+    return toFailure(`listen address ${JSON.stringify(text)}: expected host:port or :port`);
   }
   return { ok: true, address: { host: bracketed || plain || undefined, port } };
 }
@@ -77,10 +76,7 @@ export function parseExternalUrl(options: {
   port: number;
 }): ParsedExternalUrl {
   const text = options.externalUrl || `${options.isSecure ? 'https' : 'http'}://${options.hostname}:${options.port}/`;
-  const invalid = (reason: string): ParsedExternalUrl => ({
-    ok: false,
-    error: `failed to determine external URL: ${reason}`,
-  });
+  const invalid = (reason: string): ParsedExternalUrl => toFailure(`failed to determine external URL: ${reason}`);
   if (/^["']|["']$/.test(text)) return invalid('URL must not begin or end with quotes');
   if (!URL.canParse(text))
     return invalid(

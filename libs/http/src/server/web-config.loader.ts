@@ -9,7 +9,7 @@ import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFileSync } from '@tocsin/config/text-file.loader';
 import { formatFindings, type YamlFinding } from '@tocsin/config/yaml-document';
-import type { Failure } from '@tocsin/go/failure';
+import { type Failure, toFailure } from '@tocsin/go/failure';
 import { secureVersions, readFilesSignature } from '../client/tls-options.client';
 import { WEB_CONFIG_INVALID } from './http.errors';
 import type { ClientAuth, PemSource, ServerTlsConfig, WebConfig } from './web-config';
@@ -73,15 +73,13 @@ export class WebConfigFile {
   }
 
   private readFiles(): LoadedWebConfig {
-    const failed = (...findings: readonly YamlFinding[]): Result<never> => ({
-      ok: false,
-      error: formatFindings(this.path, findings),
-    });
+    const failed = (...findings: readonly YamlFinding[]): Result<never> =>
+      toFailure(formatFindings(this.path, findings));
     let text: string;
     try {
       text = readTextFileSync(this.path);
     } catch (error) {
-      const failure: Result<never> = { ok: false, error: `${this.path}: ${describeFileError(error)}` };
+      const failure: Result<never> = toFailure(`${this.path}: ${describeFileError(error)}`);
       return { config: failure, tls: failure };
     }
     const parsed = parseYaml(text);

@@ -1,4 +1,4 @@
-import type { Result } from '@tocsin/go/failure';
+import { type Result, toFailure } from '@tocsin/go/failure';
 import { type CreatedMatcher, createMatcher, goSpace, type Matcher, type MatcherSource, type MatchOp } from './matcher';
 
 export type ParsedList = Result<{ matchers: Matcher[] }>;
@@ -21,12 +21,12 @@ export function parseClassicMatchers(text: string, source?: MatcherSource): Pars
 /** Parses one matcher in the classic grammar. Source: Alertmanager `pkg/labels.ParseMatcher`. */
 export function parseClassicMatcher(text: string, source?: MatcherSource): CreatedMatcher {
   const parts = head.exec(text);
-  if (parts === null) return { ok: false, error: `bad matcher format: ${text}` };
+  if (parts === null) return toFailure(`bad matcher format: ${text}`);
   const [whole, name = '', op = ''] = parts;
   const raw = trim(text.slice(whole.length), asciiSpace);
-  if (!raw.isWellFormed()) return { ok: false, error: `matcher value not valid UTF-8: ${raw}` };
+  if (!raw.isWellFormed()) return toFailure(`matcher value not valid UTF-8: ${raw}`);
   const value = unescapeValue(raw);
-  if (value === null) return { ok: false, error: `matcher value contains unescaped double quote: ${raw}` };
+  if (value === null) return toFailure(`matcher value contains unescaped double quote: ${raw}`);
   return createMatcher(name, op as MatchOp, value, source);
 }
 

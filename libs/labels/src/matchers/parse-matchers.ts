@@ -1,4 +1,4 @@
-import type { Result } from '@tocsin/go/failure';
+import { type Result, toFailure } from '@tocsin/go/failure';
 import { parseClassicMatcher, parseClassicMatchers, type ParsedList } from './classic-parser';
 import { compareMatchers, type Matcher, type MatcherSource, formatMatcher } from './matcher';
 import { parseUtf8Matchers } from './utf8-parser';
@@ -31,7 +31,7 @@ export function parseMatchers(text: string, mode: MatcherMode, source?: MatcherS
 export function parseMatcher(text: string, mode: MatcherMode, source?: MatcherSource): ParsedMatcher {
   if (mode === 'classic') return parseClassicMatcher(text, source);
   if (text.startsWith('{') || text.endsWith('}')) {
-    return { ok: false, error: `unexpected open or close brace: ${text}` };
+    return toFailure(`unexpected open or close brace: ${text}`);
   }
   const utf8 = exactlyOne(parseUtf8Matchers(text, source));
   if (mode === 'utf8') return single(utf8);
@@ -57,7 +57,7 @@ function sameMatchers(a: readonly Matcher[], b: readonly Matcher[]): boolean {
 function exactlyOne(parsed: ParsedList): ParsedList {
   if (!parsed.ok || parsed.matchers.length === 1) return parsed;
   const found = parsed.matchers.length;
-  return { ok: false, error: found === 0 ? 'no matchers' : `expected 1 matcher, found ${found}` };
+  return toFailure(found === 0 ? 'no matchers' : `expected 1 matcher, found ${found}`);
 }
 
 function single(parsed: ParsedMatchers): ParsedMatcher {

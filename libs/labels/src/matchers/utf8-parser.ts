@@ -1,3 +1,4 @@
+import { toFailure } from '@tocsin/go/failure';
 import { unquote } from '@tocsin/go/text/quote';
 import type { ParsedList } from './classic-parser';
 import { createMatcher, goSpace, type Matcher, type MatcherSource, type MatchOp, reservedChar } from './matcher';
@@ -10,7 +11,7 @@ export function parseUtf8Matchers(text: string, source?: MatcherSource): ParsedL
   try {
     return { ok: true, matchers: new Parser(scan(text), source).parse() };
   } catch (error) {
-    if (error instanceof MatcherSyntaxError) return { ok: false, error: error.message };
+    if (error instanceof MatcherSyntaxError) return toFailure(error.message);
     throw error;
   }
 }

@@ -1,7 +1,7 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import type { Clock } from '@tocsin/common/time/clock';
 import { stepThroughTime } from '@tocsin/common/time/progress';
-import type { Result } from '@tocsin/go/failure';
+import { type Result, toFailure } from '@tocsin/go/failure';
 import { NO_EXTRAS, type QueryExtras } from '../../datasource/datasource';
 import type { DatasourceServers } from '../../datasource/datasource-servers.client';
 import { RangeDatasource } from './range-datasource.client';
@@ -61,7 +61,7 @@ export class SeriesHistory {
     const query = `count(last_over_time(${selector}[${windowMs / 1_000}s]))`;
     for (const endMs of stepThroughTime(span.fromMs + windowMs, span.toMs + windowMs, windowMs)) {
       const result = await source.query(query, endMs, this.signal, extras);
-      if (result.kind === 'failed') return { ok: false, error: result.reason };
+      if (result.kind === 'failed') return toFailure(result.reason);
       if (result.samples.length > 0) return { ok: true, atMs: endMs };
     }
     return { ok: true, atMs: Infinity };

@@ -5,7 +5,7 @@ import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { ascending } from '@tocsin/common/order';
 import { isBadPattern } from '@tocsin/config/file-pattern';
 import { globFiles } from '@tocsin/config/file-pattern.loader';
-import type { Failure } from '@tocsin/go/failure';
+import { type Failure, toFailure } from '@tocsin/go/failure';
 import type { LoadedRules } from '../../rules/parse-rule-files';
 import { RuleFiles, type RuleLoadOptions } from '../../rules/rule-files.loader';
 import type { RuleGroup } from '../../rules/rule-group';
@@ -28,20 +28,20 @@ export async function loadRuleTests(path: string): Promise<LoadedRuleTests> {
   try {
     text = await readFile(path, 'utf8');
   } catch (error) {
-    return { ok: false, error: `open ${path}: ${describeFileError(error)}` };
+    return toFailure(`open ${path}: ${describeFileError(error)}`);
   }
   const parsed = parseRuleTests(text);
   if (!parsed.ok) {
     const lines = parsed.findings.map(({ line, column, message }) => `  line ${line}:${column}: ${message}`);
-    return { ok: false, error: ['yaml: unmarshal errors:', ...lines].join('\n') };
+    return toFailure(['yaml: unmarshal errors:', ...lines].join('\n'));
   }
   const { file } = parsed;
   const repeated = file.groupOrder.find((name, at) => file.groupOrder.indexOf(name) < at);
-  if (repeated !== undefined) return { ok: false, error: `group name repeated in evaluation order: ${repeated}` };
+  if (repeated !== undefined) return toFailure(`group name repeated in evaluation order: ${repeated}`);
   const patterns = file.ruleFiles.map((pattern) => {
     return pattern === '' || isAbsolute(pattern) ? pattern : join(dirname(path), pattern);
   });
-  if (patterns.some(isBadPattern)) return { ok: false, error: 'syntax error in pattern' };
+  if (patterns.some(isBadPattern)) return toFailure('syntax error in pattern');
   const found = await Promise.all(patterns.map(globFiles));
   const unmatched = patterns.filter((_, at) => found[at]?.length === 0);
   return { ok: true, file, ruleFiles: unique(found.flat()), unmatched };

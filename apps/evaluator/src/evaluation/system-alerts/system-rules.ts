@@ -1,4 +1,4 @@
-import type { Result } from '@tocsin/go/failure';
+import { type Result, toFailure } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { describeRestartAlert } from '@tocsin/state/instance/member-report';
 import { createTemplates } from '../../rules/compile-rules';
@@ -101,7 +101,7 @@ export function parseSystemAlerts(text: string): ChosenAlerts {
     return { ok: true, names: SYSTEM_ALERT_NAMES.filter((name) => SYSTEM_ALERTS[name].isDefault) };
   const wanted = text.split(',').map((name) => name.trim());
   const unknown = wanted.find((name) => !SYSTEM_ALERT_NAMES.some((known) => known === name));
-  if (unknown !== undefined) return { ok: false, error: `unknown alert ${quote(unknown)}` };
+  if (unknown !== undefined) return toFailure(`unknown alert ${quote(unknown)}`);
   return { ok: true, names: SYSTEM_ALERT_NAMES.filter((name) => wanted.includes(name)) };
 }
 

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { describeError } from '@tocsin/common/log/log';
-import type { Failure } from '@tocsin/go/failure';
+import { type Failure, toFailure } from '@tocsin/go/failure';
 import type { IntegrationRegistry } from '../../receivers/configured.integration';
 import { ConfigSource } from '../config-source.service';
 import type { NotifierConfig } from '../notifier-config';
@@ -30,7 +30,7 @@ export class PrepareConfigService {
       const applyAccessFile = this.access.file?.prepareReload();
       return { ...loaded, applyAccessFile, integrations: await this.source.buildIntegrations(loaded.config) };
     } catch (error) {
-      return { ok: false, error: describeError(error) };
+      return toFailure(describeError(error));
     }
   }
 }

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { formatInputErrors } from '@tocsin/common/errors/input-errors';
 import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { serveTasks } from '@tocsin/common/worker/serve.processor';
-import type { Result } from '@tocsin/go/failure';
+import { type Result, toFailure } from '@tocsin/go/failure';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { NotificationFacts } from '../../receivers/templates/notification-facts';
 import { buildTemplates, type TemplateFile, withHandlebars } from '../../receivers/templates/open-templates.loader';
@@ -53,13 +53,13 @@ serveTasks(tasks);
 
 async function simulate({ request, nowMs, running, matcherMode, build }: SimulationTask): Promise<SimulationResponse> {
   const parsed = parseScenario(JSON.parse(request), nowMs);
-  if (!parsed.ok) return { ok: false, error: formatInputErrors(parsed.errors) };
+  if (!parsed.ok) return toFailure(formatInputErrors(parsed.errors));
   const service = new SimulateService(matcherMode, build);
   const read = await service.prepareConfig(parsed.config ?? running);
   if (!read.ok) return read;
   const result = await service.simulateWithin(MAX_WORK, read.config, parsed.scenario);
   if (result.kind === 'done') return { ok: true, json: JSON.stringify(toSimulationJson(result.simulation)) };
-  return { ok: false, error: 'too many flushes: use a shorter duration or fewer alerts' };
+  return toFailure('too many flushes: use a shorter duration or fewer alerts');
 }
 
 /** Caches the last preview's templates, because users tend to try several previews with the same configuration. */

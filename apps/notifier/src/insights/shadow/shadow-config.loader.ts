@@ -1,4 +1,5 @@
 import { HIDDEN } from '@tocsin/config/secret';
+import { toFailure } from '@tocsin/go/failure';
 import type { ConfigSource, LoadResult } from '../../config/config-source.service';
 import { type ConfigOptions, readConfig } from '../../config/config.loader';
 import type { NotifierConfig } from '../../config/notifier-config';
@@ -66,7 +67,7 @@ export class ShadowConfigSource implements ConfigSource {
     if (loaded.ok) return { ok: true, config: { ...loaded.config, lint: [] } };
     // An error is logged and stored, and may quote a webhook URL, which Alertmanager 0.25 doesn't hide.
     const reasons = loaded.findings.map(({ message }) => message.replace(/\b\w+:\/\/\S+/g, HIDDEN));
-    return { ok: false, error: `Tocsin rejects Alertmanager's configuration: ${reasons.join('; ')}` };
+    return toFailure(`Tocsin rejects Alertmanager's configuration: ${reasons.join('; ')}`);
   }
 
   private createStandIn(receiver: string, configured: IntegrationConfig): Integration {

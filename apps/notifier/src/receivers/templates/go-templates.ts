@@ -11,6 +11,7 @@ import {
   type TemplateSetOptions,
 } from '@tocsin/go-template/template-set';
 import { FunctionFailure, type Value } from '@tocsin/go-template/value';
+import { toFailure } from '@tocsin/go/failure';
 import { instantFromMs } from '@tocsin/go/time/instant';
 import { LOCAL } from '@tocsin/go/time/zone';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
@@ -76,13 +77,13 @@ export class GoTemplates implements Templates {
   }
 
   private render(compiled: CompileResult, data: Value, routeLabel: RouteLabelLookup, budget?: Budget): Rendered {
-    if (!compiled.ok) return { ok: false, error: compiled.error.message };
+    if (!compiled.ok) return toFailure(compiled.error.message);
     // A route label can itself be a template, so this method is reentrant and must restore the previous lookup.
     const previous = this.routeLabel;
     this.routeLabel = routeLabel;
     try {
       const executed = compiled.template.execute(data, budget);
-      return executed.ok ? executed : { ok: false, error: executed.error.message };
+      return executed.ok ? executed : toFailure(executed.error.message);
     } finally {
       this.routeLabel = previous;
     }
@@ -119,7 +120,7 @@ export const NO_HANDLEBARS: Templates = {
   of: () => ({ text: () => NOT_LOADED, html: () => NOT_LOADED }),
   once: () => ({ text: () => NOT_LOADED, html: () => NOT_LOADED }),
 };
-const NOT_LOADED = { ok: false, error: 'handlebars: not loaded' } as const;
+const NOT_LOADED = toFailure('handlebars: not loaded');
 
 let builtIn: TemplateLibrary | undefined;
 

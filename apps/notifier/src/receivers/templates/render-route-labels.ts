@@ -1,3 +1,4 @@
+import { toFailure } from '@tocsin/go/failure';
 import { type Labels, createLabels, labelValue } from '@tocsin/labels/label-set';
 import type { NotificationFacts } from './notification-facts';
 import type { Rendered, Templates } from './templates';
@@ -21,7 +22,7 @@ export function renderRouteLabels(labels: Labels, facts: NotificationFacts, temp
     const previous = finished.get(name);
     if (previous !== undefined) return previous;
     if (inProgress.includes(name)) {
-      return { ok: false, error: `route label cycle detected: ${[...inProgress, name].join(' -> ')}` };
+      return toFailure(`route label cycle detected: ${[...inProgress, name].join(' -> ')}`);
     }
     inProgress.push(name);
     const result = templates.of(facts, render).text(source);

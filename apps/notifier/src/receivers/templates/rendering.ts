@@ -1,5 +1,5 @@
 import { describeError } from '@tocsin/common/log/log';
-import type { Failure } from '@tocsin/go/failure';
+import { type Failure, toFailure } from '@tocsin/go/failure';
 import { escapeHtml } from '@tocsin/go/text/escape';
 import { buildFallbackMessage, type FallbackMessage } from './fallback-message';
 import type { NotificationFacts } from './notification-facts';
@@ -41,7 +41,7 @@ export function renderMessage<T>(
     try {
       return { ok: true, message: make(new Rendering(facts, fallback, run)), fallbackReason };
     } catch (error) {
-      return { ok: false, error: describeError(error) };
+      return toFailure(describeError(error));
     }
   };
   const fallBack = (reason: string): RenderResult<T> => makeWith(buildFallbackMessage(facts, reason), reason);
@@ -56,7 +56,7 @@ function runOrFailing(templates: Templates, facts: NotificationFacts): TemplateR
   try {
     return templates.of(facts);
   } catch (error) {
-    const fail = (): Rendered => ({ ok: false, error: `cannot create the template data: ${describeError(error)}` });
+    const fail = (): Rendered => toFailure(`cannot create the template data: ${describeError(error)}`);
     return { text: fail, html: fail };
   }
 }

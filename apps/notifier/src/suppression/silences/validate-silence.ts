@@ -1,4 +1,5 @@
 import { sumBy } from '@tocsin/common/collections';
+import { toFailure } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { GO_ZERO_TIME_MS } from '@tocsin/go/time/rfc3339';
 import { isValidLabelName, type LabelNameMode } from '@tocsin/labels/label-set';
@@ -39,15 +40,15 @@ function validateMatcherSets(sets: Silence['matcherSets'], labelNames: LabelName
 
 /** Validates a matcher. `findsEmpty` is whether it matches '' without anchors, and is false for negative matchers. */
 function checkMatcher({ name, op, value }: SilenceMatcher, labelNames: LabelNameMode): CheckedPattern {
-  if (!isValidLabelName(name, labelNames)) return { ok: false, error: `invalid label name ${quote(name)}` };
+  if (!isValidLabelName(name, labelNames)) return toFailure(`invalid label name ${quote(name)}`);
   if (op === '=' || op === '!=') {
-    if (!value.isWellFormed()) return { ok: false, error: `invalid label value ${quote(value)}` };
+    if (!value.isWellFormed()) return toFailure(`invalid label value ${quote(value)}`);
     return { ok: true, findsEmpty: op === '=' && value === '' };
   }
   const checked = checkPattern(value);
   // Alertmanager accepts patterns that are invalid between anchors (`\Qa`). Such a silence would match nothing.
   const anchored = checked.ok && value.includes('\\Q') ? compileLabelRegex(value, 'query') : checked;
-  if (!anchored.ok) return { ok: false, error: `invalid regular expression ${quote(value)}: ${anchored.error}` };
+  if (!anchored.ok) return toFailure(`invalid regular expression ${quote(value)}: ${anchored.error}`);
   return { ok: true, findsEmpty: op === '=~' && checked.ok && checked.findsEmpty };
 }
 

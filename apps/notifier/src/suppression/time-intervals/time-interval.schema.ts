@@ -1,5 +1,5 @@
 import { custom, type Decoder, list, object, optional, string, withDefault } from '@tocsin/config/decode';
-import type { Failure, Result } from '@tocsin/go/failure';
+import { type Result, toFailure } from '@tocsin/go/failure';
 import { parseInteger } from '@tocsin/go/number/parse-number';
 import { quote } from '@tocsin/go/text/quote';
 import { monthNames, weekdayNames } from '@tocsin/go/time/civil';
@@ -14,14 +14,12 @@ export interface NamedInterval {
 
 type Parsed<T> = Result<{ value: T }>;
 
-const failed = (error: string): Failure => ({ ok: false, error });
-
 const clockTime = /^(?:([01][0-9]|2[0-3]):([0-5][0-9])|24:00)$/;
 
 function parseClock(text: string): Parsed<number> {
   const [, hours = '24', minutes = '00'] = clockTime.exec(text) ?? [];
   if (!clockTime.test(text))
-    return failed(`couldn't parse timestamp ${text}, invalid format: write HH:MM, such as 09:00`);
+    return toFailure(`couldn't parse timestamp ${text}, invalid format: write HH:MM, such as 09:00`);
   return { ok: true, value: Number(hours) * 60 + Number(minutes) };
 }
 
@@ -45,13 +43,13 @@ const MONTHS = monthNames.map((name) => name.toLowerCase());
 
 function parseWeekday(text: string): Parsed<number> {
   const value = WEEKDAYS.indexOf(text);
-  return value >= 0 ? { ok: true, value } : failed(`${text} is not a valid weekday: write monday, or monday:friday`);
+  return value >= 0 ? { ok: true, value } : toFailure(`${text} is not a valid weekday: write monday, or monday:friday`);
 }
 
 function parseMonth(text: string): Parsed<number> {
   const at = MONTHS.indexOf(text);
   const parsed: Parsed<number> = at >= 0 ? { ok: true, value: at + 1 } : parseInteger(text);
-  return parsed.ok ? parsed : failed(`${text} is not a valid month`);
+  return parsed.ok ? parsed : toFailure(`${text} is not a valid month`);
 }
 
 /** Reads `a` or `a:b`, ignoring case. `problem` checks the parsed range. */

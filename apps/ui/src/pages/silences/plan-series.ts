@@ -1,7 +1,7 @@
 import type { Labels } from '@tocsin/api/labels';
 import { omitSchedule, type PostableSilence } from '@tocsin/api/silences';
 import { parseRecurrence } from '@tocsin/common/time/recurrence';
-import type { Result } from '@tocsin/go/failure';
+import { type Result, toFailure } from '@tocsin/go/failure';
 import { toSentence } from '../../components/texts';
 import type { Period } from '../../graph/chart-data';
 import { Occurrences } from './occurrences';
@@ -25,20 +25,20 @@ export function planSeries(
     const error = repeat.kind === 'cron' ? 'Expected a duration such as 2h or 1d.' : 'Enter two different times.';
     return { ok: false, error };
   }
-  if (repeat.kind === 'weekly' && repeat.weekdays.length === 0) return { ok: false, error: 'Select at least one day.' };
+  if (repeat.kind === 'weekly' && repeat.weekdays.length === 0) return toFailure('Select at least one day.');
   const isUnchanged = pending !== undefined && hasSameTimes(pending.repeat, repeat);
   // The stored spelling stays, so that `tocsin silence apply` sees no change to the schedule.
   const schedule = toScheduleAnnotations(isUnchanged ? { ...repeat, kind: 'cron', cron: pending.repeat.cron } : repeat);
   const parsed = parseRecurrence(schedule);
-  if (!parsed.ok) return { ok: false, error: toSentence(parsed.error) };
+  if (!parsed.ok) return toFailure(toSentence(parsed.error));
   const { recurrence } = parsed;
   const scheduledMs = recurrence.findFirstStartMs(id === null ? lengthMs : 0, nowMs);
   const startMs = isUnchanged ? pending.startMs : scheduledMs;
   if (startMs === null || startMs > recurrence.untilMs) {
-    return { ok: false, error: 'No occurrence begins before the last date.' };
+    return toFailure('No occurrence begins before the last date.');
   }
   const overlap = recurrence.checkLength(lengthMs, Math.max(startMs, nowMs));
-  if (overlap !== null) return { ok: false, error: toSentence(overlap) };
+  if (overlap !== null) return toFailure(toSentence(overlap));
   const first = { startMs, endMs: startMs + lengthMs };
   return { ok: true, first, occurrences: new Occurrences(first, recurrence), schedule };
 }

@@ -13,6 +13,7 @@ import {
 } from '@tocsin/api/silences';
 import { filterEntries } from '@tocsin/common/records';
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { toFailure } from '@tocsin/go/failure';
 import type { Labels } from '@tocsin/labels/label-set';
 import { matcherFromApi, matcherToApi, type PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
 import {
@@ -94,9 +95,9 @@ type CheckedRows =
 export function checkRows(rows: readonly MatcherRow[]): CheckedRows {
   const checked = rows.map((row) => {
     const { name, op, value } = matcherFromRow(row);
-    if (name === '') return { ok: false, error: 'Label is required.' } as const;
+    if (name === '') return toFailure('Label is required.');
     if (hasValueList(row.condition) && row.values.length === 0) {
-      return { ok: false, error: 'Value is required.' } as const;
+      return toFailure('Value is required.');
     }
     return createMatcher(name, op, value, 'silence');
   });

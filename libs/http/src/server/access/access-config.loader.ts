@@ -6,7 +6,7 @@ import { parseYaml } from '@tocsin/config/parse-yaml';
 import { Secret } from '@tocsin/config/secret';
 import { readTextFileSync } from '@tocsin/config/text-file.loader';
 import { formatFindings, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
-import type { Failure } from '@tocsin/go/failure';
+import { type Failure, toFailure } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import type { AccessConfig } from './access-config';
 import { accessConfig } from './access-config.schema';
@@ -43,7 +43,7 @@ export function loadAccessConfig(file: string, use: AccessFileUse): AccessLoadRe
   try {
     text = readTextFileSync(file);
   } catch (error) {
-    return { ok: false, error: `${file}: ${describeFileError(error)}` };
+    return toFailure(`${file}: ${describeFileError(error)}`);
   }
   return parseAccessConfig(text, file, use);
 }
@@ -51,9 +51,9 @@ export function loadAccessConfig(file: string, use: AccessFileUse): AccessLoadRe
 /** Checks the text of an access file, like `loadAccessConfig`. */
 export function parseAccessConfig(text: string, file: string, use: AccessFileUse): AccessLoadResult {
   const parsed = parseYaml(text);
-  if (!parsed.ok) return { ok: false, error: formatFindings(file, parsed.findings) };
+  if (!parsed.ok) return toFailure(formatFindings(file, parsed.findings));
   const decoded = decodeDocument(parsed.document, accessConfig);
-  if (!decoded.ok) return { ok: false, error: formatFindings(file, decoded.findings) };
+  if (!decoded.ok) return toFailure(formatFindings(file, decoded.findings));
   const config = decoded.value;
   const findings: Findings = { document: parsed.document, errors: [], warnings: [] };
   const proxies = readProxies(config, findings);
@@ -62,7 +62,7 @@ export function parseAccessConfig(text: string, file: string, use: AccessFileUse
     const message = 'openid needs --web.external-url, to which the provider sends people back';
     findings.errors.push(parsed.document.finding(['openid'], message));
   }
-  if (findings.errors.length > 0) return { ok: false, error: formatFindings(file, findings.errors) };
+  if (findings.errors.length > 0) return toFailure(formatFindings(file, findings.errors));
   return { ok: true, config, proxies, clientSecret, warnings: findings.warnings };
 }
 

@@ -4,7 +4,7 @@ import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { runInSlices } from '@tocsin/common/time/slices';
 import { formatFinding } from '@tocsin/config/yaml-document';
-import type { Result } from '@tocsin/go/failure';
+import { type Result, toFailure } from '@tocsin/go/failure';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { decodeConfig } from '../../../config/check-config';
 import { compileConfig } from '../../../config/compile-config';
@@ -33,7 +33,7 @@ export class SimulateService {
   async prepareConfig(text: string): Promise<SimulatedConfig> {
     const read = await runInSlices(decodeConfig(text, this.matcherMode));
     if (read.ok) return { ok: true, config: compileConfig(read.file, text) };
-    return { ok: false, error: joinErrorLines(read.findings.map((finding) => formatFinding('config', finding))) };
+    return toFailure(joinErrorLines(read.findings.map((finding) => formatFinding('config', finding))));
   }
 
   simulate(config: NotifierConfig, scenario: Scenario): Promise<Simulation> {

@@ -1,7 +1,7 @@
 import { formatInputErrors, toInputErrors } from '@tocsin/common/errors/input-errors';
 import { isRecord } from '@tocsin/common/json';
 import { describeInvalidTime, parseWrittenTime, resolveTime } from '@tocsin/common/time/written-time';
-import type { Result } from '@tocsin/go/failure';
+import { type Result, toFailure } from '@tocsin/go/failure';
 import { RFC3339_NANO } from '@tocsin/go/time/format-time';
 import { type Instant, instantFromMs, ZERO_TIME } from '@tocsin/go/time/instant';
 import { parseTime } from '@tocsin/go/time/parse-time';
@@ -74,10 +74,10 @@ export function parseTemplateData(json: string): ParsedTemplateData {
   try {
     value = JSON.parse(json);
   } catch (error) {
-    return { ok: false, error: `not JSON: ${(error as Error).message}` };
+    return toFailure(`not JSON: ${(error as Error).message}`);
   }
   const parsed = templateData.safeParse(value);
-  if (!parsed.success) return { ok: false, error: formatInputErrors(toInputErrors(parsed.error)) };
+  if (!parsed.success) return toFailure(formatInputErrors(toInputErrors(parsed.error)));
   const { notification_reason: reason, externalURL: externalUrl, ...rest } = parsed.data;
   return { ok: true, data: { ...rest, reason, externalUrl } };
 }

@@ -1,4 +1,4 @@
-import type { Result } from '@tocsin/go/failure';
+import { type Result, toFailure } from '@tocsin/go/failure';
 
 /** One mailbox of an address header, such as `Ops <ops@example.org>`. */
 export interface EmailAddress {
@@ -25,7 +25,7 @@ export function parseAddresses(text: string): ParsedAddresses {
 /** Parses an RFC 5322 `address-list` strictly. Ignores empty list elements, like Go's `mail.ParseAddressList`. */
 export function parseStrictAddressList(text: string): ParsedAddresses {
   const tokens = tokenize(text);
-  if (tokens === null) return { ok: false, error: `mail: invalid address list: ${JSON.stringify(text)}` };
+  if (tokens === null) return toFailure(`mail: invalid address list: ${JSON.stringify(text)}`);
   return parseTokens(tokens);
 }
 
@@ -66,9 +66,9 @@ function splitElements(tokens: readonly Token[]): Token[][] {
 function parseTokens(tokens: readonly Token[]): ParsedAddresses {
   try {
     const addresses = readList(new Reader(tokens), false);
-    return addresses.length > 0 ? { ok: true, addresses } : { ok: false, error: 'mail: no address' };
+    return addresses.length > 0 ? { ok: true, addresses } : toFailure('mail: no address');
   } catch (error) {
-    if (error instanceof AddressError) return { ok: false, error: `mail: ${error.message}` };
+    if (error instanceof AddressError) return toFailure(`mail: ${error.message}`);
     throw error;
   }
 }

@@ -5,7 +5,7 @@ import {
   isPlainHeaderValue,
   encodeQuotedPrintable,
 } from '@tocsin/go/encoding/mime-encoding';
-import type { Failure } from '@tocsin/go/failure';
+import { type Failure, toFailure } from '@tocsin/go/failure';
 import type { TextMap } from '@tocsin/go/maps';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { NotificationFacts } from '../../templates/notification-facts';
@@ -55,13 +55,13 @@ export function buildEmail(config: EmailConfig, rendering: Rendering, origin: Em
   const sender = rendering.required(config.from, "'from'");
   const recipients = rendering.required(config.to, "'to'");
   const from = parseAddresses(sender);
-  if (!from.ok) return { ok: false, error: `parse 'from' addresses: ${from.error}` };
+  if (!from.ok) return toFailure(`parse 'from' addresses: ${from.error}`);
   const [only, ...others] = listAddresses(from);
   if (only === undefined || others.length > 0) {
-    return { ok: false, error: `must be exactly one 'from' address (got: ${others.length + 1})` };
+    return toFailure(`must be exactly one 'from' address (got: ${others.length + 1})`);
   }
   const to = parseAddresses(recipients);
-  if (!to.ok) return { ok: false, error: `parse 'to' addresses: ${to.error}` };
+  if (!to.ok) return toFailure(`parse 'to' addresses: ${to.error}`);
 
   const configured = {
     From: config.from,

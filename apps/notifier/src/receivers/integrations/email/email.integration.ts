@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { toFailure } from '@tocsin/go/failure';
 import { EgressBlockedError } from '@tocsin/http/client/egress.client';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { redact } from '@tocsin/http/client/redact';
@@ -85,7 +86,7 @@ export class EmailSender implements Sender {
   private async credentials(from: string): Promise<SmtpCredentials> {
     const { authUsername: username, authIdentity: identity } = this.config;
     // An unreadable secret matters only if the server offers the mechanism that needs it, so the error is deferred.
-    const unreadable = (error: NotSent): Credential => ({ ok: false, error: error.message });
+    const unreadable = (error: NotSent): Credential => toFailure(error.message);
     const read = (text: string): Credential => ({ ok: true, text });
     const password = await loadSetting(this.config, 'authPassword').then(read, unreadable);
     const secret = await loadSetting(this.config, 'authSecret', 'keep').then(read, unreadable);

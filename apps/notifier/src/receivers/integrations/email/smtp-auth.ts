@@ -1,4 +1,4 @@
-import type { Result, TextResult } from '@tocsin/go/failure';
+import { type Result, type TextResult, toFailure } from '@tocsin/go/failure';
 import type { FailureReason } from '../../../storage/notifications/delivery';
 import type { EmailConfig } from './email.schema';
 
@@ -70,7 +70,7 @@ export function parseAuthMechanisms(ehlo: string): readonly string[] | null {
 export function chooseLogin(offered: readonly string[], credentials: SmtpCredentials): SmtpLogin {
   if (credentials.token !== undefined) {
     if (offered.includes('XOAUTH2')) return { ok: true, mechanism: 'XOAUTH2', secret: credentials.token };
-    return { ok: false, error: `oauth2 needs XOAUTH2, but the server offers ${offered.join(', ')}` };
+    return toFailure(`oauth2 needs XOAUTH2, but the server offers ${offered.join(', ')}`);
   }
   const problems: string[] = [];
   for (const mechanism of offered) {
@@ -83,7 +83,7 @@ export function chooseLogin(offered: readonly string[], credentials: SmtpCredent
     if (credential.ok && credential.text !== '') return { ok: true, mechanism, secret: credential.text };
     problems.push(credential.ok ? `missing ${what} for ${mechanism} auth mechanism` : credential.error);
   }
-  return { ok: false, error: problems.join('; ') };
+  return toFailure(problems.join('; '));
 }
 
 /** Builds the base64 initial response for XOAUTH2 if there is a token, and otherwise for PLAIN (RFC 4616). */

@@ -1,4 +1,5 @@
 import { memoize } from '@tocsin/common/collections';
+import { toFailure } from '@tocsin/go/failure';
 import Handlebars from 'handlebars';
 import { toNotificationFacts } from '../examples';
 import type { TemplateData } from '../go-template-data';
@@ -121,9 +122,9 @@ export class HbsTemplates implements Templates {
     try {
       const text = run(data);
       if (text.length <= MAX_LENGTH) return { ok: true, text };
-      return { ok: false, error: `handlebars: exceeded ${MAX_LENGTH} characters` };
+      return toFailure(`handlebars: exceeded ${MAX_LENGTH} characters`);
     } catch (error) {
-      return { ok: false, error: hbsErrorText(error, '', source, HELPER_NAMES) };
+      return toFailure(hbsErrorText(error, '', source, HELPER_NAMES));
     }
   }
 
