@@ -302,6 +302,16 @@ export function withDefault<T, U>(of: Decoder<T>, value: U): Decoder<T | U> {
   return { ...of, absent: () => value };
 }
 
+/** Returns a decoder for a list that is empty if its key is missing. */
+export function listOrEmpty<T>(of: Decoder<T>): Decoder<T[]> {
+  return withDefault(list(of), []);
+}
+
+/** Returns a decoder for a map that is empty if its key is missing. */
+export function mapOrEmpty<T>(of: Decoder<T>): Decoder<Record<string, T>> {
+  return withDefault(map(of), {});
+}
+
 /** Marks a field as a Tocsin extension that Alertmanager would reject. */
 export function tocsinOnly<T>(of: Decoder<T>): Decoder<T> {
   return { ...of, isTocsinOnly: true };

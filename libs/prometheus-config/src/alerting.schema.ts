@@ -1,4 +1,13 @@
-import { custom, type Decoder, duration, list, object, orEmpty, string, withDefault } from '@tocsin/config/decode';
+import {
+  custom,
+  type Decoder,
+  duration,
+  listOrEmpty,
+  object,
+  orEmpty,
+  string,
+  withDefault,
+} from '@tocsin/config/decode';
 import type { YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import type { LabelNameMode } from '@tocsin/labels/label-set';
@@ -29,7 +38,7 @@ export interface AlertingConfig {
 export function alertingSection(mode: LabelNameMode): Decoder<AlertingConfig> {
   const section = object({
     alert_relabel_configs: relabelConfigs(mode),
-    alertmanagers: withDefault(list(alertmanager(mode)), []),
+    alertmanagers: listOrEmpty(alertmanager(mode)),
   });
   return custom(orEmpty(section), ({ alert_relabel_configs: alertRelabelConfigs, alertmanagers }) => ({
     alertRelabelConfigs,

@@ -1,14 +1,14 @@
 import {
   any,
+  copyShape,
   custom,
   DecodeContext,
   type Decoded,
   type Decoder,
   duration,
-  list,
+  listOrEmpty,
   object,
   orEmpty,
-  copyShape,
   string,
   withDefault,
 } from '@tocsin/config/decode';
@@ -89,7 +89,7 @@ function filePatterns(kind: string): Decoder<readonly string[]> {
   const pattern = custom(string, (path, report) =>
     isRuleFilePattern(path) ? path : report(`invalid ${kind} file path ${quote(path)}`),
   );
-  return withDefault(list(pattern), []);
+  return listOrEmpty(pattern);
 }
 
 /** The sections of `prometheus.yml` that the evaluator uses, and those for scraping if this process scrapes. */

@@ -1,5 +1,5 @@
 import { didYouMean } from '@tocsin/common/errors/input-errors';
-import { type DecodeContext, getFieldDecoders, list, object, withDefault } from '@tocsin/config/decode';
+import { type DecodeContext, getFieldDecoders, listOrEmpty, object } from '@tocsin/config/decode';
 import { HIDDEN } from '@tocsin/config/secret';
 import { getSourceText, type YamlDocument, type YamlFinding, type YamlLocation } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
@@ -189,7 +189,7 @@ function* checkIntervals(document: YamlDocument, routes: readonly YamlLocation[]
   }
 }
 
-const sections = object({ global: globalConfig, receivers: withDefault(list(receiver), []) });
+const sections = object({ global: globalConfig, receivers: listOrEmpty(receiver) });
 
 /**
  * Finds integrations that lack required settings even after inheriting from `global`. Integrations that failed to

@@ -1,5 +1,5 @@
 import { hasEntries } from '@tocsin/common/records';
-import { type Decoder, map, object, copyShape, string, tocsinOnly, withDefault } from '@tocsin/config/decode';
+import { copyShape, type Decoder, mapOrEmpty, object, string, tocsinOnly, withDefault } from '@tocsin/config/decode';
 import type { ValueMap } from '@tocsin/go/maps';
 import { quote } from '@tocsin/go/text/quote';
 import type { ConfigView } from '@tocsin/http/client/http-config-view';
@@ -36,7 +36,7 @@ const receiverName: Decoder<string> = {
 
 const fields = object({
   name: receiverName,
-  labels: withDefault(map(string), {}),
+  labels: mapOrEmpty(string),
   template_language: tocsinOnly(withDefault(templateLanguage, null)),
   ...Object.fromEntries(
     integrationKinds.map((kind) => {

@@ -4,6 +4,7 @@ import {
   type Decoder,
   duration,
   list,
+  listOrEmpty,
   map,
   object,
   optional,
@@ -60,11 +61,11 @@ export function createRouteDecoder(options: MatcherOptions): Decoder<RouteFields
     group_interval: optional(notZero(duration, 'group_interval')),
     repeat_interval: optional(notZero(duration, 'repeat_interval')),
     resolved_wait: tocsinOnly(optional(duration)),
-    mute_time_intervals: withDefault(list(string), []),
-    active_time_intervals: withDefault(list(string), []),
+    mute_time_intervals: listOrEmpty(string),
+    active_time_intervals: listOrEmpty(string),
     on_muted: tocsinOnly(optional(onMuted)),
     continue: withDefault(bool, false),
-    routes: withDefault(list(child), []),
+    routes: listOrEmpty(child),
   });
   const route = custom(fields, (raw): RouteFields => ({
     receiver: raw.receiver,

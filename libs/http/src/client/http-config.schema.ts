@@ -5,8 +5,8 @@ import {
   custom,
   type Decoded,
   type Decoder,
-  list,
-  map,
+  listOrEmpty,
+  mapOrEmpty,
   object,
   optional,
   secret,
@@ -30,8 +30,8 @@ import { NO_SECRET_MANAGER, type ValidationRules, hasSeveral, tlsConfig, listVio
 import { checkHttpUrl } from './url.schema';
 
 const text = withDefault(string, '');
-const texts = withDefault(list(text), []);
-const secrets = withDefault(list(secret), []);
+const texts = listOrEmpty(text);
+const secrets = listOrEmpty(secret);
 
 const basicAuth = object({
   username: text,
@@ -56,7 +56,7 @@ const proxyFields = {
   proxy_url: proxyUrl,
   no_proxy: text,
   proxy_from_environment: withDefault(bool, false),
-  proxy_connect_header: withDefault(map(secrets), {}),
+  proxy_connect_header: mapOrEmpty(secrets),
 };
 
 /** The fields for the JWT bearer grant. They are ignored with any other `grant_type`. */
@@ -68,7 +68,7 @@ const signedGrantFields = {
   signature_algorithm: text,
   iss: text,
   audience: text,
-  claims: withDefault(map(any), {}),
+  claims: mapOrEmpty(any),
 };
 
 const oauth2 = object({
@@ -80,7 +80,7 @@ const oauth2 = object({
   ...signedGrantFields,
   scopes: texts,
   token_url: text,
-  endpoint_params: withDefault(map(text), {}),
+  endpoint_params: mapOrEmpty(text),
   tls_config: tlsConfig,
   ...proxyFields,
 });
@@ -92,7 +92,7 @@ const header = withDefault(object({ values: texts, secrets, files: texts }), {
 });
 
 /** Additional headers by name. */
-export const httpHeaders = withDefault(map(header), {});
+export const httpHeaders = mapOrEmpty(header);
 
 const fields = object({
   basic_auth: optional(basicAuth),

@@ -3,6 +3,7 @@ import {
   type Decoded,
   type Decoder,
   list,
+  listOrEmpty,
   object,
   optional,
   string,
@@ -49,7 +50,7 @@ export function relabelConfigs(mode: LabelNameMode): Decoder<RelabelConfig[]> {
     const problem = findProblem(raw, mode);
     return problem === null ? toConfig(raw, mode) : report(problem.message, [problem.field]);
   });
-  return withDefault(list(config), []);
+  return listOrEmpty(config);
 }
 
 interface Problem {

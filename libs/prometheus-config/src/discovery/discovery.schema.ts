@@ -5,6 +5,7 @@ import {
   duration,
   int,
   list,
+  listOrEmpty,
   map,
   object,
   string,
@@ -33,7 +34,7 @@ export const labelSet = custom(map(string), (labels, report) => {
 });
 
 const targetGroup: Decoder<TargetGroup> = custom(
-  object({ targets: withDefault(list(string), []), labels: withDefault(labelSet, {}) }),
+  object({ targets: listOrEmpty(string), labels: withDefault(labelSet, {}) }),
   ({ targets, labels }) => ({ targets: targets.map((address) => ({ [ADDRESS]: address })), labels }),
 );
 
@@ -48,7 +49,7 @@ export const targetGroups = list({
 
 /** Source: Prometheus `file.SDConfig`. */
 export const fileDiscovery: Decoder<FileDiscovery> = custom(
-  object({ files: withDefault(list(string), []), refresh_interval: withDefault(duration, 300_000) }),
+  object({ files: listOrEmpty(string), refresh_interval: withDefault(duration, 300_000) }),
   ({ files, refresh_interval: refreshIntervalMs }, report) => {
     if (files.length === 0) return report('file service discovery config must contain at least one path name');
     files.forEach((name, at) => {
@@ -65,7 +66,7 @@ const TARGET_FILE = /^[^*]*(\*[^/]*)?\.(json|yml|yaml|JSON|YML|YAML)$/;
 /** Source: Prometheus `dns.SDConfig`. */
 export const dnsDiscovery: Decoder<DnsDiscovery> = custom(
   object({
-    names: withDefault(list(string), []),
+    names: listOrEmpty(string),
     refresh_interval: withDefault(duration, 30_000),
     type: withDefault(string, 'SRV'),
     port: withDefault(int, 0),
@@ -100,9 +101,9 @@ export const httpDiscovery: Decoder<HttpDiscovery> = custom(
 /** The mechanisms that are supported. */
 export const discoveryFields = {
   static_configs: withDefault(targetGroups, []),
-  file_sd_configs: withDefault(list(fileDiscovery), []),
-  http_sd_configs: withDefault(list(httpDiscovery), []),
-  dns_sd_configs: withDefault(list(dnsDiscovery), []),
+  file_sd_configs: listOrEmpty(fileDiscovery),
+  http_sd_configs: listOrEmpty(httpDiscovery),
+  dns_sd_configs: listOrEmpty(dnsDiscovery),
 };
 
 /** Returns all sources of targets in a scrape or Alertmanager configuration: static, file, HTTP, and DNS. */

@@ -2,9 +2,8 @@ import { type FSWatcher, statSync, watch } from 'node:fs';
 import { dirname } from 'node:path';
 import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { type Log, createFailureLog, type FailureLog } from '@tocsin/common/log/log';
-import { decodeDocument } from '@tocsin/config/decode';
+import { decodeYaml } from '@tocsin/config/decode-yaml';
 import { globFiles } from '@tocsin/config/file-pattern.loader';
-import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import { formatFindings } from '@tocsin/config/yaml-document';
 import { targetGroups } from './discovery.schema';
@@ -112,8 +111,7 @@ async function readTargetFile(file: string): Promise<readonly TargetGroup[]> {
   } catch (error) {
     throw new Error(`${file}: ${describeFileError(error)}`);
   }
-  const parsed = parseYaml(text);
-  const decoded = parsed.ok ? decodeDocument(parsed.document, targetGroups) : parsed;
+  const decoded = decodeYaml(text, targetGroups);
   if (!decoded.ok) throw new Error(formatFindings(file, decoded.findings));
   return decoded.value.map((group) => ({ ...group, labels: { ...group.labels, ...own } }));
 }

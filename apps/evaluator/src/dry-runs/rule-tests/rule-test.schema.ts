@@ -8,7 +8,9 @@ import {
   duration,
   float,
   list,
+  listOrEmpty,
   map,
+  mapOrEmpty,
   object,
   string,
   withDefault,
@@ -22,7 +24,7 @@ import type { Labels } from '@tocsin/labels/label-set';
 import { isScalar } from 'yaml';
 
 const text = withDefault(string, '');
-const texts = withDefault(map(string), {});
+const texts = mapOrEmpty(string);
 const names = withDefault(list(string), [] as readonly string[]);
 const time = withDefault(duration, 0);
 
@@ -37,11 +39,11 @@ const inputSeries = object({ series: text, values: text });
 
 const expectedAlert = object({ exp_labels: texts, exp_annotations: texts });
 
-const alertTest = object({ eval_time: time, alertname: text, exp_alerts: withDefault(list(expectedAlert), []) });
+const alertTest = object({ eval_time: time, alertname: text, exp_alerts: listOrEmpty(expectedAlert) });
 
 const expectedSample = object({ labels: text, value: withDefault(float, 0), histogram: text });
 
-const expressionTest = object({ expr: text, eval_time: time, exp_samples: withDefault(list(expectedSample), []) });
+const expressionTest = object({ expr: text, eval_time: time, exp_samples: listOrEmpty(expectedSample) });
 
 /** An alert in `exp_notifications`, given as its name or as some of its labels. This is a Tocsin extension. */
 const notifiedAlert: Decoder<Labels> = {
@@ -60,8 +62,8 @@ const pattern = custom(string, (written, report) => {
 const notificationTest = object({
   eval_time: time,
   receiver: string,
-  firing: withDefault(list(notifiedAlert), []),
-  resolved: withDefault(list(notifiedAlert), []),
+  firing: listOrEmpty(notifiedAlert),
+  resolved: listOrEmpty(notifiedAlert),
   text_matches: withDefault(pattern, ''),
 });
 
@@ -69,10 +71,10 @@ const ruleTest = object({
   name: text,
   interval: time,
   start_timestamp: withDefault(startTime, 0),
-  input_series: withDefault(list(inputSeries), []),
-  alert_rule_test: withDefault(list(alertTest), []),
-  promql_expr_test: withDefault(list(expressionTest), []),
-  exp_notifications: withDefault(list(notificationTest), []),
+  input_series: listOrEmpty(inputSeries),
+  alert_rule_test: listOrEmpty(alertTest),
+  promql_expr_test: listOrEmpty(expressionTest),
+  exp_notifications: listOrEmpty(notificationTest),
   external_labels: texts,
   external_url: text,
 });
@@ -83,7 +85,7 @@ const ruleTestFile = object({
   group_eval_order: names,
   fuzzy_compare: withDefault(bool, false),
   alertmanager_config: text,
-  tests: withDefault(list(ruleTest), []),
+  tests: listOrEmpty(ruleTest),
 });
 
 export type ParsedRuleTests = Result<{ file: RuleTestFile }, InvalidYaml>;

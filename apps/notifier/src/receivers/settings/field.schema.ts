@@ -7,8 +7,8 @@ import {
   duration,
   goDuration,
   int,
-  list,
-  map,
+  listOrEmpty,
+  mapOrEmpty,
   nullAs,
   object,
   secret,
@@ -148,13 +148,13 @@ export const durationMs: Field<number> = field(withDefault(duration, 0), (ms) =>
 );
 
 /** A list of strings, which is empty if absent. */
-export const texts: Field<readonly string[]> = field(withDefault(list(string), []), omitEmpty);
+export const texts: Field<readonly string[]> = field(listOrEmpty(string), omitEmpty);
 
 /** A map of strings, which is empty if absent. */
-export const textMap: Field<TextMap> = field(withDefault(map(string), {}), sorted);
+export const textMap: Field<TextMap> = field(mapOrEmpty(string), sorted);
 
 /** A map of arbitrary YAML values, which is empty if absent. */
-export const anyMap: Field<ValueMap> = field(withDefault(map(any), {}), sorted);
+export const anyMap: Field<ValueMap> = field(mapOrEmpty(any), sorted);
 
 /** Any YAML value, which is null if unset. */
 export const anything: Field<unknown> = field(withDefault(any, null), (value) => value ?? undefined);
@@ -173,9 +173,7 @@ export function subsections<F extends FieldTable>(
   checks?: (values: ValuesOf<F>) => Checks,
 ): Field<readonly ValuesOf<F>[]> {
   const element = section(fields, checks);
-  return field(withDefault(list(element), []), (values) =>
-    omitEmpty(values.map((value) => sectionView(fields, value))),
-  );
+  return field(listOrEmpty(element), (values) => omitEmpty(values.map((value) => sectionView(fields, value))));
 }
 
 /** The `http_config` setting of an integration. Its value is null if the integration inherits `global.http_config`. */

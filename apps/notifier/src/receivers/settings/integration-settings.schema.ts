@@ -1,5 +1,5 @@
-import { bool, decodeDocument, type Decoder, list, withDefault } from '@tocsin/config/decode';
-import { parseYaml } from '@tocsin/config/parse-yaml';
+import { bool, type Decoder, list, withDefault } from '@tocsin/config/decode';
+import { decodeYaml } from '@tocsin/config/decode-yaml';
 import type { Failures, Result } from '@tocsin/go/failure';
 import { type HttpConfig, resolveHttpFiles } from '@tocsin/http/client/http-config';
 import type { ConfigView } from '@tocsin/http/client/http-config-view';
@@ -179,8 +179,7 @@ function getOwnTimeout(written: object): DeliverySettings {
 }
 
 function withoutFields<T>(entry: Decoder<T>): T {
-  const parsed = parseYaml('{}');
-  const decoded = parsed.ok ? decodeDocument(parsed.document, entry) : parsed;
+  const decoded = decodeYaml('{}', entry);
   if (!decoded.ok) throw new TypeError('an entry that may be null has no required fields');
   return decoded.value;
 }

@@ -1,4 +1,4 @@
-import { custom, type Decoder, list, object, optional, string, withDefault } from '@tocsin/config/decode';
+import { custom, type Decoder, list, listOrEmpty, object, optional, string, withDefault } from '@tocsin/config/decode';
 import { type Result, toFailure } from '@tocsin/go/failure';
 import { parseInteger } from '@tocsin/go/number/parse-number';
 import { quote } from '@tocsin/go/text/quote';
@@ -130,7 +130,7 @@ export function namedInterval(kind: 'time interval' | 'mute time interval'): Dec
   const name = custom(withDefault(string, ''), (text, report) =>
     text === '' ? report(`missing name in ${kind}`) : text,
   );
-  const fields = object({ name, time_intervals: withDefault(list(element), []) });
+  const fields = object({ name, time_intervals: listOrEmpty(element) });
   return custom(fields, (raw) => ({ name: raw.name, elements: raw.time_intervals }));
 }
 

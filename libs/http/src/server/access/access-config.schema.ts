@@ -8,6 +8,7 @@ import {
   type Decoder,
   duration,
   list,
+  listOrEmpty,
   object,
   optional,
   type Report,
@@ -32,7 +33,7 @@ const headerName = custom(string, (text, report) =>
 );
 
 const proxy = custom(
-  object({ from: withDefault(list(nonEmpty), []), user_header: headerName, groups_header: optional(headerName) }),
+  object({ from: listOrEmpty(nonEmpty), user_header: headerName, groups_header: optional(headerName) }),
   (raw, report): ProxyConfig | undefined => {
     if (raw.from.length === 0) {
       return report('proxy needs "from", the addresses of the proxy: otherwise any client could claim any name');
@@ -118,7 +119,7 @@ const silences = custom(
   object({
     max_duration: optional(custom(duration, (ms, report) => (ms > 0 ? ms : report('expected a duration such as 7d')))),
     comment_pattern: optional(commentPattern),
-    require_one_of: withDefault(list(nonEmpty), []),
+    require_one_of: listOrEmpty(nonEmpty),
   }),
   (raw): SilenceLimits => ({
     maxDurationMs: raw.max_duration ?? null,
@@ -130,9 +131,9 @@ const silences = custom(
 const fields = object({
   proxy: withDefault(proxy, null),
   openid: withDefault(openId, null),
-  tokens: withDefault(list(object({ name: nonEmpty, sha256 })), []),
-  anonymous: withDefault(list(role), []),
-  roles: withDefault(list(rule), []),
+  tokens: listOrEmpty(object({ name: nonEmpty, sha256 })),
+  anonymous: listOrEmpty(role),
+  roles: listOrEmpty(rule),
   silences: withDefault(silences, null),
 });
 

@@ -1,4 +1,4 @@
-import { map, secret, withDefault } from '@tocsin/config/decode';
+import { mapOrEmpty, secret } from '@tocsin/config/decode';
 import { HIDDEN, type Secret } from '@tocsin/config/secret';
 import type { HttpConfig } from '@tocsin/http/client/http-config';
 import { atMostOne, firstSet, hasEither, isSet } from '../../settings/checks';
@@ -25,7 +25,7 @@ export const MAX_ACTIONS = 3;
 
 /** The headers of an HTTP action. They are secret, because they often hold credentials for the action's server. */
 const secretHeaders: Field<Readonly<Record<string, Secret>>> = {
-  decoder: withDefault(map(secret), {}),
+  decoder: mapOrEmpty(secret),
   show: (headers) => {
     const shown = Object.entries(headers).map(([name, value]) => [name, value.toString()] as const);
     return shown.length > 0 ? Object.fromEntries(shown) : undefined;

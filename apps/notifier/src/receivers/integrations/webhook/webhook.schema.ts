@@ -1,4 +1,4 @@
-import { custom, type Decoder, list, secret, string, withDefault } from '@tocsin/config/decode';
+import { custom, type Decoder, listOrEmpty, secret, string, withDefault } from '@tocsin/config/decode';
 import { HIDDEN, Secret } from '@tocsin/config/secret';
 import { omitEmpty } from '@tocsin/go/encoding/json';
 import { checkHttpUrl } from '@tocsin/http/client/url.schema';
@@ -42,7 +42,7 @@ const url: Field<Secret> = {
 /** A second secret lets users rotate the first without rejected requests. */
 const MAX_SECRETS = 2;
 
-const secrets = field<readonly Secret[]>(withDefault(list(secret), []), (values) => omitEmpty(values.map(String)));
+const secrets = field<readonly Secret[]>(listOrEmpty(secret), (values) => omitEmpty(values.map(String)));
 
 const signing = subsection({ secrets, secretFiles: texts }, (own) => {
   const total = own.secrets.length + own.secretFiles.length;
