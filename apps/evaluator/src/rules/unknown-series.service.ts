@@ -28,7 +28,7 @@ export async function findUnknownSeries(
       if (problem !== null) problems.push(`${place}: ${problem.text} (unknown-series)`);
     }
   }
-  return { problems: unique(problems), hasFailed: [...known.values()].some((one) => one?.hasFailed) };
+  return { problems: unique(problems), hasFailed: known.values().some((one) => one?.hasFailed) };
 }
 
 interface SelectorProblem {

@@ -75,7 +75,7 @@ export class HistogramSeries {
 
   private forgetRemoved(): void {
     for (const [id, parts] of this.known) {
-      if (![...parts.values()].some((series) => this.sink.has(series))) this.known.delete(id);
+      if (!parts.values().some((series) => this.sink.has(series))) this.known.delete(id);
     }
     this.sweepAtSize = 2 * this.known.size + 1_000;
   }

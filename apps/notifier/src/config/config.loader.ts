@@ -66,7 +66,7 @@ function unreadable(error: unknown, file?: string): LoadedConfig {
 /** Validates the text of an `alertmanager.yml` and loads its template files. Relative paths start at `directory`. */
 export async function readConfig(text: string, directory: string, options: ConfigOptions): Promise<LoadedConfig> {
   const siblings = options.siblings ?? new Map<string, string>();
-  const findSibling = (pattern: RegExp) => [...siblings.keys()].find((name) => pattern.test(name)) ?? null;
+  const findSibling = (pattern: RegExp) => siblings.keys().find((name) => pattern.test(name)) ?? null;
   const extensionsFile = options.extensionsFile ?? findSibling(/^extensions\.ya?ml$/);
   const onCallFile = options.onCallFile ?? findSibling(/^oncall\.ya?ml$/);
   const added: AddedFile[] = [];

@@ -15,7 +15,7 @@ export class FairSet<Item> {
     this.clientByItem.set(item, client);
     getOrAdd(this.itemsByClient, client, () => new Set()).add(item);
     if (this.clientByItem.size <= this.maxSize) return null;
-    const largest = [...this.itemsByClient.values()].reduce((a, b) => (b.size > a.size ? b : a));
+    const largest = this.itemsByClient.values().reduce((a, b) => (b.size > a.size ? b : a));
     const [oldest = item] = largest;
     this.delete(oldest);
     return oldest;

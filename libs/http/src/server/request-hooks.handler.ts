@@ -104,7 +104,7 @@ export function addHooks(
 }
 
 function hasBody(body: unknown): boolean {
-  return body !== undefined && body !== null && (body as Partial<JsonBody>).kind !== 'empty';
+  return body != null && (body as Partial<JsonBody>).kind !== 'empty';
 }
 
 function isRead({ method }: FastifyRequest): boolean {

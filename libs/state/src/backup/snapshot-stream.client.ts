@@ -81,7 +81,7 @@ export async function checkSnapshot(file: FileHandle, checks: EntryChecks | null
     });
     // Report an unknown kind of entry only after the gzip checksum has been verified. Before that, the unknown kind
     // could be the result of corruption.
-    const hasUnknownKind = checks !== null && [...countsByKind.keys()].some((kind) => !Object.hasOwn(checks, kind));
+    const hasUnknownKind = checks !== null && countsByKind.keys().some((kind) => !Object.hasOwn(checks, kind));
     if (hasUnknownKind) throw createNewerSnapshotError(header.createdBy);
     return { ...header, countsByKind };
   } catch (error) {

@@ -125,7 +125,7 @@ export class MissingAlertService implements MissingAlertDecider {
       };
       verdicts.set(key, findVerdict(checked) ?? holdUntilChecked(doubt, findVerdict(lastChecked), context));
     }
-    const holdsAny = [...verdicts.values()].some(({ kind }) => kind === 'doubt');
+    const holdsAny = verdicts.values().some(({ kind }) => kind === 'doubt');
     if (!holdsAny) this.lastCheckedByRule.delete(rule);
     else if (checked !== null) this.lastCheckedByRule.set(rule, checked);
     return verdicts;

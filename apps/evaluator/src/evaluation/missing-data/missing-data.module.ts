@@ -32,7 +32,7 @@ function chooseRemovedJobs({ connection }: DatasourceService, { backend, log }: 
     backend.kind === 'embedded'
       ? createDiskMap(backend.store, backend.store.textTable('scrape-pools'))
       : createRedisMap(backend.redis.commands, backend.keys.scrapePools());
-  const urls = servers.options.urls.map((url) => displayUrl(url));
+  const urls = servers.options.urls.map(displayUrl);
   const datasourceKey = urls.sort().join(' ');
   const api = new ScrapePoolsClient(servers);
   return new ScrapePoolsService(api, store, datasourceKey, backend.clock, log);

@@ -169,7 +169,7 @@ export function buildMatchers(names: readonly string[], labelSets: readonly Labe
   return names.flatMap((name): LabelMatcher[] => {
     const values = unique(labelSets.map((labels) => labelValue(labels, name) ?? '')).sort();
     if (values.length === 1) return values.map((value) => ({ name, operator: '=', value }));
-    const value = values.map((one) => quoteMeta(one)).join('|');
+    const value = values.map(quoteMeta).join('|');
     return value.length > MAX_VALUES_LENGTH ? [] : [{ name, operator: '=~', value }];
   });
 }

@@ -196,7 +196,7 @@ export class MergeBackService {
       const arms = part.flatMap((id, index): Arm[] => {
         if (this.replica.hasPending(id)) return [{ partition, id, dueMs: nowMs, mode: 'earlier' }];
         const dueMs = dueTimes[index];
-        return dueMs === null || dueMs === undefined ? [] : [{ partition, id, dueMs, mode: 'keep' }];
+        return dueMs == null ? [] : [{ partition, id, dueMs, mode: 'keep' }];
       });
       await this.shared.flushQueue.arm(arms);
     }

@@ -86,7 +86,7 @@ export class UsedConfigsService {
       this.warn(error);
       routes = keepRouteIds(config.routes, [running], this.retiredTrees);
     }
-    const losesRoute = [...running.byId.keys()].some((id) => !routes.byId.has(id));
+    const losesRoute = running.byId.keys().some((id) => !routes.byId.has(id));
     if (losesRoute) this.retiredTrees = [running, ...this.retiredTrees].slice(0, MAX_RETIRED_TREES);
     return { ...config, routes };
   }

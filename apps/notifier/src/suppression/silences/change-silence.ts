@@ -177,5 +177,5 @@ function describeAction(action: SilenceAction, silence: Silence, matchers: strin
 
 /** Formats the matcher sets, such as `{a="1"} or {b="2"}`. */
 function silenceText({ matcherSets }: Silence): string {
-  return matcherSets.map((set) => formatMatchers(set)).join(' or ');
+  return matcherSets.map(formatMatchers).join(' or ');
 }

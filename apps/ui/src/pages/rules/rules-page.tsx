@@ -31,7 +31,7 @@ export default function RulesPage() {
   const text = useDeferredValue(param(params, 'text'));
   const entries = useMemo(() => filterRules(data ?? [], filter, text, sorting), [data, filter, text, sorting]);
   const selection = useSelection('rule', data ?? [], ({ key }) => key, entries[0]);
-  const history = useFiringHistory(data !== undefined && data !== null && countFiring(data) <= MAX_ALERTS_FOR_HISTORY);
+  const history = useFiringHistory(data != null && countFiring(data) <= MAX_ALERTS_FOR_HISTORY);
 
   if (data === undefined) return <NotLoaded query={query} />;
   if (data === null) return <NoEvaluator title="Rules" purpose="show rules" />;

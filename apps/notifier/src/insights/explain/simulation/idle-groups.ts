@@ -64,14 +64,14 @@ export class IdleGroups {
     const suppression = this.suppression.at(nowMs);
     const current = findSuppressed(members, route, suppression);
     if (current.size === 0) return suppressed.size === 0;
-    const isEnding = [...current.values()].some((by) => suppression.endMs(by, route, nextMs) <= nextMs);
+    const isEnding = current.values().some((by) => suppression.endMs(by, route, nextMs) <= nextMs);
     return !isEnding && isDeepStrictEqual(current, suppressed);
   }
 }
 
 function isIdle({ claim, group, context, decision }: GroupFlush): boolean {
   const isRegular = claim.id === group.id;
-  const isDelivering = [...context.records.values()].some(({ pending }) => pending !== null);
+  const isDelivering = context.records.values().some(({ pending }) => pending !== null);
   // A paused escalation ends after a while without asking for a flush.
   const isPaused = decision.escalation?.pausedSinceMs !== undefined;
   return isRegular && decision.changes.length === 0 && !isDelivering && !isPaused;

@@ -31,7 +31,7 @@ export class HbsExecution {
 
   /** Looks up `name` in `owner`. Returns undefined if `owner` is absent, and throws if the name is unknown. */
   find(owner: unknown, name: string, place: string): unknown {
-    if (owner === undefined || owner === null) return undefined;
+    if (owner == null) return undefined;
     if (Object.hasOwn(owner, name)) return (owner as Record<string, unknown>)[name];
     if (Array.isArray(owner) ? /^\d+$/.test(name) : typeof owner === 'object' && hasName(owner, name)) return undefined;
     throw new HbsTemplateError(place, unknownName('', name, Object.keys(owner)));

@@ -56,7 +56,7 @@ export const HELPERS: Readonly<Record<string, Helper>> = {
 };
 
 function isAbsent(value: unknown): boolean {
-  return value === undefined || value === null || value === '';
+  return value == null || value === '';
 }
 
 /** Compares two values. Label values are strings, so a numeric string equals the same number. */
@@ -87,13 +87,13 @@ function requireNumber(value: unknown, helper: string): number {
 }
 
 function requireList(value: unknown, helper: string): readonly unknown[] {
-  if (value === undefined || value === null) return [];
+  if (value == null) return [];
   if (!Array.isArray(value)) throw new Error(`${helper} needs a list, got ${shown(value)}`);
   return value;
 }
 
 function shown(value: unknown): string {
-  if (value === undefined || value === null) return 'nothing';
+  if (value == null) return 'nothing';
   return typeof value === 'object' ? (Array.isArray(value) ? 'a list' : 'an object') : JSON.stringify(value);
 }
 

@@ -64,12 +64,12 @@ export function hasName(value: object, name: string): boolean {
 /** Returns whether `{{#if}}` treats the value as false. */
 export function isEmpty(value: unknown): boolean {
   if (Array.isArray(value)) return value.length === 0;
-  return value === undefined || value === null || value === false || value === '' || value === 0;
+  return value == null || value === false || value === '' || value === 0;
 }
 
 /** Converts a value to the text that a template shows: labels become `name=value`, and alerts become their titles. */
 export function toText(value: unknown): string {
-  if (value === undefined || value === null) return '';
+  if (value == null) return '';
   if (typeof value !== 'object') return String(value as string | number | boolean);
   if (value instanceof HbsTime || value instanceof HbsDuration) return value.toString();
   if (Array.isArray(value)) return value.map(toText).join(', ');
