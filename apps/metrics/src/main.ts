@@ -24,7 +24,7 @@ export const THREAD_METRICS = {
 } as const;
 
 /** An HTTP server of this process that Tocsin can scrape itself. */
-export interface OwnServer {
+interface OwnServer {
   /** The server's base URL. Other machines get its metrics at `/metrics` below it. */
   readonly url: string;
   /** Returns the server's metrics in Prometheus's text format. */

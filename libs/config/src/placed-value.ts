@@ -60,7 +60,7 @@ export function withEntries(
 }
 
 /** A YAML value printed as JSON text, with a way to map error positions in that text back to the source file. */
-export interface PrintedValue {
+interface PrintedValue {
   readonly text: string;
   /** Maps a position in the printed text to the source offset of the key or value there. */
   readonly offsetAt: (at: Position) => number;

@@ -37,7 +37,7 @@ export function unmaskReferences(text: string): string {
 }
 
 /** A problem with a variable reference. */
-export interface VariableFinding extends YamlFinding {
+interface VariableFinding extends YamlFinding {
   /** True if the variable is not set, and false if it has a value that is probably a mistake. */
   readonly isMissing: boolean;
   /**

@@ -3,7 +3,7 @@ import { quote } from '@tocsin/go/text/quote';
 import { isMap, isScalar, isSeq, type Scalar, type YAMLError } from 'yaml';
 import { getSourceText, type YamlDocument, type YamlNode, type YamlLocation } from './yaml-document';
 
-export interface YamlSyntaxError {
+interface YamlSyntaxError {
   readonly offset: number;
   readonly message: string;
 }

@@ -3,7 +3,7 @@ import { quote } from '@tocsin/go/text/quote';
 import { getSourceText, type YamlDocument, type YamlFinding, type YamlPath, type YamlLocation } from './yaml-document';
 
 /** A document as plain values. */
-export interface YamlValues {
+interface YamlValues {
   /** The document as objects, arrays, null, and strings. Every other scalar becomes its source text, such as `1.50`. */
   readonly value: unknown;
   /** Errors about repeated keys, and keys that are not strings. */

@@ -81,7 +81,7 @@ export interface CommandNode extends BaseNode {
 }
 
 /** The name of a function. */
-export interface IdentifierNode extends BaseNode {
+interface IdentifierNode extends BaseNode {
   readonly kind: 'identifier';
   readonly name: string;
 }
@@ -93,23 +93,23 @@ export interface VariableNode extends BaseNode {
 }
 
 /** A chain of field accesses on dot, such as `.Labels.job`. `ident` holds the names without the dots. */
-export interface FieldNode extends BaseNode {
+interface FieldNode extends BaseNode {
   readonly kind: 'field';
   readonly ident: readonly [string, ...string[]];
 }
 
 /** `(pipeline).a.b` or `function.a.b`. */
-export interface ChainNode extends BaseNode {
+interface ChainNode extends BaseNode {
   readonly kind: 'chain';
   readonly node: Operand;
   readonly fields: readonly [string, ...string[]];
 }
 
-export interface DotNode extends BaseNode {
+interface DotNode extends BaseNode {
   readonly kind: 'dot';
 }
 
-export interface NilNode extends BaseNode {
+interface NilNode extends BaseNode {
   readonly kind: 'nil';
 }
 

@@ -15,7 +15,7 @@ export class ExecutionFailure extends Error {
 /** What a missing key of a map returns: no value, or the zero value of its elements. */
 export type MissingKey = 'default' | 'zero';
 
-export interface ExecutionOptions {
+interface ExecutionOptions {
   /** The functions that templates can call, in addition to the built-in ones. */
   readonly functions: ReadonlyMap<string, GoFunc>;
   readonly missingKey: MissingKey;

@@ -7,7 +7,7 @@ import { MAX_NESTING, PipelineParser } from './parse-pipeline';
 import { ParseFailure, type TemplateError } from './template-error';
 
 /** The syntax trees of all templates in a file by name, including those from `{{define}}`, or the syntax error. */
-export type ParseResult =
+type ParseResult =
   | { readonly ok: true; readonly trees: ReadonlyMap<string, Tree> }
   | { readonly ok: false; readonly error: TemplateError };
 

@@ -24,7 +24,7 @@ import {
 import type { AlertmanagerConfig } from './prometheus-config';
 
 /** The section `alerting`. */
-export interface AlertingConfig {
+interface AlertingConfig {
   readonly alertRelabelConfigs: readonly RelabelConfig[];
   readonly alertmanagers: readonly AlertmanagerConfig[];
   /** Warnings about settings that have no effect. */

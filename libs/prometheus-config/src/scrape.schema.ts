@@ -41,7 +41,7 @@ const NO_TARGETS =
   'and its targets are not scraped: use static_configs, file_sd_configs, http_sd_configs or dns_sd_configs';
 const POWERS_OF_2 = 'and has no effect: native histograms get classic buckets at powers of 2';
 
-export interface ScrapeSection {
+interface ScrapeSection {
   readonly configs: readonly ScrapeConfig[];
   /** Warnings about settings that have no effect. */
   readonly warnings: readonly YamlFinding[];

@@ -20,13 +20,13 @@ export interface Annotations {
 /** The value of a PromQL query, in one of PromQL's four result types. */
 export type QueryValue = ScalarResult | StringResult | VectorResult | MatrixResult;
 
-export interface ScalarResult {
+interface ScalarResult {
   readonly type: 'scalar';
   readonly timeMs: number;
   readonly value: number;
 }
 
-export interface StringResult {
+interface StringResult {
   readonly type: 'string';
   readonly timeMs: number;
   readonly value: string;

@@ -34,12 +34,12 @@ export interface StringLiteral extends SourceRange {
   readonly value: string;
 }
 
-export interface Parentheses extends SourceRange {
+interface Parentheses extends SourceRange {
   readonly kind: 'parentheses';
   readonly inner: Expression;
 }
 
-export interface UnaryOperation extends SourceRange {
+interface UnaryOperation extends SourceRange {
   readonly kind: 'unary';
   readonly operator: '+' | '-';
   readonly operand: Expression;
@@ -182,25 +182,25 @@ export interface DurationArithmetic extends SourceRange {
 }
 
 /** `max_of(a, b)` or `min_of(a, b)` in a duration expression. */
-export interface DurationExtreme extends SourceRange {
+interface DurationExtreme extends SourceRange {
   readonly kind: 'durationExtreme';
   readonly name: 'max_of' | 'min_of';
   readonly left: DurationOperand;
   readonly right: DurationOperand;
 }
 
-export interface DurationNegation extends SourceRange {
+interface DurationNegation extends SourceRange {
   readonly kind: 'durationNegation';
   readonly operand: DurationExpression;
 }
 
-export interface DurationParentheses extends SourceRange {
+interface DurationParentheses extends SourceRange {
   readonly kind: 'durationParentheses';
   readonly inner: DurationOperand;
 }
 
 /** The query's step or the length of its time range. */
-export interface QueryDuration extends SourceRange {
+interface QueryDuration extends SourceRange {
   readonly kind: 'queryDuration';
   readonly name: 'range' | 'step';
 }

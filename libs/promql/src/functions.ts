@@ -1,7 +1,7 @@
 import type { ValueType } from './ast';
 
 /** The signature of a function. */
-export interface FunctionSignature {
+interface FunctionSignature {
   /** The types of the arguments. Further arguments have the last type. */
   readonly args: readonly ValueType[];
   readonly minArgs: number;

@@ -8,7 +8,7 @@ const spacesAndComments = /(?:[ \t\r\n]+|#[^\r\n]*)*/y;
 const letters = /[a-zA-Z_]*/y;
 
 /** The characters allowed in unquoted metric and label names: at the start, outside braces, and inside braces. */
-export interface UnquotedNames {
+interface UnquotedNames {
   readonly start: RegExp;
   readonly inExpression: RegExp;
   readonly inBraces: RegExp;

@@ -12,7 +12,7 @@ type Failed = { ok: false; error: string; errors: readonly ParseError[] };
 
 /** The result of parsing a PromQL expression: its syntax tree, or why it is invalid. */
 export type ParsedExpression = { ok: true; expression: Expression } | Failed;
-export type ParsedSelector = { ok: true; matchers: readonly LabelMatcher[] } | Failed;
+type ParsedSelector = { ok: true; matchers: readonly LabelMatcher[] } | Failed;
 
 /** Parses and checks a PromQL expression. Returns one syntax error or all type errors. */
 export function parseExpression(text: string, features: Partial<Features> = {}): ParsedExpression {

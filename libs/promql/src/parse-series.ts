@@ -18,8 +18,8 @@ export interface SeriesDescription {
   readonly values: readonly SeriesValue[];
 }
 
-export type ParsedSeries = ({ ok: true } & SeriesDescription) | Failure;
-export type ParsedMetric = Result<{ labels: Labels }>;
+type ParsedSeries = ({ ok: true } & SeriesDescription) | Failure;
+type ParsedMetric = Result<{ labels: Labels }>;
 
 /**
  * Parses a series in a test: `up{job="a"} 1x5 0 _ stale`. Values after the first `limit` are left out: some tests have

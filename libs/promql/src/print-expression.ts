@@ -52,18 +52,18 @@ export function printExpression(expression: Expression): string {
 }
 
 /** Prints a binary operator with its modifiers. */
-export function printOperator({ operator, returnsBool, matching }: BinaryOperation): string {
+function printOperator({ operator, returnsBool, matching }: BinaryOperation): string {
   return operator + (returnsBool ? ' bool' : '') + (matching === null ? '' : printMatching(matching));
 }
 
 /** Prints the brackets and modifiers that follow a subquery's inner expression. */
-export function printSubqueryTimes({ range, step, at, offset }: Subquery): string {
+function printSubqueryTimes({ range, step, at, offset }: Subquery): string {
   const brackets = `[${printSpan(range)}:${step === null ? '' : printSpan(step)}]`;
   return brackets + printTime(at) + printOffset(offset);
 }
 
 /** Prints a clause such as ` by (a, b) `, or `''` if the aggregation has no grouping. */
-export function printGrouping({ grouping, labels }: Aggregation): string {
+function printGrouping({ grouping, labels }: Aggregation): string {
   return grouping === 'by' && labels.length === 0 ? '' : ` ${grouping} (${printNames(labels)}) `;
 }
 

@@ -1,6 +1,6 @@
 import { ParseFailure } from './parse-error';
 
-export interface ScannedNumber {
+interface ScannedNumber {
   /** Null if the text is neither a number nor a duration. `end` is then just past the first invalid character. */
   readonly kind: 'number' | 'duration' | null;
   readonly end: number;

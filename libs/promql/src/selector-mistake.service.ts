@@ -6,7 +6,7 @@ import { printExpression } from './print-expression';
 export type ListLabelValues = (label: string, selector?: string) => Promise<readonly string[]>;
 
 /** The first part of a selector that no stored series matches. */
-export type SelectorMistake =
+type SelectorMistake =
   /** `similar` is the metric that was probably meant, or null if there is none. */
   | { readonly kind: 'metric'; readonly name: string; readonly similar: string | null }
   | {

@@ -102,7 +102,7 @@ const COARSEST_SCHEMA = -4;
 const LAST_EXPONENT = 1024;
 
 /** A histogram with exponential buckets. They are numbered; schema `s` has 2^s buckets for each power of two. */
-export interface ExponentialBuckets {
+interface ExponentialBuckets {
   readonly schema: number;
   /** Values with an absolute value up to this are in the zero bucket. */
   readonly zeroThreshold: number;
@@ -113,7 +113,7 @@ export interface ExponentialBuckets {
 }
 
 /** A bucket of a histogram: its index, and its count of observations. */
-export type IndexedBucketCount = readonly [number: number, count: number];
+type IndexedBucketCount = readonly [number: number, count: number];
 
 /**
  * Infers a histogram's schema and bucket indexes from its bounds, which are all that the query API returns. Null if no

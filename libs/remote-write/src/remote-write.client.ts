@@ -24,7 +24,7 @@ const HEADERS = {
   'x-prometheus-remote-write-version': '0.1.0',
 };
 
-export type OnRequest = (sent: { readonly bytes: number; readonly durationMs: number }) => void;
+type OnRequest = (sent: { readonly bytes: number; readonly durationMs: number }) => void;
 
 /** Sends requests of remote write 1.0 to one target. */
 export class RemoteWriteClient {

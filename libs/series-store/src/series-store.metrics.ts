@@ -31,7 +31,7 @@ export const seriesStoreMetrics = {
 } as const;
 
 /** The current size of the series store, as reported by its gauges. */
-export interface StoreSizes {
+interface StoreSizes {
   readonly seriesCount: number;
   readonly memoryBytes: number;
 }

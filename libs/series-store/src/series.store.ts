@@ -88,7 +88,7 @@ const PART_SHARE = 1 / 4;
  */
 const MAX_GAP_MS = PART_MS + 300_000;
 
-export interface StoreSettings {
+interface StoreSettings {
   readonly windowMs: number;
   readonly clock: Clock;
   readonly log: Log;

@@ -31,7 +31,7 @@ export const status: RunCommand = async (flags, _args, console) => {
 };
 
 /** Formats the verdict, the problems, the files that weren't reloaded, a table of the checks, and a table of the senders. */
-export function formatHealth(health: Health, nowMs: number): string {
+function formatHealth(health: Health, nowMs: number): string {
   const problems = health.problems.map(({ title, detail }) => `- ${title}. ${formatText(detail, nowMs)}\n`);
   const changes = (health.unloadedChanges ?? []).map(({ file, change, at }) => {
     const when = at === undefined ? '' : ` at ${formatLocalTime(Date.parse(at), nowMs)}`;

@@ -26,7 +26,7 @@ export const HTTP_OPTIONS: HttpClientOptions = {
 };
 
 /** An HTTP request that a CLI command sends to a notifier or an evaluator. */
-export interface CliRequest {
+interface CliRequest {
   /** A field that a notifier's response always has, so that another server's JSON isn't mistaken for a result. */
   readonly expectedField?: string;
   /** Default: `GET`. */

@@ -1,12 +1,12 @@
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 
 /** Returns the time of day in the user's time zone (`TZ`), such as `03:00:30`. */
-export function formatLocalClock(ms: number): string {
+function formatLocalClock(ms: number): string {
   return new Date(ms).toTimeString().slice(0, 8);
 }
 
 /** Returns the date in the user's time zone, such as `2027-01-05`. */
-export function formatLocalDate(ms: number): string {
+function formatLocalDate(ms: number): string {
   const offsetMs = new Date(ms).getTimezoneOffset() * 60_000;
   return formatRfc3339Millis(ms - offsetMs).slice(0, 10);
 }

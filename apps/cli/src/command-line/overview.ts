@@ -1,7 +1,7 @@
 import type { TextMap } from '@tocsin/go/maps';
 
 /** The commands of one task, as `tocsin --help` lists them. */
-export interface Task {
+interface Task {
   readonly title: string;
   /** A summary of one line for each first word of a command. */
   readonly summaries: TextMap;

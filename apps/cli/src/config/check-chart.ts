@@ -9,7 +9,7 @@ import { SERVER_COMMANDS } from '../servers/commands';
  * The parts of Tocsin's rendered Helm chart that `tocsin check config` checks in addition to alertmanager.yml. An
  * error in them would prevent a server from starting.
  */
-export interface ChartContents {
+interface ChartContents {
   /** One complete message for each StatefulSet with invalid flags. */
   readonly flagErrors: readonly string[];
   /** The text of each evaluator's `prometheus.yaml`, unless it is empty. */

@@ -38,7 +38,7 @@ export const simulate: RunCommand = async (flags, args, console) => {
 };
 
 /** Simulates a scenario in this process, and returns the result in the form of the API. */
-export async function simulateWith(config: NotifierConfig, scenario: Scenario): Promise<Simulation> {
+async function simulateWith(config: NotifierConfig, scenario: Scenario): Promise<Simulation> {
   const { SimulateService } = await import('@tocsin/notifier/insights/explain/simulation/simulate.service');
   const { toSimulationJson } = await import('@tocsin/notifier/insights/explain/simulation-json');
   return toSimulationJson(await new SimulateService('fallback', BUILD).simulate(config, scenario));

@@ -23,7 +23,7 @@ const FIRING_STATES: TextMap = {
 };
 
 /** The options for printing a simulation as text. */
-export interface SimulationFormat {
+interface SimulationFormat {
   /** The labels of all alerts of the scenario, including those that no notification contains. */
   readonly labelSets: readonly Labels[];
   /** Whether lines start with the date and time. If false, they only have the time since the start. */

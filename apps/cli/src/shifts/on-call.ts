@@ -46,7 +46,7 @@ export function findSchedule<Named extends { readonly name: string }>(
 }
 
 /** Formats a table of who is on call now and next, with one row per schedule. */
-export function formatOnCallTable(schedules: readonly Schedule[]): string {
+function formatOnCallTable(schedules: readonly Schedule[]): string {
   if (schedules.length === 0) return 'No schedules.\n';
   const rows = schedules.map(({ name, location, shifts }) => {
     // An override can give the same person two shifts in a row.
@@ -63,7 +63,7 @@ function formatShiftTables(schedules: readonly Schedule[]): string {
 }
 
 /** Formats a table of a schedule's shifts. Without `hasPeriod`, they start now. */
-export function formatShiftTable({ location, shifts }: Schedule, hasPeriod = false): string {
+function formatShiftTable({ location, shifts }: Schedule, hasPeriod = false): string {
   if (shifts.length === 0) return 'Tocsin has no record of this period.\n';
   const rows = shifts.map((shift, at) => [
     at === 0 && !hasPeriod ? 'now' : localTime(shift.from, location),

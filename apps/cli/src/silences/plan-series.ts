@@ -11,7 +11,7 @@ import { formatPeriod } from './silences';
 const PRINTED_OCCURRENCES = 3;
 
 /** What `tocsin silence add` posts and prints for a recurring silence. */
-export interface NewSeries {
+interface NewSeries {
   readonly first: PostableSilence;
   /** Lines with the occurrence that is under way, if any, and the next three. */
   readonly summary: string;
@@ -19,7 +19,7 @@ export interface NewSeries {
 }
 
 /** How the command line chooses the first occurrence of a series. */
-export interface FirstOccurrence {
+interface FirstOccurrence {
   /**
    * If true, it is the scheduled occurrence that is under way or next. If false, the silence itself is the first
    * occurrence, as with amtool.

@@ -186,7 +186,7 @@ function hasId(value: unknown): value is Silence {
 }
 
 /** Formats silences according to `--quiet` and `--output`, sorted by when they expire. */
-export function formatSilences(flags: FlagValues, silences: readonly Silence[]): string {
+function formatSilences(flags: FlagValues, silences: readonly Silence[]): string {
   const sorted = silences.toSorted(ascending(({ endsAt }) => Date.parse(endsAt)));
   if (flags.isOn('quiet')) return toLines(sorted.map(({ id }) => id));
   return formatOutput(flags, sorted, silenceTable);

@@ -18,7 +18,7 @@ export interface ViewedGroup {
 }
 
 /** Returns an alert's labels after external labels and relabeling are applied. Null if relabeling drops the alert. */
-export type SentLabels = (labels: Labels) => Labels | null;
+type SentLabels = (labels: Labels) => Labels | null;
 
 /** Selects the rules of a response; an empty list selects all. */
 export interface RuleFilter {

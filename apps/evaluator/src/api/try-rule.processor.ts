@@ -16,7 +16,7 @@ import { listActiveAlerts } from './rule-view';
 import type * as api from '@tocsin/api/rules';
 
 /** A request to the worker thread for a dry run of one rule. */
-export interface TryRuleTask {
+interface TryRuleTask {
   /** A rule as in a rule file. */
   readonly entry: unknown;
   readonly atMs: number;

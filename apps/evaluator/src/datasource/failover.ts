@@ -4,7 +4,7 @@ import type { HttpResult } from '@tocsin/http/client/http-result';
 import type { PrometheusError } from './prometheus-response.schema';
 
 /** Whether a result is final (`none`), or the request should fail over to `another` replica. */
-export type NextServer = 'none' | 'another';
+type NextServer = 'none' | 'another';
 
 /** Errors of the query itself, which every replica would return. Source: Prometheus' HTTP API, `errorType`. */
 const QUERY_ERRORS: ReadonlySet<string> = new Set(['bad_data', 'execution', 'canceled', 'timeout', 'not_found']);

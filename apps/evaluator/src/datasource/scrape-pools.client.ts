@@ -17,7 +17,7 @@ export interface ScrapePoolsApi {
 }
 
 /** The scrape pools (`job_name` values) found in the running configuration of a Prometheus server. */
-export interface ConfiguredPools {
+interface ConfiguredPools {
   readonly names: readonly string[];
   /** False if there may be more pools. Prometheus's API doesn't show pools that come from `scrape_config_files`. */
   readonly isComplete: boolean;

@@ -13,7 +13,7 @@ const MAX_WARNINGS = 3;
 const MAX_WARNING_LENGTH = 300;
 
 /** The facts about a group evaluation that `summarizeEvaluation` needs besides the results of the rules. */
-export interface EvaluationResult {
+interface EvaluationResult {
   /** Epoch ms. */
   readonly startedAtMs: number;
   readonly durationMs: number;

@@ -16,7 +16,7 @@ export class RuleConcurrencyLimit {
   }
 }
 
-export interface RunOptions {
+interface RunOptions {
   /** The indexes of the tasks to run, in order. A task that isn't listed counts as already finished. */
   readonly tasks: Iterable<number>;
   /** Maximum number of concurrent tasks. */

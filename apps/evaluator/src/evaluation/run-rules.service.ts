@@ -16,7 +16,7 @@ import { RuleConcurrencyLimit, runInOrder, type TaskSlot } from './run-in-order.
 import { SystemRuleEvaluator } from './system-alerts/system-rule-evaluator.service';
 
 /** The results of a group's rules, and the errors from writing their series. */
-export interface RulesRun {
+interface RulesRun {
   readonly evaluated: EvaluatedRules;
   /** Undefined if series are not stored. */
   readonly writeErrors: GroupSeriesWriter['problems'] | undefined;

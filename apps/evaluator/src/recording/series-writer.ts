@@ -50,7 +50,7 @@ export type WriteResult =
   | { readonly kind: 'failed'; readonly reasons: ReasonsByRule };
 
 /** Error messages by rule ID. */
-export type ReasonsByRule = ReadonlyMap<string, string>;
+type ReasonsByRule = ReadonlyMap<string, string>;
 
 /** Returns a map that gives the same reason for every rule in a batch. */
 export function toReasonsByRule({ rules }: SeriesBatch, reason: string): ReasonsByRule {

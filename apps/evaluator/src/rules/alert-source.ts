@@ -10,7 +10,7 @@ import {
 } from './rule-template';
 
 /** What the template of `--external.alert.source` can read about an alert. */
-export interface LinkedAlert {
+interface LinkedAlert {
   /** The alert's labels, including the external ones. */
   readonly labels: Labels;
   readonly value: number;

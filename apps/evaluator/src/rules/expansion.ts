@@ -32,7 +32,7 @@ export function toTemplateQueryFailure(reason: string): FunctionFailure {
 export const NO_QUERY_RESULTS: TemplateQueryResults = new Map();
 
 /** What an alerting rule's templates can access during one evaluation, apart from the sample itself. */
-export interface ExpansionContext {
+interface ExpansionContext {
   readonly alert: string;
   readonly rule: TemplatedRule;
   /** False if the datasource returned partial data. */
@@ -48,7 +48,7 @@ export interface ExpansionContext {
  * Expanded labels or annotations. `isCacheable` is true if they depend only on the sample, not on the time, and can be
  * cached.
  */
-export interface ExpandedTexts {
+interface ExpandedTexts {
   readonly texts: Labels;
   readonly isCacheable: boolean;
 }

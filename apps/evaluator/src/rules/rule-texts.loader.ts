@@ -100,7 +100,7 @@ async function fetchText(url: string, options: HttpClientOptions): Promise<strin
   }
 }
 
-export type LoadedTemplates = Result<{ templates: SharedTemplates }, Failures>;
+type LoadedTemplates = Result<{ templates: SharedTemplates }, Failures>;
 
 /** Reads files with shared templates. Source: vmalert, flag `-rule.templates`. */
 export async function loadRuleTemplates(patterns: readonly string[]): Promise<LoadedTemplates> {

@@ -27,7 +27,7 @@ export abstract class Installation {
  * hasn't responded yet, or a notifier that doesn't read that queue at the moment. `foreign` is anything that isn't a
  * Tocsin notifier with Redis.
  */
-export type EndpointRole = 'consumer' | 'unknown' | 'foreign';
+type EndpointRole = 'consumer' | 'unknown' | 'foreign';
 
 /** The installation of an evaluator without Redis, which sends every alert to every endpoint. */
 export const NO_INSTALLATION: Installation = { findRole: async () => 'foreign', listSuperseded: async () => [] };

@@ -104,7 +104,7 @@ export interface Resolved {
 export const INACTIVE: Inactive = { phase: 'inactive' };
 
 /** What an alert's annotations were expanded from. If this and the alert's value are unchanged, they are reused. */
-export interface AnnotationSource {
+interface AnnotationSource {
   readonly templates: NamedTemplates;
   readonly external: ExternalSettings;
   /** Labels of the sample. Different samples may give the same alert. */

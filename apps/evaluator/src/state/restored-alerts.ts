@@ -12,7 +12,7 @@ import { type Firing, toLabelsKey, type RuleAlerts, type TrackedAlert } from './
 export type RestoredAlerts = ReadonlyMap<string, RuleAlerts>;
 
 /** When the `ALERTS_FOR_STATE` series were last written, and what else is needed to restore alerts from them. */
-export interface RestoreContext {
+interface RestoreContext {
   readonly writtenAtMs: number;
   /** The time without evaluations since `writtenAtMs`, in ms. It doesn't count toward `for`. */
   readonly unevaluatedMs: number;

@@ -22,7 +22,7 @@ export interface Recording {
 }
 
 /** The time and conditions under which a recording rule's result is turned into samples. */
-export interface RecordContext {
+interface RecordContext {
   readonly atMs: number;
   /** Maximum number of series; 0 is unlimited. */
   readonly limit: number;

@@ -22,7 +22,7 @@ export interface MetricFamily {
 export type Metric = PlainMetric | Distribution;
 
 /** A counter, gauge, or untyped metric: one label set with a single value. */
-export interface PlainMetric {
+interface PlainMetric {
   readonly labels: Labels;
   readonly value: number;
   readonly hasTime?: boolean;

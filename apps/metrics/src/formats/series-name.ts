@@ -17,11 +17,11 @@ import {
 } from './tokens';
 
 /** The labels parsed from a series such as `up{job="x"}`, or the reason why its syntax is invalid. */
-export type SeriesNameRead =
+type SeriesNameRead =
   | { readonly ok: true; /** With `__name__`. */ readonly labels: Labels }
   | { readonly ok: false; readonly reason: string };
 
-export interface SeriesNameOptions {
+interface SeriesNameOptions {
   /**
    * Whether to apply OpenMetrics's rules: labels need commas between them, and allow no whitespace or raw line feeds.
    */

@@ -11,7 +11,7 @@ const CHECKSUM_BYTES = 4;
 const MAX_CHUNK_BYTES = 65_536;
 
 /** The decompressed contents of a framed Snappy stream, or the reason why it was rejected. */
-export type FramesRead =
+type FramesRead =
   { readonly ok: true; readonly bytes: Uint8Array } | { readonly ok: false; readonly reason: 'invalid' | 'too long' };
 
 /**

@@ -26,7 +26,7 @@ import { decodePushedGroup, encodePushedGroup } from './pushed-group-codec';
 import type { GroupWriteResult, PushedGroupRow, PushedGroupStore } from './pushed-group.store';
 import { findOrCreateSeries, GroupWriter, hasAll, type PushedSeries } from './pushed-series';
 
-export interface PushedGroupsOptions {
+interface PushedGroupsOptions {
   /** Time between two samples of a pushed value, in milliseconds. */
   readonly intervalMs: number;
   /** How long groups are kept after their last push. Defaults to 0, which means forever. */

@@ -6,7 +6,7 @@ import { toJson } from './result-json';
 /** A response of the query API, before it is serialized. */
 export type QueryResponse = QuerySuccess | QueryFailure;
 
-export interface QuerySuccess {
+interface QuerySuccess {
   readonly ok: true;
   /** The JSON of the `data` field, in chunks. */
   readonly data: readonly Uint8Array[];

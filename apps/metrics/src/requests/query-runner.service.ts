@@ -160,7 +160,7 @@ export class QueryRunner {
 }
 
 /** An evaluation that was not completed. */
-export interface StoppedEvaluation {
+interface StoppedEvaluation {
   readonly ok: false;
   readonly reason: 'canceled' | 'timeout' | 'execution';
   readonly error: string;

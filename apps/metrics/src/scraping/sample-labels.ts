@@ -19,7 +19,7 @@ const EXPORTED = 'exported_';
  * The labels to store a sample with. `dropped` means that `metric_relabel_configs` dropped it; `invalid` fails the
  * scrape.
  */
-export type StoredLabels =
+type StoredLabels =
   | { readonly kind: 'labels'; readonly labels: Labels }
   | { readonly kind: 'dropped' }
   | { readonly kind: 'invalid'; readonly error: ScrapeError };

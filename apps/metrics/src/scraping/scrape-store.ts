@@ -12,7 +12,7 @@ export interface ScrapeStore {
 }
 
 /** The values of the series that describe a scrape, such as `up`. */
-export interface ScrapeReport {
+interface ScrapeReport {
   readonly isUp: boolean;
   readonly durationMs: number;
   /** The number of samples in the response. */

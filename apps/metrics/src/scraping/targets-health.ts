@@ -6,7 +6,7 @@ import type { ScrapeTarget } from './target-labels';
 import type { LastScrape } from './target-loop.task';
 
 /** A target and its last scrape, which is null before the first one. */
-export interface ScrapedTarget {
+interface ScrapedTarget {
   readonly target: Pick<ScrapeTarget, 'labels'>;
   readonly last: LastScrape | null;
 }

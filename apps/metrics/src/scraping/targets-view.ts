@@ -21,7 +21,7 @@ export interface TargetsQuery {
 }
 
 /** The state of one scrape job, as the targets API needs it. */
-export interface JobState {
+interface JobState {
   readonly config: Pick<ScrapeConfig, 'jobName' | 'keepDroppedTargets'>;
   readonly found: JobTargets;
   readonly loops: Iterable<{ readonly target: ScrapeTarget; readonly last: LastScrape | null }>;

@@ -42,7 +42,7 @@ interface InvalidConfig {
 }
 
 /** The result of `checkConfig`: the decoded configuration with its lint warnings, or all of its errors. */
-export type CheckedConfig = (ValidConfig & { readonly lint: readonly LintFinding[] }) | InvalidConfig;
+type CheckedConfig = (ValidConfig & { readonly lint: readonly LintFinding[] }) | InvalidConfig;
 
 /**
  * Parses, validates, and lints the text of an `alertmanager.yml`. It reads no files, and returns errors as findings.

@@ -85,7 +85,7 @@ export async function readConfig(text: string, directory: string, options: Confi
 }
 
 /** One of the configurations found in a file. A file of Kubernetes manifests can contain several. */
-export interface ConfigInFile {
+interface ConfigInFile {
   /** The name of the Kubernetes resource that contains the configuration. Empty for a plain `alertmanager.yml`. */
   readonly name: string;
   readonly loaded: LoadedConfig;
@@ -164,7 +164,7 @@ function usesHandlebars({ global, receivers }: ConfigFile): boolean {
 }
 
 /** The name and text of a file that adds settings to `alertmanager.yml`: the on-call file or the extensions file. */
-export interface AddedFile {
+interface AddedFile {
   readonly file: string;
   readonly text: string;
 }

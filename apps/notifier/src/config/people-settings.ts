@@ -7,7 +7,7 @@ import type { LintFinding } from './notifier-config';
 import type { ConfigFile } from './notifier-config.schema';
 
 /** What the on-call file says about people, beyond the receivers that their contacts become. */
-export interface PeopleSettings extends Pick<ConfigFile, 'contactDelays' | 'peopleWithoutHandoffMessage'> {
+interface PeopleSettings extends Pick<ConfigFile, 'contactDelays' | 'peopleWithoutHandoffMessage'> {
   readonly lint: readonly LintFinding[];
 }
 

@@ -6,7 +6,7 @@ import type { LintFinding } from './notifier-config';
 const SIMILAR = /\.(?:tmpl|tpl|gotmpl|template|hbs|handlebars)$/;
 
 /** The lint warnings about `templates` patterns that match no file. */
-export interface MissingTemplates {
+interface MissingTemplates {
   readonly findings: readonly LintFinding[];
   /**
    * Whether the missing files could be the reason for "template not defined" errors, which then aren't reported too.

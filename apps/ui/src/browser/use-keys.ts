@@ -1,7 +1,7 @@
 import { useEffect, useEffectEvent } from 'react';
 
 /** Keyboard handlers by key, such as `?` or `Escape`, or by sequence, such as `g a`. */
-export type KeyBindings = Readonly<Record<string, (event: KeyboardEvent) => void>>;
+type KeyBindings = Readonly<Record<string, (event: KeyboardEvent) => void>>;
 
 /** The longest allowed pause between the two keys of a sequence. */
 const SEQUENCE_MS = 1_200;

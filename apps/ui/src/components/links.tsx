@@ -18,7 +18,7 @@ export function extractExpression(generatorURL: string): string {
   return url === null ? '' : (new URL(url).searchParams.get('g0.expr') ?? '');
 }
 
-export interface TextPart {
+interface TextPart {
   readonly text: string;
   /** Null if the part is plain text. */
   readonly href: string | null;

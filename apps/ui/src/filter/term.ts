@@ -27,7 +27,7 @@ export type FilterTerm =
 
 type MatcherTerm = Extract<FilterTerm, { kind: 'matcher' }>;
 
-export type ParsedTerms = Result<{ terms: readonly FilterTerm[] }>;
+type ParsedTerms = Result<{ terms: readonly FilterTerm[] }>;
 
 /** The pseudo-labels that a filter can match on, each with a function that returns an alert's values for it. */
 export const alertFields: Readonly<Record<string, (alert: Alert, groups: Groups) => readonly string[]>> = {

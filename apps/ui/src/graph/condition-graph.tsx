@@ -24,7 +24,7 @@ const HEIGHTS = { alert: 125, rule: 170 };
 /** If a rule has more series than this, the graph shows only those that meet the rule's condition. */
 const MAX_SERIES = 50;
 
-export interface ConditionGraphProps {
+interface ConditionGraphProps {
   /** The expression of an alerting rule. */
   readonly expr: string;
   /** The labels of the alert whose series to draw, or null to draw all series of the rule. */

@@ -117,7 +117,7 @@ function getSeriesColor(series: number): string {
 }
 
 /** The data point closest to the mouse pointer. */
-export interface HoveredPoint {
+interface HoveredPoint {
   readonly series: number;
   /** The index into `ChartData.times`. */
   readonly at: number;
@@ -149,7 +149,7 @@ interface PlotProps {
 }
 
 /** Wraps uPlot in a React component. The plot is recreated whenever its data or size changes. */
-export function Plot({ data, marks, height, only, onZoom, onPoint }: PlotProps) {
+function Plot({ data, marks, height, only, onZoom, onPoint }: PlotProps) {
   const place = useRef<HTMLDivElement>(null);
   const size = useElementSize();
   const ref = useMergedRef(place, size.ref);

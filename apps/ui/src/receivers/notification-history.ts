@@ -11,7 +11,7 @@ export const CHART_HEIGHT = 20;
 const MIN_HEIGHT = 2.5;
 
 /** One segment of a stacked bar. */
-export interface BarPart {
+interface BarPart {
   readonly kind: 'sent' | 'retried' | 'failed';
   readonly y: number;
   readonly height: number;

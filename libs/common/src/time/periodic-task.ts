@@ -3,7 +3,7 @@ import { createFailureLog, type Log, nullLog } from '../log/log';
 import type { Clock, Timer } from './clock';
 
 /** The messages to log when a task fails, and when it succeeds again. */
-export interface FailureReport {
+interface FailureReport {
   readonly log: Log;
   readonly failed: string;
   readonly recovered: string;
@@ -12,7 +12,7 @@ export interface FailureReport {
 /** The `report` of a task whose failures are expected and harmless, or are logged elsewhere. */
 export const IGNORE_FAILURES: FailureReport = { log: nullLog, failed: '', recovered: '' };
 
-export interface PeriodicTaskOptions {
+interface PeriodicTaskOptions {
   readonly clock: Clock;
   /** Returns the time from the end of one round to the start of the next. */
   readonly delayMs: () => number;

@@ -2,7 +2,7 @@ import { type Result, toFailure } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from './units';
 
-export type ParsedPrometheusDuration = Result<{ ms: number }>;
+type ParsedPrometheusDuration = Result<{ ms: number }>;
 
 /**
  * The units from largest to smallest, which is the only valid order. A unit with `isWhole` is printed only if it

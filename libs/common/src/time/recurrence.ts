@@ -63,7 +63,7 @@ export class Recurrence {
 }
 
 /** A recurrence, or an error and the name of the annotation that caused it. */
-export type ParsedRecurrence =
+type ParsedRecurrence =
   | { readonly ok: true; readonly recurrence: Recurrence }
   | { readonly ok: false; readonly annotation: string; readonly error: string };
 

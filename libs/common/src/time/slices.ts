@@ -23,7 +23,7 @@ export function pause(): Promise<void> {
 }
 
 /** The clock and the pause that `runInSlices` uses. Tests replace them. */
-export interface Pacing {
+interface Pacing {
   /** Returns monotonic time. */
   nowMs(): number;
   pause(): Promise<void>;

@@ -11,7 +11,7 @@ const MS_PER_HEAP_MIB = 100;
 const MIB = 1_024 * 1_024;
 
 /** The main thread's state and resource usage at a heartbeat. */
-export interface MainThreadUsage {
+interface MainThreadUsage {
   readonly isStarting: boolean;
   /** The CPU time since the process started, in whole ms. */
   readonly cpuMs: number;

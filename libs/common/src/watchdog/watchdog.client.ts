@@ -18,7 +18,7 @@ export interface Watchdog {
   stop(): Promise<void>;
 }
 
-export interface WatchdogOptions {
+interface WatchdogOptions {
   /**
    * Returns the thread that runs the watchdog, and starts one if the last has ended. The thread must pass the
    * `WatchdogMessage` to `watchMainThread`.

@@ -5,7 +5,7 @@ import { type Clock, resultWithin, type Timer } from '../time/clock';
 import type { CallResult, Calls, Methods } from './channel.client';
 import { Thread } from './worker-thread.client';
 
-export interface ServiceThreadOptions {
+interface ServiceThreadOptions {
   /** The name of the worker's file, as passed to `getWorkerUrl`. */
   readonly name: string;
   /** Returns the plain data to start the thread with. Called again for each restart. */

@@ -36,7 +36,7 @@ export function pad(text: string, spec: Spec): string {
 }
 
 /** Pads to the width with spaces. */
-export function padPlain(text: string, spec: Spec): string {
+function padPlain(text: string, spec: Spec): string {
   return fill(text, spec, ' ');
 }
 

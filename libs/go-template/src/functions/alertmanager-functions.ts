@@ -17,7 +17,7 @@ import { DURATION, durationValue } from './duration-type';
 import { floorDivided, getInstant, TIME, timeValue } from './time-type';
 
 /** Values that Alertmanager's functions need from the caller. */
-export interface AlertmanagerInputs {
+interface AlertmanagerInputs {
   /** The current time in the local time zone. */
   now(): Instant;
   /** The value of a route label, '' if it is missing. */

@@ -55,7 +55,7 @@ export function humanizeTimestamp(seconds: number): TextResult {
   return read.ok ? { ok: true, text: formatTimeString(read.instant) } : read;
 }
 
-export type InstantResult = Result<{ instant: Instant }>;
+type InstantResult = Result<{ instant: Instant }>;
 
 /**
  * Converts seconds since 1970 to an instant, rounded towards 1970 to whole ms. Source: prometheus/common `FloatToTime`.

@@ -59,7 +59,7 @@ function describe(error: RE2JSException, pattern: string): string {
   return `error parsing regexp: ${what}: \`${where}\``;
 }
 
-export type MatchResult = Result<{ isMatch: boolean }>;
+type MatchResult = Result<{ isMatch: boolean }>;
 
 /** Whether a text contains a match of a pattern. Source: Go `regexp.MatchString`. */
 export function matchString(pattern: string, text: string): MatchResult {

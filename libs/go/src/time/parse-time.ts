@@ -5,7 +5,7 @@ import { isFraction, splitLayout } from './format-time';
 import { type Instant, instantFromWallTime, type WallTime } from './instant';
 import { fixedZone, UTC, type Zone } from './zone';
 
-export type ParsedTime = Result<{ instant: Instant }>;
+type ParsedTime = Result<{ instant: Instant }>;
 
 /** Parses a time with a layout. Without a zone it is UTC. Errors read as in Go. Source: Go `time.ParseInLocation`. */
 export function parseTime(layout: string, text: string): ParsedTime {

@@ -23,7 +23,7 @@ export function fixedZone(name: string, offsetSec: number): Zone {
   return { name, at: () => reading };
 }
 
-export type LoadedZone = Result<{ zone: Zone }>;
+type LoadedZone = Result<{ zone: Zone }>;
 
 /**
  * Loads a time zone by its IANA name. `''` means UTC, and `Local` means this machine's zone. An unknown name returns

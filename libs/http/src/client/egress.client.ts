@@ -77,7 +77,7 @@ function matches(name: string, host: string): boolean {
 }
 
 /** Adds an IP address or CIDR range to the list. Returns false if the text is neither. */
-export function addRange(list: BlockList, text: string): boolean {
+function addRange(list: BlockList, text: string): boolean {
   const [network = '', bits, ...rest] = toBareHost(text).split('/');
   const version = isIP(network);
   const width = version === 6 ? 128 : 32;
@@ -97,7 +97,7 @@ function has(list: BlockList, addressOrZoned: string): boolean {
 }
 
 /** Removes the brackets of an IPv6 address and the final dot of a name. */
-export function toBareHost(host: string): string {
+function toBareHost(host: string): string {
   return host
     .replace(/^\[|\](?=\/|$)/g, '')
     .replace(/\.$/, '')

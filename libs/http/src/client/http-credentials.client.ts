@@ -88,7 +88,7 @@ export async function resolveSecret(value: string | Secret, file: string, what: 
 /**
  * Returns the trimmed content of a file. Throws a `CredentialError` if it is unreadable or empty, as during a rewrite.
  */
-export async function readSecretFile(file: string, what: string): Promise<string> {
+async function readSecretFile(file: string, what: string): Promise<string> {
   const text = await readTextFile(file).catch((error: unknown) => {
     throw new CredentialError(`unable to read ${what}: ${(error as Error).message}`, { cause: error });
   });

@@ -123,7 +123,7 @@ function commonHead(): RegExp {
  * Skips any interim (1xx) responses, and returns the final response's status line and headers, rewritten as valid
  * HTTP/1.1. Returns null if they haven't fully arrived. `length` is the offset in `text` where the body starts.
  */
-export function findFinalHead(text: string): { readonly head: string; readonly length: number } | null {
+function findFinalHead(text: string): { readonly head: string; readonly length: number } | null {
   let start = 0;
   const end = /[^\r\n]\r?\n\r?\n/g;
   while (end.exec(text) !== null) {

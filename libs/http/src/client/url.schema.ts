@@ -4,7 +4,7 @@ import { type Result, toFailure } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { describeNumericHost } from './http-result';
 
-export type CheckedUrl = Result<{ url: string }>;
+type CheckedUrl = Result<{ url: string }>;
 
 /** Checks an absolute http or https URL. Source: Alertmanager configuration, type `url`. */
 export function checkHttpUrl(text: string): CheckedUrl {

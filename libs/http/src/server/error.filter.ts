@@ -221,7 +221,7 @@ function sendOpenApiError(reply: FastifyReply, status: number, code: number, mes
 }
 
 /** Sends serialized JSON. The custom serializer keeps Fastify from adding a charset to the content type. */
-export function sendJsonText(reply: FastifyReply, text: string, status = 200): void {
+function sendJsonText(reply: FastifyReply, text: string, status = 200): void {
   void reply.status(status).header('Content-Type', 'application/json').serializer(String).send(text);
 }
 

@@ -44,7 +44,7 @@ const HEADER_BYTES = 32;
  */
 const STREAM_WINDOW_BYTES = 64 * 1024;
 
-export interface HttpListenersOptions {
+interface HttpListenersOptions {
   /**
    * Handles a request; HTTP/2 requests use Node's compatibility API. Call `trust` once the client has authenticated, to
    * exempt its connection from the limits on anonymous connections.

@@ -13,11 +13,11 @@ export interface TcpAddress {
 }
 
 /** A socket inherited from the parent process. */
-export interface InheritedSocket {
+interface InheritedSocket {
   readonly fd: number;
 }
 
-export type ParsedListenAddress = Result<{ address: TcpAddress }>;
+type ParsedListenAddress = Result<{ address: TcpAddress }>;
 
 /** Reads `:9093`, `host:9093` or `[::1]:9093`. Source: Go `net.Listen`, flag `--web.listen-address`. */
 export function parseListenAddress(text: string): ParsedListenAddress {
@@ -59,7 +59,7 @@ export function listSystemdSockets(
   return Array.from({ length: count }, (_, at) => ({ fd: FIRST_SYSTEMD_FD + at }));
 }
 
-export type ParsedExternalUrl = Result<{ externalUrl: string; routePrefix: string }>;
+type ParsedExternalUrl = Result<{ externalUrl: string; routePrefix: string }>;
 
 /**
  * Determines the external URL, without a trailing slash, and the path prefix of all routes. Never throws.

@@ -6,7 +6,7 @@ import { ANONYMOUS_LIMITS } from './anonymous-connections';
 import { formatHostPort, type ListenAddress, type TcpAddress } from './listen-address';
 
 /** The error code for a listen address that is already in use. */
-export const PORT_IN_USE = 'http.port-in-use';
+const PORT_IN_USE = 'http.port-in-use';
 
 /** Finds the addresses of a name, in the order of the system. */
 type AddressesOf = (host: string) => Promise<readonly { readonly address: string; readonly family: number }[]>;

@@ -1,7 +1,7 @@
 import { type JsonBody, MAX_UNCHECKED_BYTES, parseJsonBody } from './json-body';
 
 /** A request that the server rejected with a status from 400 to 499. */
-export interface RejectedRequest {
+interface RejectedRequest {
   /** The path as the client sent it, without the query. */
   readonly path: string;
   /** The client's IP address. */

@@ -13,7 +13,7 @@ export interface TracedRequest {
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
 }
 
-export interface ServerSpan {
+interface ServerSpan {
   /** Runs the handler in the context of the span. */
   run(work: () => void): void;
   /** `status` is null if the client disconnected before the end of the response. */

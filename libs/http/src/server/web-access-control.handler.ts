@@ -23,7 +23,7 @@ export interface Admission {
 }
 
 /** The user whose password a request has. */
-export interface PasswordUser {
+interface PasswordUser {
   readonly name: string;
   /** False if the request has only the password, as a token. */
   readonly isNamed: boolean;

@@ -28,7 +28,7 @@ interface CompileError {
   error: string;
 }
 
-export type CompiledLabelRegex = { ok: true; regex: LabelRegex } | CompileError;
+type CompiledLabelRegex = { ok: true; regex: LabelRegex } | CompileError;
 
 /**
  * Where a pattern comes from. Patterns from silences and queries are untrusted: call `checkMatcherSize` on them first.

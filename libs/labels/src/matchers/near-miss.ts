@@ -16,7 +16,7 @@ import { compareValues, listSpellings, type ValueDifference } from './value-diff
  * - `partial match`: the pattern matches only a part of the value.
  * - `same label twice`: two matchers require different values of one label.
  */
-export type MatcherDifference =
+type MatcherDifference =
   | ValueDifference
   | 'label name'
   | 'annotation'

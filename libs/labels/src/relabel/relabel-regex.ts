@@ -20,7 +20,7 @@ export interface RelabelRegex {
 /** A text with references to groups, such as `$1` and `${name}`. */
 export type RelabelTemplate = Replacement;
 
-export type CompiledRelabelRegex = Result<{ regex: RelabelRegex }>;
+type CompiledRelabelRegex = Result<{ regex: RelabelRegex }>;
 
 type CompiledPattern = (CompiledRegex & { ok: true })['regex'];
 

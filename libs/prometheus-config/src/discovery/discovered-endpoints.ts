@@ -19,7 +19,7 @@ export interface DiscoveredEndpoints {
 }
 
 /** The settings of an `alerting.alertmanagers` entry that turn a discovered target into a URL. */
-export interface EndpointOptions {
+interface EndpointOptions {
   readonly scheme: string;
   readonly alertsPath: string;
   readonly relabelConfigs: readonly RelabelConfig[];

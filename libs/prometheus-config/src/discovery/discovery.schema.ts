@@ -48,7 +48,7 @@ export const targetGroups = list({
 });
 
 /** Source: Prometheus `file.SDConfig`. */
-export const fileDiscovery: Decoder<FileDiscovery> = custom(
+const fileDiscovery: Decoder<FileDiscovery> = custom(
   object({ files: listOrEmpty(string), refresh_interval: withDefault(duration, 300_000) }),
   ({ files, refresh_interval: refreshIntervalMs }, report) => {
     if (files.length === 0) return report('file service discovery config must contain at least one path name');
@@ -64,7 +64,7 @@ export const fileDiscovery: Decoder<FileDiscovery> = custom(
 const TARGET_FILE = /^[^*]*(\*[^/]*)?\.(json|yml|yaml|JSON|YML|YAML)$/;
 
 /** Source: Prometheus `dns.SDConfig`. */
-export const dnsDiscovery: Decoder<DnsDiscovery> = custom(
+const dnsDiscovery: Decoder<DnsDiscovery> = custom(
   object({
     names: listOrEmpty(string),
     refresh_interval: withDefault(duration, 30_000),
@@ -85,7 +85,7 @@ export const dnsDiscovery: Decoder<DnsDiscovery> = custom(
 const DNS_TYPES: readonly DnsType[] = ['SRV', 'A', 'AAAA', 'MX', 'NS'];
 
 /** Source: Prometheus `http.SDConfig`. */
-export const httpDiscovery: Decoder<HttpDiscovery> = custom(
+const httpDiscovery: Decoder<HttpDiscovery> = custom(
   withRevision(
     withInlineHttp(object({ url: withDefault(string, ''), refresh_interval: withDefault(duration, 60_000) })),
   ),

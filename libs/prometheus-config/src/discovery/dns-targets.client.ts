@@ -103,7 +103,7 @@ function withoutDot(name: string): string {
 }
 
 /** How names are looked up. Source: `/etc/resolv.conf`. */
-export interface ResolverConfig {
+interface ResolverConfig {
   /** Domains that are appended to names. */
   readonly search: readonly string[];
   /** Names with at least this many dots are first tried as they are. Defaults to 1. */

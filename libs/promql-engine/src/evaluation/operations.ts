@@ -54,7 +54,7 @@ function getOperatorFunction({ annotations }: Context, operation: BinaryOperatio
 }
 
 /** Evaluates an operator between two scalars. Comparisons give 0 or 1. */
-export function* evaluateScalarBinary(
+function* evaluateScalarBinary(
   context: Context,
   { left, right, operator }: BinaryOperation,
   steps: Steps,

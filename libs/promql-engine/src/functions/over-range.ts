@@ -24,7 +24,7 @@ export interface Window {
 export type RangeFunction = (window: Window, first: number, second: number) => number | null;
 
 /** A range function such as `quantile_over_time`, with the values of its scalar arguments at each time step. */
-export interface RangeCall {
+interface RangeCall {
   readonly compute: RangeFunction;
   readonly first: Float64Array | undefined;
   readonly second: Float64Array | undefined;

@@ -18,7 +18,7 @@ export function matchingLabels({ matching }: BinaryOperation): MatchingLabels {
 }
 
 /** The match group ID of each series in both operands. Series match if their IDs are equal; `count` IDs are in use. */
-export interface Signatures {
+interface Signatures {
   readonly left: Int32Array;
   readonly right: Int32Array;
   readonly count: number;

@@ -15,7 +15,7 @@ const FACTORS = [1, 10, 100, 1_000, 10_000, 100_000, 1_000_000] as const;
 const UNKNOWN = 255;
 
 /** The series and timestamps of a log record's samples. Only the first `count` entries are valid. */
-export interface ReadSamples {
+interface ReadSamples {
   readonly series: Uint32Array;
   readonly timesMs: Float64Array;
   readonly count: number;

@@ -23,7 +23,7 @@ export interface LogBatch {
 }
 
 /** Callbacks through which a `LogFollower`, which tails the write-ahead log, reports to the store. */
-export interface FollowerEvents {
+interface FollowerEvents {
   /** Called with the number of write-ahead log files that were removed before they were read, or cannot be read. */
   missed(parts: number): void;
   closed(follower: LogFollower): void;

@@ -13,7 +13,7 @@ export interface LogState {
 }
 
 /** Returns the state of a new write-ahead log file, which hasn't defined any series or label pairs yet. */
-export const emptyLog = (): LogState => ({
+const emptyLog = (): LogState => ({
   series: new LocalIdMap(),
   pairs: new LocalIdMap(),
 });

@@ -26,7 +26,7 @@ interface OpenLog {
   readonly file: AppendedFile;
 }
 
-export interface SampleLogOptions {
+interface SampleLogOptions {
   /** The time span that one part (a log file, and later its chunk file) covers, ms. */
   readonly partMs: number;
   readonly freeBytes: () => number;

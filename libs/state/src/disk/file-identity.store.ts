@@ -2,7 +2,7 @@ import { type BigIntStats, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /** The `stat` results for the SQLite file and its write-ahead log. A field is undefined if that file is missing. */
-export interface FileIdentities {
+interface FileIdentities {
   readonly file: BigIntStats | undefined;
   readonly log: BigIntStats | undefined;
 }
@@ -14,7 +14,7 @@ export interface FileIdentities {
  * rows then. `overwritten` means that the content of an open file has changed, so nothing that the connection reads can
  * be trusted.
  */
-export type FileChange = 'none' | 'unlinked' | 'overwritten';
+type FileChange = 'none' | 'unlinked' | 'overwritten';
 
 export function readIdentities(file: string): FileIdentities {
   return { file: readIdentity(file), log: readIdentity(`${file}-wal`) };

@@ -76,7 +76,7 @@ export function toNextDueArgs({ revision }: Claim, { unchanged, changed }: NextD
 /** The maximum number of partitions per `bringForward` command, so that it doesn't block Redis for long. */
 const MAX_PARTITIONS = 256;
 
-export interface RedisDueQueueOptions extends RedisAccess {
+interface RedisDueQueueOptions extends RedisAccess {
   queue: string;
 }
 

@@ -8,7 +8,7 @@ const HEARTBEAT_MS = 1_000;
 /** An application that has not run for a week is no longer part of the installation. */
 const KEEP_LAST_HEARTBEAT_MS = 7 * 86_400_000;
 
-export interface RedisInstanceRegistryOptions extends RedisAccess {
+interface RedisInstanceRegistryOptions extends RedisAccess {
   /** Name of the application: only its own instances are listed. */
   readonly app: string;
   readonly self: Instance;

@@ -15,7 +15,7 @@ const LOG_INTERVAL_MS = 60_000;
 const NEEDS_CLUSTER_URL =
   'the server belongs to a Redis Cluster: its URL must begin with redis+cluster:// or rediss+cluster://';
 
-export interface RedisPermissionsOptions {
+interface RedisPermissionsOptions {
   readonly redis: RedisConnection;
   readonly prefix: string;
   readonly clock: Clock;

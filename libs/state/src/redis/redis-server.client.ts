@@ -30,7 +30,7 @@ export function watchMaxMemory({ commands }: Pick<RedisConnection, 'commands'>):
   return () => maxBytes;
 }
 
-export interface RedisServerSettings {
+interface RedisServerSettings {
   /** Response of `INFO`. */
   info: string;
   /** Setting `save`; null if the server does not allow `CONFIG`. */

@@ -5,7 +5,7 @@ import { NO_ALERTS, type RuleAlerts, type TrackedAlert } from '../../state/alert
 import type { GroupState } from '../../state/group-states.service';
 
 /** What `mergeStates` needs to know about a Redis outage. */
-export interface MergeContext {
+interface MergeContext {
   /** The time of the first evaluation without Redis. */
   readonly outageModeFromMs: number;
   /** The longest gap in evaluations after which pending alerts keep their progress toward `for`. */

@@ -26,7 +26,7 @@ export interface ReplayChangesOptions {
 }
 
 /** The alerts of two versions of the rules. */
-export interface ReplayedChanges {
+interface ReplayedChanges {
   /** When the datasource's samples begin, in epoch ms, or `fromMs` if they begin earlier. */
   readonly fromMs: number;
   readonly tested: readonly TestedRules[];

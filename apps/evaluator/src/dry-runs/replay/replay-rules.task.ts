@@ -51,7 +51,7 @@ export interface ReplayReport {
 }
 
 /** A failure of a rule's evaluations, or of writing its samples. */
-export interface ReplayFailure {
+interface ReplayFailure {
   readonly file: string;
   readonly group: string;
   readonly rule: string;

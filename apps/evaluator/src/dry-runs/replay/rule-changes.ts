@@ -18,7 +18,7 @@ export interface GroupedRule {
 }
 
 /** The rules with one name in both versions. One of the lists is empty if the name was added or removed. */
-export interface NamedRules {
+interface NamedRules {
   readonly name: string;
   readonly before: readonly GroupedRule[];
   readonly after: readonly GroupedRule[];
@@ -36,7 +36,7 @@ export interface NamedAlertingRules extends NamedRules {
 }
 
 /** All rules of two versions, in alphabetical order. */
-export interface RuleChanges {
+interface RuleChanges {
   readonly alerting: readonly NamedAlertingRules[];
   readonly recording: readonly NamedRules[];
 }

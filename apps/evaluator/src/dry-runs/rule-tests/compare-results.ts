@@ -24,7 +24,7 @@ export type RuleTestFailure =
   | ({ readonly kind: 'samples'; readonly expression: string; readonly evalTimeMs: number } & SampleDifference);
 
 /** The expected and the actual alerts of a failed test, each sorted by labels. */
-export interface AlertDifference {
+interface AlertDifference {
   readonly expected: readonly AlertTexts[];
   readonly actual: readonly AlertTexts[];
   /** The mismatches: each expected alert that isn't firing, paired with the most similar unexpected alert. */

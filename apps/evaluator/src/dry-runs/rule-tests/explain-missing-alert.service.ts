@@ -12,7 +12,7 @@ import type { ConditionHistory, MissingAlertReason } from './compare-results';
 import type { AlertTexts } from './rule-test.schema';
 
 /** The times and the datasource of a rule test, which `explainMissingAlert` needs to look up recent values. */
-export interface ExplanationContext {
+interface ExplanationContext {
   readonly startMs: number;
   /** The last evaluation, epoch ms. */
   readonly atMs: number;

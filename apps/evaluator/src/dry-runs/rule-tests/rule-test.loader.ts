@@ -11,7 +11,7 @@ import { RuleFiles, type RuleLoadOptions } from '../../rules/rule-files.loader';
 import type { RuleGroup } from '../../rules/rule-group';
 import { parseRuleTests, type RuleTestFile } from './rule-test.schema';
 
-export type LoadedRuleTests =
+type LoadedRuleTests =
   | {
       readonly ok: true;
       readonly file: RuleTestFile;

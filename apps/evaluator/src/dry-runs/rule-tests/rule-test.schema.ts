@@ -88,7 +88,7 @@ const ruleTestFile = object({
   tests: listOrEmpty(ruleTest),
 });
 
-export type ParsedRuleTests = Result<{ file: RuleTestFile }, InvalidYaml>;
+type ParsedRuleTests = Result<{ file: RuleTestFile }, InvalidYaml>;
 
 /** Parses a file of `promtool test rules`, with Tocsin's additions. Source: Prometheus `cmd/promtool/unittest.go`. */
 export function parseRuleTests(content: string): ParsedRuleTests {

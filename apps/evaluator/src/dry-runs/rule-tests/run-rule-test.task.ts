@@ -54,7 +54,7 @@ const NEVER = new AbortController().signal;
 type Settings = Pick<RuleTestFile, 'intervalMs' | 'isFuzzy'> & { readonly delayedNameRemoval?: boolean };
 
 /** The outcome of running one rule test. */
-export interface RuleTestRun {
+interface RuleTestRun {
   readonly failures: readonly RuleTestFailure[];
   /** What the evaluator has sent to notifiers, in order. */
   readonly sent: readonly AlertsMessage[];

@@ -58,7 +58,7 @@ export interface Evidence {
 }
 
 /** The time, settings, and rule details that `decideMissingAlert` needs to decide whether an alert has resolved. */
-export interface MissingAlertDecisionContext {
+interface MissingAlertDecisionContext {
   readonly atMs: number;
   /** How long alerts with no data keep firing, ms. */
   readonly graceMs: number;

@@ -20,7 +20,7 @@ import { narrowExpression, type RuleInputs, withMatchers } from './rule-inputs';
 import { findSilentTargets, REPLICA_LABELS, TARGET_LABELS } from './targets.service';
 
 /** A batch of one rule's missing alerts, which are checked with the same queries. */
-export interface EvidenceRequest {
+interface EvidenceRequest {
   readonly rule: RuleInputs;
   readonly alerts: readonly MissingAlert[];
   /**

@@ -23,7 +23,7 @@ import { RemovedJobs } from './removed-jobs';
 import { RuleInputsCache, type RuleInputs } from './rule-inputs';
 
 /** A rule evaluation in which some of the rule's active alerts have dropped out of the query result. */
-export interface MissingAlertsContext {
+interface MissingAlertsContext {
   /** The group's evaluation. All its rules get the same object, so it serves as the key for caching their queries. */
   readonly evaluation: CheckedEvaluation & { readonly signal: AbortSignal; readonly unevaluatedMs: number };
   readonly rule: AlertingRule;

@@ -100,7 +100,7 @@ export function buildLostTargetsQuery(backMs: number, lookbackMs: number): strin
 }
 
 /** The options of `buildCarryOverQuery`. `targets` has matchers for the targets that stopped sending data. */
-export interface CarryOverOptions {
+interface CarryOverOptions {
   readonly targets: readonly LabelMatcher[];
   readonly span: Span;
   readonly replicaLabels: (selector: VectorSelector) => readonly string[];

@@ -91,7 +91,7 @@ export const SYSTEM_SERIES_NAMES = Object.values(SYSTEM_ALERTS).map(({ series })
 
 export const SYSTEM_ALERT_NAMES = Object.keys(SYSTEM_ALERTS) as SystemAlertName[];
 
-export type ChosenAlerts = Result<{ names: readonly SystemAlertName[] }>;
+type ChosenAlerts = Result<{ names: readonly SystemAlertName[] }>;
 
 /** Reads `--rules.system-alerts`: `default`, `all`, `none`, or names separated by commas. */
 export function parseSystemAlerts(text: string): ChosenAlerts {

@@ -41,7 +41,7 @@ const WRITE_DELAY_MS = 25;
 
 const ignore = (): void => undefined;
 
-export interface DiskSampleQueueOptions {
+interface DiskSampleQueueOptions {
   readonly store: TableStore;
   readonly due: Pick<DueQueue, 'arm' | 'removePartition'>;
   readonly clock: Clock;

@@ -32,7 +32,7 @@ const RECORDS_PER_READ = 32;
 /** How long samples are kept for a target that is not configured any more, ms. */
 const RETENTION_MS = 24 * 3_600_000;
 
-export interface RedisSampleQueueOptions extends RedisAccess {
+interface RedisSampleQueueOptions extends RedisAccess {
   /** Default `QUEUE_BYTES`. */
   readonly maxBytes?: number;
 }

@@ -59,7 +59,7 @@ export function splitRecord({ atMs, seriesPerRule, request }: SampleRecord): Enc
 }
 
 /** Encodes series for a remote write target. */
-export interface SeriesEncoder {
+interface SeriesEncoder {
   readonly id: string;
   readonly maxSamplesPerSend: number;
   /** See `encodeLabels`; null if relabelling drops the series. */

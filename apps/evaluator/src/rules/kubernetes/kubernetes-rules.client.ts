@@ -10,7 +10,7 @@ import type { RuleResource } from './rule-resources.loader';
 const COLLECT_MS = 1_000;
 
 /** The delays of `KubernetesRulesClient`, in ms. Tests shorten them. */
-export interface WatchDelays {
+interface WatchDelays {
   /** The initial backoff after a failed request. See `WatchOptions`. */
   readonly pauseMs?: number;
   /** The debounce window for changes. Defaults to `COLLECT_MS`. */

@@ -11,7 +11,7 @@ export interface Resource {
 }
 
 /** An event from a Kubernetes watch. `expired` means that the server no longer has the requested resource version. */
-export type ResourceEvent =
+type ResourceEvent =
   | { readonly kind: 'changed' | 'deleted'; readonly resource: Resource; readonly version: string }
   /** Nothing changed until this version. */
   | { readonly kind: 'bookmark'; readonly version: string }
@@ -45,7 +45,7 @@ export interface ApiStatus {
   readonly message?: string;
 }
 
-export interface ResourceList {
+interface ResourceList {
   readonly items: readonly Resource[];
   readonly version: string;
   /** The `continue` token for the next page. Empty on the last page. */

@@ -11,7 +11,7 @@ export interface RuleResource {
   readonly text: string;
 }
 
-export interface ResourceError {
+interface ResourceError {
   /** The error message, starting with the name of the resource. */
   readonly text: string;
   /** Whether the resource's last valid rules stay in use. If false, none of its rules are evaluated. */

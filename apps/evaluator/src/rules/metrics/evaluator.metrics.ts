@@ -148,7 +148,7 @@ export const evaluatorMetrics = {
 } as const;
 
 /** One evaluation of a rule group. */
-export interface EvaluatedGroup {
+interface EvaluatedGroup {
   /** Start, epoch ms. */
   readonly evaluatedAtMs: number;
   readonly durationMs: number;

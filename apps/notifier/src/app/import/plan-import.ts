@@ -24,7 +24,7 @@ export interface ImportedGroup {
 }
 
 /** The notification records to write for an imported notification log, and the entries that are skipped. */
-export interface RecordPlan {
+interface RecordPlan {
   readonly groups: readonly ImportedGroup[];
   /** Number of notifications that Alertmanager would have deleted by now. */
   readonly expired: number;

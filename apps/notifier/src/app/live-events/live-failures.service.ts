@@ -21,7 +21,7 @@ export interface LiveFailures {
 }
 
 /** The delivery problems of one alert group. */
-export interface GroupFailures {
+interface GroupFailures {
   /** Integrations whose last notification failed, as `receiver/kind/index`. */
   readonly integrations: readonly string[];
   /** Other integrations, whose notification is being retried after a failed attempt. */

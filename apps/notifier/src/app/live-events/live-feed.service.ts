@@ -24,7 +24,7 @@ export const MAX_CLIENTS = 250;
 const MAX_CLIENTS_PER_LOGIN = 25;
 
 /** The events for one client. */
-export interface LiveStream {
+interface LiveStream {
   readonly texts: AsyncIterable<string>;
   /** Call this when the client has disconnected. */
   close(): void;

@@ -36,7 +36,7 @@ export interface LocalState {
   };
 }
 
-export interface LocalStateOptions {
+interface LocalStateOptions {
   readonly shared: StatePorts;
   readonly replica: NotificationReplica;
   readonly dueTimes: RememberedDueTimes;

@@ -28,7 +28,7 @@ const PRUNE_INTERVAL_MS = 3_600_000;
 /** The shape of a stream entry: a list of `[groupId, integration, record]`. */
 const streamedRecords = listOf(tuple(text, text, recordWithoutPending));
 
-export interface NotificationStreamOptions {
+interface NotificationStreamOptions {
   readonly redis: RedisClient;
   readonly keys: RedisKeys;
   readonly clock: Clock;
@@ -54,7 +54,7 @@ export function createNotificationPublisher({ redis, keys, instance }: Omit<Noti
   };
 }
 
-export interface NotificationFollowerOptions extends NotificationStreamOptions {
+interface NotificationFollowerOptions extends NotificationStreamOptions {
   /** A connection for this follower only, because it blocks. */
   readonly redis: RedisClient;
   readonly log: Log;

@@ -24,7 +24,7 @@ export interface StartingPhase {
   readonly sinceMs: number;
 }
 
-export interface SharedPhase {
+interface SharedPhase {
   readonly phase: 'shared';
   readonly sinceMs: number;
   readonly redis: KnownRedis;
@@ -34,7 +34,7 @@ export interface SharedPhase {
   readonly lostData: boolean;
 }
 
-export interface RestoringPhase {
+interface RestoringPhase {
   readonly phase: 'restoring';
   readonly sinceMs: number;
   /** The identity of Redis before it lost its data. */
@@ -42,7 +42,7 @@ export interface RestoringPhase {
   readonly local: LocalState;
 }
 
-export interface OutagePhase {
+interface OutagePhase {
   readonly phase: 'outage';
   readonly sinceMs: number;
   /** Null if Redis has been unavailable since startup. */

@@ -27,7 +27,7 @@ import type { Recording } from './recording';
 import type { Side, Sides, SimulatedSide } from './side';
 
 /** What a backtest compares. */
-export interface BacktestInput {
+interface BacktestInput {
   readonly period: Period;
   /** The time zone of the night. */
   readonly zone: Zone;

@@ -42,7 +42,7 @@ export interface AlertRow {
 }
 
 /** The input of `compareSides`. */
-export interface ComparisonInput {
+interface ComparisonInput {
   readonly period: Period;
   /** The time zone of the night. */
   readonly zone: Zone;

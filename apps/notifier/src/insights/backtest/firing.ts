@@ -30,7 +30,7 @@ export interface Firing {
 }
 
 /** What the replay of a rule knows about one of its alerts. */
-export interface ReplayedFrom {
+interface ReplayedFrom {
   /** The names of the labels of this alert whose values the change may affect. They don't tell alerts apart. */
   readonly changedLabels: readonly string[];
   /** The name of its rule before the change, or null if the rule wasn't renamed. */

@@ -6,7 +6,7 @@ import type { Firing, FiringIndex } from './firing';
 export type DeliveryKind = 'notification' | 'page';
 
 /** The first notification or page about a firing. */
-export interface FirstDelivery {
+interface FirstDelivery {
   readonly firing: Firing;
   readonly kind: DeliveryKind;
 }

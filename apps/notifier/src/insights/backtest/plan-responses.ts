@@ -10,7 +10,7 @@ import { type DeliveryKind, FirstDeliveries } from './first-deliveries';
 import type { RecordedResponse, Recording } from './recording';
 
 /** The responses for one simulation. */
-export interface ResponsePlan {
+interface ResponsePlan {
   /** The responses that happen at their recorded times, oldest first. */
   readonly timed: readonly SimulatedResponse[];
   /** The responses to the firings that begin only after their recorded acknowledgement. */
@@ -18,7 +18,7 @@ export interface ResponsePlan {
 }
 
 /** Responses that wait for the first page or notification about a firing. */
-export interface LateResponses {
+interface LateResponses {
   readonly trigger: DeliveryKind;
   /** When the trigger happened in reality, in epoch ms. The responses keep their distance from it. */
   readonly recordedAtMs: number;

@@ -16,7 +16,7 @@ export interface Replay {
 }
 
 /** The alerts that a backtest simulates. */
-export interface ReconciledFirings {
+interface ReconciledFirings {
   readonly firings: Sides<FiringIndex>;
   /**
    * The acknowledged firings of replayed rules that the base's version doesn't produce, oldest first. The replay says

@@ -49,7 +49,7 @@ export interface RecordedResponse extends Pick<AcknowledgementDetail, 'action' |
 }
 
 /** A period in which the timeline is incomplete. */
-export interface RecordingGap extends Period {
+interface RecordingGap extends Period {
   readonly reason: 'downtime' | 'dropped events';
 }
 

@@ -12,14 +12,14 @@ import type { Recording } from './recording';
 import type { Sides, SimulatedSide } from './side';
 
 /** An alert name for which the effect of the change is unknown. */
-export interface UnexaminedAlert {
+interface UnexaminedAlert {
   readonly alertname: string;
   /** What is missing, and how to provide it. */
   readonly reason: string;
 }
 
 /** The input of `listUnexaminedAlerts`. */
-export interface UnexaminedInput extends Pick<Comparison, 'recordedPages' | 'unreproducedPages'> {
+interface UnexaminedInput extends Pick<Comparison, 'recordedPages' | 'unreproducedPages'> {
   readonly period: Period;
   /** Null without a timeline. */
   readonly recording: Recording | null;

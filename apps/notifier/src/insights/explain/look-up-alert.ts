@@ -16,7 +16,7 @@ export interface AlertLookupResult {
 }
 
 /** One of several alerts that have the labels that a user entered. */
-export interface MatchingAlert {
+interface MatchingAlert {
   readonly labels: Labels;
   readonly state: 'firing' | 'pending' | 'resolved';
 }

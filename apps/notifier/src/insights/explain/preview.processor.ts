@@ -14,7 +14,7 @@ import { SimulateService } from './simulation/simulate.service';
 import { MAX_WORK } from './simulation/simulation';
 
 /** The input for a simulation that runs in the worker thread. */
-export interface SimulationTask {
+interface SimulationTask {
   /** The request body as JSON text. */
   readonly request: string;
   readonly nowMs: number;
@@ -35,7 +35,7 @@ export interface TemplatePreview {
 }
 
 /** The input for rendering a template preview in the worker thread. */
-export interface RenderTask {
+interface RenderTask {
   /** The template files of the running configuration. */
   readonly templateFiles: readonly TemplateFile[];
   readonly preview: TemplatePreview;

@@ -27,7 +27,7 @@ type DataFindings = Partial<
 >;
 
 /** What the rule of an alert reveals about it. */
-export interface RuleFindings {
+interface RuleFindings {
   readonly lostLabels: readonly LostLabel[];
   readonly hints: readonly Hint[];
 }

@@ -10,7 +10,7 @@ import { collectRecordedSilences, type PastSilence } from '../backtest/recorded-
 import { countBefore } from './times';
 
 /** One set of matchers of a past silence, with the silence's times in epoch ms. */
-export interface CompiledSilence extends Pick<PastSilence, 'startsAtMs' | 'endsAtMs'> {
+interface CompiledSilence extends Pick<PastSilence, 'startsAtMs' | 'endsAtMs'> {
   readonly matchers: readonly Matcher[];
 }
 

@@ -7,7 +7,7 @@ import { ShadowConfigSource } from './shadow-config.loader';
 import type { FollowedAlertmanager } from './shadow-options';
 
 /** The settings of `tocsin shadow` that a notifier doesn't have. */
-export interface ShadowSettings {
+interface ShadowSettings {
   /** Source: `--interval`. */
   readonly intervalMs: number;
   /** Whether to load `--config.file` instead of Alertmanager's configuration. */
@@ -15,7 +15,7 @@ export interface ShadowSettings {
 }
 
 /** The options that turn a notifier into a shadow. */
-export interface ShadowOverrides {
+interface ShadowOverrides {
   readonly shadow: FollowedAlertmanager;
   readonly configFile: string;
   readonly configSource: ShadowConfigSource;

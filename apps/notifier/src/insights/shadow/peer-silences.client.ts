@@ -14,7 +14,7 @@ export abstract class PeerOptions {
 }
 
 /** The silences of the peers that responded, or one reason for each request if none did. */
-export type PeerSilences =
+type PeerSilences =
   | { readonly ok: true; readonly silences: readonly Silence[] }
   | { readonly ok: false; readonly reasons: readonly string[] };
 

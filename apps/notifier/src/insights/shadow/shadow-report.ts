@@ -3,7 +3,7 @@ import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { Totals } from './comparison.store';
 
 /** What a report says about the shadow's connection and configuration. */
-export interface FollowingStatus {
+interface FollowingStatus {
   readonly urls: readonly string[];
   /** The number of replicas that Alertmanager last reported. */
   readonly peers: number;

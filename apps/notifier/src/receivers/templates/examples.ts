@@ -93,7 +93,7 @@ function toTypicalGroup({ description, ...fields }: TypicalCase, receiver: strin
 }
 
 /** A sample notification that templates are checked against. */
-export interface TypicalGroup {
+interface TypicalGroup {
   /** Names the case in error messages, such as `a firing group`. */
   readonly description: string;
   readonly facts: NotificationFacts;

@@ -14,7 +14,7 @@ export interface ChatMarkup {
 }
 
 /** A message for DingTalk, Feishu, WeCom, or Google Chat. */
-export interface GroupChatMessage {
+interface GroupChatMessage {
   /** One line of plain text, which is never empty. */
   readonly title: string;
   /** The heading, mentions, links, and alerts. The alerts come last, so that truncating the text cuts only them. */

@@ -3,7 +3,7 @@ import { formatLabelMatchers } from '@tocsin/labels/matchers/matcher';
 import type { NotificationFacts } from './notification-facts';
 
 /** The links from a notification to the web UI. */
-export interface GroupLinks {
+interface GroupLinks {
   /** Opens all alerts of the receiver. */
   readonly alerts: string;
   /** Opens the group's alerts, or its past alerts once all have resolved. A single alert opens with its details. */

@@ -20,7 +20,7 @@ export interface TemplateFile {
 }
 
 /** An error in a template file, or in the pattern that names it. */
-export interface TemplateFileError {
+interface TemplateFileError {
   /** Position of the pattern in `templates`. */
   readonly at: number;
   readonly message: string;
@@ -29,7 +29,7 @@ export interface TemplateFileError {
 const HANDLEBARS = /\.hbs$/;
 
 /** The compiled templates and the files that they came from, or the errors in those files. */
-export type OpenedTemplates = Result<
+type OpenedTemplates = Result<
   { templates: TemplateLibrary; files: readonly TemplateFile[] },
   Failures<TemplateFileError>
 >;

@@ -4,7 +4,7 @@ import type { NotificationFacts } from './notification-facts';
 import type { Rendered, Templates } from './templates';
 
 /** The result of rendering a route's labels, with an error for each template that failed. */
-export interface RenderedLabels {
+interface RenderedLabels {
   /** The labels that rendered successfully. */
   readonly labels: Labels;
   readonly failed: readonly { readonly name: string; readonly error: string }[];

@@ -46,7 +46,7 @@ export interface TemplateRun {
 }
 
 /** The typed result of a template, such as a number or a map, or the template's error. */
-export type RenderedValue = Result<{ value: unknown }>;
+type RenderedValue = Result<{ value: unknown }>;
 
 /** A rendered template, or an error that starts with its position, such as `template: NAME:LINE:COL: …`. */
 export type Rendered = TextResult;

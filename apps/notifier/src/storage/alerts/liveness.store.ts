@@ -25,16 +25,16 @@ export abstract class Liveness {
 }
 
 /** The result of a heartbeat. `outage` means that no notifier has been running since `sinceMs`, epoch ms. */
-export type Beat = { kind: 'ok' } | { kind: 'outage'; sinceMs: number };
+type Beat = { kind: 'ok' } | { kind: 'outage'; sinceMs: number };
 
-export interface RestoreLockRequest extends RestoreProgress {
+interface RestoreLockRequest extends RestoreProgress {
   owner: string;
   nowMs: number;
   /** Lifetime of the lock. */
   ttlMs: number;
 }
 
-export interface RestoreProgress {
+interface RestoreProgress {
   /** The fingerprint of the last alert that was extended, or '' before the first. Alerts are processed in fingerprint
    *  order, so another notifier can continue from here. */
   doneTo: string;

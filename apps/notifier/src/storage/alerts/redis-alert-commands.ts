@@ -26,7 +26,7 @@ const SCAN_COUNT = 1_000;
 /** Maximum number of fingerprints in one read. */
 const READ_COUNT = 500;
 
-export interface CommitResult {
+interface CommitResult {
   /** Position of this commit's entry in the change stream, or of the last entry if nothing was written. */
   position: number;
   written: boolean;
@@ -35,7 +35,7 @@ export interface CommitResult {
 }
 
 /** An alert as Redis returns it, before decoding. */
-export interface RawAlert {
+interface RawAlert {
   fingerprint: string;
   texts: StoredTexts;
 }

@@ -14,7 +14,7 @@ import { type FollowedTable, RedisChangeFollower } from './redis-change-follower
  */
 const CHANGES_KEPT_MS = 180_000;
 
-export interface RedisAlertStoreOptions extends RedisSource {
+interface RedisAlertStoreOptions extends RedisSource {
   /** A connection for the change stream only, because it blocks. */
   blocking: RedisClient;
   clock: Clock;

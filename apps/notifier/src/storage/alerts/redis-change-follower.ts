@@ -15,7 +15,7 @@ const RETRY_MS = 500;
  */
 const MAX_REPORTED_RELOADS = 3;
 
-export interface ChangeFollowerOptions extends RedisSource {
+interface ChangeFollowerOptions extends RedisSource {
   /** A connection for this follower only, because it blocks. */
   readonly redis: RedisClient;
   clock: Clock;

@@ -9,7 +9,7 @@ import {
 import type { Labels } from '@tocsin/labels/label-set';
 
 /** The reason that an alert has resolved. */
-export interface WhyResolved {
+interface WhyResolved {
   readonly because: ResolvedBecause;
   /** See `Resolution`. */
   readonly value?: string | undefined;

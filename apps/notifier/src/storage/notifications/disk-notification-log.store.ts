@@ -30,7 +30,7 @@ import { decodeRecord, encodeRecord, salvageRecord } from './record-codec';
 import { canDropEarly, getMaxEmptyGroups } from './record-expiry';
 
 /** The dependencies and settings of `DiskNotificationLog`. */
-export interface DiskNotificationLogOptions {
+interface DiskNotificationLogOptions {
   store: TableStore;
   clock: Clock;
   flushQueue: Pick<DiskDueQueue, 'holds' | 'completeNow'>;

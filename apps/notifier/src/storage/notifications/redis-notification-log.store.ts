@@ -41,7 +41,7 @@ const MAX_TEXT = 256 * 1024;
 const CHECKED_ENTRIES = 32;
 
 /** The dependencies and settings of `RedisNotificationLog`. */
-export interface RedisNotificationLogOptions extends RedisSource {
+interface RedisNotificationLogOptions extends RedisSource {
   clock: Clock;
   /** The flush and delivery queues, which must be told when a write releases the lease on one of their entries. */
   queues: Readonly<Record<Fence['queue'], Pick<RedisDueQueue, 'completed'>>>;

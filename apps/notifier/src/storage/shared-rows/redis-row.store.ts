@@ -36,7 +36,7 @@ const SCAN_COUNT = 1_000;
 const READ_COUNT = 500;
 
 /** Arguments of a command that appends to the change stream. */
-export interface StreamWriter extends RedisSource {
+interface StreamWriter extends RedisSource {
   readonly nowMs: number;
   /** Name of this process. */
   readonly writer: string;
@@ -51,7 +51,7 @@ export interface StreamWriter extends RedisSource {
 export type WriteEntry = (stream: StreamWriter) => Promise<number | null>;
 
 /** The change stream, which the alert store follows. */
-export interface ChangeStream {
+interface ChangeStream {
   /** Returns the position up to which this notifier has applied the change stream. */
   readonly appliedTo: () => number;
   readonly writeEntry: (write: WriteEntry) => Promise<void>;

@@ -13,7 +13,7 @@ export const BLOCK_MS = 1_000;
 /** Maximum number of entries in one read. */
 const READ_ENTRIES = 128;
 
-export interface RedisStreamOptions {
+interface RedisStreamOptions {
   /** A connection for this stream only, because it blocks. */
   readonly redis: RedisClient;
   readonly key: string;

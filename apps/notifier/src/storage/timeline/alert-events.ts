@@ -76,7 +76,7 @@ const changeTexts: Readonly<Record<ReceivedDetail['change'], string>> = {
  * Describes a change, such as `resolved (its rule was removed)`. `names` lists the alerts, and is empty in the timeline
  * of a single alert. A change that only a newer version knows is shown by its raw name.
  */
-export function describeAlertChange({ change, because, reason, alerts = [] }: ReceivedDetail, names = ''): string {
+function describeAlertChange({ change, because, reason, alerts = [] }: ReceivedDetail, names = ''): string {
   const own = alerts.length === 1 ? alerts[0]?.reason : undefined;
   if (because === 'no-data') return `ended${names}. ${own ?? 'No data: the problem may still be there'}`;
   const why = because === undefined ? reason : (own ?? RESOLVED_TEXTS[because] ?? because);

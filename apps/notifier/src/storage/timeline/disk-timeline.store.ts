@@ -15,7 +15,7 @@ import {
 } from './timeline-store';
 
 /** The dependencies and retention limits of `DiskTimeline`. */
-export interface DiskTimelineOptions {
+interface DiskTimelineOptions {
   store: TableStore;
   /** The name of the table. Default: `timeline`. */
   table?: string;

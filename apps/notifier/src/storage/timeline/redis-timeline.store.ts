@@ -18,7 +18,7 @@ const appendTimeline = createLuaCommand('appendTimeline-3', appendTimelineLua);
 const PAGE = 32;
 
 /** The dependencies and retention limits of `RedisTimeline`. */
-export interface RedisTimelineOptions {
+interface RedisTimelineOptions {
   redis: RedisClient;
   keys: RedisKeys;
   clock: Clock;

@@ -60,7 +60,7 @@ export interface TimelineQueryResult {
 }
 
 /** All events that match a filter. */
-export interface ListedEvents {
+interface ListedEvents {
   /** Newest first. */
   readonly events: TimelineEvent[];
   /** When the oldest batch was stored, in epoch ms. Null if the timeline is empty or starts before `fromMs`. */

@@ -121,7 +121,7 @@ function annotationsAfter(known: Silence, { annotations, endsAtMs }: SilenceDraf
 /**
  * Returns whether an update (`draft`) leaves the matchers and the past unchanged, so that the silence can keep its ID.
  */
-export function isInPlaceUpdate(known: Silence, draft: SilenceDraft, nowMs: number): boolean {
+function isInPlaceUpdate(known: Silence, draft: SilenceDraft, nowMs: number): boolean {
   if (getSilenceState(known, nowMs) === 'expired' || !hasSameMatchers(known.matcherSets, draft.matcherSets))
     return false;
   if (known.startsAtMs > nowMs) return draft.startsAtMs >= nowMs;

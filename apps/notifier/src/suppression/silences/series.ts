@@ -43,7 +43,7 @@ export function validateSchedule(draft: SilenceDraft, nowMs: number): string | n
 }
 
 /** The edit to store, or the message with which the client's request is rejected. */
-export type SeriesEdit = { readonly ok: true; readonly draft: SilenceDraft } | { readonly ok: false; message: string };
+type SeriesEdit = { readonly ok: true; readonly draft: SilenceDraft } | { readonly ok: false; message: string };
 
 /** Adjusts the annotations in an edit of `known`, so that its series is neither ended nor duplicated. */
 export function toSeriesEdit(draft: SilenceDraft, known: Silence, silences: SilenceView): SeriesEdit {

@@ -32,9 +32,9 @@ type NotStored =
   /** `message` is shown to the client. */
   | { kind: 'refused'; message: string };
 
-export type SetSilenceResult = { kind: 'stored'; id: string } | NotStored;
+type SetSilenceResult = { kind: 'stored'; id: string } | NotStored;
 /** The result of saving several silences. `ids` are in the order in which the silences were passed to `setAll`. */
-export type SetSilencesResult = { kind: 'stored'; ids: readonly string[] } | NotStored;
+type SetSilencesResult = { kind: 'stored'; ids: readonly string[] } | NotStored;
 
 /** Creates, updates, expires, and finds silences. Source: Alertmanager `silence.Silences`. */
 @Injectable()

@@ -40,7 +40,7 @@ export function containsTime(interval: TimeInterval, nowMs: number): boolean {
 }
 
 /** A day in the calendar, with the same numbers as in `TimeInterval`. */
-export interface LocalDate {
+interface LocalDate {
   readonly year: number;
   readonly month: number;
   readonly day: number;

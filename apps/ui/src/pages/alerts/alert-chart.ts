@@ -42,9 +42,9 @@ export interface ChartRow {
   readonly notifications: readonly ChartNotification[];
 }
 
-export type SpanState = 'pending' | 'firing' | 'resolved' | 'no data' | 'acknowledged' | 'suppressed';
+type SpanState = 'pending' | 'firing' | 'resolved' | 'no data' | 'acknowledged' | 'suppressed';
 
-export interface ChartNotification {
+interface ChartNotification {
   readonly atMs: number;
   readonly outcome: 'sent' | 'failed' | 'scheduled';
 }

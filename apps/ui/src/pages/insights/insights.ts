@@ -11,7 +11,7 @@ import { formatDateTimeInput, parseDateTimeInput, toIsoTime, type Zone } from '.
 export type Replay = Suggestion['replays'][number];
 
 /** One person's nights, in the order of the dates. */
-export interface NightRow {
+interface NightRow {
   readonly name: string;
   readonly nightsInterrupted: number;
   readonly nights: readonly { readonly date: string; readonly pages: number; readonly wasOnCall: boolean }[];

@@ -14,7 +14,7 @@ export interface RuleEntry {
 }
 
 /** A rule's health and alert state combined. `unknown` means that it hasn't been evaluated yet. */
-export type RuleStatus = 'failing' | 'firing' | 'pending' | 'ok' | 'unknown';
+type RuleStatus = 'failing' | 'firing' | 'pending' | 'ok' | 'unknown';
 
 export const statusFilters = {
   all: 'All',
@@ -22,7 +22,7 @@ export const statusFilters = {
   pending: 'Pending',
   failing: 'Failing',
 } as const;
-export type StatusFilter = keyof typeof statusFilters;
+type StatusFilter = keyof typeof statusFilters;
 
 /** The titles of the sort orders, keyed by the value of the URL parameter `sort`. */
 export const sortings = { urgent: 'By state', slowest: 'Slowest first', file: 'File order' } as const;

@@ -3,7 +3,7 @@ import { appendTo } from '@tocsin/common/collections';
 import { compareTexts } from '../../components/texts';
 
 export const healthFilters = { all: 'All', down: 'Down', unknown: 'Not scraped', up: 'Up' } as const;
-export type HealthFilter = keyof typeof healthFilters;
+type HealthFilter = keyof typeof healthFilters;
 
 const rank: Readonly<Record<ActiveTarget['health'], number>> = { down: 0, unknown: 1, up: 2 };
 

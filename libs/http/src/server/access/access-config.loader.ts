@@ -21,7 +21,7 @@ export interface LoadedAccessConfig {
   readonly warnings: readonly YamlFinding[];
 }
 
-export type AccessLoadResult = ({ ok: true } & LoadedAccessConfig) | Failure;
+type AccessLoadResult = ({ ok: true } & LoadedAccessConfig) | Failure;
 
 /** What a process does with the `openid` section. */
 export interface AccessFileUse {

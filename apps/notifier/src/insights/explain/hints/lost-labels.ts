@@ -20,7 +20,7 @@ export interface LostLabel {
 }
 
 /** An alert's labels at each stage on its way to the notifier, as far as they are known. */
-export interface LabelStages {
+interface LabelStages {
   /** The names of the missing labels that the `metric_relabel_configs` of the alert's job would drop. */
   readonly droppedByJob: readonly string[];
   /** Some of the series that the rule reads. Empty if they are unknown. */
@@ -111,7 +111,7 @@ export function guessDroppingOperation(expression: Expression | null, name: stri
 }
 
 /** A list of matchers that fails only because of a lost label. */
-export interface LostMatch {
+interface LostMatch {
   /** For example, `needs team="db", and alert_relabel_configs drops the label team`. */
   readonly reason: string;
   /** False if the rule combines series with several values, so that only some of them would have matched. */

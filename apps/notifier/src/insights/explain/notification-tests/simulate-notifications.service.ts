@@ -40,7 +40,7 @@ export async function simulateNotifications(
  * Returns the texts of a notification's message: its integration's rendered templates, or their errors. For an
  * integration without templates, such as most webhooks, returns the alerts' label and annotation values.
  */
-export function messageTexts(
+function messageTexts(
   config: Pick<NotifierConfig, 'receivers' | 'people' | 'templates'>,
   { integration: key, notification }: Pick<SimulatedNotification, 'integration' | 'notification'>,
 ): string[] {

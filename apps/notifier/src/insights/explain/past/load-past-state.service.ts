@@ -16,7 +16,7 @@ import { listAlertsAt, listSilencesAt } from './past-state';
 const LOOKBACK_MS = DAY_MS;
 
 /** The present, from which `loadPastState` works backward. */
-export interface PresentState {
+interface PresentState {
   readonly config: NotifierConfig;
   readonly alerts: AlertView;
   readonly silences: Iterable<StoredSilence>;
@@ -24,7 +24,7 @@ export interface PresentState {
 }
 
 /** The parts of an explanation's source that differ for an earlier time. */
-export interface PastState extends Pick<ExplainSource, 'alerts' | 'groups' | 'suppression' | 'silences'> {
+interface PastState extends Pick<ExplainSource, 'alerts' | 'groups' | 'suppression' | 'silences'> {
   /** When the timeline begins, if that is after the earlier time, so that alerts may be missing. Otherwise null. */
   readonly timelineFromMs: number | null;
 }

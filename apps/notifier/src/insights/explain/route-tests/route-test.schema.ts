@@ -69,7 +69,7 @@ export interface RouteTest {
 }
 
 /** The tests in a file for `tocsin test routes` and the configuration file that it names, or the file's errors. */
-export type ParsedRouteTests = Result<{ config: string | null; tests: readonly RouteTest[] }, Failures<InputError>>;
+type ParsedRouteTests = Result<{ config: string | null; tests: readonly RouteTest[] }, Failures<InputError>>;
 
 /** Parses the content of a file for `tocsin test routes`. */
 export function parseRouteTests(content: unknown): ParsedRouteTests {

@@ -15,7 +15,7 @@ const DEFAULT_DURATION_MS = 3_600_000;
 const MAX_DURATION_MS = 31 * DAY_MS;
 
 /** Epoch ms, or ms since the start of the scenario. */
-export interface ScenarioTime {
+interface ScenarioTime {
   readonly kind: 'absolute' | 'relative';
   readonly ms: number;
 }
@@ -89,7 +89,7 @@ export const scenarioFields = {
 type ScenarioInput = z.output<z.ZodObject<typeof scenarioFields>>;
 
 /** A validated simulation scenario with its defaults filled in, or the validation errors. */
-export type BuiltScenario = Result<{ scenario: Scenario }, Failures<InputError>>;
+type BuiltScenario = Result<{ scenario: Scenario }, Failures<InputError>>;
 
 /** Fills in defaults and validates times and limits. `defaultStartMs` applies if the input has no `start`. */
 export function buildScenario(input: ScenarioInput, defaultStartMs: number): BuiltScenario {
@@ -162,7 +162,7 @@ export const scenarioFile = z.strictObject({
 });
 
 /** A parsed simulation scenario with its `config` field (null if absent), or the validation errors. */
-export type ParsedScenario = Result<{ config: string | null; scenario: Scenario }, Failures<InputError>>;
+type ParsedScenario = Result<{ config: string | null; scenario: Scenario }, Failures<InputError>>;
 
 /** Parses the content of a file for `tocsin simulate`, or the body of a request. */
 export function parseScenario(content: unknown, nowMs: number): ParsedScenario {

@@ -14,7 +14,7 @@ import { SimulatedNotifier } from './simulated-notifier.task';
 import type { Scenario, Simulation, SimulationResult } from './simulation';
 
 /** A parsed configuration, or its errors with one line each. */
-export type SimulatedConfig = Result<{ config: NotifierConfig }>;
+type SimulatedConfig = Result<{ config: NotifierConfig }>;
 
 /** Runs simulations on the calling thread. A server must use `PreviewClient` instead, which runs them in a worker. */
 @Injectable()

@@ -66,7 +66,7 @@ const templateData = goObject({
 });
 
 /** The parsed template data, or its errors with one line each. */
-export type ParsedTemplateData = Result<{ data: TemplateData }>;
+type ParsedTemplateData = Result<{ data: TemplateData }>;
 
 /** Parses a file for `template render --template.data`. Source: Alertmanager, `template.Data` and amtool. */
 export function parseTemplateData(json: string): ParsedTemplateData {

@@ -1,7 +1,7 @@
 import { type Result, toFailure } from '@tocsin/go/failure';
 
 /** One mailbox of an address header, such as `Ops <ops@example.org>`. */
-export interface EmailAddress {
+interface EmailAddress {
   /** The display name; '' for none. */
   readonly name: string;
   readonly address: string;

@@ -25,7 +25,7 @@ export interface RenderedEmail {
 }
 
 /** The time and host name that go into an email's `Date` and `Message-Id` headers. */
-export interface EmailOrigin {
+interface EmailOrigin {
   readonly nowMs: number;
   readonly hostname: string;
 }

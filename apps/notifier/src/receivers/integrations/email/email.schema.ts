@@ -19,7 +19,7 @@ import {
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 
 /** The default of `html`. */
-export const DEFAULT_EMAIL_HTML = '{{ template "email.default.html" . }}';
+const DEFAULT_EMAIL_HTML = '{{ template "email.default.html" . }}';
 
 /** Source: Alertmanager configuration, `email_config`. */
 export const email = integrationSettings({

@@ -58,7 +58,7 @@ export interface SmtpCredentials {
   readonly token?: string;
 }
 
-export type SmtpLogin = Result<{ mechanism: 'CRAM-MD5' | 'PLAIN' | 'LOGIN' | 'XOAUTH2'; secret: string }>;
+type SmtpLogin = Result<{ mechanism: 'CRAM-MD5' | 'PLAIN' | 'LOGIN' | 'XOAUTH2'; secret: string }>;
 
 /** Parses the authentication mechanisms from an EHLO response. Null if the server doesn't offer `AUTH`. */
 export function parseAuthMechanisms(ehlo: string): readonly string[] | null {

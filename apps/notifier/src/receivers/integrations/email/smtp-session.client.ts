@@ -30,7 +30,7 @@ export class SmtpFailure extends Error {
 }
 
 /** The result of an email that the server accepted for at least one recipient. */
-export interface SmtpResult {
+interface SmtpResult {
   /** The server's last reply, such as `250 2.0.0 Ok: queued as 4F2A1`. */
   readonly reply: string;
   /** The recipients that the server rejected. */

@@ -17,7 +17,7 @@ import {
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 
 /** The `summary` or `description` setting of a Jira integration. */
-export interface JiraField {
+interface JiraField {
   readonly template: string;
   /** Whether Tocsin overwrites the field when it updates the issue. Null if unset, which counts as true. */
   readonly enableUpdate: boolean | null;

@@ -35,7 +35,7 @@ export function buildMsteamsMessage({ title, summary, text }: MsteamsConfig, ren
  * Classifies a 2xx response, because connectors report errors from Teams only in the body. Source: Microsoft, rate
  * limiting for connectors.
  */
-export function msteamsResponseOutcome(response: HttpResponse, nowMs: number): DeliveryOutcome {
+function msteamsResponseOutcome(response: HttpResponse, nowMs: number): DeliveryOutcome {
   const [, status] = /Microsoft Teams endpoint returned HTTP error (\d{3})/.exec(response.body) ?? [];
   if (status === undefined) return DELIVERED;
   return toDeliveryOutcome({ ...response, status: Number(status) }, nowMs, RETRY_429);

@@ -77,7 +77,7 @@ function attachment(config: RocketchatConfig, rendering: Rendering): object {
 }
 
 /** Classifies a 2xx response by its body, because it may be a proxy's login screen instead of a confirmation. */
-export function rocketchatResponseOutcome(response: HttpResponse): DeliveryOutcome {
+function rocketchatResponseOutcome(response: HttpResponse): DeliveryOutcome {
   if (isConfirmedBy('success', response)) return DELIVERED;
   const error = findErrorInBody(response.body);
   if (error !== null)

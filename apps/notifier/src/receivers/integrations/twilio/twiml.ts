@@ -16,7 +16,7 @@ export function toSpeech(plain: string, maxLength: number): string {
 }
 
 /** What a phone call says and does. */
-export interface CallScript {
+interface CallScript {
   /** Text from `toSpeech`. */
   readonly speech: string;
   /** How many times to say it. */

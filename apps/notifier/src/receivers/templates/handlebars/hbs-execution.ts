@@ -5,7 +5,7 @@ import { type Helper, OPTIONS } from './hbs-helpers';
 import { hasName, isEmpty, MAX_LENGTH, toText } from './hbs-values';
 
 /** An error in a Handlebars template. Its message starts with the position. */
-export class HbsTemplateError extends Error {
+class HbsTemplateError extends Error {
   /** `place` is `LINE:COLUMN`, or `NAME:LINE:COLUMN` in a partial. */
   constructor(place: string, reason: string) {
     super(`handlebars:${place}: ${reason}`);
@@ -46,7 +46,7 @@ export class HbsExecution {
 }
 
 /** Builds the error message for an unknown name, suggesting a similar one from `known`. */
-export function unknownName(kind: '' | 'helper ' | 'option ', name: string, known: readonly string[]): string {
+function unknownName(kind: '' | 'helper ' | 'option ', name: string, known: readonly string[]): string {
   const similar = findSimilarName(name, known);
   return `there is no ${kind}"${name}"${similar === null ? '' : `; did you mean "${similar}"?`}`;
 }
