@@ -69,7 +69,7 @@ function formatExplanation({ labels, summary, answers, notes }: api.Explanation)
 function describeAlert(labels: Labels): string {
   const { alertname, ...others } = labels;
   if (alertname === undefined) return formatLabelSet(labels);
-  return !hasEntries(others) ? alertname : `${alertname}${formatLabelSet(others)}`;
+  return hasEntries(others) ? `${alertname}${formatLabelSet(others)}` : alertname;
 }
 
 function describeDelivery(answer: api.IntegrationSummary): string {

@@ -9,7 +9,7 @@ export function serializeSilence(silence: Silence, nowMs: number): string {
   const [matchers = []] = silence.matcherSets;
   return (
     `{"id":${encodeHtmlSafeJson(id)},"status":{"state":"${getSilenceState(silence, nowMs)}"},"updatedAt":"${formatRfc3339Millis(updatedAtMs)}",` +
-    (!hasEntries(annotations) ? '' : `"annotations":${encodeLabelsJson(annotations)},`) +
+    (hasEntries(annotations) ? `"annotations":${encodeLabelsJson(annotations)},` : '') +
     (changedBy === undefined ? '' : `"changedBy":${encodeHtmlSafeJson(changedBy)},`) +
     `"comment":${encodeHtmlSafeJson(comment)},"createdBy":${encodeHtmlSafeJson(createdBy)},"endsAt":"${formatRfc3339Millis(endsAtMs)}",` +
     (login === undefined ? '' : `"login":${encodeHtmlSafeJson(login)},`) +

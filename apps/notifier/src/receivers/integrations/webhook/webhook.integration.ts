@@ -127,7 +127,7 @@ function encodeTail(
     `,"routeLabels":${encodeStringMap(notification.routeLabels)}` +
     `,"externalURL":${JSON.stringify(facts.externalUrl)},"version":"${version}"` +
     `,"groupKey":${JSON.stringify(notification.groupKey)},"truncatedAlerts":${truncated}` +
-    `${!hasEntries(metadata) ? '' : `,"metadata":${encodeStringMap(metadata)}`}` +
+    (hasEntries(metadata) ? `,"metadata":${encodeStringMap(metadata)}` : '') +
     formatOptionalMember('suppression', omitEmpty(facts.suppression)) +
     formatOptionalMember('acknowledgement', acknowledgement && acknowledgementJson(acknowledgement)) +
     formatOptionalMember('loudness', loudness) +
