@@ -105,14 +105,15 @@ describe('the memory budget', () => {
   });
 
   it.each([
-    [1.1, null],
-    [4 / 3, null],
-    [2, { reason: expect.stringMatching('the receiver "shop"') as string }],
-  ])('handles another team if other notifiers have stored %d times the budget', async (share, expected) => {
+    [1.1, 1 / 16],
+    [4 / 3, 1 / 16],
+    [2, 1 / 32],
+  ])('leaves room for another team if other notifiers have stored %d times the budget', async (share, room) => {
     const { store, ingest, getUsedShare } = setUp();
     for (const alert of aFlood(() => 'Flood', 'shop', 6_000)) if (getUsedShare() < share) store.put(alert);
-    const rejection = await ingest([anAlert({ alertname: 'Other', team: 'db' })]);
-    expect({ rejection }).toMatchObject({ rejection: expected });
+    expect(await ingest([anAlert({ alertname: 'Other', team: 'db' })])).toBeNull();
+    await ingest(aFlood((number) => `Other${number}`, 'db'));
+    expect(getUsedShare()).toBeCloseTo(share + room, 2);
     expect(await ingest([anAlert({ alertname: 'TocsinRuleFailing', team: 'shop' })])).toBeNull();
     expect(await ingest([anAlert({ alertname: 'Flood', team: 'shop' })])).toMatchObject({ count: 1 });
   });

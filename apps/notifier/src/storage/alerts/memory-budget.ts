@@ -31,8 +31,8 @@ const RECEIVER_FACTOR = 8;
 const MIN_FREE_SHARE = 1 / 128;
 
 /**
- * If the usage exceeds this multiple of the budget, only alerts about Tocsin itself are accepted. A flood of one name
- * can take four thirds, if two notifiers each accept a part of it in outage mode, or if a reload adds a route for it.
+ * If the usage exceeds this multiple of the budget, all receivers divide one receiver's share. A flood of one name can
+ * take four thirds, if two notifiers each accept a part of it in outage mode, or if a reload adds a route for it.
  */
 const MAX_OVERDRAFT = 1.4;
 
@@ -78,7 +78,8 @@ export function findFlood(
   const getBytes = (receiver: string): number => usage.bytesByReceiver.get(receiver) ?? 0;
   const smallest = receivers.reduce((a, b) => (getBytes(a) < getBytes(b) ? a : b));
   if (getBytes(smallest) > RECEIVER_FACTOR * freeBytes) return { kind: 'receiver', name: smallest };
-  if (usage.totalBytes <= MAX_OVERDRAFT * budgetBytes) return null;
+  const isSmall = getBytes(smallest) <= (RECEIVER_FACTOR * freeBytes) / usage.bytesByReceiver.size;
+  if (isSmall || usage.totalBytes <= MAX_OVERDRAFT * budgetBytes) return null;
   const largest = [...usage.bytesByReceiver.keys()].reduce((a, b) => (getBytes(b) > getBytes(a) ? b : a));
   return { kind: 'receiver', name: largest };
 }
