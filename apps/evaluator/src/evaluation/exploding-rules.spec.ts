@@ -72,6 +72,20 @@ describe('a rule whose series explode', () => {
     expect(await describeRules()).toEqual(['err']);
   });
 
+  it('stops the queries of its templates once their results do not fit, and still fires', async () => {
+    const annotations = { summary: '{{ query $labels.pod | len }}' };
+    const { service, groups, datasource, describeRules } = setUp([{ rules: [{ ...FLOOD, annotations }, BYSTANDER] }]);
+    let queries = 0;
+    datasource.answer = (expr) => {
+      if (!expr.startsWith('p')) return pods(100);
+      queries++;
+      return pods(1_000);
+    };
+    await service.evaluate(groups[0]!, 0, never);
+    expect(await describeRules()).toEqual(['err 100 firing', 'ok 100 firing']);
+    expect(queries).toBeLessThan(20);
+  });
+
   it('keeps its alerts if the result is too large to load, even with on_error: resolve', async () => {
     const { evaluate, describeRules } = setUp([{ rules: [{ ...FLOOD, on_error: 'resolve' }] }]);
     await evaluate(0, { flood: pods(2) });
