@@ -3,10 +3,11 @@ import type { Explanation } from '@tocsin/api/explanation';
 import type { TimelinePage } from '@tocsin/api/timeline';
 import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { fingerprint } from '@tocsin/labels/fingerprint';
+import { AcknowledgeableGroups } from '@tocsin/notifier/on-call/acknowledgements/acknowledgeable-groups.service';
 import { builtIntegration } from '@tocsin/notifier/receivers/testing/built-integration';
 import { aNotification } from '@tocsin/notifier/storage/notifications/integration.contract';
 import twilio from 'twilio';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Started } from '../support/started';
 import { EXTERNAL_URL, PagingRun, TWILIO } from './support/paging-run';
 
@@ -172,6 +173,22 @@ describe('a phone for which several groups are waiting', () => {
     await run.passMinutes(12);
     expect(run.log).toEqual(['0s phone', '120s phone']);
     expect((await listAudited(run, 'acknowledge')).size).toBe(9);
+  });
+
+  it('reads its groups at the same time after a key, so that a slow Redis does not time the key out', async () => {
+    const run = await startAfterCall();
+    await run.notifier.fire(listNames(3));
+    await run.passMinutes(2.5);
+    const events: string[] = [];
+    const read = vi.spyOn(AcknowledgeableGroups.prototype, 'findLastDecidedAtMs').mockImplementation(async () => {
+      events.push('request');
+      await Promise.resolve();
+      events.push('response');
+      return 0;
+    });
+    onTestFinished(() => read.mockRestore());
+    await press(run, '1');
+    expect(events.indexOf('response')).toBe(3);
   });
 
   it('promises no further page after key 1 if only some acknowledgements time out', async () => {

@@ -113,14 +113,12 @@ export class LinkCoverageService {
     receiver: string,
     notified: ReadonlyMap<StoredAlert, string>,
   ): Promise<ReadonlyMap<StoredAlert, string>> {
-    const covered = new Map<StoredAlert, string>();
-    for (const [groupId, entries] of Map.groupBy(notified, ([, id]) => id)) {
+    const byGroup = Map.groupBy(notified, ([, id]) => id);
+    const covered = Array.from(byGroup, async ([groupId, entries]) => {
       const lastDecidedAtMs = await this.groups.findLastDecidedAtMs(groupId, receiver);
-      for (const [alert] of entries) {
-        if (isCoveredByLink(link, fingerprints, alert, lastDecidedAtMs)) covered.set(alert, groupId);
-      }
-    }
-    return covered;
+      return entries.filter(([alert]) => isCoveredByLink(link, fingerprints, alert, lastDecidedAtMs));
+    });
+    return new Map((await Promise.all(covered)).flat());
   }
 }
 
