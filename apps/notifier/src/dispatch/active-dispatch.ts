@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import type { IntegrationRegistry } from '../receivers/configured.integration';
 import type { Receiver } from '../receivers/receiver.schema';
 import type { TemplateLibrary } from '../receivers/templates/templates';
@@ -59,7 +60,7 @@ export function listGroupIntegrations(
   const configured =
     recipients.length === 0
       ? integrations.listForReceiver(receiver)
-      : [...new Set([receiver, ...recipients])].flatMap((name) => integrations.listForReceiver(name));
+      : unique([receiver, ...recipients]).flatMap((name) => integrations.listForReceiver(name));
   const involved: Integration[] = [];
   for (const [key, record] of records) {
     if (!isInvolved(record) || configured.some((integration) => integration.key === key)) continue;

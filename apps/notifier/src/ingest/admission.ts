@@ -6,7 +6,7 @@ import { findFlood, type Flood, hasRoomForAll } from '../storage/alerts/memory-b
 import { planWrites } from '../storage/alerts/plan-writes';
 
 /** The state that `admitAlerts` reads. That function also reserves memory in `groups`. */
-export interface AdmissionState {
+interface AdmissionState {
   readonly alerts: AlertView;
   readonly groups: GroupIndex;
   readonly budgetBytes: number;

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { countIf } from '@tocsin/common/collections';
 import { isPersistenceOnlyError } from '@tocsin/common/errors/disk.errors';
 import { Clock } from '@tocsin/common/time/clock';
 import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
@@ -42,7 +43,7 @@ export class AlertsProcessor {
     const alerts = message.alerts
       .filter((alert) => !this.isOutdated(alert, message.slotMs, nowMs))
       .map((alert) => toReceivedAlert(alert, message.slotMs, nowMs));
-    const resolved = alerts.filter((alert) => isResolved(alert, nowMs)).length;
+    const resolved = countIf(alerts, (alert) => isResolved(alert, nowMs));
     this.metrics.alertsReceived('queue', { firing: alerts.length - resolved, resolved });
     // Alerts that the memory budget rejects don't fail the message, because the evaluator sends them again while they
     // fire.

@@ -36,7 +36,7 @@ const MAX_NAME_LENGTH = 200;
 export const MAX_NAMED_FLOODS = 3;
 
 /** A flood, with the time and the sender of the last alert that didn't fit. */
-export interface RecordedFlood extends Flood {
+interface RecordedFlood extends Flood {
   readonly atMs: number;
   readonly sender: string;
 }

@@ -17,7 +17,7 @@ import { SendersService } from './senders/senders.service';
 const MAX_ERRORS = 1_000;
 
 /** What happened to the alerts of a request. All others were stored. */
-export interface PostResult {
+interface PostResult {
   readonly validCount: number;
   /** The valid alerts that didn't fit into the memory budget. Null if all did. */
   readonly rejected: BudgetRejection | null;

@@ -22,7 +22,7 @@ export const buttonMetrics = {
 } as const;
 
 /** The state that the on-call gauges read at each scrape. */
-export interface OnCallState {
+interface OnCallState {
   readonly registry: MetricsRegistry;
   /** A reload replaces `config`. */
   readonly active: { readonly config: { readonly schedules: readonly Schedule[] } };

@@ -1,3 +1,5 @@
+import { indexBy } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import { isResolved } from '@tocsin/labels/alert';
 import { labelValue } from '@tocsin/labels/label-set';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
@@ -22,7 +24,7 @@ export interface ClosedAlerts {
 }
 
 /** What decides whether an alert is open. */
-export interface OpenAlertsState {
+interface OpenAlertsState {
   readonly groups: Pick<GroupIndex, 'listGroupsForAlert'>;
   readonly suppression: Suppression;
   readonly getOnCall: (groupId: string) => Pick<GroupOnCall, 'findAcknowledgement'>;
@@ -77,9 +79,9 @@ export function getSeverityRank({ labels }: Pick<NotifiedAlert, 'labels'>): numb
  */
 export function combineCallParts(parts: readonly CallPart[]): CallPart {
   const ranked = parts
-    .toSorted((a, b) => a.notification.sequence - b.notification.sequence)
+    .toSorted(ascending(({ notification }) => notification.sequence))
     .flatMap((part) => part.notification.alerts.map((alert) => ({ part, alert, rank: getSeverityRank(alert) })))
-    .sort((a, b) => a.rank - b.rank);
+    .sort(ascending('rank'));
   const { delivery, notification } = ranked[0]!.part;
   const open = withoutDuplicates(ranked.map(({ alert }) => alert));
   return {
@@ -91,5 +93,5 @@ export function combineCallParts(parts: readonly CallPart[]): CallPart {
 
 /** Lists each alert once. Several routes can match an alert, so it can be in several groups. */
 function withoutDuplicates(alerts: readonly NotifiedAlert[]): NotifiedAlert[] {
-  return [...new Map(alerts.map((alert) => [alert.fingerprint, alert])).values()];
+  return [...indexBy(alerts, 'fingerprint').values()];
 }

@@ -36,7 +36,7 @@ const SEVERITY_DELAY_MS = 10 * 60_000;
 const CRITICAL_FLOOD_DENSITY = 16;
 
 /** The offsets, in ms, that move a group's notifications back in the queue. Both are 0 if the group isn't in a flood. */
-export interface FloodPlace {
+interface FloodPlace {
   /** The range of due times over which the flood's pages and first notifications are spread. */
   readonly rangeMs: number;
   /** The group's point in that range. */

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { describeIntegration } from '@tocsin/api/timeline';
 import { Log } from '@tocsin/common/log/log';
 import { hasPassed } from '@tocsin/common/time/set-back';
+import type { ValueMap } from '@tocsin/go/maps';
 import { type DeliveryOutcome, type FailureReason, isShortRateLimit } from '../../storage/notifications/delivery';
 import type { Integration } from '../../storage/notifications/integration';
 import {
@@ -151,7 +152,7 @@ export class DeliveryReportService {
     atMs: number,
     kind: TimelineEvent['kind'],
     message: string,
-    detail: Readonly<Record<string, unknown>>,
+    detail: ValueMap,
   ): void {
     const { reason, sequence, group, loudness, calledAtMs } = pending;
     this.timeline.record({
@@ -182,6 +183,6 @@ function isNew(reasons: Map<string, string>, { key }: Pick<Integration, 'key'>, 
   return !isKnown;
 }
 
-function toLogFields({ integration, pending }: Delivery, attempts: number): Readonly<Record<string, unknown>> {
+function toLogFields({ integration, pending }: Delivery, attempts: number): ValueMap {
   return { integration: integration.key, groupKey: pending.group.groupKey, attempts };
 }

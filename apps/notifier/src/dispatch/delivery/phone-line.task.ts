@@ -4,10 +4,10 @@ import type { RateLimit } from '@tocsin/common/time/token-bucket';
 import { type DueQueue, LEASE_MS, type MemberClaim } from '@tocsin/state/due-queue/due-queue';
 
 /** The methods of the delivery queue that a `PhoneLine` needs. */
-export type PhoneLineQueue = Pick<DueQueue, 'arm' | 'bringForward' | 'claimMembers' | 'complete'>;
+type PhoneLineQueue = Pick<DueQueue, 'arm' | 'bringForward' | 'claimMembers' | 'complete'>;
 
 /** The result of `PhoneLine.take`. */
-export interface LineReservation {
+interface LineReservation {
   /** Whether the caller may place a call now. */
   readonly isGranted: boolean;
   /** When the limit allows the next call, epoch ms. */

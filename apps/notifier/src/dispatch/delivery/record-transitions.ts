@@ -1,4 +1,7 @@
+import { unique } from '@tocsin/common/collections';
+import { hasEntries } from '@tocsin/common/records';
 import { getBackoffMs } from '@tocsin/common/time/backoff';
+import type { TextMap } from '@tocsin/go/maps';
 import { labelHash } from '@tocsin/labels/label-hash';
 import { listAlertNames } from '../../receivers/templates/alert-texts';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
@@ -96,7 +99,7 @@ export function getReasonToSend(
   if (verdict !== 'all alerts resolved') return verdict;
   // Only the flush knew that these alerts are sent as resolved because they are suppressed, so keep its reason.
   if (reason.startsWith('muted by')) return reason;
-  return Object.keys(updateNoDataAlerts(alerts, lastNotified)).length > 0 ? 'no data' : verdict;
+  return hasEntries(updateNoDataAlerts(alerts, lastNotified)) ? 'no data' : verdict;
 }
 
 /**
@@ -109,10 +112,7 @@ const MAX_WITHOUT_DATA = 1_000;
  * Returns the alerts that the receiver will know as timed out with no data after it gets a notification of `alerts`.
  * The result maps fingerprints to alert names.
  */
-function updateNoDataAlerts(
-  alerts: readonly NotifiedAlert[],
-  previous: DeliveredNotification | null,
-): Readonly<Record<string, string>> {
+function updateNoDataAlerts(alerts: readonly NotifiedAlert[], previous: DeliveredNotification | null): TextMap {
   const names = new Map(Object.entries(previous?.withoutData ?? {}));
   for (const alert of alerts) {
     if (!isNotifiedAsUnknown(alert)) names.delete(alert.fingerprint);
@@ -279,7 +279,7 @@ function applyPossibleDelivery(
   const unknown = { sequence: 0, atMs: 1, sentAtMs: nowMs, firing: [], resolved: [] };
   const lastNotified: DeliveredNotification = record.lastNotified ?? unknown;
   const openBefore = openFingerprints(lastNotified);
-  const open = [...new Set([...openBefore, ...firing])];
+  const open = unique([...openBefore, ...firing]);
   const ended = new Set(isClosing ? resolved : []);
   const stillFiring = lastNotified.firing.filter((fingerprint) => !ended.has(fingerprint));
   if (open.length === openBefore.length && stillFiring.length === lastNotified.firing.length) return record;
@@ -325,7 +325,7 @@ function toDeliveredNotification(
     atMs: nowMs,
     ...(acknowledged && { acknowledged }),
     ...(calledAtMs !== undefined && { calledAtMs }),
-    ...(Object.keys(receiverData).length > 0 && { receiverData }),
+    ...(hasEntries(receiverData) && { receiverData }),
   };
   // An acknowledgement update doesn't change which alerts the receiver knows as firing.
   if (isAcknowledgement && previous !== null) return { ...previous, ...common };
@@ -341,7 +341,7 @@ function toDeliveredNotification(
     firing: awaited === undefined ? firing : [...firing, ...awaited],
     resolved,
     ...(awaited && { awaited, hashing: 'xxhash' as const }),
-    ...(Object.keys(withoutData).length > 0 && { withoutData }),
+    ...(hasEntries(withoutData) && { withoutData }),
   };
   if (delivered.onMuted !== 'close') {
     const withheld = delivered.withheld?.open;

@@ -22,7 +22,7 @@ export abstract class Jitter {
 export type FailedOutcome = Exclude<DeliveryOutcome, Delivered>;
 
 /** What follows a failed attempt. All times are in epoch ms. */
-export interface RetryPlan {
+interface RetryPlan {
   /** The record after the failure. */
   readonly next: NotificationRecord;
   /** When the backoff ends. Null if the notification has failed permanently. */

@@ -55,11 +55,7 @@ export function decideNotification(
  * Returns whether `repeat_interval` has passed since the last notification. Also true if that notification's time is
  * far in the future, because the clock was set back.
  */
-export function isRepeatDue(
-  lastNotified: DeliveredNotification | null,
-  repeatIntervalMs: number,
-  nowMs: number,
-): boolean {
+function isRepeatDue(lastNotified: DeliveredNotification | null, repeatIntervalMs: number, nowMs: number): boolean {
   if (lastNotified === null) return false;
   const { atMs } = lastNotified;
   return atMs < nowMs - repeatIntervalMs || isImplausiblyInFuture(atMs, nowMs, repeatIntervalMs);

@@ -1,3 +1,4 @@
+import { findMax } from '@tocsin/common/collections';
 import { isResolved } from '@tocsin/labels/alert';
 import type { Route } from '../../routing/route';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
@@ -69,7 +70,7 @@ function endOfLastAlert(
   { members }: Pick<FlushContext, 'members'>,
 ): PlannedFlush | null {
   if (resolvedWaitMs === null) return null;
-  const reasonAtMs = members.reduce((latestMs, { endsAtMs }) => Math.max(latestMs, endsAtMs), 0);
+  const reasonAtMs = findMax(members, ({ endsAtMs }) => endsAtMs);
   return { groupId, reasonAtMs, dueMs: reasonAtMs + resolvedWaitMs };
 }
 

@@ -28,7 +28,7 @@ import { OtlpGrpcTransport, OtlpHttpTransport, type OtlpTransport } from './otlp
 import type { Span, SpanAttributes, SpanRef, SpanStart, StoppableTracer } from './tracer';
 
 /** The dependencies of the OTLP tracer, and the values that identify this process in its spans. */
-export interface OtlpTracerContext extends Pick<HttpClientOptions, 'userAgent' | 'clock' | 'environment' | 'egress'> {
+interface OtlpTracerContext extends Pick<HttpClientOptions, 'userAgent' | 'clock' | 'environment' | 'egress'> {
   readonly version: string;
   /** The name of this process, which is unique in the cluster. */
   readonly instance: string;
@@ -165,7 +165,7 @@ const SUCCESS = 0;
 const FAILED = 1;
 
 /** Exports batches of spans by OTLP. Repeated failures are logged only when the reason changes. */
-export class OtlpExporter implements SpanExporter {
+class OtlpExporter implements SpanExporter {
   private readonly failures: FailureLog;
   private readonly stopping = new AbortController();
   private closed: Promise<void> | null = null;

@@ -1,3 +1,4 @@
+import { hasEntries } from '@tocsin/common/records';
 import { custom, type Decoder, float, optional, string, withDefault } from '@tocsin/config/decode';
 import type { HeaderValues, TlsConfig } from '@tocsin/http/client/http-config';
 import { type ConfigView, headersView, tlsConfigView } from '@tocsin/http/client/http-config-view';
@@ -37,7 +38,7 @@ const fields = {
     ),
   },
   headers: field<Readonly<Record<string, HeaderValues>>>(httpHeaders, (all) =>
-    Object.keys(all).length > 0 ? headersView(all) : undefined,
+    hasEntries(all) ? headersView(all) : undefined,
   ),
   gzip: { key: 'compression', ...field(isGzip, (gzip) => (gzip ? 'gzip' : undefined)) },
   /** The timeout of one export. If it is 0, the default of 10 seconds applies. */

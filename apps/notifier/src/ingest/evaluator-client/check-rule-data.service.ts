@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { BinaryOperation, Expression, VectorSelector } from '@tocsin/promql/ast';
@@ -12,7 +13,7 @@ import {
 import { type DataQueries, readDownTargets, type RuleData, type Series } from './rule-data';
 
 /** A datasource at one point in time. The first two functions reject if the request fails. */
-export interface DatasourceAt {
+interface DatasourceAt {
   readonly query: (query: string) => Promise<readonly Series[]>;
   readonly listLabelValues: ListLabelValues;
   /** Returns the scrape jobs whose `metric_relabel_configs` drop a metric, as far as the evaluator knows. */
@@ -41,7 +42,7 @@ export async function checkRuleData(queries: DataQueries, datasource: Datasource
     missing: missing.map((selector) => printExpression(selector)),
     down: isUnexplained ? readDownTargets(await query(queries.otherDown), false) : readDownTargets(related, true),
     mistake,
-    values: [...new Set(values.map(({ value }) => value))].sort((a, b) => a - b),
+    values: unique(values.map(({ value }) => value)).sort((a, b) => a - b),
     series: values.map(({ labels }) => labels),
     threshold: queries.threshold,
   };
@@ -111,7 +112,7 @@ function joinsVectors(node: Expression): node is BinaryOperation {
 function listDifferingNames(left: Labels, right: Labels, { matching }: BinaryOperation): string[] {
   const isCompared = (name: string): boolean =>
     matching === null || matching.labels.includes(name) === (matching.by === 'on');
-  const names = [...new Set([...Object.keys(left), ...Object.keys(right)])].filter(isCompared);
+  const names = unique([...Object.keys(left), ...Object.keys(right)]).filter(isCompared);
   // The two sample series may come from different targets, so prefer the labels that only one side has.
   const oneSided = names.filter((name) => !Object.hasOwn(left, name) || !Object.hasOwn(right, name));
   return oneSided.length > 0 ? oneSided : names.filter((name) => labelValue(left, name) !== labelValue(right, name));

@@ -1,4 +1,6 @@
 import type { RangeQueryData } from '@tocsin/api/queries';
+import { clamp } from '@tocsin/common/order';
+import { hasEntries } from '@tocsin/common/records';
 import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
 import type { Labels } from '@tocsin/labels/label-set';
 import { restrictToSeries } from '@tocsin/promql/condition';
@@ -32,7 +34,7 @@ export interface QueryRange {
 }
 
 /** The range queries that find an alert's pending periods. */
-export interface PendingQueries extends QueryRange {
+interface PendingQueries extends QueryRange {
   /** A query for the alert's `ALERTS` series. */
   readonly recorded: string;
   /** The rule's expression, for a datasource that has no such series. */
@@ -46,14 +48,14 @@ const MAX_POINTS = 2_000;
 export function buildPendingQueries(rule: EvaluatedRule, labels: Labels, endMs: number): PendingQueries {
   const stepMs = rule.interval * 1_000;
   const forMs = rule.duration * 1_000;
-  const wantedMs = Math.min(Math.max(12 * forMs, HOUR_MS), DAY_MS);
+  const wantedMs = clamp(12 * forMs, HOUR_MS, DAY_MS);
   const steps = Math.min(Math.floor(wantedMs / stepMs), MAX_POINTS);
   const own = listSeriesLabels(rule, labels);
   const matchers = Object.entries({ alertname: rule.name, ...own });
   const selector = matchers.map(([name, value]) => `${quoteName(name)}=${JSON.stringify(value)}`).join(',');
   return {
     recorded: `max without (alertstate) (ALERTS{${selector}})`,
-    replayed: Object.keys(own).length === 0 ? rule.query : restrictToSeries(rule.query, own),
+    replayed: !hasEntries(own) ? rule.query : restrictToSeries(rule.query, own),
     startMs: endMs - steps * stepMs,
     endMs,
     stepMs,

@@ -28,7 +28,7 @@ export type RuleData =
   | { readonly kind: 'failed'; readonly reason: string };
 
 /** The targets that are down and may have a rule's series. */
-export interface DownTargets {
+interface DownTargets {
   /** The first few names. */
   readonly names: readonly string[];
   readonly count: number;

@@ -45,7 +45,7 @@ export interface EvaluatedRule extends AlertingRule {
 }
 
 /** An alert of a rule. Its `labels` are those that the notifier receives. */
-export interface EvaluatedAlert extends RuleAlert {
+interface EvaluatedAlert extends RuleAlert {
   /** The labels before external labels and relabeling. Absent if they equal `labels`. */
   readonly evaluatedLabels?: Labels;
 }

@@ -1,4 +1,6 @@
 import { isHeartbeatName, type Sender } from '@tocsin/api/health';
+import { sumBy } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import { MINUTE_MS } from '@tocsin/common/time/units';
 import { type Alert, isResolved } from '@tocsin/labels/alert';
 import { readAlertName } from '@tocsin/labels/label-set';
@@ -113,7 +115,7 @@ function getAlertName({ labels }: Alert): string {
 function findInterval(alertname: string, arrivalsMs: readonly number[]): number | null {
   const gapsMs = arrivalsMs.slice(1).map((atMs, index) => atMs - (arrivalsMs[index] ?? atMs));
   const longestMs = Math.max(...gapsMs);
-  const intervals = gapsMs.reduce((sum, gapMs) => sum + gapMs, 0) / longestMs;
+  const intervals = sumBy(gapsMs, (gapMs) => gapMs) / longestMs;
   if (isHeartbeatName(alertname)) return intervals >= 1.75 ? longestMs : null;
   return intervals >= 2.75 && longestMs <= MAX_RESEND_INTERVAL_MS ? longestMs : null;
 }
@@ -145,5 +147,5 @@ export function isReplacedBy(sender: SenderRecord, other: SenderRecord, nowMs: n
 /** Returns the irregular senders, in the order in which they make room for new ones: the longest silent first. */
 export function listReplaceable(senders: Iterable<SenderRecord>, nowMs: number): SenderRecord[] {
   const irregular = [...senders].filter((sender) => getSenderState(sender, 0, nowMs) === 'irregular');
-  return irregular.sort((a, b) => a.lastAlertMs - b.lastAlertMs);
+  return irregular.sort(ascending('lastAlertMs'));
 }

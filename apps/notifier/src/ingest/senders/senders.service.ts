@@ -16,7 +16,7 @@ import {
 import { SenderStore } from './sender-store';
 
 /** Clients choose their names, so the number of senders needs a limit. */
-export const MAX_SENDERS = 100;
+const MAX_SENDERS = 100;
 
 /** Arrivals are collected for this long, so that posting alerts doesn't cause a write each time. */
 const SAVE_DELAY_MS = 2_000;

@@ -9,7 +9,7 @@ import type { SilenceView } from '../../suppression/silences/silence-store';
 import { type AcknowledgementView, findAcknowledgement, normalizeNote } from './acknowledgement';
 
 /** The state that `CurrentAcknowledgements` reads. */
-export interface CurrentAcknowledgementsSource {
+interface CurrentAcknowledgementsSource {
   readonly alerts: Pick<AlertView, 'get'>;
   /** Fingerprints of the alerts in a group. */
   readonly members: (groupId: string) => Iterable<string>;

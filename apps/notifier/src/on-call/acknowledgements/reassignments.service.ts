@@ -14,7 +14,7 @@ import { GroupSuppression } from './group-suppression';
 import { findNextPerson, listRecentReassignments, markReassigned } from './reassignment';
 
 /** A request to reassign firing alerts of a group. */
-export interface ReassignRequest {
+interface ReassignRequest {
   /** The requester's name, as it is shown to others. */
   readonly by: string;
   /** The requester's name in the on-call file, which determines their step. Defaults to `by`. */

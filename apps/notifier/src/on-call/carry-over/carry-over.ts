@@ -1,5 +1,6 @@
 import { toIntegrationName } from '@tocsin/api/timeline';
-import { getOrAdd } from '@tocsin/common/collections';
+import { getOrAdd, unique } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import type { GroupIndex, GroupRef } from '../../dispatch/groups';
 import type { AlertView } from '../../storage/alerts/alert-store';
 import type { Page } from '../../storage/notifications/escalation';
@@ -122,8 +123,8 @@ function continueContact(
     ...latest,
     // Other notifiers update their in-memory copy of the last notification only if the new one has a later time.
     atMs: Math.max(latest.atMs, (current.lastNotified?.atMs ?? 0) + 1),
-    firing: [...new Set(parts.flatMap(({ firing }) => firing))],
-    open: [...new Set(parts.flatMap(openFingerprints))],
+    firing: unique(parts.flatMap(({ firing }) => firing)),
+    open: unique(parts.flatMap(openFingerprints)),
     ...(acknowledged.length > 0 && { acknowledged: Object.fromEntries(acknowledged) }),
   };
   return { ...current, sequence: Math.max(current.sequence, latest.sequence), lastNotified };
@@ -188,7 +189,7 @@ function continueEscalation(current: NotificationRecord, sources: readonly Sourc
   const records = sources.flatMap((source) => source.records.get(ESCALATION) ?? []);
   const all = records.flatMap(({ escalation }) => escalation ?? []);
   const running = all.filter(({ pausedSinceMs }) => pausedSinceMs === undefined);
-  const [escalation] = (running.length > 0 ? running : all).toSorted((a, b) => a.startMs - b.startMs);
+  const [escalation] = (running.length > 0 ? running : all).toSorted(ascending('startMs'));
   if (escalation === undefined) return null;
   const sequence = Math.max(current.sequence + 1, ...records.map((record) => record.sequence));
   const pages = Object.entries(escalation.pages).map(([name, page]): [string, Page] => {

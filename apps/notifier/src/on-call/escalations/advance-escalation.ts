@@ -59,7 +59,7 @@ export type PageReason =
   'step' | 'nobody reached before' | 'came on call' | 'new alerts' | 'repeat' | 'nobody reached' | 'reassigned';
 
 /** The result of `advanceEscalation`. */
-export interface AdvancedEscalation {
+interface AdvancedEscalation {
   /** The escalation to store. Null if it has ended or has not started. */
   readonly escalation: Escalation | null;
   /** The reason for each page to send now, by the name of the person or receiver. */
@@ -301,7 +301,7 @@ function waitOrRepeat(progress: Progress): Move {
 }
 
 /** The next step of an escalation, and when it is due. */
-export interface UpcomingStep {
+interface UpcomingStep {
   readonly next: ResolvedStep;
   /** Epoch ms. */
   readonly dueMs: number;

@@ -1,3 +1,4 @@
+import { ascending } from '@tocsin/common/order';
 import { MAX_AHEAD_MS } from '@tocsin/common/time/set-back';
 import type { Escalation, Page } from '../../storage/notifications/escalation';
 import type { Integration } from '../../storage/notifications/integration';
@@ -9,7 +10,7 @@ import { hasAccepted, hasFailed } from './page-outcomes';
 type Contact = Pick<Integration, 'key' | 'kind' | 'receiver' | 'afterMs'>;
 
 /** The state of a group that decides when its delayed contact methods are used. */
-export interface ContactState {
+interface ContactState {
   readonly integrations: readonly Contact[];
   /** By integration key. */
   readonly records: ReadonlyMap<string, NotificationRecord>;
@@ -66,5 +67,5 @@ export function listUpcomingContacts(escalation: Escalation | null, state: Conta
     const atMs = getContactDueMs(contact, { ...page, outcome: { kind: 'accepted' } }, state);
     return atMs > state.nowMs && atMs < Infinity ? [{ key, kind, name, atMs }] : [];
   });
-  return upcoming.sort((a, b) => a.atMs - b.atMs);
+  return upcoming.sort(ascending('atMs'));
 }

@@ -136,7 +136,7 @@ function sortPagesByTime({ pages }: Escalation): [string, Page][] {
 }
 
 /** The facts that `describePageReason` needs. */
-export interface PageContext {
+interface PageContext {
   readonly reason: PageReason;
   /** The escalation, including the pages that are being sent now. */
   readonly escalation: Escalation;

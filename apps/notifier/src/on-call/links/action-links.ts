@@ -1,5 +1,5 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
-import { appendTo, getOrAdd } from '@tocsin/common/collections';
+import { appendTo, findMax, getOrAdd, unique } from '@tocsin/common/collections';
 import { quoteMeta } from '@tocsin/go/text/quote';
 import { type Labels, sortedNames } from '@tocsin/labels/label-set';
 import type { ActionTokens, ActionUrls } from '../../storage/notifications/integration';
@@ -18,7 +18,7 @@ const LINK_PATH = '/a/';
 export const CALENDAR_LINK_PATH = `${LINK_PATH}calendar.ics`;
 
 /** The firing alerts of the notification that contained a link. */
-export interface LinkScope {
+interface LinkScope {
   /** See `toAlertsId`. */
   readonly id: string;
   /** None of the alerts started after this time, epoch ms. */
@@ -68,7 +68,7 @@ export function toActionUrl(externalUrl: string, token: string): string {
 }
 
 /** The result of `readLink`. */
-export type ReadLinkResult =
+type ReadLinkResult =
   { readonly ok: true; readonly link: ActionLink } | { readonly ok: false; readonly reason: 'invalid' | 'expired' };
 
 /**
@@ -152,9 +152,9 @@ interface Labelled {
  * `group` has other alerts that must not be silenced. Labels that only those alerts have are matched as empty.
  */
 export function buildSilenceMatchers(alerts: readonly Labelled[], group: readonly Labelled[]): SilenceMatcher[][] {
-  const names = [...new Set([...alerts, ...group].flatMap(({ labels }) => Object.keys(labels)))].sort();
+  const names = unique([...alerts, ...group].flatMap(({ labels }) => Object.keys(labels))).sort();
   const counts = names.map(indexLabelValues(alerts)).map((values) => values.length);
-  const most = counts.reduce((a, b) => Math.max(a, b), 0);
+  const most = findMax(counts, (count) => count);
   const listed = names[counts.indexOf(most)];
   const sets = new Map<string, Labelled[]>();
   for (const alert of alerts) {
@@ -204,7 +204,7 @@ function indexLabelValues(alerts: readonly Labelled[]): (name: string) => readon
   }
   return (name) => {
     const values = present.get(name) ?? [];
-    return [...new Set(values.length < alerts.length ? ['', ...values] : values)].sort();
+    return unique(values.length < alerts.length ? ['', ...values] : values).sort();
   };
 }
 

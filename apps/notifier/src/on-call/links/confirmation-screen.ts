@@ -12,13 +12,13 @@ import type { LinkState } from './link-state';
 import { renderGraph } from './render-graph';
 
 /** The HTTP response for a link in a notification. */
-export interface ConfirmationScreen {
+interface ConfirmationScreen {
   readonly status: number;
   readonly html: string;
 }
 
 /** What the screen behind an acknowledge or silence link needs besides the link's state. */
-export interface ConfirmationScreenContext {
+interface ConfirmationScreenContext {
   /** The URL of the web UI. */
   readonly externalUrl: string;
   readonly nonce: string;

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { unique } from '@tocsin/common/collections';
 import { isResolved } from '@tocsin/labels/alert';
 import type { GroupIndex } from '../../dispatch/groups';
 import { AlertStore, getAlerts, type StoredAlert } from '../../storage/alerts/alert-store';
@@ -49,9 +50,9 @@ export class LinkCoverageService {
       const haveResolved = await this.ends.haveResolved(fingerprints, getLinkCreatedMs(link));
       return { kind: haveResolved ? 'resolved' : 'no data' };
     }
-    const groupIds = [...new Set(groupIdsByAlert.values())];
+    const groupIds = unique(groupIdsByAlert.values());
     const inOtherGroups = await this.findInOtherGroups(groupIdsByAlert, receiver);
-    const otherGroupIds = [...new Set(inOtherGroups.map(([, id]) => id))].filter((id) => !groupIds.includes(id));
+    const otherGroupIds = unique(inOtherGroups.map(([, id]) => id)).filter((id) => !groupIds.includes(id));
     const subject = { action: link.action, groupId, groupIds, otherGroupIds, by: receiver, alerts };
     return { kind: 'covered', subject, alertsInGroups: [...groupIdsByAlert, ...inOtherGroups] };
   }

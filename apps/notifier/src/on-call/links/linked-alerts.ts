@@ -3,7 +3,7 @@ import { fields, listOf, parseStored, text, time } from '@tocsin/common/shape';
 import { type RowKind, RowStore, WITH_CHANGE_TIME } from '../../storage/shared-rows/row-store';
 
 /** The firing alerts of a notification that has links. A link is too short to list them, so it contains the `id`. */
-export interface LinkedAlerts {
+interface LinkedAlerts {
   /** See `toAlertsId`. */
   readonly id: string;
   readonly fingerprints: readonly string[];

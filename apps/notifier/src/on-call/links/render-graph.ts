@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { AlertGraph } from '../../ingest/evaluator-client/datasource.client';
 
@@ -26,7 +27,7 @@ export function renderGraph({ points, thresholds, startMs, endMs, stepMs }: Aler
   return [
     '<figure><svg viewBox="0 0 320 140" role="img" aria-label="Graph">',
     `<path class="firing" d="M${x(firingSinceMs)} ${TOP}H${RIGHT}V${BOTTOM}H${x(firingSinceMs)}z"/>`,
-    ...[...new Set([low, high])].map((value) => text(LEFT - 6, y(value) + 4, format(value))),
+    ...unique([low, high]).map((value) => text(LEFT - 6, y(value) + 4, format(value))),
     ...thresholds.map((value) => `<path class="threshold" d="M${LEFT} ${y(value)}H${RIGHT}"/>`),
     `<path class="series" d="${line.join('')}"/>`,
     text(LEFT, BOTTOM + 18, `${formatPrometheusDuration(endMs - startMs)} ago`, 'start'),

@@ -5,7 +5,7 @@ import { type RowKind, RowStore, WITH_CHANGE_TIME } from '../../storage/shared-r
  * The link signing key that `tocsin links revoke` created last. It is stored in a table that all notifiers watch, so
  * they switch to the new key immediately.
  */
-export interface ReplacedLinkKey {
+interface ReplacedLinkKey {
   readonly key: string;
   /** Epoch ms. */
   readonly changedAtMs: number;

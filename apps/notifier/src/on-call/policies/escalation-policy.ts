@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import { type Schedule, findShift } from '../schedules/schedule';
 
 /** The steps that say who is paged, and when, while a receiver's alerts are unacknowledged. */
@@ -51,7 +52,7 @@ function defaultRepeatAfterMs(steps: readonly EscalationStep[]): number {
 
 /** Returns the people and receivers that the steps name directly, not through a schedule. */
 export function listStepTargets({ steps }: Pick<EscalationPolicy, 'steps'>): readonly string[] {
-  return [...new Set(steps.flatMap(({ people, receivers }) => [...people, ...receivers]))];
+  return unique(steps.flatMap(({ people, receivers }) => [...people, ...receivers]));
 }
 
 /** A step with the people who are on call now. */
@@ -77,7 +78,7 @@ export function resolveSteps(
 ): readonly ResolvedStep[] {
   return rounds.map(({ afterMs, people, receivers, schedules }) => {
     const onCall = schedules.flatMap((schedule) => findShift(schedule, nowMs).person ?? []);
-    const paged = [...new Set([...people, ...onCall])].filter(canBePaged);
+    const paged = unique([...people, ...onCall]).filter(canBePaged);
     const others = receivers.filter((name) => canBePaged(name) && !paged.includes(name));
     const hasPeople = people.length + schedules.length > 0;
     return { afterMs, names: [...paged, ...others], people: hasPeople ? paged : others };

@@ -1,7 +1,17 @@
 import { toLocalMs } from '@tocsin/common/time/local-time';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { describeInvalidTime, parseWrittenTime, resolveTime, type WrittenTime } from '@tocsin/common/time/written-time';
-import { custom, type Decoder, duration, list, object, optional, string, withDefault } from '@tocsin/config/decode';
+import {
+  custom,
+  type Decoder,
+  duration,
+  list,
+  listOrEmpty,
+  object,
+  optional,
+  string,
+  withDefault,
+} from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
 import { type TimeIntervals, getZone } from '../../suppression/time-intervals/time-interval';
 import { location } from '../../suppression/time-intervals/time-interval.schema';
@@ -36,7 +46,7 @@ const rotation = custom(
     people: list(string),
     start: optional(time),
     shift: withDefault(duration, WEEK_MS),
-    active_time_intervals: withDefault(list(string), []),
+    active_time_intervals: listOrEmpty(string),
   }),
   ({ people, start, shift, active_time_intervals }, report) => {
     if (people.length === 0) return report('the rotation has no people', ['people']);
@@ -55,7 +65,7 @@ export const schedule: Decoder<ScheduleFields> = custom(
   object({
     location: optional(location),
     rotations: list(rotation),
-    overrides: withDefault(list(object({ person: string, start: time, end: time })), []),
+    overrides: listOrEmpty(object({ person: string, start: time, end: time })),
   }),
   ({ location: name = null, ...written }, report) => {
     if (written.rotations.length === 0) return report('the schedule has no rotations', ['rotations']);

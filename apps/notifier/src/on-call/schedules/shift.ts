@@ -35,7 +35,7 @@ export function joinShiftsByPerson(shifts: readonly Shift[]): Shift[] {
 }
 
 /** A period in which each of two lists has a single shift. */
-export interface ShiftOverlap {
+interface ShiftOverlap {
   readonly startMs: number;
   readonly endMs: number;
   readonly first: Shift;

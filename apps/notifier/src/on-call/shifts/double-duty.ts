@@ -1,10 +1,11 @@
+import { ascending } from '@tocsin/common/order';
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { EscalationPolicy, EscalationStep } from '../policies/escalation-policy';
 import { listShifts, type Schedule } from '../schedules/schedule';
 import { joinShiftsByPerson, listOverlaps, type Shift } from '../schedules/shift';
 
 /** A period in which one person is in two steps of a policy, and is therefore their own backup. Times are epoch ms. */
-export interface DoubleDuty {
+interface DoubleDuty {
   readonly person: string;
   /** The receiver that has the policy. */
   readonly policy: string;
@@ -54,7 +55,7 @@ export function* findDoubleDuties(
       yield;
     }
   }
-  return dutiesByEntry.flat().sort((a, b) => a.startMs - b.startMs);
+  return dutiesByEntry.flat().sort(ascending('startMs'));
 }
 
 function findOnlyPerson({ people }: EscalationStep): string | null {

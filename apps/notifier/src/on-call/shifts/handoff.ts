@@ -1,3 +1,4 @@
+import { ascending } from '@tocsin/common/order';
 import { fields, nullable, optional, parseStored, text, time } from '@tocsin/common/shape';
 import { type RowKind, RowStore } from '../../storage/shared-rows/row-store';
 import { type Duty, isSameDuty, joinShifts, type Shift } from '../schedules/shift';
@@ -64,7 +65,7 @@ export function pickDuty({ person, override }: Duty): Duty {
 export type DutyStart = Omit<Shift, 'endMs'>;
 
 /** What a notifier knows about one schedule when it checks for handoffs. */
-export interface HandoffCheck {
+interface HandoffCheck {
   /** The shifts from the previous check until now, according to the schedule as it is now. Never empty. */
   readonly shifts: readonly Shift[];
   /** Whom this notifier found on call at the previous check. At the first check, it is the recorded duty, if any. */
@@ -102,7 +103,7 @@ export function planHandoffs({ shifts, seen, recorded, nowMs }: HandoffCheck): D
 
 /** Returns the recorded handoffs of each schedule, oldest first. */
 export function groupHandoffs(rows: Iterable<Handoff>): Map<string, Handoff[]> {
-  const handoffs = [...rows].filter((row) => !isLatestCopy(row)).sort((a, b) => a.startMs - b.startMs);
+  const handoffs = [...rows].filter((row) => !isLatestCopy(row)).sort(ascending('startMs'));
   return Map.groupBy(handoffs, ({ schedule }) => schedule);
 }
 

@@ -8,7 +8,7 @@ import type { OverrideEnd } from './plan-overrides';
 const EXPECTED_TIME = 'a time such as 2026-01-31T12:00:00Z';
 
 /** Parses an RFC 3339 time into epoch ms. Returns null if it is invalid. */
-export function parseTimestamp(text: string): number | null {
+function parseTimestamp(text: string): number | null {
   const time = parseRfc3339(text);
   return time.ok && text !== '' ? time.ms : null;
 }

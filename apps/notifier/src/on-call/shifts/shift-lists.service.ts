@@ -15,7 +15,7 @@ export const DEFAULT_WEEKS = 4;
 const MAX_AHEAD_MS = 63 * WEEK_MS;
 
 /** The period to list. Each time is a function that returns epoch ms, because a local time depends on the schedule. */
-export interface ShiftsQuery {
+interface ShiftsQuery {
   /** Null for now. */
   readonly from: ((schedule: Schedule) => number) | null;
   /** Null for `weeks` after `from` or now, whichever is later. */

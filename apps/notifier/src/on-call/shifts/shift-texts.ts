@@ -1,3 +1,4 @@
+import { ascending } from '@tocsin/common/order';
 import type { Zone } from '@tocsin/go/time/zone';
 import { listAlertNames } from '../../receivers/templates/alert-texts';
 import type { AcknowledgementSummary, NotifiedAlert } from '../../storage/notifications/notification-record';
@@ -23,7 +24,7 @@ export interface OpenAlert {
 }
 
 /** What a person who comes on call needs to know. */
-export interface HandoffFacts {
+interface HandoffFacts {
   readonly schedule: Pick<Schedule, 'name' | 'zone'>;
   /** When the shift ends, epoch ms. Null if no handoff is coming up. */
   readonly untilMs: number | null;
@@ -40,7 +41,7 @@ const MAX_LISTED = 10;
 export function buildHandoffMessage({ schedule, untilMs, previous, alerts, nowMs }: HandoffFacts): ShiftMessage {
   const until = untilMs === null ? '' : ` until ${formatZonedShiftTime(untilMs, schedule.zone)}`;
   const after = previous === null ? '' : `, after ${capitalizeName(previous)}`;
-  const listed = alerts.toSorted((a, b) => a.alert.startsAtMs - b.alert.startsAtMs).slice(0, MAX_LISTED);
+  const listed = alerts.toSorted(ascending(({ alert }) => alert.startsAtMs)).slice(0, MAX_LISTED);
   const lines = [
     `You are on call for ${schedule.name}${until}${after}.`,
     ...listed.map((open) => `Still firing: ${describeOpenAlert(open, schedule.zone, nowMs)}`),
