@@ -26,6 +26,9 @@ const SCAN_COUNT = 1_000;
 /** Maximum number of fingerprints in one read. */
 const READ_COUNT = 500;
 
+/** Flushes wait for these reads, so a round trip must fetch more alerts than other notifiers write in that time. */
+const CONCURRENT_READS = 16;
+
 interface CommitResult {
   /** Position of this commit's entry in the change stream, or of the last entry if nothing was written. */
   position: number;
@@ -111,12 +114,14 @@ export async function readStates(
   source: RedisSource,
   fingerprints: readonly string[],
 ): Promise<{ position: number; states: AlertState[] }[]> {
-  const parts = [];
-  for (const part of chunk(fingerprints, READ_COUNT)) {
+  const read = async (part: readonly string[]) => {
     const reply = await runLua(source.redis, readAlerts, alertKeys(source.keys), part);
     const [position, ...rest] = reply as [number, ...(string | null)[]];
-    parts.push({ position, states: readAlertTexts(rest).map((alert) => decodeState(source, alert)) });
-  }
+    return { position, states: readAlertTexts(rest).map((alert) => decodeState(source, alert)) };
+  };
+  const parts = [];
+  for (const round of chunk(fingerprints, CONCURRENT_READS * READ_COUNT))
+    parts.push(...(await Promise.all(chunk(round, READ_COUNT).map(read))));
   return parts;
 }
 

@@ -9,7 +9,7 @@ import { anAlert } from '../../app/testing/an-alert';
 import { encodeMeta } from './alert-codec';
 import type { AlertChange, StoredAlert } from './alert-store';
 import { describeAlertStore, forget, settle, sorted, store, touch } from './alert-store.contract';
-import { toRejectedState, runCommit } from './redis-alert-commands';
+import { readStates, toRejectedState, runCommit } from './redis-alert-commands';
 import { RedisAlertStore } from './redis-alert.store';
 
 const redis = useRedis();
@@ -84,6 +84,14 @@ describe('RedisAlertStore', () => {
   async function setPosition(position: number): Promise<void> {
     await redis.admin.set(redis.keys.alertPosition(), position);
   }
+
+  it('requests thousands of changed alerts in one round trip, so that it keeps up with a flood', async () => {
+    const source = { redis: redis.admin, keys: redis.keys, unreadable: new UnreadableRows(nullLog) };
+    const fingerprints = Array.from({ length: 4_000 }, (_, number) => anAlert(`a${number}`).fingerprint);
+    // Redis runs the commands of a connection in order, so a second round trip would see the new position.
+    const [parts] = await Promise.all([readStates(source, fingerprints), setPosition(7)]);
+    expect(parts.map(({ position }) => position)).toEqual(Array(8).fill(0));
+  });
 
   it('appends nothing to the change stream if all writes were rejected', async () => {
     const alertStore = await open('a');
