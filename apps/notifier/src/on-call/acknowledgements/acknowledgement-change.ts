@@ -19,8 +19,8 @@ export interface AcknowledgeableGroup {
 
 /** The decision about a request to acknowledge, unacknowledge, or reassign alerts. */
 export interface AcknowledgementChange<Result> {
-  /** The group's new acknowledgements, and the event for the timeline. Absent if nothing changes. */
-  readonly write?: { readonly acknowledgements: readonly Acknowledgement[]; readonly event: TimelineEvent };
+  /** The group's new acknowledgements, and the timeline's event unless it is a repeat. Absent if nothing changes. */
+  readonly write?: { readonly acknowledgements: readonly Acknowledgement[]; readonly event?: TimelineEvent };
   readonly result: Result;
 }
 

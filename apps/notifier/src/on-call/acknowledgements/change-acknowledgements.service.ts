@@ -47,6 +47,7 @@ export class ChangeAcknowledgementsService {
       const row = { groupId, changedAtMs, acknowledgements: change.write.acknowledgements };
       const write = { kind: 'store', expectedVersion: known?.version ?? 0, row } as const;
       if ((await store.write([write])) === 'conflict') return 'conflict';
+      if (change.write.event === undefined) return change;
       timeline.record(change.write.event);
       await this.flush(groupId);
       return change;

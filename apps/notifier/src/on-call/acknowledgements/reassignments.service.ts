@@ -6,7 +6,7 @@ import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { resolveSteps } from '../policies/escalation-policy';
 import { describeUnknownName } from '../unknown-name';
 import { AcknowledgeableGroups } from './acknowledgeable-groups.service';
-import { findAcknowledgement, type GroupAcknowledgements } from './acknowledgement';
+import { findAcknowledgement, type GroupAcknowledgements, markRepeated } from './acknowledgement';
 import { describeAcknowledgementChange } from './acknowledgement-audit';
 import { type AcknowledgeableGroup, type AcknowledgementChange, toTimelineEvent } from './acknowledgement-change';
 import { ChangeAcknowledgementsService } from './change-acknowledgements.service';
@@ -75,7 +75,10 @@ export class ReassignmentsService {
     if ('message' in target) return { result: { kind: 'impossible', message: target.message } };
     const { to } = target;
     const acknowledgements = markReassigned(current, alerts, { by, to, note }, group.members, nowMs);
-    if (acknowledgements === null) return { result: { kind: 'reassigned', to } };
+    if (acknowledgements === null) {
+      const write = { acknowledgements: markRepeated(current!, alerts, group.members, nowMs) };
+      return { write, result: { kind: 'reassigned', to } };
+    }
     const message = `reassigned to ${to} by ${by}${note && `: ${note}`}`;
     const detail = { action: 'unacknowledged', groupLabels: group.labels, by, note, to } as const;
     const audited = describeAcknowledgementChange('reassign', group, alerts.length);
