@@ -2,7 +2,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { type Alert, NO_DATA } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { aNotifierConfig, aRoute } from '../app/testing/a-config';
 import { anAlertWith } from '../app/testing/an-alert';
 import type { ActiveDispatch } from '../dispatch/active-dispatch';
@@ -38,10 +38,11 @@ interface Options {
   readonly hasArchive?: boolean;
   readonly integrations?: number;
   readonly limit?: number;
+  readonly notifiers?: number;
 }
 
 /** Each value of the label `team` that the tests use has its own receiver. */
-function setUp({ groupBy = [], hasArchive = false, integrations = 1, limit }: Options = {}) {
+function setUp({ groupBy = [], hasArchive = false, integrations = 1, limit, notifiers = 1 }: Options = {}) {
   const teams = ['shop', 'db'].map((team) =>
     aRoute({ receiver: team, groupBy, matchers: compileQueryMatchers([{ name: 'team', op: '=', value: team }]) }),
   );
@@ -55,6 +56,7 @@ function setUp({ groupBy = [], hasArchive = false, integrations = 1, limit }: Op
   const intake = new IngestAlertsService(store, active, new FakeClock(NOW_MS), undefined, limiting);
   const floods = { record: () => {}, updateAlert: async () => {}, hasFlooded: () => false };
   const rejectedAlerts = { report: () => {} };
+  const connection = { onSwitch: vi.fn(), instances: () => ({ live: () => Array.from({ length: notifiers }) }) };
   const service = new MemoryBudgetService(
     { heapLimitBytes },
     intake,
@@ -62,10 +64,12 @@ function setUp({ groupBy = [], hasArchive = false, integrations = 1, limit }: Op
     active,
     floods as never,
     rejectedAlerts as never,
+    connection as never,
   );
   return {
     store,
     limiting,
+    setShared: (isShared: boolean) => connection.onSwitch.mock.lastCall?.[0](isShared),
     ingest: (alerts: readonly Alert[]) => service.ingest(alerts, NOW_MS),
     getUsedShare: () => groups.usage.totalBytes / BUDGET_BYTES,
   };
@@ -116,6 +120,27 @@ describe('the memory budget', () => {
     expect(getUsedShare()).toBeCloseTo(share + room, 2);
     expect(await ingest([anAlert({ alertname: 'TocsinRuleFailing', team: 'shop' })])).toBeNull();
     expect(await ingest([anAlert({ alertname: 'Flood', team: 'shop' })])).toMatchObject({ count: 1 });
+  });
+
+  it.each([
+    [1, 1 / 3],
+    [2, 1 / 3],
+    [3, 2 / 9],
+  ])('accepts only its part of a flood in outage mode, as one of %i notifiers', async (notifiers, share) => {
+    const { ingest, getUsedShare, setShared } = setUp({ notifiers });
+    setShared(false);
+    await ingest(oneName());
+    expect(getUsedShare()).toBeCloseTo(share, 2);
+    setShared(true);
+    await ingest(oneName());
+    expect(getUsedShare()).toBeCloseTo(2 / 3, 2);
+  });
+
+  it('accepts other names on the receiver of a flood that was stored before outage mode', async () => {
+    const { ingest, setShared } = setUp({ notifiers: 3 });
+    await ingest(oneName());
+    setShared(false);
+    expect(await ingest([anAlert({ alertname: 'Other', team: 'shop' })])).toBeNull();
   });
 
   it('accepts fewer alerts for a receiver with many integrations', async () => {

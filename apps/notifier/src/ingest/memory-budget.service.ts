@@ -9,8 +9,10 @@ import {
   describeShortage,
   type Flood,
   getBudgetBytes,
+  getOutageBudgetBytes,
   MemoryOptions,
 } from '../storage/alerts/memory-budget';
+import { StateConnection } from '../storage/cluster/state-connection';
 import { admitAlerts, type Overflow, releaseMemory } from './admission';
 import { FloodsService, MAX_NAMED_FLOODS, shortenFlood } from './floods.service';
 import type { PlanWrites } from './ingest-alerts.service';
@@ -27,7 +29,7 @@ export interface BudgetRejection {
 /** Stores the alerts of senders and evaluators as far as they fit into the memory budget (ADR 36). */
 @Injectable()
 export class MemoryBudgetService {
-  private readonly budgetBytes: number;
+  private budgetBytes: number;
 
   constructor(
     options: MemoryOptions,
@@ -36,8 +38,16 @@ export class MemoryBudgetService {
     private readonly active: ActiveDispatch,
     private readonly floods: FloodsService,
     private readonly rejectedAlerts: RejectedAlertsService,
+    connection: StateConnection,
   ) {
-    this.budgetBytes = getBudgetBytes(options.heapLimitBytes);
+    const fullBytes = getBudgetBytes(options.heapLimitBytes);
+    this.budgetBytes = fullBytes;
+    connection.onSwitch((isShared) => {
+      const notifiers = connection.instances()?.live().length ?? 1;
+      this.budgetBytes = isShared
+        ? fullBytes
+        : getOutageBudgetBytes(fullBytes, active.groups.usage.totalBytes, notifiers);
+    });
   }
 
   /** Stores the alerts that fit, and reports the others. Returns null if none was rejected. Throws if the store fails. */

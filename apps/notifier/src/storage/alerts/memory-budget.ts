@@ -32,13 +32,21 @@ const MIN_FREE_SHARE = 1 / 128;
 
 /**
  * If the usage exceeds this multiple of the budget, all receivers divide one receiver's share. A flood of one name can
- * take four thirds, if two notifiers each accept a part of it in outage mode, or if a reload adds a route for it.
+ * take four thirds, if a reload adds a route for it.
  */
 const MAX_OVERDRAFT = 1.4;
 
 /** Returns the bytes that alerts and groups may use. Mimir's `max_alerts_size_bytes` is a similar limit. */
 export function getBudgetBytes(heapLimitBytes: number): number {
   return Math.max(MIN_BUDGET_BYTES, Math.floor((heapLimitBytes - IDLE_BYTES) * BUDGET_SHARE));
+}
+
+/**
+ * Returns the budget in an outage mode that began with `usedBytes`. The notifiers divide what was free, because each of
+ * them will have to hold what all have accepted. One that knows of no other, as after a start, assumes that there is one.
+ */
+export function getOutageBudgetBytes(budgetBytes: number, usedBytes: number, notifiers: number): number {
+  return Math.min(budgetBytes, usedBytes + (budgetBytes - usedBytes) / Math.max(2, notifiers));
 }
 
 /** Returns a heap limit in MiB that is large enough for `usedBytes` to fill at most two thirds of the budget. */
