@@ -115,7 +115,7 @@ function buildFiles({ storm, options }: StormRun, ports: Ports): Pick<Setup, 'co
   if (storm.series === undefined) return { config, evaluation: null };
   const datasourceUrl = `http://127.0.0.1:${ports.datasource}`;
   const flags = [`--remote-write.url=${datasourceUrl}/api/v1/write`];
-  return { config, evaluation: { rules: buildRules(storm.series), datasourceUrl, flags } };
+  return { config, evaluation: { rules: buildRules(storm.series, storm.isLean), datasourceUrl, flags } };
 }
 
 function describeProgress({ delaysMs, notifications }: Observations, { rejected }: Flood): string {

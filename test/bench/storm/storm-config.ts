@@ -5,6 +5,8 @@ export const BYSTANDER_WAIT_MS = 1_000;
 export const BYSTANDER_QUERY = 'database_down';
 export const SLOW_RESPONSE_MS = 2_000;
 export const FLOOD_RULE_INTERVAL_MS = 10_000;
+/** Returns the flood's series with only the label `pod`. */
+export const LEAN_QUERY = 'pod_down';
 
 /** The ports of the surroundings, on 127.0.0.1. */
 export interface Ports {
@@ -70,8 +72,10 @@ export function buildConfig(flood: FloodRoute, ports: Ports, hasInhibitRule: boo
 }
 
 /** Returns a rule file with the flood's rule, and the bystanders' rule in another group. */
-export function buildRules(series: number): string {
-  return `${ruleFile({ groups: 1, rules: 1, series }, FLOOD_RULE_INTERVAL_MS)}
+export function buildRules(series: number, isLean = false): string {
+  const lean = `groups:
+  - { name: flood, interval: ${FLOOD_RULE_INTERVAL_MS}ms, rules: [{ alert: Flood, expr: ${LEAN_QUERY} }] }`;
+  return `${isLean ? lean : ruleFile({ groups: 1, rules: 1, series }, FLOOD_RULE_INTERVAL_MS)}
   - name: bystanders
     interval: 500ms
     rules: [{ alert: DatabaseDown, expr: ${BYSTANDER_QUERY} }]

@@ -13,6 +13,8 @@ export interface Storm {
   readonly route: FloodRoute;
   /** The number of series, if the flood and the bystanders come from rules. */
   readonly series?: number;
+  /** Whether the rule's alerts have only one label and no annotations, so that they fit into an evaluator. */
+  readonly isLean?: boolean;
   /** Builds the request bodies, which every program then gets. Returns the function that runs the storm. */
   prepare(): (flood: Flood) => Promise<void>;
 }
@@ -78,6 +80,14 @@ export function listStorms(scale: number): Storm[] {
       title: `One rule that returns ${text(100_000)} series`,
       route: ONE_GROUP,
       series: size(100_000),
+      prepare: () => (flood) => flood.waitForNotifications(1, FLOOD_RULE_INTERVAL_MS),
+    },
+    {
+      name: 'lean-rule',
+      title: `One rule that returns ${text(100_000)} series with one label each`,
+      route: ONE_GROUP,
+      series: size(100_000),
+      isLean: true,
       prepare: () => (flood) => flood.waitForNotifications(1, FLOOD_RULE_INTERVAL_MS),
     },
   ];

@@ -11,7 +11,7 @@ import { anAlert } from '../../support/alerts';
 import { getPort } from '../../support/get-port';
 import { sleep } from '../../support/wait-for';
 import { answerQuery, isQuery, readParameters } from '../stub-responses';
-import { BYSTANDER_QUERY, BYSTANDER_WAIT_MS, type Ports, SLOW_RESPONSE_MS } from './storm-config';
+import { BYSTANDER_QUERY, BYSTANDER_WAIT_MS, LEAN_QUERY, type Ports, SLOW_RESPONSE_MS } from './storm-config';
 
 export type Command =
   /** Sends a first bystander. Without `urls`, the bystanders are series that a rule finds. */
@@ -37,6 +37,7 @@ const BACKLOG = 32_768;
 const bystanders: { createdAtMs: number; delayMs: number | null }[] = [];
 let notifications = 0;
 let notifierUrls: readonly string[] = [];
+let leanResponse = '';
 let floodResponses: Buffer[] = [];
 let hasStarted = false;
 let timer: NodeJS.Timeout | undefined;
@@ -82,9 +83,14 @@ async function serveDatasource(request: IncomingMessage, response: ServerRespons
   response.setHeader('content-type', 'application/json');
   // The two responses take turns, so that the values change with every evaluation.
   if (hasStarted && query.startsWith('series_')) return void response.end(floodResponses.reverse()[0]);
+  if (hasStarted && query === LEAN_QUERY) return void response.end(leanResponse);
   const found = query === BYSTANDER_QUERY ? bystanders : [];
-  const result = found.map((_, id) => ({ metric: toLabels(id), value: [Date.now() / 1000, '1'] }));
-  response.end(JSON.stringify({ status: 'success', data: { resultType: 'vector', result } }));
+  response.end(toVectorResponse(found.map((_, id) => toLabels(id))));
+}
+
+function toVectorResponse(series: readonly object[]): string {
+  const result = series.map((metric) => ({ metric, value: [Date.now() / 1000, '1'] }));
+  return JSON.stringify({ status: 'success', data: { resultType: 'vector', result } });
 }
 
 async function listen(respond: typeof serveDatasource): Promise<number> {
@@ -116,6 +122,7 @@ process.on('message', (command: Command) => {
   if (command.kind === 'prepare') {
     notifierUrls = command.urls;
     floodResponses = [1, 2].map(() => answerQuery(`series_${command.series}`).answer);
+    leanResponse = toVectorResponse(Array.from({ length: command.series }, (_, at) => ({ pod: `pod-${at}` })));
     void sendBystander();
   }
   if (command.kind === 'start') {
