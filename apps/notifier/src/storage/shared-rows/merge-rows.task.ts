@@ -4,8 +4,17 @@ import { DELETED_ROWS, type DeletedRow, toDeletedRowId } from './deleted-row';
 import type { RowKind } from './row-store';
 import type { RowTables } from './row-tables';
 
-/** What a notifier has changed in outage mode, by table name and row ID. The value is null if the row was stored. */
-export type ChangedRows = ReadonlyMap<string, ReadonlyMap<string, DeletedRow | null>>;
+/** What a notifier has changed in outage mode, by table name and row ID. */
+export type ChangedRows = ReadonlyMap<string, ChangesById>;
+
+type ChangesById = ReadonlyMap<string, ChangedRow>;
+
+interface ChangedRow {
+  /** The `changedAtMs` of the last version that this notifier shared with Redis, or 0 if there is none. */
+  sharedMs: number;
+  /** Null unless the row was deleted. */
+  tombstone: DeletedRow | null;
+}
 
 /** The maximum number of attempts when other notifiers change the same row concurrently. */
 const MAX_ATTEMPTS = 10;
@@ -15,18 +24,16 @@ const TOMBSTONE_RETENTION_MS = 7 * 86_400_000;
 
 /** Returns a view of all changes that are made to these tables from now on. */
 export function trackChangedRows(tables: RowTables, clock: Clock): ChangedRows {
-  const changedRows = new Map<string, ReadonlyMap<string, DeletedRow | null>>();
+  const changedRows = new Map<string, ChangesById>();
   for (const [kind, store] of tables.all()) {
-    const changed = new Map<string, DeletedRow | null>();
+    const changed = new Map<string, ChangedRow>();
     changedRows.set(kind.table, changed);
     store.onChange((changes) => {
       for (const { id, before, after } of changes) {
-        if (before === null || after !== null) {
-          changed.set(id, null);
-          continue;
-        }
-        const changedAtMs = kind.changedAtMs(before);
-        changed.set(id, { id: toDeletedRowId(kind.table, id), changedAtMs, deletedAtMs: clock.nowMs() });
+        const changedAtMs = before === null ? 0 : kind.changedAtMs(before);
+        const tombstone =
+          after === null ? { id: toDeletedRowId(kind.table, id), changedAtMs, deletedAtMs: clock.nowMs() } : null;
+        changed.set(id, { sharedMs: changed.get(id)?.sharedMs ?? changedAtMs, tombstone });
       }
     });
   }
@@ -55,19 +62,16 @@ export class RowMerge {
     const counts: Record<string, number> = {};
     for (const [kind, store] of local.all()) {
       if (kind.table === DELETED_ROWS.table) continue;
-      const changed = changedRows.get(kind.table) ?? new Map<string, DeletedRow | null>();
+      const changed = changedRows.get(kind.table) ?? new Map<string, ChangedRow>();
       const rows = [...store.values()].filter((row) => lostData || changed.has(kind.idOf(row)));
-      counts[kind.table] = (await this.mergeDeletions(kind, changed)) + (await this.mergeStored(kind, rows));
+      counts[kind.table] = (await this.mergeDeletions(kind, changed)) + (await this.mergeStored(kind, rows, changed));
     }
     return counts;
   }
 
-  private async mergeDeletions<Row>(
-    kind: RowKind<Row>,
-    changed: ReadonlyMap<string, DeletedRow | null>,
-  ): Promise<number> {
+  private async mergeDeletions<Row>(kind: RowKind<Row>, changed: ChangesById): Promise<number> {
     let count = 0;
-    for (const [id, tombstone] of changed) {
+    for (const [id, { tombstone }] of changed) {
       if (tombstone === null) continue;
       await this.storeIfNewer(DELETED_ROWS, tombstone);
       if (await this.applyTombstone(kind, id)) count++;
@@ -75,10 +79,13 @@ export class RowMerge {
     return count;
   }
 
-  private async mergeStored<Row>(kind: RowKind<Row>, rows: readonly Row[]): Promise<number> {
+  private async mergeStored<Row>(kind: RowKind<Row>, rows: readonly Row[], changed: ChangesById): Promise<number> {
     const written: Row[] = [];
     for (const row of rows) {
-      if (!this.isDeleted(kind, row) && (await this.storeIfNewer(kind, row))) written.push(row);
+      const change = changed.get(kind.idOf(row));
+      if (!this.isDeleted(kind, row) && (await this.storeIfNewer(kind, row, change?.sharedMs))) written.push(row);
+      // If the rest of the merge fails, outage mode continues from this version.
+      if (change !== undefined) change.sharedMs = kind.changedAtMs(row);
     }
     // Another notifier may be merging the deletion of one of these rows right now. That notifier writes the tombstone
     // and then reads the row, whereas this notifier writes the row and then reads the tombstone. At least one of the
@@ -90,12 +97,12 @@ export class RowMerge {
     return written.length;
   }
 
-  /** Returns whether the row was written. */
-  private async storeIfNewer<Row>(kind: RowKind<Row>, row: Row): Promise<boolean> {
+  /** Returns whether the row was written. See `ChangedRow` for `sharedMs`. */
+  private async storeIfNewer<Row>(kind: RowKind<Row>, row: Row, sharedMs = kind.changedAtMs(row)): Promise<boolean> {
     const store = this.shared.of(kind);
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       const known = store.get(kind.idOf(row));
-      const merged = known === undefined ? row : this.mergeVersions(kind, known, row);
+      const merged = known === undefined ? row : this.mergeVersions(kind, known, row, sharedMs);
       if (merged === known) return false;
       const result = await store.write([{ kind: 'store', expectedVersion: known?.version ?? 0, row: merged }]);
       if (result === 'written') return true;
@@ -104,10 +111,11 @@ export class RowMerge {
   }
 
   /** Returns the version of a row that wins. It is `known` itself if there is nothing to write. */
-  private mergeVersions<Row>(kind: RowKind<Row>, known: Row, local: Row): Row {
+  private mergeVersions<Row>(kind: RowKind<Row>, known: Row, local: Row, sharedMs: number): Row {
     const isKnownNewer = this.isCurrent(kind.changedAtMs(known), kind.changedAtMs(local));
     const [newer, older] = isKnownNewer ? [known, local] : [local, known];
-    return kind.keepFromOlder?.(newer, older, this.reachedAtMs) ?? newer;
+    // A change can still reach both sides after the last successful health check.
+    return kind.keepFromOlder?.(newer, older, Math.max(this.reachedAtMs, sharedMs)) ?? newer;
   }
 
   /** Deletes the shared row unless it was changed after the deleted version. Returns whether a row was deleted. */
