@@ -18,11 +18,9 @@ export function checkFirstStep(facts: Facts, pages: readonly Sent[]): string[] {
       const names = steps.slice(0, index + 1).flatMap((step) => step.names);
       const isInSteps = (person: string): boolean =>
         facts.wasEver({ fromMs, toMs }, (ms) => names.some((name) => facts.personOf(name, ms) === person));
-      // The last page still stands for someone who never got the alert's resolved notification.
-      const getSinceMs = (person: string): number => facts.episodeStart(alert, fromMs, [person]);
       return pages.some(
         ({ person, atMs, firing, isReceived }) =>
-          isReceived && atMs <= toMs && firing.includes(alert) && isInSteps(person) && atMs >= getSinceMs(person),
+          isReceived && atMs >= fromMs && atMs <= toMs && firing.includes(alert) && isInSteps(person),
       );
     };
     for (const [index, { afterMs, names }] of steps.entries()) {

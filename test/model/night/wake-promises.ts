@@ -67,7 +67,7 @@ export function checkAssignee(facts: Facts, pages: readonly Sent[]): string[] {
     const isNeeded = event.alerts.some((alert) =>
       facts.isAlways(span, (ms) => facts.isOpen(alert, ms, true) && facts.isReachable(to, ms)),
     );
-    if (!isNeeded || !isCalm(facts, span, ['reassigns', 'resolves'])) return [];
+    if (!isNeeded || facts.policyAt(atMs) === null || !isCalm(facts, span, ['reassigns', 'resolves'])) return [];
     const isRepeated = events.some(
       (one) => one.kind === 'reassigns' && one.to === to && one.atMs < atMs && one.atMs >= atMs - MINUTE_MS,
     );

@@ -41,7 +41,7 @@ export interface Page {
   /**
    * The fingerprints of the alerts that the person has since been notified of only in an update. They are paged for
    * these alerts when it is their turn. An alert from this page can be listed too, for example after a failed update or
-   * a silence. Absent if there have been none.
+   * a silence, or once someone else has been told of its end. Absent if there have been none.
    */
   readonly unpaged?: readonly string[];
   /** Null while the page is undelivered: no contact method has accepted it, and not all of them have failed. */
