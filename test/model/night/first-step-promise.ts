@@ -1,6 +1,7 @@
 import type { Facts } from './facts';
 import { MINUTE_MS, SECOND_MS, type Sent } from './night';
 import { clockTime } from './story';
+import { afterLostCall } from './wake-promises';
 
 /** How late a notifier may do anything, ms. */
 const SLACK_MS = 15 * SECOND_MS;
@@ -26,7 +27,8 @@ export function checkFirstStep(facts: Facts, pages: readonly Sent[]): string[] {
     for (const [index, { afterMs, names }] of steps.entries()) {
       // Each earlier step may take a minute to turn out unreachable.
       const waitMs = night.groupIntervalMs + afterMs + (index + 1) * MINUTE_MS + facts.callWaitMs + SLACK_MS;
-      const toMs = facts.afterWork(fromMs, waitMs);
+      const dueMs = facts.afterWork(fromMs, waitMs);
+      const toMs = facts.callWaitMs > 0 ? afterLostCall(facts, dueMs) : dueMs;
       // A person counts as reachable if their last page was delivered, which may have been long ago.
       const isReachable = (name: string): boolean =>
         facts.isAlways({ fromMs: startMs, toMs }, (ms) => facts.isReachable(name, ms));

@@ -122,13 +122,23 @@ export function getPagedMs(facts: Facts, pages: readonly Sent[], page: Sent): nu
 /** Rule 5: returns the deadline for a page that is due at `dueMs`. It is later if a phone in `contacts` has just rung. */
 function afterCallLimit(facts: Facts, pages: readonly Sent[], contacts: readonly string[], dueMs: number): number {
   const last = pages.findLast(({ contact, atMs }) => isPhone(contact) && contacts.includes(contact) && atMs <= dueMs);
-  const afterCall = (ms: number): number => facts.afterWork(ms + CALL_INTERVAL_MS, SLACK_MS);
-  const freeMs = last === undefined ? dueMs : Math.max(dueMs, afterCall(last.atMs));
-  // A call is counted before it is placed, so a crash or an error from Redis in between uses up its turn.
+  const freeMs = last === undefined ? dueMs : Math.max(dueMs, afterCall(facts, last.atMs));
+  return contacts.some(isPhone) ? afterLostCall(facts, freeMs) : freeMs;
+}
+
+/**
+ * Rule 5: returns the deadline for a call that the limit allows at `freeMs`. A call is counted before it is placed, so
+ * a crash or an error from Redis in between uses up its turn.
+ */
+export function afterLostCall(facts: Facts, freeMs: number): number {
   const fault = facts.played.disturbed.findLast(
     ({ what, fromMs }) => /crashes|error/.test(what ?? '') && fromMs <= freeMs,
   );
-  return fault !== undefined && contacts.some(isPhone) ? Math.max(freeMs, afterCall(fault.fromMs)) : freeMs;
+  return fault === undefined ? freeMs : Math.max(freeMs, afterCall(facts, fault.fromMs));
+}
+
+function afterCall(facts: Facts, callMs: number): number {
+  return facts.afterWork(callMs + CALL_INTERVAL_MS, SLACK_MS);
 }
 
 function getDelayMs({ played }: Facts, contact: string): number {
