@@ -12,9 +12,10 @@ import { SharedValue } from '../browser/shared-value';
 import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/dialog';
 import classes from '../components/dialog.module.css';
 import { LinkedText } from '../components/links';
+import { ErrorText } from '../components/states';
 import { Toast, showFailure, showToast, UndoToast } from '../components/toast';
 import { getAcknowledgement, isActive, findLatest } from '../live/alert-properties';
-import type { LiveState } from '../live/live.store';
+import type { Groups } from '../live/snapshot';
 import { live, useLive } from '../live/use-live';
 import { ClockTime, TimeFromNow } from '../time/times';
 import {
@@ -56,14 +57,11 @@ export function openAcknowledgeDialog(shown: AcknowledgeTarget): void {
 }
 
 function openDialog(target: AcknowledgeTarget): void {
-  dialog.set({ ...target, replaced: findLatestAcknowledgement(target.alerts, live.get())?.by ?? null });
+  dialog.set({ ...target, replaced: findLatestAcknowledgement(target.alerts, live.get().groups)?.by ?? null });
 }
 
 /** Returns the most recent acknowledgement of any of the alerts, or null if there is none. */
-function findLatestAcknowledgement(
-  alerts: readonly Alert[],
-  { groups }: Pick<LiveState, 'groups'>,
-): Acknowledgement | null {
+function findLatestAcknowledgement(alerts: readonly Alert[], groups: Groups): Acknowledgement | null {
   return findLatest(alerts.map((alert) => getAcknowledgement(alert, groups)));
 }
 
@@ -183,7 +181,7 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
   const alerts = opened.alerts.flatMap(({ fingerprint }) => state.alertById.get(fingerprint) ?? []);
   const target = { groups: opened.groups, alerts };
   const alertsName = describeTarget(target);
-  const current = findLatestAcknowledgement(alerts, state);
+  const current = findLatestAcknowledgement(alerts, state.groups);
   const { length: count } = alerts;
   const groupCount = countIf(target.groups, (id) => alerts.some(({ groups }) => groups.includes(id)));
   const [name, setName] = useState(getUserName);
@@ -201,7 +199,7 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
           setTimedOut(error instanceof NoResponseError ? { before: current } : null);
           throw error;
         }),
-      (reason, isToast) => `${isToast && alertsName !== '' ? `${alertsName}: ` : ''}${failed}: ${reason}`,
+      (reason, isToast) => `${isToast ? toPrefix(alertsName) : ''}${failed}: ${reason}`,
     );
   const acknowledge = (until?: string): void => {
     const by = name.trim();
@@ -248,23 +246,18 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
           data-autofocus={current !== null || undefined}
           onChange={setNote}
         />
-        {failure !== '' && !hasWorked && (
-          <p className={classes.error} role="alert">
-            {failure}
-          </p>
-        )}
+        {!hasWorked && <ErrorText className={classes.error} text={failure} />}
         <div className={classes.buttons}>
-          <Button type="submit" size="sm" data-autofocus={current === null || undefined} disabled={isSending}>
+          <Button variant="filled" type="submit" data-autofocus={current === null || undefined} disabled={isSending}>
             Acknowledge
           </Button>
           {durations.map(([text, until]) => (
-            <Button key={until} size="sm" variant="default" disabled={isSending} onClick={() => acknowledge(until)}>
+            <Button key={until} disabled={isSending} onClick={() => acknowledge(until)}>
               {text}
             </Button>
           ))}
           {current !== null && (
             <Button
-              size="sm"
               px="xs"
               variant="subtle"
               color="gray"

@@ -7,6 +7,7 @@ import { getUserName } from '../browser/local-storage.client';
 import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/dialog';
 import classes from '../components/dialog.module.css';
 import { usePeople } from '../components/person';
+import { ErrorText } from '../components/states';
 import { showToast, Toast } from '../components/toast';
 import { getSuppression } from '../live/alert-properties';
 import { useShownState } from '../live/use-live';
@@ -25,9 +26,7 @@ export function ReassignButton({ alert }: { alert: Alert }) {
   const title = describeGroups(ids, { alerts: [alert], groups });
   return (
     <>
-      <Button variant="default" onClick={() => setOpen(true)}>
-        Reassign
-      </Button>
+      <Button onClick={() => setOpen(true)}>Reassign</Button>
       {isOpen && <ReassignDialog target={target} alertName={title} onClose={() => setOpen(false)} />}
     </>
   );
@@ -46,7 +45,7 @@ function ReassignDialog({ target, alertName, onClose }: DialogProps) {
   const [to, setTo] = useInputState('');
   const [note, setNote] = useInputState('');
   const { isSending, failure, setFailure, send } = useSending();
-  const choices = [{ value: '', label: 'The next person' }, ...people.map((one) => ({ value: one, label: one }))];
+  const choices = [{ value: '', label: 'The next person' }, ...people];
 
   const submit = (): void => {
     const by = person ?? name.trim();
@@ -69,16 +68,12 @@ function ReassignDialog({ target, alertName, onClose }: DialogProps) {
           submit();
         }}
       >
-        {person === null && <UserNameField value={name} onChange={setName} />}
+        <UserNameField value={name} onChange={setName} />
         <NativeSelect label="Reassign to" data={choices} value={to} mt="xs" data-autofocus onChange={setTo} />
         <TextInput label="Note (optional)" value={note} mt="xs" onChange={setNote} />
-        {failure !== '' && (
-          <p className={classes.error} role="alert">
-            {failure}
-          </p>
-        )}
+        <ErrorText className={classes.error} text={failure} />
         <div className={classes.buttons}>
-          <Button type="submit" size="sm" disabled={isSending}>
+          <Button variant="filled" type="submit" disabled={isSending}>
             Reassign
           </Button>
         </div>

@@ -11,7 +11,7 @@ import { signOut } from './sign-out.client';
 export function LoginScreen({ provider }: { provider: string | null }) {
   return (
     <Frame title="Sign in to Tocsin" subtitle={location.host}>
-      <Button size="md" fullWidth onClick={() => signIn(provider)}>
+      <Button variant="filled" size="md" fullWidth onClick={() => signIn(provider)}>
         {provider === null ? 'Try again' : 'Continue with single sign-on'}
       </Button>
       <p>
@@ -31,7 +31,7 @@ export function NoRoleScreen({ me }: { me: Me }) {
       <p>Ask an administrator for the role viewer or responder. If you have just joined a group, sign in again.</p>
       <LoginDetails me={me} />
       {via === 'openid' && (
-        <Button size="md" variant="default" fullWidth onClick={signOut}>
+        <Button size="md" fullWidth onClick={signOut}>
           Sign out
         </Button>
       )}

@@ -41,7 +41,7 @@ const alertShortcuts = [
 export function KeyboardHelp({ close }: { close: () => void }) {
   const pageShortcuts = pages.map(({ key, title }) => [`g  ${key}`, `go to ${title}`] as const);
   return (
-    <Dialog title="Keyboard shortcuts" isSending={false} onClose={close}>
+    <Dialog title="Keyboard shortcuts" onClose={close}>
       {[...alertShortcuts, ...pageShortcuts, ['?', 'this help']].map(([keys, action]) => (
         <div key={keys} className={classes.shortcut}>
           <span>

@@ -1,4 +1,4 @@
-import { type ComponentType, lazy, type ReactNode, Suspense, useEffect, useState } from 'react';
+import { type ComponentType, lazy, type MouseEvent, type ReactNode, Suspense, useEffect, useState } from 'react';
 import { AcknowledgeDialogHost } from '../acknowledging/acknowledging';
 import { useSettings } from '../browser/local-storage.client';
 import { navigate, useAddress } from '../browser/use-address';
@@ -101,7 +101,7 @@ function PageNotFound() {
 }
 
 /** Moves the focus by hand, because following the link to `#content` would change the hash route. */
-function skipToContent(event: { preventDefault(): void }): void {
+function skipToContent(event: MouseEvent): void {
   event.preventDefault();
   document.getElementById('content')?.focus();
 }

@@ -42,6 +42,7 @@ export const theme = createTheme({
   respectReducedMotion: true,
   components: {
     ActionIcon: { defaultProps: { variant: 'subtle', color: 'gray' } },
+    Button: { defaultProps: { variant: 'default' } },
     SegmentedControl: { defaultProps: { withItemsBorders: false } },
     Modal: { defaultProps: { closeButtonProps: { 'aria-label': 'Close' } } },
   },

@@ -64,7 +64,7 @@ export function MenuSheet({ position, links, onHelp, children }: MenuSheetProps)
       overlayProps={{ className: classes.overlay ?? '' }}
     >
       <Popover.Target>{cloneElement(children, { onClick: () => setOpen(!isOpen) })}</Popover.Target>
-      <Popover.Dropdown className={classes.sheet ?? ''}>
+      <Popover.Dropdown className={classes.sheet}>
         {/* Focusing the name field instead would open a phone's keyboard. */}
         <div className={classes.identity} tabIndex={-1} data-autofocus>
           {me?.person ? <SignedInPerson me={me} name={me.person} /> : <NameField />}

@@ -61,3 +61,8 @@ export function withParams(params: Params, changes: TextMap): Params {
   const unchanged = params.filter(([name]) => !Object.hasOwn(changes, name));
   return [...unchanged, ...Object.entries(changes).filter(([, value]) => value !== '')];
 }
+
+/** Returns the address of the Query screen for an expression. */
+export function formatQueryAddress(expr: string): string {
+  return formatAddress(['query'], [['expr', expr]]);
+}

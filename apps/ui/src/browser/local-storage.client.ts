@@ -1,3 +1,4 @@
+import { unique } from '@tocsin/common/collections';
 import { SharedValue } from './shared-value';
 
 /** Reads a JSON value from local storage. Returns null if the key is missing or its value is invalid. */
@@ -27,7 +28,7 @@ export interface Settings {
 
 const SETTINGS_KEY = 'tocsin.settings';
 const defaults: Settings = { zone: 'browser', density: 'normal' };
-const current = new SharedValue<Settings>({ ...defaults, ...(readStored<Partial<Settings>>(SETTINGS_KEY) ?? {}) });
+const current = new SharedValue<Settings>({ ...defaults, ...readStored<Partial<Settings>>(SETTINGS_KEY) });
 
 /** Returns this browser's settings, and rerenders the component when they change. */
 export function useSettings(): Settings {
@@ -69,4 +70,14 @@ export function rememberUserName(name: string): void {
 export function setSignedInPerson(person: string | null): void {
   signedInPerson = person;
   userName.set(getUserName());
+}
+
+/** Returns the texts that `addRecent` has stored, newest first. */
+export function readRecent(key: string): string[] {
+  return readStored<string[]>(key) ?? [];
+}
+
+/** Moves a text to the front of a stored list, which keeps the newest `max` texts. */
+export function addRecent(key: string, text: string, max: number): void {
+  writeStored(key, unique([text, ...readRecent(key)]).slice(0, max));
 }

@@ -1,5 +1,5 @@
 import type { TextMap } from '@tocsin/go/maps';
-import { type Address, formatAddress, type Params, parseAddress, withParams } from './address';
+import { type Address, formatAddress, param, type Params, parseAddress, withParams } from './address';
 import { SharedValue } from './shared-value';
 
 const current = new SharedValue<Address>(parseAddress(location.hash));
@@ -50,4 +50,15 @@ export function replaceParams(params: Params): void {
 /** Changes parameters of the current screen without adding a history entry. An empty value removes a parameter. */
 export function changeParams(changes: TextMap): void {
   replaceParams(withParams(current.get().params, changes));
+}
+
+/** Returns a parameter of the current address, or an empty string. */
+export function useParam(name: string): string {
+  return param(useAddress().params, name);
+}
+
+/** Like `changeParams`, but adds an entry to the browser's history. */
+export function pushParams(changes: TextMap): void {
+  const { path, params } = current.get();
+  navigate(path.slice(0, 1), withParams(params, changes));
 }

@@ -15,3 +15,6 @@ export const useIsWide = watchMedia('(min-width: 78.01em)');
 
 /** Returns whether the window is as narrow as a phone, up to 640 px. */
 export const useIsPhone = watchMedia('(max-width: 40em)');
+
+/** Returns whether the panel of an alert covers the list, which it does up to 880 px. */
+export const useIsSmall = watchMedia('(max-width: 55em)');

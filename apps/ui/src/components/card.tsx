@@ -1,6 +1,5 @@
 import { type CSSProperties, type ReactNode, useState } from 'react';
 import classes from './card.module.css';
-import { WarningIcon } from './icons';
 import { Mark } from './tones';
 
 interface CardProps {
@@ -167,14 +166,9 @@ interface ProblemRowProps extends Pick<ItemProps, 'note' | 'href' | 'onSelect'> 
 
 /** Renders something that is broken. Put these rows into the first card of a screen. */
 export function ProblemRow({ tone, children, ...item }: ProblemRowProps) {
-  const mark = (
-    <Mark tone={tone}>
-      <WarningIcon />
-    </Mark>
-  );
   return (
     <li className={`${classes.row} ${classes.problem}`}>
-      <Item lead={mark} {...item} />
+      <Item lead={<Mark tone={tone} />} {...item} />
       {children ? <div className={classes.remedies}>{children}</div> : null}
     </li>
   );

@@ -24,7 +24,7 @@ export function CopyTextButton({ text, children, isInMenu = false, ...look }: Pr
   const labels = { idle: children, copied: 'Copied', failed: 'Could not copy' };
   const label = <span aria-live="polite">{labels[state]}</span>;
   if (isInMenu) return <Menu.Item closeMenuOnClick={false} onClick={copy} children={label} />;
-  return <Button size="compact-xs" variant="default" {...look} onClick={copy} children={label} />;
+  return <Button size="compact-xs" {...look} onClick={copy} children={label} />;
 }
 
 /** Copies a text and returns whether that worked. Over plain HTTP, browsers don't offer `navigator.clipboard`. */

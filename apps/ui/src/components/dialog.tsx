@@ -7,7 +7,7 @@ import { showFailure } from './toast';
 interface DialogProps {
   readonly title: string;
   /** While true, the dialog can't be closed, so that the user doesn't miss a failure. */
-  readonly isSending: boolean;
+  readonly isSending?: boolean;
   readonly onClose: () => void;
   readonly children: ReactNode;
 }
@@ -16,7 +16,7 @@ interface DialogProps {
  * Renders a modal that is open for as long as it is mounted. It restores the previous focus on unmount, because Mantine
  * does that only for modals that were mounted before they opened.
  */
-export function Dialog({ title, isSending, onClose, children }: DialogProps) {
+export function Dialog({ title, isSending = false, onClose, children }: DialogProps) {
   const [before] = useState(() => document.activeElement);
   useEffect(
     () => () => {

@@ -1,16 +1,17 @@
 import type { Labels } from '@tocsin/api/labels';
+import { createEqualityTerm, type FilterTerm } from '../filter/term';
 import classes from './label-list.module.css';
 
 interface Props {
   readonly labels: Labels;
   /** The names of labels to omit. */
   readonly without?: readonly string[];
-  /** Makes each label a button. `isAlt` is true if the user held the Alt key. */
-  readonly onPress?: (name: string, value: string, isAlt: boolean) => void;
+  /** Makes each label a button that filters by it, or excludes it if the user holds the Alt key. */
+  readonly onFilter?: (term: FilterTerm) => void;
 }
 
 /** Renders labels as chips, or nothing if there are none. */
-export function LabelList({ labels, without = [], onPress }: Props) {
+export function LabelList({ labels, without = [], onFilter }: Props) {
   const names = Object.keys(labels).filter((name) => !without.includes(name));
   if (names.length === 0) return null;
   return (
@@ -23,7 +24,7 @@ export function LabelList({ labels, without = [], onPress }: Props) {
             <span className={classes.value}>{value === '' ? '(empty)' : value}</span>
           </>
         );
-        return onPress === undefined ? (
+        return onFilter === undefined ? (
           <span key={name} className={classes.label}>
             {text}
           </span>
@@ -33,7 +34,7 @@ export function LabelList({ labels, without = [], onPress }: Props) {
             type="button"
             className={classes.label}
             title={`Filter by ${name}="${value}" (Alt: exclude)`}
-            onClick={(event) => onPress(name, value, event.altKey)}
+            onClick={(event) => onFilter(createEqualityTerm(name, value, event.altKey ? '!=' : '='))}
           >
             {text}
           </button>
@@ -46,7 +47,7 @@ export function LabelList({ labels, without = [], onPress }: Props) {
 const METRIC_NAME = '__name__';
 
 /** Renders the metric name and labels of a series, except for the labels named in `without`. */
-export function SeriesLabels({ labels, without = [] }: { labels: Labels; without?: readonly string[] }) {
+export function SeriesLabels({ labels, without = [] }: Omit<Props, 'onFilter'>) {
   const name = without.includes(METRIC_NAME) ? undefined : labels[METRIC_NAME];
   const hasLabels = Object.keys(labels).some((one) => !without.includes(one));
   return (

@@ -1,19 +1,27 @@
 import { TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { param, withParams } from '../browser/address';
-import { changeParams, closeOverlay, openOverlay, useAddress } from '../browser/use-address';
+import { changeParams, closeOverlay, openOverlay, useAddress, useParam } from '../browser/use-address';
 import { useIsWide } from '../browser/use-width';
 import classes from './screen.module.css';
 
 /** A search field for the list on a screen. Its text is the URL parameter `text`. */
-export function SearchField({ label, placeholder }: { label: string; placeholder: string }) {
-  const { params } = useAddress();
+export function SearchField({
+  label,
+  placeholder,
+  className = classes.search,
+}: {
+  label: string;
+  placeholder: string;
+  className?: string | undefined;
+}) {
+  const text = useParam('text');
   return (
     <TextInput
-      className={classes.search ?? ''}
+      className={className}
       aria-label={label}
       placeholder={placeholder}
-      value={param(params, 'text')}
+      value={text}
       onChange={(event) => changeParams({ text: event.currentTarget.value })}
     />
   );

@@ -1,6 +1,8 @@
 import type { People } from '@tocsin/api/receivers';
 import { useApi } from '../api/request.client';
+import { useUserName } from '../browser/local-storage.client';
 import classes from './person.module.css';
+import { Mark } from './tones';
 
 export const PEOPLE_PATH = 'tocsin/v1/people';
 
@@ -46,4 +48,15 @@ export function Person({ name }: { name: string }) {
       {name}
     </span>
   );
+}
+
+/** Renders the avatar of the person who is on call, or a warning sign if no one is. */
+export function OnCallAvatar({ person }: { person: string | null }) {
+  return person === null ? <Mark tone="warning" /> : <Avatar name={person} isLarge />;
+}
+
+/** Returns the user's name as the on-call file spells it, if they are in that file. */
+export function useOwnPerson(): string | undefined {
+  const name = useUserName();
+  return usePeople().find((person) => person.toLowerCase() === name.toLowerCase());
 }

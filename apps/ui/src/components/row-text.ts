@@ -1,4 +1,5 @@
 import { countEach, getOrAdd, unique } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import { readAlertName, type Labels } from '@tocsin/labels/label-set';
 import { commonLabels, getLabel } from '../live/alert-properties';
 import { compareTexts } from './texts';
@@ -65,9 +66,7 @@ export class RowTexts {
     private readonly alerts: readonly Alert[],
     common = commonLabels(alerts.map(({ labels }) => labels)),
   ) {
-    const ordered = Object.entries(common).sort(
-      ([a], [b]) => Number(INFRASTRUCTURE_LABELS.has(a)) - Number(INFRASTRUCTURE_LABELS.has(b)),
-    );
+    const ordered = Object.entries(common).sort(ascending(([name]) => INFRASTRUCTURE_LABELS.has(name)));
     this.shared = Object.fromEntries(ordered.filter(([name]) => name !== 'alertname'));
   }
 

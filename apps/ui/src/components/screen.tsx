@@ -83,7 +83,7 @@ export function Panel({ title, label = title, action, back, onClose, children }:
     // The panel scrolls, so the keyboard must be able to reach it.
     <section ref={panel} className={classes.panel} aria-label={label} data-own-screen={isOwnScreen} tabIndex={0}>
       {isOwnScreen && (
-        <Button className={classes.back ?? ''} variant="subtle" leftSection={<BackIcon />} onClick={back.onBack}>
+        <Button className={classes.back} variant="subtle" leftSection={<BackIcon />} onClick={back.onBack}>
           {back.to}
         </Button>
       )}

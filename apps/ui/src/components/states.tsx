@@ -1,6 +1,7 @@
 import { Button, Loader } from '@mantine/core';
+import { useTimeout } from '@mantine/hooks';
 import type { UseQueryResult } from '@tanstack/react-query';
-import { type ReactNode, useEffect, useState } from 'react';
+import { type ReactNode, useState } from 'react';
 import { RequestError } from '../api/request.client';
 import { live } from '../live/use-live';
 import { ClockTime, TimeFromNow, useNow } from '../time/times';
@@ -10,10 +11,7 @@ import { useOwnRetryButton, useRetry } from './use-retry';
 /** Returns whether the component has been mounted for at least `ms`. */
 export function useIsAfter(ms: number): boolean {
   const [isAfter, setAfter] = useState(false);
-  useEffect(() => {
-    const timer = setTimeout(() => setAfter(true), ms);
-    return () => clearTimeout(timer);
-  }, [ms]);
+  useTimeout(() => setAfter(true), ms, { autoInvoke: true });
   return isAfter;
 }
 
@@ -78,7 +76,7 @@ export function LoadError({ title = DEFAULT_TITLE, error, sinceMs, retry, retryT
           Failing since <ClockTime at={sinceMs} />
         </p>
       )}
-      <Button variant="default" size="xs" loading={isRetrying} onClick={() => void press()}>
+      <Button size="xs" loading={isRetrying} onClick={() => void press()}>
         {retryText}
       </Button>
     </div>
@@ -132,7 +130,7 @@ export function StaleDataWarning({ query, everyMs = 10_000 }: StaleDataWarningPr
       <span>
         Last updated <TimeFromNow at={updatedMs} /> ago. {error?.message}
       </span>
-      <Button size="compact-xs" variant="default" onClick={() => void retryLostRequests(refetch)}>
+      <Button size="compact-xs" onClick={() => void retryLostRequests(refetch)}>
         Refresh
       </Button>
     </p>
@@ -146,4 +144,15 @@ export function StaleDataWarning({ query, everyMs = 10_000 }: StaleDataWarningPr
  */
 function IfSlow({ children }: { children: ReactNode }) {
   return useIsAfter(5_000) ? children : null;
+}
+
+/** Renders an error that screen readers announce, or nothing if `text` is empty. */
+export function ErrorText({ text, className }: { text: string | null; className: string | undefined }) {
+  return (
+    text && (
+      <p className={className} role="alert">
+        {text}
+      </p>
+    )
+  );
 }

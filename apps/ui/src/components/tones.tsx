@@ -25,8 +25,8 @@ function renderIcon(tone: Tone): ReactNode {
   return tone === 'critical' || tone === 'warning' ? <WarningIcon /> : null;
 }
 
-/** Renders an icon in a tinted circle, usually as the `lead` of an `Item`. */
-export function Mark({ tone, children }: ToneProps) {
+/** Renders an icon, by default the tone's, in a tinted circle, usually as the `lead` of an `Item`. */
+export function Mark({ tone, children = renderIcon(tone) }: { tone: Tone; children?: ReactNode }) {
   return (
     <span className={classes.mark} data-tone={tone}>
       {children}

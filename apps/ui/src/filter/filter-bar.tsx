@@ -1,6 +1,6 @@
 import { Combobox, Pill, PillsInput, useCombobox } from '@mantine/core';
 import { type KeyboardEvent, type RefObject, useMemo, useState } from 'react';
-import { readStored, writeStored } from '../browser/local-storage.client';
+import { addRecent, readRecent } from '../browser/local-storage.client';
 import type { AlertsAndGroups } from '../live/snapshot';
 import { useShownState } from '../live/use-live';
 import { useNow } from '../time/times';
@@ -50,7 +50,7 @@ export function FilterBar({
     }
     const present = new Set(terms.map(formatTerm));
     setTerms([...terms, ...parsed.terms.filter((term) => !present.has(formatTerm(term)))]);
-    if (text.trim() !== '') addToHistory(text.trim());
+    if (text.trim() !== '') addRecent(HISTORY_KEY, text.trim(), MAX_HISTORY);
     changeText('');
     combobox.closeDropdown();
   };
@@ -82,23 +82,23 @@ export function FilterBar({
         <PillsInput
           size="sm"
           error={shownErrors.length > 0 && <ErrorList errors={shownErrors} />}
-          className={classes.bar ?? ''}
+          className={classes.bar}
         >
           <Pill.Group>
             {terms.map((term, at) => (
               <Pill
                 key={formatTerm(term)}
                 withRemoveButton
-                className={classes.pill ?? ''}
+                className={classes.pill}
                 removeButtonProps={{ 'aria-label': `Remove ${formatTerm(term)}`, tabIndex: 0, 'aria-hidden': false }}
-                onRemove={() => setTerms(terms.filter((_, other) => other !== at))}
+                onRemove={() => setTerms(terms.toSpliced(at, 1))}
               >
                 {formatTerm(term)}
               </Pill>
             ))}
             <Combobox.EventsTarget>
               <PillsInput.Field
-                ref={inputRef ?? null}
+                ref={inputRef}
                 value={typed}
                 aria-label={label}
                 placeholder={terms.length === 0 ? placeholder : ''}
@@ -120,7 +120,7 @@ export function FilterBar({
       <Combobox.Dropdown hidden={options.length === 0}>
         <Combobox.Options mah={320} style={{ overflowY: 'auto' }}>
           {options.map(({ text, count }, at) => (
-            <Combobox.Option key={text} value={String(at)} className={classes.option ?? ''}>
+            <Combobox.Option key={text} value={String(at)} className={classes.option}>
               <span>{text}</span>
               {count !== null && <span className="dimmed">{count}</span>}
             </Combobox.Option>
@@ -141,15 +141,7 @@ function ErrorList({ errors }: { errors: readonly string[] }) {
 
 function useSuggestions(typed: string, isOpen: boolean): Suggestion[] {
   const index = useLabelIndex(useShownState(), isOpen);
-  return useMemo(
-    () => (isOpen ? suggest(typed, index, readStored<string[]>(HISTORY_KEY) ?? []) : []),
-    [isOpen, typed, index],
-  );
-}
-
-function addToHistory(text: string): void {
-  const others = (readStored<string[]>(HISTORY_KEY) ?? []).filter((filter) => filter !== text);
-  writeStored(HISTORY_KEY, [text, ...others].slice(0, MAX_HISTORY));
+  return useMemo(() => (isOpen ? suggest(typed, index, readRecent(HISTORY_KEY)) : []), [isOpen, typed, index]);
 }
 
 const EMPTY: LabelIndex = new Map();

@@ -41,15 +41,19 @@ export function withFilterParams(params: Params, terms: readonly FilterTerm[]): 
   return [...filterValues(terms).map((value) => ['filter', value] as const), ...others];
 }
 
-/** Returns the URL hash of a screen, filtered by these labels or `@` fields. */
-export function formatFilterAddress(page: 'alerts' | 'explain' | 'history' | 'routing', values: TextMap): string {
+/** Returns the URL hash of a screen, filtered by these labels or `@` fields instead of the filter in `params`. */
+export function formatFilterAddress(
+  page: 'alerts' | 'explain' | 'history' | 'routing',
+  values: TextMap,
+  params: Params = [],
+): string {
   const terms = Object.entries(values).map(([name, value]) => createEqualityTerm(name, value));
-  return formatAddress([page], withFilterParams([], terms));
+  return formatAddress([page], withFilterParams(params, terms));
 }
 
 /** Returns the values for `filter`. All matchers share one value, `{a="b",c="d"}`, as in Alertmanager's links. */
 function filterValues(terms: readonly FilterTerm[]): readonly string[] {
   const matchers = terms.flatMap((term) => (term.kind === 'matcher' ? [term.matcher] : []));
-  const others = terms.flatMap((term) => (term.kind === 'matcher' ? [] : [formatTerm(term)]));
+  const others = terms.filter(({ kind }) => kind !== 'matcher').map(formatTerm);
   return matchers.length === 0 ? others : [formatMatchers(matchers), ...others];
 }

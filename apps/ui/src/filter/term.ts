@@ -217,8 +217,8 @@ function listStates(alert: Alert, groups: Groups): readonly string[] {
 
 /** Returns the labels of the alert to explain. Plain text counts as the alert name, as in `tocsin explain DiskFull`. */
 export function toExplainLabels(terms: readonly FilterTerm[]): Labels {
-  const text = terms.find(({ kind }) => kind === 'text');
-  return { ...(text?.kind === 'text' && { alertname: text.text }), ...toLabels(terms) };
+  const text = terms.find((term) => term.kind === 'text');
+  return { ...(text && { alertname: text.text }), ...toLabels(terms) };
 }
 
 /** Returns whether the filter has any term other than `label="value"`, such as a regex or a text search. */

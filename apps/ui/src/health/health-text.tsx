@@ -1,6 +1,6 @@
 import type { HealthText } from '@tocsin/api/health';
 import { Fragment } from 'react';
-import { ClockTime, TimeFromNow } from '../time/times';
+import { Age, ClockTime } from '../time/times';
 
 /** Renders a text of the health API, with times in the user's time zone and ages that keep counting. */
 export function HealthSentence({ text }: { text: HealthText }) {
@@ -9,14 +9,5 @@ export function HealthSentence({ text }: { text: HealthText }) {
 
 function renderPart(part: HealthText[number]) {
   if (typeof part === 'string') return part;
-  return 'time' in part ? <ClockTime at={part.time} /> : <Age time={part.ago} />;
-}
-
-/** Renders an RFC 3339 time as an age, such as `4s ago`. */
-export function Age({ time }: { time: string }) {
-  return (
-    <>
-      <TimeFromNow at={time} isShort /> ago
-    </>
-  );
+  return 'time' in part ? <ClockTime at={part.time} /> : <Age at={part.ago} />;
 }

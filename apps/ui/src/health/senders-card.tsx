@@ -2,8 +2,8 @@ import type { Sender } from '@tocsin/api/health';
 import { Card, Cell, Item, LimitedList, Row } from '../components/card';
 import { StatusText, type Tone } from '../components/tones';
 import { formatShortDuration } from '../time/format-time';
+import { Age } from '../time/times';
 import { HistoryTicks } from './check-chain';
-import { Age } from './health-text';
 
 const TONES_BY_STATE: Readonly<Record<Sender['state'], Tone>> = {
   'on time': 'good',
@@ -26,7 +26,7 @@ export function SendersCard({ senders }: { senders: readonly Sender[] }) {
             </Cell>
             <Cell>
               <StatusText tone={TONES_BY_STATE[state]}>
-                <Age time={lastAlertAt} />
+                <Age at={lastAlertAt} />
               </StatusText>
             </Cell>
           </Row>

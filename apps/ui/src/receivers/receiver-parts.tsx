@@ -2,7 +2,7 @@ import type { Integration, Receiver } from '@tocsin/api/receivers';
 import { formatAddress } from '../browser/address';
 import { ChatIcon, MailIcon, PagerIcon, SuppressedIcon, WebhookIcon } from '../components/icons';
 import { StatusText } from '../components/tones';
-import { TimeFromNow } from '../time/times';
+import { Age } from '../time/times';
 import { formatIntegration, isPaging } from './receiver-status';
 
 /** Returns the URL hash that opens a receiver's or a person's panel in **Receivers**. */
@@ -34,7 +34,7 @@ export function ContactStatus({ integration: { integration, lastAttempt } }: { i
   return (
     <StatusText tone={isFailed ? 'critical' : 'good'}>
       {name} {isFailed && 'failed '}
-      <TimeFromNow at={lastAttempt.at} isShort /> ago
+      <Age at={lastAttempt.at} />
     </StatusText>
   );
 }

@@ -5,7 +5,7 @@ import {
   type NotificationHistory,
   toIntegrationName,
 } from '@tocsin/api/timeline';
-import { unique } from '@tocsin/common/collections';
+import { indexBy, unique } from '@tocsin/common/collections';
 import { descending } from '@tocsin/common/order';
 import type { TextMap } from '@tocsin/go/maps';
 import { capitalize } from '../components/texts';
@@ -31,8 +31,8 @@ export function addHistory(
   receivers: readonly Receiver[],
   history: Partial<NotificationHistory> = {},
 ): ReceiverStatus[] {
-  const historyByKey = new Map(history.integrations?.map((one) => [one.integration, one]));
-  const pagesByReceiver = new Map(history.escalations?.map((one) => [one.receiver, one]));
+  const historyByKey = indexBy(history.integrations ?? [], 'integration');
+  const pagesByReceiver = indexBy(history.escalations ?? [], 'receiver');
   return receivers.map((receiver) => ({
     ...receiver,
     pages: pagesByReceiver.get(receiver.name),

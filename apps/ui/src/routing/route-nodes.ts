@@ -1,5 +1,6 @@
 import type { ExplainedRoute } from '@tocsin/api/explanation';
 import type { Route } from '@tocsin/api/routes';
+import { indexBy } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { formatLargeCount } from '../components/texts';
 
@@ -36,7 +37,7 @@ export interface RouteFocus {
  */
 export function buildRouteNodes(root: Route, { result: rootResult, alertsByRouteId, text }: RouteFocus): RouteNode {
   const build = (route: Route, parent: Route | null, result: ExplainedRoute | null): RouteNode => {
-    const resultsById = new Map(result?.routes.map((child) => [child.id, child]));
+    const resultsById = indexBy(result?.routes ?? [], 'id');
     const children = route.routes.map((child) => build(child, route, resultsById.get(child.id) ?? null));
     const alerts = alertsByRouteId.get(route.id) ?? 0;
     const isFound = text !== '' && [route.receiver, ...route.matchers].join('\n').toLowerCase().includes(text);

@@ -1,5 +1,6 @@
 import type { Receiver, Receivers } from '@tocsin/api/receivers';
 import type { Routes } from '@tocsin/api/routes';
+import { indexBy } from '@tocsin/common/collections';
 import { useMemo } from 'react';
 import { useApi } from '../api/request.client';
 import { RECEIVERS_PATH } from '../receivers/receivers.client';
@@ -16,5 +17,5 @@ export function useRoutes() {
 /** Returns the receivers by name. The map is empty until they have loaded. */
 export function useReceiversByName(): ReadonlyMap<string, Receiver> {
   const { data } = useApi<Receivers>(RECEIVERS_PATH, { refetchInterval: RECEIVERS_REFRESH_MS });
-  return useMemo(() => new Map(data?.receivers.map((receiver) => [receiver.name, receiver])), [data]);
+  return useMemo(() => indexBy(data?.receivers ?? [], 'name'), [data]);
 }

@@ -12,6 +12,7 @@ import { formatAddress } from '../browser/address';
 import { getUserName, useSettings } from '../browser/local-storage.client';
 import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/dialog';
 import classes from '../components/dialog.module.css';
+import { ErrorText } from '../components/states';
 import { showToast, UndoToast } from '../components/toast';
 import { useLive } from '../live/use-live';
 import { findNextClockTimeMs, type Zone } from '../time/format-time';
@@ -87,16 +88,12 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
       )}
       <UserNameField value={createdBy} onChange={setCreatedBy} />
       <TextInput label="Comment (optional)" value={comment} mt="xs" onChange={setComment} />
-      {failure !== '' && (
-        <p className={classes.error} role="alert">
-          {failure}
-        </p>
-      )}
+      <ErrorText className={classes.error} text={failure} />
       <div className={classes.buttons}>
         {durations.map(([name, lasts, period], at) => (
           <Button
+            variant="filled"
             key={name}
-            size="sm"
             data-autofocus={at === 0 || undefined}
             disabled={isSending || selected.length === 0 || (lasts === 'until resolved' && count === 0)}
             onClick={() => void create(period, lasts)}
@@ -105,7 +102,6 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
           </Button>
         ))}
         <Button
-          size="sm"
           variant="subtle"
           color="gray"
           component="a"

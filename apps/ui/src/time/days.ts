@@ -1,6 +1,12 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import { formatClockTime, parseDateTimeInput, formatDateTimeInput, type Zone } from './format-time';
 
+/** The time from `fromMs` until `toMs`. */
+export interface TimeSpan {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
 /**
  * Returns `days + 1` consecutive midnights in epoch ms, starting with the day of `ms`. They are 23 or 25 hours apart
  * when daylight saving time changes.
@@ -57,7 +63,7 @@ export function formatDayAndTime(ms: number, nowMs: number, zone: Zone): string 
 }
 
 /** Returns the period from 18:00 yesterday to 08:00 today. */
-export function getLastNight(nowMs: number, zone: Zone): { fromMs: number; toMs: number } {
+export function getLastNight(nowMs: number, zone: Zone): TimeSpan {
   const today = formatDateTimeInput(nowMs, zone).slice(0, 10);
   const yesterday = formatDateTimeInput(Date.parse(today) - 86_400_000, 'utc').slice(0, 10);
   return { fromMs: parseDateTimeInput(`${yesterday}T18:00`, zone)!, toMs: parseDateTimeInput(`${today}T08:00`, zone)! };

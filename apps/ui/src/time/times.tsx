@@ -59,3 +59,12 @@ export function TimeFromNow({ at, isShort }: { at: Time; isShort?: boolean }) {
     </time>
   );
 }
+
+/** Renders how long ago a time was, in its largest unit, such as "4m ago". */
+export function Age({ at }: { at: Time }) {
+  return (
+    <>
+      <TimeFromNow at={at} isShort /> ago
+    </>
+  );
+}

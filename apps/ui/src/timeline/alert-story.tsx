@@ -3,6 +3,7 @@ import { Fragment, type ReactNode, useState } from 'react';
 import { useSettings } from '../browser/local-storage.client';
 import { BellIcon, CheckIcon, ClockIcon, NoDataIcon, SendIcon, SuppressedIcon, WarningIcon } from '../components/icons';
 import { LinkedText } from '../components/links';
+import { Fact } from '../components/page-layout';
 import { Avatar } from '../components/person';
 import { NotLoaded } from '../components/states';
 import { Mark, type Tone } from '../components/tones';
@@ -74,14 +75,10 @@ function Figures({ story: { acknowledgedAfterMs, peoplePaged } }: { story: Story
   if (peoplePaged === 0) return null;
   return (
     <dl className={classes.figures}>
-      <div>
-        <dt>People paged</dt>
-        <dd>{peoplePaged}</dd>
-      </div>
-      <div>
-        <dt>Acknowledged after</dt>
-        <dd>{acknowledgedAfterMs === null ? '–' : formatShortDuration(acknowledgedAfterMs)}</dd>
-      </div>
+      <Fact name="People paged">{peoplePaged}</Fact>
+      <Fact name="Acknowledged after">
+        {acknowledgedAfterMs === null ? '–' : formatShortDuration(acknowledgedAfterMs)}
+      </Fact>
     </dl>
   );
 }

@@ -1,5 +1,5 @@
-import type { Alert } from '@tocsin/api/live-events';
 import type { TimelineEvent, TimelineKind } from '@tocsin/api/timeline';
+import { indexBy } from '@tocsin/common/collections';
 import { descending } from '@tocsin/common/order';
 import { useMemo } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
@@ -12,13 +12,20 @@ import { useNewestEvents, useTimeline } from '../../timeline/use-timeline';
 import { buildAlertChart, chooseAxisTicks, type ChartRow, listSilencedSpans } from './alert-chart';
 import classes from './alert-chart.module.css';
 import { listSilencesDuring } from './firing-periods';
-import { mayProblemGoOn, useAlertEnd, useAlertingRule, useEndReason, useFiringPeriods } from './use-alert-history';
+import {
+  mayProblemGoOn,
+  type ShownAlert,
+  useAlertEnd,
+  useAlertingRule,
+  useEndReason,
+  useFiringPeriods,
+} from './use-alert-history';
 
 const REFRESH_MS = 5_000;
 const MAX_TICKS = 5;
 
 /** Charts when an alert was pending, firing, acknowledged, and suppressed, and when notifications were sent. */
-export function AlertChart({ alert, isResolved }: { alert: Alert; isResolved: boolean }) {
+export function AlertChart({ alert, isResolved }: ShownAlert) {
   const { fingerprint, labels, startsAt } = alert;
   const nowMs = useNow(REFRESH_MS);
   const { silences } = useShownState();
@@ -121,7 +128,7 @@ function useEvents(fingerprint: string): readonly TimelineEvent[] {
   const { data: older } = useNewestEvents(queries, 200, { intervalMs: () => 60_000 });
   return useMemo(() => {
     const pages = [...(older ?? []), ...(latest?.pages ?? [])];
-    const byId = new Map(pages.flatMap(({ events }) => events.map((event) => [event.id, event])));
-    return [...byId.values()].sort(descending(({ at }) => Date.parse(at)));
+    const all = pages.flatMap(({ events }) => events);
+    return [...indexBy(all, 'id').values()].sort(descending(({ at }) => Date.parse(at)));
   }, [latest, older]);
 }

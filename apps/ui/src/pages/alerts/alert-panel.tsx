@@ -1,11 +1,11 @@
 import { ActionIcon, Button, Menu } from '@mantine/core';
-import { useMediaQuery } from '@mantine/hooks';
 import type { Alert } from '@tocsin/api/live-events';
 import type { EndedAlert } from '@tocsin/api/timeline';
 import { readAlertName } from '@tocsin/labels/label-set';
 import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
-import { formatAlertAddress, formatAddress, param } from '../../browser/address';
-import { changeParams, useAddress } from '../../browser/use-address';
+import { formatAlertAddress, formatAddress } from '../../browser/address';
+import { changeParams, useParam } from '../../browser/use-address';
+import { useIsSmall } from '../../browser/use-width';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { ErrorBoundary } from '../../components/error-boundary';
 import { ChevronIcon, CloseIcon, DotsIcon } from '../../components/icons';
@@ -16,6 +16,7 @@ import { RowTexts } from '../../components/row-text';
 import { Loading, NotLoaded } from '../../components/states';
 import { DeliveryExplanations, useCurrentExplanation, useExplanation } from '../../explain/explain-alert';
 import { RouteTree } from '../../explain/route-tree';
+import type { FilterTerm } from '../../filter/term';
 import { LazyConditionGraph } from '../../graph/lazy-condition-graph';
 import { proposeSilenceForAlert, type SilenceProposal } from '../../silencing/silence-proposal';
 import { formatShortDuration } from '../../time/format-time';
@@ -25,7 +26,7 @@ import { useStoryEvents } from '../../timeline/use-timeline';
 import { AlertDetails } from './alert-details';
 import classes from './alert-panel.module.css';
 import { type FiringPeriod, listSilencesDuring } from './firing-periods';
-import { useAlertEnd, useAlertingRule, useEndedAlert, useFiringPeriods } from './use-alert-history';
+import { type ShownAlert, useAlertEnd, useAlertingRule, useEndedAlert, useFiringPeriods } from './use-alert-history';
 
 const AlertChart = lazy(async () => ({ default: (await import('./alert-chart-view')).AlertChart }));
 const AlertStory = lazy(() => import('../../timeline/alert-story'));
@@ -40,16 +41,16 @@ interface Props {
   readonly from?: string;
   readonly onClose: () => void;
   readonly onSilence: (request: SilenceProposal) => void;
-  /** `isAlt` is true if the user held the Alt key. */
-  readonly onPressLabel: (name: string, value: string, isAlt: boolean) => void;
+  /** Called when the user presses a label. */
+  readonly onFilter: (term: FilterTerm) => void;
   /** Whether the explanation of the notifications starts open. */
   readonly showNotifications: boolean;
 }
 
 /** Renders the details of one alert in a panel beside the list. */
 export function AlertPanel(props: Props) {
-  const { fingerprint, alert, from = 'Alerts', onClose, onPressLabel, onSilence, showNotifications } = props;
-  const coversScreen = useMediaQuery('(max-width: 55em)', false, { getInitialValueInEffect: false });
+  const { fingerprint, alert, from = 'Alerts', onClose, onFilter, onSilence, showNotifications } = props;
+  const coversScreen = useIsSmall();
   // An alert that resolves while the panel is open stays visible.
   const [lastKnown, setLastKnown] = useState(alert);
   if (alert !== undefined && alert !== lastKnown) setLastKnown(alert);
@@ -68,7 +69,7 @@ export function AlertPanel(props: Props) {
   const [isComplete, setComplete] = useState(false);
   if (isLoaded && !isComplete) setComplete(true);
   // The link **Silence** in a notification opens the dialog on top of the panel.
-  const asksToSilence = param(useAddress().params, 'silence') !== '';
+  const asksToSilence = useParam('silence') !== '';
   useEffect(() => {
     if (!asksToSilence || shown === undefined) return;
     changeParams({ silence: '' });
@@ -86,7 +87,7 @@ export function AlertPanel(props: Props) {
       data-own-screen={coversScreen || undefined}
     >
       <div className={classes.head}>
-        <Button className={classes.back ?? ''} variant="subtle" leftSection={<ChevronIcon />} onClick={onClose}>
+        <Button className={classes.back} variant="subtle" leftSection={<ChevronIcon />} onClick={onClose}>
           {from}
         </Button>
         <h2>{title}</h2>
@@ -96,7 +97,7 @@ export function AlertPanel(props: Props) {
               <DotsIcon />
             </ActionIcon>
           </Menu.Target>
-          <Menu.Dropdown className={classes.menu ?? ''}>
+          <Menu.Dropdown className={classes.menu}>
             <CopyTextButton isInMenu text={new URL(formatAlertAddress(fingerprint), location.href).href}>
               Copy link
             </CopyTextButton>
@@ -110,7 +111,7 @@ export function AlertPanel(props: Props) {
             )}
           </Menu.Dropdown>
         </Menu>
-        <ActionIcon className={classes.close ?? ''} aria-label="Close" onClick={onClose}>
+        <ActionIcon className={classes.close} aria-label="Close" onClick={onClose}>
           <CloseIcon />
         </ActionIcon>
       </div>
@@ -146,7 +147,7 @@ export function AlertPanel(props: Props) {
               <>
                 <Notifications alert={shown} isResolved={isResolved} isInitiallyOpen={showNotifications} />
                 <CollapsedSection title="Labels" summary={Object.keys(shown.labels).join(', ')}>
-                  <LabelList labels={shown.labels} onPress={onPressLabel} />
+                  <LabelList labels={shown.labels} onFilter={onFilter} />
                 </CollapsedSection>
                 <Routing alert={shown} />
                 <PreviouslyFiring alert={shown} isResolved={isResolved} />
@@ -214,9 +215,7 @@ function Story({ fingerprint, alert, children }: Pick<Props, 'fingerprint' | 'al
   );
 }
 
-interface NotificationsProps {
-  readonly alert: Alert;
-  readonly isResolved: boolean;
+interface NotificationsProps extends ShownAlert {
   readonly isInitiallyOpen: boolean;
 }
 
@@ -248,7 +247,7 @@ function Routing({ alert }: { alert: Alert }) {
 /**
  * Graphs the alert's series. Renders nothing for an alert from another Prometheus, whose metrics may differ from ours.
  */
-function AlertGraph({ alert, isResolved }: { alert: Alert; isResolved: boolean }) {
+function AlertGraph({ alert, isResolved }: ShownAlert) {
   const { labels, startsAt } = alert;
   const endMs = useAlertEnd(alert, isResolved);
   const rule = useAlertingRule(alert);
@@ -259,7 +258,7 @@ function AlertGraph({ alert, isResolved }: { alert: Alert; isResolved: boolean }
 const MAX_PERIODS = 5;
 
 /** Lists the alert's earlier firing periods and their silences. Renders nothing if there are none. */
-function PreviouslyFiring({ alert, isResolved }: { alert: Alert; isResolved: boolean }) {
+function PreviouslyFiring({ alert, isResolved }: ShownAlert) {
   const { fingerprint, labels } = alert;
   const { data } = useFiringPeriods(fingerprint, isResolved);
   if (data === undefined) return null;

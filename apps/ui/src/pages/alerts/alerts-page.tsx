@@ -1,5 +1,5 @@
 import { Button, Modal } from '@mantine/core';
-import { useCallbackRef, useMediaQuery } from '@mantine/hooks';
+import { useCallbackRef } from '@mantine/hooks';
 import { isHeartbeatName } from '@tocsin/api/health';
 import type { Alert } from '@tocsin/api/live-events';
 import { unique } from '@tocsin/common/collections';
@@ -8,14 +8,15 @@ import { readAlertName } from '@tocsin/labels/label-set';
 import { lazy, useMemo, useRef, useState } from 'react';
 import { useAccess } from '../../access/use-access';
 import { openAcknowledgeDialog } from '../../acknowledging/acknowledging';
-import { param, type Params, withParams } from '../../browser/address';
+import { param, withParams } from '../../browser/address';
 import { closeOverlay, openOverlay, replaceParams, useAddress } from '../../browser/use-address';
 import { useKeys } from '../../browser/use-keys';
+import { useIsSmall } from '../../browser/use-width';
 import { PageTitle } from '../../components/page-layout';
 import { EmptyState, LoadError, Loading } from '../../components/states';
 import { FilterBar } from '../../filter/filter-bar';
 import { withFilterParams } from '../../filter/filter-params';
-import { createEqualityTerm, formatTerm, isOnReceiver, listHistoryMatchers, type FilterTerm } from '../../filter/term';
+import { formatTerm, isOnReceiver, listHistoryMatchers, type FilterTerm } from '../../filter/term';
 import { useFilter } from '../../filter/use-filter';
 import { HistoryList } from '../../history/history-list';
 import { commonLabels } from '../../live/alert-properties';
@@ -30,7 +31,7 @@ import {
 import { AlertColumns, AlertList, focusAlert, getFocusedRow, type AlertListSharedProps } from './alert-list';
 import { AlertPanel, scrollToNotifications } from './alert-panel';
 import classes from './alerts-page.module.css';
-import { type AlertsView, parseView } from './alerts-view';
+import { parseView } from './alerts-view';
 import { type Expansion, listRows, type Section, sortAlerts, withNewSections, withToggled } from './sections';
 import { Arrangement, Counts, CriticalCount, FacetValues, SavedViews } from './toolbar';
 import { useFilteredAlerts } from './use-filtered-alerts';
@@ -39,10 +40,8 @@ const QuietScreen = lazy(() => import('./quiet-screen'));
 
 /** Renders `#/alerts`: all firing alerts, and a panel with the details of one. */
 export default function AlertsPage() {
-  const { params } = useAddress();
-  const view = useMemo(() => parseView(params), [params]);
   const { connection, isLoaded } = useLive();
-  if (isLoaded) return <Alerts params={params} view={view} />;
+  if (isLoaded) return <Alerts />;
   if (connection.phase === 'disconnected') {
     const error = new Error(connection.reason);
     return <LoadError title="Could not load alerts" error={error} retry={() => live.reconnect()} />;
@@ -55,11 +54,13 @@ export default function AlertsPage() {
   );
 }
 
-function Alerts({ params, view }: { params: Params; view: AlertsView }) {
+function Alerts() {
+  const { params } = useAddress();
+  const view = useMemo(() => parseView(params), [params]);
   const { alerts: all, alertById } = useShownState();
   const isPaused = useIsPaused();
   const input = useRef<HTMLInputElement>(null);
-  const isSmall = useMediaQuery('(max-width: 55em)', false, { getInitialValueInEffect: false });
+  const isSmall = useIsSmall();
   const [areFiltersOpen, setFiltersOpen] = useState(false);
   const [silencing, setSilencing] = useState<SilenceProposal | null>(null);
   const { terms, grouping, sorting, columnLabel, openAlert } = view;
@@ -149,12 +150,12 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
     <div className={classes.controls}>
       <FilterBar inputRef={input} label="Filter alerts" />
       {terms.length > 0 && mayActOn(alerts) && (
-        <Button variant="default" aria-label="Acknowledge the alerts that match the filter" onClick={acknowledgeAll}>
+        <Button aria-label="Acknowledge the alerts that match the filter" onClick={acknowledgeAll}>
           Acknowledge
         </Button>
       )}
       {filtered !== null && mayActOn(alerts) && (
-        <Button variant="default" aria-label="Silence the alerts that match the filter" onClick={silenceAll}>
+        <Button aria-label="Silence the alerts that match the filter" onClick={silenceAll}>
           Silence
         </Button>
       )}
@@ -192,7 +193,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
           <Counts params={params} view={view} found={found} />
         </div>
         {alerts.length === 0 ? (
-          <NoAlerts terms={terms} onClearFilter={() => setTerms([])} />
+          <NoAlerts />
         ) : columnLabel !== '' ? (
           <AlertColumns label={columnLabel} alerts={alerts} groups={found.groups} sorting={sorting} {...list} />
         ) : (
@@ -209,10 +210,10 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
         {controls}
         {facetList}
         <footer>
-          <Button variant="default" onClick={() => setTerms([])}>
-            Clear
+          <Button onClick={() => setTerms([])}>Clear</Button>
+          <Button variant="filled" onClick={() => setFiltersOpen(false)}>
+            Show {formatCount(alerts.length, 'alert')}
           </Button>
-          <Button onClick={() => setFiltersOpen(false)}>Show {formatCount(alerts.length, 'alert')}</Button>
         </footer>
       </Modal>
       {openAlert !== '' && (
@@ -222,7 +223,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
           alert={alertById.get(openAlert)}
           onClose={closePanel}
           onSilence={setSilencing}
-          onPressLabel={(name, value, isAlt) => filterBy(createEqualityTerm(name, value, isAlt ? '!=' : '='))}
+          onFilter={filterBy}
           showNotifications={param(params, 'why') !== ''}
         />
       )}
@@ -245,13 +246,14 @@ function isHeartbeat({ labels }: Alert): boolean {
  * Renders the empty state of the alert list. It also lists past alerts that match the filter, because users often open
  * a notification's link after its alerts have resolved.
  */
-function NoAlerts({ terms, onClearFilter }: { terms: readonly FilterTerm[]; onClearFilter: () => void }) {
+function NoAlerts() {
+  const { terms, setTerms } = useFilter();
   // Without a filter, the list is empty only beside an open panel or dialog. `QuietScreen` follows when that closes.
   if (terms.length === 0) return <EmptyState title="No alerts to show" />;
   return (
     <div className={classes.noAlerts}>
       <EmptyState title="No alerts match the filter">
-        <Button variant="default" size="xs" onClick={onClearFilter}>
+        <Button size="xs" onClick={() => setTerms([])}>
           Clear filter
         </Button>
       </EmptyState>

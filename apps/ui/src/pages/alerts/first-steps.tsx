@@ -26,7 +26,7 @@ export function FirstSteps() {
             title="Send a test alert"
             detail="Watch it arrive and be notified."
           />
-          <Button loading={test.isPending} onClick={() => test.mutate()}>
+          <Button variant="filled" loading={test.isPending} onClick={() => test.mutate()}>
             Send alert
           </Button>
         </Row>

@@ -6,10 +6,9 @@ import { ascending } from '@tocsin/common/order';
 import { useAccess } from '../../access/use-access';
 import { request, useApi } from '../../api/request.client';
 import { formatAddress } from '../../browser/address';
-import { useUserName } from '../../browser/local-storage.client';
 import { Item, LimitedList, Row, Rows } from '../../components/card';
-import { PagerIcon, SuppressedIcon, SwapIcon, WarningIcon } from '../../components/icons';
-import { Avatar, usePeople } from '../../components/person';
+import { PagerIcon, SuppressedIcon, SwapIcon } from '../../components/icons';
+import { OnCallAvatar, useOwnPerson } from '../../components/person';
 import { ButtonRow, Panel, PanelSection } from '../../components/screen';
 import { Mark, Note } from '../../components/tones';
 import { useLive } from '../../live/use-live';
@@ -23,7 +22,7 @@ export function QuietPanel() {
   const { data } = useApi<Schedules>('tocsin/v1/schedules?weeks=2', { refetchInterval: REFRESH_MS });
   const schedules = data?.schedules ?? [];
   const upcoming = listUpcoming(schedules, useLive().silences.values(), useNow(60_000));
-  const me = useMe();
+  const me = useOwnPerson();
   const upcomingRows = <Rows>{upcoming.map(renderUpcoming)}</Rows>;
   if (schedules.length === 0) return upcoming.length > 0 && <Panel title="Coming up">{upcomingRows}</Panel>;
   const link = (
@@ -42,19 +41,8 @@ export function QuietPanel() {
   );
 }
 
-/** Returns the user's name in the on-call file, or undefined if they aren't in it. */
-function useMe(): string | undefined {
-  const name = useUserName();
-  return usePeople().find((person) => person.toLowerCase() === name.toLowerCase());
-}
-
 function DutyRow({ schedule: { name, shifts }, me }: { schedule: Schedule; me: string | undefined }) {
   const { person = null, until = null } = shifts[0] ?? {};
-  const gap = (
-    <Mark tone="warning">
-      <WarningIcon />
-    </Mark>
-  );
   const detail = (
     <>
       {name}
@@ -65,7 +53,7 @@ function DutyRow({ schedule: { name, shifts }, me }: { schedule: Schedule; me: s
   return (
     <Row>
       <Item
-        lead={person === null ? gap : <Avatar name={person} isLarge />}
+        lead={<OnCallAvatar person={person} />}
         title={person ?? 'No one is on call'}
         note={person === me && 'you'}
         detail={detail}
@@ -84,7 +72,7 @@ function TestPage({ person }: { person: string }) {
     <PanelSection title="Would a page reach you?">
       <p className="small-print">A test uses all your contact methods and pages no one else.</p>
       <ButtonRow>
-        <Button variant="default" leftSection={<PagerIcon />} loading={test.isPending} onClick={() => test.mutate()}>
+        <Button leftSection={<PagerIcon />} loading={test.isPending} onClick={() => test.mutate()}>
           Send me a test page
         </Button>
       </ButtonRow>

@@ -20,7 +20,7 @@ import { SendersCard } from '../../health/senders-card';
 import { useHealth } from '../../health/use-health';
 import { useLive } from '../../live/use-live';
 import { IS_SHADOW, useShadowReport } from '../../shadow/shadow.client';
-import { TimeFromNow } from '../../time/times';
+import { Age, TimeFromNow } from '../../time/times';
 import { FirstSteps } from './first-steps';
 import { QuietPanel } from './quiet-panel';
 import classes from './quiet-screen.module.css';
@@ -85,7 +85,7 @@ export default function QuietScreen({ heartbeats }: { heartbeats: readonly Alert
             {last !== undefined && (status === 'ok' || last.state === 'no data') && (
               <>
                 {' '}
-                The last alert ended <TimeFromNow at={last.endsAtMs} isShort /> ago
+                The last alert ended <Age at={last.endsAtMs} />
                 {last.state === 'no data' && ' with no data, so its problem may go on'}.
               </>
             )}
@@ -187,7 +187,7 @@ function RecentlyEnded({ rows }: { rows: readonly EndedRow[] }) {
               </Cell>
               <Cell>
                 <span className="dimmed">
-                  <TimeFromNow at={endsAtMs} isShort /> ago
+                  <Age at={endsAtMs} />
                 </span>
               </Cell>
             </Row>

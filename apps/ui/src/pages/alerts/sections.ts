@@ -1,6 +1,6 @@
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert } from '@tocsin/api/live-events';
-import { sumBy } from '@tocsin/common/collections';
+import { getOrAdd, sumBy } from '@tocsin/common/collections';
 import { readAlertName, type Labels } from '@tocsin/labels/label-set';
 import { compareTexts } from '../../components/texts';
 import {
@@ -65,15 +65,13 @@ const keys = new WeakMap<Labels, string>();
 
 /** Returns a key that sorts by name, then labels, with `node 9` before `node 10`. `Intl.Collator` would be too slow. */
 function toSectionKey(labels: Labels): string {
-  const cached = keys.get(labels);
-  if (cached !== undefined) return cached;
-  const text = JSON.stringify(Object.entries(labels).sort());
-  const order = `${getAlertName({ labels })} ${text}`
-    .toLowerCase()
-    .replace(/\d+/g, (digits) => digits.padStart(12, '0'));
-  const key = order + text;
-  keys.set(labels, key);
-  return key;
+  return getOrAdd(keys, labels, () => {
+    const text = JSON.stringify(Object.entries(labels).sort());
+    const order = `${readAlertName(labels)} ${text}`
+      .toLowerCase()
+      .replace(/\d+/g, (digits) => digits.padStart(12, '0'));
+    return order + text;
+  });
 }
 
 /** Returns a section for each alert group, merging groups that have the same labels or the same alerts. */
@@ -119,12 +117,10 @@ function groupByLabels(alerts: readonly Alert[], names: readonly string[]): Sect
   for (const alert of alerts) {
     const pairs = names.map((name) => [name, getLabel(alert.labels, name)] as const);
     const id = JSON.stringify(pairs);
-    let draft = drafts.get(id);
-    if (draft === undefined) {
+    const draft = getOrAdd(drafts, id, () => {
       const labels = Object.fromEntries(pairs);
-      draft = { key: toSectionKey(labels), labels, groups: [], alerts: [] };
-      drafts.set(id, draft);
-    }
+      return { key: toSectionKey(labels), labels, groups: [], alerts: [] };
+    });
     draft.alerts.push(alert);
   }
   return [...drafts.values()];
@@ -170,7 +166,8 @@ function alertOrder(sorting: Sorting, { inactive, unanswered }: Section): (a: Al
   const byTime = (a: Alert, b: Alert): number => b.startsAt - a.startsAt || byLabels(a, b);
   if (sorting === 'newest') return byTime;
   if (sorting === 'oldest') return (a, b) => a.startsAt - b.startsAt || byLabels(a, b);
-  if (sorting === 'name') return (a, b) => compareTexts(getAlertName(a), getAlertName(b)) || byLabels(a, b);
+  if (sorting === 'name')
+    return (a, b) => compareTexts(readAlertName(a.labels), readAlertName(b.labels)) || byLabels(a, b);
   const classRank = (alert: Alert): number =>
     byUrgency.indexOf(classifyAlert(alert, inactive.get(alert.fingerprint) ?? null));
   const severityRank = ({ labels }: Alert): number => byUrgency.indexOf(getSeverity(labels));
@@ -208,14 +205,9 @@ function sectionOrder(sorting: Sorting): (a: Section, b: Section) => number {
   }
 }
 
-/** Returns the `alertname`, or '' for a section that isn't grouped by it. */
-function getAlertName({ labels }: { readonly labels: Labels }): string {
-  return readAlertName(labels);
-}
-
 /** Returns whether a section holds only the Watchdog alert, which always fires to prove that alerting works. */
 export function isWatchdog({ alerts }: Section): boolean {
-  return alerts.length === 1 && getAlertName(alerts[0]!) === 'Watchdog';
+  return alerts.length === 1 && readAlertName(alerts[0]!.labels) === 'Watchdog';
 }
 
 /** A row of the alert list. */

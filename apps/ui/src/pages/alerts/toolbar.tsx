@@ -92,7 +92,7 @@ export function Arrangement({ params, view, found }: Props) {
   return (
     <Popover position="bottom-end" shadow="md" trapFocus returnFocus>
       <Popover.Target>
-        <Button variant="default">Group and sort</Button>
+        <Button>Group and sort</Button>
       </Popover.Target>
       <Popover.Dropdown>
         {select('Group', 'group', grouping, groupings, { lanes: '' })}
@@ -131,7 +131,7 @@ export function SavedViews({ params }: { params: Params }) {
   return (
     <Menu position="bottom-end" width={260} trapFocus>
       <Menu.Target>
-        <Button variant="default">{current?.name ?? 'Saved views'}</Button>
+        <Button>{current?.name ?? 'Saved views'}</Button>
       </Menu.Target>
       <Menu.Dropdown>
         {views.map((view) => (

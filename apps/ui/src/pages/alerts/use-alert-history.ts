@@ -12,6 +12,12 @@ import { listFiringPeriods, type ReceivedEvent, type SilenceEvent } from './firi
 
 const RETRY_MS = 3_000;
 
+/** The alert in the panel, which stays open after the alert has resolved. */
+export interface ShownAlert {
+  readonly alert: Alert;
+  readonly isResolved: boolean;
+}
+
 /**
  * Fetches a resolved alert's last state from the timeline. Returns null if there is none, and undefined while loading.
  */

@@ -1,5 +1,6 @@
 import type { ShadowDifference } from '@tocsin/api/shadow';
 import { LabelList } from '../../components/label-list';
+import { Fact } from '../../components/page-layout';
 import { Folded, Panel, PanelSection } from '../../components/screen';
 import { capitalize } from '../../components/texts';
 import { Badge } from '../../components/tones';
@@ -20,16 +21,15 @@ export function DifferencePanel({ difference, onClose }: { difference: ShadowDif
       back={{ to: 'Comparison', onBack: onClose }}
       onClose={onClose}
     >
-      <p className={classes.place}>{describePlace(difference)}</p>
+      <p className="dimmed">{describePlace(difference)}</p>
       <p className={classes.when}>
         <Badge tone="warning">Difference</Badge> <ClockTime at={at} />
       </p>
       <dl className={classes.sides}>
         {Object.entries({ Alertmanager: difference.alertmanager, Tocsin: difference.tocsin }).map(([name, text]) => (
-          <div key={name}>
-            <dt>{name}</dt>
-            <dd>{isAboutDecision ? <Decision text={text} showsGroups={showsGroups} /> : capitalize(text)}</dd>
-          </div>
+          <Fact key={name} name={name}>
+            {isAboutDecision ? <Decision text={text} showsGroups={showsGroups} /> : capitalize(text)}
+          </Fact>
         ))}
       </dl>
       {isAboutDecision && (

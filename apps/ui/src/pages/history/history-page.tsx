@@ -1,4 +1,5 @@
 import { Button } from '@mantine/core';
+import { filterEntries } from '@tocsin/common/records';
 import { HOUR_MS } from '@tocsin/common/time/units';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { useState } from 'react';
@@ -9,7 +10,7 @@ import { Card } from '../../components/card';
 import { Screen } from '../../components/screen';
 import { FilterBar } from '../../filter/filter-bar';
 import { parseFilterParams, withFilterParams } from '../../filter/filter-params';
-import { createEqualityTerm, formatTerm, isOnLabel, listHistoryMatchers, type FilterTerm } from '../../filter/term';
+import { formatTerm, isOnLabel, listHistoryMatchers, type FilterTerm } from '../../filter/term';
 import { HistoryList, useHistory } from '../../history/history-list';
 import { useShownState } from '../../live/use-live';
 import { SilenceDialog } from '../../silencing/silence-dialog';
@@ -113,7 +114,7 @@ function OpenAlert({ fingerprint, onFilter }: { fingerprint: string; onFilter: (
         from="History"
         onClose={() => changeParams({ alert: '' })}
         onSilence={setSilencing}
-        onPressLabel={(name, value, isAlt) => onFilter(createEqualityTerm(name, value, isAlt ? '!=' : '='))}
+        onFilter={onFilter}
         showNotifications={false}
       />
       {silencing !== null && <SilenceDialog request={silencing} onClose={() => setSilencing(null)} />}
@@ -134,8 +135,7 @@ const REJECTED_LIMIT = 5;
 
 /** Lists the alerts that the notifier did not accept. Renders nothing if there are none. */
 function RejectedAlerts({ query }: { query: TimelineQuery }) {
-  const params = Object.entries(query).filter(([, value]) => value !== '');
-  const rejected = { ...Object.fromEntries(params), kind: 'rejected' };
+  const rejected = { ...filterEntries(query, (_, value) => value !== ''), kind: 'rejected' };
   const { data } = useTimeline(rejected, REJECTED_LIMIT);
   if (!data?.pages[0]?.events.length) return null;
   return (

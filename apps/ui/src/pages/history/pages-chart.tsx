@@ -5,11 +5,12 @@ import { HOUR_MS } from '@tocsin/common/time/units';
 import { Fragment } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
 import { getPersonColor, Person, usePeople } from '../../components/person';
+import type { TimeSpan } from '../../time/days';
 import { formatClockTime } from '../../time/format-time';
 import classes from './history-page.module.css';
 
 /** Charts the pages in a period, with a line for each person and a dot for each page. A failed page is a ring. */
-export function PagesChart({ pages, fromMs, toMs }: Pick<History, 'pages'> & { fromMs: number; toMs: number }) {
+export function PagesChart({ pages, fromMs, toMs }: Pick<History, 'pages'> & TimeSpan) {
   const { zone } = useSettings();
   const people = usePeople();
   if (pages.length === 0) return null;

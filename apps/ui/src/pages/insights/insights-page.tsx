@@ -6,16 +6,15 @@ import { DAY_MS } from '@tocsin/common/time/units';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { useState } from 'react';
 import { useApi } from '../../api/request.client';
-import { param } from '../../browser/address';
 import { useSettings } from '../../browser/local-storage.client';
-import { changeParams, useAddress } from '../../browser/use-address';
+import { changeParams, useParam } from '../../browser/use-address';
 import { Card } from '../../components/card';
 import { Screen } from '../../components/screen';
 import { EmptyState, NotLoaded } from '../../components/states';
 import { toOptions } from '../../components/texts';
 import { FilterBar } from '../../filter/filter-bar';
-import { parseFilterParams } from '../../filter/filter-params';
 import { listLabelMatchers } from '../../filter/term';
+import { useFilter } from '../../filter/use-filter';
 import { formatDay } from '../../time/days';
 import { getTimeZoneName } from '../../time/format-time';
 import { ClockTime } from '../../time/times';
@@ -31,11 +30,10 @@ const FRESH_MS = 60_000;
 
 /** Renders `#/insights`: who was paged how often, by which alerts, and the one change that would help most. */
 export default function InsightsPage() {
-  const { params } = useAddress();
   const { zone } = useSettings();
   const [isFilterOpen, setFilterOpen] = useState(false);
-  const days = param(params, 'days') === '7' ? 7 : 28;
-  const { terms, errors } = parseFilterParams(params);
+  const days = useParam('days') === '7' ? 7 : 28;
+  const { terms, errors } = useFilter();
   const matchers = listLabelMatchers(terms);
   const search = new URLSearchParams({ from: `${days}d`, location: getTimeZoneName(zone) });
   if (matchers.length > 0) search.set('filter', formatMatchers(matchers));
@@ -47,7 +45,7 @@ export default function InsightsPage() {
   const actions = (
     <>
       {!hasFilter && (
-        <Button variant="default" px="sm" onClick={() => setFilterOpen(true)}>
+        <Button px="sm" onClick={() => setFilterOpen(true)}>
           Filter
         </Button>
       )}

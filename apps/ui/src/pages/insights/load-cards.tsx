@@ -2,6 +2,7 @@ import type { Report } from '@tocsin/api/report';
 import { countIf, sumBy } from '@tocsin/common/collections';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { Card, Cell, HeadingRow, Item, LimitedRows, Row, Rows } from '../../components/card';
+import { Fact } from '../../components/page-layout';
 import { plural } from '../../components/texts';
 import { formatShortDuration } from '../../time/format-time';
 import classes from './insights.module.css';
@@ -35,12 +36,9 @@ export function Figures({ report: { from, to, counts, total, people } }: { repor
 
 function Figure({ name, value, note }: { name: string; value: number | string; note: string }) {
   return (
-    <div>
-      <dt>{name}</dt>
-      <dd>
-        {value.toLocaleString('en')} <small>{note}</small>
-      </dd>
-    </div>
+    <Fact name={name}>
+      {value.toLocaleString('en')} <small>{note}</small>
+    </Fact>
   );
 }
 
@@ -88,7 +86,7 @@ export function AlertRanking({
                 </div>
               </Cell>
               <Cell>
-                <span className={classes.forDesk}>
+                <span className="for-desktop">
                   {autoResolved} of {escalations}
                 </span>
               </Cell>

@@ -7,6 +7,7 @@ import { useSettings } from '../../browser/local-storage.client';
 import { Card } from '../../components/card';
 import { getPersonColor, Person, usePeople } from '../../components/person';
 import { plural } from '../../components/texts';
+import type { TimeSpan } from '../../time/days';
 import { toIsoTime } from '../../time/format-time';
 import { formatDate, listNightDates, listNightRows } from './insights';
 import classes from './insights.module.css';
@@ -14,7 +15,7 @@ import classes from './insights.module.css';
 interface Props {
   readonly insights: Insights;
   /** In epoch ms. */
-  readonly period: { readonly fromMs: number; readonly toMs: number };
+  readonly period: TimeSpan;
   /** Set this to false if a filter applies, because schedules have no labels by which to narrow them down. */
   readonly showsShifts: boolean;
 }

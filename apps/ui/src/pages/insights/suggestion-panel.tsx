@@ -10,6 +10,7 @@ import { CopyTextButton } from '../../components/copy-text-button';
 import { ChevronIcon, IdeaIcon } from '../../components/icons';
 import { ButtonRow, Panel, PanelSection } from '../../components/screen';
 import { Mark } from '../../components/tones';
+import type { TimeSpan } from '../../time/days';
 import { chooseReplay, countEscalations, describeChange, listDates, type Replay, type RuleChange } from './insights';
 import classes from './insights.module.css';
 
@@ -21,7 +22,7 @@ const MAX_DOTS = 5;
 interface Props {
   readonly insights: Insights;
   /** In epoch ms. */
-  readonly period: { readonly fromMs: number; readonly toMs: number };
+  readonly period: TimeSpan;
 }
 
 function describeProposal({ alertname, keepFiringFor }: Suggestion, replay: Replay | null): string {
@@ -103,11 +104,7 @@ export function SuggestionPanel({ insights: { suggestion, counts }, period }: Pr
             Copy the change
           </CopyTextButton>
         )}
-        {next !== undefined && (
-          <Button variant="default" onClick={() => setTried(next.by)}>
-            Try another value
-          </Button>
-        )}
+        {next !== undefined && <Button onClick={() => setTried(next.by)}>Try another value</Button>}
       </ButtonRow>
     </Panel>
   );

@@ -3,18 +3,15 @@ import { useInputState } from '@mantine/hooks';
 import { ascending } from '@tocsin/common/order';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { useState } from 'react';
-import { rememberUserName, useSettings } from '../../browser/local-storage.client';
+import { rememberUserName, useSettings, useUserName } from '../../browser/local-storage.client';
 import { Dialog } from '../../components/dialog';
 import { usePeople } from '../../components/person';
 import { formatDateTimeInput, parseDateTimeInput } from '../../time/format-time';
 import { TimeField } from '../../components/time-field';
 import { isShiftOf, type ShiftsBySchedule } from './on-call';
 import { OverrideDialog } from './override-dialog';
-import { toRequestPeriod } from './overrides';
-import { useOwnName } from './overrides.client';
+import { NO_PERSON, toRequestPeriod } from './overrides';
 import { useSelectShift } from './shift-actions';
-
-const NO_PERSON = { value: '', label: 'Select a person' };
 
 interface DialogProps {
   /** The shifts of each schedule. */
@@ -24,21 +21,15 @@ interface DialogProps {
 
 /** Renders **Add override**, and **Swap** while the user's name is unknown. After that, their shifts have the button. */
 export function ChangeButtons({ schedules }: Pick<DialogProps, 'schedules'>) {
-  const me = useOwnName();
+  const me = useUserName();
   const select = useSelectShift();
   const [open, setOpen] = useState<'swap' | 'override' | null>(null);
   const close = (): void => setOpen(null);
   if (select === null) return null;
   return (
     <>
-      {me === '' && (
-        <Button variant="default" onClick={() => setOpen('swap')}>
-          Swap
-        </Button>
-      )}
-      <Button variant="default" onClick={() => setOpen('override')}>
-        Add override
-      </Button>
+      {me === '' && <Button onClick={() => setOpen('swap')}>Swap</Button>}
+      <Button onClick={() => setOpen('override')}>Add override</Button>
       {open === 'swap' && <NameDialog schedules={schedules} onClose={close} />}
       {open === 'override' && <AddOverrideDialog schedules={schedules} onClose={close} />}
     </>
@@ -58,7 +49,7 @@ function NameDialog({ schedules, onClose }: DialogProps) {
     select?.(shift);
   };
   return (
-    <Dialog title="Swap your shift" isSending={false} onClose={onClose}>
+    <Dialog title="Swap your shift" onClose={onClose}>
       <NativeSelect
         label="Your name"
         data={[NO_PERSON, ...names]}
@@ -72,7 +63,7 @@ function NameDialog({ schedules, onClose }: DialogProps) {
 function AddOverrideDialog({ schedules, onClose }: DialogProps) {
   const { zone } = useSettings();
   const people = usePeople();
-  const me = useOwnName();
+  const me = useUserName();
   const [nowMs] = useState(Date.now);
   const names = schedules.flatMap(([first]) => first?.schedule ?? []);
   const [schedule, setSchedule] = useInputState(names[0] ?? '');

@@ -6,6 +6,7 @@ import { formatCount } from '@tocsin/common/format-count';
 import { useState } from 'react';
 import { useAccess } from '../../access/use-access';
 import { apiUrl, useApi } from '../../api/request.client';
+import { useUserName } from '../../browser/local-storage.client';
 import { useIsWide } from '../../browser/use-width';
 import { Card } from '../../components/card';
 import { BackIcon, ChevronIcon } from '../../components/icons';
@@ -20,7 +21,7 @@ import { ActiveEscalations, useEscalations } from './active-escalations';
 import { ChangeButtons } from './change-buttons';
 import { Contacts } from './contacts';
 import { isShiftOf, listShifts, type ShiftsBySchedule } from './on-call';
-import { useOverrides, useOwnName } from './overrides.client';
+import { useOverrides } from './overrides.client';
 import { ShiftActions } from './shift-actions';
 import { ShiftCalendar } from './shift-calendar';
 import { OnCallNow, UpcomingShifts } from './shift-lists';
@@ -41,7 +42,7 @@ export default function OnCallPage() {
   });
   const { receivers = [], isSettled } = useReceiverStatuses(REFRESH_MS);
   const nowMs = useNow(60_000);
-  const me = useOwnName();
+  const me = useUserName();
   const isWide = useIsWide();
   // Wait for all parts, or the late ones would move the others when they appear.
   const parts = [useEscalations(), useApi<People>(PEOPLE_PATH), useOverrides()];
@@ -119,7 +120,7 @@ function describeCoverage(schedules: ShiftsBySchedule): string {
 function WeekButtons({ offsetWeeks, onChange }: { offsetWeeks: number; onChange: (weeks: number) => void }) {
   return (
     <>
-      <Button className="for-desktop" variant="default" onClick={() => onChange(0)}>
+      <Button className="for-desktop" onClick={() => onChange(0)}>
         Today
       </Button>
       <ActionIcon

@@ -4,7 +4,7 @@ import { unique } from '@tocsin/common/collections';
 import { ascending } from '@tocsin/common/order';
 import { getInactiveReason } from '../../live/alert-properties';
 import type { AlertsAndGroups } from '../../live/snapshot';
-import { formatDayAndTime } from '../../time/days';
+import { formatDayAndTime, type TimeSpan } from '../../time/days';
 import type { Zone } from '../../time/format-time';
 
 export interface Shift {
@@ -36,7 +36,7 @@ export function listShifts({ name: schedule, shifts, currentSince }: Schedule, n
 }
 
 /** Formats the period of a shift as `now – Wed 09:00` or `Mon 28 Dec 09:00 – Mon 4 Jan 09:00`. */
-export function formatShiftPeriod({ fromMs, toMs }: Pick<Shift, 'fromMs' | 'toMs'>, nowMs: number, zone: Zone): string {
+export function formatShiftPeriod({ fromMs, toMs }: TimeSpan, nowMs: number, zone: Zone): string {
   const from = fromMs <= nowMs ? 'now' : formatDayAndTime(fromMs, nowMs, zone);
   return toMs === Infinity ? `from ${from} on` : `${from} – ${formatDayAndTime(toMs, nowMs, zone)}`;
 }

@@ -2,9 +2,10 @@ import { Button, TextInput } from '@mantine/core';
 import { useInputState } from '@mantine/hooks';
 import type { ReactNode, SyntheticEvent } from 'react';
 import { getErrorMessage } from '../../api/request.client';
-import { rememberUserName, useSettings } from '../../browser/local-storage.client';
+import { rememberUserName, useSettings, useUserName } from '../../browser/local-storage.client';
 import { Dialog, useSending } from '../../components/dialog';
 import { usePeople } from '../../components/person';
+import { ErrorText } from '../../components/states';
 import { Note } from '../../components/tones';
 import { Bars } from '../../time/calendar';
 import { formatDayAndTime } from '../../time/days';
@@ -12,7 +13,7 @@ import { useNow } from '../../time/times';
 import type { Shift } from './on-call';
 import classes from './override-dialog.module.css';
 import { applyPlannedShifts, type OverrideDraft, type PlannedShift } from './overrides';
-import { useOverrideChanges, useOverridePreview, useOwnName } from './overrides.client';
+import { useOverrideChanges, useOverridePreview } from './overrides.client';
 import { toShiftSpan } from './shift-spans';
 
 /** What both the take-over and the swap dialog get. */
@@ -39,7 +40,7 @@ interface Props extends ShiftDialogProps {
 /** Renders the form that adds an override, with the shifts before and after. It warns without blocking. */
 export function OverrideDialog(props: Props) {
   const { title, draft, consequence = '', submitText, onClose, children } = props;
-  const me = useOwnName();
+  const me = useUserName();
   const [note, setNote] = useInputState('');
   const { isSending, failure, send } = useSending();
   const { add } = useOverrideChanges();
@@ -69,18 +70,14 @@ export function OverrideDialog(props: Props) {
         ))}
         {consequence !== '' && <Note tone="plain">{consequence}</Note>}
         <TextInput label="Note (optional)" value={note} onChange={setNote} />
-        {problem !== '' && (
-          <p className="error" role="alert">
-            {problem}
-          </p>
-        )}
+        <ErrorText className="error" text={problem} />
         <div className={classes.buttons}>
-          <Button size="sm" variant="default" disabled={isSending} onClick={onClose}>
+          <Button disabled={isSending} onClick={onClose}>
             Cancel
           </Button>
           <Button
+            variant="filled"
             type="submit"
-            size="sm"
             disabled={isSending || draft === null}
             data-autofocus={draft !== null || undefined}
           >
@@ -96,7 +93,7 @@ export function OverrideDialog(props: Props) {
 function Preview({ shift, shifts, planned }: Pick<Props, 'shift' | 'shifts' | 'planned'>) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
-  const me = useOwnName();
+  const me = useUserName();
   const people = usePeople();
   if (planned.length === 0) return null;
   const fromMs = Math.max(nowMs, Math.min(shift.fromMs, ...planned.map((one) => one.fromMs)));

@@ -4,7 +4,7 @@ import type { Override } from '@tocsin/api/overrides';
 import { ascending } from '@tocsin/common/order';
 import { useAccess } from '../../access/use-access';
 import { getErrorMessage } from '../../api/request.client';
-import { useSettings } from '../../browser/local-storage.client';
+import { useSettings, useUserName } from '../../browser/local-storage.client';
 import { Item, LimitedList, Row } from '../../components/card';
 import { Avatar } from '../../components/person';
 import { PanelSection } from '../../components/screen';
@@ -12,7 +12,7 @@ import { showFailure } from '../../components/toast';
 import { StatusText } from '../../components/tones';
 import { useNow } from '../../time/times';
 import { formatShiftPeriod } from './on-call';
-import { useOverrideChanges, useOverrides, useOwnName } from './overrides.client';
+import { useOverrideChanges, useOverrides } from './overrides.client';
 
 /** Lists the live overrides, earliest first, or renders nothing if there are none. */
 export function OverrideList() {
@@ -30,7 +30,7 @@ export function OverrideList() {
 function OverrideRow({ id, person, insteadOf, schedule, from, until, by, note, noEffect }: Override) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
-  const me = useOwnName();
+  const me = useUserName();
   const { mayRespond } = useAccess();
   const { expire } = useOverrideChanges();
   const expiry = useMutation({
@@ -49,7 +49,7 @@ function OverrideRow({ id, person, insteadOf, schedule, from, until, by, note, n
         detail={noEffect === undefined ? `${schedule ?? 'All schedules'} · ${period}${reason}` : problem}
       />
       {mayRespond && (
-        <Button size="xs" variant="default" disabled={expiry.isPending} onClick={() => expiry.mutate()}>
+        <Button size="xs" disabled={expiry.isPending} onClick={() => expiry.mutate()}>
           Expire
         </Button>
       )}

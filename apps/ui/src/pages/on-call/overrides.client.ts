@@ -1,18 +1,10 @@
 import { keepPreviousData, useQuery, useQueryClient } from '@tanstack/react-query';
 import type { NewOverride, OverrideEffect, Overrides } from '@tocsin/api/overrides';
-import { useAccess } from '../../access/use-access';
 import { request, requestChange, useApi } from '../../api/request.client';
-import { useUserName } from '../../browser/local-storage.client';
 import type { OverrideDraft } from './overrides';
 
 const PATH = 'tocsin/v1/overrides';
 const REFRESH_MS = 10_000;
-
-/** Returns the user's login, or else the name last used in this browser, or else ''. */
-export function useOwnName(): string {
-  const typed = useUserName();
-  return useAccess().person ?? typed;
-}
 
 export function useOverrides() {
   return useApi<Overrides>(PATH, { refetchInterval: REFRESH_MS });

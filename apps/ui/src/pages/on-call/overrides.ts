@@ -1,4 +1,5 @@
 import type { NewOverride } from '@tocsin/api/overrides';
+import type { TimeSpan } from '../../time/days';
 import { findNextClockTimeMs, toIsoTime, type Zone } from '../../time/format-time';
 import type { Shift } from './on-call';
 
@@ -23,7 +24,7 @@ function cutShift(shift: Shift, { person, ...period }: PlannedShift): Shift[] {
 }
 
 /** Converts a period to the fields of a request. A period that has begun starts when the request arrives. */
-export function toRequestPeriod({ fromMs, toMs }: Pick<Shift, 'fromMs' | 'toMs'>): { from: string; until: string } {
+export function toRequestPeriod({ fromMs, toMs }: TimeSpan): { from: string; until: string } {
   return { from: toIsoTime(Math.max(fromMs, 0)), until: toIsoTime(toMs) };
 }
 
@@ -59,3 +60,6 @@ export function listSwapChoices(shifts: readonly Shift[], own: Shift, nowMs: num
   const shownEarlier = earlier.slice(0, Math.max(1, MAX_SWAP_CHOICES - later.length));
   return [...later.slice(0, MAX_SWAP_CHOICES - shownEarlier.length), ...shownEarlier];
 }
+
+/** The first option in a list of people. */
+export const NO_PERSON = { value: '', label: 'Select a person' };

@@ -1,8 +1,8 @@
 import { Button } from '@mantine/core';
 import { createContext, type ReactNode, use, useState } from 'react';
 import { useAccess } from '../../access/use-access';
+import { useUserName } from '../../browser/local-storage.client';
 import { isShiftOf, type Shift, type ShiftsBySchedule } from './on-call';
-import { useOwnName } from './overrides.client';
 import { SwapDialog } from './swap-dialog';
 import { TakeOverDialog } from './take-over-dialog';
 
@@ -22,7 +22,7 @@ interface Props {
 /** Lets its children open the swap dialog for one of the user's shifts, and the take-over dialog for any other. */
 export function ShiftActions({ schedules, children }: Props) {
   const { mayRespond } = useAccess();
-  const me = useOwnName();
+  const me = useUserName();
   const [shift, setShift] = useState<Shift | null>(null);
   const shifts = schedules.find(([first]) => first?.schedule === shift?.schedule) ?? [];
   const ShiftDialog = shift !== null && isShiftOf(me, shift) ? SwapDialog : TakeOverDialog;
@@ -37,10 +37,10 @@ export function ShiftActions({ schedules, children }: Props) {
 /** Renders the button that swaps or takes over a shift, or nothing if the user may not change shifts. */
 export function ShiftButton({ shift }: { shift: Shift }) {
   const select = useSelectShift();
-  const me = useOwnName();
+  const me = useUserName();
   if (select === null) return null;
   return (
-    <Button size="xs" variant="default" onClick={() => select(shift)}>
+    <Button size="xs" onClick={() => select(shift)}>
       {isShiftOf(me, shift) ? 'Swap' : 'Take over'}
     </Button>
   );

@@ -1,6 +1,6 @@
 import { NativeSelect, SegmentedControl } from '@mantine/core';
 import { useInputState } from '@mantine/hooks';
-import { useSettings } from '../../browser/local-storage.client';
+import { useSettings, useUserName } from '../../browser/local-storage.client';
 import { useIsPhone } from '../../browser/use-width';
 import { Card } from '../../components/card';
 import { getPersonColor, usePeople } from '../../components/person';
@@ -10,7 +10,6 @@ import { getTimeZoneName } from '../../time/format-time';
 import { useNow } from '../../time/times';
 import type { Shift, ShiftsBySchedule } from './on-call';
 import classes from './on-call.module.css';
-import { useOwnName } from './overrides.client';
 import { useSelectShift } from './shift-actions';
 import { toShiftSpan } from './shift-spans';
 
@@ -29,7 +28,7 @@ interface Props {
 export function ShiftCalendar({ schedules, offsetWeeks }: Props) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
-  const me = useOwnName();
+  const me = useUserName();
   const select = useSelectShift();
   const people = usePeople();
   const isPhone = useIsPhone();

@@ -1,10 +1,9 @@
 import type { Receiver } from '@tocsin/api/receivers';
 import { ascending } from '@tocsin/common/order';
 import type { ReactNode } from 'react';
-import { useSettings } from '../../browser/local-storage.client';
+import { useSettings, useUserName } from '../../browser/local-storage.client';
 import { Item, LimitedList, Row, Rows } from '../../components/card';
-import { WarningIcon } from '../../components/icons';
-import { Avatar } from '../../components/person';
+import { OnCallAvatar } from '../../components/person';
 import { Folded, PanelSection } from '../../components/screen';
 import { capitalize } from '../../components/texts';
 import { Mark, StatusText } from '../../components/tones';
@@ -14,17 +13,10 @@ import { useNow } from '../../time/times';
 import { describeHandoff, formatShiftPeriod, isShiftOf, type Shift, type ShiftsBySchedule } from './on-call';
 import classes from './on-call.module.css';
 import { OverrideList } from './override-list';
-import { useOwnName } from './overrides.client';
 import { ShiftButton } from './shift-actions';
 
 /** The number of gaps or shifts to list at first. An office-hours schedule has a gap every night. */
 const MAX_LISTED = 3;
-
-const gapMark = (
-  <Mark tone="warning">
-    <WarningIcon />
-  </Mark>
-);
 
 /** Renders who is on call in each schedule, starting with the user. `unreachable` holds names of people. */
 export function OnCallNow({
@@ -36,7 +28,7 @@ export function OnCallNow({
 }) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
-  const me = useOwnName();
+  const me = useUserName();
   const current = schedules.flatMap(([shift, ...later]) => {
     const next = later.find(({ person }) => person !== shift?.person);
     return shift === undefined ? [] : [{ shift, handoff: describeHandoff(next, nowMs, zone) }];
@@ -68,7 +60,7 @@ export function OnCallNow({
             {others.map(({ shift, handoff }) => (
               <Row key={shift.schedule}>
                 <Item
-                  lead={shift.person === null ? gapMark : <Avatar name={shift.person} isLarge />}
+                  lead={<OnCallAvatar person={shift.person} />}
                   title={
                     <>
                       {shift.person ?? 'No one'} {renderWarning(shift)}
@@ -97,7 +89,7 @@ interface UpcomingShiftsProps {
 export function UpcomingShifts({ schedules, receivers, children }: UpcomingShiftsProps) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
-  const me = useOwnName();
+  const me = useUserName();
   const all = schedules.flat().sort(ascending(({ fromMs }) => Math.max(fromMs, nowMs)));
   const mine = all.filter((shift) => isShiftOf(me, shift) && shift.fromMs > nowMs);
   const gaps = all.filter(({ person }) => person === null);
@@ -122,7 +114,11 @@ export function UpcomingShifts({ schedules, receivers, children }: UpcomingShift
         <PanelSection title="Gaps">
           <ShiftRows shifts={gaps} limit={MAX_LISTED}>
             {(shift) => (
-              <Item lead={gapMark} title={`No one is on call for ${shift.schedule}`} detail={formatPeriod(shift)} />
+              <Item
+                lead={<Mark tone="warning" />}
+                title={`No one is on call for ${shift.schedule}`}
+                detail={formatPeriod(shift)}
+              />
             )}
           </ShiftRows>
         </PanelSection>
@@ -132,7 +128,7 @@ export function UpcomingShifts({ schedules, receivers, children }: UpcomingShift
         <ShiftRows shifts={all} limit={20}>
           {(shift) => (
             <Item
-              lead={shift.person === null ? gapMark : <Avatar name={shift.person} isLarge />}
+              lead={<OnCallAvatar person={shift.person} />}
               title={shift.person ?? 'No one'}
               note={shift.schedule}
               detail={formatPeriod(shift)}

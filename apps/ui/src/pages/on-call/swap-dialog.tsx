@@ -9,7 +9,14 @@ import { TimeField } from '../../components/time-field';
 import { formatShiftPeriod, type Shift } from './on-call';
 import { OverrideDialog, type ShiftDialogProps } from './override-dialog';
 import classes from './override-dialog.module.css';
-import { listEndChoices, listSwapChoices, type OverrideDraft, type PlannedShift, toRequestPeriod } from './overrides';
+import {
+  listEndChoices,
+  listSwapChoices,
+  NO_PERSON,
+  type OverrideDraft,
+  type PlannedShift,
+  toRequestPeriod,
+} from './overrides';
 
 const MODES = toOptions<string>({ swap: 'Swap', give: 'Give to someone' });
 
@@ -42,19 +49,14 @@ export function SwapDialog(props: ShiftDialogProps) {
       consequence={given === null ? '' : `${added}, and ${person} gets a message.`}
       submitText={inReturn === undefined ? 'Give shift' : 'Swap shifts'}
     >
-      <p className={classes.intro}>
+      <p className="dimmed">
         {shift.schedule} · {formatShiftPeriod(shift, nowMs, zone)}
       </p>
       {choices.length > 0 && (
         <SegmentedControl fullWidth aria-label="Kind of change" data={MODES} value={mode} onChange={setMode} />
       )}
       {inReturn === undefined ? (
-        <NativeSelect
-          label="Give to"
-          data={[{ value: '', label: 'Select a person' }, ...others]}
-          value={recipient}
-          onChange={setRecipient}
-        />
+        <NativeSelect label="Give to" data={[NO_PERSON, ...others]} value={recipient} onChange={setRecipient} />
       ) : (
         <fieldset className={classes.field}>
           <legend>Take in return</legend>

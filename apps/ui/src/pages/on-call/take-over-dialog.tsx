@@ -1,24 +1,23 @@
 import { NativeSelect, SegmentedControl } from '@mantine/core';
 import { useInputState } from '@mantine/hooks';
 import { useState } from 'react';
-import { useSettings } from '../../browser/local-storage.client';
-import { usePeople } from '../../components/person';
+import { useSettings, useUserName } from '../../browser/local-storage.client';
+import { useOwnPerson, usePeople } from '../../components/person';
 import { formatDayAndTime } from '../../time/days';
 import { formatDateTimeInput, parseDateTimeInput } from '../../time/format-time';
 import { TimeField } from '../../components/time-field';
 import { OverrideDialog, type ShiftDialogProps } from './override-dialog';
 import classes from './override-dialog.module.css';
-import { type EndChoice, listEndChoices, toRequestPeriod } from './overrides';
-import { useOwnName } from './overrides.client';
+import { type EndChoice, listEndChoices, NO_PERSON, toRequestPeriod } from './overrides';
 
 /** Renders the dialog that takes over someone's shift or fills a gap. It opens with the rest of the shift chosen. */
 export function TakeOverDialog(props: ShiftDialogProps) {
   const { shift } = props;
   const { zone } = useSettings();
   const [nowMs] = useState(Date.now);
-  const me = useOwnName();
+  const me = useUserName();
   const people = usePeople();
-  const ownPerson = people.find((name) => name.toLowerCase() === me.toLowerCase());
+  const ownPerson = useOwnPerson();
   const [chosenPerson, setChosenPerson] = useInputState('');
   const person = ownPerson ?? chosenPerson;
 
@@ -49,13 +48,13 @@ export function TakeOverDialog(props: ShiftDialogProps) {
       planned={planned !== null && planned.toMs > Math.max(planned.fromMs, nowMs) ? [planned] : []}
       submitText={toMs === null ? 'Take over' : `Take over until ${formatTime(toMs)}`}
     >
-      <p className={classes.intro}>
+      <p className="dimmed">
         {what}, starting {start}.
       </p>
       {ownPerson === undefined && (
         <NativeSelect
           label={me === '' ? 'Your name' : 'Who takes over'}
-          data={[{ value: '', label: 'Select a person' }, ...people.filter((name) => name !== shift.person)]}
+          data={[NO_PERSON, ...people.filter((name) => name !== shift.person)]}
           value={chosenPerson}
           onChange={setChosenPerson}
         />

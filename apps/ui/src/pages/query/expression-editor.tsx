@@ -36,7 +36,7 @@ export function ExpressionEditor({ expr, onRun }: Props) {
   return (
     <div className={classes.input}>
       <div className={classes.editor} ref={place} />
-      <Button size="xs" onClick={run}>
+      <Button variant="filled" size="xs" onClick={run}>
         Run
       </Button>
     </div>

@@ -6,8 +6,7 @@ import type { InstantQueryData, SampleText } from '@tocsin/api/queries';
 import { unique } from '@tocsin/common/collections';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { type ReactNode, useMemo } from 'react';
-import { param, withParams } from '../../browser/address';
-import { navigate, useAddress } from '../../browser/use-address';
+import { pushParams, useParam } from '../../browser/use-address';
 import { Card, Cell, LimitedList, Row } from '../../components/card';
 import { SeriesLabels } from '../../components/label-list';
 import { NoEvaluator } from '../../components/no-evaluator';
@@ -28,16 +27,14 @@ const REFRESH_MS = 15_000;
 
 /** Renders `#/query?expr=…`: the result of a PromQL expression as a graph or table. */
 export default function QueryPage() {
-  const { params } = useAddress();
   const queries = useQueryClient();
   const retry = useRetry();
-  const expr = param(params, 'expr');
-  const isTable = param(params, 'view') === 'table';
-  const change = (changes: Record<string, string>): void => navigate(['query'], withParams(params, changes));
+  const expr = useParam('expr');
+  const isTable = useParam('view') === 'table';
   const run = (text: string): void => {
     if (text.trim() !== '') rememberQuery(text);
     if (text === expr) void retry(() => queries.invalidateQueries({ queryKey: ['metrics'] }));
-    else change({ expr: text });
+    else pushParams({ expr: text });
   };
   const controls = (
     <div className={classes.controls}>
@@ -45,10 +42,10 @@ export default function QueryPage() {
         size="xs"
         aria-label="View"
         value={isTable ? 'table' : 'graph'}
-        onChange={(view) => change({ view: view === 'graph' ? '' : view })}
+        onChange={(view) => pushParams({ view: view === 'graph' ? '' : view })}
         data={toOptions({ graph: 'Graph', table: 'Table' })}
       />
-      <TimeControls />
+      <TimeControls isTable={isTable} />
     </div>
   );
   return (
@@ -68,49 +65,41 @@ export default function QueryPage() {
 
 /** Returns the end of the graph or the evaluation time of the table. It comes from the URL and defaults to now. */
 function useEndMs(): { readonly endMs: number; readonly isNow: boolean } {
-  const end = Number(param(useAddress().params, 'end'));
+  const end = Number(useParam('end'));
   const nowMs = useNow(REFRESH_MS);
   return end > 0 ? { endMs: end * 1_000, isNow: false } : { endMs: nowMs, isNow: true };
 }
 
 /** Renders the controls for the length and end of the time range. */
-function TimeControls() {
-  const { params } = useAddress();
+function TimeControls({ isTable }: { isTable: boolean }) {
   const { endMs, isNow } = useEndMs();
-  const change = (changes: Record<string, string>): void => navigate(['query'], withParams(params, changes));
-  const name = param(params, 'range') || DEFAULT_RANGE;
+  const name = useParam('range') || DEFAULT_RANGE;
   const rangeMs = parseRangeMs(name);
   const nowMs = useNow(REFRESH_MS);
-  const endAt = (ms: number): void => change({ end: ms >= nowMs ? '' : String(Math.round(ms / 1_000)) });
+  const endAt = (ms: number): void => pushParams({ end: ms >= nowMs ? '' : String(Math.round(ms / 1_000)) });
   return (
     <>
       <SegmentedControl
         size="xs"
         aria-label="Time range"
         value={RANGES.has(name) ? name : ''}
-        onChange={(range) => change({ range: range === DEFAULT_RANGE ? '' : range })}
+        onChange={(range) => pushParams({ range: range === DEFAULT_RANGE ? '' : range })}
         data={[...RANGES.keys()]}
       />
       <Button.Group>
-        <Button size="xs" variant="default" aria-label="Earlier" onClick={() => endAt(endMs - rangeMs / 2)}>
+        <Button size="xs" aria-label="Earlier" onClick={() => endAt(endMs - rangeMs / 2)}>
           ‹
         </Button>
-        <Button size="xs" variant="default" disabled={isNow} onClick={() => change({ end: '' })}>
+        <Button size="xs" disabled={isNow} onClick={() => pushParams({ end: '' })}>
           Now
         </Button>
-        <Button
-          size="xs"
-          variant="default"
-          aria-label="Later"
-          disabled={isNow}
-          onClick={() => endAt(endMs + rangeMs / 2)}
-        >
+        <Button size="xs" aria-label="Later" disabled={isNow} onClick={() => endAt(endMs + rangeMs / 2)}>
           ›
         </Button>
       </Button.Group>
       {!isNow && (
         <span className={classes.time}>
-          {param(params, 'view') === 'table' ? 'at' : 'until'} <ClockTime at={endMs} seconds />
+          {isTable ? 'at' : 'until'} <ClockTime at={endMs} seconds />
         </span>
       )}
     </>
@@ -118,9 +107,8 @@ function TimeControls() {
 }
 
 function GraphView({ expr }: { expr: string }) {
-  const { params } = useAddress();
   const { endMs, isNow } = useEndMs();
-  const rangeName = param(params, 'range');
+  const rangeName = useParam('range');
   const query = useQuery({
     // Keep the current time out of the key. A new key cancels the request, so a slow query would never finish.
     queryKey: ['metrics', 'graph', expr, rangeName, isNow ? 'now' : endMs],
@@ -134,7 +122,7 @@ function GraphView({ expr }: { expr: string }) {
   });
   const zoom = (start: number, end: number): void => {
     const changes = { range: String(Math.max(10, Math.round(end - start))), end: String(Math.round(end)) };
-    navigate(['query'], withParams(params, changes));
+    pushParams(changes);
   };
   return (
     <QueryResult query={query} isNow={isNow}>
@@ -204,7 +192,7 @@ function QueryResult<Data extends NonNullable<MetricsResult<InstantQueryData>>>(
 }
 
 function NoData() {
-  const expr = param(useAddress().params, 'expr');
+  const expr = useParam('expr');
   const { endMs, isNow } = useEndMs();
   const { data, error } = useQuery({
     queryKey: ['metrics', 'why empty', expr, isNow ? 'now' : endMs],

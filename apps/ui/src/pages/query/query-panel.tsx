@@ -1,6 +1,6 @@
 import { Kbd } from '@mantine/core';
-import { formatAddress } from '../../browser/address';
-import { readStored, writeStored } from '../../browser/local-storage.client';
+import { formatQueryAddress } from '../../browser/address';
+import { addRecent, readRecent } from '../../browser/local-storage.client';
 import { Item, Row, Rows } from '../../components/card';
 import { Panel, PanelSection } from '../../components/screen';
 import classes from './query.module.css';
@@ -17,20 +17,15 @@ const EXAMPLES = [
 
 /** Stores an expression among this browser's recent queries. */
 export function rememberQuery(expr: string): void {
-  const others = (readStored<string[]>(RECENT_KEY) ?? []).filter((other) => other !== expr);
-  writeStored(RECENT_KEY, [expr, ...others].slice(0, MAX_RECENT));
+  addRecent(RECENT_KEY, expr, MAX_RECENT);
 }
 
 /** Renders the recent queries other than `current`, some examples, and how to use the editor and the graph. */
 export function QueryPanel({ current }: { current: string }) {
-  const recent = (readStored<string[]>(RECENT_KEY) ?? []).filter((expr) => expr !== current);
+  const recent = readRecent(RECENT_KEY).filter((expr) => expr !== current);
   const renderRow = (expr: string, detail?: string) => (
     <Row key={expr}>
-      <Item
-        title={<code className={classes.example}>{expr}</code>}
-        detail={detail}
-        href={formatAddress(['query'], [['expr', expr]])}
-      />
+      <Item title={<code className={classes.example}>{expr}</code>} detail={detail} href={formatQueryAddress(expr)} />
     </Row>
   );
   return (

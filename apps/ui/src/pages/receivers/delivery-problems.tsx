@@ -162,20 +162,13 @@ function FailedRow({ notification, receiver, hasEnded }: FailedRowProps) {
       detail={detail}
     >
       {mayRespond && !hasEnded && (
-        <Button
-          size="xs"
-          variant="default"
-          aria-label={`Retry ${accessibleName}`}
-          loading={isPending}
-          onClick={() => mutate('retry')}
-        >
+        <Button size="xs" aria-label={`Retry ${accessibleName}`} loading={isPending} onClick={() => mutate('retry')}>
           Retry
         </Button>
       )}
       {mayDismiss && (
         <Button
           size="xs"
-          variant="default"
           aria-label={`Dismiss ${accessibleName}`}
           disabled={isPending}
           onClick={() => mutate('dismiss')}

@@ -26,7 +26,7 @@ import {
   type ReceiverStatus,
 } from '../../receivers/receiver-status';
 import { IS_SHADOW } from '../../shadow/shadow.client';
-import { TimeFromNow, useClockFormat, useNow } from '../../time/times';
+import { Age, useClockFormat, useNow } from '../../time/times';
 import type { ReceiverSection } from './receiver-sections';
 import classes from './receivers.module.css';
 
@@ -154,7 +154,7 @@ function LastDelivery({ receiver, receiversByName }: ReceiverProps) {
   if (last.outcome === 'failed') return <StatusText tone="critical">Failed</StatusText>;
   return (
     <StatusText tone="good">
-      <TimeFromNow at={last.at} isShort /> ago
+      <Age at={last.at} />
     </StatusText>
   );
 }

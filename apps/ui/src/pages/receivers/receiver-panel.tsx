@@ -30,7 +30,7 @@ import {
 } from '../../receivers/receiver-status';
 import { HISTORY_PATH } from '../../receivers/receivers.client';
 import { IS_SHADOW } from '../../shadow/shadow.client';
-import { ClockTime, TimeFromNow, useNow } from '../../time/times';
+import { Age, ClockTime, useNow } from '../../time/times';
 import { useTimeline } from '../../timeline/use-timeline';
 import classes from './receivers.module.css';
 
@@ -54,7 +54,7 @@ export function ReceiverPanel({ receiver, receiversByName, onBack }: Props) {
     <Panel title={name} label="Receiver" back={{ to: 'Receivers', onBack }}>
       <ButtonRow>
         {isAdmin && integrations.length > 0 && (
-          <Button variant="default" leftSection={<SendIcon />} loading={test.isPending} onClick={() => test.mutate()}>
+          <Button leftSection={<SendIcon />} loading={test.isPending} onClick={() => test.mutate()}>
             Send test
           </Button>
         )}
@@ -168,7 +168,7 @@ function IntegrationRow({ integration }: { integration: IntegrationStatus }) {
         {lastAttempt !== null && (
           <StatusText tone={lastAttempt.outcome === 'failed' ? 'critical' : 'good'}>
             {lastAttempt.outcome === 'failed' && 'Failed '}
-            <TimeFromNow at={lastAttempt.at} isShort /> ago
+            <Age at={lastAttempt.at} />
           </StatusText>
         )}
       </Cell>

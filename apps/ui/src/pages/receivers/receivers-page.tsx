@@ -4,8 +4,7 @@ import { indexBy, sumBy } from '@tocsin/common/collections';
 import { useDeferredValue } from 'react';
 import { useAccess } from '../../access/use-access';
 import { useApi } from '../../api/request.client';
-import { param } from '../../browser/address';
-import { useAddress } from '../../browser/use-address';
+import { useParam } from '../../browser/use-address';
 import { Card } from '../../components/card';
 import { SearchField, useSelection } from '../../components/list-controls';
 import { Screen } from '../../components/screen';
@@ -23,10 +22,9 @@ const REFRESH_MS = 5_000;
 
 /** Renders `#/receivers?receiver=…&text=…`: what can't be delivered, and the delivery status of every receiver. */
 export default function ReceiversPage() {
-  const { params } = useAddress();
   const { query, receivers, history } = useReceiverStatuses(REFRESH_MS);
   const failedQuery = useApi<FailedNotifications>(FAILED_PATH, { refetchInterval: REFRESH_MS });
-  const text = useDeferredValue(param(params, 'text'));
+  const text = useDeferredValue(useParam('text'));
   const sections = listReceiverSections(receivers ?? [], text);
   const first = sections[0]?.receivers[0];
   const selection = useSelection('receiver', receivers ?? [], ({ name }) => name, first);

@@ -15,8 +15,7 @@ import { Fact } from '../../components/page-layout';
 import { ButtonRow, Facts, Folded, Panel, PanelSection } from '../../components/screen';
 import { Mark, Note, StatusText } from '../../components/tones';
 import { DeliveryExplanations, useExplanation } from '../../explain/explain-alert';
-import { withFilterParams } from '../../filter/filter-params';
-import { createEqualityTerm } from '../../filter/term';
+import { formatFilterAddress } from '../../filter/filter-params';
 import { getLabel } from '../../live/alert-properties';
 import { useShownState } from '../../live/use-live';
 import { formatReceiverAddress, ReceiverIcon } from '../../receivers/receiver-parts';
@@ -31,10 +30,7 @@ const MAX_OFFERED_ALERTS = 8;
 /** Returns a function that formats the URL hash that tests a set of labels, keeping the evaluation time. */
 function useTestAddress(): (labels: Labels) => string {
   const { params } = useAddress();
-  return (labels) => {
-    const terms = Object.entries(labels).map(([name, value]) => createEqualityTerm(name, value));
-    return formatAddress(['routing'], withFilterParams(params, terms));
-  };
+  return (labels) => formatFilterAddress('routing', labels, params);
 }
 
 /** Renders the panel for when no labels are tested, which offers the newest firing alert of each name. */

@@ -121,12 +121,7 @@ function AlertInput() {
           onChange={(ms) => changeParams({ at: ms === null ? '' : toIsoTime(ms) })}
         />
       ) : (
-        <Button
-          variant="default"
-          leftSection={<ClockIcon />}
-          title="Choose another time"
-          onClick={() => setChoosingTime(true)}
-        >
+        <Button leftSection={<ClockIcon />} title="Choose another time" onClick={() => setChoosingTime(true)}>
           Now
         </Button>
       )}

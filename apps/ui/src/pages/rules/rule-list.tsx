@@ -1,6 +1,7 @@
 import type { AlertingRule } from '@tocsin/api/rules';
 import { appendTo, findMax } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
+import { clamp } from '@tocsin/common/order';
 import { Fragment, useState } from 'react';
 import { Cell, HeadingRow, Item, LimitedRows, Row, Rows } from '../../components/card';
 import { ChevronIcon, NoDataIcon } from '../../components/icons';
@@ -10,7 +11,7 @@ import { Badge, StatusText } from '../../components/tones';
 import type { Period } from '../../graph/chart-data';
 import { getSeverity } from '../../live/alert-properties';
 import { formatShortDuration } from '../../time/format-time';
-import { TimeFromNow, useNow } from '../../time/times';
+import { Age, useNow } from '../../time/times';
 import { HISTORY_MS } from './firing-history.client';
 import {
   describeNoData,
@@ -32,8 +33,12 @@ interface ListContext {
   readonly sorting: Sorting;
 }
 
+interface ListProps extends ListContext {
+  readonly entries: readonly RuleEntry[];
+}
+
 /** Lists rules under a heading for each state or, in any other order, under a single one. */
-export function RuleList({ entries, ...context }: ListContext & { entries: readonly RuleEntry[] }) {
+export function RuleList({ entries, ...context }: ListProps) {
   const { history, sorting } = context;
   const withStatus = (...statuses: string[]) => entries.filter(({ status }) => statuses.includes(status));
   const byState = [
@@ -71,7 +76,7 @@ export function RuleList({ entries, ...context }: ListContext & { entries: reado
   );
 }
 
-function RuleRows({ entries, ...context }: ListContext & { entries: readonly RuleEntry[] }) {
+function RuleRows({ entries, ...context }: ListProps) {
   return (
     <LimitedRows entries={entries} limit={20}>
       {(entry) => <RuleRow key={entry.key} entry={entry} {...context} />}
@@ -80,7 +85,7 @@ function RuleRows({ entries, ...context }: ListContext & { entries: readonly Rul
 }
 
 /** Renders a row for each rule group, which expands to its rules. */
-function Groups({ entries, ...context }: ListContext & { entries: readonly RuleEntry[] }) {
+function Groups({ entries, ...context }: ListProps) {
   const entriesByGroupId = new Map<string, RuleEntry[]>();
   for (const entry of entries) appendTo(entriesByGroupId, entry.group.id, entry);
   // The order of `entries` changes as rules are first evaluated, which must not move the groups.
@@ -94,7 +99,7 @@ function Groups({ entries, ...context }: ListContext & { entries: readonly RuleE
   );
 }
 
-function Group({ entries, isOnly, ...context }: ListContext & { entries: readonly RuleEntry[]; isOnly: boolean }) {
+function Group({ entries, isOnly, ...context }: ListProps & { isOnly: boolean }) {
   const { history } = context;
   const [isOpen, setOpen] = useState(isOnly);
   const periods = history === null ? [] : entries.flatMap(({ rule }) => listFiringPeriods(history, rule));
@@ -187,7 +192,7 @@ function LastFired({ periods }: { periods: readonly Period[] }) {
   const lastEndMs = findMax(periods, ({ endMs }) => endMs);
   return (
     <span className="dimmed">
-      Fired <TimeFromNow at={lastEndMs} isShort /> ago
+      Fired <Age at={lastEndMs} />
     </span>
   );
 }
@@ -206,7 +211,7 @@ function getFiringSinceMs({ state, active, duration }: AlertingRule): number | n
 /** Draws the periods of the last 24 hours in which a rule was firing. */
 function FiringBar({ periods, sinceMs, severity }: FiringBarProps) {
   const nowMs = useNow(60_000);
-  const toPercent = (ms: number): number => Math.min(100, Math.max(0, (100 * (nowMs - ms)) / HISTORY_MS));
+  const toPercent = (ms: number): number => clamp((100 * (nowMs - ms)) / HISTORY_MS, 0, 100);
   const toStyle = ({ startMs, endMs }: Period) => ({
     right: `${toPercent(endMs)}%`,
     width: `${toPercent(startMs) - toPercent(endMs)}%`,

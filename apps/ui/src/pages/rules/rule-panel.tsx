@@ -2,7 +2,7 @@ import type { Labels } from '@tocsin/api/labels';
 import type { AlertingRule } from '@tocsin/api/rules';
 import { readAlertName } from '@tocsin/labels/label-set';
 import { Fragment } from 'react';
-import { formatAddress } from '../../browser/address';
+import { formatQueryAddress } from '../../browser/address';
 import { BellIcon, BookIcon, GraphIcon, NoDataIcon } from '../../components/icons';
 import { LinkButton } from '../../components/link-button';
 import { extractExpression, toSafeUrl } from '../../components/links';
@@ -67,7 +67,7 @@ export function RulePanel({ entry, history, onBack }: Props) {
       )}
       <ButtonRow>
         {alerting === null ? (
-          <LinkButton leftSection={<GraphIcon />} href={formatAddress(['query'], [['expr', rule.query]])}>
+          <LinkButton leftSection={<GraphIcon />} href={formatQueryAddress(rule.query)}>
             Show graph
           </LinkButton>
         ) : (

@@ -2,7 +2,7 @@ import { NativeSelect, SegmentedControl } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { sumBy } from '@tocsin/common/collections';
 import { useDeferredValue, useMemo } from 'react';
-import { choiceParam, formatAddress, param } from '../../browser/address';
+import { choiceParam, formatQueryAddress, param } from '../../browser/address';
 import { changeParams, useAddress } from '../../browser/use-address';
 import { Card, LimitedList, ProblemRow } from '../../components/card';
 import { LinkButton } from '../../components/link-button';
@@ -143,7 +143,7 @@ function FailingRules({ entries, onSelect }: { entries: readonly RuleEntry[]; on
               detail={`Its evaluation fails: ${lastError}`}
               onSelect={() => onSelect(entry)}
             >
-              <LinkButton className="for-desktop" size="xs" href={formatAddress(['query'], [['expr', query]])}>
+              <LinkButton className="for-desktop" size="xs" href={formatQueryAddress(query)}>
                 Open query
               </LinkButton>
             </ProblemRow>

@@ -61,7 +61,6 @@ export function BulkActions({ selected, all, onSelect, onClose }: BulkActionsPro
             <Button
               key={text}
               size="compact-xs"
-              variant="default"
               disabled={isBusy}
               onClick={() => void update((silence) => extendSilence(silence, ms))}
             >
@@ -69,12 +68,12 @@ export function BulkActions({ selected, all, onSelect, onClose }: BulkActionsPro
             </Button>
           ))}
           {!isConfirming && (
-            <Button size="compact-xs" variant="default" disabled={isBusy} onClick={() => setConfirming(true)}>
+            <Button size="compact-xs" disabled={isBusy} onClick={() => setConfirming(true)}>
               Expire …
             </Button>
           )}
           {isConfirming && (
-            <Button size="compact-xs" color="red" autoFocus onClick={() => void update(expireSilence)}>
+            <Button variant="filled" size="compact-xs" color="red" autoFocus onClick={() => void update(expireSilence)}>
               Expire {formatCount(selected.length, 'silence')}
             </Button>
           )}

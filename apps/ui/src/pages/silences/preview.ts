@@ -7,6 +7,7 @@ import {
   type LabelsInUse,
   findIneffectiveReasons,
 } from '@tocsin/labels/matchers/ineffective-reasons';
+import { capitalize } from '../../components/texts';
 import { getSuppression } from '../../live/alert-properties';
 import type { Groups } from '../../live/snapshot';
 
@@ -65,7 +66,7 @@ function collectLabelsInUse(alerts: readonly Alert[]): LabelsInUse {
 }
 
 function toSentence({ message }: IneffectiveReason): string {
-  return message.replace(/^./, (first) => first.toUpperCase()).replace(/(?<![?])$/, '.');
+  return capitalize(message).replace(/(?<![?])$/, '.');
 }
 
 /** Counts alerts that are not suppressed. */

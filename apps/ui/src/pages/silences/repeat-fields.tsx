@@ -40,7 +40,7 @@ export function RepeatChoice({ repeat, offersNever, onChange }: RepeatChoiceProp
     <fieldset className={classes.fieldset}>
       <legend>Repeat</legend>
       <SegmentedControl
-        className={classes.kinds ?? ''}
+        className={classes.kinds}
         fullWidth
         aria-label="Repeat"
         data={offersNever ? KINDS : KINDS.slice(1)}
@@ -99,12 +99,7 @@ function WeekdayButtons({ repeat: { weekdays }, onChange }: FieldsProps) {
       <legend>On</legend>
       <div className={classes.weekdays}>
         {MONDAY_FIRST.map((weekday) => (
-          <Button
-            key={weekday}
-            variant="default"
-            aria-pressed={weekdays.includes(weekday)}
-            onClick={() => toggle(weekday)}
-          >
+          <Button key={weekday} aria-pressed={weekdays.includes(weekday)} onClick={() => toggle(weekday)}>
             {WEEKDAYS[weekday].slice(0, 3)}
           </Button>
         ))}

@@ -4,6 +4,7 @@ import { descending } from '@tocsin/common/order';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { useMemo } from 'react';
 import { CloseIcon } from '../../components/icons';
+import { ErrorText } from '../../components/states';
 import { toOptions } from '../../components/texts';
 import type { LabelIndex } from '../../filter/facets';
 import { useLabelIndex } from '../../filter/filter-bar';
@@ -46,8 +47,8 @@ export function MatcherFields({ rows, errors, onChange }: MatcherFieldsProps) {
           names={names}
           index={index}
           error={errors[at] ?? null}
-          onChange={(next) => onChange(rows.map((other, otherAt) => (otherAt === at ? next : other)))}
-          onRemove={rows.length === 1 ? null : () => onChange(rows.filter((_, otherAt) => otherAt !== at))}
+          onChange={(next) => onChange(rows.with(at, next))}
+          onRemove={rows.length === 1 ? null : () => onChange(rows.toSpliced(at, 1))}
         />
       ))}
       <Button variant="subtle" size="compact-sm" onClick={() => onChange([...rows, EMPTY_ROW])}>
@@ -147,19 +148,12 @@ export function DurationInput({ draft, nowMs, error, onChange }: DurationInputPr
       <legend>Duration</legend>
       <div className={classes.presets}>
         {presets.map((text) => (
-          <Button
-            key={text}
-            size="compact-sm"
-            variant="default"
-            aria-pressed={isChosen(text)}
-            onClick={() => choose(text)}
-          >
+          <Button key={text} size="compact-sm" aria-pressed={isChosen(text)} onClick={() => choose(text)}>
             {text}
           </Button>
         ))}
         <Button
           size="compact-sm"
-          variant="default"
           aria-pressed={isOpenEnded}
           onClick={() =>
             onChange({
@@ -171,7 +165,7 @@ export function DurationInput({ draft, nowMs, error, onChange }: DurationInputPr
           until resolved
         </Button>
         <TextInput
-          className={classes.custom ?? ''}
+          className={classes.custom}
           size="xs"
           aria-label="Duration"
           value={end.kind === 'after' ? end.text : duration}
@@ -187,11 +181,7 @@ export function DurationInput({ draft, nowMs, error, onChange }: DurationInputPr
           onChange={(ms) => ms !== null && onChange({ end: { kind: 'at', ms } })}
         />
       </div>
-      {error !== null && (
-        <p className={classes.error} role="alert">
-          {error}
-        </p>
-      )}
+      <ErrorText className={classes.error} text={error} />
     </fieldset>
   );
 }

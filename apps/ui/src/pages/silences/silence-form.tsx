@@ -12,6 +12,7 @@ import { useSending } from '../../components/dialog';
 import { LinkButton } from '../../components/link-button';
 import { usePageTitle } from '../../components/page-layout';
 import { Screen } from '../../components/screen';
+import { ErrorText } from '../../components/states';
 import { Note } from '../../components/tones';
 import { loadRegexEngine } from '../../filter/regex-engine.client';
 import { useLive } from '../../live/use-live';
@@ -128,7 +129,7 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
       {restored !== null && draft !== initial && (
         <Note tone="plain">
           Your unsaved changes were restored.{' '}
-          <Button size="compact-xs" variant="default" onClick={() => startOver(initial)}>
+          <Button size="compact-xs" onClick={() => startOver(initial)}>
             Discard
           </Button>
         </Note>
@@ -156,11 +157,7 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
             ) : (
               <DurationInput draft={draft} nowMs={nowMs} error={errors.end} onChange={change} />
             )}
-            {series?.ok === false && (
-              <p className={classes.error} role="alert">
-                {series.error}
-              </p>
-            )}
+            {series?.ok === false && <ErrorText className={classes.error} text={series.error} />}
           </FormSection>
           <FormSection title="Why" hint="Shown on every alert that it silences.">
             <Textarea
@@ -190,7 +187,7 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
             {changed !== null && (
               <p className="dimmed" role="alert">
                 {changed.changedBy ?? 'Someone'} changed this silence at <ClockTime at={changed.updatedAt} />.{' '}
-                <Button size="compact-xs" variant="default" onClick={() => startOver(createDraft())}>
+                <Button size="compact-xs" onClick={() => startOver(createDraft())}>
                   Load their version
                 </Button>
               </p>
@@ -198,7 +195,7 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
             <LinkButton href={formatAddress(['silences'])} onClick={() => writeStored(key, null)}>
               Cancel
             </LinkButton>
-            <Button type="submit" loading={isSending}>
+            <Button variant="filled" type="submit" loading={isSending}>
               {draft.id === null ? createText : changed === null ? 'Save' : 'Overwrite their version'}
             </Button>
           </div>

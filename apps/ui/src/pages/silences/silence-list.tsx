@@ -1,4 +1,4 @@
-import { Button, TextInput } from '@mantine/core';
+import { Button } from '@mantine/core';
 import { getSeriesKey, type Silence } from '@tocsin/api/silences';
 import { countIf } from '@tocsin/common/collections';
 import { useDeferredValue, useMemo, useState } from 'react';
@@ -8,6 +8,7 @@ import { useSettings } from '../../browser/local-storage.client';
 import { changeParams, navigate, useAddress } from '../../browser/use-address';
 import { Card, HeadingRow, LimitedRows, Row, Rows } from '../../components/card';
 import { PlusIcon } from '../../components/icons';
+import { SearchField } from '../../components/list-controls';
 import { Screen } from '../../components/screen';
 import { Loading } from '../../components/states';
 import { useLive } from '../../live/use-live';
@@ -89,7 +90,7 @@ export function SilenceList({ openId }: { openId: string }) {
     </button>
   );
   return (
-    <Screen title="Silences" state={<SilencedCount />} actions={<Actions text={param(params, 'text')} />} panel={panel}>
+    <Screen title="Silences" state={<SilencedCount />} actions={<Actions />} panel={panel}>
       {opened === undefined && openError !== null && (
         <p role="alert">
           Could not load silence {openId}: {openError.message}
@@ -155,19 +156,13 @@ function SilencedCount() {
   return count === 1 ? '1 alert is silenced right now.' : `${count || 'No'} alerts are silenced right now.`;
 }
 
-function Actions({ text }: { text: string }) {
+function Actions() {
   const { mayRespond } = useAccess();
   return (
     <>
-      <TextInput
-        className={classes.search ?? ''}
-        aria-label="Search silences"
-        placeholder="Label, comment, or author"
-        value={text}
-        onChange={(event) => changeParams({ text: event.currentTarget.value })}
-      />
+      <SearchField className={classes.search} label="Search silences" placeholder="Label, comment, or author" />
       {mayRespond && (
-        <Button component="a" href={formatAddress(['silences', 'new'])} leftSection={<PlusIcon />}>
+        <Button variant="filled" component="a" href={formatAddress(['silences', 'new'])} leftSection={<PlusIcon />}>
           New silence
         </Button>
       )}

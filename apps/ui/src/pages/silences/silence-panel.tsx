@@ -18,6 +18,7 @@ import { LinkButton } from '../../components/link-button';
 import { LinkedText } from '../../components/links';
 import { Fact } from '../../components/page-layout';
 import { ButtonRow, Facts, Panel, PanelSection } from '../../components/screen';
+import { ErrorText } from '../../components/states';
 import { Badge, Note } from '../../components/tones';
 import { expireSilence, moveSilence } from '../../silencing/silences.client';
 import { ClockTime, TimeFromNow } from '../../time/times';
@@ -161,11 +162,7 @@ function SeriesActions({ head, isOpened }: { head: Silence; isOpened: boolean })
             {isOpened ? 'Edit' : 'Edit series'}
           </LinkButton>
           {following && (
-            <Button
-              variant="default"
-              disabled={isBusy}
-              onClick={() => run('Not skipped', () => moveSilence(head, following.startMs))}
-            >
+            <Button disabled={isBusy} onClick={() => run('Not skipped', () => moveSilence(head, following.startMs))}>
               Skip next
             </Button>
           )}
@@ -213,11 +210,7 @@ function useChange() {
       .catch((error: unknown) => setFailure(`${failed}: ${getErrorMessage(error)}`))
       .finally(() => setBusy(false));
   };
-  const error = failure !== '' && (
-    <p className={classes.failure} role="alert">
-      {failure}
-    </p>
-  );
+  const error = <ErrorText className={classes.failure} text={failure} />;
   return { isBusy, error, run };
 }
 
@@ -237,7 +230,7 @@ function ConfirmedButton({ text, confirmation, isBusy, onConfirm }: ConfirmedBut
   };
   return (
     <Button
-      {...(isConfirming ? { color: 'red' } : { variant: 'default' })}
+      {...(isConfirming && { variant: 'filled', color: 'red' })}
       disabled={isBusy}
       // Safari blurs a button when it is pressed. `onBlur` would then take the confirmation back before the click.
       onMouseDown={(event) => isConfirming && event.preventDefault()}

@@ -1,6 +1,7 @@
 import { Checkbox } from '@mantine/core';
 import { describeAuthor, isUntilResolved, type Silence } from '@tocsin/api/silences';
 import { formatCount } from '@tocsin/common/format-count';
+import { clamp } from '@tocsin/common/order';
 import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { useMemo } from 'react';
@@ -173,7 +174,7 @@ function LastMatch({ at }: { at: Matches['lastMatch'] }) {
 }
 
 function WeekBar({ periods, todayMs }: { periods: readonly Period[]; todayMs: number }) {
-  const toPercent = (ms: number): number => 100 * Math.min(1, Math.max(0, (ms - todayMs) / WEEK_MS));
+  const toPercent = (ms: number): number => 100 * clamp((ms - todayMs) / WEEK_MS, 0, 1);
   const shown = periods.filter(({ startMs }) => startMs < todayMs + WEEK_MS);
   return (
     <div className={classes.week} aria-hidden>

@@ -22,7 +22,7 @@ export default function SilencesPage() {
     const createDraft = () => withRequiredMatchers(createSilenceFormFromUrl(params, author), me?.only ?? null);
     return <SilenceForm key={JSON.stringify(params)} createDraft={createDraft} />;
   }
-  if (action === 'edit' || action === 'recreate') {
+  if (isForm) {
     return <ExistingSilenceForm id={id} isNew={action === 'recreate'} author={author} />;
   }
   return <SilenceList openId={id} />;

@@ -1,5 +1,5 @@
 import type { Silence, SilenceMatches } from '@tocsin/api/silences';
-import { countEach } from '@tocsin/common/collections';
+import { countEach, indexBy } from '@tocsin/common/collections';
 import { useMemo } from 'react';
 import { useApi } from '../../api/request.client';
 import { useLive } from '../../live/use-live';
@@ -26,7 +26,7 @@ export function useSilences({ withOld }: { withOld: boolean }): Silences {
   // Ignore the cached list unless old silences were requested, because it can be staler than the event stream.
   const old = withOld ? data : undefined;
   const silences = useMemo(() => {
-    const byId = new Map(old?.map((silence) => [silence.id, silence]));
+    const byId = indexBy(old ?? [], 'id');
     for (const [id, silence] of recent) byId.set(id, silence);
     return [...byId.values()];
   }, [old, recent]);

@@ -92,7 +92,6 @@ function ReloadButton() {
   if (!isAdmin) return null;
   return (
     <Button
-      variant="default"
       title="Reload the files of this notifier. To include the evaluator, run tocsin reload."
       leftSection={<RepeatIcon />}
       loading={reload.isPending}

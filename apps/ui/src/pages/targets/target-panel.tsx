@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query';
 import type { Labels } from '@tocsin/api/labels';
 import type { ActiveTarget } from '@tocsin/api/targets';
 import { formatLabelSet } from '@tocsin/labels/label-set';
-import { formatAddress } from '../../browser/address';
+import { formatQueryAddress } from '../../browser/address';
 import { BellIcon, GraphIcon } from '../../components/icons';
 import { LinkButton } from '../../components/link-button';
 import { Fact } from '../../components/page-layout';
@@ -45,7 +45,7 @@ export function TargetPanel({ target, onBack }: { target: ActiveTarget; onBack: 
         </Note>
       )}
       <ButtonRow>
-        <LinkButton leftSection={<GraphIcon />} href={formatAddress(['query'], [['expr', formatUpSeries(target)]])}>
+        <LinkButton leftSection={<GraphIcon />} href={formatQueryAddress(formatUpSeries(target))}>
           Show when it was up
         </LinkButton>
         <LinkButton leftSection={<BellIcon />} href={formatFilterAddress('alerts', { instance: name })}>
