@@ -153,6 +153,18 @@ function describeMerging(name: string, open: () => Promise<SharedTablesHarness>)
       expect(await merge()).toMatchObject({ notes: 0 });
     });
 
+    it('does not restore an acknowledgement that was dropped between two attempts to merge', async () => {
+      const { local, merge } = enterOutageMode(harness.a);
+      const store = local.of(ACKNOWLEDGEMENTS);
+      const first = anAcknowledgement({ atMs: clock.nowMs() - 2, alerts: { a: 0 } });
+      const second = anAcknowledgement({ atMs: clock.nowMs() - 1, alerts: { b: 0 } });
+      for (const row of [first, second]) {
+        await store.write([{ kind: 'store', expectedVersion: store.get('g')?.version ?? 0, row }]);
+        await merge();
+      }
+      expect(harness.a.of(ACKNOWLEDGEMENTS).get('g')?.acknowledgements).toEqual(second.acknowledgements);
+    });
+
     it('keeps a row that was deleted and then created again', async () => {
       const { local, merge } = enterOutageMode(harness.a);
       await remove(local);
