@@ -1,13 +1,10 @@
 // Plays a month of alerts with the notifier's simulator, and builds its report.
 import type { Report } from '@tocsin/api/report';
-import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { runToCompletion } from '@tocsin/common/time/slices';
 import { UTC } from '@tocsin/go/time/zone';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { loadConfig } from '@tocsin/notifier/config/config.loader';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
-import { NotifierMetrics } from '@tocsin/notifier/dispatch/notifier.metrics';
 import type { Firing } from '@tocsin/notifier/insights/backtest/firing';
 import { listFiringMessages } from '@tocsin/notifier/insights/backtest/firing-messages';
 import { SimulatedNotifier } from '@tocsin/notifier/insights/explain/simulation/simulated-notifier.task';
@@ -70,8 +67,6 @@ export async function loadMonthConfig({ groupBy, groupWait, groupInterval }: Gro
   return loaded.config;
 }
 
-const metrics = new NotifierMetrics(new MetricsRegistry(false), NO_BUILD);
-
 /** Plays the episodes, and returns the report of the month. All of them must end within the month. */
 export async function playMonth(episodes: readonly Episode[], config: NotifierConfig): Promise<Report> {
   const toMs = START_MS + MONTH_MS;
@@ -80,7 +75,7 @@ export async function playMonth(episodes: readonly Episode[], config: NotifierCo
   const scenario = { startMs: START_MS, endMs: toMs, alerts, silences: [], acknowledgements };
   const events: TimelineEvent[] = [];
   const observer = { needsFlushEvents: false, onEvent: events.push.bind(events), onTime: () => {} };
-  await new SimulatedNotifier(config, scenario, metrics, observer).run();
+  await new SimulatedNotifier(config, scenario, observer).run();
   const timeline = aReportTimeline(events, createPersonTest(config));
   const source = { timeline, beginsAtMs: null, alerts: [], rulesByName: new Map() };
   return runToCompletion(buildReport(source, { fromMs: START_MS, toMs, zone: UTC, matchers: [] })).report;

@@ -1,4 +1,3 @@
-import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { isThorough, randomRuns, testSeeds } from '@tocsin/common/testing/random-runs';
 import { UTC } from '@tocsin/go/time/zone';
 import { anIntegration } from '@tocsin/notifier/app/testing/a-config';
@@ -117,7 +116,7 @@ describe('a backtest of a random night', () => {
       const sides = mapSides(played, (one) => ({ config: toFullConfig(one), firings: recording.firings }));
       const period = { fromMs: START_MS, toMs: START_MS + night.endMs };
       const input = { period, zone: UTC, recording, sides, onProgress: () => {} };
-      const result = await new BacktestRun(input, NO_BUILD).run();
+      const result = await new BacktestRun(input).run();
 
       const simulated = mapSides(result.sides, (side) => {
         return listSidePages(side, period).map(({ receiver, atMs }) => ({ person: receiver, atMs: atMs - START_MS }));

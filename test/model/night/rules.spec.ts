@@ -45,6 +45,7 @@ const at = (minute: number) => ({ atMs: minute * MINUTE_MS });
 const fires = (minute: number, alert = 'db1'): NightEvent => ({ ...at(minute), kind: 'fires', alert });
 const resolves = (minute: number, alert = 'db1'): NightEvent => ({ ...at(minute), kind: 'resolves', alert });
 const isCutOff = (minute: number): NightEvent => ({ ...at(minute), kind: 'resolves', alert: 'db1', isCutOff: true });
+const edit = (minute: number, route: NightRoute): NightEvent => ({ ...at(minute), kind: 'edit', route });
 const contactIs = (contact: string, is: Behavior): NightEvent => ({ atMs: 0, kind: 'contact', contact, is });
 
 /** Without `alerts`, the request names none. */
@@ -60,13 +61,11 @@ describe('rule 1: an open alert starts the steps', () => {
   });
 
   it('is not delayed when an edited route merges its group with a later one', async () => {
-    const edit = (minute: number, route: NightRoute): NightEvent => ({ ...at(minute), kind: 'edit', route });
     const events = [edit(0, 'another group_by'), fires(1), fires(6, 'db2'), edit(8, 'original')];
     expect(await listPages({ 10: 'bob' }, events)).toEqual(['21:11 bob: db1, db2']);
   });
 
   it('continues for an alert that someone has heard of only in an update when its group is merged', async () => {
-    const edit = (minute: number, route: NightRoute): NightEvent => ({ ...at(minute), kind: 'edit', route });
     const breaks: NightEvent = { ...contactIs('alice/ntfy/0', 'refuses'), ...at(4) };
     // Both groups page Bob. When db2 fires again, its steps start over, and he gets an update while Alice is tried.
     const apart = [edit(0, 'another group_by'), fires(0.1), fires(0.5, 'db2'), breaks, resolves(5, 'db2')];
@@ -231,9 +230,8 @@ describe('rule 5: a page is owed until a contact method has accepted it or all h
     ['acknowledged', acknowledges(2, ['db2'])],
     ['silenced', { ...at(2), kind: 'silence', alert: 'db2', forMs: HOUR_MS }],
   ])('but a waiting call is dropped if a route edit moves its alert, which is then %s', async (_, closes) => {
-    const edit: NightEvent = { ...at(1.5), kind: 'edit', route: 'original' };
     const others = { route: 'another group_by', contacts: ['alice/twilio/0'], endMs: 5 * MINUTE_MS } as const;
-    const pages = await listPages({ 0: 'alice' }, [fires(0), fires(0.5, 'db2'), edit, closes], others);
+    const pages = await listPages({ 0: 'alice' }, [fires(0), fires(0.5, 'db2'), edit(1.5, 'original'), closes], others);
     expect(pages.filter((page) => page.includes('db2'))).toEqual([]);
   });
 });
@@ -288,10 +286,17 @@ describe('rule 7: an acknowledgement covers the alerts that the person could hav
   });
 
   it('and stays as it was last changed when edited routes split and merge its group', async () => {
-    const edit = (minute: number, route: NightRoute): NightEvent => ({ ...at(minute), kind: 'edit', route });
     const split = [fires(0), fires(0, 'db2'), acknowledges(2, ['db1', 'db2'], 10), edit(4, 'another group_by')];
     const events = [...split, acknowledges(6, ['db1', 'db2']), edit(8, 'original')];
     expect(await listPages({ 0: 'alice' }, events)).toEqual(['21:00 alice: db1, db2']);
+  });
+
+  it('and does not come back with an earlier route after it was removed', async () => {
+    const removed: NightEvent = { ...at(6), kind: 'unacknowledges' };
+    const returns: NightEvent = { ...at(121), kind: 'fires', alert: 'db1', isCutOff: true };
+    const before = [fires(0), acknowledges(2, ['db1']), edit(4, 'another matcher'), removed, isCutOff(12)];
+    const pages = await listPages({ 0: 'alice' }, [...before, edit(120, 'original'), returns], { endMs: 3 * HOUR_MS });
+    expect(pages).toEqual(['21:00 alice: db1', '21:06 alice: db1', '23:01 alice: db1']);
   });
 
   it.each([
