@@ -33,12 +33,14 @@ export function parseAlertArguments(flags: FlagValues, args: readonly string[]) 
   };
 }
 
-/** The fields of an API v2 alert that the table shows. */
-interface ListedAlert {
+/** The fields of an API v2 alert that the commands read. */
+export interface ListedAlert {
+  readonly fingerprint: string;
   readonly labels: Labels;
   readonly annotations: Labels;
   /** RFC 3339. */
   readonly startsAt: string;
+  readonly generatorURL?: string;
   readonly status: { readonly state: string };
 }
 

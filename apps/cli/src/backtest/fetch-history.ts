@@ -1,5 +1,4 @@
-import type { Labels } from '@tocsin/api/labels';
-import type { Schedule, Schedules } from '@tocsin/api/receivers';
+import type { Schedule } from '@tocsin/api/receivers';
 import type { Silence } from '@tocsin/api/silences';
 import type { TimelineKind, TimelinePage } from '@tocsin/api/timeline';
 import { ascending } from '@tocsin/common/order';
@@ -10,17 +9,10 @@ import type { CurrentAlert } from '@tocsin/notifier/insights/backtest/recorded-f
 import type { PastSilence } from '@tocsin/notifier/insights/backtest/recorded-silences';
 import type { NotifierHistory, OverriddenShift } from '@tocsin/notifier/insights/backtest/recording';
 import type { TimelineEvent } from '@tocsin/notifier/storage/timeline/timeline-event';
+import type { ListedAlert } from '../alerts/alerts';
 import { callNotifier } from '../client/call-api';
 import type { FlagValues } from '../command-line/parse-flags';
-
-/** The fields that a backtest reads from an alert of `GET /api/v2/alerts`. */
-interface ListedAlert {
-  readonly fingerprint: string;
-  readonly labels: Labels;
-  readonly annotations: Labels;
-  readonly startsAt: string;
-  readonly generatorURL?: string;
-}
+import { fetchSchedules } from '../shifts/on-call';
 
 /**
  * These events are read from the whole timeline. An alert or a silence in the period may have begun weeks before it,
@@ -36,8 +28,7 @@ export async function fetchHistory(flags: FlagValues, fromMs: number): Promise<N
   const alerts = await callNotifier<ListedAlert[]>(flags, { path: '/api/v2/alerts' });
   const silences = await callNotifier<Silence[]>(flags, { path: '/api/v2/silences' });
   const from = formatRfc3339Millis(fromMs);
-  const path = `/api/tocsin/v1/schedules?${new URLSearchParams({ from, weeks: '1' })}`;
-  const { schedules } = await callNotifier<Schedules>(flags, { path });
+  const schedules = await fetchSchedules(flags, new URLSearchParams({ from, weeks: '1' }));
   const inputs = await fetchEvents(flags, { kind: INPUT_KINDS.join(',') });
   const deliveries = await fetchEvents(flags, { kind: 'delivered', from });
   // The notifiers of a cluster store their events in batches, so the timeline is only roughly ordered by time.

@@ -3,7 +3,6 @@ import { hasWildcard } from '@tocsin/config/file-pattern';
 import { formatFinding } from '@tocsin/config/yaml-document';
 import { loadEvaluatorFiles } from '@tocsin/evaluator/config/evaluator-files.loader';
 import type { RuleVersion } from '@tocsin/evaluator/dry-runs/replay/rule-changes';
-import type { ExpressionLanguage } from '@tocsin/evaluator/rules/check-rule-file';
 import { isRuleUrl } from '@tocsin/evaluator/rules/rule-texts.loader';
 import type { Failures, Result } from '@tocsin/go/failure';
 import { loadConfig } from '@tocsin/notifier/config/config.loader';
@@ -12,7 +11,7 @@ import type { Sides } from '@tocsin/notifier/insights/backtest/side';
 import { HTTP_OPTIONS } from '../client/call-api';
 import { UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { readConfigOptions } from '../options/local-config';
+import { readConfigOptions, readRuleOptions } from '../options/local-config';
 
 /** The contents of the files on one side of a backtest. */
 export interface SideFiles {
@@ -67,9 +66,8 @@ async function loadSide(
   const evaluator = await loadEvaluatorFiles({
     configFile: locateFlag('prometheus.config.file'),
     ruleFiles: ruleFiles.map(locate),
+    ...readRuleOptions(flags),
     ruleTemplates: flags.texts('rule.templates').map(locate),
-    addsGroupLabel: flags.isOn('rule.alertgroup-label'),
-    ruleLanguage: flags.choice<ExpressionLanguage>('rule.language'),
     alertmanagers: [],
     http: HTTP_OPTIONS,
   });

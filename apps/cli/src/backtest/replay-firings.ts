@@ -1,3 +1,4 @@
+import { joinShown } from '@tocsin/common/format-count';
 // Replays the rules of a backtest, and turns their alerts into what a notifier would have received.
 import {
   ChangeReplay,
@@ -54,8 +55,7 @@ export function planReplay(
   const { alerting, recording } = compareRuleVersions(versions.before, versions.after);
   const changed = [...alerting, ...recording].filter(({ isChanged }) => isChanged).map(({ name }) => name);
   if (datasource === null && changed.length > 0) {
-    const more = changed.length > MAX_NAMES ? ` and ${changed.length - MAX_NAMES} more` : '';
-    const names = `${changed.slice(0, MAX_NAMES).join(', ')}${more}`;
+    const names = joinShown(changed.slice(0, MAX_NAMES), changed.length);
     const subject = changed.length === 1 ? `the rule ${names} has` : `the rules ${names} have`;
     throw new UsageError(`${subject} changed, and the backtest needs past metrics for that; add --datasource.url`);
   }

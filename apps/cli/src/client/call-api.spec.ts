@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } 
 import { callApi, ResponseError } from './call-api';
 
 describe('callApi', () => {
-  const options = { timeoutMs: 5_000, httpConfigFile: '' };
+  const options = { urlFlag: 'notifier.url', timeoutMs: 5_000, httpConfigFile: '' };
 
   it.each([
     ['a JSON string', 400, '"start time must be before end time"\n', 'start time must be before end time'],
@@ -137,7 +137,11 @@ describe('callApi with --http.config.file', () => {
     return authority.file(name);
   };
   const call = (httpConfigFile: string, to = url) =>
-    callApi(to, { method: 'POST', path: '/x?y=z', body: {} }, { timeoutMs: 5_000, httpConfigFile });
+    callApi(
+      to,
+      { method: 'POST', path: '/x?y=z', body: {} },
+      { urlFlag: 'notifier.url', timeoutMs: 5_000, httpConfigFile },
+    );
 
   it('uses its CA and credentials', async () => {
     await expect(call('')).rejects.toThrow(/^cannot reach https:\/\/127\.0\.0\.1:\d+: /);

@@ -42,8 +42,8 @@ export interface CallOptions {
   readonly timeoutMs: number;
   /** The path of a file with an `http_config`. Empty if there is none. */
   readonly httpConfigFile: string;
-  /** The flag that gave the URL, without dashes, for error messages. Default: `notifier.url`. */
-  readonly urlFlag?: string;
+  /** The flag that gave the URL, without dashes, for error messages. */
+  readonly urlFlag: string;
 }
 
 /** The HTTP settings without `--http.config.file`. Like amtool, the CLI then honors the proxy environment variables. */
@@ -80,16 +80,7 @@ export async function callEvaluator<Data>(flags: FlagValues, call: CliRequest): 
 
 /** Calls the server that `urlFlag` names; returns the text of its response. */
 export async function callServer(flags: FlagValues, call: CliRequest, urlFlag = 'notifier.url'): Promise<string> {
-  try {
-    return await callApi(flags.text(urlFlag), call, toCallOptions(flags, urlFlag));
-  } catch (error) {
-    throw withAdvice(error, urlFlag);
-  }
-}
-
-function withAdvice(error: unknown, urlFlag: string): unknown {
-  if (!(error instanceof UnreachableError)) return error;
-  return new UnreachableError(`${error.message}; check that Tocsin is running at this address, or set --${urlFlag}`);
+  return callApi(flags.text(urlFlag), call, toCallOptions(flags, urlFlag));
 }
 
 /** A request that got no HTTP response. */
@@ -107,7 +98,7 @@ export class ResponseError extends UsageError {
 
 /** Sends a request and returns the response body. Throws a `UsageError` with the server's message unless it is 2xx. */
 export async function callApi(baseUrl: string, call: CliRequest, options: CallOptions): Promise<string> {
-  const { url, headers } = toTarget(baseUrl, call, options);
+  const { url, headers } = toTarget(baseUrl, call.path, options.httpConfigFile);
   const client = await openClient(options.httpConfigFile);
   const hasBody = call.body !== undefined;
   const response = await client.request(call.method ?? 'GET', url.href, {
@@ -133,11 +124,11 @@ export async function downloadFromServer<Result>(
   read: (body: Readable) => Promise<Result>,
 ): Promise<Result> {
   const options = toCallOptions(flags, urlFlag);
-  const { url, headers } = toTarget(flags.text(urlFlag), call, options);
+  const { url, headers } = toTarget(flags.text(urlFlag), call.path, options.httpConfigFile);
   const client = await openClient(options.httpConfigFile);
   try {
     const response = await client.stream(call.method ?? 'GET', url.href, { headers, timeoutMs: options.timeoutMs });
-    if (response.kind !== 'stream') throw withAdvice(toUsageError(response, url, headers, options), urlFlag);
+    if (response.kind !== 'stream') throw toUsageError(response, url, headers, options);
     return await read(response.body).finally(() => response.body.destroy());
   } finally {
     await client.close();
@@ -149,16 +140,12 @@ function toCallOptions(flags: FlagValues, urlFlag: string): CallOptions {
 }
 
 /** Returns the URL of a request, and a header with the credentials from `baseUrl`. Throws a `UsageError` if it is invalid. */
-export function toTarget(
-  baseUrl: string,
-  call: Pick<CliRequest, 'path'>,
-  options: Pick<CallOptions, 'httpConfigFile'>,
-) {
+export function toTarget(baseUrl: string, pathAndQuery: string, httpConfigFile: string) {
   const { url, headers } = withoutCredentials(baseUrl);
-  if (options.httpConfigFile !== '' && headers['authorization'] !== undefined) {
+  if (httpConfigFile !== '' && headers['authorization'] !== undefined) {
     throw new UsageError('a user in the URL and --http.config.file cannot be used together');
   }
-  const [path = '', query = ''] = call.path.split('?', 2);
+  const [path = '', query = ''] = pathAndQuery.split('?', 2);
   url.pathname = url.pathname.replace(/(?<!\/)\/+$/, '') + path;
   url.search = query;
   return { url, headers };
@@ -170,7 +157,10 @@ function toUsageError(
   headers: Record<string, string>,
   options: CallOptions,
 ): UsageError {
-  if (response.kind === 'error') return new UnreachableError(`cannot reach ${url.origin}: ${response.message}`);
+  if (response.kind === 'error') {
+    const check = `check that Tocsin is running at this address, or set --${options.urlFlag}`;
+    return new UnreachableError(`cannot reach ${url.origin}: ${response.message}; ${check}`);
+  }
   if (response.status === 401) return new UsageError(describeUnauthorized(url, 'authorization' in headers, options));
   const waitMs = response.status === 429 ? retryAfter(response, machineClock.nowMs()) : null;
   const advice = waitMs === null ? '' : `; try again in ${Math.ceil(waitMs / 1000)} s`;
@@ -179,7 +169,7 @@ function toUsageError(
 }
 
 function describeUnauthorized({ origin }: URL, hasUserInUrl: boolean, options: CallOptions): string {
-  const { httpConfigFile, urlFlag = 'notifier.url' } = options;
+  const { httpConfigFile, urlFlag } = options;
   if (hasUserInUrl) return `${origin} rejected the credentials (401); check the user and password in --${urlFlag}`;
   if (httpConfigFile !== '')
     return `${origin} requires authentication (401); check the credentials in --http.config.file ${httpConfigFile}`;

@@ -1,35 +1,31 @@
-import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { formatTime } from '@tocsin/go/time/format-time';
+import { instantFromMs } from '@tocsin/go/time/instant';
+import { localZone } from '@tocsin/go/time/zone';
 
-/** Returns the time of day in the user's time zone (`TZ`), such as `03:00:30`. */
-function formatLocalClock(ms: number): string {
-  return new Date(ms).toTimeString().slice(0, 8);
-}
-
-/** Returns the date in the user's time zone, such as `2027-01-05`. */
-function formatLocalDate(ms: number): string {
-  const offsetMs = new Date(ms).getTimezoneOffset() * 60_000;
-  return formatRfc3339Millis(ms - offsetMs).slice(0, 10);
-}
+/** Unlike `LOCAL`, it takes its offsets from `Date`, and so loads no time zone data. */
+const PROCESS_ZONE = localZone(undefined);
 
 /** Returns the weekday, date, and time in the user's time zone, such as `Tue 2027-01-05 03:00:30`. */
 export function formatLocalDateTime(ms: number): string {
-  const weekday = new Date(ms).toDateString().slice(0, 3);
-  return `${weekday} ${formatLocalDate(ms)} ${formatLocalClock(ms)}`;
+  return formatInLayout(ms, 'Mon 2006-01-02 15:04:05');
 }
 
 /**
  * Returns a time for a sentence: `12:00:30` or `12:00`, with the date in front unless it is the same day as `nowMs`.
  */
 export function formatLocalTime(ms: number, nowMs: number): string {
-  const clock = formatLocalClock(ms).replace(/:00$/, '');
-  const date = formatLocalDate(ms);
-  return date === formatLocalDate(nowMs) ? clock : `${date} ${clock}`;
+  const clock = formatInLayout(ms, '15:04:05').replace(/:00$/, '');
+  const date = formatInLayout(ms, '2006-01-02');
+  return date === formatInLayout(nowMs, '2006-01-02') ? clock : `${date} ${clock}`;
 }
 
 /** Returns the offset of the user's time zone at that time, such as `UTC+01:00`, or `UTC` if it is zero. */
 export function formatLocalOffset(ms: number): string {
-  const eastMin = -new Date(ms).getTimezoneOffset();
-  if (eastMin === 0) return 'UTC';
-  const hoursAndMinutes = formatRfc3339Millis(Math.abs(eastMin) * 60_000).slice(11, 16);
-  return `UTC${eastMin > 0 ? '+' : '-'}${hoursAndMinutes}`;
+  const offset = formatInLayout(ms, '-07:00');
+  return offset === '+00:00' ? 'UTC' : `UTC${offset}`;
+}
+
+/** Formats a time with a Go layout, such as `15:04`, by default in the user's time zone. */
+export function formatInLayout(ms: number, layout: string, zone = PROCESS_ZONE): string {
+  return formatTime(instantFromMs(ms, zone), layout);
 }

@@ -1,9 +1,9 @@
 // Describes the period of a backtest or a report, and the parts of it that are missing from the timeline.
 import type { TimelineGap } from '@tocsin/api/report';
 import { RETENTION_ADVICE } from '@tocsin/api/timeline';
-import { toLocalMs } from '@tocsin/common/time/local-time';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Zone } from '@tocsin/go/time/zone';
+import { formatInLayout } from './local-time';
 
 /** How times are shown. */
 export interface TimeFormat {
@@ -14,9 +14,7 @@ export interface TimeFormat {
 
 /** Formats an RFC 3339 time such as `Tue 5 Jan 03:02`. */
 export function formatTime(time: string, { zone }: TimeFormat): string {
-  // The parts look like those of `Tue, 05 Jan 2027 03:02:00 GMT`.
-  const [weekday = '', day, month, , clock = ''] = new Date(toLocalMs(Date.parse(time), zone)).toUTCString().split(' ');
-  return `${weekday.slice(0, 3)} ${Number(day)} ${month} ${clock.slice(0, 5)}`;
+  return formatInLayout(Date.parse(time), 'Mon 2 Jan 15:04', zone);
 }
 
 /** Formats the length of a period between two RFC 3339 times, such as `7 days` or `1d2h30m`. */

@@ -3,7 +3,7 @@ import { describeIntegration } from '@tocsin/api/timeline';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { TextMap } from '@tocsin/go/maps';
 import { NO_DATA } from '@tocsin/labels/alert';
-import { type Labels, formatLabelSet, labelValue } from '@tocsin/labels/label-set';
+import { formatLabelSet, type Labels, labelValue, readAlertName } from '@tocsin/labels/label-set';
 import { formatLocalDateTime, formatLocalOffset } from '../command-line/local-time';
 import { formatTable, stripControlCharacters, toLines } from '../command-line/text-output';
 import { formatEventLine } from './timeline';
@@ -86,16 +86,12 @@ type VaryingLabels = ReadonlyMap<string, readonly string[]>;
 
 function findVaryingLabels(labelSets: readonly Labels[]): VaryingLabels {
   const varyingByAlertname = new Map<string, string[]>();
-  for (const [alertname, sets] of Map.groupBy(stripControlCharacters(labelSets), getAlertname)) {
+  for (const [alertname, sets] of Map.groupBy(stripControlCharacters(labelSets), readAlertName)) {
     const names = new Set(sets.flatMap((labels) => Object.keys(labels)));
     const varying = [...names].filter((name) => new Set(sets.map((labels) => labelValue(labels, name))).size > 1);
     varyingByAlertname.set(alertname, varying.sort());
   }
   return varyingByAlertname;
-}
-
-function getAlertname(labels: Labels): string {
-  return labelValue(labels, 'alertname') ?? '';
 }
 
 /** Returns the alerts by state, such as `still firing: DiskFull (db1); resolved: DiskFull (db2)`. */
@@ -113,7 +109,7 @@ function describeState({ status, annotations }: SimulatedAlert, reason: string):
 
 function listAlerts(alerts: readonly SimulatedAlert[], varyingByAlertname: VaryingLabels): string {
   const labelSets = alerts.map(({ labels }) => labels);
-  const items = Array.from(Map.groupBy(labelSets, getAlertname), ([alertname, sets]) => {
+  const items = Array.from(Map.groupBy(labelSets, readAlertName), ([alertname, sets]) => {
     if (alertname === '') return joinFirst(sets.map(formatLabelSet));
     const varying = varyingByAlertname.get(alertname) ?? [];
     if (varying.length === 0) return alertname;

@@ -3,7 +3,7 @@ import { machineClock } from '@tocsin/common/time/clock';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import type { TemplateData } from '@tocsin/notifier/receivers/templates/go-template-data';
 import type { TemplateLanguage, TemplateLibrary } from '@tocsin/notifier/receivers/templates/templates';
-import { type RunCommand, UsageError } from '../command-line/command';
+import { requireOk, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { loadLocalConfig, rejectAddedFiles } from '../options/local-config';
 
@@ -24,8 +24,7 @@ export const renderTemplate: RunCommand = async (flags, _args, console) => {
   const form = flags.choice<'text' | 'html'>('template.type');
   const data = await loadTemplateData(flags, globs.length > 0 && chosen.language === 'go');
   const rendered = chosen.templates[chosen.language].once(data)[form](flags.text('template.text'));
-  if (!rendered.ok) throw new UsageError(rendered.error);
-  console.out(rendered.text);
+  console.out(requireOk(rendered).text);
   return 0;
 };
 

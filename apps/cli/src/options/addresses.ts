@@ -2,7 +2,7 @@ import { hideUrlSecrets } from '@tocsin/config/secret';
 import { parseListenAddress, type TcpAddress } from '@tocsin/http/server/listen-address';
 import type { RedisCredentials } from '@tocsin/state/redis/redis-credentials.client';
 import { parseRedisUrl } from '@tocsin/state/redis/redis-url';
-import { UsageError } from '../command-line/command';
+import { requireOk, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 
 /** Returns `text` if it is an HTTP or HTTPS URL, and otherwise throws a `UsageError` that names the flag. */
@@ -26,9 +26,7 @@ export function readAllowedOrigins(flags: FlagValues): readonly string[] {
 }
 
 export function toListenAddress(text: string): TcpAddress {
-  const parsed = parseListenAddress(text);
-  if (!parsed.ok) throw new UsageError(parsed.error);
-  return parsed.address;
+  return requireOk(parseListenAddress(text)).address;
 }
 
 /**
@@ -37,15 +35,7 @@ export function toListenAddress(text: string): TcpAddress {
 export function readRedisOptions(flags: FlagValues) {
   const url = flags.text('redis.url');
   if (url === '') return null;
-  const tls = {
-    caFile: flags.text('redis.tls-ca-file'),
-    certFile: flags.text('redis.tls-cert-file'),
-    keyFile: flags.text('redis.tls-key-file'),
-    serverName: flags.text('redis.tls-server-name'),
-  };
-  if ((tls.certFile === '') !== (tls.keyFile === '')) {
-    throw new UsageError('--redis.tls-cert-file and --redis.tls-key-file must be used together');
-  }
+  const tls = readTlsFlags(flags, 'redis');
   const unused = flags.namesSet().find((name) => name.startsWith('redis.tls-'));
   if (unused !== undefined && !parseRedisUrl(url).tls) {
     throw new UsageError(`--${unused} requires TLS; use a rediss:// URL in --redis.url`);
@@ -77,4 +67,15 @@ function readRedisCredentials(flags: FlagValues, url: string): RedisCredentials 
 /** Returns the values of a repeatable flag. Throws a `UsageError` unless each is an HTTP URL. */
 export function readUrls(flags: FlagValues, name: string): string[] {
   return flags.texts(name).map((text) => checkHttpUrl(name, text));
+}
+
+/** Reads the TLS flags that the connections to Redis and to the datasource have in common. */
+export function readTlsFlags(flags: FlagValues, server: 'redis' | 'datasource') {
+  const read = (name: string): string => flags.text(`${server}.tls-${name}`);
+  const certFile = read('cert-file');
+  const keyFile = read('key-file');
+  if ((certFile === '') !== (keyFile === '')) {
+    throw new UsageError(`--${server}.tls-cert-file and --${server}.tls-key-file must be used together`);
+  }
+  return { caFile: read('ca-file'), certFile, keyFile, serverName: read('server-name') };
 }

@@ -1,3 +1,4 @@
+import type { ExpressionLanguage } from '@tocsin/evaluator/rules/check-rule-file';
 import type { ConfigOptions } from '@tocsin/notifier/config/config.loader';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
 import { UsageError } from '../command-line/command';
@@ -55,4 +56,13 @@ export async function loadLocalConfig(file: string, flags: FlagValues): Promise<
 export function rejectAddedFiles(flags: FlagValues): void {
   const added = [EXTENSIONS_FILE, ONCALL_FILE].find(({ name }) => flags.isSet(name));
   if (added !== undefined) throw new UsageError(`--${added.name} needs a configuration: add --config.file`);
+}
+
+/** Reads the flags that say how rule files are interpreted. */
+export function readRuleOptions(flags: FlagValues) {
+  return {
+    ruleTemplates: flags.texts('rule.templates'),
+    addsGroupLabel: flags.isOn('rule.alertgroup-label'),
+    ruleLanguage: flags.choice<ExpressionLanguage>('rule.language'),
+  };
 }

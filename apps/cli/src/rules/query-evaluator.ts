@@ -1,5 +1,5 @@
 import type { Rule, RuleEvaluation, RuleEvaluations, RuleGroup, Rules, TriedRule } from '@tocsin/api/rules';
-import { formatCount } from '@tocsin/common/format-count';
+import { formatCount, joinShown } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatSeries } from '@tocsin/evaluator/datasource/datasource';
 import type { TextMap, ValueMap } from '@tocsin/go/maps';
@@ -84,8 +84,7 @@ function formatWarnings(rules: readonly ListedRule[]): string {
     Map.groupBy(warned, ({ warning }) => warning),
     ([warning, affected]) => {
       const names = affected.slice(0, MAX_NAMED_RULES).map(({ name }) => name);
-      const more = affected.length > names.length ? ` and ${affected.length - names.length} more` : '';
-      return `Warning from the datasource for ${names.join(', ')}${more}: ${warning}\n`;
+      return `Warning from the datasource for ${joinShown(names, affected.length)}: ${warning}\n`;
     },
   );
   return lines.length === 0 ? '' : `\n${lines.join('')}`;

@@ -10,7 +10,7 @@ import type { RuleGroup } from '@tocsin/evaluator/rules/rule-group';
 import { loadRuleTemplates } from '@tocsin/evaluator/rules/rule-texts.loader';
 import { matchString } from '@tocsin/go/text/regex';
 import { HTTP_OPTIONS } from '../client/call-api';
-import { type Console, type RunCommand, UsageError } from '../command-line/command';
+import { type Console, requireOk, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { type JunitSuite, formatJunitReport } from './junit-report';
 import { type NotificationTester, openNotificationTester } from './test-rule-notifications';
@@ -21,8 +21,7 @@ import { type NotificationTester, openNotificationTester } from './test-rule-not
  */
 export const testRules: RunCommand = async (flags, files, console) => {
   for (const pattern of flags.texts('run')) {
-    const compiled = matchString(pattern, '');
-    if (!compiled.ok) throw new UsageError(`--run: ${compiled.error}`);
+    requireOk(matchString(pattern, ''), 'run');
   }
   const suites: JunitSuite[] = [];
   let hasFailed = false;

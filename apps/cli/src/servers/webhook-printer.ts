@@ -6,6 +6,7 @@ import { getErrorCode } from '@tocsin/common/errors/error-code';
 import { parseJson } from '@tocsin/common/json';
 import { describeError } from '@tocsin/common/log/log';
 import { filterEntries } from '@tocsin/common/records';
+import { joinNonEmpty } from '@tocsin/common/text';
 import type { TextMap } from '@tocsin/go/maps';
 import { formatHostPort, type TcpAddress } from '@tocsin/http/server/listen-address';
 import { resolveHost } from '@tocsin/http/server/listener.client';
@@ -152,10 +153,8 @@ function alertLine(
   const about = annotations['summary'] ?? annotations['message'] ?? annotations['description'];
   const taken = by === undefined ? '' : `(acknowledged by ${by})`;
   const note = annotations[NO_DATA] ?? resolution;
-  const parts = [status.padEnd(8), alertname, pairs(otherLabels), taken, note ? `(${note})` : ''].filter(
-    (part) => part !== '',
-  );
-  return `  ${parts.join(' ')}${about === undefined ? '' : `: ${about}`}`;
+  const parts = [status.padEnd(8), alertname, pairs(otherLabels), taken, note ? `(${note})` : ''];
+  return `  ${joinNonEmpty(parts, ' ')}${about === undefined ? '' : `: ${about}`}`;
 }
 
 function pairs(of: TextMap): string {

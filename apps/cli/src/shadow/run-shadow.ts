@@ -3,7 +3,7 @@ import { machineClock } from '@tocsin/common/time/clock';
 import { AlertmanagerClient, type Replica } from '@tocsin/notifier/insights/shadow/alertmanager.client';
 import { connectShadow } from '@tocsin/notifier/insights/shadow/connect-shadow.service';
 import { openClient, toTarget } from '../client/call-api';
-import { type Console, UsageError } from '../command-line/command';
+import { type Console, requireOk, UsageError } from '../command-line/command';
 import type { Flag } from '../command-line/flag';
 import { type FlagValues, parseFlags } from '../command-line/parse-flags';
 import { readNotifierOptions } from '../options/notifier-options';
@@ -46,7 +46,7 @@ function readReplicas(flags: FlagValues): Replica[] {
   // A URL that is given twice must not count twice.
   const replicasByUrl = new Map<string, Replica>();
   for (const text of texts) {
-    const target = toTarget(text, { path: '' }, { httpConfigFile });
+    const target = toTarget(text, '', httpConfigFile);
     const url = target.url.origin + target.url.pathname.replace(/\/$/, '');
     replicasByUrl.set(url, { url, headers: target.headers });
   }
@@ -61,6 +61,5 @@ function toNotifierFlags(flags: FlagValues, { all, passed }: NotifierFlags): Fla
   const given = passed.filter(({ name }) => flags.text(name) !== '').map(({ name }) => `--${name}=${flags.text(name)}`);
   const directory = join(flags.text('storage.path'), 'shadow');
   const parsed = parseFlags(all, [...given, `--storage.path=${directory}`, '--timeline.retention=14d'], {});
-  if (!parsed.ok) throw new UsageError(parsed.error);
-  return parsed.flags;
+  return requireOk(parsed).flags;
 }

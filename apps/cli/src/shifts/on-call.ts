@@ -1,8 +1,10 @@
 import type { Schedule, Schedules, Shift } from '@tocsin/api/receivers';
 import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { parseWrittenTime } from '@tocsin/common/time/written-time';
+import { getZone } from '@tocsin/notifier/suppression/time-intervals/time-interval';
 import { callNotifier } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
+import { formatInLayout } from '../command-line/local-time';
 import type { FlagValues } from '../command-line/parse-flags';
 import { formatOutput, formatTable } from '../command-line/text-output';
 import { readTimeParameter } from '../command-line/time-flags';
@@ -83,9 +85,5 @@ function describeEnd(until: string | null, location: string): string {
 
 /** Formats a time in the schedule's time zone, such as `Mon 2026-12-28 09:00`. */
 function localTime(time: string, location: string): string {
-  const date = new Date(time);
-  const weekday = date.toLocaleDateString('en-US', { timeZone: location, weekday: 'short' });
-  // Sweden writes dates like ISO 8601.
-  const minute = date.toLocaleString('sv-SE', { timeZone: location, dateStyle: 'short', timeStyle: 'short' });
-  return `${weekday} ${minute}`;
+  return formatInLayout(Date.parse(time), 'Mon 2006-01-02 15:04', getZone(location));
 }

@@ -1,10 +1,9 @@
 import { type PostableSilence, REPEAT, REPEAT_LOCATION } from '@tocsin/api/silences';
 import { findCronWarning } from '@tocsin/common/time/cron-schedule';
 import { parseRecurrence } from '@tocsin/common/time/recurrence';
-import { formatTime } from '@tocsin/go/time/format-time';
-import { instantFromMs } from '@tocsin/go/time/instant';
 import { localZone } from '@tocsin/go/time/zone';
 import { UsageError } from '../command-line/command';
+import { formatInLayout } from '../command-line/local-time';
 import { toLines } from '../command-line/text-output';
 import { formatPeriod } from './silences';
 
@@ -55,7 +54,7 @@ export function planSeries(
 
 /** `starts` are epoch ms in ascending order. Times are shown in the time zone `location`. */
 function describeOccurrences(starts: readonly number[], lengthMs: number, location: string, nowMs: number): string {
-  const format = (ms: number): string => formatTime(instantFromMs(ms, localZone(location)), 'Mon 2006-01-02 15:04');
+  const format = (ms: number): string => formatInLayout(ms, 'Mon 2006-01-02 15:04', localZone(location));
   const activeStartMs = starts.find((ms) => ms <= nowMs);
   const upcoming = starts.filter((ms) => ms > nowMs).slice(0, PRINTED_OCCURRENCES);
   const lines: string[] = [];

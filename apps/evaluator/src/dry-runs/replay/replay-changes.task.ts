@@ -136,7 +136,6 @@ export class ChangeReplay {
       externalLabels: config.externalLabels,
       maxPoints: MAX_POINTS,
       http,
-      signal: new AbortController().signal,
       onProgress: (done, total) => onProgress(done / Math.max(1, total)),
     });
     return replay.run().finally(() => replay.close());

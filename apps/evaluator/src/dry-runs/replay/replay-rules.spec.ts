@@ -64,7 +64,6 @@ async function replay(group: RuleGroup, more: Partial<ReplayOptions> = {}) {
     externalLabels: {},
     maxPoints: 4,
     http: HTTP,
-    signal: new AbortController().signal,
     onProgress: (done, total) => progress.push(`${done}/${total}`),
     ...more,
   });

@@ -20,6 +20,7 @@ import type { SeriesSample } from '../../recording/series-writer';
 import type { Rule, RuleGroup } from '../../rules/rule-group';
 import { toLabelsKey, NO_ALERTS, type RuleAlerts } from '../../state/alert-state';
 import { NO_SERIES } from '../../state/rule-series';
+import { NEVER_ABORTED } from '../never-aborted';
 import { RangeDatasource } from './range-datasource.client';
 
 /** The options of `tocsin replay`. */
@@ -36,7 +37,6 @@ export interface ReplayOptions {
   /** The maximum number of steps in one range query. */
   readonly maxPoints: number;
   readonly http: HttpClientOptions;
-  readonly signal: AbortSignal;
   /** Reports progress: the number of rule evaluations done so far, and the total. */
   readonly onProgress: (done: number, total: number) => void;
 }
@@ -71,7 +71,7 @@ export class RuleReplay {
   private readonly servers: DatasourceServers;
   private readonly instant: PrometheusClient;
   private readonly targets: readonly RemoteWriteTarget[];
-  private readonly episodes = new FiringPeriods();
+  private readonly episodes = new Map<string, FiringPeriod>();
   private readonly failures = new Map<string, ReplayFailure>();
   private samples = 0;
   private done = 0;
@@ -91,16 +91,16 @@ export class RuleReplay {
   }
 
   async run(): Promise<ReplayReport> {
-    const { groups, signal, onProgress } = this.options;
+    const { groups, onProgress } = this.options;
     const times = groups.map((group) => this.listEvaluationTimes(group));
     const total = groups.reduce((sum, { rules }, at) => sum + rules.length * (times[at]?.length ?? 0), 0);
     onProgress(0, total);
     for (const [at, group] of groups.entries()) {
-      if (signal.aborted) break;
       await this.replayGroup(group, times[at] ?? [], total);
     }
+    const episodes = [...this.episodes.values()].sort(ascending('firedAtMs'));
     const failures = [...this.failures.values()];
-    return { evaluations: this.done, episodes: this.episodes.all(), samples: this.samples, failures };
+    return { evaluations: this.done, episodes, samples: this.samples, failures };
   }
 
   async close(): Promise<void> {
@@ -115,7 +115,7 @@ export class RuleReplay {
 
   /** Evaluates rule by rule for a period, so that later rules can read the recorded series. */
   private async replayGroup(group: RuleGroup, times: readonly number[], total: number): Promise<void> {
-    const { datasource, http, signal, maxPoints, externalLabels } = this.options;
+    const { datasource, http, maxPoints, externalLabels } = this.options;
     const source = new RangeDatasource(this.servers, group.intervalMs, http.clock);
     const rules = createTrialEvaluator(source, { labels: externalLabels, url: datasource.urls[0] ?? '' }, http.clock);
     const order = orderRules(group.rules);
@@ -126,13 +126,12 @@ export class RuleReplay {
       for (const [place, rule] of group.rules.entries()) {
         const written: SeriesSample[] = [];
         for (const evaluationTimeMs of period) {
-          const evaluation = { group, evaluationTimeMs, unevaluatedMs: 0, signal, storesSeries: true };
+          const evaluation = { group, evaluationTimeMs, unevaluatedMs: 0, signal: NEVER_ABORTED, storesSeries: true };
           const before = alerts.get(rule.id) ?? NO_ALERTS;
           const result = await rules.evaluate(evaluation, rule, before, series.get(rule.id) ?? NO_SERIES);
-          if (signal.aborted) return;
           alerts.set(rule.id, result.alerts);
           series.set(rule.id, result.series);
-          if (result.alerts !== before) this.episodes.add(group, rule, result.alerts);
+          if (result.alerts !== before) this.recordEpisodes(group, rule, result.alerts);
           for (const sample of result.samplesToWrite) written.push(sample);
           if (result.error !== null) this.failed(group, rule, result.error, 1);
         }
@@ -146,7 +145,7 @@ export class RuleReplay {
 
   /** Writes samples one request at a time, because the samples of a series must arrive in order. */
   private async write(group: RuleGroup, rule: Rule, samples: readonly SeriesSample[]): Promise<void> {
-    const { signal, http } = this.options;
+    const { http } = this.options;
     this.samples += samples.length;
     for (const target of this.targets) {
       const encoded = samples.flatMap(({ labels, value, atMs }) => {
@@ -155,9 +154,12 @@ export class RuleReplay {
       });
       let firstReason = '';
       for (const part of chunk(encoded, target.maxSamplesPerSend)) {
-        if (signal.aborted) break;
         const untilMs = http.clock.nowMs() + RETRY_LIMIT_MS;
-        const limits = { maySend: () => http.clock.nowMs() < untilMs, stopping: signal, cancelling: signal };
+        const limits = {
+          maySend: () => http.clock.nowMs() < untilMs,
+          stopping: NEVER_ABORTED,
+          cancelling: NEVER_ABORTED,
+        };
         const rejected = await target.write(part, limits);
         for (const one of rejected ?? [{ samples: part, reason: target.problem ?? 'remote write took too long' }]) {
           this.samples -= one.samples.length;
@@ -169,14 +171,14 @@ export class RuleReplay {
 
   /** Waits until a written sample can be queried, because later rules read it. VictoriaMetrics needs a second. */
   private async untilVisible(sample: SeriesSample | undefined): Promise<void> {
-    const { signal, http } = this.options;
+    const { http } = this.options;
     if (sample === undefined || this.targets.length === 0) return;
     const expr = `last_over_time(${formatSeries(sample.labels)}[1m])`;
     const untilMs = http.clock.nowMs() + VISIBLE_LIMIT_MS;
-    while (!signal.aborted && http.clock.nowMs() < untilMs) {
-      const seen = await this.instant.query(expr, sample.atMs, signal);
+    while (http.clock.nowMs() < untilMs) {
+      const seen = await this.instant.query(expr, sample.atMs, NEVER_ABORTED);
       if (seen.kind === 'vector' && seen.samples.length > 0) return;
-      await sleep(http.clock, VISIBLE_CHECK_MS, signal);
+      await sleep(http.clock, VISIBLE_CHECK_MS, NEVER_ABORTED);
     }
   }
 
@@ -185,12 +187,21 @@ export class RuleReplay {
     const before = this.failures.get(key)?.count ?? 0;
     this.failures.set(key, { file, group, rule, reason, count: before + count });
   }
+
+  /** Adds or updates the periods of the alerts that fire or have resolved. */
+  private recordEpisodes({ file, name }: RuleGroup, rule: Rule, alerts: RuleAlerts): void {
+    for (const { labels, annotations, state } of alerts.values()) {
+      if (state.phase === 'pending') continue;
+      const { activeAtMs, firedAtMs } = state;
+      const resolvedAtMs = state.phase === 'resolved' ? state.resolvedAtMs : null;
+      const key = `${file};${name};${rule.id};${firedAtMs};${toLabelsKey(labels)}`;
+      this.episodes.set(key, { labels, annotations, activeAtMs, firedAtMs, resolvedAtMs });
+    }
+  }
 }
 
 /** One period in which an alert fired. Times are evaluation times, epoch ms. */
 export interface FiringPeriod {
-  readonly file: string;
-  readonly group: string;
   readonly labels: Labels;
   /** The annotations from the last time that the alert was seen. */
   readonly annotations: Labels;
@@ -198,25 +209,4 @@ export interface FiringPeriod {
   readonly firedAtMs: number;
   /** Null if the alert is still firing. */
   readonly resolvedAtMs: number | null;
-}
-
-/** Collects the periods in which alerts fired. */
-class FiringPeriods {
-  private readonly known = new Map<string, FiringPeriod>();
-
-  /** Call it after every change of a rule's alerts. */
-  add({ file, name }: Pick<RuleGroup, 'file' | 'name'>, rule: Pick<Rule, 'id'>, alerts: RuleAlerts): void {
-    for (const { labels, annotations, state } of alerts.values()) {
-      if (state.phase === 'pending') continue;
-      const { activeAtMs, firedAtMs } = state;
-      const resolvedAtMs = state.phase === 'resolved' ? state.resolvedAtMs : null;
-      const key = `${file};${name};${rule.id};${firedAtMs};${toLabelsKey(labels)}`;
-      this.known.set(key, { file, group: name, labels, annotations, activeAtMs, firedAtMs, resolvedAtMs });
-    }
-  }
-
-  /** Sorted by start. */
-  all(): readonly FiringPeriod[] {
-    return [...this.known.values()].sort(ascending('firedAtMs'));
-  }
 }

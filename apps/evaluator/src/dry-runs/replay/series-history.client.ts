@@ -4,6 +4,7 @@ import { stepThroughTime } from '@tocsin/common/time/progress';
 import { type Result, toFailure } from '@tocsin/go/failure';
 import { NO_EXTRAS, type QueryExtras } from '../../datasource/datasource';
 import type { DatasourceServers } from '../../datasource/datasource-servers.client';
+import { NEVER_ABORTED } from '../never-aborted';
 import { RangeDatasource } from './range-datasource.client';
 
 /** When the series of a selector first have a sample in a period, in epoch ms. `atMs` is Infinity if they never do. */
@@ -25,7 +26,6 @@ const PRECISION_MS = 1_000;
 /** Finds out since when a datasource has samples, within one period. */
 export class SeriesHistory {
   private readonly knownByQuery = new Map<string, Promise<FirstSample>>();
-  private readonly signal = new AbortController().signal;
 
   constructor(
     private readonly servers: DatasourceServers,
@@ -60,7 +60,7 @@ export class SeriesHistory {
     source.advanceTo(span.toMs);
     const query = `count(last_over_time(${selector}[${windowMs / 1_000}s]))`;
     for (const endMs of stepThroughTime(span.fromMs + windowMs, span.toMs + windowMs, windowMs)) {
-      const result = await source.query(query, endMs, this.signal, extras);
+      const result = await source.query(query, endMs, NEVER_ABORTED, extras);
       if (result.kind === 'failed') return toFailure(result.reason);
       if (result.samples.length > 0) return { ok: true, atMs: endMs };
     }

@@ -8,6 +8,7 @@ import { printExpression } from '@tocsin/promql/print-expression';
 import type { Datasource } from '../../datasource/datasource';
 import type { AlertingRule } from '../../rules/rule-group';
 import { toLabelsKey, type RuleAlerts } from '../../state/alert-state';
+import { NEVER_ABORTED } from '../never-aborted';
 import type { ConditionHistory, MissingAlertReason } from './compare-results';
 import type { AlertTexts } from './rule-test.schema';
 
@@ -23,8 +24,6 @@ interface ExplanationContext {
 /** How many evaluations and series are shown. */
 const MAX_TIMES = 10;
 const MAX_SERIES = 5;
-
-const NEVER = new AbortController().signal;
 
 /** Collects why an expected alert isn't firing: whether it is pending, and the recent values that its rule compares. */
 export async function explainMissingAlert(
@@ -64,7 +63,7 @@ async function queryHistory(
 ): Promise<ConditionHistory['series']> {
   const series = new Map<string, { labels: Labels; values: (number | null)[] }>();
   for (const [at, timeMs] of times.entries()) {
-    const result = await datasource.query(printExpression(expression), timeMs, NEVER);
+    const result = await datasource.query(printExpression(expression), timeMs, NEVER_ABORTED);
     for (const { labels, value } of result.kind === 'vector' ? result.samples : []) {
       const one = getOrAdd(series, toLabelsKey(labels), () => ({ labels, values: times.map(() => null) }));
       one.values[at] = toSampleNumber(value);

@@ -3,7 +3,6 @@ import {
   bool,
   custom,
   type Decoded,
-  decodeDocument,
   type Decoder,
   duration,
   float,
@@ -15,7 +14,7 @@ import {
   string,
   withDefault,
 } from '@tocsin/config/decode';
-import { parseYaml } from '@tocsin/config/parse-yaml';
+import { decodeYaml } from '@tocsin/config/decode-yaml';
 import type { InvalidYaml } from '@tocsin/config/yaml-document';
 import type { Result } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
@@ -92,9 +91,7 @@ type ParsedRuleTests = Result<{ file: RuleTestFile }, InvalidYaml>;
 
 /** Parses a file of `promtool test rules`, with Tocsin's additions. Source: Prometheus `cmd/promtool/unittest.go`. */
 export function parseRuleTests(content: string): ParsedRuleTests {
-  const parsed = parseYaml(content);
-  if (!parsed.ok) return parsed;
-  const decoded = decodeDocument(parsed.document, ruleTestFile);
+  const decoded = decodeYaml(content, ruleTestFile);
   return decoded.ok ? { ok: true, file: toRuleTestFile(decoded.value) } : decoded;
 }
 

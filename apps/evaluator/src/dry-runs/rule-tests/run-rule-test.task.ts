@@ -32,6 +32,7 @@ import type { AlertSender } from '../../sending/alerts-to-send';
 import { NO_ALERTS } from '../../state/alert-state';
 import { DiskRuleStateStore } from '../../state/disk-rule-state.store';
 import { type GroupState, GroupStatesService } from '../../state/group-states.service';
+import { NEVER_ABORTED } from '../never-aborted';
 import { compareAlerts, compareSamples, type RuleTestFailure } from './compare-results';
 import { explainMissingAlert } from './explain-missing-alert.service';
 import { RuleTestSeries } from './rule-test-series.store';
@@ -48,8 +49,6 @@ import {
  * report problems with evaluators or datasources, which tests don't have.
  */
 const SYSTEM_GROUP = createSystemGroup(['TocsinRuleNoData']);
-
-const NEVER = new AbortController().signal;
 
 type Settings = Pick<RuleTestFile, 'intervalMs' | 'isFuzzy'> & { readonly delayedNameRemoval?: boolean };
 
@@ -132,7 +131,7 @@ class RuleTestRunner {
     for (const atMs of stepThroughTime(startMs, endMs + 1, intervalMs)) {
       this.clock.set(atMs);
       this.series.loadUntil(atMs);
-      for (const group of this.groups) await evaluator.evaluate(group, atMs, NEVER);
+      for (const group of this.groups) await evaluator.evaluate(group, atMs, NEVER_ABORTED);
       const states = await Promise.all(this.groups.map(({ id }) => this.states.load(id)));
       const errors = this.ruleErrors(states, atMs);
       this.failures.push(...errors);
@@ -209,7 +208,7 @@ class RuleTestRunner {
   }
 
   private async checkExpression({ expression, evalTimeMs, expected }: ExpressionTest): Promise<void> {
-    const result = await this.datasource.query(expression, this.test.startMs + evalTimeMs, NEVER);
+    const result = await this.datasource.query(expression, this.test.startMs + evalTimeMs, NEVER_ABORTED);
     const place = { expression, evalTimeMs };
     const difference =
       result.kind === 'failed' ? result.reason : compareSamples(expected, result.samples, this.file.isFuzzy);
