@@ -1,9 +1,9 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { DEFAULT_OPTIONS } from '@tocsin/notifier/app/testing/default-options';
 import { buildScenario, scenarioFields } from '@tocsin/notifier/insights/explain/simulation/scenario.schema';
-import { SimulateService } from '@tocsin/notifier/insights/explain/simulation/simulate.service';
+import { prepareConfig } from '@tocsin/notifier/insights/explain/simulation/simulated-config.loader';
+import { SimulatedNotifier } from '@tocsin/notifier/insights/explain/simulation/simulated-notifier.task';
 import type { Scenario } from '@tocsin/notifier/insights/explain/simulation/simulation';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -108,10 +108,9 @@ function scenarioFrom({ alerts, silences }: Made<typeof scenarios>): Scenario {
 }
 
 async function simulated(config: string, scenario: Scenario): Promise<SentNotification[]> {
-  const service = new SimulateService('fallback', DEFAULT_OPTIONS.build);
-  const read = await service.prepareConfig(config);
+  const read = await prepareConfig(config, 'fallback');
   if (!read.ok) throw new Error(read.error);
-  const { notifications } = await service.simulate(read.config, scenario);
+  const { notifications } = await new SimulatedNotifier(read.config, scenario).run();
   return inOrder(
     notifications.map(({ atMs, integration, groupKey, reason, alerts }) => [
       atMs - startMs,

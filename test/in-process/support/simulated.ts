@@ -1,22 +1,21 @@
 import { formatInputErrors, toInputErrors } from '@tocsin/common/errors/input-errors';
-import { DEFAULT_OPTIONS } from '@tocsin/notifier/app/testing/default-options';
 import { buildScenario, scenarioFields } from '@tocsin/notifier/insights/explain/simulation/scenario.schema';
-import { SimulateService } from '@tocsin/notifier/insights/explain/simulation/simulate.service';
+import { prepareConfig } from '@tocsin/notifier/insights/explain/simulation/simulated-config.loader';
+import { SimulatedNotifier } from '@tocsin/notifier/insights/explain/simulation/simulated-notifier.task';
 import type { SimulatedNotification, Simulation } from '@tocsin/notifier/insights/explain/simulation/simulation';
 import { z } from 'zod';
 import { NOON_MS } from './notifier-run';
 
 /** Simulates a scenario in the format of `POST /api/tocsin/v1/simulate`. */
 export async function simulated(config: string, written: unknown, startMs = NOON_MS): Promise<Simulation> {
-  const service = new SimulateService('fallback', DEFAULT_OPTIONS.build);
-  const read = await service.prepareConfig(config);
+  const read = await prepareConfig(config, 'fallback');
   if (!read.ok) throw new Error(read.error);
   const parsed = z.strictObject(scenarioFields).safeParse(written);
   const built = parsed.success
     ? buildScenario(parsed.data, startMs)
     : { ok: false as const, errors: toInputErrors(parsed.error) };
   if (!built.ok) throw new Error(formatInputErrors(built.errors));
-  return service.simulate(read.config, built.scenario);
+  return new SimulatedNotifier(read.config, built.scenario).run();
 }
 
 /**

@@ -3,7 +3,7 @@ import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { BacktestResult } from '@tocsin/notifier/insights/backtest/backtest.task';
 import type { AlertRow } from '@tocsin/notifier/insights/backtest/comparison';
 import { type Firing, getAlertName, type Period } from '@tocsin/notifier/insights/backtest/firing';
-import type { Recording } from '@tocsin/notifier/insights/backtest/recording';
+import { formatGaps, formatPeriod, type Recording } from '@tocsin/notifier/insights/backtest/recording';
 import { listUnexaminedAlerts } from '@tocsin/notifier/insights/backtest/unexamined-alerts';
 import type { ReplayedFirings } from './replay-firings';
 
@@ -34,7 +34,6 @@ export function toBacktestView(findings: BacktestFindings) {
   const untestedNames = new Set(replayed.untested.map(({ name }) => name));
   const tested = result.alerts.filter(({ alertname }) => !untestedNames.has(alertname));
   const quiet = changedRules.filter((name) => !tested.some(({ alertname }) => alertname === name));
-  const gaps = recording?.gaps.filter(({ fromMs, toMs }) => fromMs <= period.toMs && toMs >= period.fromMs) ?? [];
   const reloadsMs = recording?.changedAtMs.filter((atMs) => atMs >= period.fromMs) ?? [];
   return {
     ...formatPeriod(period),
@@ -50,7 +49,7 @@ export function toBacktestView(findings: BacktestFindings) {
       reproduced: result.recordedPages.length - result.unreproducedPages.length,
       reloads: reloadsMs.map((atMs) => formatRfc3339Millis(atMs)),
     },
-    gaps: gaps.map((gap) => ({ ...formatPeriod(gap), reason: gap.reason })),
+    gaps: formatGaps(recording?.gaps ?? [], period),
     receivers: result.receivers,
     alerts: [...tested, ...quiet.map(toQuietRow)],
     notTested: replayed.untested.map(({ name, reason, hasFailed }) => ({ alertname: name, reason, failed: hasFailed })),
@@ -77,10 +76,6 @@ function listMissingLabels(recorded: readonly Firing[], replayed: readonly Firin
     return common.filter((name) => !own.some(({ labels }) => name in labels));
   });
   return unique(missing).sort();
-}
-
-function formatPeriod({ fromMs, toMs }: Period): { from: string; to: string } {
-  return { from: formatRfc3339Millis(fromMs), to: formatRfc3339Millis(toMs) };
 }
 
 /** Returns the row of a changed rule that has data, and fires in neither version. */

@@ -11,7 +11,6 @@ import { INCONCLUSIVE_EXIT_CODE, type RunCommand, UsageError } from '../command-
 import { createProgressBar, createProgressLog } from '../command-line/progress-bar';
 import { formatOutput } from '../command-line/text-output';
 import { readPeriod, readZone } from '../command-line/time-flags';
-import { BUILD } from '../command-line/version';
 import { readDatasourceOptions } from '../options/datasource-options';
 import { formatBacktest, formatBacktestMarkdown } from './backtest-text';
 import { type BacktestFindings, toBacktestView } from './backtest-view';
@@ -35,10 +34,10 @@ interface BacktestRequest {
 /** Runs `tocsin backtest`, which shows who would have been paged with and without a change. */
 export const backtest: RunCommand = async (flags, ruleFiles, console) => {
   const nowMs = machineClock.nowMs();
-  const { fromMs, toMs } = readPeriod(flags, nowMs, readZone(flags));
+  const zone = readZone(flags);
+  const { fromMs, toMs } = readPeriod(flags, nowMs, zone);
   if (fromMs >= nowMs) throw new UsageError('--from must be in the past');
   const requested = { fromMs, toMs: Math.min(toMs, nowMs) };
-  const zone = readZone(flags);
   const files = await loadSides(flags, ruleFiles);
   const hasTimeline = flags.text('notifier.url') !== '';
   const versions = mapSides(files, ({ rules }) => rules);
@@ -88,7 +87,7 @@ async function runBacktest(request: BacktestRequest, onProgress: (share: number)
   const toSide = (side: keyof Sides<unknown>) => ({ config: files[side].config, firings: firings[side] });
   const sides = { before: toSide('before'), after: toSide('after') };
   const onSimulated = (share: number): void => onProgress(replayShare + share * (1 - replayShare));
-  const result = await new BacktestRun({ period, zone, recording, sides, onProgress: onSimulated }, BUILD).run();
+  const result = await new BacktestRun({ period, zone, recording, sides, onProgress: onSimulated }).run();
 
   const shortenedBy = findShortening(requested, recorded, period);
   const isCutByRetention = shortenedBy !== null && (shortenedBy === 'metrics' ? areMetricsCut : isTimelineCut);

@@ -1,17 +1,14 @@
 // Simulates the four weeks before the demo's day, so that the report has something to show.
-import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { ascending } from '@tocsin/common/order';
 import { MINUTE_MS } from '@tocsin/common/time/units';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
-import { NotifierMetrics } from '@tocsin/notifier/dispatch/notifier.metrics';
 import type { Firing } from '@tocsin/notifier/insights/backtest/firing';
 import { listFiringMessages } from '@tocsin/notifier/insights/backtest/firing-messages';
 import { SimulatedNotifier } from '@tocsin/notifier/insights/explain/simulation/simulated-notifier.task';
 import type { SimulatedResponse } from '@tocsin/notifier/insights/explain/simulation/simulation';
 import type { TimelineEvent } from '@tocsin/notifier/storage/timeline/timeline-event';
-import { BUILD } from '../command-line/version';
 import type { PastAlert } from './day';
 
 /**
@@ -44,8 +41,7 @@ export async function simulatePastWeeks(
     silences: [],
     acknowledgements,
   };
-  const metrics = new NotifierMetrics(new MetricsRegistry(false), BUILD);
-  const { events } = await new SimulatedNotifier(config, scenario, metrics).run();
+  const { events } = await new SimulatedNotifier(config, scenario).run();
   return events.map(({ state: _, ...event }) => event);
 }
 

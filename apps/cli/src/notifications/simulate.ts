@@ -6,9 +6,8 @@ import { parseScenario } from '@tocsin/notifier/insights/explain/simulation/scen
 import type { Scenario } from '@tocsin/notifier/insights/explain/simulation/simulation';
 import { loadYamlFile } from '@tocsin/notifier/insights/explain/yaml-file.loader';
 import { callNotifier } from '../client/call-api';
-import { type RunCommand, UsageError } from '../command-line/command';
+import { requireOk, type RunCommand, UsageError } from '../command-line/command';
 import { formatOutput } from '../command-line/text-output';
-import { BUILD } from '../command-line/version';
 import { loadLocalConfig, rejectAddedFiles } from '../options/local-config';
 import { formatSimulation, formatVerboseSimulation } from './simulation-text';
 
@@ -21,8 +20,7 @@ export const simulate: RunCommand = async (flags, args, console) => {
   if (unexpected !== undefined) throw new UsageError(`unexpected ${unexpected}: expected one file`);
   const nowMs = machineClock.nowMs();
   const loaded = await loadYamlFile(file, (body) => ({ ...parseScenario(body, nowMs), body }));
-  if (!loaded.ok) throw new UsageError(loaded.error);
-  const { config, scenario, body } = loaded.value;
+  const { config, scenario, body } = requireOk(loaded).value;
   const configFile = flags.text('config.file') || (config === null ? '' : resolve(dirname(file), config));
   if (configFile === '') rejectAddedFiles(flags);
   const simulation =
@@ -39,7 +37,7 @@ export const simulate: RunCommand = async (flags, args, console) => {
 
 /** Simulates a scenario in this process, and returns the result in the form of the API. */
 async function simulateWith(config: NotifierConfig, scenario: Scenario): Promise<Simulation> {
-  const { SimulateService } = await import('@tocsin/notifier/insights/explain/simulation/simulate.service');
+  const { SimulatedNotifier } = await import('@tocsin/notifier/insights/explain/simulation/simulated-notifier.task');
   const { toSimulationJson } = await import('@tocsin/notifier/insights/explain/simulation-json');
-  return toSimulationJson(await new SimulateService('fallback', BUILD).simulate(config, scenario));
+  return toSimulationJson(await new SimulatedNotifier(config, scenario).run());
 }

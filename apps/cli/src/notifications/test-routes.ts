@@ -1,10 +1,8 @@
 import { dirname, resolve } from 'node:path';
 import { formatCount } from '@tocsin/common/format-count';
 import { describeError } from '@tocsin/common/log/log';
-import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
-import { NotifierMetrics } from '@tocsin/notifier/dispatch/notifier.metrics';
 import {
   findDifferences,
   hasDifferences,
@@ -20,9 +18,8 @@ import {
 } from '@tocsin/notifier/insights/explain/route-tests/route-test.schema';
 import { runRouteTest } from '@tocsin/notifier/insights/explain/route-tests/run-route-test.service';
 import { loadYamlFile } from '@tocsin/notifier/insights/explain/yaml-file.loader';
-import { type Console, type RunCommand, UsageError } from '../command-line/command';
+import { type Console, requireOk, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { BUILD } from '../command-line/version';
 import { loadLocalConfig } from '../options/local-config';
 
 /** Runs `tocsin test routes`. See `docs/reference/test-files.md` for the format of the files. */
@@ -53,15 +50,13 @@ async function testFile(
 ): Promise<void> {
   const configFile = flags.text('config.file');
   const loaded = await loadYamlFile(file, parseRouteTests);
-  if (!loaded.ok) throw new UsageError(loaded.error);
-  const { config: configOfFile, tests } = loaded.value;
+  const { config: configOfFile, tests } = requireOk(loaded).value;
   if (configOfFile === null && configFile === '') {
     throw new UsageError(`${file}: no configuration: add the key config, or --config.file`);
   }
   const config = await loadLocalConfig(configFile || resolve(dirname(file), configOfFile ?? ''), flags);
-  const metrics = new NotifierMetrics(new MetricsRegistry(false), BUILD);
   for (const test of tests) {
-    const found = findDifferences(test, await runRouteTest(config, test, metrics));
+    const found = findDifferences(test, await runRouteTest(config, test));
     const isPassed = !hasDifferences(found);
     console.out(`  ${isPassed ? 'ok  ' : 'FAIL'}  ${test.name}\n`);
     for (const line of differenceLines(found, test.scenario.startMs)) console.out(`        ${line}\n`);

@@ -17,7 +17,6 @@ import type { Scenario } from '@tocsin/notifier/insights/explain/simulation/simu
 import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { BUILD } from '../command-line/version';
 import { loadLocalConfig } from '../options/local-config';
 
 /**
@@ -49,9 +48,6 @@ export async function openNotificationTester(
     await import('@tocsin/notifier/insights/explain/notification-tests/simulate-notifications.service');
   const { findNotificationDifferences } =
     await import('@tocsin/notifier/insights/explain/notification-tests/notification-test');
-  const { NotifierMetrics } = await import('@tocsin/notifier/dispatch/notifier.metrics');
-  const { MetricsRegistry } = await import('@tocsin/common/metrics/registry.metrics');
-  const metrics = new NotifierMetrics(new MetricsRegistry(false), BUILD);
   const receivers = config.receivers.map(({ name }) => name);
   return async (test, sent) => {
     if (test.notifications.length === 0) return [];
@@ -59,11 +55,7 @@ export async function openNotificationTester(
     const tested = new Set(test.notifications.map(({ receiver }) => receiver));
     const unknown = [...tested].filter((name) => !receivers.includes(name));
     if (unknown.length > 0) return unknown.map((name) => unknownReceiverText(name, receivers, test.name));
-    const notifications = await simulateNotifications(
-      config,
-      await buildScenario(test, sent, file.intervalMs),
-      metrics,
-    );
+    const notifications = await simulateNotifications(config, await buildScenario(test, sent, file.intervalMs));
     const differences = findNotificationDifferences(test.notifications, notifications, file.intervalMs);
     return differences.map((difference) => differenceText(difference, notifications, test.name));
   };

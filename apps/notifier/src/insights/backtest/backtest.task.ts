@@ -1,9 +1,6 @@
 import { findMax } from '@tocsin/common/collections';
-import type { BuildInfo } from '@tocsin/common/metrics/build-info';
-import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { DAY_MS } from '@tocsin/common/time/units';
 import type { Zone } from '@tocsin/go/time/zone';
-import { NotifierMetrics } from '../../dispatch/notifier.metrics';
 import { applyOverrides } from '../../on-call/shifts/live-override';
 import { readSuppressionText } from '../../storage/timeline/alert-events';
 import { createPersonTest } from '../../storage/timeline/pages';
@@ -65,14 +62,7 @@ const GRACE_MS = 3_600_000;
 /** Simulates what the notifier would have done with two configurations. It sends and stores nothing. */
 export class BacktestRun {
   /** The pipeline's services require a metrics object. This one is never exposed for scraping. */
-  private readonly metrics: NotifierMetrics;
-
-  constructor(
-    private readonly input: BacktestInput,
-    build: BuildInfo,
-  ) {
-    this.metrics = new NotifierMetrics(new MetricsRegistry(false), build);
-  }
+  constructor(private readonly input: BacktestInput) {}
 
   async run(): Promise<BacktestResult> {
     const { period, zone, recording, sides: given, onProgress } = this.input;
@@ -147,7 +137,7 @@ export class BacktestRun {
     const { silences, rechecksAtMs } = recording;
     const scenario = { startMs, endMs, alerts, silences, acknowledgements: plan.timed, rechecksAtMs };
     const config = applyOverrides(side.config, recording.overrides);
-    const notifier = new SimulatedNotifier(config, scenario, this.metrics, observer);
+    const notifier = new SimulatedNotifier(config, scenario, observer);
     await notifier.run();
     return { ...side, deliveries, firstDeliveries };
   }

@@ -69,8 +69,7 @@ const TOLERANCE_MS = 60_000;
 export function compareSides(input: ComparisonInput): Comparison {
   const { period, recording, sides } = input;
   const outcomes = mapSides(sides, (side) => toOutcome(side, period));
-  const allRecorded = listDeliveredPages(recording.deliveries, createPersonTest(sides.before.config));
-  const recorded = allRecorded.filter(({ atMs }) => isWithin(atMs, period));
+  const recorded = listSidePages({ ...sides.before, deliveries: recording.deliveries }, period);
   return {
     fired: [...outcomes.before.firingsByName.values()].flat().length,
     recordedPages: recorded,

@@ -1,4 +1,6 @@
+import type { TimelineGap } from '@tocsin/api/report';
 import type { AcknowledgementDetail, DroppedDetail } from '@tocsin/api/timeline';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { Override } from '../../on-call/schedules/schedule';
 import type { LiveOverride } from '../../on-call/shifts/live-override';
 import { isDeliveredNotification } from '../../storage/timeline/pages';
@@ -65,7 +67,7 @@ export function buildRecording({ events, alerts, silences, overriddenShifts }: N
     responses: events.filter(({ kind }) => kind === 'acknowledgement').map((event) => toResponse(event, firings)),
     overrides: overriddenShifts.map(toOverride),
     deliveries: events.filter(isDeliveredNotification),
-    gaps: events.flatMap((event) => toGap(event) ?? []),
+    gaps: listGaps(events),
     changedAtMs: listConfigChanges(events),
     rechecksAtMs: events.filter(causesRecheck).map(({ atMs }) => atMs),
   };
@@ -87,9 +89,8 @@ function toOverride(shift: OverriddenShift): LiveOverride {
 /** Matches the event of a start after downtime. Only its message has the time, in all versions. */
 const DOWNTIME = /; none was running since (\S+)$/;
 
-/** Returns the gap that an event reports, or null if it reports none. */
-export function toGap({ kind, atMs, message, detail = {} }: TimelineEvent): RecordingGap | null {
-  if (kind !== 'system') return null;
+/** Returns the gap that a system event reports, or null if it reports none. */
+function toGap({ atMs, message, detail = {} }: TimelineEvent): RecordingGap | null {
   if (detail['dropped'] !== undefined) {
     const { fromMs, toMs } = detail as unknown as DroppedDetail;
     return { reason: 'dropped events', fromMs, toMs };
@@ -107,4 +108,20 @@ function listConfigChanges(events: readonly TimelineEvent[]): number[] {
 
 function causesRecheck({ kind, detail = {} }: TimelineEvent): boolean {
   return kind === 'config' && ('override' in detail || 'hash' in detail);
+}
+
+/** Lists the times in which the timeline recorded nothing. */
+export function listGaps(events: readonly TimelineEvent[]): RecordingGap[] {
+  return events.filter(({ kind }) => kind === 'system').flatMap((event) => toGap(event) ?? []);
+}
+
+/** Returns the gaps that overlap `period`, in the format of the API. */
+export function formatGaps(gaps: readonly RecordingGap[], period: Period): TimelineGap[] {
+  const overlapping = gaps.filter(({ fromMs, toMs }) => fromMs <= period.toMs && toMs >= period.fromMs);
+  return overlapping.map((gap) => ({ ...formatPeriod(gap), reason: gap.reason }));
+}
+
+/** Formats both ends of a period as RFC 3339. */
+export function formatPeriod({ fromMs, toMs }: Period): { from: string; to: string } {
+  return { from: formatRfc3339Millis(fromMs), to: formatRfc3339Millis(toMs) };
 }

@@ -11,7 +11,7 @@ import { resolvedText, whyResolved } from '../../storage/alerts/why-resolved';
 import { describeRejection } from '../../storage/timeline/rejection';
 import { findLongestSilence, type Silence } from '../../suppression/silences/silence';
 import type { Explanation, InhibitionTrace } from './explanation';
-import { listDifferingLabels, formatNamedLabels } from './look-up-alert';
+import { formatNamedLabels, listDifferingLabels, listRules } from './look-up-alert';
 import { describeDownTargets, describeMissingSeries, describePendingPeriods, describeValues } from './rule-data-text';
 import {
   capitalize,
@@ -38,7 +38,7 @@ export function hasSurprisingState(explanation: Explanation): boolean {
   const { alert, isFiring, labels, rules, rejection, latePush, similarRule, unlistedRuleFile, nowMs } = explanation;
   if (rejection !== null || latePush !== null || similarRule !== null || unlistedRuleFile !== null) return true;
   if (describeRuleProblem(explanation) !== null) return true;
-  if (rules.kind === 'rules' && rules.rules.some(({ health }) => health === 'err')) return true;
+  if (listRules(rules).some(({ health }) => health === 'err')) return true;
   const atRule = findRuleAlert(rules, labels)?.alert;
   if (atRule?.keepFiringSince !== undefined || (atRule?.state === 'firing' && !isFiring)) return true;
   if (labelValue((atRule ?? alert)?.annotations ?? {}, NO_DATA) !== undefined) return true;
@@ -62,7 +62,7 @@ export function describeRuleProblem({ data, pendingPeriods, nowMs }: Explanation
 
 /** Returns a sentence for each distinct warning that the datasource returned when the alert's rules last ran. */
 export function describeRuleWarnings({ rules }: Explanation): Sentence[] {
-  const warnings = rules.kind === 'rules' ? rules.rules.flatMap((rule) => rule.warnings ?? []) : [];
+  const warnings = listRules(rules).flatMap((rule) => rule.warnings ?? []);
   return Array.from(new Set(warnings), (warning) => [`Its rule got a warning from the datasource: ${warning}`]);
 }
 
@@ -80,7 +80,7 @@ function stateText(explanation: Explanation): Sentence {
   const { alert, isFiring, labels, rules } = explanation;
   const found = findRuleAlert(rules, labels);
   const known = isFiring && alert !== null ? sentence`Firing since ${{ atMs: getFiringSinceMs(alert) }}` : null;
-  const failing = rules.kind === 'rules' ? rules.rules.find(({ health }) => health === 'err') : undefined;
+  const failing = listRules(rules).find(({ health }) => health === 'err');
   if (failing !== undefined)
     return sentence`${known === null ? "Tocsin can't tell whether it is firing" : sentence`${known}, but this may have changed`}: ${failureText(failing)}.`;
   if (found !== null) {

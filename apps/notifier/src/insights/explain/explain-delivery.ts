@@ -170,7 +170,9 @@ function explainFiringAlert(subject: DeliverySubject): DeliveryExplanation {
   if (integration.isBeyondMaxAlerts) return explainMaxAlerts(integration, last);
   const { acknowledgement } = group;
   const isKnown = last.acknowledged?.[alert.fingerprint] !== undefined;
-  if (acknowledgement !== null && isKnown) return explainAcknowledged(acknowledgement);
+  if (acknowledgement !== null && isKnown) {
+    return asNotified`Notified. No repeats, because it was ${acknowledgedText(acknowledgement)}.`;
+  }
   const wasPaged = !integration.isOwn && !integration.isOffDuty && group.called.length > 0;
   const next = wasPaged ? describePages(subject) : sentence` ${describeNextNotification(subject)}`;
   return asNotified`Notified ${sentText(last)}.${next}`;
@@ -326,11 +328,6 @@ function explainWaitForStep({ group, integration, nowMs }: DeliverySubject): Del
   if (firstPage === null || firstPage.afterMs === 0) return null;
   const inTime = formatSpan(firstPage.atMs - nowMs);
   return asScheduled`Will be notified ${stepText(firstPage, `, in ${inTime},`)}.`;
-}
-
-/** Explains that the integration was notified of both the alert and its acknowledgement. */
-function explainAcknowledged(acknowledgement: AcknowledgementSummary): DeliveryExplanation {
-  return asNotified`Notified. No repeats, because it was ${acknowledgedText(acknowledgement)}.`;
 }
 
 /** Returns, for example, `at 12:10:30 if no one acknowledges (after 10m)`. */

@@ -136,6 +136,7 @@ beforeEach(() => {
     noHolds,
     new ReportedEnds(alertStore),
   );
+  const past = new PastEventsService(active, alertStore, silenceStore, history);
   service = new ExplainService(
     new ExplainSourceService(
       active,
@@ -147,8 +148,8 @@ beforeEach(() => {
       deliveries,
     ),
     deliveries,
-    new PastEventsService(active, alertStore, silenceStore, history),
-    new FindRejectionService(history, nothingRejected, noFloods),
+    past,
+    new FindRejectionService(past, nothingRejected, noFloods),
     ruleChecks,
     new ConfigStatesService(new FileSnapshot(), new LastReload(clock), ruleChecks, {
       ...DEFAULT_OPTIONS,

@@ -1,6 +1,5 @@
-import type { ExplainedRoute } from '@tocsin/api/explanation';
+import type { Explanation as ApiExplanation, ExplainedRoute } from '@tocsin/api/explanation';
 import type { LatePush } from '@tocsin/api/pushes';
-import type { Labels } from '@tocsin/labels/label-set';
 import type { EndedOnArrival } from '../../ingest/ended-on-arrival.service';
 import type { PendingPeriods } from '../../ingest/evaluator-client/pending-periods';
 import type { RuleData } from '../../ingest/evaluator-client/rule-data';
@@ -82,11 +81,4 @@ export interface LaterExplanation {
 }
 
 /** The inhibiting alert. */
-export interface InhibitionTrace {
-  /** Name of the inhibition rule, or `#` and its number. */
-  readonly rule: string;
-  /** Names of the labels that are the same in both alerts. */
-  readonly equal: readonly string[];
-  readonly fingerprint: string;
-  readonly labels: Labels;
-}
+export type InhibitionTrace = NonNullable<ApiExplanation['inhibitedBy']>;

@@ -9,8 +9,9 @@ import { RejectedAlertsService } from '../../ingest/rejected-alerts.service';
 import { describeShortage } from '../../storage/alerts/memory-budget';
 import { type DatedRejection, fromRejectedEvent } from '../../storage/timeline/rejection';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
-import { ANY_EVENT, TimelineQueriesService, type TimelineQuery } from '../../storage/timeline/timeline-queries.service';
+import type { TimelineQuery } from '../../storage/timeline/timeline-queries.service';
 import type { Explanation } from './explanation';
+import { PastEventsService } from './sources/past-events.service';
 
 /** How far back to search for a rejection that explains why an alert is missing. */
 const LOOKBACK_MS = DAY_MS;
@@ -28,7 +29,7 @@ const MAX_EVENTS = 1_000;
 export class FindRejectionService {
   constructor(
     /** The timeline, which has the rejections of all notifiers but may have dropped some because of its limits. */
-    private readonly history: TimelineQueriesService,
+    private readonly past: PastEventsService,
     /** Has the latest rejections of this notifier. */
     private readonly rejectedAlerts: RejectedAlertsService,
     /** Has the recent floods at this notifier. A flood has too many alerts for `rejectedAlerts` to remember each. */
@@ -79,9 +80,7 @@ export class FindRejectionService {
   }
 
   /** Returns no events while Redis is unavailable, so that everything else can still be explained. */
-  private async queryEvents(filter: Partial<TimelineQuery>): Promise<TimelineEvent[]> {
-    const question = { ...ANY_EVENT, matchers: [], limit: 1, before: null, after: null, ...filter };
-    const result = await this.history.query(question).catch(() => null);
-    return result?.events.map(({ event }) => event) ?? [];
+  private queryEvents(filter: Partial<TimelineQuery>): Promise<readonly TimelineEvent[]> {
+    return this.past.query(filter).catch(() => []);
   }
 }

@@ -1,9 +1,11 @@
+import type { Explanation } from '@tocsin/api/explanation';
 import { countIf } from '@tocsin/common/collections';
+import { filterEntries } from '@tocsin/common/records';
 import { quote } from '@tocsin/go/text/quote';
 import { isResolved } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
-import { hasLabels, type RuleLookup } from '../../ingest/evaluator-client/rule-lookup';
+import { type EvaluatedRule, hasLabels, type RuleLookup } from '../../ingest/evaluator-client/rule-lookup';
 import type { AlertView, StoredAlert } from '../../storage/alerts/alert-store';
 
 /** The alert that a user's labels refer to. */
@@ -16,10 +18,7 @@ export interface AlertLookupResult {
 }
 
 /** One of several alerts that have the labels that a user entered. */
-interface MatchingAlert {
-  readonly labels: Labels;
-  readonly state: 'firing' | 'pending' | 'resolved';
-}
+type MatchingAlert = Explanation['matching'][number];
 
 interface Known {
   readonly alerts: AlertView;
@@ -48,8 +47,7 @@ function completeLabels(typed: Labels, known: Known): Omit<AlertLookupResult, 'f
 }
 
 function pendingAlerts(rules: RuleLookup): readonly Labels[] {
-  if (rules.kind !== 'rules') return [];
-  const alerts = rules.rules.flatMap((rule) => rule.alerts ?? []);
+  const alerts = listRules(rules).flatMap((rule) => rule.alerts ?? []);
   return alerts.filter(({ state }) => state === 'pending').map(({ labels }) => labels);
 }
 
@@ -75,11 +73,10 @@ function findMatching(
  * because they are unknown until the rule fires.
  */
 function ruleLabels(lookup: RuleLookup): Labels {
-  if (lookup.kind !== 'rules') return {};
-  const [first, ...others] = lookup.rules.map(({ labels, sentLabels = labels }) => sentLabels);
-  const isCommon = ([name, value]: [string, string]): boolean =>
+  const [first, ...others] = listRules(lookup).map(({ labels, sentLabels = labels }) => sentLabels);
+  const isCommon = (name: string, value: string): boolean =>
     !value.includes('{{') && others.every((labels) => labelValue(labels, name) === value);
-  return Object.fromEntries(Object.entries(first ?? {}).filter(isCommon));
+  return filterEntries(first ?? {}, isCommon);
 }
 
 /** Returns the firing alert with the same alertname that shares the most labels, or null if there is none. */
@@ -109,4 +106,9 @@ export function formatNamedLabels(names: readonly string[], labels: Labels): str
     return value === undefined ? `without ${name}` : `${name}=${quote(value)}`;
   });
   return texts.join(', ');
+}
+
+/** Returns the rules that can produce the alert. There are none if the evaluator wasn't asked or didn't respond. */
+export function listRules(lookup: RuleLookup): readonly EvaluatedRule[] {
+  return lookup.kind === 'rules' ? lookup.rules : [];
 }

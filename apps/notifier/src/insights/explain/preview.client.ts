@@ -3,7 +3,6 @@ import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { type TaskResult, WorkerThread } from '@tocsin/common/worker/worker-thread.client';
 import { MatcherParsing } from '@tocsin/http/requests/query.schema';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
-import { Platform } from '@tocsin/state/instance/platform';
 import { ActiveConfig } from '../../config/active-config';
 import type { Rendered } from '../../receivers/templates/templates';
 import type { PreviewTasks, SimulationResponse, TemplatePreview } from './preview.processor';
@@ -19,7 +18,6 @@ export class PreviewClient {
   constructor(
     private readonly active: ActiveConfig,
     private readonly parsing: MatcherParsing,
-    private readonly platform: Platform,
   ) {}
 
   /**
@@ -27,13 +25,9 @@ export class PreviewClient {
    */
   async simulate(body: unknown, nowMs: number): Promise<SimulationResponse> {
     const { matcherMode } = this.parsing;
-    const { build } = this.platform;
     const request = serializeBody(body);
     const running = this.active.config.printed();
-    return unwrapResult(
-      await this.worker.run('simulate', { request, nowMs, running, matcherMode, build }),
-      'simulation',
-    );
+    return unwrapResult(await this.worker.run('simulate', { request, nowMs, running, matcherMode }), 'simulation');
   }
 
   /** Renders a template, which can call the templates of the running configuration. */

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
 import { formatInputErrors } from '@tocsin/common/errors/input-errors';
-import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { serveTasks } from '@tocsin/common/worker/serve.processor';
 import { type Result, toFailure } from '@tocsin/go/failure';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
@@ -10,7 +9,8 @@ import type { Rendered, TemplateLanguage, TemplateLibrary } from '../../receiver
 import type { Notification } from '../../storage/notifications/integration';
 import { toSimulationJson } from './simulation-json';
 import { parseScenario } from './simulation/scenario.schema';
-import { SimulateService } from './simulation/simulate.service';
+import { prepareConfig } from './simulation/simulated-config.loader';
+import { SimulatedNotifier } from './simulation/simulated-notifier.task';
 import { MAX_WORK } from './simulation/simulation';
 
 /** The input for a simulation that runs in the worker thread. */
@@ -21,7 +21,6 @@ interface SimulationTask {
   /** The text of the running configuration, for requests without one. */
   readonly running: string;
   readonly matcherMode: MatcherMode;
-  readonly build: BuildInfo;
 }
 
 /** A template and its input as plain data, so that it can be passed to a worker thread. */
@@ -51,14 +50,13 @@ export type PreviewTasks = typeof tasks;
 
 serveTasks(tasks);
 
-async function simulate({ request, nowMs, running, matcherMode, build }: SimulationTask): Promise<SimulationResponse> {
+async function simulate({ request, nowMs, running, matcherMode }: SimulationTask): Promise<SimulationResponse> {
   const parsed = parseScenario(JSON.parse(request), nowMs);
   if (!parsed.ok) return toFailure(formatInputErrors(parsed.errors));
-  const service = new SimulateService(matcherMode, build);
-  const read = await service.prepareConfig(parsed.config ?? running);
+  const read = await prepareConfig(parsed.config ?? running, matcherMode);
   if (!read.ok) return read;
-  const result = await service.simulateWithin(MAX_WORK, read.config, parsed.scenario);
-  if (result.kind === 'done') return { ok: true, json: JSON.stringify(toSimulationJson(result.simulation)) };
+  const simulation = await new SimulatedNotifier(read.config, parsed.scenario).runWithin(MAX_WORK);
+  if (simulation !== null) return { ok: true, json: JSON.stringify(toSimulationJson(simulation)) };
   return toFailure('too many flushes: use a shorter duration or fewer alerts');
 }
 
@@ -72,13 +70,8 @@ async function render({ templateFiles: files, preview }: RenderTask): Promise<Re
     if (!built.ok) throw new Error(built.errors.map(({ message }) => message).join('\n'));
     last = { files, library: built.templates };
   }
-  return renderPreview(last.library, preview);
-}
-
-/** Renders a preview. `library` has the named templates that it can call. */
-async function renderPreview(library: TemplateLibrary, preview: TemplatePreview): Promise<Rendered> {
   const { template, language, type, receiver, externalUrl, notification } = preview;
   // Handlebars is only loaded at the start if a receiver uses it.
-  const templates = language === 'go' ? library : await withHandlebars(library);
+  const templates = language === 'go' ? last.library : await withHandlebars(last.library);
   return templates[language].once(new NotificationFacts(notification, receiver, externalUrl))[type](template);
 }

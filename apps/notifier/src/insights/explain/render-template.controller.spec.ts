@@ -1,9 +1,7 @@
 import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { HttpServer } from '@tocsin/http/server/http-server.handler';
-import type { Platform } from '@tocsin/state/instance/platform';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { aNotifierConfig } from '../../app/testing/a-config';
 import type { ActiveConfig } from '../../config/active-config';
@@ -20,7 +18,7 @@ const receivers = [
 ];
 const config = aNotifierConfig({ receivers, templateFiles: [own] });
 const active = { config } as ActiveConfig;
-const preview = new PreviewClient(active, { matcherMode: 'fallback', log: nullLog }, { build: NO_BUILD } as Platform);
+const preview = new PreviewClient(active, { matcherMode: 'fallback', log: nullLog });
 const urls = { external: 'http://tocsin.test' } as ServerUrls;
 const service = new RenderTemplateService(active, preview, urls, new FakeClock(nowMs));
 

@@ -28,3 +28,12 @@ export const labelSet = stringMap.transform((labels, context): Labels => {
   }
   return createLabels(entries);
 });
+
+/** An object of strings, such as annotations. */
+export const textRecord = z.record(z.string(), z.string());
+
+/** Labels that, unlike `labelSet`, may be empty and have any names. */
+export const anyLabels = textRecord.transform((record): Labels => createLabels(Object.entries(record)));
+
+/** The status of an alert or a notification. */
+export const alertStatus = z.enum(['firing', 'resolved'], 'expected firing or resolved');

@@ -20,6 +20,7 @@ import type { Explanation } from './explanation';
 import type { Hint } from './hints/hint';
 import { listLostLabels, type LostLabel } from './hints/lost-labels';
 import { listRuleHints, parseRuleExpression } from './hints/rule-hints';
+import { listRules } from './look-up-alert';
 
 /** The part of an explanation that comes from the evaluator's datasource. */
 type DataFindings = Partial<
@@ -97,8 +98,8 @@ export class RuleChecksService {
 
   /** Checks the data that the rule of an alert had at the earlier time `nowMs`, unless the alert was firing then. */
   async checkEarlier({ labels, isFiring, matching, nowMs, configs }: Explanation): Promise<DataFindings> {
-    const lookup = isFiring || matching.length > 0 ? null : await this.findRules(labels);
-    const rule = lookup?.kind === 'rules' ? lookup.rules[0] : undefined;
+    if (isFiring || matching.length > 0) return {};
+    const [rule] = listRules(await this.findRules(labels));
     if (rule === undefined) return {};
     const [data, periods] = await Promise.all([
       this.datasource.ruleData(rule, labels, nowMs),

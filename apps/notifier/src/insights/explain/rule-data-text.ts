@@ -1,3 +1,4 @@
+import { joinShown } from '@tocsin/common/format-count';
 import type { PendingPeriods } from '../../ingest/evaluator-client/pending-periods';
 import type { RuleData } from '../../ingest/evaluator-client/rule-data';
 import { formatSetting, formatSpan, type Sentence, sentence } from './sentence';
@@ -18,8 +19,7 @@ export function describeMissingSeries(data: RuleData | null): string | null {
 export function describeDownTargets(data: RuleData | null): string | null {
   if (data?.kind !== 'data' || data.down.names.length === 0) return null;
   const { names, count } = data.down;
-  const more = count > names.length ? ` and ${count - names.length} more` : '';
-  return count === 1 ? `target ${names.join(', ')} is down` : `targets ${names.join(', ')}${more} are down`;
+  return count === 1 ? `target ${names.join(', ')} is down` : `targets ${joinShown(names, count)} are down`;
 }
 
 /** Compares the rule's values with its threshold, as in `the value is now 0.4, threshold 0.1`. Null if unknown. */

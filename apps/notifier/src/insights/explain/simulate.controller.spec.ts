@@ -1,9 +1,7 @@
 import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
-import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { Clock } from '@tocsin/common/time/clock';
 import { HttpServer } from '@tocsin/http/server/http-server.handler';
-import type { Platform } from '@tocsin/state/instance/platform';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { aNotifierConfig } from '../../app/testing/a-config';
 import type { ActiveConfig } from '../../config/active-config';
@@ -14,7 +12,7 @@ const startMs = Date.UTC(2026, 0, 5, 12);
 const running = 'route: {receiver: r, group_wait: 10s}\nreceivers: [{name: r, webhook_configs: [{url: <secret>}]}]\n';
 const config = aNotifierConfig({ printed: () => running });
 const active = { config } as ActiveConfig;
-const preview = new PreviewClient(active, { matcherMode: 'fallback', log: nullLog }, { build: NO_BUILD } as Platform);
+const preview = new PreviewClient(active, { matcherMode: 'fallback', log: nullLog });
 
 @Module({
   controllers: [SimulateController],

@@ -15,8 +15,7 @@ export function toSimulationJson({ startMs, endMs, notifications, events }: Simu
 }
 
 function notificationJson(notification: SimulatedNotification): api.SimulatedNotification {
-  const { atMs, receiver, integration, status, reason, groupKey, groupLabels, alerts } = notification;
-  const { loudness } = notification.notification;
+  const { atMs, receiver, integration, status, reason, loudness, groupKey, groupLabels, alerts } = notification;
   return {
     at: formatRfc3339Millis(atMs),
     receiver,

@@ -1,9 +1,8 @@
-import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import * as z from 'zod';
 import type { ExampleAlert } from '../../receivers/templates/examples';
 import { TEMPLATE_LANGUAGES } from '../../receivers/templates/templates';
 import type { NotifyReason } from '../../storage/notifications/notification-record';
-import { labelSet, timestamp } from './request-fields.schema';
+import { alertStatus, anyLabels, labelSet, timestamp } from './request-fields.schema';
 import type { TemplateRequest } from './templates/render-template.service';
 
 const MAX_ALERTS = 500;
@@ -27,12 +26,10 @@ const reason = z.string().transform((text, context): NotifyReason => {
   return z.NEVER;
 });
 
-const labels = z.record(z.string(), z.string()).transform((record): Labels => createLabels(Object.entries(record)));
-
 const alert = z.strictObject({
   labels: labelSet,
-  annotations: labels.optional(),
-  status: z.enum(['firing', 'resolved'], 'expected firing or resolved').optional().describe('Default: by `endsAt`.'),
+  annotations: anyLabels.optional(),
+  status: alertStatus.optional().describe('Default: by `endsAt`.'),
   startsAt: timestamp.optional().describe('RFC 3339.'),
   endsAt: timestamp.optional().describe('RFC 3339.'),
   generatorURL: z.string().optional().describe('Link to its source.'),
@@ -53,7 +50,7 @@ export const renderRequest = z.strictObject({
     .max(MAX_ALERTS, `expected at most ${MAX_ALERTS} items`)
     .optional()
     .describe(`At most ${MAX_ALERTS}. Default: an example.`),
-  groupLabels: labels.nullable().default(null),
+  groupLabels: anyLabels.nullable().default(null),
   reason: reason
     .nullable()
     .default(null)

@@ -3,7 +3,7 @@ import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import { comparePositions, formatFindings, type YamlFinding } from '@tocsin/config/yaml-document';
 import { toYamlValues } from '@tocsin/config/yaml-values';
-import type { Failures, Result } from '@tocsin/go/failure';
+import { type Failures, type Result, toFailure } from '@tocsin/go/failure';
 
 /** A file's parsed content, or its errors with one line each, including file, line, and column. */
 export type LoadedFile<Value> = Result<{ value: Value }>;
@@ -19,10 +19,10 @@ export async function loadYamlFile<Content extends Parsed>(
   try {
     text = await readTextFile(file);
   } catch (error) {
-    return { ok: false, error: `${file}: ${describeFileError(error)}` };
+    return toFailure(`${file}: ${describeFileError(error)}`);
   }
   const refuse = (findings: readonly YamlFinding[]) =>
-    ({ ok: false, error: formatFindings(file, [...findings].sort(comparePositions)) }) as const;
+    toFailure(formatFindings(file, findings.toSorted(comparePositions)));
   const parsed = parseYaml(text);
   if (!parsed.ok) return refuse(parsed.findings);
   const values = toYamlValues(parsed.document);

@@ -7,7 +7,7 @@ import type { Identity } from '@tocsin/http/server/access/identity';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import * as z from 'zod';
-import { labelSet } from '../explain/request-fields.schema';
+import { alertStatus, labelSet, textRecord } from '../explain/request-fields.schema';
 import { describeUnknownIntegration } from '../explain/test-notifications/test-notification';
 import { TestNotificationsService } from '../explain/test-notifications/test-notifications.service';
 import { ReceiverHealthService } from './receiver-health.service';
@@ -15,8 +15,8 @@ import { ReceiverHealthService } from './receiver-health.service';
 /** Body of `POST /api/tocsin/v1/receivers/{name}/test`, which may be empty. */
 const testRequest = z.strictObject({
   labels: labelSet.default({}),
-  annotations: z.record(z.string(), z.string()).default({}),
-  status: z.enum(['firing', 'resolved'], 'expected firing or resolved').default('firing').describe('Default: firing.'),
+  annotations: textRecord.default({}),
+  status: alertStatus.default('firing').describe('Default: firing.'),
   integration: z.string().nullable().default(null).describe('Such as `slack/0`. Default: all of the receiver.'),
   resolve: z
     .boolean()

@@ -169,9 +169,7 @@ function measureWaitMs(outcomes: readonly Outcome[]): number {
  * Null if no alert of this name flapped in these escalations.
  */
 export function findGapToBridgeMs(alertname: string, outcomes: readonly Outcome[]): number | null {
-  const longestMs = outcomes.reduce((ms, { longestGapMsByName }) => {
-    return Math.max(ms, longestGapMsByName.get(alertname) ?? 0);
-  }, 0);
+  const longestMs = findMax(outcomes, ({ longestGapMsByName }) => longestGapMsByName.get(alertname) ?? 0);
   if (longestMs === 0) return null;
   const unitMs = longestMs < MINUTE_MS ? 1_000 : MINUTE_MS;
   return Math.ceil(longestMs / unitMs) * unitMs;

@@ -1,16 +1,14 @@
 // The report, as a pure function over the timeline. docs/reference/report.md defines its terms.
-import type { AlertAdvice, AlertLoad, Insights, LongerFor, Report, Suggestion, TimelineGap } from '@tocsin/api/report';
+import type { AlertAdvice, AlertLoad, Insights, LongerFor, Report, Suggestion } from '@tocsin/api/report';
 import { findMax } from '@tocsin/common/collections';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
-import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { Zone } from '@tocsin/go/time/zone';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { hasDeletedEvents } from '../../storage/timeline/deleted-events';
-import type { TimelineEvent } from '../../storage/timeline/timeline-event';
 import type { Firing, Period } from '../backtest/firing';
 import { collectRecordedFirings, type CurrentAlert } from '../backtest/recorded-firings';
-import { toGap } from '../backtest/recording';
+import { formatGaps, formatPeriod, listGaps } from '../backtest/recording';
 import { findGapToBridgeMs, type Replay, replayLongerFor } from './advice';
 import { countByDay, listNights, listPeople, Load, LocalCalendar, type Tally, toAlertLoad, toTotal } from './load';
 import { findOutcome, indexResponses, type Outcome, type Responses } from './outcomes';
@@ -95,7 +93,7 @@ export function* buildReport(source: ReportSource, query: ReportQuery): Sliced<B
     people: listPeople(load),
     alerts,
     advice: findings.map(({ advice }) => advice),
-    gaps: listGaps(events, query),
+    gaps: formatGaps(listGaps(events), query),
   };
   // The findings are ordered by pages, so this is the noisiest alert whose advice would have helped.
   const best = findings.find(isWorthwhile);
@@ -167,14 +165,4 @@ function toSuggestion({ advice, outcomes, replays, rules }: Finding, calendar: L
       days: countByDay(replay.startsMs, calendar),
     })),
   };
-}
-
-function listGaps(events: readonly TimelineEvent[], period: Period): TimelineGap[] {
-  const gaps = events.filter(({ kind }) => kind === 'system').flatMap((event) => toGap(event) ?? []);
-  const overlapping = gaps.filter(({ fromMs, toMs }) => fromMs <= period.toMs && toMs >= period.fromMs);
-  return overlapping.map((gap) => ({ ...formatPeriod(gap), reason: gap.reason }));
-}
-
-function formatPeriod({ fromMs, toMs }: Period): { from: string; to: string } {
-  return { from: formatRfc3339Millis(fromMs), to: formatRfc3339Millis(toMs) };
 }

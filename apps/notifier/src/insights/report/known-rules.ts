@@ -1,17 +1,13 @@
 import type { Rules } from '@tocsin/api/rules';
 import { appendTo } from '@tocsin/common/collections';
-import type { EvaluatorResponse } from '../../ingest/evaluator-client/rule-lookup';
-import { parseJsonObject } from '../../receivers/sending/http-outcome';
 import type { KnownRule } from './build-report';
 
 /** The request for the evaluator's alerting rules. */
 export const RULES_PATH = 'api/v1/rules?type=alert&exclude_alerts=true';
 
 /** Returns the alerting rules in a response to `RULES_PATH`, by name. The map is empty if the request failed. */
-export function readKnownRules(response: EvaluatorResponse): Map<string, KnownRule[]> {
+export function readKnownRules(data: Rules | null): Map<string, KnownRule[]> {
   const rulesByName = new Map<string, KnownRule[]>();
-  if (response.kind !== 'response' || response.status !== 200) return rulesByName;
-  const data = parseJsonObject(response.body)?.['data'] as Partial<Rules> | undefined;
   for (const { file, rules } of data?.groups ?? []) {
     for (const rule of rules) {
       if (rule.type !== 'alerting') continue;

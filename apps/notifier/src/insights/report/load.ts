@@ -64,7 +64,8 @@ export class Load {
       const pagesByNight = getOrAdd(this.byPerson, page.receiver, () => new Map<string | null, number>());
       addCount(pagesByNight, night);
       addPage(this.total, outcome, night);
-      for (const name of listAlertNames(page)) addPage(getOrAdd(this.byAlertName, name, createTally), outcome, night);
+      const names = new Set(page.firings.map(getAlertName));
+      for (const name of names) addPage(getOrAdd(this.byAlertName, name, createTally), outcome, night);
     };
     return forEachInSlices(outcome.escalation.pages, count, countFirings);
   }
@@ -79,10 +80,6 @@ function addPage(tally: Tally, outcome: Outcome, night: string | null): void {
   if (tally.outcomes.at(-1) !== outcome) tally.outcomes.push(outcome);
   tally.pages++;
   if (night !== null) tally.atNight++;
-}
-
-function listAlertNames({ firings }: FiringPage): Iterable<string> {
-  return new Set(firings.map(getAlertName));
 }
 
 /** Converts a tally to the numbers that the report has both for each alert name and in total. */

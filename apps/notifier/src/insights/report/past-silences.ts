@@ -39,7 +39,7 @@ export class SilenceIndex {
     if (next === undefined || next.startsAtMs > period.toMs) return [];
     const keys = Object.entries(labels).map(([name, value]) => toLabelKey(name, value));
     const candidates = [ANY_LABEL, ...keys].flatMap((key) => listStarted(this.get(key), period));
-    return candidates.filter(({ matchers }) => matchesLabels(matchers, labels)).sort(compareStarts);
+    return candidates.filter(({ matchers }) => matchesLabels(matchers, labels)).sort(ascending(getStartMs));
   }
 
   private get(key: string): readonly CompiledSilence[] {
@@ -51,7 +51,7 @@ export class SilenceIndex {
 export function* indexSilences(events: readonly TimelineEvent[]): Sliced<SilenceIndex> {
   const index = new SilenceIndex();
   const silencesById = yield* collectRecordedSilences(events);
-  for (const { startsAtMs, endsAtMs, matcherSets } of [...silencesById.values()].sort(compareStarts)) {
+  for (const { startsAtMs, endsAtMs, matcherSets } of [...silencesById.values()].sort(ascending('startsAtMs'))) {
     if (endsAtMs <= startsAtMs) continue;
     for (const set of matcherSets) {
       const results = set.map(({ name, op, value }) => createMatcher(name, op, value));
@@ -73,8 +73,4 @@ function toLabelKey(name: string, value: string): string {
 
 function getStartMs({ startsAtMs }: CompiledSilence): number {
   return startsAtMs;
-}
-
-function compareStarts(a: Pick<PastSilence, 'startsAtMs'>, b: Pick<PastSilence, 'startsAtMs'>): number {
-  return a.startsAtMs - b.startsAtMs;
 }

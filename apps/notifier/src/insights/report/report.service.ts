@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import type { Rules } from '@tocsin/api/rules';
 import type { TimelineKind } from '@tocsin/api/timeline';
 import { Clock } from '@tocsin/common/time/clock';
 import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
@@ -6,8 +7,7 @@ import { runInSlices } from '@tocsin/common/time/slices';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { isResolved } from '@tocsin/labels/alert';
 import { ActiveConfig } from '../../config/active-config';
-import { EvaluatorClient } from '../../ingest/evaluator-client/evaluator.client';
-import { EVALUATOR_TIMEOUT_MS } from '../../ingest/evaluator-client/rule-lookup';
+import { EvaluatorClient, loadData } from '../../ingest/evaluator-client/evaluator.client';
 import { AlertStore } from '../../storage/alerts/alert-store';
 import type { NotifyReason } from '../../storage/notifications/notification-record';
 import { buildTimedOutEvents } from '../../storage/timeline/alert-events';
@@ -62,7 +62,7 @@ export class ReportService {
     const filter = { kinds: KINDS, fromMs: fromMs - LEAD_MS, exceptReason: RESOLVED_REASON };
     const [oldestBatchMs, rules] = await Promise.all([
       this.queries.forEach(filter, (event) => timeline.add(event)),
-      this.evaluator.get(RULES_PATH, EVALUATOR_TIMEOUT_MS),
+      loadData<Rules>(this.evaluator, RULES_PATH),
     ]);
     return {
       timeline,

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { filterEntries } from '@tocsin/common/records';
 import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
 import { type Alert, alertFields, isResolved } from '@tocsin/labels/alert';
@@ -118,8 +119,7 @@ export class MirrorService {
  * on them, so each poll would undo the shadow's changes.
  */
 function toPlainSilence(silence: Silence): Silence {
-  const annotations = Object.entries(silence.annotations).filter(([name]) => !name.startsWith('tocsin_'));
-  return { ...silence, annotations: Object.fromEntries(annotations) };
+  return { ...silence, annotations: filterEntries(silence.annotations, (name) => !name.startsWith('tocsin_')) };
 }
 
 function toResolved(alert: Alert, nowMs: number): Alert {

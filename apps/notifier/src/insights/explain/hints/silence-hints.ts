@@ -2,7 +2,7 @@ import { descending } from '@tocsin/common/order';
 import { truncateRunes } from '@tocsin/common/text';
 import { quote } from '@tocsin/go/text/quote';
 import { labelValue } from '@tocsin/labels/label-set';
-import { formatMatcher, formatMatchers, type Matcher } from '@tocsin/labels/matchers/matcher';
+import { formatMatcher, formatMatchers, type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import {
   findMissedExclusion,
   findNearMiss,
@@ -45,7 +45,7 @@ export function listSilenceHints(
     for (const matchers of silence.matcherSets.map(compileMatchers)) {
       if (matchers === null) continue;
       if (state === 'active') misses.push(...explainFailedMatcher(silence, matchers, alert, lostLabels));
-      else if (!mistimed.has(state) && listFailedMatchers(matchers, alert.labels).length === 0) {
+      else if (!mistimed.has(state) && matchesLabels(matchers, alert.labels)) {
         mistimed.set(state, explainTime(silence, nowMs));
       }
     }
@@ -106,9 +106,7 @@ function describeSilence({ id, createdBy, comment }: Silence): Sentence {
 export function explainSilence(silence: Silence, alert: MatchedAlert): Hint {
   const { id, createdBy, matcherSets } = silence;
   const start = sentence`${{ text: 'silenced', silence: id }}${createdBy === '' ? '' : ` by ${createdBy}`}`;
-  const matchers = matcherSets
-    .map(compileMatchers)
-    .find((set) => set !== null && listFailedMatchers(set, alert.labels).length === 0);
+  const matchers = matcherSets.map(compileMatchers).find((set) => set !== null && matchesLabels(set, alert.labels));
   if (!matchers) return { kind: 'suppression', clause: start };
   const why = findUnexpectedMatch(matchers, alert);
   if (why === null) return { kind: 'suppression', clause: sentence`${start} with ${formatMatchers(matchers)}` };

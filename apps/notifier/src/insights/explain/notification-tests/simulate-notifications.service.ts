@@ -1,6 +1,5 @@
 import { listTemplates } from '../../../config/lint-templates';
 import type { NotifierConfig } from '../../../config/notifier-config';
-import type { NotifierMetrics } from '../../../dispatch/notifier.metrics';
 import { NotificationFacts } from '../../../receivers/templates/notification-facts';
 import { integrationKey } from '../../../storage/notifications/integration';
 import { isNotifiedAsFiring } from '../../../storage/notifications/notification-record';
@@ -9,12 +8,8 @@ import { type Scenario, SIMULATED_URL, type SimulatedNotification } from '../sim
 import type { ActualNotification } from './notification-test';
 
 /** Simulates a scenario, and returns the notifications that a notifier would send, with their message texts. */
-export async function simulateNotifications(
-  config: NotifierConfig,
-  scenario: Scenario,
-  metrics: NotifierMetrics,
-): Promise<ActualNotification[]> {
-  const { notifications } = await new SimulatedNotifier(config, scenario, metrics).run();
+export async function simulateNotifications(config: NotifierConfig, scenario: Scenario): Promise<ActualNotification[]> {
+  const { notifications } = await new SimulatedNotifier(config, scenario).run();
   const sent = new Map<string, ActualNotification & { texts: string[] }>();
   for (const notification of notifications) {
     const { atMs, receiver, groupKey, alerts } = notification;
@@ -42,10 +37,12 @@ export async function simulateNotifications(
  */
 function messageTexts(
   config: Pick<NotifierConfig, 'receivers' | 'people' | 'templates'>,
-  { integration: key, notification }: Pick<SimulatedNotification, 'integration' | 'notification'>,
+  notification: SimulatedNotification,
 ): string[] {
   for (const { name, integrations } of config.receivers) {
-    const integration = integrations.find(({ kind, index }) => integrationKey(name, kind, index) === key);
+    const integration = integrations.find(
+      ({ kind, index }) => integrationKey(name, kind, index) === notification.integration,
+    );
     if (integration === undefined) continue;
     const run = config.templates[integration.config.templateLanguage].of(
       new NotificationFacts(notification, name, SIMULATED_URL),

@@ -3,7 +3,7 @@ import { hasEntries } from '@tocsin/common/records';
 import type { Failures, Result } from '@tocsin/go/failure';
 import type { Labels } from '@tocsin/labels/label-set';
 import * as z from 'zod';
-import { timestamp } from '../request-fields.schema';
+import { alertStatus, textRecord, timestamp } from '../request-fields.schema';
 import { buildScenario, scenarioFields, scenarioTime, toEpochMs } from '../simulation/scenario.schema';
 import { type Scenario } from '../simulation/simulation';
 
@@ -12,13 +12,13 @@ const DEFAULT_START_MS = Date.UTC(2026, 0, 5, 12);
 
 /** A string is the value of `alertname`. */
 const alert = z.union(
-  [z.string().transform((alertname): Labels => ({ alertname })), z.record(z.string(), z.string())],
+  [z.string().transform((alertname): Labels => ({ alertname })), textRecord],
   'expected an alertname or labels',
 );
 
 const group = z.strictObject({
   receiver: z.string().optional(),
-  labels: z.record(z.string(), z.string()).optional(),
+  labels: textRecord.optional(),
   alerts: z.array(alert).optional(),
 });
 
@@ -27,7 +27,7 @@ const notification = z.strictObject({
   receiver: z.string().optional(),
   /** The name of a person in the on-call file, instead of `receiver`. */
   person: z.string().optional(),
-  status: z.enum(['firing', 'resolved'], 'expected firing or resolved').optional(),
+  status: alertStatus.optional(),
   reason: z.string().optional(),
   alerts: z.array(alert).optional(),
 });

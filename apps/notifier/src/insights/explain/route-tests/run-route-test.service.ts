@@ -1,22 +1,17 @@
-import { unique } from '@tocsin/common/collections';
+import { getOrAdd, unique } from '@tocsin/common/collections';
 import type { NotifierConfig } from '../../../config/notifier-config';
 import { GroupIndex } from '../../../dispatch/groups';
-import type { NotifierMetrics } from '../../../dispatch/notifier.metrics';
 import { SimulatedNotifier } from '../simulation/simulated-notifier.task';
 import type { Scenario, SimulatedNotification } from '../simulation/simulation';
 import type { ActualGroup, ActualNotification, RouteTestOutcome } from './route-test';
 import type { RouteTest } from './route-test.schema';
 
 /** Routes a test's alerts, and also simulates their notifications if the test expects any. */
-export async function runRouteTest(
-  config: NotifierConfig,
-  { scenario, expect }: RouteTest,
-  metrics: NotifierMetrics,
-): Promise<RouteTestOutcome> {
+export async function runRouteTest(config: NotifierConfig, { scenario, expect }: RouteTest): Promise<RouteTestOutcome> {
   const groups = routeAlerts(config, scenario);
   const receivers = unique(groups.map(({ receiver }) => receiver));
   if (expect.notifications === undefined) return { receivers, groups, notifications: null };
-  const { notifications } = await new SimulatedNotifier(config, scenario, metrics).run();
+  const { notifications } = await new SimulatedNotifier(config, scenario).run();
   return { receivers, groups, notifications: distinct(notifications) };
 }
 
@@ -26,9 +21,8 @@ function routeAlerts(config: NotifierConfig, scenario: Scenario): ActualGroup[] 
   const groups = new Map<string, ActualGroup & { alerts: ActualGroup['alerts'][number][] }>();
   for (const alert of alerts.values()) {
     for (const ref of index.listGroupsForAlert(alert)) {
-      const group = groups.get(ref.id) ?? { receiver: ref.route.receiver, labels: ref.labels, alerts: [] };
+      const group = getOrAdd(groups, ref.id, () => ({ receiver: ref.route.receiver, labels: ref.labels, alerts: [] }));
       group.alerts.push(alert.labels);
-      groups.set(ref.id, group);
     }
   }
   return [...groups.values()];

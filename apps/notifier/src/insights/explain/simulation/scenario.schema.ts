@@ -8,7 +8,7 @@ import { parseMatcher } from '@tocsin/labels/matchers/parse-matchers';
 import * as z from 'zod';
 import { createPlainAlert } from '../../../ingest/own-alert';
 import type { SilenceMatcher, StoredSilence } from '../../../suppression/silences/silence';
-import { labelSet, timestamp } from '../request-fields.schema';
+import { labelSet, textRecord, timestamp } from '../request-fields.schema';
 import type { ReceivedAlert, Scenario, SimulatedResponse } from './simulation';
 
 const DEFAULT_DURATION_MS = 3_600_000;
@@ -55,7 +55,7 @@ const timeHelp = (text: string): string => `RFC 3339, or a duration since \`star
 
 const alert = z.strictObject({
   labels: labelSet,
-  annotations: z.record(z.string(), z.string()).default({}),
+  annotations: textRecord.default({}),
   at: scenarioTime.optional().describe(timeHelp('When it is received. Default: `start`.')),
   startsAt: scenarioTime.optional().describe(timeHelp('Default: `at`.')),
   endsAt: scenarioTime.optional().describe(timeHelp('Default: it is still firing at the end of the scenario.')),

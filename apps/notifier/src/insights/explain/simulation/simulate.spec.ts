@@ -1,14 +1,12 @@
 import { formatInputError } from '@tocsin/common/errors/input-errors';
-import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
 import { buildScenario, scenarioFields } from './scenario.schema';
-import { SimulateService } from './simulate.service';
+import { prepareConfig } from './simulated-config.loader';
+import { SimulatedNotifier } from './simulated-notifier.task';
 import { MAX_WORK, type Scenario, type Simulation } from './simulation';
 
 const startMs = Date.UTC(2026, 0, 5, 12);
-
-const service = new SimulateService('fallback', NO_BUILD);
 
 function parseScenario(fields: unknown): Scenario {
   const built = buildScenario(z.strictObject(scenarioFields).parse(fields), startMs);
@@ -17,9 +15,9 @@ function parseScenario(fields: unknown): Scenario {
 }
 
 async function simulate(configText: string, scenario: unknown): Promise<Simulation> {
-  const read = await service.prepareConfig(configText);
+  const read = await prepareConfig(configText, 'fallback');
   if (!read.ok) throw new Error(read.error);
-  return service.simulate(read.config, parseScenario(scenario));
+  return new SimulatedNotifier(read.config, parseScenario(scenario)).run();
 }
 
 /** `30s pager firing a,b (first notification)` */
@@ -54,7 +52,7 @@ receivers:
 
 const critical = (alertname: string, more: object = {}) => ({ labels: { alertname, severity: 'critical' }, ...more });
 
-describe('SimulateService', () => {
+describe('SimulatedNotifier', () => {
   it('returns the notifications with time, receiver and reason', async () => {
     const simulation = await simulate(config, {
       duration: '12m',
@@ -170,23 +168,23 @@ receivers:
   });
 
   it('stops at a work limit', async () => {
-    const read = await service.prepareConfig(config.replaceAll('1m', '1ms').replaceAll('10m', '1ms'));
+    const read = await prepareConfig(config.replaceAll('1m', '1ms').replaceAll('10m', '1ms'), 'fallback');
     if (!read.ok) throw new Error(read.error);
     const scenario = parseScenario({ duration: '30d', alerts: [critical('a')] });
-    expect(await service.simulateWithin(10_000, read.config, scenario)).toEqual({ kind: 'too much work' });
+    expect(await new SimulatedNotifier(read.config, scenario).runWithin(10_000)).toBeNull();
   });
 
   it('has no limit for scenarios of the user', async () => {
-    const read = await service.prepareConfig(config.replaceAll('1m', '5s').replace('[alertname]', '[severity]'));
+    const read = await prepareConfig(config.replaceAll('1m', '5s').replace('[alertname]', '[severity]'), 'fallback');
     if (!read.ok) throw new Error(read.error);
     const alerts = Array.from({ length: 1_000 }, (_, at) => critical(`${at}`));
     const scenario = parseScenario({ duration: '30m', alerts });
-    expect(await service.simulateWithin(MAX_WORK, read.config, scenario)).toEqual({ kind: 'too much work' });
-    expect((await service.simulate(read.config, scenario)).notifications).toHaveLength(3);
+    expect(await new SimulatedNotifier(read.config, scenario).runWithin(MAX_WORK)).toBeNull();
+    expect((await new SimulatedNotifier(read.config, scenario).run()).notifications).toHaveLength(3);
   });
 
   it('returns the errors of a configuration with line and column', async () => {
-    expect(await service.prepareConfig('route: {receiver: x}\nreceivers: [{name: y}]\n')).toEqual({
+    expect(await prepareConfig('route: {receiver: x}\nreceivers: [{name: y}]\n', 'fallback')).toEqual({
       ok: false,
       error: expect.stringMatching(/^config:1:\d+: undefined receiver "x" used in route$/),
     });

@@ -1,5 +1,7 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import { nullLog } from '@tocsin/common/log/log';
+import type { BuildInfo } from '@tocsin/common/metrics/build-info';
+import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { ProgressCheck } from '@tocsin/common/time/progress';
 import { SimulatedClock } from '@tocsin/common/time/simulated-clock';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
@@ -7,7 +9,7 @@ import { type Claim, LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner.task';
 import type { NotifierConfig } from '../../../config/notifier-config';
 import type { FlushReports } from '../../../dispatch/flush/flush-report.service';
-import type { NotifierMetrics } from '../../../dispatch/notifier.metrics';
+import { NotifierMetrics } from '../../../dispatch/notifier.metrics';
 import { ignoresAcknowledgements, IntegrationRegistry } from '../../../receivers/configured.integration';
 import { describeIntegration } from '../../../receivers/integration-kinds';
 import { DELIVERED } from '../../../receivers/sending/sender';
@@ -18,7 +20,7 @@ import { EventStates } from '../../../storage/timeline/timeline-store';
 import { SilenceLookup } from '../../../suppression/silences/silence-lookup';
 import { IdleGroups } from './idle-groups';
 import { assembleSimulatedPipeline, type SimulatedPipeline } from './simulated-pipeline';
-import type { Scenario, SimulatedNotification, SimulatedResponse, Simulation, SimulationResult } from './simulation';
+import type { Scenario, SimulatedNotification, SimulatedResponse, Simulation } from './simulation';
 
 /** The maximum number of flushes, or of one integration's deliveries, that are taken from a queue at a time. */
 const MAX_CLAIMS = 256;
@@ -31,6 +33,17 @@ const CLAIM_WORK = 10;
 
 /** How long the acknowledgements of a group without alerts are kept. */
 const ACKNOWLEDGEMENT_RETENTION_MS = 6 * 3_600_000;
+
+const UNKNOWN_BUILD: BuildInfo = {
+  version: '',
+  revision: '',
+  branch: '',
+  buildUser: '',
+  buildDate: '',
+  runtime: '',
+  platform: '',
+  arch: '',
+};
 
 /** Follows a simulation that is too long to keep all of its notifications and events. */
 export interface SimulationObserver {
@@ -69,7 +82,6 @@ export class SimulatedNotifier {
   constructor(
     config: NotifierConfig,
     private readonly scenario: Scenario,
-    metrics: NotifierMetrics,
     private readonly observer: SimulationObserver | null = null,
   ) {
     this.responses = scenario.acknowledgements.toReversed();
@@ -80,7 +92,8 @@ export class SimulatedNotifier {
       config,
       integrations: createRecordingIntegrations(config, (...sent) => this.recordNotification(...sent)),
       silences: new SilenceLookup(scenario.silences),
-      metrics,
+      // The pipeline's services require metrics. These are never exposed for scraping.
+      metrics: new NotifierMetrics(new MetricsRegistry(false), UNKNOWN_BUILD),
       timeline: { record: (event) => this.recordEvent(event) },
       aroundReport: (report) => (observer === null ? report : this.observeFlushes(report, observer)),
       log: nullLog,
@@ -99,10 +112,10 @@ export class SimulatedNotifier {
     return this.simulation();
   }
 
-  /** Runs an untrusted scenario, and stops it if it exceeds `maxWork` (see `MAX_WORK`). */
-  async runWithin(maxWork: number): Promise<SimulationResult> {
-    while (await this.advance()) if (this.work > maxWork) return { kind: 'too much work' };
-    return { kind: 'done', simulation: this.simulation() };
+  /** Runs an untrusted scenario. Stops and returns null if it exceeds `maxWork` (see `MAX_WORK`). */
+  async runWithin(maxWork: number): Promise<Simulation | null> {
+    while (await this.advance()) if (this.work > maxWork) return null;
+    return this.simulation();
   }
 
   /** Adds responses while the simulation runs, for people who respond to a simulated notification. */
@@ -249,19 +262,15 @@ export class SimulatedNotifier {
     { receiver, key }: Pick<Integration, 'receiver' | 'key'>,
     notification: Notification,
   ): void {
-    const { reason, groupKey, groupLabels, alerts } = notification;
+    const { alerts } = notification;
     this.work += alerts.length;
     if (this.observer !== null) return;
     this.notifications.push({
+      ...notification,
       atMs: this.clock.nowMs(),
       receiver,
       integration: key,
-      reason,
-      groupKey,
-      groupLabels,
       status: alerts.some(isNotifiedAsFiring) ? 'firing' : 'resolved',
-      alerts,
-      notification,
     });
   }
 }

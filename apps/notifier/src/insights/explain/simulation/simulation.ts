@@ -57,16 +57,11 @@ export interface Simulation {
 }
 
 /** A notification that an integration would send. Simulated receivers accept every notification immediately. */
-export interface SimulatedNotification extends Pick<Notification, 'reason' | 'groupKey' | 'groupLabels' | 'alerts'> {
+export interface SimulatedNotification extends Notification {
   readonly atMs: number;
   readonly receiver: string;
   /** `receiver/kind/index`. */
   readonly integration: string;
   /** `firing` if any of its alerts is. */
   readonly status: 'firing' | 'resolved';
-  /** What the integration got. */
-  readonly notification: Notification;
 }
-
-/** A finished simulation, or `too much work` if the scenario exceeded its work limit. */
-export type SimulationResult = { kind: 'done'; simulation: Simulation } | { kind: 'too much work' };

@@ -1,14 +1,36 @@
 import { Injectable } from '@nestjs/common';
 import type { TimelineKind } from '@tocsin/api/timeline';
+import { indexBy } from '@tocsin/common/collections';
+import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
+import { DAY_MS } from '@tocsin/common/time/units';
 import { getFiringSinceMs } from '@tocsin/labels/alert';
 import { ActiveConfig } from '../../../config/active-config';
-import { AlertStore } from '../../../storage/alerts/alert-store';
-import { ANY_EVENT, TimelineQueriesService } from '../../../storage/timeline/timeline-queries.service';
+import { CurrentSuppression } from '../../../dispatch/flush/current-suppression';
+import { GroupIndex } from '../../../dispatch/groups';
+import { AlertStore, type StoredAlert } from '../../../storage/alerts/alert-store';
+import {
+  ANY_EVENT,
+  TimelineQueriesService,
+  type TimelineQuery,
+} from '../../../storage/timeline/timeline-queries.service';
+import { indexInhibition, type InhibitionIndex } from '../../../suppression/inhibition/inhibition-index';
+import { getSilenceState } from '../../../suppression/silences/silence';
+import { SilenceLookup } from '../../../suppression/silences/silence-lookup';
 import { SilenceStore } from '../../../suppression/silences/silence-store';
 import type { Explanation } from '../explanation';
-import { loadPastState } from '../past/load-past-state.service';
+import { listAlertsAt, listSilencesAt } from '../past/past-state';
+import type { ExplainSource } from '../trace-group';
 
 const MAX_PAST_EVENTS = 200;
+
+/** How long before the time in question an alert may have resolved and still be found. */
+const LOOKBACK_MS = DAY_MS;
+
+/** The parts of an explanation's source that differ for an earlier time. */
+interface PastState extends Pick<ExplainSource, 'alerts' | 'groups' | 'suppression' | 'silences'> {
+  /** When the timeline begins, if that is after the earlier time, so that alerts may be missing. Otherwise null. */
+  readonly timelineFromMs: number | null;
+}
 
 /** Reads from the timeline what an explanation needs to know about the past. */
 @Injectable()
@@ -20,11 +42,24 @@ export class PastEventsService {
     private readonly history: TimelineQueriesService,
   ) {}
 
-  /** Loads the alerts, silences, and notifications of a past time. */
-  loadState(atMs: number): ReturnType<typeof loadPastState> {
-    const { active, alertStore, silences, history } = this;
-    const present = { config: active.config, alerts: alertStore.alerts, silences: [...silences.values()], history };
-    return loadPastState(atMs, present);
+  /** Rebuilds the alerts, groups, and silences at `atMs`. Rejects if the timeline is unavailable. */
+  async loadState(atMs: number): Promise<PastState> {
+    const { config } = this.active;
+    const currentSilences = [...this.silences.values()];
+    const { events, oldestMs } = await this.history.listSince(['received', 'silence'], atMs - LOOKBACK_MS);
+    const alerts = await runInSlices(listAlertsAt(atMs, this.alertStore.alerts.values(), events));
+    const silences = indexBy(listSilencesAt(atMs, currentSilences, events), 'id');
+    const groups = new GroupIndex(config.routes);
+    const inhibition = indexInhibition(config.inhibitRules, []);
+    await runInSlices(indexFiringAlerts(alerts.values(), atMs, groups, inhibition));
+    const active = new SilenceLookup([...silences.values()].filter((one) => getSilenceState(one, atMs) === 'active'));
+    return {
+      alerts,
+      groups,
+      suppression: new CurrentSuppression({ config, inhibition }, active, alerts).at(atMs),
+      silences,
+      timelineFromMs: oldestMs !== null && oldestMs > atMs ? oldestMs : null,
+    };
   }
 
   /** Loads the alert's latest events from its start until the time in question. */
@@ -33,9 +68,28 @@ export class PastEventsService {
     kinds: readonly TimelineKind[],
   ): Promise<Explanation['past']> {
     if (alert === null) return [];
-    const filter = { ...ANY_EVENT, fingerprint, kinds, fromMs: getFiringSinceMs(alert), toMs: nowMs };
-    const paging = { limit: MAX_PAST_EVENTS, before: null, after: null };
-    const { events } = await this.history.query({ ...filter, ...paging, matchers: [] });
+    return this.query({ fingerprint, kinds, fromMs: getFiringSinceMs(alert), toMs: nowMs, limit: MAX_PAST_EVENTS });
+  }
+
+  /** Loads the latest events that match, by default only one. Rejects if the timeline is unavailable. */
+  async query(filter: Partial<TimelineQuery>): Promise<Explanation['past']> {
+    const query = { ...ANY_EVENT, matchers: [], limit: 1, before: null, after: null, ...filter };
+    const { events } = await this.history.query(query);
     return events.map(({ event }) => event);
+  }
+}
+
+function* indexFiringAlerts(
+  alerts: Iterable<StoredAlert>,
+  atMs: number,
+  groups: GroupIndex,
+  inhibition: InhibitionIndex | null,
+): Sliced<void> {
+  for (const alert of alerts) {
+    if (alert.endsAtMs <= atMs) continue;
+    const added = [{ fingerprint: alert.fingerprint, before: null, after: alert }];
+    groups.apply(added);
+    inhibition?.apply(added);
+    yield;
   }
 }

@@ -6,9 +6,9 @@ import { RFC3339_NANO } from '@tocsin/go/time/format-time';
 import { type Instant, instantFromMs, ZERO_TIME } from '@tocsin/go/time/instant';
 import { parseTime } from '@tocsin/go/time/parse-time';
 import { UTC } from '@tocsin/go/time/zone';
-import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import * as z from 'zod';
 import type { TemplateData } from '../../../receivers/templates/go-template-data';
+import { anyLabels } from '../request-fields.schema';
 
 /** Builds an object schema that works like Go's `encoding/json`: it ignores unknown fields and the case of names. */
 function goObject<Shape extends z.ZodRawShape>(shape: Shape) {
@@ -25,10 +25,7 @@ function goObject<Shape extends z.ZodRawShape>(shape: Shape) {
 
 const text = z.string().default('');
 
-const labels = z
-  .record(z.string(), z.string())
-  .default({})
-  .transform((record): Labels => createLabels(Object.entries(record)));
+const labels = anyLabels.prefault({});
 
 const time = z
   .string()
