@@ -11,8 +11,7 @@ import { type RunCommand, UsageError } from '../command-line/command';
 import { describeSnapshot } from './describe-snapshot';
 
 /** Runs `tocsin backup`. Writes to a temporary file first, so that a failed backup never replaces a good one. */
-export const backup: RunCommand = async (flags, [path = '', extra], console) => {
-  if (extra !== undefined) throw new UsageError(`unexpected ${extra}, try --help`);
+export const backup: RunCommand = async (flags, [path = ''], console) => {
   const urlFlag = flags.isOn('evaluator-only') ? 'evaluator.url' : 'notifier.url';
   const unfinished = `${path}.${randomBytes(4).toString('hex')}.unfinished`;
   const file = await createFile(path, unfinished);

@@ -40,8 +40,7 @@ interface Snapshot extends SnapshotSummary {
 }
 
 /** Runs `tocsin restore`, which replaces the state in Redis or in the data directory with a backup file. */
-export const restore: RunCommand = async (flags, [path = '', extra], console) => {
-  if (extra !== undefined) throw new UsageError(`unexpected ${extra}, try --help`);
+export const restore: RunCommand = async (flags, [path = ''], console) => {
   const options = { ...readBackendOptions(flags), clock: machineClock, log: nullLog };
   const file = await open(path).catch(failToRead(path));
   try {

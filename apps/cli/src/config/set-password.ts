@@ -15,9 +15,8 @@ const USERS = 'basic_auth_users';
 const SECTIONS = [USERS, 'tls_server_config', 'http_server_config', 'rate_limit'];
 
 /** Adds a user to a web configuration file, or changes the user's password. Creates the file if it is missing. */
-export const setPassword: RunCommand = async (_flags, args, console) => {
-  const [file, user] = args;
-  if (file === undefined || user === undefined || args.length > 2) {
+export const setPassword: RunCommand = async (_flags, [file = '', user], console) => {
+  if (user === undefined) {
     throw new UsageError('expected a file and a user, as in: tocsin set-password web.yml alice');
   }
   if (user === '' || user.includes(':')) throw new UsageError('a user name cannot be empty or contain a colon');

@@ -2,9 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { type RunCommand, UsageError } from '../command-line/command';
 
 /** Runs `tocsin token`, which prints a new token and its line for the access file. It stores nothing. */
-export const createToken: RunCommand = (_flags, args, console) => {
-  const [name] = args;
-  if (name === undefined || args.length > 1) throw new UsageError('expected a name, as in: tocsin token ci');
+export const createToken: RunCommand = (_flags, [name = ''], console) => {
   if (!/^\w[\w.-]*$/.test(name)) throw new UsageError('a name consists of letters, digits, _, ., and -');
   // The prefix lets secret scanners find a token that has leaked.
   const token = `tocsin_${randomBytes(32).toString('base64url')}`;

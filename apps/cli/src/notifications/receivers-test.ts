@@ -3,14 +3,12 @@ import { hasEntries } from '@tocsin/common/records';
 import type { TestRequest } from '@tocsin/notifier/insights/explain/test-notifications/test-notification';
 import { callNotifier } from '../client/call-api';
 import { parsePairs } from '../command-line/arguments';
-import { type RunCommand, UsageError } from '../command-line/command';
+import type { RunCommand } from '../command-line/command';
 import { formatOutput, formatTable } from '../command-line/text-output';
 import { loadLocalConfig, rejectAddedFiles } from '../options/local-config';
 
 /** Runs `tocsin receivers test`. A running notifier sends the notification, unless a configuration file is given. */
-export const testReceiver: RunCommand = async (flags, args, console) => {
-  const [name = '', unexpected] = args;
-  if (unexpected !== undefined) throw new UsageError(`unexpected ${unexpected}: expected one receiver`);
+export const testReceiver: RunCommand = async (flags, [name = ''], console) => {
   const configFile = flags.text('config.file');
   if (configFile === '') rejectAddedFiles(flags);
   const request: TestRequest = {

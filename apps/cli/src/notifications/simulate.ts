@@ -6,7 +6,7 @@ import { parseScenario } from '@tocsin/notifier/insights/explain/simulation/scen
 import type { Scenario } from '@tocsin/notifier/insights/explain/simulation/simulation';
 import { loadYamlFile } from '@tocsin/notifier/insights/explain/yaml-file.loader';
 import { callNotifier } from '../client/call-api';
-import { requireOk, type RunCommand, UsageError } from '../command-line/command';
+import { requireOk, type RunCommand } from '../command-line/command';
 import { formatOutput } from '../command-line/text-output';
 import { loadLocalConfig, rejectAddedFiles } from '../options/local-config';
 import { formatSimulation, formatVerboseSimulation } from './simulation-text';
@@ -15,9 +15,7 @@ import { formatSimulation, formatVerboseSimulation } from './simulation-text';
  * Runs `tocsin simulate`. If a configuration file is given, the simulation runs in this process. Otherwise, a running
  * notifier simulates the scenario with the configuration that it has loaded.
  */
-export const simulate: RunCommand = async (flags, args, console) => {
-  const [file = '', unexpected] = args;
-  if (unexpected !== undefined) throw new UsageError(`unexpected ${unexpected}: expected one file`);
+export const simulate: RunCommand = async (flags, [file = ''], console) => {
   const nowMs = machineClock.nowMs();
   const loaded = await loadYamlFile(file, (body) => ({ ...parseScenario(body, nowMs), body }));
   const { config, scenario, body } = requireOk(loaded).value;

@@ -23,8 +23,8 @@ const YEAR_MS = 365 * 24 * 60 * MINUTE_MS;
 const MAX_ERRORS = 10;
 
 /** Runs `tocsin check schedule`. Returns 1 if the schedule and the calendar differ. */
-export const checkSchedule: RunCommand = async (flags, [name, file, ...others], console) => {
-  if (name === undefined || file === undefined || others.length > 0) {
+export const checkSchedule: RunCommand = async (flags, [name = '', file], console) => {
+  if (file === undefined) {
     throw new UsageError('expected a schedule and a calendar file, such as: tocsin check schedule db old.ics');
   }
   const missing = ['config.file', 'oncall.file'].find((flag) => flags.text(flag) === '');

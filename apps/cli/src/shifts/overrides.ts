@@ -14,8 +14,7 @@ import { fetchSchedules, findSchedule } from './on-call';
 const PATH = '/api/tocsin/v1/overrides';
 
 /** Runs `tocsin override add`. Times are read and printed in the schedule's time zone, or else in the user's. */
-export const addOverride: RunCommand = async (flags, [schedule, other], console) => {
-  if (other !== undefined) throw new UsageError(`unexpected ${other}; name one schedule, and quote times with spaces`);
+export const addOverride: RunCommand = async (flags, [schedule], console) => {
   if (flags.text('person') === '') throw new UsageError('add --person=NAME to say who goes on call');
   if (schedule === undefined && !flags.isSet('instead-of')) {
     throw new UsageError('name a schedule, or add --instead-of=NAME to replace that person in all schedules');

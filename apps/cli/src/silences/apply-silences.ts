@@ -2,7 +2,7 @@ import { type Silence } from '@tocsin/api/silences';
 import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { callNotifier, ResponseError } from '../client/call-api';
-import { type Console, type RunCommand, UsageError } from '../command-line/command';
+import { type Console, type RunCommand } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { describeInput, failToRead, readInput } from '../command-line/read-input';
 import { formatUtcTime } from '../command-line/text-output';
@@ -20,8 +20,7 @@ const VERBS = {
  * Runs `tocsin silence apply`. A file with mistakes changes nothing. If the server rejects an entry, the others are
  * still applied, and the exit code is 1.
  */
-export const applySilences: RunCommand = async (flags, [path = '', extra], console) => {
-  if (extra !== undefined) throw new UsageError(`unexpected ${extra}: apply one file at a time`);
+export const applySilences: RunCommand = async (flags, [path = ''], console) => {
   const text = await readInput(path).catch(failToRead(path));
   const read = checkSilencesFile(describeInput(path), text, console);
   if (read === null) return 1;
