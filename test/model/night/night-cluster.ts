@@ -160,13 +160,14 @@ export class NightCluster {
     this.keepPolling(forMs);
   }
 
-  /** Asks all notifiers, until at least one responds in time. */
-  async ask(question: (notifier: ModelNotifier) => Promise<boolean>): Promise<void> {
+  /** Asks all notifiers, until at least one responds in time. Returns whether all of them did. */
+  async ask(question: (notifier: ModelNotifier) => Promise<boolean>): Promise<boolean> {
     for (;;) {
       const ready = this.notifiers.filter((notifier) => notifier?.isReady === true);
       const late = this.sleep(RESPONSE_TIMEOUT_MS).then(() => false);
       const answers = ready.map((notifier) => Promise.race([question(notifier!).catch(() => false), late]));
-      if ((await Promise.all(answers)).includes(true)) return;
+      const accepted = await Promise.all(answers);
+      if (accepted.includes(true)) return !accepted.includes(false);
       await late;
     }
   }

@@ -59,7 +59,9 @@ export class Senders {
     const last = { ...known, updatedAtMs: nowMs, endsAtMs: nowMs + LAST_END_MS, timeout: false };
     this.alerts.delete(event.alert);
     this.cutOff.set(event.alert, last);
-    this.posted = this.posted.then(() => this.cluster.ask((notifier) => notifier.post([last]).then(() => true)));
+    this.posted = this.posted.then(async () => {
+      await this.cluster.ask((notifier) => notifier.post([last]).then(() => true));
+    });
     // Postponed polls would make a later Redis outage seem to have begun before this end.
     this.cluster.keepPolling(LAST_END_MS + 5 * SECOND_MS);
     await this.cluster.sleep(LAST_END_MS);
