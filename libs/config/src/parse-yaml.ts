@@ -91,7 +91,7 @@ function checkDocument(
   lines: LineCounter,
   options: ParseOptions,
 ): ParsedYaml {
-  const root = (parsed?.contents ?? null) as YamlNode | Alias | null;
+  const root = parsed?.contents ?? null;
   const aliases = new StructureCheck();
   if (parsed?.errors.length === 0) aliases.walk(root);
   const document = new YamlDocument(root, aliases.targets, lines, text, options.inFile);

@@ -213,27 +213,22 @@ class Lexer {
   private name(kind: 'variable' | 'field'): TokenKind {
     this.at++;
     const name = this.match(word) ?? '';
-    this.at += name.length;
-    const bad = this.notEnded();
-    if (bad !== null) return this.fail(`bad character ${bad}`);
-    return kind === 'field' && name === '' ? '.' : kind;
+    return this.endName(name, kind === 'field' && name === '' ? '.' : kind);
   }
 
   private identifier(): TokenKind {
     const name = this.match(word) ?? '';
-    this.at += name.length;
-    const bad = this.notEnded();
-    if (bad !== null) return this.fail(`bad character ${bad}`);
-    return keywords.get(name) ?? (name === 'true' || name === 'false' ? 'bool' : 'identifier');
+    return this.endName(name, keywords.get(name) ?? (name === 'true' || name === 'false' ? 'bool' : 'identifier'));
   }
 
-  /** The invalid character after a name; null if there is none. */
-  private notEnded(): string | null {
+  /** Moves past a name and returns `kind`. Fails if the next character can't follow a name. */
+  private endName(name: string, kind: TokenKind): TokenKind {
+    this.at += name.length;
     const code = this.source.codePointAt(this.at);
-    if (code === undefined) return null;
+    if (code === undefined) return kind;
     const rune = String.fromCodePoint(code);
-    if (isSpace(rune) || '.,|:)('.includes(rune) || this.source.startsWith('}}', this.at)) return null;
-    return described(rune);
+    if (isSpace(rune) || '.,|:)('.includes(rune) || this.source.startsWith('}}', this.at)) return kind;
+    return this.fail(`bad character ${described(rune)}`);
   }
 
   private number(): TokenKind {

@@ -85,7 +85,7 @@ export function runInOrder(
         start(task, isCounted);
       }
       if (running > 0) return;
-      if (failures.length > 0) reject(failures[0] as Error);
+      if (failures.length > 0) reject(failures[0]);
       else resolve();
     };
     startAll();

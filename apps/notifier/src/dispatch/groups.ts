@@ -122,7 +122,7 @@ export class GroupIndex {
   /** Stores the group's alerts in the given order, so that they needn't be sorted again until an alert is added. */
   keepOrder(id: string, ordered: readonly { readonly fingerprint: string }[]): void {
     const group = this.byId.get(id);
-    if (group === undefined || group.members.size !== ordered.length) return;
+    if (group?.members.size !== ordered.length) return;
     group.members.clear();
     for (const { fingerprint } of ordered) group.members.add(fingerprint);
     group.isInOrder = true;

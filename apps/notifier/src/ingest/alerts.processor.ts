@@ -66,7 +66,7 @@ export class AlertsProcessor {
     if (!hasExpired) return false;
     if (nowMs - evaluatedAtMs > RESOLVED_KEPT_MS) return true;
     const known = this.alertStore.alerts.get(fingerprint(labels));
-    return known !== undefined && known.startsAtMs === startsAtMs && !isResolved(known, nowMs);
+    return known?.startsAtMs === startsAtMs && !isResolved(known, nowMs);
   }
 }
 

@@ -152,6 +152,6 @@ function at(word: Word): string {
 function unescapeText(word: Word): string {
   if (word.kind !== 'quoted') return word.text;
   const text = unquote(word.text);
-  if (text === null || !text.isWellFormed()) throw new MatcherSyntaxError(`${at(word)}: ${word.text}: invalid input`);
+  if (!text?.isWellFormed()) throw new MatcherSyntaxError(`${at(word)}: ${word.text}: invalid input`);
   return text;
 }

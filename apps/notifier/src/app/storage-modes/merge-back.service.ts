@@ -160,7 +160,7 @@ export class MergeBackService {
     const writes = alerts.flatMap((alert) => {
       const { fingerprint, endsAtMs, updatedAtMs } = alert;
       const known = current.get(fingerprint);
-      if (known === undefined || known.endsAtMs !== endsAtMs || known.updatedAtMs !== updatedAtMs) return [];
+      if (known?.endsAtMs !== endsAtMs || known.updatedAtMs !== updatedAtMs) return [];
       const resolved = new Set([fingerprint]);
       return alert.settledIn
         .filter((groupId) => !known.settledIn.includes(groupId))

@@ -127,7 +127,7 @@ const reference: Shape<StoredReference> = (value) =>
 
 const pending = fields<PendingNotification<StoredReference>>({
   sequence: count,
-  reason: text as Shape<PendingNotification['reason']>,
+  reason: text,
   decidedAtMs: time,
   deadlineMs: time,
   attempts: count,
@@ -179,7 +179,7 @@ const pending = fields<PendingNotification<StoredReference>>({
 
 const failed = fields<FailedNotification>({
   sequence: count,
-  reason: text as Shape<FailedNotification['reason']>,
+  reason: text,
   atMs: time,
   attempts: count,
   error: text,

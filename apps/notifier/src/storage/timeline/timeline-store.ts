@@ -1,5 +1,5 @@
 import { chunk } from '@tocsin/common/collections';
-import { fields, listOf, mapOf, optional, parseStored, type Shape, text, time } from '@tocsin/common/shape';
+import { fields, listOf, mapOf, optional, parseStored, text, time } from '@tocsin/common/shape';
 import type { TimelineEvent } from './timeline-event';
 
 /** Events that were stored together. */
@@ -84,7 +84,7 @@ const stateShape = fields<State>({ key: text, value: text });
 
 const eventShape = fields<TimelineEvent>({
   atMs: time,
-  kind: text as Shape<TimelineEvent['kind']>,
+  kind: text,
   message: text,
   fingerprints: optional(listOf(text)),
   group: optional(text),

@@ -70,7 +70,7 @@ export function isEmpty(value: unknown): boolean {
 /** Converts a value to the text that a template shows: labels become `name=value`, and alerts become their titles. */
 export function toText(value: unknown): string {
   if (value == null) return '';
-  if (typeof value !== 'object') return String(value as string | number | boolean);
+  if (typeof value !== 'object') return String(value);
   if (value instanceof HbsTime || value instanceof HbsDuration) return value.toString();
   if (Array.isArray(value)) return value.map(toText).join(', ');
   if (HAS_ALL_NAMES in value) return listPairs(value).map(toText).join(', ');
