@@ -43,7 +43,7 @@ function metricView(group: PushedGroup, metric: Metric, type: MetricType): Reado
     labels,
     ['count', count(metric.count)],
     ['sum', formatFloat(metric.sum)],
-    [isHistogram(type) ? 'buckets' : 'quantiles', new Map<string, string>(points)],
+    [isHistogram(type) ? 'buckets' : 'quantiles', new Map(points)],
   ]);
 }
 

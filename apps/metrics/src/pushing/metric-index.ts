@@ -59,8 +59,8 @@ export class MetricIndex {
 
   private index({ labels, families }: PushedGroup, change: 'add' | 'delete'): void {
     for (const { name, type } of families.values()) {
-      const types = getOrAdd(this.types, name, () => new Map<MetricType, Set<Labels>>());
-      const groups = getOrAdd(types, type, () => new Set<Labels>());
+      const types = getOrAdd(this.types, name, () => new Map());
+      const groups = getOrAdd(types, type, () => new Set());
       groups[change](labels);
       if (groups.size === 0) types.delete(type);
       if (types.size === 0) this.types.delete(name);

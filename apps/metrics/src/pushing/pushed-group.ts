@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { type Labels, NO_LABELS, sortedNames, withoutEmpty } from '@tocsin/labels/label-set';
@@ -160,9 +160,7 @@ export function mergeGroupLabels(group: PushedGroup, metric: Metric): Labels {
 
 /** Returns the hash that identifies a group. As everywhere in Prometheus, labels with an empty value are ignored. */
 export function groupId(labels: Labels): string {
-  return createHash('sha256')
-    .update(toLabelsKey(withoutEmpty(labels)))
-    .digest('base64url');
+  return hash('sha256', toLabelsKey(withoutEmpty(labels)), 'base64url');
 }
 
 function toLabelsKey(labels: Labels): string {

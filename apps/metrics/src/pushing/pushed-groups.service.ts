@@ -11,7 +11,6 @@ import { MetricIndex } from './metric-index';
 import {
   getGroupExpiryMs,
   groupId,
-  type GroupMetric,
   type KnownPushedGroup,
   pickLaterGroup,
   toMetadataEntry,
@@ -46,11 +45,8 @@ export type PushOutcome =
   | { readonly kind: 'accepted' | 'series_limit' }
   | { readonly kind: 'inconsistent' | 'not_stored'; readonly reason: string };
 
-/** The next state of a group, and the outcome to report for it. */
-interface Change {
-  /** Undefined if the group is to be deleted. */
-  readonly group: PushedGroup | undefined;
-  readonly metrics: readonly GroupMetric[];
+/** The next state of a group (undefined to delete it), and the outcome to report for it. */
+interface Change extends KnownPushedGroup {
   readonly outcome: PushOutcome;
 }
 

@@ -1,10 +1,9 @@
-import type { PrometheusErrorType } from '@tocsin/api/rules';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { formatDuration } from '@tocsin/go/time/duration';
 import { type Evaluation, startInstant, startRange } from '@tocsin/promql-engine/evaluate-query';
-import type { FailureReason, QueryResult, QueryValue } from '@tocsin/promql-engine/query-result';
+import type { QueryResult, QueryValue } from '@tocsin/promql-engine/query-result';
 import type { RequestParameters } from '../requests/requests';
-import { type QueryResponse, badData, failure, type QueryFailure, type QueryJob } from './query-response';
+import { type QueryResponse, badData, type QueryFailure, type QueryJob } from './query-response';
 import { readDuration, readExpression, readLimit, readTime, throwBadData } from './parameter-values';
 import type { QueryContext } from './query-context';
 import { serializeResult } from './result-json';
@@ -53,16 +52,10 @@ function queryJob(parameters: RequestParameters, context: QueryContext, limit: n
   return { ok: true, kind: 'query', timeoutMs: timeoutMs && Math.floor(timeoutMs), work };
 }
 
-const ERROR_TYPES: Readonly<Record<FailureReason, PrometheusErrorType>> = {
-  invalid: 'bad_data',
-  execution: 'execution',
-  timeout: 'timeout',
-  canceled: 'canceled',
-};
-
 /** Converts a failed evaluation into an API error with Prometheus's error type. */
 export function toFailure({ reason, error }: Extract<QueryResult, { ok: false }>): QueryFailure {
-  return reason === 'invalid' ? badData(`invalid parameter "query": ${error}`) : failure(ERROR_TYPES[reason], error);
+  if (reason === 'invalid') return badData(`invalid parameter "query": ${error}`);
+  return { ok: false, errorType: reason, error };
 }
 
 function* buildQueryResponse(evaluation: Evaluation, limit: number): Sliced<QueryResponse> {

@@ -124,12 +124,12 @@ function unescapeName(name: string): string {
   if (!name.startsWith('U__')) return name;
   const escaped = name.slice(3);
   if (!/^(?:[^_]|__|_[0-9a-f]{1,6}_)*$/i.test(escaped)) return name;
-  const codes: number[] = [];
+  let isInRange = true;
   const unescaped = escaped.replace(/__|_([0-9a-f]+)_/gi, (_, hex: string | undefined) => {
     if (hex === undefined) return '_';
     const code = Number.parseInt(hex, 16);
-    codes.push(code);
-    return code <= 0x10ffff ? String.fromCodePoint(code) : '';
+    isInRange &&= code <= 0x10ffff;
+    return isInRange ? String.fromCodePoint(code) : '';
   });
-  return codes.every((code) => code <= 0x10ffff) && unescaped.isWellFormed() ? unescaped : name;
+  return isInRange && unescaped.isWellFormed() ? unescaped : name;
 }

@@ -125,13 +125,10 @@ function isMultipart({ headers }: ApiRequest): boolean {
 function findEndpoint(path: string): Endpoint | null {
   const name = path.replace(/^\/api\/v1\//, '').replace(/\/$/, '');
   const endpoint = Object.hasOwn(ENDPOINTS, name) ? ENDPOINTS[name] : undefined;
-  return endpoint ?? valuesEndpoint(name);
-}
-
-function valuesEndpoint(path: string): Endpoint | null {
-  const [, name] = LABEL_VALUES.exec(path) ?? [];
-  if (name === undefined) return null;
-  return (parameters, context) => findLabelValues(tryDecodeUriComponent(name), parameters, context);
+  if (endpoint !== undefined) return endpoint;
+  const [, label] = LABEL_VALUES.exec(name) ?? [];
+  if (label === undefined) return null;
+  return (parameters, context) => findLabelValues(tryDecodeUriComponent(label), parameters, context);
 }
 
 async function compressed(

@@ -29,12 +29,8 @@ export interface QueryJob {
   readonly work: () => Sliced<QueryResponse>;
 }
 
-export function failure(errorType: PrometheusErrorType, error: string): QueryFailure {
-  return { ok: false, errorType, error };
-}
-
 export function badData(error: string): QueryFailure {
-  return failure('bad_data', error);
+  return { ok: false, errorType: 'bad_data', error };
 }
 
 /** Creates a successful response. It serializes `data` without yielding, so use it only for small results. */

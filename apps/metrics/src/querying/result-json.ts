@@ -74,7 +74,7 @@ function floatText(value: number): string {
   if (size >= 1e-6 && size < 1e21) return `${value}`;
   if (value === 0) return Object.is(value, -0) ? '-0' : '0';
   if (Number.isFinite(value)) return withLongExponent(`${value}`);
-  return Number.isNaN(value) ? 'NaN' : value > 0 ? '+Inf' : '-Inf';
+  return formatFloat(value);
 }
 
 /** Pads the exponent to two digits, as Go does. */

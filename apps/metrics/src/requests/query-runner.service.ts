@@ -38,7 +38,7 @@ export class QueryRunner {
 
   constructor(
     private readonly clock: Clock,
-    private readonly limits: QueryLimits,
+    readonly limits: QueryLimits,
     /**
      * Returns whether a query may be killed mid-step. False while samples are still being loaded from disk, because a
      * query can then trigger loading, and killing it would leave the store inconsistent.
@@ -49,10 +49,6 @@ export class QueryRunner {
   /** The number of running and waiting queries of clients. */
   get active(): number {
     return this.running + this.waiting.size;
-  }
-
-  get maxConcurrency(): number {
-    return this.limits.maxConcurrency;
   }
 
   /** Runs the evaluations of a rule group one after the other. The query timeout applies to each one separately. */
@@ -254,6 +250,6 @@ export const queryingMetrics = {
 /** Registers gauges for the runner's concurrency limit and its active queries, which are counted at each scrape. */
 export function registerQueryingMetrics(registry: MetricsRegistry, runner: QueryRunner): void {
   const metrics = registerMetrics(registry, queryingMetrics);
-  metrics.limit.set(runner.maxConcurrency);
+  metrics.limit.set(runner.limits.maxConcurrency);
   registry.beforeScrape(() => metrics.active.set(runner.active));
 }

@@ -1,4 +1,4 @@
-import { getOrAdd } from '@tocsin/common/collections';
+import { appendTo } from '@tocsin/common/collections';
 import type { Clock, Timer } from '@tocsin/common/time/clock';
 import type { TargetSeries } from './target-series';
 
@@ -13,13 +13,12 @@ export class EndedTargets {
 
   /** Schedules a target's stale markers. They get the time `nextMs`, when the target would have been scraped next. */
   add(key: string, series: TargetSeries, nextMs: number, intervalMs: number): void {
-    const entries = getOrAdd(this.waiting, key, () => []);
     const delayMs = Math.max(0, nextMs - this.clock.nowMs()) + 1.1 * intervalMs;
     const timer = this.clock.setTimer(delayMs, () => {
       this.remove(key, series);
       series.end(nextMs);
     });
-    entries.push({ series, timer });
+    appendTo(this.waiting, key, { series, timer });
   }
 
   /** Returns the series of a target that has come back, and cancels their stale markers. Null if there are none. */

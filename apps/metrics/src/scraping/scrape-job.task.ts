@@ -75,7 +75,7 @@ export class ScrapeJob implements JobScraping {
 
   /** Stops scraping for a shutdown. No series are marked stale, because scraping resumes after the restart. */
   async stop(): Promise<void> {
-    for (const loop of this.loopsById.values()) loop.stop();
+    for (const loop of this.loops) loop.stop();
     await this.fetcher.close();
   }
 

@@ -54,7 +54,7 @@ export const scrapeMetrics = {
 } as const;
 
 export class ScrapeMetrics {
-  private readonly metrics: ReturnType<typeof registerMetrics<typeof scrapeMetrics>>;
+  private readonly metrics;
 
   constructor(registry: MetricsRegistry) {
     this.metrics = registerMetrics(registry, scrapeMetrics);

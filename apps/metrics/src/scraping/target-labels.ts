@@ -63,7 +63,7 @@ export function buildTargets(groups: readonly TargetGroup[], config: ScrapeConfi
 
 /** Adds the job's scrape settings as labels, such as `__scheme__`, unless the target already sets them. */
 function withSettings(labels: Labels, config: ScrapeConfig): Labels {
-  const parameters = Object.entries(config.params).map(([name, [first]]) => [PARAMETER + name, first] as const);
+  const parameters = Object.entries(config.params).map(([name, [first = '']]) => [PARAMETER + name, first] as const);
   const settings = [
     ['job', config.jobName],
     [INTERVAL, formatPrometheusDuration(config.intervalMs)],
@@ -72,9 +72,7 @@ function withSettings(labels: Labels, config: ScrapeConfig): Labels {
     [SCHEME, config.scheme],
     ...parameters,
   ] as const;
-  const missing = settings.flatMap(([name, value]) => {
-    return value === undefined || labelValue(labels, name) ? [] : [[name, value] as const];
-  });
+  const missing = settings.filter(([name]) => !labelValue(labels, name));
   return createLabels([...Object.entries(labels), ...missing].filter(([, value]) => value !== ''));
 }
 

@@ -68,12 +68,15 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
   const valueLimit = (): number => config.scraping?.defaults.labelValueLengthLimit ?? 0;
 
   const positions = state.table('forwarding', LOG_POSITION);
-  const forwarding = {
-    samples: new ForwardingService(store, positions, http, new RemoteWriteMetrics(registry), log),
-    metadata: new MetadataForwardingService(metadata, http, log),
+  const forwarding = new ForwardingService(store, positions, http, new RemoteWriteMetrics(registry), log);
+  const metadataForwarding = new MetadataForwardingService(metadata, http, log);
+  const applyForwarding = async ({ remoteWrites, externalLabels }: PrometheusConfig): Promise<void> => {
+    const remotes = withRemoteWriteUrls(remoteWrites, options.remoteWriteUrls);
+    await forwarding.apply(remotes, externalLabels);
+    await metadataForwarding.apply(remotes);
   };
-  registry.beforeScrape(() => forwarding.samples.observe());
-  await applyForwarding(forwarding, options, config);
+  registry.beforeScrape(() => forwarding.observe());
+  await applyForwarding(config);
 
   const scraping = new ScrapeService(options.hostname, store, metadata, http, registry, log, (job, clientOptions) =>
     job.isSelf ? createSelfFetcher(callMain) : new ScrapeClient(job, clientOptions),
@@ -148,7 +151,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
     reload: async (text: string): Promise<string | null> => {
       const loaded = await load(options.configFile, text);
       if (!loaded.ok) return loaded.errors.join('\n');
-      await applyForwarding(forwarding, options, loaded.config);
+      await applyForwarding(loaded.config);
       config = loaded.config;
       scrape();
       return null;
@@ -164,7 +167,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
     stop: async () => {
       recording.stop();
       targets.put('listed', scraping.listedTargets);
-      await Promise.all([scraping.stop(), pushing.stop(), forwarding.samples.stop(), forwarding.metadata.stop()]);
+      await Promise.all([scraping.stop(), pushing.stop(), forwarding.stop(), metadataForwarding.stop()]);
       await shared.close();
       await Promise.all([store.close(), state.close()]);
     },
@@ -182,21 +185,6 @@ function openStore(
   const maxTextBytes = Math.min(maxMemoryBytes / 2, readHeapLimitBytes() / 4);
   const limits = { lateMs, maxSeries, maxBytes: maxMemoryBytes, maxTextBytes };
   return openSeriesStore({ directory: join(directory, 'series'), windowMs: retentionMs, limits, clock, log, metrics });
-}
-
-interface Forwarding {
-  readonly samples: ForwardingService;
-  readonly metadata: MetadataForwardingService;
-}
-
-async function applyForwarding(
-  { samples, metadata }: Forwarding,
-  { remoteWriteUrls }: MetricsOptions,
-  { remoteWrites, externalLabels }: PrometheusConfig,
-): Promise<void> {
-  const targets = withRemoteWriteUrls(remoteWrites, remoteWriteUrls);
-  await samples.apply(targets, externalLabels);
-  await metadata.apply(targets);
 }
 
 function toQuerySettings({ hostname, queries }: MetricsOptions, config: PrometheusConfig) {
